@@ -36,4 +36,14 @@ export interface Book {
   othersOn?(nodeID: NodeID): readonly Pod[];
   /** For terms with a `namespaceSelector`. Absent: a namespace has no labels. */
   labelsOfNamespace?(namespace: string): Labels;
+  /** Absent: all nodes and placed pods are compared in each call. @internal */
+  readonly changes?: BookChanges;
+}
+
+/** Tells which nodes of a book have to be read again. @internal */
+export interface BookChanges {
+  /** The nodes whose data or pods have changed, in order. A new array stands for all nodes. */
+  log(): readonly NodeID[];
+  /** Whether the log will name this node when the pod of one of its members changes. */
+  covers(member: AskedMember, nodeID: NodeID): boolean;
 }

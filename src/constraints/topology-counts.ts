@@ -56,6 +56,11 @@ export class TopologyCounts {
   private lacking: Site | undefined;
   /** Changes to pod labels are tracked only once a pod with inter-pod rules has been seen. */
   private isTrackingPods = false;
+  /** The book's log of changes, and how much of it has been read. */
+  private bookLog: readonly string[] | undefined;
+  private bookRead = 0;
+  /** The nodes with a member whose pod can change without an entry in that log. */
+  private readonly uncovered = new Set<string>();
 
   constructor(
     private readonly book: Book,
@@ -89,6 +94,7 @@ export class TopologyCounts {
     if (this.isTrackingPods || readsOnlyTags(this.book)) return;
     this.isTrackingPods = true;
     this.sites = undefined;
+    this.bookLog = undefined;
   }
 
   /** The up-to-date counts for a query. */
@@ -121,15 +127,21 @@ export class TopologyCounts {
     const { version } = this.namespaces.refresh();
     if (version !== this.version) this.log = [];
     this.version = version;
-    if (before === undefined || before !== sites.changedBefore || this.isTrackingPods)
-      return this.rescan(sites);
-    for (; this.read < before.length; this.read++) this.visit(before[this.read]);
-    this.read = 0;
-    const { book } = this;
-    if (book.nodeOf === undefined && book.othersOn === undefined) return;
-    for (const { id, source } of this.nodes.values())
-      if ((book.nodeOf?.(id) ?? null) !== source.machine || this.othersOn(id) !== source.others)
-        this.visit(source.site);
+    if (before === undefined || before !== sites.changedBefore) this.rescan(sites);
+    else {
+      for (const site of new Set(before.slice(this.read))) this.visit(site);
+      this.read = 0;
+    }
+    for (const id of this.takeBookChanges()) this.visit(this.nodes.get(id)?.source.site);
+  }
+
+  /** The nodes for which the book may answer differently than in the last call. */
+  private takeBookChanges(): Iterable<string> {
+    const { book, bookLog, bookRead } = this;
+    const log = book.changes?.log();
+    [this.bookLog, this.bookRead] = [log, log?.length ?? 0];
+    if (log && log === bookLog) return new Set([...log.slice(bookRead), ...this.uncovered]);
+    return this.isTrackingPods || book.nodeOf || book.othersOn ? this.nodes.keys() : [];
   }
 
   private othersOn(id: string): readonly Pod[] {
@@ -140,7 +152,10 @@ export class TopologyCounts {
   private rescan(sites: Sites): void {
     this.read = sites.changed.length;
     const all = [...sites.all];
-    for (const site of all) this.visit(site);
+    for (const site of all) {
+      const source = this.nodes.get(site.id)?.source;
+      if (source?.site !== site || source.members !== site.members) this.visit(site);
+    }
     if (all.length === this.nodes.size) return;
     const there = new Set(all.map(({ id }) => id));
     for (const id of this.nodes.keys()) if (!there.has(id)) this.put(id, undefined);
@@ -152,8 +167,11 @@ export class TopologyCounts {
     const machine = this.book.nodeOf?.(id) ?? null;
     const others = this.othersOn(id);
     const known = this.nodes.get(id);
+    const { changes } = this.book;
+    if (changes && this.isTrackingPods)
+      this.uncovered[members.every((each) => changes.covers(each, id)) ? "delete" : "add"](id);
     const isSame =
-      known !== undefined &&
+      known?.source.site === site &&
       known.source.members === members &&
       known.source.others === others &&
       known.source.machine === machine;
@@ -188,8 +206,10 @@ export class TopologyCounts {
       this.domains.clear();
     }
     if (known !== undefined) this.count(known, -1);
-    if (node === undefined) this.nodes.delete(id);
-    else {
+    if (node === undefined) {
+      this.nodes.delete(id);
+      this.uncovered.delete(id);
+    } else {
       this.nodes.set(id, node);
       this.count(node, 1);
     }

@@ -5,6 +5,8 @@ import { MultiMap } from "./multi-map.js";
 export class Attachments {
   /** By node name. */
   readonly limits = new Map<string, AttachLimits>();
+  /** The drivers for which any node has had a limit. @internal */
+  readonly limitedDrivers = new Set<string>();
   readonly byNode = new MultiMap<string, Attachment>();
   /** The names of the attachments of preempted pods, which are expected to go away soon. */
   readonly ofVictims = new Set<string>();

@@ -101,6 +101,11 @@ export class ClusterBook extends CachedObjects {
   /** When applications must be reconciled even if nothing changes. */
   readonly timers = new MultiMap<Application, Millis>();
 
+  /** The nodes that have changed, or whose bound pods have. Replaced when it is full. @internal */
+  changedNodes: string[] = [];
+  /** Changes with the labels or declared features of any node. @internal */
+  nodesVersion = 0;
+
   /** Objects to reconcile. */
   readonly dirty = {
     pods: new Set<Pod>(),
@@ -209,6 +214,13 @@ export function applicationOf({ applications, succeeded }: ClusterBook, id: stri
   });
   applications.set(id, app);
   return app;
+}
+
+const maxChangedNodes = 10_000;
+
+/** Has the constraints read a node and its pods again. */
+export function logNodeChange(book: ClusterBook, { name }: Node): void {
+  if (book.changedNodes.push(name) > maxChangedNodes) book.changedNodes = [];
 }
 
 /** Marks a pod and its application for reconciliation. */

@@ -67,6 +67,15 @@ export interface Application extends DeprecatedApplicationFields<Pod> {
   isLate?: boolean;
   /** Whether a member declares a gang or names a PodGroup. */
   isGang: boolean;
+  /** A cache, which any change of a member clears. @internal */
+  staying?: StayingMembers | undefined;
+}
+
+/** The members of an application that are not terminating. */
+export interface StayingMembers {
+  readonly pods: readonly Pod[];
+  /** When the newest was created; infinite if one is unbound. */
+  readonly newestAt: Millis;
 }
 
 /** A pod that was lost or moved, and that its controller is expected to replace. */

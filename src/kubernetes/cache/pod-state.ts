@@ -1,7 +1,7 @@
 import type { Millis } from "../../core/base/time.js";
 import { isUnreachable } from "../objects/read-node.js";
 import type { ClusterBook } from "./cluster-book.js";
-import type { Application, Pod } from "./entries.js";
+import type { Application, Pod, StayingMembers } from "./entries.js";
 
 /** Whether a pod is unbound and nothing about the pod itself keeps it from being scheduled. */
 export function isSchedulable(book: ClusterBook, pod: Pod): boolean {
@@ -40,13 +40,18 @@ export function abandonedAt(book: ClusterBook, pod: Pod): Millis {
  */
 function keepsQuotaForGang(book: ClusterBook, pod: Pod, deletionAt: Millis): boolean {
   const { application: app, facts, held } = pod;
-  if (!app?.isGang || held.as === "foreign" || !hasRunningMember(book, app)) return false;
+  if (!app?.isGang || held.as === "foreign") return false;
+  app.staying ??= stayingMembersOf(app);
+  const { pods, newestAt } = app.staying;
   const deletedAt = deletionAt - 1000 * (facts.terminationGracePeriodSeconds ?? 30);
-  const isReplacement = ({ facts: other }: Pod): boolean =>
-    !other.isLeaving &&
-    (other.nodeName === null ||
-      (other.createdAt >= deletedAt && other.createdAt > facts.createdAt));
-  return ![...app.members].some(isReplacement);
+  const isReplaced = newestAt >= deletedAt && newestAt > facts.createdAt;
+  return !isReplaced && pods.some((each) => isRunning(book, each) && isInGang(each));
+}
+
+function stayingMembersOf({ members }: Application): StayingMembers {
+  const pods = [...members].filter(({ facts }) => !facts.isLeaving);
+  const times = pods.map(({ facts }) => (facts.nodeName === null ? Infinity : facts.createdAt));
+  return { pods, newestAt: times.reduce((a, b) => Math.max(a, b), -Infinity) };
 }
 
 /** Whether a bound pod still exists, but its node is gone or will not confirm its deletion. */

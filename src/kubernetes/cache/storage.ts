@@ -80,6 +80,8 @@ export class Storage {
         return [];
       case "attachLimits":
         setOrDelete(this.attachments.limits, key, value?.size ? value : null);
+        for (const [driver, limit] of value ?? [])
+          if (Number.isFinite(limit)) this.attachments.limitedDrivers.add(driver);
         return [];
       case "attachment":
         this.attachments.set(key, value);

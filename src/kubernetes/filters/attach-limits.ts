@@ -27,11 +27,13 @@ export function attachLimitHost(book: ClusterBook): ConditionsHost {
   };
   return {
     conditionsOf: (ask) => {
-      const { limits } = book.storage.attachments;
+      const { limits, limitedDrivers } = book.storage.attachments;
       const { requiredDrivers } = book.storage;
       const pod = limits.size + requiredDrivers.size === 0 ? undefined : findFacts(ask);
       const disks = pod?.claims && book.storage.disksOf(pod);
-      if (!pod || !disks?.length) return null;
+      const matters = ({ driver }: Disk): boolean =>
+        limitedDrivers.has(driver) || requiredDrivers.has(driver);
+      if (!pod || !disks?.some(matters)) return null;
       return {
         key: JSON.stringify(disks),
         refuse: (site) => {

@@ -43,5 +43,12 @@ function listerOf(book: ClusterBook): Book {
     nodeOf: (name) => book.nodes.get(name)?.facts ?? null,
     othersOn: (name) => book.nodes.get(name)?.foreignPods ?? [],
     labelsOfNamespace: (name) => book.namespaces.get(name)?.labels ?? {},
+    changes: {
+      log: () => book.changedNodes,
+      covers: (member, name) => {
+        const pod = findMember(book, member)?.facts;
+        return pod?.nodeName === name && !pod.isPlaceholder && !pod.hasEnded;
+      },
+    },
   };
 }

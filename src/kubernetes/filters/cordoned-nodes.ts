@@ -17,6 +17,7 @@ export function cordonHost(book: ClusterBook): ConditionsHost {
       return {
         key: "tolerates the cordon",
         ignoresMembers: true,
+        cacheKey: "any node",
         refuse: () => undefined,
         score: ({ id }) => (nodes.get(id)?.facts?.isSchedulable ? 0 : -cordonPenalty),
       };

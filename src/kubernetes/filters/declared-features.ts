@@ -12,6 +12,7 @@ export function featureHost(book: ClusterBook): ConditionsHost {
       return {
         key: JSON.stringify(["features", ...required]),
         ignoresMembers: true,
+        cacheKey: `features ${book.nodesVersion} ${required}`,
         refuse: ({ id }) => {
           const declared = book.nodes.get(id)?.facts?.declaredFeatures;
           const missing = required.find((feature) => !declared?.includes(feature));

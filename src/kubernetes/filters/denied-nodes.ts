@@ -19,9 +19,9 @@ export function denialHost(book: ClusterBook): ConditionsHost {
     conditionsOf: (ask) => {
       const pod = findMember(book, ask);
       const reasons = pod && findDeniedNodes(book, pod);
-      return reasons
-        ? { key: JSON.stringify([...reasons]), refuse: ({ id }) => reasons.get(id) }
-        : null;
+      if (!reasons) return null;
+      const key = JSON.stringify([...reasons]);
+      return { key, cacheKey: `denied ${key}`, refuse: ({ id }) => reasons.get(id) };
     },
   };
 }

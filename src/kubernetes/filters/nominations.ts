@@ -21,6 +21,7 @@ export function nominationHost(book: ClusterBook): ConditionsHost {
       if (book.nominated.size === 0 || replaced !== null) return null;
       const pod = findMember(book, ask);
       const own = pod?.facts.nominatedNodeName;
+      if (own === undefined && !yieldsToAny(book, ask)) return null;
       return {
         key: JSON.stringify(["nominated", ask.priority, own]),
         refuse: (site) =>
@@ -33,17 +34,21 @@ export function nominationHost(book: ClusterBook): ConditionsHost {
   };
 }
 
+function yieldsToAny({ nominated }: ClusterBook, ask: AskedMember): boolean {
+  for (const [, pods] of nominated.entries())
+    for (const pod of pods) if (yieldsTo(ask, pod)) return true;
+  return false;
+}
+
+function yieldsTo(ask: AskedMember, { application, held, facts }: Pod): boolean {
+  if (facts.priority < ask.priority) return false;
+  return application === null || (held.as === "ask" && application.id !== ask.applicationID);
+}
+
 function leavesEnough(book: ClusterBook, ask: AskedMember, site: Site): boolean {
   const nominated = [...book.nominated.get(site.id)]
-    .filter(
-      ({ application, held }) =>
-        application === null || (held.as === "ask" && application.id !== ask.applicationID),
-    )
-    .map(({ facts }) => facts)
-    .filter(
-      ({ priority, uid }) =>
-        priority >= ask.priority && !site.members.some(({ key }) => key === uid),
-    );
+    .filter((pod) => yieldsTo(ask, pod) && !site.members.some(({ key }) => key === pod.facts.uid))
+    .map(({ facts }) => facts);
   if (nominated.length === 0) return true;
   if (refusePorts(findMember(book, ask)?.facts.hostPorts ?? [], nominated)) return false;
   const users = [

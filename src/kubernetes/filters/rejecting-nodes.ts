@@ -34,6 +34,7 @@ export function rejectionHost(book: ClusterBook): ConditionsHost {
       return {
         key: JSON.stringify(["rejecting", ...names]),
         ignoresMembers: true,
+        cacheKey: "any node",
         refuse: () => undefined,
         score: ({ id }) => (names.has(id) ? -penalty : 0),
       };

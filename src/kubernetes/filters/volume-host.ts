@@ -43,8 +43,11 @@ export function volumeHost(book: ClusterBook): ConditionsHost {
         ? consumersIn(sites).filter((each) => each.pod !== pod)
         : [];
       const plan = planFor(book, others);
+      const isFixed = volumes.unbound.length + volumes.exclusive.length === 0;
+      const reach = volumes.bound.map(({ nodeTerms, zones }) => [nodeTerms, zones]);
       return {
         key,
+        cacheKey: isFixed ? `volumes ${book.nodesVersion} ${JSON.stringify(reach)}` : undefined,
         refuse: ({ id }) => {
           const node = book.nodes.get(id)?.facts;
           const choices = node ? plan.tryNode(volumes, node) : "the node is gone";

@@ -3,7 +3,14 @@ import type { Configure } from "../../core/contract/input.js";
 import { withAnonymousLimits } from "../../core/model/anonymous-limits.js";
 import { amountOf, typesOf } from "../../core/model/resources/resources.js";
 import type { Change } from "../cache/change.js";
-import { type ClusterBook, jobKeyOf, markDirty, markStale, nodeOf } from "../cache/cluster-book.js";
+import {
+  type ClusterBook,
+  jobKeyOf,
+  logNodeChange,
+  markDirty,
+  markStale,
+  nodeOf,
+} from "../cache/cluster-book.js";
 import { firstOf, type Node, type Pod } from "../cache/entries.js";
 import { setOrDelete } from "../cache/storage.js";
 import { groupKey } from "../objects/declarations/pod-group-spec.js";
@@ -145,7 +152,10 @@ function updateNode(book: ClusterBook, node: Node, facts: NodeFacts | null): voi
     retryRefused(book);
   }
   const hasChangedContact = isUnreachable(node.facts) !== isUnreachable(facts);
+  const traitsOf = (each: NodeFacts | null): unknown => [each?.labels, each?.declaredFeatures];
+  if (!isSameJson(traitsOf(node.facts), traitsOf(facts))) book.nodesVersion += 1;
   node.facts = facts;
+  logNodeChange(book, node);
   book.dirty.nodes.add(node);
   if (isAddedOrRemoved || hasChangedContact) for (const pod of node.pods) markDirty(book, pod);
   // Its labels and taints decide whether it accepts its DaemonSet pods.

@@ -1,7 +1,7 @@
 import { hasAll } from "../../constraints/selectors.js";
 import type { NodeRequest } from "../../core/contract/input.js";
 import { isSame } from "../../core/model/resources/resources.js";
-import type { ClusterBook } from "../cache/cluster-book.js";
+import { type ClusterBook, logNodeChange } from "../cache/cluster-book.js";
 import type { Node } from "../cache/entries.js";
 import { prunePlaced } from "../filters/recheck-node.js";
 import { attributesOf } from "./gangs/topology.js";
@@ -10,6 +10,7 @@ import { attributesOf } from "./gangs/topology.js";
 export function reconcileNode(book: ClusterBook, node: Node): readonly NodeRequest[] {
   const { name: nodeID, facts, sent } = node;
   refreshForeignPods(node);
+  logNodeChange(book, node);
   prunePlaced(book, nodeID);
   book.overcommitted.update(node);
   book.cordons.nodes[facts?.isSchedulable === false ? "add" : "delete"](node);

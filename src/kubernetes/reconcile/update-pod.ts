@@ -3,6 +3,7 @@ import {
   type ClusterBook,
   groupKeyOf,
   jobKeyOf,
+  logNodeChange,
   markDirty,
   markStale,
   nodeOf,
@@ -94,6 +95,7 @@ function updateMembership(book: ClusterBook, pod: Pod): void {
   markDirty(book, pod);
   book.devices.notePod(pod);
   if (app === null) return;
+  app.staying = undefined;
   // The declaration of a tree depends on its pods, and every one names a task group for its leader.
   const plan = app.submission?.plan;
   if (plan && (plan.isTree || facts.isLeader) && app.members.has(pod) === facts.hasEnded)
@@ -140,6 +142,7 @@ function index(book: ClusterBook, pod: Pod, operation: "add" | "delete"): void {
   const node = nodeOf(book, name);
   (nodeName === null ? node.awaited : node.pods)[operation](pod);
   book.dirty.nodes.add(node);
+  logNodeChange(book, node);
   if (facts.isLeaving) markStale(book, book.nominated.get(name));
 }
 
