@@ -12,6 +12,8 @@ import { type AffinityTerm, hasInterPodRules, type PodRules, readRules } from ".
 import { podsInTags } from "./tags.js";
 import { type NodeInfo, TopologyCounts } from "./topology-counts.js";
 
+const maxShared = 1000;
+
 /**
  * Host callbacks that enforce pod constraints, for `advance`, `obstacles` and `Scheduler`. They
  * cache their counts, so create them once.
@@ -40,13 +42,14 @@ export function constraintsHost(book: Book = podsInTags()): ConditionsHost {
       const topology =
         byPartition.get(partitionName) ?? new TopologyCounts(book, rulesOf, namespaces);
       byPartition.set(partitionName, topology);
-      const hasPodRules = hasInterPodRules(rulesOf(pod));
+      const rules = rulesOf(pod);
+      const hasPodRules = hasInterPodRules(rules);
       if (hasPodRules) topology.trackPods();
       topology.update(sites);
       // Most pods do not depend on other pods.
       const matters = hasPodRules || topology.pods.hasAntiAffinities || pod.hostPorts != null;
       if (replaced !== null && matters) topology.leaveOut(replaced.member, replaced.site);
-      return conditionsOf(pod, topology, book);
+      return conditionsOf(pod, rules, topology, book);
     },
   };
 }
@@ -55,13 +58,20 @@ function refuseAll(reason: string): Conditions {
   return { key: JSON.stringify(reason), refuse: () => reason };
 }
 
-function conditionsOf(pod: Pod, topology: TopologyCounts, book: Book): Conditions | null {
-  const rules = topology.rulesOf(pod);
+function conditionsOf(
+  pod: Pod,
+  rules: PodRules,
+  topology: TopologyCounts,
+  book: Book,
+): Conditions | null {
   const { constraints, together, spread } = rules;
   const banned = topology.pods.antiAffinitiesAgainst(pod);
   const isAlone = banned.length === 0 && !hasInterPodRules(rules);
   const ports = pod.hostPorts ?? [];
   if (isAlone && topology.tainted + ports.length === 0 && !choosesNodes(constraints)) return null;
+  const ignoresMembers = isAlone && ports.length === 0;
+  const shared = ignoresMembers && topology.sharedConditions.get(rules.text);
+  if (shared) return shared;
   let checks: readonly Check[] | undefined;
   const refuse = (node: NodeInfo) => {
     const reason = refuseNode(constraints, node) ?? refusePorts(ports, node.pods);
@@ -75,18 +85,20 @@ function conditionsOf(pod: Pod, topology: TopologyCounts, book: Book): Condition
       ? rules.text
       : JSON.stringify([rules.text, banned.map(({ text }) => text), ...ports]),
     heeds: requeueHintOf([...together, ...spread], book),
-    ignoresMembers: isAlone && ports.length === 0,
+    ignoresMembers,
     refuse: ({ id }) => {
       const node = topology.nodes.get(id);
       return node === undefined ? "the node is gone" : refuse(node);
     },
     score: scoreBy(rules, topology),
   };
-  return new CacheableConditions(conditions, () =>
-    hasOnlyRules && together.length === 0 && !countsAnyPod(rules, topology)
-      ? `${topology.nodesVersion} ${rules.nodesText}`
-      : undefined,
+  const cacheKey = `${topology.nodesVersion} ${rules.nodesText}`;
+  const cacheable = new CacheableConditions(conditions, () =>
+    hasOnlyRules && together.length === 0 && !countsAnyPod(rules, topology) ? cacheKey : undefined,
   );
+  if (topology.sharedConditions.size >= maxShared) topology.sharedConditions.clear();
+  if (ignoresMembers) topology.sharedConditions.set(rules.text, cacheable);
+  return cacheable;
 }
 
 /** Undefined without preferences, so that the core can stop at the first feasible node. */

@@ -10,9 +10,12 @@ export type Check = (node: NodeInfo) => string | undefined;
 
 /** Whether a placed pod counts for a required anti-affinity or spread of a pod. */
 export function countsAnyPod({ apart, spread }: PodRules, topology: TopologyCounts): boolean {
+  // Thousands of waiting gangs would otherwise each create a counter, and evict those in use.
+  const mayMatch = ({ pods }: AffinityTerm | Spread) =>
+    topology.pods.nodesWith(pods.label).size > 0;
   return (
-    apart.some((rule) => countsOf(rule, topology).size > 0) ||
-    spread.some((rule) => spreadCountsOf(rule, topology).size > 0)
+    apart.some((rule) => mayMatch(rule) && countsOf(rule, topology).size > 0) ||
+    spread.some((rule) => mayMatch(rule) && spreadCountsOf(rule, topology).size > 0)
   );
 }
 

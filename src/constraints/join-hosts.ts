@@ -9,11 +9,12 @@ export type ConditionsHost = Required<Pick<HostCallbacks, "conditionsOf">>;
 export function joinHosts(...hosts: readonly ConditionsHost[]): ConditionsHost {
   return {
     conditionsOf: (ask, sites, replaced) => {
-      const conditions = hosts
-        .map((host) => host.conditionsOf(ask, sites, replaced))
-        .filter((each) => each != null);
-      const [only] = conditions;
-      return conditions.length < 2 ? (only ?? null) : joined(conditions);
+      const conditions: Conditions[] = [];
+      for (const host of hosts) {
+        const own = host.conditionsOf(ask, sites, replaced);
+        if (own != null) conditions.push(own);
+      }
+      return conditions.length < 2 ? (conditions[0] ?? null) : joined(conditions);
     },
   };
 }

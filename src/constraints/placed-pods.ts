@@ -23,6 +23,8 @@ const nowhere: ReadonlyMap<string, number> = new Map();
 export class PlacedPods {
   /** By the label that a term requires (empty: none), and by its text. */
   private readonly terms = new Map<string, Map<string, ExistingAntiAffinity>>();
+  /** The keys of those labels, and how often each is used. */
+  private readonly termKeys = new Map<string, number>();
   /** By label key and value. A key is indexed once a selector has used it. */
   private readonly byLabel = new Map<string, Map<string, PodsByNode>>();
 
@@ -39,9 +41,12 @@ export class PlacedPods {
   antiAffinitiesAgainst(pod: Pod): readonly ExistingAntiAffinity[] {
     if (this.terms.size === 0) return [];
     const found: ExistingAntiAffinity[] = [];
-    for (const label of [undefined, ...Object.entries(pod.labels ?? {})])
-      for (const term of this.terms.get(textOf(label))?.values() ?? [])
-        if (term.pods.matches(pod)) found.push(term);
+    const collect = (label?: Label): void => {
+      const terms = this.terms.get(textOf(label));
+      if (terms) for (const term of terms.values()) if (term.pods.matches(pod)) found.push(term);
+    };
+    collect();
+    for (const key in pod.labels) if (this.termKeys.has(key)) collect([key, pod.labels[key] ?? ""]);
     return found.sort((a, b) => (a.text < b.text ? -1 : 1));
   }
 
@@ -76,6 +81,7 @@ export class PlacedPods {
     const label = textOf(rule.pods.label);
     const terms = this.terms.get(label) ?? new Map<string, ExistingAntiAffinity>();
     const term = terms.get(rule.text) ?? { ...rule, holders: new Map<string, number>() };
+    if (rule.pods.label) addCount(this.termKeys, rule.pods.label[0], one);
     addCount(term.holders, id, one);
     if (term.holders.size > 0) terms.set(rule.text, term);
     else terms.delete(rule.text);

@@ -1,4 +1,4 @@
-import type { AskedMember, Site, Sites } from "../core/contract/host.js";
+import type { AskedMember, Conditions, Site, Sites } from "../core/contract/host.js";
 import type { Book, Machine, Pod } from "./book.js";
 import type { Labels } from "./constraints.js";
 import { type Count, DomainCounts } from "./domain-counts.js";
@@ -46,6 +46,8 @@ export class TopologyCounts {
   softTainted = 0;
   /** Changes when a node comes or goes, or gets other labels or taints. */
   nodesVersion = 0;
+  /** For this version of the nodes, by their key: the conditions that ignore other pods. */
+  readonly sharedConditions = new Map<string, Conditions>();
   readonly pods: PlacedPods;
   private readonly domains = new Map<string, number>();
   private readonly counters = new Map<string, DomainCounts>();
@@ -204,6 +206,7 @@ export class TopologyCounts {
     if (known?.text !== node?.text) {
       this.nodesVersion = ++lastNodesVersion;
       this.domains.clear();
+      this.sharedConditions.clear();
     }
     if (known !== undefined) this.count(known, -1);
     if (node === undefined) {
