@@ -133,7 +133,8 @@ function send(
     request.on("error", reject);
     if (timeoutMs !== undefined) {
       const late = () => request.destroy(new Error(`no answer within ${timeoutMs / 1000} s`));
-      const timer = setTimeout(late, timeoutMs);
+      // An answer that has arrived while the event loop was blocked is read first.
+      const timer = setTimeout(() => setImmediate(late), timeoutMs);
       request.on("close", () => clearTimeout(timer));
     }
     request.end(content);

@@ -19,6 +19,9 @@ export interface LoopOptions {
  */
 const sliceMs = 5;
 
+/** A step cannot be split. A long one is followed by a pause, in which whole requests complete. */
+const [longStepMs, pauseShare] = [200, 0.1];
+
 /** Runs a shim on batches of changes, and at its `wakeAt`. */
 export class Loop {
   private readonly changes: Change[] = [];
@@ -26,6 +29,7 @@ export class Loop {
   private isDue = false;
   private cancelTimer: (() => void) | undefined;
   private latest: Millis = 0;
+  private resumeAt = 0;
 
   constructor(
     private readonly shim: Shim,
@@ -53,7 +57,9 @@ export class Loop {
   private scheduleReaction(): void {
     if (!this.isRunning || this.isDue) return;
     this.isDue = true;
-    setImmediate(() => this.react());
+    const pauseMs = this.resumeAt - performance.now();
+    if (pauseMs > 0) setTimeout(() => this.react(), pauseMs);
+    else setImmediate(() => this.react());
   }
 
   private react(): void {
@@ -69,7 +75,9 @@ export class Loop {
       this.stop();
       return this.options.fail(fault);
     }
-    this.options.onReaction?.(performance.now() - begunAt);
+    const tookMs = performance.now() - begunAt;
+    this.options.onReaction?.(tookMs);
+    if (tookMs > longStepMs) this.resumeAt = performance.now() + pauseShare * tookMs;
     const { wakeAt } = this.shim;
     this.cancelTimer?.();
     if (wakeAt === null) return;

@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { text } from "node:stream/consumers";
-import { afterEach, describe, expect, test } from "vitest";
+import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { type Api, ApiError, connect } from "../../../src/kubernetes/control/api.js";
 import { type FakeServer, startFake } from "./fake-server.js";
 
@@ -133,4 +133,14 @@ describe("requests to the API server", () => {
     response.destroy();
     await expect(api.open("/", { signal: AbortSignal.abort() })).rejects.toBeInstanceOf(ApiError);
   });
+});
+
+test("an answer that arrives while the event loop is blocked is no timeout", async () => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const { api } = await start((_, response) => {
+    response.end("{}");
+    setImmediate(() => vi.advanceTimersByTime(5000));
+  });
+  expect(await api.request("GET", "/version", undefined, { timeoutMs: 4000 })).toEqual({});
 });
