@@ -52,7 +52,13 @@ const byName = inOrder<WaitingAsk>(
   ascending((ask) => ask.allocationKey),
 );
 
-function obstaclesIn(view: View, partition: PartitionEntry, leaf: QueueEntry): WaitingAsk[] {
+/** The pending reasons in one leaf. `noVictims` costs a search, and can be left out. */
+export function obstaclesIn(
+  view: View,
+  partition: PartitionEntry,
+  leaf: QueueEntry,
+  { explainsVictims = true } = {},
+): WaitingAsk[] {
   const askSets = [...leaf.applications].flatMap((app) => [...app.askSets.values()]);
   const common = findCommon(partition, leaf);
   const held =
@@ -64,7 +70,8 @@ function obstaclesIn(view: View, partition: PartitionEntry, leaf: QueueEntry): W
   return askSets.flatMap((askSet) =>
     [...askSet.asks].flatMap((ask) => {
       const obstacle = common ?? finder.find(askSet, ask, held.get(askSet.app));
-      return obstacle === undefined ? [] : [nameOf(ask, obstacle, whyNoVictims(view, ask, known))];
+      if (obstacle === undefined) return [];
+      return nameOf(ask, obstacle, explainsVictims ? whyNoVictims(view, ask, known) : undefined);
     }),
   );
 }

@@ -91,6 +91,8 @@ export class ClusterBook extends CachedObjects {
   readonly holding = new Set<Application>();
   /** Gangs whose held places a new leader restores, with their stand-ins by key once asked for. */
   readonly recovering = new Map<Application, ReadonlyMap<string, PodFacts> | null>();
+  /** Whether the latest round of requests is for the members of started gangs. @internal */
+  hasLateMembers = false;
   /** Workloads whose pods declare no gang although they usually do, by their description. */
   readonly workloads = {
     pods: new MultiMap<string, Pod>(),

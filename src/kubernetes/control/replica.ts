@@ -5,7 +5,13 @@ import type { Action } from "../cache/action.js";
 import type { MappingSettings } from "../cache/cluster-book.js";
 import type { Decision } from "../cache/decision.js";
 import { Shim } from "../reconcile/shim.js";
-import { type WaitingPod, waitingPods } from "../reconcile/waiting-pods.js";
+import {
+  type Cause,
+  causesInSteps,
+  explainPods,
+  type WaitingPod,
+  waitingPods,
+} from "../reconcile/waiting-pods.js";
 import { Recorder } from "../recording/recorder.js";
 import type { RecordSettings } from "../recording/segment-writer.js";
 import type { Api, ApiError } from "./api.js";
@@ -41,6 +47,10 @@ export interface RunListener extends ScheduleListener {
 const statusPeriodMs = 1000;
 /** The largest share of time spent on computing pending reasons. */
 const maxTimeShare = 0.05;
+/** That computation makes way for other work after this long. */
+const reasonsSliceMs = 250;
+/** With more pods, a scrape reports the pending reasons of the latest status update. */
+const maxPodsPerScrape = 5000;
 /** A crash loses at most this much of the usage history. */
 const historyPeriodMs = 60_000;
 const flushPeriodMs = 1000;
@@ -174,9 +184,28 @@ export class Replica {
   }
 
   private listWaiting(): readonly WaitingPod[] {
-    if (!this.shim.isBusy)
+    if (!this.shim.isBusy && this.shim.book.pods.size <= maxPodsPerScrape)
       this.waiting = this.failures.addTo(waitingPods(this.shim, Date.now()), this.shim);
     return this.waiting;
+  }
+
+  /** Updates `waiting` in slices, between which the shim reacts. Returns the time that it took. */
+  private async refreshWaiting(signal: AbortSignal): Promise<Millis> {
+    const { shim } = this;
+    const causes = new Map<string, Cause>();
+    let [tookMs, begunAt] = [0, performance.now()];
+    for (const step of causesInSteps(shim)) {
+      for (const [name, cause] of step) causes.set(name, cause);
+      if (performance.now() - begunAt < reasonsSliceMs) continue;
+      tookMs += performance.now() - begunAt;
+      do await pauseFor(0, signal);
+      while (shim.isBusy && !signal.aborted);
+      if (signal.aborted) return tookMs;
+      begunAt = performance.now();
+    }
+    this.waiting = this.failures.addTo(explainPods(shim, Date.now(), causes), shim);
+    this.recorder?.addReasons(this.waiting);
+    return tookMs + performance.now() - begunAt;
   }
 
   private count(action: Action): void {
@@ -201,10 +230,9 @@ export class Replica {
     while (!signal.aborted) {
       while (this.shim.isBusy && !signal.aborted) await pauseFor(0, signal);
       if (signal.aborted) return;
-      const begin = performance.now();
-      const waiting = this.listWaiting();
-      this.recorder?.addReasons(waiting);
-      const tookMs = performance.now() - begin;
+      const tookMs = await this.refreshWaiting(signal);
+      if (signal.aborted) return;
+      const { waiting } = this;
       await Promise.all([
         writer.update(waiting, Date.now()),
         groups.update(this.shim.book, waiting, Date.now()),

@@ -20,10 +20,13 @@ import { onIgnored, toActions } from "./to-actions.js";
 import { nextReconcileAt, reconcileInSteps } from "./to-requests.js";
 
 /**
- * Bounds on one call of the core, so that the caller can renew its lease in between. Steps are few
+ * Bounds on one call of the core, so that the caller can renew its lease in between. Attempts are few
  * because each can be a victim search over the whole cluster.
  */
-const [requestsPerCall, stepsPerCall] = [2000, 20];
+const [requestsPerCall, stepsPerCall, maxAttempts] = [2000, 20, 40];
+
+/** A reaction that has lasted this long makes way for the changes that have arrived meanwhile. */
+const maxReactionMs = 1000;
 
 /** Calls that only place pods are cheap, so a batch of them runs without a pause in between. */
 const [callsPerBatch, podsPerBatch] = [10, 4000];
@@ -113,9 +116,11 @@ export class Shim {
   /** Changes that arrive during an interruption wait for the next reaction. */
   private *run(): Generator<readonly Action[] | undefined, void> {
     const { book } = this;
+    const endAt = this.now + maxReactionMs;
     let requests = yield* reconcileInSteps(book, this.changes.splice(0), this.now);
     do {
-      yield* this.send(requests);
+      const hasMore = yield* this.send(requests, endAt);
+      if (hasMore) return;
       requests = yield* reconcileInSteps(book, [], this.now);
       const isSettled = requests.length + book.actions.length === 0;
       if (isSettled) warnOfPartialStarts(book);
@@ -124,8 +129,12 @@ export class Shim {
     } while (requests.length + book.actions.length > 0);
   }
 
-  /** The core schedules nothing until it has received all requests. */
-  private *send(backlog: Request[]): Generator<readonly Action[], void> {
+  /**
+   * The core schedules nothing until it has received all requests.
+   *
+   * @returns whether it has left work for the next reaction
+   */
+  private *send(backlog: Request[], endAt: Millis): Generator<readonly Action[], boolean> {
     if (this.history !== undefined && this.book.hasQueues) {
       this.current = withHistory(this.current, this.history);
       this.history = undefined;
@@ -143,14 +152,17 @@ export class Shim {
         actions.push(toActions(this.book, effects));
       }
       yield actions.flat();
+      const mayEnd = backlog.length === 0 && !this.book.hasLateMembers;
+      if (more && mayEnd && this.now >= endAt && this.changes.length > 0) return true;
     }
+    return false;
   }
 
   /** One call of the core, with the first requests of the backlog. */
   private call(backlog: Request[]): UpdateResponse {
     const requests = backlog.splice(0, requestsPerCall);
     const maxSteps = backlog.length > 0 ? 0 : stepsPerCall;
-    const input = { requests, maxSteps, events: Boolean(this.onCall) };
+    const input = { requests, maxSteps, maxAttempts, events: Boolean(this.onCall) };
     const { state, response, events } = advance(this.current, input, this.now, this.host);
     this.current = state;
     this.coreWakeAt = response.wakeAt;

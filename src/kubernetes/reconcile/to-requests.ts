@@ -75,6 +75,7 @@ export function* reconcileInSteps(
   );
   const isLate = (pod: Pod) => isLateMember(book, pod);
   const hasLateMembers = book.recovering.size > 0 || [...dirty.pods].some(isLate);
+  book.hasLateMembers = hasLateMembers;
   const others = hasLateMembers ? [] : yield* reconcileApplications(book, () => true);
   const pods = yield* reconcilePods(book, hasLateMembers ? isLate : () => true);
   const last = book.lastRequests.splice(0);

@@ -1,11 +1,13 @@
 import { firstAnswer } from "../../constraints/first-answer.js";
+import { addCount } from "../../constraints/placed-pods.js";
 import type { Millis } from "../../core/base/time.js";
+import type { View } from "../../core/ledger/view.js";
 import { anonymousLimit } from "../../core/model/anonymous-limits.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import { heldPlaceFinder } from "../../query/held-place-finder.js";
 import { lookInto } from "../../query/look-into.js";
-import { obstacles } from "../../query/obstacles.js";
+import { obstaclesIn } from "../../query/obstacles.js";
 import { outstanding } from "../../query/outstanding.js";
 import { renderObstacle } from "../../query/render-obstacle.js";
 import type { ClusterBook } from "../cache/cluster-book.js";
@@ -48,17 +50,23 @@ export interface WaitingPod {
   readonly nominatedNodeName?: string;
 }
 
-type Cause = Pick<WaitingPod, "kind" | "sentence" | "wantsNode">;
+/** Why a pod is pending. */
+export type Cause = Pick<WaitingPod, "kind" | "sentence" | "wantsNode">;
+
+const asksPerStep = 500;
 
 /** The pending pods of this scheduler, except gated and terminating ones. */
 export function waitingPods(shim: Shim, now: Millis): readonly WaitingPod[] {
-  const { book, state } = shim;
-  let causes: ReadonlyMap<string, Cause> | undefined;
-  // Often no ask is pending, and the core need not be queried.
-  const inCore = (app: Application, key: string): Cause | undefined => {
-    causes ??= readCauses(shim);
-    return causes.get(nameOf(app.id, key));
-  };
+  return explainPods(shim, now, new Map([...causesInSteps(shim)].flat()));
+}
+
+/** `waitingPods` with the result of `causesInSteps`. A pod whose ask is newer is left out. */
+export function explainPods(
+  { book, state }: Shim,
+  now: Millis,
+  causes: ReadonlyMap<string, Cause>,
+): readonly WaitingPod[] {
+  const inCore = (app: Application, key: string) => causes.get(nameOf(app.id, key));
   const addShortage = shortageWriter(book, now);
   const withShortage = (pod: Pod, cause: Cause): Cause =>
     cause.wantsNode ? { ...cause, sentence: addShortage(pod, cause.sentence) } : cause;
@@ -104,25 +112,45 @@ export function findQueue(
   return leaf ?? partition?.queues.get(queueName ?? "")?.path ?? "";
 }
 
-/** The pending reason of each ask. Only asks that fit their quotas together ask for nodes. */
-function readCauses({ state, host, book }: Shim): ReadonlyMap<string, Cause> {
+/**
+ * The pending reason of each ask, for a few leaves at a time. The shim may react in between.
+ * Only asks that fit their quotas together ask for nodes.
+ */
+export function* causesInSteps(shim: Shim): Generator<readonly (readonly [string, Cause])[]> {
+  const { host, book } = shim;
+  const asksByLeaf = new Map<string, number>();
+  for (const { asks, submission } of book.partition?.applications.rows() ?? [])
+    addCount(asksByLeaf, submission.queue, asks.size);
+  if (asksByLeaf.size === 0) return;
   const overQuota = new Set(
-    outstanding(state, undefined, host)
+    outstanding(shim.state, undefined, host)
       .leftOut.filter(({ because }) => because.kind === "held")
       .map(({ applicationID, allocationKey }) => nameOf(applicationID, allocationKey)),
   );
-  const waiting = obstacles(state, host);
-  const places = lookInto(state, host, (view) => waiting.map(heldPlaceFinder(view)));
+  yield [];
   const findTerminating = terminatingPodFinder(book);
-  return new Map(
-    waiting.map(({ applicationID, allocationKey, obstacle }, i) => {
+  const causesIn = (view: View, path: string): [string, Cause][] => {
+    const [partition] = view.partitions;
+    const leaf = partition?.queues.get(path);
+    if (partition === undefined || leaf === undefined) return [];
+    const findPlace = heldPlaceFinder(view);
+    return obstaclesIn(view, partition, leaf, { explainsVictims: false }).map((ask) => {
+      const { applicationID, allocationKey, obstacle } = ask;
       const name = nameOf(applicationID, allocationKey);
       const wantsNode = isAboutNodes(obstacle) && !overQuota.has(name);
-      const notes = [places[i], findTerminating(applicationID, obstacle)];
+      const notes = [findPlace(ask), findTerminating(applicationID, obstacle)];
       const parts = [renderObstacle(obstacle), explainAnonymousLimit(book, obstacle), ...notes];
       return [name, { kind: obstacle.kind, sentence: parts.filter(Boolean).join("; "), wantsNode }];
-    }),
-  );
+    });
+  };
+  const paths: string[] = [];
+  const step = (view: View) => paths.splice(0).flatMap((path) => causesIn(view, path));
+  let asks = 0;
+  for (const [path, count] of asksByLeaf) {
+    asks = paths.push(path) === 1 ? count : asks + count;
+    if (asks >= asksPerStep) yield lookInto(shim.state, host, step);
+  }
+  if (paths.length > 0) yield lookInto(shim.state, host, step);
 }
 
 /** The queue file does not show the limit that pods without a user get. */

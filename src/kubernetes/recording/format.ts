@@ -58,6 +58,7 @@ export interface CallEntry {
   readonly at: Millis;
   readonly requests: readonly Request[];
   readonly maxSteps: number;
+  readonly maxAttempts?: number;
   readonly effects: readonly unknown[];
 }
 

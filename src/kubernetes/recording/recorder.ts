@@ -78,8 +78,9 @@ export class Recorder {
   }
 
   /** Records a call of the core. */
-  addCall({ input: { requests = [], maxSteps = 0 }, now: at, response }: CoreCall): void {
+  addCall({ input, now: at, response: { effects } }: CoreCall): void {
     if (this.segment === undefined) return;
+    const { requests = [], maxSteps = 0, maxAttempts } = input;
     const { applications, holding } = this.shim.book;
     const declared = requests.flatMap((request) =>
       request.kind === "addApplication" || request.kind === "updateGang"
@@ -91,7 +92,8 @@ export class Recorder {
       ...[...declared, ...holding].flatMap((app) => this.notesOnExpected(app)),
     ];
     if (pods.length > 0) this.add({ at, pods });
-    this.add({ at, requests, maxSteps, effects: response.effects } satisfies CallEntry);
+    const budgets = { maxSteps, ...(maxAttempts && { maxAttempts }) };
+    this.add({ at, requests, ...budgets, effects } satisfies CallEntry);
   }
 
   /** Records the taints of a changed node, which the core is not sent. */

@@ -1,9 +1,18 @@
 import { expect, test } from "vitest";
+import { advance } from "../../../src/core/advance.js";
+import { causesInSteps, explainPods } from "../../../src/kubernetes/reconcile/waiting-pods.js";
+import { listSegments, readSegment } from "../../../src/kubernetes/recording/read-segment.js";
+import { aConfig } from "../../../src/testing/index.js";
+import { Folder } from "../../support/folder.js";
 import type { Json } from "../bed/api.js";
+import { aPod, FakeKubernetes, gangPods } from "../support/fake-kubernetes.js";
 import type { ObjectCluster } from "../support/object-cluster.js";
-import { container, nodes, pods } from "../support/objects.js";
+import { container, nodes, pod, pods } from "../support/objects.js";
 import { clusterOf, group, inGroup } from "../support/operator-pods.js";
+import { record } from "../support/recording.js";
 import { urgent, urgentCluster } from "../support/urgent-queue.js";
+
+const folder = new Folder();
 
 /** Counts the calls of the core and the actions of each `react` that binds or evicts. */
 function watchBatches({ shim }: ObjectCluster) {
@@ -45,4 +54,76 @@ test("the shim pauses after a call that preempts, however many pods that has pla
     { calls: 1, binds: 25, evictions: 19, isBusy: true },
     { calls: 1, binds: 0, evictions: 11 },
   ]);
+});
+
+test("failed searches for victims are spread over several calls, as in their replay", async () => {
+  const running = [0, 1000].map((level) => pod(`running-${level}`, container(4), urgent(level)));
+  const cluster = urgentCluster(...nodes("a1"), ...running).wait(60_000);
+  const { flush } = record(cluster, folder.path);
+  cluster.add(...Array.from({ length: 100 }, (_, i) => pod(`p${i}`, urgent(1 + i)))).wait(1000);
+  await flush();
+  const segment = readSegment(listSegments(folder.path)[0].path, Infinity);
+  let { state } = segment;
+  let endedEarly = 0;
+  for (const call of segment.calls) {
+    const next = advance(state, call, call.at, segment.cluster.host);
+    expect(next.response.effects).toEqual(call.effects);
+    if (next.response.more && call.effects.length === 0) endedEarly++;
+    state = next.state;
+  }
+  expect(endedEarly).toBeGreaterThan(1);
+  expect(cluster.evicted).toEqual([]);
+});
+
+const singles = (prefix: string, count: number, queueName = "root.a") =>
+  Array.from({ length: count }, (_, i) => aPod(`${prefix}${i}`, "gpu=1", { queueName }));
+
+/** Adds a pod of high priority some time after the first bindings, and tells whether it runs. */
+function overtakes(cluster: FakeKubernetes, afterMs: number): boolean {
+  const { shim } = cluster;
+  const react = shim.react.bind(shim);
+  shim.react = (changes, now) => react(changes, now, () => true);
+  const step = () => {
+    for (const action of cluster.react()) cluster.execute(action);
+  };
+  while (cluster.log.length === 0) step();
+  cluster.now += afterMs;
+  cluster.put(aPod("urgent", "gpu=1", { priority: 10 }));
+  while ((shim.wakeAt ?? Infinity) <= cluster.now) step();
+  expect(cluster.log).toHaveLength(300);
+  return cluster.log.includes("urgent to n1");
+}
+
+test.each([
+  [999, false],
+  [1000, true],
+])("a reaction that has lasted %i ms makes way for new changes: %s", (ms, expected) => {
+  const cluster = new FakeKubernetes(aConfig("root.a"));
+  cluster.addNode("n1", "gpu=300");
+  cluster.put(...singles("p", 300));
+  expect(overtakes(cluster, ms)).toBe(expected);
+});
+
+test("no new pod overtakes the unbound members of started gangs", () => {
+  const cluster = new FakeKubernetes(aConfig("root.a"));
+  cluster.addNode("n1", "gpu=600");
+  for (let i = 0; i < 300; i++) {
+    const [bound, unbound] = gangPods(`g${i}`, 2, "gpu=1");
+    cluster.put({ ...bound, nodeName: "n1" }, unbound);
+  }
+  expect(overtakes(cluster, 1000)).toBe(false);
+});
+
+test("pending reasons are computed in steps, between which pods can start", () => {
+  const cluster = new FakeKubernetes(aConfig("root.a", "root.b"));
+  cluster.put(...singles("a", 500), ...singles("b", 500, "root.b"));
+  cluster.settle();
+  const steps = [];
+  for (const step of causesInSteps(cluster.shim)) {
+    if (step.length === 0) continue;
+    cluster.addNode(`n${steps.push(step)}`, "gpu=10");
+    cluster.settle();
+  }
+  expect(steps).toHaveLength(2);
+  expect(explainPods(cluster.shim, 0, new Map(steps.flat()))).toHaveLength(980);
 });
