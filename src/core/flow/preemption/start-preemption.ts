@@ -87,7 +87,8 @@ function armSearchTimer({ now, searchAgainAt = 0 }: View, ask: MemberEntry): voi
   const isByAge = partition.consolidatesAlways || queue.settings.preemptsNewer;
   if (!isByAge && searchAgainAt === 0 && refilledAt <= now) return;
   const demand = findGangDemandFor(ask) ?? demandOfAsk(ask);
-  for (const dueAt of [preemptsNewerAt(demand), movesOthersAt(demand), searchAgainAt, refilledAt])
+  const byAge = isByAge ? [preemptsNewerAt(demand), movesOthersAt(demand)] : [];
+  for (const dueAt of [...byAge, searchAgainAt, refilledAt])
     if (dueAt > now && Number.isFinite(dueAt))
       setEarlierTimer(partition, { kind: "search", subject: "", dueAt, sequence: 0 });
 }
