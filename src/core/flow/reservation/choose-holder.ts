@@ -7,7 +7,7 @@ import type { ApplicationEntry, PartitionEntry, QueueEntry } from "../../index/e
 import { findUp } from "../../index/queues/find-up.js";
 import { candidatesOf, gangsUnderRepair } from "../../index/reservations/holder-candidates.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
-import { hasUnusedGuarantee } from "../../ledger/entitlement/guarantees.js";
+import { hasUnusedGuarantee, isGuaranteedAgainst } from "../../ledger/entitlement/guarantees.js";
 import { comparePriority } from "../../ledger/entitlement/priority.js";
 import { findGuaranteeShortage } from "../../ledger/never-preempt.js";
 import { findInfeasibleQuota } from "../../ledger/shortages.js";
@@ -232,8 +232,7 @@ function consider(
   const own = findOwnReservation(demand);
   const isAhead = (entry: ReservationEntry): boolean => entry === own || !yieldsTo(entry, demand);
   const isBehind = !isAged && isBehindHolders(view, app.partition, app.queue, isAhead);
-  // A later and smaller job of the leaf may be within a guarantee, and so outrank the holder.
-  if (isBehind && findUp(app.queue, hasUnusedGuarantee) === undefined) return leafBudget;
+  if (isBehind && !mayOutrankByGuarantee(app)) return leafBudget;
   if (own !== undefined && (own.nodes.size > 0 || own.row.waitsFor !== "nodes")) return 0;
   return scan.oncePerKind(view, demand, () => {
     if (isInfeasible(view, demand) || findGuaranteeShortage(app, demand.asks))
@@ -247,6 +246,15 @@ function consider(
       ? plan
       : undefined;
   });
+}
+
+/** Whether a later and smaller job of a leaf may be within a guarantee, while a holder borrows. */
+function mayOutrankByGuarantee({ queue, partition }: ApplicationEntry): boolean {
+  const borrows = ({ app, demand }: ReservationEntry): boolean =>
+    app.queue !== queue && !isGuaranteedAgainst(demand, queue);
+  return (
+    findUp(queue, hasUnusedGuarantee) !== undefined && partition.root.reservations.some(borrows)
+  );
 }
 
 /** Whether nothing is left to reserve in a leaf: the holders ahead could use every node. */

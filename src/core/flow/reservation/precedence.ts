@@ -12,6 +12,7 @@ import {
   findCovering,
   hasBetterGuarantee,
   isBelowGuarantee,
+  isGuaranteedAgainst,
 } from "../../ledger/entitlement/guarantees.js";
 import { comparePriority, hasHigherPriority } from "../../ledger/entitlement/priority.js";
 import { findPostponement } from "../../ledger/reservations.js";
@@ -72,11 +73,11 @@ export function mayYieldToLeaf(
 ): boolean {
   if (leaf === holder.app.queue || holder.app.partition.gangs.degraded.size > 0) return true;
   if (hasHigherPriority(leaf, holder)) return true;
-  if (total !== undefined)
-    return findCovering(leaf, total) !== undefined || couldReclaimFrom(holder, leaf, total);
-  return (
-    findUp(leaf, isBelowGuarantee) !== undefined || isBehindUnderReclaim(leaf, holder.app.queue)
-  );
+  const guarantor = total ? findCovering(leaf, total) : findUp(leaf, isBelowGuarantee);
+  if (guarantor !== undefined && !isGuaranteedAgainst(holder, leaf)) return true;
+  return total
+    ? couldReclaimFrom(holder, leaf, total)
+    : isBehindUnderReclaim(leaf, holder.app.queue);
 }
 
 /**
