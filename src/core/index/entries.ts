@@ -31,6 +31,7 @@ import type {
   PartitionSettings,
   PartitionTimers,
 } from "./partition-parts.js";
+import type { DuePreemptors } from "./preemption/due-preemptors.js";
 import type { LeafVictims } from "./preemption/leaf-victims.js";
 import type { PreemptionQueue, Preemptor } from "./preemption/preemption-queue.js";
 import type { PreemptorClasses } from "./preemption/preemptor-classes.js";
@@ -340,6 +341,8 @@ export interface PartitionEntry
   /** The preemption queue. */
   readonly preemptionQueue: PreemptionQueue<MemberEntry>;
   readonly preemptorClasses: PreemptorClasses;
+  /** Kept while any preemptor is due. */
+  duePreemptors?: DuePreemptors | undefined;
   readonly waiting: WaitingAsks<MemberEntry, ApplicationEntry>;
   readonly equalDemands: EqualDemandGroups;
   readonly reservations: Reservations;

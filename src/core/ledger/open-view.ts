@@ -25,7 +25,7 @@ export function openView(
   const index = openIndex(state, host, shortcuts);
   for (const partition of index.partitions) {
     partition.sites = partition.sites?.forNextCall() ?? null;
-    partition.preemptionQueue.changes = null;
+    partition.duePreemptors?.dropIfUnused();
     // Node filters may give different results in this call.
     requeueFiltered(partition);
     partition.waiting.notify("call-started");

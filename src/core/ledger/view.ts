@@ -18,7 +18,6 @@ import type {
   QueueEntry,
 } from "../index/entries.js";
 import type { NodeSet } from "../index/nodes/node-set.js";
-import type { DuePreemptors } from "../index/preemption/due-preemptors.js";
 import { noteVictimChange } from "../index/preemption/victim-list.js";
 import type { Index } from "../index/state-index.js";
 import type { BlockTracker } from "../index/waiting/block-tracker.js";
@@ -53,8 +52,6 @@ export interface View {
   eligibleNodes?: Map<Demand | MemberEntry | string, NodeSet<NodeEntry>>;
   /** For those sets of `eligibleNodes` that depend on affinity, the starts that outdate them. */
   eligibleUntil?: Map<NodeSet<NodeEntry>, RequeueHint>;
-  /** Of the partition that last looked for victims in this call. */
-  duePreemptors?: DuePreemptors | undefined;
   /** What the searches for victims share while they fail one after the other. */
   shared?: SharedSearches | undefined;
   /** A node filter of this call had `assign`. */

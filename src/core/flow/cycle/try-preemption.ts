@@ -31,8 +31,7 @@ export function tryPreemption(
   const { shortcuts } = view;
   preemptionQueue.recordChange(view.now);
   if (!preemptionQueue.hasDue(view.now)) return undefined;
-  if (view.duePreemptors?.partition !== partition)
-    view.duePreemptors = new DuePreemptors(partition, view.now);
+  partition.duePreemptors ??= new DuePreemptors(partition);
   const failed: MemberEntry[] = [];
   let retriesUnprompted = false;
   let freesNode = false;
@@ -42,7 +41,7 @@ export function tryPreemption(
     failures: new Map(),
     subgangs: new Map(),
   };
-  const due = view.duePreemptors.inOrder();
+  const due = partition.duePreemptors.inOrder(view.now);
   for (const ask of next === undefined ? due : threatsTo(next, due)) {
     const { searchAgainAt } = view;
     view.shared = shortcuts.sharedSearches && !hasCapacitySetAside(ask.app) ? shared : undefined;

@@ -66,6 +66,7 @@ const byArrival = ascending<AskedMember>(({ arrival }) => arrival);
 /** A partition's nodes as passed to host callbacks in one call. */
 export class PartitionSites implements Sites {
   readonly changed: Site[] = [];
+  isSeen = false;
 
   constructor(
     readonly partitionName: string,
@@ -73,7 +74,9 @@ export class PartitionSites implements Sites {
     readonly changedBefore?: readonly Site[],
   ) {}
 
+  /** One that no host has seen stays in use, so that a call without filters loses no changes. */
   forNextCall(): PartitionSites {
+    if (!this.isSeen && this.changed.length <= this.nodes.size) return this;
     return new PartitionSites(this.partitionName, this.nodes, this.changed);
   }
 
@@ -96,6 +99,7 @@ export function askedMember(member: HostMember): AskedMember {
 /** A partition's nodes for host callbacks, cached for this call. */
 export function sitesOf(partition: HostPartition): Sites {
   partition.sites ??= new PartitionSites(partition.name, partition.nodes);
+  partition.sites.isSeen = true;
   return partition.sites;
 }
 

@@ -13,29 +13,37 @@ interface Listed {
   readonly rank: ApplicationRank;
 }
 
-/** The preemptors that may search during one cycle, kept in order from step to step. */
+/** The preemptors that may search now, kept in order between steps and calls. */
 export class DuePreemptors {
   private readonly byLeaf = new Map<QueueEntry, OrderedList<Listed>>();
   private readonly bySet = new Map<PreemptorSet<MemberEntry>, Listed>();
   private readonly setsOf = new Map<ApplicationEntry, Set<PreemptorSet<MemberEntry>>>();
   private changedAt: Millis | null = null;
+  private listedAt: Millis = Number.NEGATIVE_INFINITY;
 
-  constructor(
-    readonly partition: PartitionEntry,
-    private readonly now: Millis,
-  ) {}
+  constructor(private readonly partition: PartitionEntry) {}
+
+  /** Stops collecting changes once sorting afresh is no dearer than following them. */
+  dropIfUnused(): void {
+    const { partition } = this;
+    const { changes } = partition.preemptionQueue;
+    if (changes !== null && changes.sets.size + changes.reranked.size < this.bySet.size) return;
+    partition.preemptionQueue.changes = null;
+    partition.duePreemptors = undefined;
+  }
 
   /** The asks in the scheduling order of their queues and applications. Source: C-16. */
-  inOrder(): Iterable<MemberEntry> {
+  inOrder(now: Millis): Iterable<MemberEntry> {
     const { preemptionQueue: queue, root } = this.partition;
     const { sets, reranked } = queue.takeChanges();
     for (const app of reranked) for (const set of this.setsOf.get(app) ?? []) sets.add(set);
-    if (this.changedAt !== queue.changedAt) {
-      this.changedAt = queue.changedAt;
-      for (const { preemptorSet } of queue.due(this.now)) if (preemptorSet) sets.add(preemptorSet);
+    if (this.changedAt !== queue.changedAt || this.listedAt !== now) {
+      for (const { preemptorSet: set } of queue.due(now, this.listedAt))
+        if (set !== null && !this.bySet.has(set)) sets.add(set);
+      [this.changedAt, this.listedAt] = [queue.changedAt, now];
     }
     for (const set of sets) this.remove(set);
-    for (const set of sets) if (queue.isDue(set, this.now)) this.add(set);
+    for (const set of sets) if (queue.isDue(set, now)) this.add(set);
     return this.below(root, [...this.byLeaf.keys()]);
   }
 
@@ -73,6 +81,8 @@ export class DuePreemptors {
     list?.remove(listed);
     if (list?.size === 0) this.byLeaf.delete(queue);
     this.bySet.delete(set);
+    const sets = this.setsOf.get(set.app);
+    if (sets?.delete(set) && sets.size === 0) this.setsOf.delete(set.app);
   }
 }
 

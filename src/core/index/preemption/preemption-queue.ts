@@ -85,16 +85,17 @@ export class PreemptionQueue<M extends Preemptor<M>> {
   retriedAt: Millis;
   /** Whether nodes or allocations changed since the last `recordChange`. */
   hasChanged = false;
-  /** Collected from `takeChanges` until the next call of the core. */
+  /** Collected from `takeChanges` on, while `DuePreemptors` reads them. */
   changes: Changes<M> | null = null;
   /** The asks that wait for their victims, the oldest claim first. */
   readonly nominees = new OrderedList<M>(
     (a, b) => (a.claim?.madeAt ?? 0) - (b.claim?.madeAt ?? 0) || a.shape.arrival - b.shape.arrival,
   );
   private readonly byKey = new Map<string, PreemptorSet<M>>();
-  private readonly fresh = new OrderedList<PreemptorSet<M>>(
-    (a, b) => a.entitledAt - b.entitledAt || a.arrival - b.arrival,
-  );
+  private readonly fresh = new OrderedList<
+    PreemptorSet<M>,
+    Record<"entitledAt" | "arrival", number>
+  >((a, b) => a.entitledAt - b.entitledAt || a.arrival - b.arrival);
   private readonly stalled = new OrderedList<PreemptorSet<M>>(bySearchTime);
   private readonly awaitingRound = new OrderedList<PreemptorSet<M>>(bySearchTime);
 
@@ -173,10 +174,10 @@ export class PreemptionQueue<M extends Preemptor<M>> {
     else this.change(ask.preemptorSet, set);
   }
 
-  /** The preemptors that may search now, longest due first. */
-  due(now: Millis): readonly M[] {
+  /** The preemptors that may search now, without the first searches that were due by `after`. */
+  due(now: Millis, after: Millis = Number.NEGATIVE_INFINITY): readonly M[] {
     const due: M[] = [];
-    for (const searches of [this.firstSearches(), this.retries()]) {
+    for (const searches of [this.firstSearches(after), this.retries()]) {
       for (const { at, ask } of searches) {
         if (at > now) break;
         due.push(ask);
@@ -211,7 +212,7 @@ export class PreemptionQueue<M extends Preemptor<M>> {
   nextAfter(now: Millis): Millis {
     let next = this.roundAt > now ? this.roundAt : Number.POSITIVE_INFINITY;
     if (this.fresh.size + this.stalled.size === 0) return next;
-    for (const searches of [this.firstSearches(), this.retries()]) {
+    for (const searches of [this.firstSearches(now), this.retries()]) {
       for (const { at } of searches) {
         if (at > now) next = Math.min(next, at);
         if (at > now) break;
@@ -220,9 +221,12 @@ export class PreemptionQueue<M extends Preemptor<M>> {
     return next;
   }
 
-  /** Preemptors that have not searched yet. */
-  private *firstSearches(): Generator<DueSearch<M>> {
-    for (const { first, entitledAt } of this.fresh)
+  /** Preemptors that have not searched yet, and may do so only after a time. */
+  private *firstSearches(after: Millis): Generator<DueSearch<M>> {
+    for (const { first, entitledAt } of this.fresh.from({
+      entitledAt: after,
+      arrival: Number.MAX_VALUE,
+    }))
       if (first !== undefined) yield { at: entitledAt, ask: first };
   }
 

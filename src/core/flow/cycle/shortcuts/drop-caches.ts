@@ -15,6 +15,6 @@ export function dropCaches(view: View, partition: PartitionEntry): void {
   }
   if (!shortcuts.eligibleNodes) view.eligibleNodes?.clear();
   if (!shortcuts.keptForecasts) reservations.forecasts.clear();
-  if (!shortcuts.duePreemptors) view.duePreemptors = undefined;
+  if (!shortcuts.duePreemptors) partition.duePreemptors = undefined;
   if (!shortcuts.victimLists) for (const queue of queues.values()) queue.victims = null;
 }
