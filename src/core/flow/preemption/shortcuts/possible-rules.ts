@@ -11,12 +11,13 @@ import type { Divisions } from "../../../ledger/entitlement/siblings.js";
 import { releaseForecastOf } from "../../../ledger/release-forecast.js";
 import type { View } from "../../../ledger/view.js";
 import { findPreemptingDemand } from "../preempting-demand.js";
+import { fitsInSum } from "../units/consolidation.js";
 import { victimRulesFor } from "../units/victim-rules.js";
 
 /** False if `listAttempts` would be empty, which is much cheaper to see for many asks at once. */
 export function mayHaveRule(ask: MemberEntry, divisions: Divisions): boolean {
   const { app, shape } = ask;
-  if (shape.requiredNode !== null || !usesGangPreemption(app) || mayHaveOtherRule(app)) return true;
+  if (shape.requiredNode !== null || !usesGangPreemption(app) || mayHaveOtherRule(ask)) return true;
   if (!app.gangState?.tree && !mayLeafReclaim(app.queue, divisions)) return false;
   const demand = findPreemptingDemand(ask);
   if (demand === undefined) return false;
@@ -34,7 +35,7 @@ export function mayHaveRule(ask: MemberEntry, divisions: Divisions): boolean {
 export function hasNothingToTake(view: View, ask: MemberEntry, divisions: Divisions): boolean {
   const { partition, queue } = ask.app;
   const demand = findPreemptingDemand(ask);
-  if (demand === undefined || mayHaveOtherRule(ask.app) || findGuarantor(demand)) return false;
+  if (demand === undefined || mayHaveOtherRule(ask) || findGuarantor(demand)) return false;
   // Only a failed search arms the timer for the budget.
   if (budgetRefilledAt(queue) > view.now) return false;
   if (victimRulesFor(view, demand, undefined, divisions)?.leaves.size) return false;
@@ -55,12 +56,12 @@ export function lacksSlotsAfterReleases(view: View, demand: Demand): boolean {
   });
 }
 
-/** Whether an application may preempt although its queues now use more than their share. */
-function mayHaveOtherRule(app: ApplicationEntry): boolean {
-  const { partition, queue } = app;
-  return (
-    partition.consolidatesAlways || queue.settings.preemptsWithinQueue || hasCapacitySetAside(app)
-  );
+/** Whether an ask may preempt although its queues now use more than their share. */
+function mayHaveOtherRule(ask: MemberEntry): boolean {
+  const { app } = ask;
+  if (app.queue.settings.preemptsWithinQueue || hasCapacitySetAside(app)) return true;
+  const demand = app.partition.consolidatesAlways ? findPreemptingDemand(ask) : undefined;
+  return demand !== undefined && (hasAlternatives(demand) || fitsInSum(demand));
 }
 
 /** Most of a backlog is in queues that have more than their share, whatever the demand. */

@@ -85,7 +85,7 @@ function listReclaimable({ now }: View, { app }: Demand, { leaves }: VictimRules
 }
 
 /** Moves free nothing in sum. Counts the preemptions in progress, and `evicted`, as complete. */
-function fitsInSum({ app, total }: Demand, evicted: readonly MemberEntry[] = []): boolean {
+export function fitsInSum({ app, total }: Demand, evicted: readonly MemberEntry[] = []): boolean {
   return queuesUp(app.queue).every((queue) =>
     total.types.every((type) => {
       const capacity = maximumAt(queue, type) + overcommitAt(queue, type);
