@@ -71,6 +71,11 @@ export function nodeFilterOf(
   };
 }
 
+/** False if a filter refuses a node whatever is evicted there. */
+export function mayEverAccept({ ignoresMembers, refuse }: NodeFilter, node: NodeEntry): boolean {
+  return !ignoresMembers || refuse(node) === undefined;
+}
+
 /** Whether the host filters or scores nodes. */
 export function hasHostFilter({ host }: View): boolean {
   return host.predicate !== undefined || host.conditionsOf !== undefined;

@@ -6,7 +6,7 @@ import { DomainOf, keysDownTo } from "../../../index/nodes/domain.js";
 import { isOpen } from "../../../index/nodes/node-index.js";
 import { holdsWhenEmpty, slotsOn } from "../../../index/nodes/node-pool.js";
 import type { Sum } from "../../../model/resources/amounts.js";
-import { nodeFilterOf } from "../../member/node-filter.js";
+import { mayEverAccept, nodeFilterOf } from "../../member/node-filter.js";
 import { affinityDomains } from "../../planner/affinity-domains.js";
 import { allowedDomains, type Cohort, cohortOf } from "../../planner/cohort.js";
 import { Packing, type Placement, type Shape } from "../../planner/packing.js";
@@ -218,7 +218,10 @@ function clearShape(
         only || victims.rules.minimizesCount
           ? Number.POSITIVE_INFINITY
           : comparedNodes + asks.length,
-        (each) => estimateOffer(victims, each, first.size),
+        (each) =>
+          mayEverAccept(packing.filterFor(first), each)
+            ? estimateOffer(victims, each, first.size)
+            : undefined,
       );
       const offer = findViableOffer(victims, packing, offers, ask, rejected);
       if (offer === undefined) return false;

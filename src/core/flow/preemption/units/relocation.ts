@@ -2,6 +2,7 @@ import { groupBy } from "../../../base/group-by.js";
 import { descending } from "../../../base/order.js";
 import type { Demand } from "../../../index/asks/demand.js";
 import { demandOfGang } from "../../../index/asks/demand.js";
+import type { MemberEntry } from "../../../index/entries.js";
 import type { PlannedHold } from "../../../ledger/held-places.js";
 import type { View } from "../../../ledger/view.js";
 import { defaultGracePeriodMs } from "../../../model/application/gang.js";
@@ -9,6 +10,7 @@ import { releaseDeadlineOf } from "../../../model/application/termination-grace.
 import { graceCapOf } from "../../../model/queue/safeguards.js";
 import { shareOf } from "../../../policy/node-order/packing.js";
 import { holdUntil } from "../../member/expected-members.js";
+import { mayEverAccept, type NodeFilter, nodeFilterOf } from "../../member/node-filter.js";
 import { expectedAsk } from "../../planner/assumed-members.js";
 import type { Placement } from "../../planner/packing.js";
 import { isPlan, planPlacement } from "../../planner/plan.js";
@@ -67,13 +69,16 @@ export function holdForMove(
   };
 }
 
-/** False for a moved unit with a member for which no other node has enough free. */
-export function mayFitElsewhere(unit: VictimUnit): boolean {
-  const { nodeIndex } = unit.app.partition;
-  return (
-    !isMoved(unit) ||
-    unit.members.every(
-      ({ size, node }) => nodeIndex.firstFit(size, (other) => other !== node) !== undefined,
-    )
-  );
+/** A test that fails for a moved unit with a member that no other node could take. */
+export function mayFitElsewhere(view: View): (unit: VictimUnit) => boolean {
+  const hasOtherNode = (member: MemberEntry): boolean => {
+    let filter: NodeFilter | undefined;
+    const other = member.app.partition.nodeIndex.firstFit(member.size, (node) => {
+      if (node === member.node) return false;
+      filter ??= nodeFilterOf(view, expectedAsk(member));
+      return mayEverAccept(filter, node);
+    });
+    return other !== undefined;
+  };
+  return (unit) => !isMoved(unit) || unit.members.every(hasOtherNode);
 }

@@ -147,7 +147,7 @@ export class VictimSearch {
     victims.isAnyProtected = isAnyProtected;
     const clear = (): boolean => this.transaction.attempt(() => this.clearNodes());
     return (
-      (victims.rules.moves !== undefined && victims.only(mayFitElsewhere, clear)) ||
+      (victims.rules.moves !== undefined && victims.only(mayFitElsewhere(victims.view), clear)) ||
       (victims.rules.moves !== "only" && clear()) ||
       this.transaction.attempt(
         () => this.evictAll() || (victims.rules.fairShares?.isNested === true && this.clearNodes()),
