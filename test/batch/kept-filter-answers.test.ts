@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { constraintsHost, joinHosts, podsInTags } from "../../src/constraints/index.js";
-import { Cluster, hour, nodesOf, selecting } from "./cluster.js";
+import { affinity, Cluster, hour, nodesOf, range, selecting } from "./cluster.js";
 
 /** A job waits on 70 full nodes, of which the host allows one. */
 function waitingWith(host) {
@@ -57,4 +57,36 @@ test("while its cache key stays, a filter is not asked about every node again", 
   asked.clear();
   cluster.send([]);
   expect([...asked]).toEqual(cluster.partition.reservations[0].nodes);
+});
+
+/** In each queue, a task and a gang with a launcher wait for the pool x beside idle nodes. */
+function backlogIn(queueCount) {
+  const book = { ...podsInTags(), machine: { labels: {} }, nodeOf: () => book.machine, asked: 0 };
+  const inner = constraintsHost(book);
+  const conditionsOf = (...call) => ++book.asked && inner.conditionsOf(...call);
+  const queues = Object.fromEntries(range(queueCount).map((i) => [`q${i}`, {}]));
+  const cluster = new Cluster(nodesOf(4 * queueCount, 8), queues, { host: { conditionsOf } });
+  for (const i of range(queueCount)) {
+    cluster.tasks(`task${i}`, `q${i}`, 1, 8, { tags: selecting({ pool: "x" }) });
+    const tags = affinity("podAntiAffinity", `gang${i}`, "kubernetes.io/hostname", { pool: "x" });
+    cluster.gang(`gang${i}`, `q${i}`, [
+      [2, 8, tags],
+      [1, 1],
+    ]);
+  }
+  return { cluster, book };
+}
+
+test.each([2, 20])("a call asks once about the equal filters of %i queues", (queueCount) => {
+  const { cluster, book } = backlogIn(queueCount);
+  book.asked = 0;
+  cluster.send([]);
+  expect(book.asked).toBe(2);
+});
+
+test("jobs that wait together all start when the host accepts more nodes", () => {
+  const { cluster, book } = backlogIn(3);
+  book.machine = open;
+  cluster.send([]);
+  expect([...cluster.jobs.keys()].map((id) => cluster.running(id))).toEqual([1, 3, 1, 3, 1, 3]);
 });

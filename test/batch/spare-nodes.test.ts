@@ -19,3 +19,19 @@ test.each([
     expect(cluster.running("holder")).toBe(1);
   },
 );
+
+test("a job takes the node of a holder's launcher although it prefers that of its worker", () => {
+  const [gpuNode, cpuNode] = [{ size: { gpu: 8, vcore: 8 } }, { size: { vcore: 8 } }];
+  const cluster = new Cluster([gpuNode, cpuNode, cpuNode]);
+  for (const [i, size] of [{ gpu: 8, vcore: 6 }, { vcore: 2 }, { vcore: 8 }].entries())
+    cluster.tasks(`running${i}`, "a", 1, size, { on: [i + 1], limit: hour, runs: hour });
+  cluster.gang("holder", "a", [
+    [1, gpuNode.size],
+    [1, cpuNode.size],
+  ]);
+  expect(cluster.partition.reservations).toMatchObject([{ nodes: ["n1", "n2"] }]);
+  cluster.tasks("long", "a", 1, { vcore: 2 }, { limit: 9 * hour });
+  expect(cluster.nodesOf("long")).toEqual(["n2"]);
+  cluster.wait(hour);
+  expect(cluster.running("holder")).toBe(2);
+});
