@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { podTags } from "../../src/constraints/index.js";
 import { advance, obstacles } from "../../src/index.js";
 import { hour, minute, nodesOf, owner, racks, range, second } from "./cluster.js";
-import { configOf, fairShare, SharedCluster } from "./shared-cluster.js";
+import { configOf, consolidation, fairShare, SharedCluster } from "./shared-cluster.js";
 
 const protectedForAnHour = { "preemption.minruntime": "1h" };
 const inRack = (rack) => podTags({ constraints: { nodeSelector: { rack } } });
@@ -88,4 +88,27 @@ test("Q-105 a reload that grants a guarantee lets a backlog preempt", () => {
   ]);
   cluster.wait(5 * second);
   expect(started(cluster)).toHaveLength(5);
+});
+
+test("C-154 many kinds of job search for moves once in five minutes, after a change", () => {
+  const size = (gpu, memory) => ({ gpu, memory });
+  const rack = (name, count, gpu) => nodesOf(count, size(gpu, 99), { rack: name });
+  const options = { root: consolidation("always"), constraints: true };
+  const cluster = new SharedCluster(
+    [...rack("used", 1, 8), ...rack("idle", 1, 8)],
+    undefined,
+    options,
+  );
+  const tags = inRack("used");
+  cluster.tasks("small", "a", 1, 1, { tags });
+  for (const i of range(12)) cluster.tasks(`j${i}`, "a", 1, size(8, i + 1), { tags });
+  cluster.wait(11 * minute);
+  cluster.addNodes(rack("idle", 1, 1));
+  expect(cluster.wakeAt).toBe(11 * minute + 15 * second);
+  cluster.wait(5 * minute);
+  expect(cluster.wakeAt).toBeGreaterThan(30 * minute);
+  cluster.addNodes(rack("used", 1, 1));
+  cluster.wait(5 * minute);
+  expect(cluster.rules).toEqual(["consolidation"]);
+  expect(cluster.waitOf("j0")).toBe(20 * minute + 5 * second);
 });

@@ -68,7 +68,7 @@ export function applyDecision(view: View, decision: Decision): void {
       postponeSearch(view, decision.asks, decision.retriesUnprompted);
       return;
     case "retrySearches":
-      return retrySearches(view, decision.partition, decision.asks);
+      return retrySearches(view, decision.partition, decision.round);
     case "backOff":
       decision.app.partition.waiting.setBackoff(
         decision.app,

@@ -10,6 +10,7 @@ import type { Replacement } from "../member/replacement.js";
 import type { Placement } from "../planner/packing.js";
 import type { Eviction } from "../preemption/eviction.js";
 import type { Expired } from "../preemption/units/degraded-gangs.js";
+import type { Round } from "../preemption/units/retries.js";
 import type { Nomination } from "../preemption/units/victim-search.js";
 import type { ReservationPlan } from "../reservation/plan-reservation.js";
 
@@ -52,7 +53,7 @@ export type Decision =
   /** A round of retries, with the preemptors that search again. */
   | {
       readonly kind: "retrySearches";
-      readonly asks: readonly MemberEntry[];
+      readonly round: Round;
       readonly partition: PartitionEntry;
     }
   /** Too many asks of an application found no node. */

@@ -11,6 +11,7 @@ import { nodeFilterOf } from "../member/node-filter.js";
 import { preempt } from "../member/request-release.js";
 import type { Eviction } from "./eviction.js";
 import { planRequiredNodeEviction } from "./strategy.js";
+import type { Round } from "./units/retries.js";
 
 /** Preempts the victims and nominates the node for the preemptor. Source: C-184, C-196. */
 export function startPreemption(view: View, { ask, node, victims }: Eviction): void {
@@ -57,8 +58,10 @@ export function postponeSearch(
 export function retrySearches(
   { now }: View,
   partition: PartitionEntry,
-  asks: readonly MemberEntry[],
+  { asks, resumesAt: dueAt }: Round,
 ): void {
+  if (dueAt !== undefined)
+    setEarlierTimer(partition, { kind: "search", subject: "", dueAt, sequence: 0 });
   partition.preemptionQueue.retriedAt = now;
   partition.isDirty = true;
   makeDue(asks);

@@ -14,10 +14,15 @@ import { findPreemptingDemand } from "../preempting-demand.js";
 import { fitsInSum } from "../units/consolidation.js";
 import { victimRulesFor } from "../units/victim-rules.js";
 
-/** False if `listAttempts` would be empty, which is much cheaper to see for many asks at once. */
-export function mayHaveRule(ask: MemberEntry, divisions: Divisions): boolean {
+/**
+ * False if `listAttempts` would be empty, which is much cheaper to see for many asks at once.
+ *
+ * @param withMoves  false leaves out the moves for a job outside its guarantee
+ */
+export function mayHaveRule(ask: MemberEntry, divisions: Divisions, withMoves = true): boolean {
   const { app, shape } = ask;
-  if (shape.requiredNode !== null || !usesGangPreemption(app) || mayHaveOtherRule(ask)) return true;
+  if (shape.requiredNode !== null || !usesGangPreemption(app) || mayHaveOtherRule(ask, withMoves))
+    return true;
   if (!app.gangState?.tree && !mayLeafReclaim(app.queue, divisions)) return false;
   const demand = findPreemptingDemand(ask);
   if (demand === undefined) return false;
@@ -57,10 +62,11 @@ export function lacksSlotsAfterReleases(view: View, demand: Demand): boolean {
 }
 
 /** Whether an ask may preempt although its queues now use more than their share. */
-function mayHaveOtherRule(ask: MemberEntry): boolean {
+function mayHaveOtherRule(ask: MemberEntry, withMoves = true): boolean {
   const { app } = ask;
   if (app.queue.settings.preemptsWithinQueue || hasCapacitySetAside(app)) return true;
-  const demand = app.partition.consolidatesAlways ? findPreemptingDemand(ask) : undefined;
+  const demand =
+    withMoves && app.partition.consolidatesAlways ? findPreemptingDemand(ask) : undefined;
   return demand !== undefined && (hasAlternatives(demand) || fitsInSum(demand));
 }
 

@@ -4,7 +4,7 @@
 import type { Millis } from "../../../base/time.js";
 import type { Demand } from "../../../index/asks/demand.js";
 import type { MemberEntry, PartitionEntry } from "../../../index/entries.js";
-import type { Classified } from "../../../index/preemption/preemptor-classes.js";
+import type { Classified, PreemptorClass } from "../../../index/preemption/preemptor-classes.js";
 import { mayContend } from "../../../ledger/entitlement/contention.js";
 import { Divisions } from "../../../ledger/entitlement/siblings.js";
 import type { View } from "../../../ledger/view.js";
@@ -13,18 +13,51 @@ import { blockingReservations } from "../../reservation/backfill.js";
 import { findPreemptingDemand } from "../preempting-demand.js";
 import { hasCapacitySetAside, hasNothingToTake, mayHaveRule } from "../shortcuts/possible-rules.js";
 import { dependsOnAge, kindOf } from "./plan-nomination.js";
-import { maxComparedAsks, maxComparedJobs } from "./tuning.js";
+import { maxComparedAsks, maxComparedJobs, maxMoveRetries, moveRetryPeriodMs } from "./tuning.js";
 
-/** The preemptors with which a round begins, in order of arrival. Source: C-154. */
-export function listRetries(view: View, partition: PartitionEntry): MemberEntry[] {
+/** The preemptors with which a round begins, in order of arrival. */
+export interface Round {
+  readonly asks: readonly MemberEntry[];
+  /** When those are due that it has deferred. */
+  readonly resumesAt?: Millis;
+}
+
+/**
+ * Idle nodes that few jobs can use let every waiting job hope for moves, and each search then reads
+ * the whole cluster in vain. So where many classes have no other right, each is retried only once
+ * in a period. Source: C-154.
+ */
+export function planRound(view: View, partition: PartitionEntry): Round {
   const divisions = new Divisions();
-  const asks = [...partition.preemptorClasses.all()].flatMap((sets) => {
-    const first = sets.first?.ask;
+  const classes = [...partition.preemptorClasses.all()].filter(({ first, size }) => {
     // One that has used up its turns has fewer rights than the others.
-    if (first !== undefined && mayContend(first.app)) {
-      if (!mayHaveRule(first, divisions)) return [];
-      if (sets.size > 1 && hasNothingToTake(view, first, divisions)) return [];
-    }
+    if (first === undefined || !mayContend(first.ask.app)) return true;
+    if (!mayHaveRule(first.ask, divisions)) return false;
+    return size === 1 || !hasNothingToTake(view, first.ask, divisions);
+  });
+  const periodStart = view.now - (view.now % moveRetryPeriodMs);
+  // The timer of deferred searches counts as a change, and must not lead to another timer.
+  const mayDefer =
+    partition.consolidatesAlways && partition.preemptionQueue.changedAt > periodStart;
+  const repeatsMoves = ({ first }: PreemptorClass): boolean =>
+    mayDefer &&
+    first !== undefined &&
+    (first.ask.soughtAt ?? 0) >= periodStart &&
+    mayContend(first.ask.app) &&
+    !mayHaveRule(first.ask, divisions, false);
+  const others = classes.filter((sets) => !repeatsMoves(sets));
+  return classes.length - others.length > maxMoveRetries
+    ? { asks: listRetries(view, others, divisions), resumesAt: periodStart + moveRetryPeriodMs }
+    : { asks: listRetries(view, classes, divisions) };
+}
+
+function listRetries(
+  view: View,
+  classes: readonly PreemptorClass[],
+  divisions: Divisions,
+): MemberEntry[] {
+  const asks = classes.flatMap((sets) => {
+    const first = sets.first?.ask;
     return groupByFilter(view, sets)
       .flatMap((same) => dropRepeated(view, same))
       .filter((ask) => (ask === first && mayContend(ask.app)) || mayHaveRule(ask, divisions));

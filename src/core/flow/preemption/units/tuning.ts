@@ -42,6 +42,10 @@ export const maxComparedAsks = 256;
 /** Of jobs with equal demands and node filters, so many are compared by age and run time. */
 export const maxComparedJobs = 8;
 
+/** If more classes than this can only hope for moves, each is retried once in the period. */
+export const maxMoveRetries = 8;
+export const moveRetryPeriodMs = 300_000;
+
 /** How many different node filters of a preemptor set are tried. */
 export const maxFilters = 8;
 
