@@ -12,6 +12,7 @@ import { eligibleNodes } from "../../planner/feasibility.js";
 import { mayHold } from "../../planner/place-cohort.js";
 import { dependsOnNeighbours, findShortBound } from "../../planner/plan.js";
 import { areStillRefused, findRefusals } from "../shortcuts/filter-bound.js";
+import { exceedsShares } from "../shortcuts/share-bound.js";
 import {
   maxCountedCandidates,
   maxExhaustiveCandidates,
@@ -99,7 +100,15 @@ export function isHopeless(victims: VictimSet, demand: Demand): boolean {
   if (victims.rules.fairShares?.isNested) return false;
   if (victims.transaction.partition.allocationCount > maxSmallCluster) return false;
   const members = listFew(victims, maxCountedCandidates);
-  return members !== undefined && findUseful(victims, demand, members) === undefined;
+  if (members === undefined) return false;
+  const all = [...new Set(members.flatMap(withGang))];
+  if (victims.view.shortcuts.shareBound && exceedsShares(victims, demand, all)) return true;
+  return findUseful(victims, demand, members) === undefined;
+}
+
+function withGang(member: MemberEntry): MemberEntry[] {
+  const { gangState, members } = member.app;
+  return gangState?.hasVictimUnits ? [member, ...[...members.values()].filter(isLive)] : [member];
 }
 
 function listFew(victims: VictimSet, limit: number): MemberEntry[] | undefined {
@@ -159,10 +168,6 @@ function findUseful(
   const { partition, nodes } = transaction;
   const eligible = isByCapacity(victims, demand) ? eligibleNodes(view, demand) : undefined;
   const lacksQuota = findFull(demand.app.scopes, demand.total)?.scope.isCluster === false;
-  const withGang = (member: MemberEntry): MemberEntry[] =>
-    member.app.gangState?.hasVictimUnits
-      ? [member, ...[...member.app.members.values()].filter(isLive)]
-      : [member];
   const evictable = members.filter((member) => victims.unitOf(member) !== undefined);
   if (victims.rules.moves && isShortInSum(victims, demand, evictable)) return undefined;
   const checkpoint = transaction.checkpoint();
