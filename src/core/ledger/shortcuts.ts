@@ -31,6 +31,8 @@ export const allShortcuts = Object.freeze({
   failedPackings: true,
   /** Eligible nodes are kept until a start may change them. Repeats the host's requeue hints. */
   eligibleNodes: true,
+  /** A new node does not change which other nodes could hold a size. Repeats `nodesHolding`. */
+  nodesBySize: true,
 
   /** No holder is searched for without limits or starving jobs. Repeats `mayReserveYet`. */
   mayAnyReserve: true,
@@ -46,6 +48,8 @@ export const allShortcuts = Object.freeze({
   keptForecasts: true,
   /** A renewal first looks no later than its old start time. Repeats `CountForecast.findBest`. */
   renewalBound: true,
+  /** A forecast backtracks last, and only over the nodes that it freed. Repeats `confirm`. */
+  narrowConfirmation: true,
   /** Counting rules out most backfill. Repeats `planPlacement` under a limit per node. */
   shortWithin: true,
 
