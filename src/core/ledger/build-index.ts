@@ -297,8 +297,9 @@ function buildClaim(ask: MemberEntry, row: Claim): ClaimEntry {
 /** Links claims with their awaited releases, in request order. */
 function linkClaims({ applications }: PartitionEntry, row: Application): void {
   for (const { key, claim: claimed } of row.asks.rows()) {
+    if (claimed === null) continue;
     const claim = applications.get(row.id)?.members.get(key)?.claim;
-    for (const { applicationID, allocationKey } of claimed?.releases ?? []) {
+    for (const { applicationID, allocationKey } of claimed.releases) {
       const member = applications.get(applicationID)?.members.get(allocationKey);
       const victim = must(member, "a release of a claim names a member");
       victim.releasedFor = must(claim ?? undefined, "an ask that is built has its claim");

@@ -6,7 +6,7 @@ import { life } from "./invariants/life.js";
 import { nodeTotals } from "./invariants/node-totals.js";
 import { numbersAreUnique } from "./invariants/numbers.js";
 import { queueTotals } from "./invariants/queue-totals.js";
-import type { Rule } from "./invariants/rule.js";
+import { type Rule, withLists } from "./invariants/rule.js";
 import { timers } from "./invariants/timers.js";
 import { usageTotals } from "./invariants/usage-totals.js";
 import { defaultPartition } from "./partition/partition.js";
@@ -32,7 +32,7 @@ const rules: readonly Rule[] = [
  */
 export function checkInvariants(state: SchedulerState): readonly string[] {
   const found = [...numbersAreUnique(state)];
-  for (const partition of state.partitions) {
+  for (const partition of state.partitions.map(withLists)) {
     const where = partition.name === defaultPartition ? "" : ` in partition ${partition.name}`;
     for (const rule of rules) {
       for (const violation of rule(partition, state.profile)) found.push(`${violation}${where}`);

@@ -1,4 +1,4 @@
-import type * as z from "zod";
+import * as z from "zod";
 import { clip, type Issue, issuesOf } from "../issue.js";
 import { isPlainObject } from "../plain-object.js";
 import * as ofApplications from "./application-rows.js";
@@ -54,8 +54,10 @@ function reader<Row>(
   schema: z.ZodType<Row, unknown>,
   take: (row: Row, rebuild: StateRebuild) => Conflict | undefined,
 ): Reader {
+  let compiled: typeof schema | undefined;
   return (value, rebuild, kind) => {
-    const parsed = schema.safeParse(value);
+    compiled ??= z.compile(schema);
+    const parsed = compiled.safeParse(value);
     if (!parsed.success) return issuesOf(parsed.error, kind);
     const conflict = take(parsed.data, rebuild);
     return conflict === undefined ? [] : [issueOf(conflict, kind)];

@@ -127,10 +127,18 @@ export interface FinishedApplication {
 
 /** Extracts the lifecycle fields of an application. */
 export function lifeOf(app: Application): ApplicationLife {
-  const { id, submission, wholeGang, placeholdersPlaced, gang, held, contention, ...rest } = app;
-  const { pending, allocated, allocatedPlaceholder, postponement, ...others } = rest;
-  const { taskGroups, asks, allocations, ...life } = others;
-  return life;
+  return {
+    state: app.state,
+    group: app.group,
+    counted: app.counted,
+    submittedAt: app.submittedAt,
+    started: app.started,
+    impatientSince: app.impatientSince,
+    timedOut: app.timedOut,
+    doomed: app.doomed,
+    announced: app.announced,
+    pausedUntil: app.pausedUntil,
+  };
 }
 
 /** How often an application has preempted and been evicted in turns, and when it last did. */

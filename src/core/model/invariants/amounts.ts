@@ -1,14 +1,13 @@
-import type { Partition } from "../partition/partition.js";
 import { areExact, hasNegative, type Resources, renderResources } from "../resources/resources.js";
-import type { Rule } from "./rule.js";
+import type { Checked, Rule } from "./rule.js";
 
 /** I-26: nothing that is stored is below zero. */
-function* nothingIsNegative(partition: Partition): Iterable<string> {
+function* nothingIsNegative(partition: Checked): Iterable<string> {
   yield* brokenIn("I-26", everything(partition), hasNegative);
 }
 
 /** Q-06: every summed quantity is a safe integer. */
-function* everyPartIsExact(partition: Partition): Iterable<string> {
+function* everyPartIsExact(partition: Checked): Iterable<string> {
   yield* brokenIn("Q-06", parts(partition), (amounts) => !areExact(amounts));
 }
 
@@ -29,7 +28,7 @@ function* brokenIn(
   }
 }
 
-function* everything(partition: Partition): Iterable<[string, Resources]> {
+function* everything(partition: Checked): Iterable<[string, Resources]> {
   yield* parts(partition);
   yield [`partition ${partition.name} total`, partition.total];
   for (const queue of partition.queues.rows()) {
@@ -46,7 +45,7 @@ function* everything(partition: Partition): Iterable<[string, Resources]> {
   for (const { name, path, allocated } of partition.groups.rows()) {
     yield [`group ${name} at ${path}`, allocated];
   }
-  for (const app of partition.applications.rows()) {
+  for (const app of partition.all) {
     yield [`${app.id} pending`, app.pending];
     yield [`${app.id} allocated`, app.allocated];
     yield [`${app.id} allocatedPlaceholder`, app.allocatedPlaceholder];
@@ -56,12 +55,12 @@ function* everything(partition: Partition): Iterable<[string, Resources]> {
 }
 
 /** The quantities that totals are summed from. */
-function* parts(partition: Partition): Iterable<[string, Resources]> {
+function* parts(partition: Checked): Iterable<[string, Resources]> {
   for (const node of partition.nodes.rows()) {
     yield [`${node.id} total`, node.total];
     for (const [key, size] of node.foreign.entries()) yield [`${node.id} foreign ${key}`, size];
   }
-  for (const app of partition.applications.rows()) {
+  for (const app of partition.all) {
     yield [`${app.id} placeholderAsk`, app.submission.placeholderAsk];
     for (const ask of app.asks.rows()) yield [`${app.id} ask ${ask.key}`, ask.resources];
     for (const one of app.allocations.rows()) yield [`${app.id} ${one.key}`, one.resources];

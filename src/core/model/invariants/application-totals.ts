@@ -1,35 +1,37 @@
 import type { Application } from "../application/application.js";
 import { awaitsReplacement } from "../application/ask.js";
 import type { TaskGroup } from "../application/task-group.js";
-import type { Partition } from "../partition/partition.js";
-import { type Rule, unlessEqual, unlessSame } from "./rule.js";
+import { noResources } from "../resources/resources.js";
+import { type Checked, type Rule, unlessEqual, unlessSame } from "./rule.js";
 
 /** I-01: an application's allocated total is that of its real allocations. */
-function* allocatedIsSum(partition: Partition): Iterable<string> {
-  for (const app of partition.applications.rows()) {
+function* allocatedIsSum(partition: Checked): Iterable<string> {
+  for (const app of partition.all) {
+    if (app.allocations.size === 0 && app.allocated === noResources) continue;
     yield* unlessSame(`I-01 ${app.id} allocated`, app.allocated, placed(app, false));
   }
 }
 
 /** I-02: an application's placeholder total is that of its placed placeholders. */
-function* allocatedPlaceholderIsSum(partition: Partition): Iterable<string> {
-  for (const app of partition.applications.rows()) {
+function* allocatedPlaceholderIsSum(partition: Checked): Iterable<string> {
+  for (const app of partition.all) {
+    if (app.allocations.size === 0 && app.allocatedPlaceholder === noResources) continue;
     const label = `I-02 ${app.id} allocatedPlaceholder`;
     yield* unlessSame(label, app.allocatedPlaceholder, placed(app, true));
   }
 }
 
 /** I-03: an application's pending total sums its asks, except those awaiting replacement. */
-function* pendingIsSum(partition: Partition): Iterable<string> {
-  for (const app of partition.applications.rows()) {
+function* pendingIsSum(partition: Checked): Iterable<string> {
+  for (const app of partition.all) {
     const pending = [...app.asks.rows()].filter((ask) => !awaitsReplacement(ask));
     yield* unlessSame(`I-03 ${app.id} pending`, app.pending, pending.map(sizeOf));
   }
 }
 
 /** I-13: every placeholder of a task group is accounted for. */
-function* groupsAddUp(partition: Partition): Iterable<string> {
-  for (const app of partition.applications.rows()) {
+function* groupsAddUp(partition: Checked): Iterable<string> {
+  for (const app of partition.all) {
     const living = livingPlaceholders(app);
     for (const name of living.keys()) {
       if (!app.taskGroups.has(name))

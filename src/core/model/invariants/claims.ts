@@ -5,11 +5,11 @@ import type { Claim, MemberName } from "../application/claim.js";
 import type { Partition } from "../partition/partition.js";
 import type { Profile } from "../profile/profile.js";
 import { amountOf, typesOf } from "../resources/resources.js";
-import type { Rule } from "./rule.js";
+import type { Checked, Rule } from "./rule.js";
 
 /** I-11, C-257: every release that an ask awaits refers back to that ask. */
-function* releasesMatch(partition: Partition): Iterable<string> {
-  for (const { app, ask, claim } of claimsIn(partition)) {
+function* releasesMatch(partition: Checked): Iterable<string> {
+  for (const { app, ask, claim } of claimsIn(partition, partition.active)) {
     const own = { applicationID: app.id, allocationKey: ask.key };
     for (const name of claim.releases) {
       const maker = find(partition, name);
@@ -21,8 +21,8 @@ function* releasesMatch(partition: Partition): Iterable<string> {
 }
 
 /** I-11, C-257: an allocation released for an ask is awaited by it. */
-function* releasesHaveClaimant(partition: Partition): Iterable<string> {
-  for (const app of partition.applications.rows()) {
+function* releasesHaveClaimant(partition: Checked): Iterable<string> {
+  for (const app of partition.active) {
     for (const { key, makesRoomFor: name } of app.allocations.rows()) {
       if (name === null) continue;
       const ask = partition.applications.get(name.applicationID)?.asks.get(name.allocationKey);
@@ -34,9 +34,9 @@ function* releasesHaveClaimant(partition: Partition): Iterable<string> {
 }
 
 /** I-11, G-36: a replacement has one placeholder and the node that the profile prescribes. */
-function* replacementsMatch(partition: Partition, profile: Profile): Iterable<string> {
+function* replacementsMatch(partition: Checked, profile: Profile): Iterable<string> {
   const early = profile.choices.takeoverNode === "before-release";
-  for (const { app, ask, claim } of claimsIn(partition)) {
+  for (const { app, ask, claim } of claimsIn(partition, partition.active)) {
     if (claim.kind !== "takeover") continue;
     for (const flaw of flawsOfReplacement(app, ask, claim))
       yield `I-11 ${app.id} ${ask.key} ${flaw}`;
@@ -46,9 +46,9 @@ function* replacementsMatch(partition: Partition, profile: Profile): Iterable<st
 }
 
 /** C-256: a reserved node exists and has one holder, except for required-node asks. */
-function* reservationsMatch(partition: Partition): Iterable<string> {
+function* reservationsMatch(partition: Checked): Iterable<string> {
   const reservedOn = new Map<string, Ask>();
-  for (const { app, ask, claim } of claimsIn(partition)) {
+  for (const { app, ask, claim } of claimsIn(partition, partition.active)) {
     if (claim.kind === "takeover") continue;
     const { nodeID } = claim;
     if (nodeID === null || claim.counted) {
@@ -68,8 +68,8 @@ function isBound({ shape }: Ask): boolean {
 }
 
 /** I-12: a released allocation awaits one valid confirmation. */
-function* releasesMakeSense(partition: Partition): Iterable<string> {
-  for (const app of partition.applications.rows()) {
+function* releasesMakeSense(partition: Checked): Iterable<string> {
+  for (const app of partition.active) {
     for (const allocation of app.allocations.rows()) {
       const flaw = flawOfRelease(allocation);
       if (flaw !== undefined) yield `I-12 ${app.id} ${allocation.key} ${flaw}`;
@@ -78,8 +78,8 @@ function* releasesMakeSense(partition: Partition): Iterable<string> {
 }
 
 /** I-22: a key is an ask or an allocation, never both. */
-function* askOrAllocation(partition: Partition): Iterable<string> {
-  for (const app of partition.applications.rows()) {
+function* askOrAllocation(partition: Checked): Iterable<string> {
+  for (const app of partition.active) {
     for (const key of app.asks.keys()) {
       if (app.allocations.has(key)) yield `I-22 ${app.id} ${key} is both asked for and allocated`;
     }
@@ -99,8 +99,9 @@ export const claims: readonly Rule[] = [
 /** Every claim of a partition, with its ask. */
 export function* claimsIn(
   partition: Partition,
+  apps: Iterable<Application> = partition.applications.rows(),
 ): Iterable<{ readonly app: Application; readonly ask: Ask; readonly claim: Claim }> {
-  for (const app of partition.applications.rows()) {
+  for (const app of apps) {
     for (const ask of app.asks.rows()) if (ask.claim !== null) yield { app, ask, claim: ask.claim };
   }
 }

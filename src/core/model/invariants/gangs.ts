@@ -8,11 +8,11 @@ import { isBelow } from "../queue/tree.js";
 import { sumOf } from "../resources/amounts.js";
 import { fits, isZero, type Resources } from "../resources/resources.js";
 import { type TimerKind, timerKey } from "../timer/timer.js";
-import type { Rule } from "./rule.js";
+import type { Checked, Rule } from "./rule.js";
 
 /** L-10: every allocated placeholder has a timeout or a requested release. */
-function* placeholdersEnd(partition: Partition): Iterable<string> {
-  for (const app of partition.applications.rows()) {
+function* placeholdersEnd(partition: Checked): Iterable<string> {
+  for (const app of partition.active) {
     if (hasTimer(partition, "placeholder", app)) continue;
     for (const { key, shape, released } of app.allocations.rows()) {
       if (shape.placeholder && released === null) yield `L-10 ${app.id} ${key} stands for ever`;
@@ -21,8 +21,8 @@ function* placeholdersEnd(partition: Partition): Iterable<string> {
 }
 
 /** L-11: an Accepted gang without allocations has not started, unless it was abandoned. */
-function* startedGangsHoldSomething(partition: Partition): Iterable<string> {
-  for (const app of partition.applications.rows()) {
+function* startedGangsHoldSomething(partition: Checked): Iterable<string> {
+  for (const app of partition.all) {
     if (app.state !== "Accepted" || !app.started || app.timedOut) continue;
     const holds = app.allocations.size > 0 || [...app.asks.rows()].some(awaitsReplacement);
     if (!holds) yield `L-11 ${app.id} has started and holds nothing`;
@@ -30,8 +30,8 @@ function* startedGangsHoldSomething(partition: Partition): Iterable<string> {
 }
 
 /** L-12, I-23: a placeholder timeout runs only while placeholders are placed or pending. */
-function* timeoutsHaveCause(partition: Partition): Iterable<string> {
-  for (const app of partition.applications.rows()) {
+function* timeoutsHaveCause(partition: Checked): Iterable<string> {
+  for (const app of partition.all) {
     if (!hasTimer(partition, "placeholder", app)) continue;
     const nothing = isZero(app.allocatedPlaceholder) && askedPlaceholders(app).length === 0;
     if (nothing) yield `L-12 ${app.id} has a placeholder timer and no placeholder`;
@@ -39,8 +39,8 @@ function* timeoutsHaveCause(partition: Partition): Iterable<string> {
 }
 
 /** L-13: the wait for a gang's missing asks has a deadline. */
-function* missingAsksAreGivenUp(partition: Partition, profile: Profile): Iterable<string> {
-  for (const app of partition.applications.rows()) {
+function* missingAsksAreGivenUp(partition: Checked, profile: Profile): Iterable<string> {
+  for (const app of partition.all) {
     const waits = profile.choices.startGate !== "off" && isIncomplete(app);
     if (waits === hasTimer(partition, "asks", app)) continue;
     yield `L-13 ${app.id} ${waits ? "waits for its asks for ever" : "waits for no ask"}`;
@@ -48,8 +48,8 @@ function* missingAsksAreGivenUp(partition: Partition, profile: Profile): Iterabl
 }
 
 /** L-15: only a gang that waits to start can be starving. */
-function* starvationHasCause(partition: Partition): Iterable<string> {
-  for (const app of partition.applications.rows()) {
+function* starvationHasCause(partition: Checked): Iterable<string> {
+  for (const app of partition.all) {
     const loses = app.impatientSince !== null || hasTimer(partition, "patience", app);
     if (loses && !waitsToStart(app) && !(hasMinimum(app) && app.asks.size > 0))
       yield `L-15 ${app.id} is impatient and waits for no start`;

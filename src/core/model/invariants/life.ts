@@ -4,7 +4,7 @@ import { isIdleState, isTerminal } from "../profile/life-cycle.js";
 import type { Profile } from "../profile/profile.js";
 import { profileTable } from "../profile/profiles.js";
 import { isZero, type Resources, renderResources } from "../resources/resources.js";
-import type { Rule } from "./rule.js";
+import type { Checked, Rule } from "./rule.js";
 
 /** I-18: a partition without applications holds nothing and waits for nothing but expiries. */
 function* emptyHoldsNothing(partition: Partition): Iterable<string> {
@@ -25,8 +25,8 @@ function* emptyHoldsNothing(partition: Partition): Iterable<string> {
 }
 
 /** I-19: an application that waits for its completion has nothing but placeholders. */
-function* idleIsIdle(partition: Partition): Iterable<string> {
-  for (const app of partition.applications.rows()) {
+function* idleIsIdle(partition: Checked): Iterable<string> {
+  for (const app of partition.all) {
     if (!isIdleState(app.state)) continue;
     yield* unlessZero(`I-19 ${app.id} ${app.state} pending`, app.pending);
     yield* unlessZero(`I-19 ${app.id} ${app.state} allocated`, app.allocated);
@@ -35,8 +35,8 @@ function* idleIsIdle(partition: Partition): Iterable<string> {
 }
 
 /** I-20: an application that ended is no longer among the applications. */
-function* endedHaveLeft(partition: Partition): Iterable<string> {
-  for (const app of partition.applications.rows()) {
+function* endedHaveLeft(partition: Checked): Iterable<string> {
+  for (const app of partition.all) {
     if (isTerminal(app.state)) yield `I-20 ${app.id} is ${app.state} and still there`;
   }
   for (const record of [...partition.finished.rows(), ...partition.rejected.rows()]) {
@@ -45,9 +45,9 @@ function* endedHaveLeft(partition: Partition): Iterable<string> {
 }
 
 /** I-24: a state belongs to the profile, and only an end can be announced ahead. Source: A-05. */
-function* statesAreKnown(partition: Partition, profile: Profile): Iterable<string> {
+function* statesAreKnown(partition: Checked, profile: Profile): Iterable<string> {
   const { moves } = profileTable(profile);
-  for (const app of partition.applications.rows()) {
+  for (const app of partition.all) {
     const { id, state, announced } = app;
     if (moves[state] === undefined) yield `I-24 ${id} is ${state}, unknown to ${profile.name}`;
     if (announced !== null && !endsAs(app, profile))

@@ -1,11 +1,12 @@
+import type { Application } from "../application/application.js";
 import { heldOn } from "../application/ask.js";
 import type { Partition } from "../partition/partition.js";
 import type { Resources } from "../resources/resources.js";
-import { type Rule, unlessEqual, unlessSame } from "./rule.js";
+import { type Checked, type Rule, unlessEqual, unlessSame } from "./rule.js";
 
 /** I-06: a node's usage is its allocations plus the capacity held for replacements. */
-function* allocatedIsSum(partition: Partition): Iterable<string> {
-  const parts = sizesByNode(partition);
+function* allocatedIsSum(partition: Checked): Iterable<string> {
+  const parts = sizesByNode(partition, partition.active);
   for (const node of partition.nodes.rows()) {
     yield* unlessSame(`I-06 ${node.id} allocated`, node.allocated, parts.get(node.id) ?? []);
   }
@@ -25,16 +26,16 @@ function* occupiedIsSum(partition: Partition): Iterable<string> {
 }
 
 /** I-09: the partition counts everything placed, and the placeholders among it. */
-function* allocationsAreCounted(partition: Partition): Iterable<string> {
-  const all = [...partition.applications.rows()].flatMap((app) => [...app.allocations.rows()]);
+function* allocationsAreCounted(partition: Checked): Iterable<string> {
+  const all = partition.active.flatMap((app) => [...app.allocations.rows()]);
   const placeholders = all.filter((allocation) => allocation.shape.placeholder);
   yield* unlessEqual("I-09 allocation count", partition.allocationCount, all.length);
   yield* unlessEqual("I-09 placeholder count", partition.placeholderCount, placeholders.length);
 }
 
 /** I-10: every allocation and held capacity is on an existing node. */
-function* nothingIsOrphaned(partition: Partition): Iterable<string> {
-  for (const app of partition.applications.rows()) {
+function* nothingIsOrphaned(partition: Checked): Iterable<string> {
+  for (const app of partition.active) {
     for (const { nodeID, quotaOnly } of app.held ?? [])
       if (!quotaOnly && !partition.nodes.has(nodeID))
         yield `I-10 ${app.id} has a held place on unknown node ${nodeID}`;
@@ -65,9 +66,12 @@ export const nodeTotals: readonly Rule[] = [
 ];
 
 /** The sizes allocated or held on each node. */
-export function sizesByNode(partition: Partition): Map<string, Resources[]> {
+export function sizesByNode(
+  partition: Partition,
+  apps: Iterable<Application> = partition.applications.rows(),
+): Map<string, Resources[]> {
   const sizes = new Map<string, Resources[]>();
-  for (const app of partition.applications.rows()) {
+  for (const app of apps) {
     for (const { nodeID, resources } of app.allocations.rows()) add(sizes, nodeID, resources);
     for (const ask of app.asks.rows()) {
       const nodeID = heldOn(ask);

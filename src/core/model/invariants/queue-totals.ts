@@ -6,7 +6,7 @@ import { isRunningState } from "../profile/life-cycle.js";
 import { isBelow, pathToRoot, rootPath } from "../queue/tree.js";
 import { sumOf } from "../resources/amounts.js";
 import type { Resources } from "../resources/resources.js";
-import { placedSizes, type Rule, unlessEqual, unlessSame } from "./rule.js";
+import { type Checked, placedSizes, type Rule, unlessEqual, unlessSame } from "./rule.js";
 
 /** I-04: a queue's pending total is the sum over its subtree. */
 const pendingIsSum = sumRule("I-04", "pending", pendingSizes);
@@ -27,7 +27,7 @@ function sumRule(
   sizesOf: (app: Application) => Resources[],
 ): Rule {
   return function* (partition) {
-    const sizes = collectBelow(partition, sizesOf);
+    const sizes = collectBelow(total === "pending" ? partition.all : partition.active, sizesOf);
     for (const queue of partition.queues.rows())
       yield* unlessSame(`${id} ${queue.path} ${total}`, queue[total], sizes.get(queue.path) ?? []);
   };
@@ -35,11 +35,11 @@ function sumRule(
 
 /** By path, the parts of all applications in a queue's subtree. */
 function collectBelow<Part>(
-  { applications }: Partition,
+  applications: readonly Application[],
   partsOf: (app: Application) => Part[],
 ): ReadonlyMap<string, readonly Part[]> {
   const below = new Map<string, Part[]>();
-  for (const [leaf, apps] of groupBy([...applications.rows()], (app) => app.submission.queue)) {
+  for (const [leaf, apps] of groupBy(applications, (app) => app.submission.queue)) {
     const parts = apps.flatMap(partsOf);
     for (const path of pathToRoot(leaf)) {
       const known = below.get(path) ?? [];
@@ -51,8 +51,8 @@ function collectBelow<Part>(
 }
 
 /** I-05: every application lives in a leaf that exists. */
-function* everyApplicationHasALeaf(partition: Partition): Iterable<string> {
-  for (const app of partition.applications.rows()) {
+function* everyApplicationHasALeaf(partition: Checked): Iterable<string> {
+  for (const app of partition.all) {
     const leaf = partition.queues.get(app.submission.queue);
     if (leaf?.settings.kind !== "leaf")
       yield `I-05 ${app.id} is in no leaf: ${app.submission.queue}`;
@@ -69,15 +69,16 @@ function* everyQueueHasAParent({ queues }: Partition): Iterable<string> {
 }
 
 /** I-07: node usage equals root's usage plus the capacity held for cross-node replacements. */
-function* nodesMatchRoot(partition: Partition): Iterable<string> {
+function* nodesMatchRoot(partition: Checked): Iterable<string> {
   const inTree = [...heldBelow(partition, rootPath), ...heldElsewhere(partition)];
   const onNodes = sumOf([...partition.nodes.rows()].map((node) => node.allocated));
   yield* unlessSame("I-07 on all nodes", onNodes, inTree);
 }
 
 /** I-25: a queue counts the running applications below it. */
-function* runningIsCounted(partition: Partition): Iterable<string> {
-  const running = collectBelow(partition, (app) => (isRunningState(app.state) ? [app] : []));
+function* runningIsCounted(partition: Checked): Iterable<string> {
+  const apps = partition.all.filter(({ state }) => isRunningState(state));
+  const running = collectBelow(apps, (app) => [app]);
   for (const queue of partition.queues.rows()) {
     const below = running.get(queue.path) ?? [];
     yield* unlessEqual(`I-25 ${queue.path} running`, queue.running, below.length);
@@ -96,8 +97,8 @@ export const queueTotals: readonly Rule[] = [
 ];
 
 /** The capacity held for cross-node replacements (I-06). */
-function heldElsewhere(partition: Partition): Resources[] {
-  return [...partition.applications.rows()]
+function heldElsewhere(partition: Checked): Resources[] {
+  return partition.active
     .flatMap((app) => [...app.asks.rows()])
     .filter((ask) => heldOn(ask) !== null)
     .map((ask) => ask.resources);

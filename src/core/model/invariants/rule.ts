@@ -4,8 +4,25 @@ import type { Profile } from "../profile/profile.js";
 import { sumOf } from "../resources/amounts.js";
 import { isSame, noResources, type Resources, renderResources } from "../resources/resources.js";
 
+/** A partition with lists of its applications. Most rules need not read those that only wait. */
+export interface Checked extends Partition {
+  readonly all: readonly Application[];
+  /** Those with an allocation, a held place or a claim. */
+  readonly active: readonly Application[];
+}
+
+/** Lists the applications of a partition once for all rules. */
+export function withLists(partition: Partition): Checked {
+  const all = [...partition.applications.rows()];
+  const isActive = ({ allocations, held, asks }: Application): boolean =>
+    allocations.size > 0 ||
+    held !== undefined ||
+    [...asks.rows()].some(({ claim }) => claim !== null);
+  return { ...partition, all, active: all.filter(isActive) };
+}
+
 /** Checks one invariant of a partition, yielding a message per violation. */
-export type Rule = (partition: Partition, profile: Profile) => Iterable<string>;
+export type Rule = (partition: Checked, profile: Profile) => Iterable<string>;
 
 /** Yields a violation if a stored total differs from the sum of its parts. */
 export function* unlessSame(

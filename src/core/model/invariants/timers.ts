@@ -4,7 +4,7 @@ import { rootPath } from "../queue/tree.js";
 import { isZero } from "../resources/resources.js";
 import { type Timer, type TimerKind, timerKey } from "../timer/timer.js";
 import { hasMinimum, holdersIn } from "./gangs.js";
-import type { Rule } from "./rule.js";
+import type { Checked, Rule } from "./rule.js";
 
 /** a timer is stored under its own key, and its subject exists. */
 function* timersHaveSubjects(partition: Partition): Iterable<string> {
@@ -16,8 +16,8 @@ function* timersHaveSubjects(partition: Partition): Iterable<string> {
 }
 
 /** every transient state and every record has a timer. */
-function* timersAreThere(partition: Partition): Iterable<string> {
-  for (const app of partition.applications.rows()) {
+function* timersAreThere(partition: Checked): Iterable<string> {
+  for (const app of partition.all) {
     if (app.held !== undefined) yield* unlessTimer(partition, "hold", app.id);
     if (needsStateTimer(app)) yield* unlessTimer(partition, "state", app.id);
   }
@@ -28,10 +28,10 @@ function* timersAreThere(partition: Partition): Iterable<string> {
 }
 
 /** a cleanup is scheduled whenever a queue can be deleted. */
-function* emptyQueuesAreCleanedUp(partition: Partition): Iterable<string> {
+function* emptyQueuesAreCleanedUp(partition: Checked): Iterable<string> {
   const cleanup = timerKey("cleanup", "");
   const occupied = new Set<string>([rootPath]);
-  for (const { submission } of partition.applications.rows()) occupied.add(submission.queue);
+  for (const { submission } of partition.all) occupied.add(submission.queue);
   for (const { settings } of partition.queues.rows()) occupied.add(settings.parent ?? rootPath);
   for (const { path, settings, state } of partition.queues.rows()) {
     const passing = !settings.managed || state === "Draining";

@@ -1,33 +1,32 @@
 import type { Table } from "../../base/table.js";
 import type { Application } from "../application/application.js";
 import { occupiesUserSlot } from "../application/shared-slot.js";
-import type { Partition } from "../partition/partition.js";
 import { pathToRoot } from "../queue/tree.js";
 import { type Usage, usageKey } from "../queue/usage.js";
 import { isZero } from "../resources/resources.js";
-import { placedSizes, type Rule, unlessEqual, unlessSame } from "./rule.js";
+import { type Checked, placedSizes, type Rule, unlessEqual, unlessSame } from "./rule.js";
 
 /** I-16: a user's usage and application count at each queue are sums over its subtree. */
-function* userUsageIsSum(partition: Partition): Iterable<string> {
+function* userUsageIsSum(partition: Checked): Iterable<string> {
   yield* usageIsSum(partition, "user", partition.users, (app) => app.submission.user);
 }
 
 /** I-16: the same for the applications charged to a group. */
-function* groupUsageIsSum(partition: Partition): Iterable<string> {
+function* groupUsageIsSum(partition: Checked): Iterable<string> {
   yield* usageIsSum(partition, "group", partition.groups, (app) => app.group);
 }
 
 /** Q-189, Q-205: an application with allocations is counted, and an empty one is not. */
-function* holdersAreCounted(partition: Partition): Iterable<string> {
-  for (const { id, counted, asks, allocations } of partition.applications.rows()) {
+function* holdersAreCounted(partition: Checked): Iterable<string> {
+  for (const { id, counted, asks, allocations } of partition.all) {
     if (allocations.size > 0 && !counted) yield `Q-189 ${id} has allocations and does not count`;
     if (allocations.size + asks.size === 0 && counted) yield `Q-205 ${id} has nothing and counts`;
   }
 }
 
 /** Q-195: a New application has no charged group. */
-function* groupsAreOpenInNew(partition: Partition): Iterable<string> {
-  for (const { id, state, group } of partition.applications.rows()) {
+function* groupsAreOpenInNew(partition: Checked): Iterable<string> {
+  for (const { id, state, group } of partition.all) {
     if (state === "New" && group !== null) yield `Q-195 ${id} is New and charged to ${group}`;
   }
 }
@@ -41,7 +40,7 @@ export const usageTotals: readonly Rule[] = [
 ];
 
 function* usageIsSum(
-  partition: Partition,
+  partition: Checked,
   kind: string,
   usages: Table<Usage>,
   nameOf: (app: Application) => string | null,
@@ -62,12 +61,12 @@ function* usageIsSum(
 
 /** The counted applications of each user or group at each queue, by `usageKey`. */
 function chargedBy(
-  partition: Partition,
+  partition: Checked,
   nameOf: (app: Application) => string | null,
 ): ReadonlyMap<string, readonly Application[]> {
   const charged = new Map<string, Application[]>();
-  for (const app of partition.applications.rows()) {
-    const name = nameOf(app);
+  for (const app of partition.all) {
+    const name = app.counted || app.allocations.size > 0 ? nameOf(app) : null;
     if (name === null) continue;
     for (const path of pathToRoot(app.submission.queue)) {
       const key = usageKey(name, path);
