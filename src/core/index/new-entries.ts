@@ -49,6 +49,7 @@ export function newNode(names: TypeNames, row: Omit<Node, "allocated" | "occupie
     claims: new Set(),
     nominated: null,
     ordinal: 0,
+    version: 0,
     isUnsorted: false,
     isDirty: false,
   };

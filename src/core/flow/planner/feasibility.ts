@@ -136,23 +136,19 @@ export function findKeptAnswers(
 
 function nodesHolding(partition: PartitionEntry, size: KeyedSum): NodeSet<NodeEntry> {
   const { bySize } = emptyClusterOf(partition);
-  return (
-    bySize.get(size.key) ??
-    keep(
-      bySize,
-      size.key,
-      nodesWhere(partition, (node) => node.schedulable && couldHold(node, size)),
-    )
-  );
+  const known = bySize.get(size.key);
+  const nodes = nodesWhere(partition, (node) => node.schedulable && couldHold(node, size), known);
+  return nodes === known ? nodes : keep(bySize, size.key, nodes);
 }
 
 function nodesWhere(
   partition: PartitionEntry,
   test: (node: NodeEntry) => boolean,
+  known?: NodeSet<NodeEntry>,
 ): NodeSet<NodeEntry> {
   const empty = emptyClusterOf(partition);
   empty.positions ??= new Map([...partition.nodes.values()].map((node, at) => [node, at]));
-  return NodeSet.of(empty.positions, test);
+  return NodeSet.of(empty.positions, test, known);
 }
 
 function keep<Value>(cache: Map<string, Value>, key: string, value: Value): Value {

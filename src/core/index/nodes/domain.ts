@@ -18,7 +18,7 @@ export class DomainOf<N extends Pick<Node, "attributes"> & { readonly ordinal: n
 
   /** The positions of its nodes in the partition, for scans of flat arrays. */
   get ordinals(): Int32Array {
-    this.knownOrdinals ??= Int32Array.from(this.nodes, ({ ordinal }) => ordinal);
+    this.knownOrdinals ??= new Int32Array(this.nodes.map(({ ordinal }) => ordinal));
     return this.knownOrdinals;
   }
 

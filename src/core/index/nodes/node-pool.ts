@@ -1,5 +1,6 @@
 import { must } from "../../base/fail.js";
 import type { Sum } from "../../model/resources/amounts.js";
+import { OrderedList } from "../collections/ordered.js";
 import { freeOn } from "./capacity.js";
 import { DomainOf } from "./domain.js";
 import { byNodeID, type IndexedNode, isOpen, NodeIndex } from "./node-index.js";
@@ -10,6 +11,8 @@ export interface PooledNode extends IndexedNode {
   readonly attributes: Readonly<Record<string, string>>;
   /** Its position by id. */
   ordinal: number;
+  /** The version of the pool at its last change. */
+  version: number;
   /** Whether it changed since it was last sorted. */
   isUnsorted: boolean;
 }
@@ -65,6 +68,7 @@ export class NodePool<N extends PooledNode> extends NodeIndex<N> {
   /** The latest of `versions` in each block of ordinals. */
   blockVersions: Float64Array = new Float64Array(0);
   private readonly unsorted: N[] = [];
+  private readonly byID = new OrderedList<N>(byNodeID);
   private root: DomainOf<N> | null = null;
 
   /** By type: the free amounts by ordinal, and the version that they show. */
@@ -80,12 +84,13 @@ export class NodePool<N extends PooledNode> extends NodeIndex<N> {
   /** All nodes, draining ones included. */
   get everywhere(): DomainOf<N> {
     if (this.root !== null) return this.root;
-    const nodes = super.inOrder().sort(byNodeID);
+    const nodes = [...this.byID];
+    this.versions = new Float64Array(nodes.length);
     nodes.forEach((node, ordinal) => {
       node.ordinal = ordinal;
+      this.versions[ordinal] = node.version;
     });
-    this.versions = new Float64Array(nodes.length);
-    this.blockVersions = new Float64Array(Math.ceil(nodes.length / blockSize));
+    this.blockVersions = new Float64Array(Math.ceil(nodes.length / blockSize)).fill(++this.version);
     this.free.clear();
     this.root = new DomainOf(nodes, new Map());
     return this.root;
@@ -93,6 +98,8 @@ export class NodePool<N extends PooledNode> extends NodeIndex<N> {
 
   override insert(node: N): void {
     super.insert(node);
+    this.byID.insert(node);
+    node.version = ++this.version;
     this.root = null;
     this.dropCounts();
   }
@@ -100,6 +107,7 @@ export class NodePool<N extends PooledNode> extends NodeIndex<N> {
   override remove(node: N): void {
     this.sort();
     super.remove(node);
+    this.byID.remove(node);
     this.root = null;
     this.dropCounts();
   }
@@ -119,7 +127,7 @@ export class NodePool<N extends PooledNode> extends NodeIndex<N> {
   /** Notes a change on a node that leaves its free capacity as it is. */
   touch(node: N): void {
     this.changed?.add(node);
-    this.version += 1;
+    node.version = ++this.version;
     if (this.root === null) return;
     this.versions[node.ordinal] = this.version;
     this.blockVersions[Math.floor(node.ordinal / blockSize)] = this.version;
@@ -287,7 +295,7 @@ export interface EmptyCluster<N extends PooledNode> {
   readonly bySize: Map<string, NodeSet<N>>;
   readonly byFilter: Map<string, NodeSet<N>>;
   /** The bit of each node in those sets; null until one is needed. */
-  positions: ReadonlyMap<N, number> | null;
+  positions: Map<N, number> | null;
 }
 
 /** Whether some nodes would meet a bound if only foreign allocations ran on them. */

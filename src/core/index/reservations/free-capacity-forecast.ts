@@ -39,7 +39,7 @@ export class FreeCapacityForecast {
   constructor(readonly everywhere: Domain) {
     const { length } = everywhere.nodes;
     const blocks = Math.ceil(length / blockSize);
-    this.rows = everywhere.nodes.map(() => []);
+    this.rows = new Array<readonly number[]>(length).fill([]);
     this.rowLengths = new Int32Array(length);
     this.revisions = new Float64Array(length);
     this.validFrom = new Float64Array(length);
@@ -47,6 +47,22 @@ export class FreeCapacityForecast {
     this.blockRevisions = new Float64Array(blocks);
     this.blockValidFrom = new Float64Array(blocks);
     this.blockValidUntil = new Float64Array(blocks);
+  }
+
+  /** The forecast after nodes have come or gone. It keeps the rows of those that stay. */
+  renumbered(everywhere: Domain): FreeCapacityForecast {
+    const next = new FreeCapacityForecast(everywhere);
+    this.everywhere.nodes.forEach((node, before) => {
+      const { ordinal } = node;
+      if (everywhere.nodes[ordinal] !== node) return;
+      next.rows[ordinal] = this.rows[before] ?? [];
+      next.rowLengths[ordinal] = this.rowLengths[before] ?? 0;
+      next.validFrom[ordinal] = this.validFrom[before] ?? 0;
+      next.validUntil[ordinal] = this.validUntil[before] ?? 0;
+    });
+    next.version = this.version;
+    next.revisions.fill(++next.revision);
+    return next;
   }
 
   /** @param horizon  only its planning time may differ from call to call */

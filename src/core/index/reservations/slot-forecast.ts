@@ -36,7 +36,9 @@ export function slotForecastOf(
 ): SlotForecast {
   const { everywhere } = nodeIndex;
   const key = `${horizon.timeoutMs} ${horizon.limitsOnly}`;
-  if (forecasts.get(key)?.capacity.everywhere !== everywhere) forecasts.delete(key);
+  const known = forecasts.get(key)?.capacity;
+  if (known !== undefined && known.everywhere !== everywhere)
+    forecasts.set(key, { capacity: known.renumbered(everywhere), bySize: new Map() });
   const { capacity, bySize } = recent(forecasts, key, maxHorizons, () => ({
     capacity: new FreeCapacityForecast(everywhere),
     bySize: new Map(),

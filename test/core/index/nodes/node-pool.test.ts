@@ -11,6 +11,7 @@ function aNode(id: string, gpus: number): PooledNode {
     schedulable: true,
     claims: new Set(),
     ordinal: 0,
+    version: 0,
     isUnsorted: false,
   };
 }
