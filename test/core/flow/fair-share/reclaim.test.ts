@@ -68,6 +68,16 @@ describe("B-34 reclaim", () => {
     expect(cluster.evictions).toHaveLength(1);
   });
 
+  test.each([
+    [2, [4, 8]],
+    [3, [0, 12]],
+  ])("a node is cleared only if a queue of weight %i can give all of it", (weight, expected) => {
+    const cluster = clusterOf(`${reclaim}; a; b fairshare.weight=${weight}`)
+      .submit(12, b)
+      .submit(1, { ...a, size: "gpu=4" });
+    expect(cluster.run(24 * hour).held("a b")).toEqual(expected);
+  });
+
   test("a queue at its fair share loses nothing, even at the lowest priority", () => {
     const cluster = clusterOf(`${reclaim}; a; b; c`)
       .submit(4, { ...b, priority: -1 })
