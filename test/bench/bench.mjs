@@ -21,6 +21,7 @@ const options = program
   .option("--cpu <seconds>", "stop each part of a case after this CPU time", positiveInteger, 12)
   .option("--runs <count>", "repeat each part; the median counts", positiveInteger, 1)
   .optionsGroup("The case full:")
+  .option("--max-attempts <count>", "the work budget of a call", positiveInteger)
   .option("--modes <list>", "features, separated by commas", listOf(mode), Object.keys(modes))
   .option(
     "--nodes <list>",

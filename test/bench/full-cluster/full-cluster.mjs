@@ -27,10 +27,11 @@ const launcher = {
 const names = { gpu: "gpu", block: "block", rack: "rack" };
 
 /** Fills the cluster, which is not timed, and runs until `jobsPerNode` jobs per node have ended. */
-export function fullCluster({ mode, nodes, jobsPerNode, seed }) {
+export function fullCluster({ mode, nodes, jobsPerNode, seed, maxAttempts }) {
   // Warms up the compiler, which would otherwise weigh most on the small cluster.
   new Cluster(200, modes[mode], seed).run(600);
   const cluster = new Cluster(nodes, modes[mode], seed);
+  cluster.budget = maxAttempts && { maxAttempts };
   const wanted = jobsPerNode * nodes;
   startBudget();
   cluster.run(wanted);
@@ -91,7 +92,8 @@ class Cluster {
   #send(first) {
     for (let requests = first, more = true; more; requests = []) {
       const before = process.cpuUsage();
-      const { state, response } = advance(this.#state, { requests }, this.now, this.#host);
+      const input = { requests, ...this.budget };
+      const { state, response } = advance(this.#state, input, this.now, this.#host);
       const ms = cpuMsSince(before);
       this.cpuMs += ms;
       this.slowestMs = Math.max(this.slowestMs, ms);
