@@ -189,17 +189,20 @@ export class Replica {
     return this.waiting;
   }
 
-  /** Updates `waiting` in slices, between which the shim reacts. Returns the time that it took. */
+  /** Updates `waiting` in slices, between which scheduling goes first. Returns their duration. */
   private async refreshWaiting(signal: AbortSignal): Promise<Millis> {
     const { shim } = this;
     const causes = new Map<string, Cause>();
     let [tookMs, begunAt] = [0, performance.now()];
     for (const step of causesInSteps(shim)) {
       for (const [name, cause] of step) causes.set(name, cause);
-      if (performance.now() - begunAt < reasonsSliceMs) continue;
-      tookMs += performance.now() - begunAt;
+      const sliceMs = performance.now() - begunAt;
+      if (sliceMs < reasonsSliceMs) continue;
+      tookMs += sliceMs;
+      const dueAt = performance.now() + sliceMs / maxTimeShare;
+      const hasWork = () => (shim.wakeAt ?? Infinity) <= Date.now() && performance.now() < dueAt;
       do await pauseFor(0, signal);
-      while (shim.isBusy && !signal.aborted);
+      while ((shim.isBusy || hasWork()) && !signal.aborted);
       if (signal.aborted) return tookMs;
       begunAt = performance.now();
     }

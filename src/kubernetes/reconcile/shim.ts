@@ -161,7 +161,9 @@ export class Shim {
   /** One call of the core, with the first requests of the backlog. */
   private call(backlog: Request[]): UpdateResponse {
     const requests = backlog.splice(0, requestsPerCall);
-    const maxSteps = backlog.length > 0 ? 0 : stepsPerCall;
+    // A reload can rebuild the core's index, which is enough work for one call.
+    const reloads = this.book.hasQueues && requests.some(({ kind }) => kind === "configure");
+    const maxSteps = backlog.length > 0 || reloads ? 0 : stepsPerCall;
     const input = { requests, maxSteps, maxAttempts, events: Boolean(this.onCall) };
     const { state, response, events } = advance(this.current, input, this.now, this.host);
     this.current = state;

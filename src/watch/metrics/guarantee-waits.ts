@@ -9,7 +9,8 @@ import { lookInto } from "../../query/look-into.js";
 import type { Sample } from "./metric.js";
 import { Tally } from "./tally.js";
 
-const sampleIntervalMs = 1000;
+/** A sample visits every waiting job, so a long backlog is sampled less often. */
+const [minIntervalMs, intervalPerJobMs] = [1000, 0.5];
 
 /**
  * Measures how long leaf queues have had a waiting job that fits an unused guarantee, their own or
@@ -24,7 +25,9 @@ export class GuaranteeWaits {
 
   /** Takes a sample unless the last one is recent. */
   update(state: SchedulerState, now: Millis): void {
-    if (now - this.sampledAt >= sampleIntervalMs) this.sample(state, now);
+    const jobs = state.partitions.reduce((sum, { applications }) => sum + applications.size, 0);
+    const intervalMs = Math.max(minIntervalMs, jobs * intervalPerJobMs);
+    if (now - this.sampledAt >= intervalMs) this.sample(state, now);
   }
 
   /** The total time for each queue. It counts once however many of its jobs wait. */

@@ -64,10 +64,10 @@ export async function measureFullCluster(options: FullClusterOptions): Promise<v
   }
   const run = await runOnMock(cluster, () => elapsed() > options.seconds);
   report("end");
-  // The first queue file is logged too.
-  const applied = run.log.split("queues-loaded").length - 2;
-  console.log(`${applied} of ${reloads.length} reloads applied, ${renderRun(run)}`);
-  if (run.longestLeaseGapMs >= 10_000 || applied !== reloads.length) process.exitCode = 1;
+  const countOf = (text: string) => run.log.split(text).length - 1;
+  const [loaded, lost] = [countOf("queues-loaded"), countOf("lost the lease")];
+  console.log(`${loaded} queue files loaded, lease lost ${lost} times, ${renderRun(run)}`);
+  if (lost > 0 || run.longestLeaseGapMs >= 10_000 || loaded <= reloads.length) process.exitCode = 1;
 }
 
 /** Acts as the kubelets and job controllers of a cluster that starts full and keeps its backlog. */

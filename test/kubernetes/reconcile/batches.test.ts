@@ -127,3 +127,15 @@ test("pending reasons are computed in steps, between which pods can start", () =
   expect(steps).toHaveLength(2);
   expect(explainPods(cluster.shim, 0, new Map(steps.flat()))).toHaveLength(980);
 });
+
+test("the call that reloads the queues leaves scheduling to the next", () => {
+  const cluster = new FakeKubernetes(aConfig("root.a"));
+  cluster.addNode("n1", "gpu=1");
+  cluster.settle();
+  const placed: number[] = [];
+  cluster.shim.onCall = ({ response }) => void placed.push(response.newAllocations.length);
+  cluster.configure(aConfig("root.a", "root.b"));
+  cluster.put(...singles("p", 1));
+  cluster.react();
+  expect(placed).toEqual([0, 1]);
+});
