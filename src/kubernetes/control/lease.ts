@@ -8,6 +8,15 @@ export interface LeaseOptions {
   readonly identity: string;
   /** Called when a request fails. */
   readonly onFault?: (fault: ApiError) => void;
+  readonly backup?: LeaseBackup;
+}
+
+/** Renews a lease under the same identity while its holder is too busy. */
+export interface LeaseBackup {
+  /** Called after each renewal by the holder. */
+  noteRenewal(renewed: LeaseObject): void;
+  /** How long ago its next unreported renewal began; undefined if there is none. */
+  takeRenewalAgeMs(): number | undefined;
 }
 
 /** The clocks of leader election. */
@@ -18,7 +27,8 @@ export interface LeaseClock {
   readonly date: () => Date;
 }
 
-interface LeaseObject {
+/** A Lease as raw JSON. */
+export interface LeaseObject {
   readonly metadata?: { readonly resourceVersion?: string };
   readonly spec?: {
     readonly holderIdentity?: string | null;
@@ -54,7 +64,26 @@ export class Lease {
 
   /** Whether this process is the leader. Check it before each write. */
   get isHeld(): boolean {
-    return this.clock.now() < this.heldUntil;
+    const now = this.clock.now();
+    const take = () => this.options.backup?.takeRenewalAgeMs();
+    for (let ageMs = take(); ageMs !== undefined; ageMs = take()) {
+      this.known = undefined;
+      // It cannot revive a term that has ended.
+      if (now - ageMs < this.heldUntil) this.extend(now - ageMs);
+    }
+    return now < this.heldUntil;
+  }
+
+  /**
+   * Renews the lease if it names this candidate, and returns the result.
+   *
+   * @param latest  default: it is read
+   */
+  async renewIfOwn(latest?: LeaseObject): Promise<LeaseObject | undefined> {
+    this.known = latest ?? (await this.read());
+    if (this.known.spec?.holderIdentity !== this.options.identity) return undefined;
+    await this.write(this.options.identity);
+    return this.known;
   }
 
   /** Renews the lease, or takes it where it is free. Call it every two seconds or so. */
@@ -122,7 +151,13 @@ export class Lease {
       metadata === undefined
         ? await this.api.request<LeaseObject>("POST", this.folder, lease, { timeoutMs })
         : await this.api.request<LeaseObject>("PUT", this.path, lease, { timeoutMs });
-    if (holderIdentity !== null) this.heldUntil = askedAt + deadlineMs;
+    if (holderIdentity === null) return;
+    this.extend(askedAt);
+    this.options.backup?.noteRenewal(this.known);
+  }
+
+  private extend(renewedAt: number): void {
+    this.heldUntil = Math.max(this.heldUntil, renewedAt + deadlineMs);
   }
 
   private get folder(): string {

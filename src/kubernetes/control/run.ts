@@ -1,5 +1,6 @@
 import type { ClusterConfig } from "./access.js";
 import { connect, openConnections } from "./api.js";
+import { startBackupRenewer } from "./backup-renewer.js";
 import { Lease } from "./lease.js";
 import { Replica, type ReplicaSettings, type RunListener } from "./replica.js";
 import { type Listening, listen, serve } from "./serve.js";
@@ -34,8 +35,13 @@ export async function runScheduler(
   const replica = new Replica(api, settings, listener);
   // Its renewals must not queue behind hundreds of bindings.
   const leaseApi = connect(config, 1);
-  const { identity } = settings;
-  const lease = new Lease(leaseApi, { ...settings.lease, identity, onFault: replica.onFault });
+  const isReady = () => replica.isReady;
+  const server = await serve({ ...settings.listen, isReady, metrics: replica.metrics });
+  const candidate = { ...settings.lease, identity: settings.identity, onFault: replica.onFault };
+  const backup = startBackupRenewer(config, candidate, (fault) =>
+    listener.onNotice?.(`the lease cannot be renewed during long computations: ${fault}`),
+  );
+  const lease = new Lease(leaseApi, { ...candidate, backup });
   const onTermEnd = (): void => {
     if (!signal.aborted && !lease.isHeld)
       listener.onNotice?.(
@@ -48,14 +54,12 @@ export async function runScheduler(
     void openConnections(api);
     return replica.lead(() => lease.isHeld, term);
   };
-  const isReady = () => replica.isReady;
-  const server = await serve({ ...settings.listen, isReady, metrics: replica.metrics });
   let page: Listening | undefined;
   try {
     page = await serveStatus(replica, settings, listener);
     while (!signal.aborted) await whileLeading(lease, signal, lead);
   } finally {
-    await Promise.all([server.stop(), page?.stop()]);
+    await Promise.all([server.stop(), page?.stop(), backup.stop()]);
     api.close();
     leaseApi.close();
   }

@@ -90,6 +90,7 @@ function kubeconfigOf(server: string): string {
 /** Serves lists in pages, watches and the lease. */
 class MockServer {
   readonly renewals: number[] = [];
+  private lease: Json | undefined;
 
   constructor(private readonly cluster: MockCluster) {}
 
@@ -99,8 +100,8 @@ class MockServer {
       response.flushHeaders();
       return this.cluster.watch?.(path, query, response);
     }
+    if (path.includes("/leases")) return this.answerLease(request, response);
     if (request.method !== "GET") {
-      if (path.includes("/leases")) this.renewals.push(performance.now());
       const body = await json(request);
       if (!query.has("dryRun")) this.cluster.write(request.method ?? "", path, body);
       return response.end(JSON.stringify(body));
@@ -113,5 +114,16 @@ class MockServer {
     const items = Array.from({ length: to - from }, (_, i) => list?.itemAt(from + i));
     const metadata = { resourceVersion: "1", continue: to < total ? `${to}` : "" };
     return response.end(JSON.stringify({ metadata, items }));
+  }
+
+  private async answerLease(request: IncomingMessage, response: ServerResponse): Promise<unknown> {
+    if (request.method !== "GET") {
+      const next: Json = await json(request);
+      if (next.metadata.resourceVersion !== this.lease?.metadata.resourceVersion)
+        return response.writeHead(409).end("{}");
+      next.metadata.resourceVersion = `${this.renewals.push(performance.now())}`;
+      this.lease = next;
+    }
+    return response.writeHead(this.lease ? 200 : 404).end(JSON.stringify(this.lease ?? {}));
   }
 }

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { ApiError } from "../../../src/kubernetes/control/api.js";
-import { Lease } from "../../../src/kubernetes/control/lease.js";
+import { Lease, type LeaseBackup } from "../../../src/kubernetes/control/lease.js";
 import { whileLeading } from "../../../src/kubernetes/control/while-leading.js";
 import { type Asked, fakeApi } from "./fake-api.js";
 
@@ -19,10 +19,14 @@ class World {
   private version = 0;
   readonly api = fakeApi((asked) => this.answer(asked));
 
-  enter(identity: string): Lease {
+  enter(identity: string, backup?: LeaseBackup): Lease {
     const onFault = ({ status }: ApiError) => this.faults.push(status);
     const clock = { now: () => this.now, date: () => new Date(this.now) };
-    return new Lease(this.api, { namespace: "ganger", name: "ganger", identity, onFault }, clock);
+    return new Lease(
+      this.api,
+      { namespace: "ganger", name: "ganger", identity, onFault, backup },
+      clock,
+    );
   }
 
   /** Overwrites the holder, as an administrator could. */
@@ -61,6 +65,51 @@ const fail =
   (world) => {
     world.fault = fault;
   };
+
+describe("a backup", () => {
+  async function lead() {
+    const world = new World();
+    const times: number[] = [];
+    const leader = world.enter("a", {
+      noteRenewal: () => {},
+      takeRenewalAgeMs: () => (times.length > 0 ? world.now - times.shift() : undefined),
+    });
+    await leader.acquireOrRenew();
+    const renewAt = async (now: number) => {
+      world.now = now;
+      if (await world.enter("a").renewIfOwn()) times.push(now);
+    };
+    return { world, leader, renewAt };
+  }
+
+  test.each([
+    [[6000, 12_000], 21_999, true],
+    [[6000, 12_000], 22_000, false],
+    [[10_000], 11_000, false],
+  ])("that renews at %j leaves the lease held at %i: %s", async (times, now, isHeld) => {
+    const { world, leader, renewAt } = await lead();
+    for (const time of times) await renewAt(time);
+    world.now = now;
+    expect(leader.isHeld).toBe(isHeld);
+  });
+
+  test("neither hinders nor undoes a release", async () => {
+    const { world, leader, renewAt } = await lead();
+    await renewAt(3000);
+    await leader.release();
+    await renewAt(6000);
+    expect([leader.isHeld, world.lease?.spec.holderIdentity]).toEqual([false, null]);
+  });
+
+  test("does not take the lease back from another candidate", async () => {
+    const { world, renewAt } = await lead();
+    const outdated = world.lease;
+    world.seize("b");
+    await expect(world.enter("a").renewIfOwn(outdated)).rejects.toThrow("modified");
+    await renewAt(60_000);
+    expect(world.lease?.spec.holderIdentity).toBe("b");
+  });
+});
 
 describe("leader election", () => {
   test.each<[string, readonly Step[], "a" | "b" | "nobody"]>([
