@@ -20,8 +20,8 @@ import { onIgnored, toActions } from "./to-actions.js";
 import { nextReconcileAt, reconcileInSteps } from "./to-requests.js";
 
 /**
- * Bounds on one call of the core, so that the caller can renew its lease in between. Attempts are few
- * because each can be a victim search over the whole cluster.
+ * Bounds on one call of the core, so that the caller can renew its lease in between. Attempts are
+ * few because each can be a victim search over the whole cluster.
  */
 const [requestsPerCall, stepsPerCall, maxAttempts] = [2000, 20, 40];
 
