@@ -37,8 +37,11 @@ export interface Book {
   /** For terms with a `namespaceSelector`. Absent: a namespace has no labels. */
   labelsOfNamespace?(namespace: string): Labels;
   /** Absent: all nodes and placed pods are compared in each call. @internal */
-  readonly changes?: BookChanges;
+  readonly [bookChanges]?: BookChanges;
 }
+
+/** A symbol, because a book may have properties of any name. @internal */
+export const bookChanges: unique symbol = Symbol("changes");
 
 /** Tells which nodes of a book have to be read again. @internal */
 export interface BookChanges {

@@ -1,5 +1,5 @@
 import type { AskedMember, Conditions, Site, Sites } from "../core/contract/host.js";
-import type { Book, Machine, Pod } from "./book.js";
+import { type Book, bookChanges, type Machine, type Pod } from "./book.js";
 import type { Labels } from "./constraints.js";
 import { type Count, DomainCounts } from "./domain-counts.js";
 import type { Namespaces } from "./namespaces.js";
@@ -140,7 +140,7 @@ export class TopologyCounts {
   /** The nodes for which the book may answer differently than in the last call. */
   private takeBookChanges(): Iterable<string> {
     const { book, bookLog, bookRead } = this;
-    const log = book.changes?.log();
+    const log = book[bookChanges]?.log();
     [this.bookLog, this.bookRead] = [log, log?.length ?? 0];
     if (log && log === bookLog) return new Set([...log.slice(bookRead), ...this.uncovered]);
     return this.isTrackingPods || book.nodeOf || book.othersOn ? this.nodes.keys() : [];
@@ -169,7 +169,7 @@ export class TopologyCounts {
     const machine = this.book.nodeOf?.(id) ?? null;
     const others = this.othersOn(id);
     const known = this.nodes.get(id);
-    const { changes } = this.book;
+    const changes = this.book[bookChanges];
     if (changes && this.isTrackingPods)
       this.uncovered[members.every((each) => changes.covers(each, id)) ? "delete" : "add"](id);
     const isSame =

@@ -1,3 +1,4 @@
+import { bookChanges } from "../../constraints/book.js";
 import {
   type Book,
   type ConditionsHost,
@@ -43,7 +44,7 @@ function listerOf(book: ClusterBook): Book {
     nodeOf: (name) => book.nodes.get(name)?.facts ?? null,
     othersOn: (name) => book.nodes.get(name)?.foreignPods ?? [],
     labelsOfNamespace: (name) => book.namespaces.get(name)?.labels ?? {},
-    changes: {
+    [bookChanges]: {
       log: () => book.changedNodes,
       covers: (member, name) => {
         const pod = findMember(book, member)?.facts;

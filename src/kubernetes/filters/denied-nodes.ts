@@ -21,7 +21,8 @@ export function denialHost(book: ClusterBook): ConditionsHost {
       const reasons = pod && findDeniedNodes(book, pod);
       if (!reasons) return null;
       const key = JSON.stringify([...reasons]);
-      return { key, cacheKey: `denied ${key}`, refuse: ({ id }) => reasons.get(id) };
+      // Denials expire pod by pod, so no other pod may answer for this one.
+      return { key, cacheKey: `denied ${ask.key} ${key}`, refuse: ({ id }) => reasons.get(id) };
     },
   };
 }

@@ -44,6 +44,8 @@ export const maxComparedJobs = 8;
 
 /** If more classes than this can only hope for moves, each is retried once in the period. */
 export const maxMoveRetries = 8;
+
+/** That period. It begins at multiples of its length. */
 export const moveRetryPeriodMs = 300_000;
 
 /** How many different node filters of a preemptor set are tried. */
