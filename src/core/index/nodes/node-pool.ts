@@ -1,6 +1,5 @@
 import { must } from "../../base/fail.js";
 import type { Sum } from "../../model/resources/amounts.js";
-import { OrderedList } from "../collections/ordered.js";
 import { freeOn } from "./capacity.js";
 import { DomainOf } from "./domain.js";
 import { byNodeID, type IndexedNode, isOpen, NodeIndex } from "./node-index.js";
@@ -68,7 +67,8 @@ export class NodePool<N extends PooledNode> extends NodeIndex<N> {
   /** The latest of `versions` in each block of ordinals. */
   blockVersions: Float64Array = new Float64Array(0);
   private readonly unsorted: N[] = [];
-  private readonly byID = new OrderedList<N>(byNodeID);
+  /** Sorted except for the latest nodes, so that sorting it again takes one pass. */
+  private readonly byID: N[] = [];
   private root: DomainOf<N> | null = null;
 
   /** By type: the free amounts by ordinal, and the version that they show. */
@@ -84,7 +84,7 @@ export class NodePool<N extends PooledNode> extends NodeIndex<N> {
   /** All nodes, draining ones included. */
   get everywhere(): DomainOf<N> {
     if (this.root !== null) return this.root;
-    const nodes = [...this.byID];
+    const nodes = this.byID.sort(byNodeID).slice();
     this.versions = new Float64Array(nodes.length);
     nodes.forEach((node, ordinal) => {
       node.ordinal = ordinal;
@@ -98,7 +98,7 @@ export class NodePool<N extends PooledNode> extends NodeIndex<N> {
 
   override insert(node: N): void {
     super.insert(node);
-    this.byID.insert(node);
+    this.byID.push(node);
     node.version = ++this.version;
     this.root = null;
     this.dropCounts();
@@ -107,7 +107,7 @@ export class NodePool<N extends PooledNode> extends NodeIndex<N> {
   override remove(node: N): void {
     this.sort();
     super.remove(node);
-    this.byID.remove(node);
+    this.byID.splice(this.byID.indexOf(node), 1);
     this.root = null;
     this.dropCounts();
   }
