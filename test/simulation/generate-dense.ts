@@ -44,6 +44,14 @@ export function makeDense(scenario: Scenario, random: Dice, features: string[]):
     scenario.events.push({ kind: "join", at: int(1, 80) * minute, node: `spare${i}` });
 }
 
+/** Gives jobs slightly different amounts of memory, of which nodes lack about half the time. */
+export function varySizes({ nodes, jobs, events }: Scenario, { int }: Dice): void {
+  for (const { size } of [...nodes, ...events.filter((event) => "size" in event)])
+    size.memory = size.gpu * 1088;
+  for (const { size } of jobs.flatMap(({ groups }) => groups))
+    if (size.gpu) size.memory = size.gpu * (1024 + 16 * int(0, 7));
+}
+
 /** In YuniKorn's profiles single asks reserve whole nodes, and gangs wait at a start gate. */
 function useNodeReservations(scenario: Scenario, { int, pick, oneIn }: Dice): void {
   const startGate = pick("off", "quota", "quota", "fit");

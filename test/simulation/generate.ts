@@ -1,5 +1,5 @@
 import { dice, range } from "../batch/cluster.js";
-import { listDropped, makeDense } from "./generate-dense.js";
+import { listDropped, makeDense, varySizes } from "./generate-dense.js";
 import { addEvictionFeatures, evictionFeatureOdds } from "./generate-evictions.js";
 import { generateRepairs } from "./generate-repairs.js";
 import { addTreeFeatures, treeFeatureOdds } from "./generate-trees.js";
@@ -77,6 +77,7 @@ export const featureOdds = {
   firmStarts: 25,
   forcedTriggers: 25,
   nodeReservations: 30,
+  similarSizes: 30,
 };
 
 const batchOnly = [
@@ -92,22 +93,24 @@ export function generate(seed: number, on: string[] = [], off: string[] = []) {
   if (seed % 25 === 7 && on.length + off.length === 0) return generateLong(seed, 24);
   // With dice of their own, features leave the rest of a seed's scenario as it is.
   const [random, forTrees, others] = [dice(seed), dice(-seed), dice(~seed)];
-  const forEvictions = dice(seed + 2 ** 20);
+  const [forEvictions, forSizes] = [dice(seed + 2 ** 20), dice(seed + 2 ** 21)];
   const drawn = Object.keys(featureOdds).filter((name) => {
     const own = name in treeFeatureOdds ? forTrees : name in evictionFeatureOdds && forEvictions;
-    const roll = (name in baseOdds ? random : own || others).int(1, 100);
+    const rest = name === "similarSizes" ? forSizes : others;
+    const roll = (name in baseOdds ? random : own || rest).int(1, 100);
     return (roll <= featureOdds[name] || on.includes(name)) && !off.includes(name);
   });
   const isDense = drawn.includes("dense");
   const isFirm = isDense && drawn.includes("firmStarts");
   const dropped = isDense
     ? listDropped(others, isFirm).filter((name) => !on.includes(name))
-    : ["firmStarts", "nodeReservations"];
+    : ["firmStarts", "nodeReservations", "similarSizes"];
   const kept = drawn.filter((name) => !dropped.includes(name));
   const features = kept.filter((name) => !kept.includes("modern") || !batchOnly.includes(name));
   const scenario = new Generator(random, features).scenario();
   addTreeFeatures(scenario, forTrees, features);
   if (isDense) makeDense(scenario, others, features);
+  if (features.includes("similarSizes")) varySizes(scenario, forSizes);
   addEvictionFeatures(scenario, forEvictions, features);
   for (const kind of ["idleCalls", "forcedTriggers"] as const)
     if (features.includes(kind)) scenario.replays.push({ kind, every: 1 });

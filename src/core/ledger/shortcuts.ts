@@ -16,6 +16,8 @@ export const allShortcuts = Object.freeze({
   waitLists: true,
   /** One check answers for equal demands of all leaves. Repeats `planAround` and `yieldsTo`. */
   equalDemands: true,
+  /** The smallest of similar demands answers for all. Repeats that larger ones fit no better. */
+  similarDemands: true,
   /** Slots on the nodes that a filter accepts are counted first. Repeats `planAround`. */
   countedFailures: true,
   /** Once the host refuses an ask, its class is split by node filter untried. Repeats `tryAsk`. */

@@ -1,4 +1,3 @@
-import type { AskClass } from "../../../index/asks/ask-class.js";
 import type { Demand } from "../../../index/asks/demand.js";
 import { demandOf } from "../../../index/asks/eligibility.js";
 import type { AskSet } from "../../../index/entries.js";
@@ -59,20 +58,24 @@ export function findCountedFailure(
   return accepted ? { ...check.failure, requeueHint: neverRequeue } : check.failure;
 }
 
-/** Finds the classes that reservations still block, planning once per set of reservations. */
+/** Finds the classes that reservations still block, planning once per demand and holders. */
 export class BackfillCheck {
   /** Of a class that is blocked. */
   failure: Reserved | undefined;
-  private readonly known: { blocking: readonly ReservationEntry[]; isBlocked: boolean }[] = [];
+  private readonly known = new Map<string, boolean>();
   /** The demand is blocked, whatever its leaf, if holders deny it more than `excess` slots. */
   private denied: SlotCount["denied"];
   private excess: number;
 
-  /** @param demand  one of the equal demands, if known */
+  /**
+   * @param demand  the smallest of the demands, if known
+   * @param isUniform  whether all are equal to it
+   */
   constructor(
     private readonly view: View,
     private readonly demand: Demand | undefined,
     count: SlotCount | undefined,
+    private readonly isUniform: boolean = true,
   ) {
     this.denied = count?.denied ?? [];
     this.excess = count === undefined ? 0 : count.free - (demand?.bounds[0]?.count ?? 0);
@@ -85,26 +88,27 @@ export class BackfillCheck {
     const { waiter: askClass } = grouped;
     const { askSets } = askClass;
     const { first } = askSets;
-    if (first === undefined || !this.blocks(first, askSets)) return false;
+    if (first === undefined || !this.blocks(first, grouped)) return false;
     askClass.shortest = this.denied.map(([holder]) => {
       const runTime = runTimeAgainst(this.view, holder);
       return { runTime, ms: runTime(askSets.findLeast(runTime) ?? first) };
     });
     // A `due` leaf may start with its shortest job.
     const isDue = askSets.size > 1 && first.app.queue.settings.applicationSortPolicy === "due";
-    return !isDue || this.blocks(askSets.findLeast(likelyRunTime) ?? first, askSets);
+    return !isDue || this.blocks(askSets.findLeast(likelyRunTime) ?? first, grouped);
   }
 
   /** The usual answer. It visits none of the class's applications. */
   isStillTooLong({ waiter: { shortest }, leaf }: GroupedClass): boolean {
-    const { view, demand } = this;
+    const { view } = this;
+    const total = this.isUniform ? this.demand?.total : undefined;
     return (
       shortest !== null &&
       this.isDeniedBy((holder) => {
         const runTime = runTimeAgainst(view, holder);
         return (
           shortest.some((run) => run.runTime === runTime && view.now + run.ms > holder.startAt) &&
-          !mayYieldToLeaf(holder, leaf, demand?.total)
+          !mayYieldToLeaf(holder, leaf, total)
         );
       })
     );
@@ -117,10 +121,10 @@ export class BackfillCheck {
     return excess < 0;
   }
 
-  private blocks(askSet: AskSet, askSets: AskClass["askSets"]): boolean {
+  private blocks(askSet: AskSet, { key, waiter: { askSets } }: GroupedClass): boolean {
     const { view } = this;
     const demand = demandOf(askSet);
-    if (demand.key !== this.demand?.key || !dependsOnlyOnKey(demand)) return false;
+    if (this.demand === undefined || demand.key !== key || !dependsOnlyOnKey(demand)) return false;
     const blocking = blockingReservations(view, demand);
     const isOrdinary = (entry: ReservationEntry): boolean =>
       askSets.size === 1 ||
@@ -129,23 +133,21 @@ export class BackfillCheck {
     if (blocking.length === 0 || !blocking.every(isOrdinary)) return false;
     if (findReservedHeadroom(demand, blocking) || conditionsKeyOf(view, demand) !== "")
       return false;
-    const same = this.known.find(
-      (each) =>
-        each.blocking.length === blocking.length &&
-        each.blocking.every((entry, i) => entry === blocking[i]),
-    );
-    if (same !== undefined) return same.isBlocked;
+    const question = `${blocking.map(({ seniority }) => seniority)} ${key}`;
+    const known = this.known.get(question);
+    if (known !== undefined) return known;
     const outcome = planAround(view, demand, blocking);
     const isBlocked = !isPlan(outcome) && lacksSpareNodes(outcome);
     if (isBlocked) this.failure = outcome;
     if (
       isBlocked &&
+      this.isUniform &&
       blocking.length === 1 &&
       !hasHostFilter(view) &&
       blocking.every(blocksEveryLeaf)
     )
       [this.denied, this.excess] = [blocking.map((holder) => [holder, 1]), 0];
-    this.known.push({ blocking, isBlocked });
+    this.known.set(question, isBlocked);
     return isBlocked;
   }
 }

@@ -3,7 +3,11 @@ import type { Demand } from "../../../index/asks/demand.js";
 import { demandOf } from "../../../index/asks/eligibility.js";
 import type { PartitionEntry, QueueEntry } from "../../../index/entries.js";
 import { findUp } from "../../../index/queues/find-up.js";
-import type { EqualDemands, GroupedClass } from "../../../index/waiting/equal-demands.js";
+import {
+  type EqualDemands,
+  type GroupedClass,
+  positionBySize,
+} from "../../../index/waiting/equal-demands.js";
 import { neverRequeue, requeue } from "../../../index/waiting/wait-list.js";
 import { hasUnusedGuarantee } from "../../../ledger/entitlement/guarantees.js";
 import { findFull } from "../../../ledger/shortages.js";
@@ -38,11 +42,14 @@ export function shareFailure(
       ? failure.scope === null
       : isAtNodes(failure) || failure.at === "order" || lacksClusterTotal(demand, failure);
   if (!isShared || !dependsOnlyOnKey(demand)) return false;
-  const { partition, queue } = demand.app;
-  const group = partition.equalDemands.groupOf(demand.key, findFilterOfClass(view, demand));
+  const { partition } = demand.app;
+  const { key, need } = view.shortcuts.similarDemands
+    ? positionBySize(demand)
+    : { key: demand.key, need: 0 };
+  const group = partition.equalDemands.groupOf(key, findFilterOfClass(view, demand));
   askClass.leave();
-  group.add(askClass, queue);
-  wait(partition, group, failure);
+  group.add(askClass, demand, need);
+  wait(partition, group, failure, need);
   return true;
 }
 
@@ -122,13 +129,13 @@ export class WokenClasses {
   private review(group: EqualDemands, spareSlots: SpareSlots): void {
     const { view, partition, byLeaf } = this;
     partition.equalDemands.woken.delete(group);
-    const [first] = group.classes;
-    const askSet = first?.waiter.askSets.first;
+    const { smallest, isUniform } = group.compareSizes();
+    const askSet = smallest.waiter.askSets.first;
     const own = askSet && demandOf(askSet);
-    const demand = own?.key === group.key && dependsOnlyOnKey(own) ? own : undefined;
+    const demand = own?.key === smallest.key && dependsOnlyOnKey(own) ? own : undefined;
     const shortage = demand && findFull([partition.root], demand.total);
     if (shortage !== undefined) {
-      wait(partition, group, shortage);
+      wait(partition, group, shortage, smallest.need);
       return;
     }
     const bound = demand?.bounds[0];
@@ -137,7 +144,7 @@ export class WokenClasses {
     const accepted = isCurrent ? findKeptAnswers(view, partition, filter) : undefined;
     const count = bound && spareSlots.findShortage(bound, accepted);
     if (bound && count && count.free < bound.count) {
-      wait(partition, group, { at: "nodes", size: bound.size });
+      wait(partition, group, { at: "nodes", size: bound.size }, smallest.need);
       // Only then can another answer of the host help.
       if (accepted && partition.nodeIndex.holds(bound.size, bound.count))
         wait(partition, group, { at: "host", requeueHint: neverRequeue });
@@ -145,10 +152,10 @@ export class WokenClasses {
     }
     const lack = demand && !count && findLack(demand);
     if (lack) {
-      wait(partition, group, lack);
+      wait(partition, group, lack, smallest.need);
       return;
     }
-    const check = new BackfillCheck(view, demand, count);
+    const check = new BackfillCheck(view, demand, count, isUniform);
     if (check.failure !== undefined) wait(partition, group, check.failure);
     const isLikely = demand !== undefined && !count && !demand.app.gangState?.topologyKey;
     for (const grouped of group.classes) {
@@ -180,10 +187,12 @@ export class WokenClasses {
   }
 }
 
-function wait(partition: PartitionEntry, group: EqualDemands, failure: Failure): void {
-  const isKnown = group.waitsFor.has(failure.at) && !("requeueHint" in failure);
+/** @param need  of the class that failed; absent: no size is waited for */
+function wait(partition: PartitionEntry, group: EqualDemands, failure: Failure, need = 0): void {
+  const least = group.waitsFor.get(failure.at) ?? Number.POSITIVE_INFINITY;
+  const isKnown = least <= need && !("requeueHint" in failure);
   if (isKnown || partition.equalDemands.woken.has(group)) return;
-  group.waitsFor.add(failure.at);
+  group.waitsFor.set(failure.at, Math.min(least, need));
   waitAt(partition, group, failure);
 }
 
