@@ -8,12 +8,14 @@ import { stopExpectingDetachments } from "../filters/attach-limits.js";
 import { batchOf } from "../filters/devices/device-plan.js";
 import { awaitsDetachment, stillFits } from "../filters/recheck-node.js";
 import { VolumePlan } from "../filters/volume-plan.js";
+import { fieldKeys } from "../objects/parsing/field-keys.js";
 import type { Texts } from "../objects/parsing/object-meta.js";
 import { quote } from "../objects/parsing/quote.js";
 import { writeBindingRecord } from "../objects/pods/binding-record.js";
 import type { Claim } from "../objects/read-storage.js";
 import { avoidNode, unplace } from "./denials.js";
 import { advanceDevices } from "./devices/advance-devices.js";
+import { isSameJson } from "./same-json.js";
 import { recordQueue } from "./started-queue.js";
 import { requestedQueueOf } from "./submission.js";
 import { selectFirstBindings } from "./trees/tree-start.js";
@@ -58,7 +60,7 @@ export function flushBindings(book: ClusterBook): void {
           kind: "bind",
           pod: pod.facts,
           nodeName,
-          annotations: recordsOf(book, pod),
+          annotations: { ...recordsOf(book, pod), ...recordUser(book, pod) },
         });
     }
   }
@@ -73,7 +75,16 @@ function recordsOf(book: ClusterBook, pod: Pod): Texts {
     return { ...writeBindingRecord(facts), ...ofGroup };
   // It may outlive the pod that chose the queue of its application.
   const { flatQueueName: _, ...rest } = facts;
-  return writeBindingRecord({ ...rest, queueName: queueName ?? null });
+  return writeBindingRecord({ ...rest, queueName: queueName ?? null }, true);
+}
+
+/** A pod runs as its application's user, and may outlive the pod that named that user. */
+function recordUser(book: ClusterBook, { facts, application }: Pod): Texts | undefined {
+  const charged = book.partition?.applications.get(application?.id ?? "")?.submission;
+  if (charged === undefined || book.namespaces.get(facts.namespace)?.ugi) return undefined;
+  const { user, groups } = charged;
+  const isOwn = user === facts.ugi.user && isSameJson(groups, facts.ugi.groups ?? []);
+  return isOwn ? undefined : { [fieldKeys.user]: JSON.stringify({ user, groups }) };
 }
 
 function advanceBinding(

@@ -12,18 +12,22 @@ export interface Placement {
 }
 
 /**
- * Chooses the first of some requested queues that the placement rules accept for an application
+ * Chooses the first of some requests for a queue that the placement rules accept for an application
  * with bound pods. This is decided before the submission: the core would start the pending pods of
  * a forced application in the recovery queue, which has no quota.
  */
 export function placeStarted(
   book: ClusterBook,
   given: Identity,
-  queueNames: readonly (string | undefined)[],
+  requests: readonly { ugi: Identity["ugi"]; queueName: string | undefined }[],
 ): Placement {
   const { partition } = book;
   const tags = { ...given.tags, "application.create.force": "true" };
-  const candidates = queueNames.map((queueName) => ({ ...given, ...(queueName && { queueName }) }));
+  const candidates = requests.map(({ ugi, queueName }) => ({
+    ...given,
+    ugi,
+    ...(queueName && { queueName }),
+  }));
   // A caller of `toRequests` need not show the book its partition.
   if (partition === undefined) return { identity: { ...given, ...candidates[0], tags } };
   const refusals = candidates.map((each) => refusePlacement(partition, each));

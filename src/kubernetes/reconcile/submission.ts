@@ -119,8 +119,11 @@ function planPlacement(
     return { identity: { ...given, ...(queueName && { queueName }) }, queueName };
   const pending = findFirst(app, ({ nodeName }) => nodeName === null) ?? owner;
   const bound = findFirst(app, ({ nodeName }) => nodeName !== null) ?? owner;
-  const others = [bound, pending].map((pod) => requestedQueueOf(book, pod));
-  const placement = placeStarted(book, given, [queueName, ...others]);
+  const placement = placeStarted(book, given, [
+    { ugi, queueName },
+    { ugi: grantedUserOf(book, bound), queueName: requestedQueueOf(book, bound) },
+    { ugi, queueName: requestedQueueOf(book, pending) },
+  ]);
   return { ...placement, queueName: placement.refusal ? queueName : placement.identity.queueName };
 }
 

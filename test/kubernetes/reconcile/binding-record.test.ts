@@ -102,3 +102,36 @@ test("an older pending pod does not take the application that it joins out of it
       .nodesOf(""),
   ).toBe("a1");
 });
+
+test("a pod for Volcano stays in its application's queue after the first pod has gone", () => {
+  const settings = { schedulerName: "volcano" };
+  const own = (name: string, ...more: object[]) => pod(name, { spec: settings }, ...more);
+  const first = own("first", inSweep, inQueue("small"), make.container(0));
+  const cluster = new ObjectCluster([...nodes("a1 a2"), first], settings, onlyProvided).wait(3000);
+  cluster.add(own("joined", inSweep)).delete("Pod/first");
+  cluster.add(own("waiting", inQueue("small"))).restart();
+  expect([cluster.nodesOf("joined"), cluster.nodesOf("waiting")]).toEqual(["a1", ""]);
+});
+
+const onlyAnn = onlyProvided.replace('"*"', "ann");
+const asAnn = make.merge(
+  inQueue("small"),
+  annotated({ [`${make.yunikorn}/user.info`]: '{"user":"ann"}' }),
+);
+
+test("a pod without a user keeps its application's after the first pod has gone", () => {
+  const first = pod("first", inSweep, asAnn, make.container(0));
+  const cluster = new ObjectCluster([...nodes("a1 a2"), first], {}, onlyAnn).wait(3000);
+  cluster.add(pod("joined", inSweep, inQueue("small"))).delete("Pod/first");
+  cluster.add(pod("waiting", asAnn)).restart();
+  expect([cluster.nodesOf("joined"), cluster.nodesOf("waiting")]).toEqual(["a1", ""]);
+});
+
+test("an older pending pod without access does not replace the user of an application", () => {
+  const older = pod("older", inQueue("small"));
+  const cluster = new ObjectCluster([...nodes("a1 a2"), older], {}, onlyAnn).wait(3000);
+  cluster.add(pod("running", inSweep, asAnn)).patch("Pod/older", inSweep);
+  expect(cluster.add(pod("waiting", asAnn)).restart().nodesOf("")).toBe("a1");
+  cluster.delete("Pod/waiting", "Pod/running").add(pod("next", asAnn)).restart();
+  expect([cluster.nodesOf("older"), cluster.nodesOf("next")]).toEqual(["a1", ""]);
+});

@@ -22,10 +22,14 @@ const schema = z.object({
 /** A controller adds a group to the pods of these schedulers, perhaps only after their binding. */
 const groupedLater = ["kai-scheduler", "volcano"];
 
-/** The annotation that the binding of a pod adds. */
-export function writeBindingRecord(pod: PodFacts): Texts {
+/**
+ * The annotation that the binding of a pod adds.
+ *
+ * @param isRequired  the pod alone would not get its queue, so it cannot go without a record
+ */
+export function writeBindingRecord(pod: PodFacts, isRequired = false): Texts {
   // The empty value replaces a record that the pod's author has written.
-  if (pod.taskGroupName === null && groupedLater.includes(pod.schedulerName))
+  if (!isRequired && pod.taskGroupName === null && groupedLater.includes(pod.schedulerName))
     return { [fieldKeys.boundApplication]: "" };
   const record = {
     id: pod.applicationID,
