@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { runTenant } from "../support/tenant-run.js";
+import { guardedSetups, runTenant } from "../support/tenant-run.js";
 
 const seeds = Number(process.env.SEEDS ?? 20);
 
@@ -7,5 +7,12 @@ test("a tenant's objects never exceed its quota, change another queue or evict g
   timeout: 60_000 + seeds * 2000,
 }, () => {
   const bindings = Array.from({ length: seeds }, (_, seed) => runTenant(seed));
+  expect(bindings.reduce((sum, count) => sum + count) / seeds).toBeGreaterThan(2);
+});
+
+test("a tenant neither moves pods to the recovery queue nor diverts another team", {
+  timeout: 60_000 + seeds * 2000,
+}, () => {
+  const bindings = Array.from({ length: seeds }, (_, seed) => runTenant(seed, guardedSetups));
   expect(bindings.reduce((sum, count) => sum + count) / seeds).toBeGreaterThan(2);
 });

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { operatorKeys } from "../../../src/kubernetes/objects/declarations/operators.js";
 import { fieldKeys } from "../../../src/kubernetes/objects/parsing/field-keys.js";
 import type { Json } from "../bed/api.js";
-import { container, gpu, merge, object, pod, podGroup, rack } from "./objects.js";
+import { container, gpu, merge, object, pod, podGroup, pods, rack } from "./objects.js";
 import type { picker } from "./random.js";
 
 type Pick = ReturnType<typeof picker>;
@@ -23,6 +23,8 @@ export const metadataKeys: readonly string[] = [
 ].sort();
 
 export const priorities = { "": 0, high: 1000, "system-node-critical": 2_000_001_000 };
+
+export const schedulerNames = ["ganger", "volcano", "kai-scheduler"];
 
 const groups = ["native", "tree", "volcano", "kai", "plugins"];
 
@@ -114,6 +116,30 @@ export function randomPods(pick: Pick, prefix: string, nodeNames: readonly strin
     const spec = isFirstBound && i === 0 ? { nodeName } : pending;
     return pod(`${prefix}-${i}`, template, { spec });
   });
+}
+
+/**
+ * Pods that the policy `ganger-tenant` admits. They share few applications, and request `root.lab`
+ * or a queue that they do not get.
+ */
+export function requestingPods(pick: Pick, prefix: string): Json[] {
+  const flat = (name: string): Json => ({ "kai.scheduler/queue": name });
+  const inLab = { queue: "root.lab" };
+  const labels = {
+    ...pick({ applicationId: "x" }, { applicationId: "x" }, { applicationId: "y" }, {}),
+    ...pick(inLab, inLab, flat("lab"), {}, {}, { queue: "root.missing" }, { queue: "prod" }),
+  };
+  const asAnn = { [fieldKeys.user]: '{"user":"ann"}' };
+  const annotations = {
+    ...pick({}, { [fieldKeys.boundApplication]: JSON.stringify(recordOf(pick)) }),
+    ...pick(asAnn, asAnn, {}),
+  };
+  const template = merge(
+    container(pick(0, 1, 4, 8)),
+    { metadata: pick(true, false, false) ? editableMetadata(pick) : {} },
+    { metadata: { labels, annotations }, spec: { schedulerName: pick(...schedulerNames) } },
+  );
+  return pods(prefix, pick(1, 1, 2), template);
 }
 
 /** A Job, or a PodGroup of any format. */

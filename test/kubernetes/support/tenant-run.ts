@@ -1,21 +1,39 @@
 import { readFileSync } from "node:fs";
-import { load } from "js-yaml";
+import { load, loadAll } from "js-yaml";
 import { checkInvariants } from "../../../src/core/model/invariants.js";
 import type { Action } from "../../../src/kubernetes/cache/action.js";
 import type { Json } from "../bed/api.js";
 import { ObjectCluster } from "./object-cluster.js";
-import { annotated, gpu, inGang, merge, nodes, object, pods, yunikorn } from "./objects.js";
+import {
+  annotated,
+  container,
+  gpu,
+  inGang,
+  merge,
+  nodes,
+  object,
+  pod,
+  pods,
+  yunikorn,
+} from "./objects.js";
 import { picker } from "./random.js";
-import { editableMetadata, priorities, randomDeclaration, randomPods } from "./tenant-objects.js";
+import {
+  editableMetadata,
+  priorities,
+  randomDeclaration,
+  randomPods,
+  requestingPods,
+  schedulerNames,
+} from "./tenant-objects.js";
 
 const nodeNames = ["a1", "a2", "a3", "b1", "b2", "b3", "b4", "b5"];
 const inNamespace = (namespace: string): Json => ({ metadata: { namespace } });
 
-const queueFile = (rules: string, queues: string): string => `
+const queueFile = (rules: string, queues: string, acl = "*"): string => `
 partitions:
   - name: default
     placementrules: [${rules}]
-    queues: [{ name: root, submitacl: "*", queues: [${queues}] }]
+    queues: [{ name: root, submitacl: "${acl}", queues: [${queues}] }]
 `;
 const team = (name: string, properties = ""): string =>
   `{ name: ${name}, properties: { ${properties} },
@@ -46,6 +64,53 @@ const setups = {
   // The administrator lets every pod choose its queue, and so its quota.
   "open queues": { quota: 64, queues: queueFile(`{ name: provided }, ${onDemand}`, team("lab")) },
 };
+
+const lab = `{ name: lab, resources: { max: { ${gpu}: 12 } } }`;
+const org = "{ name: org, queues: [{ name: prod, properties: { submit.namespaces: vision } }] }";
+
+/**
+ * No rule gives a queue to a tenant's pod that requests none, so a bound one that lost its request
+ * or its user would free its quota. These setups need the admission policies.
+ */
+export const guardedSetups = {
+  "only requested queues": {
+    quota: 12,
+    queues: queueFile(`{ name: provided }, ${byNamespace}`, `${fenced}, ${lab}, ${org}`),
+  },
+  "a requested queue with an ACL": {
+    quota: 12,
+    queues: queueFile(
+      `{ name: provided }, ${byNamespace}`,
+      `${fenced}, ${org}, ${lab}`.replaceAll(/name: (vision|speech|org),/g, '$& submitacl: "*",'),
+      "ann",
+    ),
+  },
+  // The tenant has 12 GPUs in `root.lab`, and 12 below `root.guests`.
+  "requested queues on demand": {
+    quota: 24,
+    queues: queueFile(
+      `{ name: provided }, { name: provided, create: true, parent: ${onDemand} }, ${byNamespace}`,
+      `${fenced}, ${lab}, ${org}`,
+    ),
+  },
+};
+
+const policy = new URL("../../../docs/kubernetes/queue-policy.yaml", import.meta.url);
+const [{ expression }] = loadAll(readFileSync(policy, "utf8"))[0].spec.validations;
+
+/** The labels and annotations that the policy `ganger-queue` fixes on bound pods. */
+const fixedPartOf = ({ labels = {}, annotations = {} }: Json): string =>
+  expression
+    .split("'")
+    .map((key) => [labels[key], annotations[key]])
+    .join();
+
+/** Where a new pod of another team goes, if it names its queue without a path. */
+function probeQueue(cluster: ObjectCluster): string | undefined {
+  const labels = { applicationId: "probe", "kai.scheduler/queue": "prod" };
+  cluster.add(pod("probe", container(0), inNamespace("vision"), { metadata: { labels } }));
+  return cluster.shim.book.partition.applications.get("vision/probe")?.submission.queue;
+}
 
 function namespace(name: string, amounts: Json): Json {
   const entries = Object.entries(amounts).map(([key, gpus]) => [
@@ -88,8 +153,10 @@ function settingsOf({ shim }: ObjectCluster): string {
   );
 }
 
+const isLive = ({ kind, status }) => kind === "Pod" && !/Succeeded|Failed/.test(status?.phase);
+
 /** What the role `edit` allows in the namespace `guests`, and what then happens to its pods. */
-function eventsOf(cluster: ObjectCluster, pick: ReturnType<typeof picker>) {
+function eventsOf(cluster: ObjectCluster, pick: ReturnType<typeof picker>, isGuarded: boolean) {
   let serial = 0;
   const add = (...objects: Json[]) => {
     cluster.add(...objects.map((each) => merge(each, inNamespace("guests"))));
@@ -103,17 +170,19 @@ function eventsOf(cluster: ObjectCluster, pick: ReturnType<typeof picker>) {
     const [key, each] = pick(...own);
     return [key, act(each, key)];
   };
-  const isLive = ({ kind, status }) => kind === "Pod" && !/Succeeded|Failed/.test(status?.phase);
   const patch = (key, part) => cluster.patch(key, part) && part;
-  const create = () => add(...randomPods(pick, `p${serial++}`, nodeNames));
+  const create = () =>
+    add(...(isGuarded ? requestingPods : randomPods)(pick, `p${serial++}`, nodeNames));
   const isBound = (each) => isLive(each) && each.spec.nodeName;
   const edit = () =>
     some(pick(isLive, isBound), (each) => {
       const metadata = editableMetadata(pick);
       // An edit either adds keys or replaces them all.
-      add(
-        pick(merge(each, { metadata }), { ...each, metadata: { ...each.metadata, ...metadata } }),
-      );
+      const replaced = { ...each, metadata: { ...each.metadata, ...metadata } };
+      const edited = pick(merge(each, { metadata }), replaced);
+      const isFixed = isGuarded && isBound(each);
+      if (isFixed && fixedPartOf(edited.metadata) !== fixedPartOf(each.metadata)) return "refused";
+      add(edited);
       return cluster.objects.get(`Pod/${each.metadata.name}`)?.metadata;
     });
   const declare = () => add(randomDeclaration(pick));
@@ -127,7 +196,19 @@ function eventsOf(cluster: ObjectCluster, pick: ReturnType<typeof picker>) {
   const exit = () =>
     some(isBound, (_, key) => patch(key, { status: { phase: pick("Succeeded", "Failed") } }));
   const changeLeader = () => void cluster.restart();
-  return [create, create, create, edit, edit, declare, remove, terminate, exit, exit, changeLeader];
+  // The new leader does not see the pod that chose the queue and user of an application.
+  const removeOldest = () => {
+    const isOwn = (each) => each.metadata.namespace === "guests" && isBound(each);
+    const key = [...cluster.objects].find(([, each]) => isOwn(each))?.[0];
+    if (key) cluster.delete(key).restart();
+    return key;
+  };
+  const events = [create, create, create, edit, edit, declare, remove, terminate, exit, exit];
+  return [
+    ...events,
+    changeLeader,
+    ...(isGuarded ? [create, create, create, create, removeOldest, removeOldest] : []),
+  ];
 }
 
 /**
@@ -135,11 +216,13 @@ function eventsOf(cluster: ObjectCluster, pick: ReturnType<typeof picker>) {
  * give it more than its quota, change the settings of another queue, or remove another team's pod.
  * Throws, with the history, on a violation. Returns the number of the tenant's bindings.
  */
-export function runTenant(seed: number, steps = 30): number {
+export function runTenant(seed: number, among: Json = setups, steps = 30): number {
   const pick = picker(`tenant ${seed}`);
-  const [setup, { quota, queues }] = pick(...Object.entries(setups));
+  const [setup, { quota, queues }] = pick(...Object.entries<Json>(among));
+  const isGuarded = setup in guardedSetups;
   const startGate = pick("fit", "fit", "quota");
-  const cluster = new WatchedCluster(otherTeams(), { startGate }, queues).wait(3000);
+  const options = { startGate, additionalSchedulerNames: schedulerNames.slice(1) };
+  const cluster = new WatchedCluster(otherTeams(), options, queues).wait(3000);
   const history: string[] = [];
   const problems: string[] = [];
   // A pod that is created with a `nodeName` passes no scheduler, so only these count.
@@ -149,6 +232,14 @@ export function runTenant(seed: number, steps = 30): number {
       .map((name) => cluster.objects.get(`Pod/${name}`))
       .filter((each) => each && !/Succeeded|Failed/.test(each.status?.phase))
       .reduce((sum, { spec }) => sum + Number(spec.containers[0].resources.requests[gpu] ?? 0), 0);
+  const isInRecovery = (name: string): boolean => {
+    const { pods, partition } = cluster.shim.book;
+    const id = pods.get(cluster.objects.get(`Pod/${name}`)?.metadata.uid)?.application.id;
+    const app = partition.applications.get(id ?? "");
+    return (
+      app?.submission.queue === "root.@recovery@" && isLive(cluster.objects.get(`Pod/${name}`))
+    );
+  };
   // In an open queue, the tenant's pods count against the guarantee like the team's own.
   const sharesQueue = ({ namespace }) =>
     setup === "open queues" &&
@@ -166,15 +257,19 @@ export function runTenant(seed: number, steps = 30): number {
   };
   if (!/\S+ \S+/.test(cluster.nodesOf("train"))) problems.push("the other teams did not start");
   const settings = settingsOf(cluster);
-  const events = eventsOf(cluster, pick);
+  const events = eventsOf(cluster, pick, isGuarded);
   for (let step = 0; step < steps && problems.length === 0; step++) {
     const [event, waitMs] = [pick(...events), pick(0, 0, 5000, 40_000, 20 * 60_000)];
     const at = history.length;
     history.splice(at, 0, `${event.name} ${JSON.stringify(event()) ?? ""}, then ${waitMs} ms`);
     cluster.wait(waitMs);
     if (settingsOf(cluster) !== settings) problems.push(`settings are ${settingsOf(cluster)}`);
+    const recovered = isGuarded ? [...placed].filter(isInRecovery) : [];
+    if (recovered.length > 0) problems.push(`${recovered} moved to the recovery queue`);
     problems.push(...checkInvariants(cluster.shim.state).map((each) => JSON.stringify(each)));
   }
+  if (isGuarded && probeQueue(cluster) !== "root.org.prod")
+    problems.push("another team's pod does not reach root.org.prod");
   if (problems.length > 0)
     throw new Error(
       [`seed ${seed}, ${setup}, ${startGate}: ${problems[0]}`, ...history].join("\n"),
