@@ -6,7 +6,8 @@ import type { VolumeChoice } from "./storage.js";
 
 /** The object that an event is about. */
 export interface Subject {
-  readonly kind: "Pod" | "ConfigMap" | "Namespace";
+  readonly kind: "Pod" | "ConfigMap" | "Namespace" | "PriorityClass";
+  /** Empty for a PriorityClass. */
   readonly namespace: string;
   readonly name: string;
   readonly uid?: string;

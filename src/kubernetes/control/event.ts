@@ -14,10 +14,11 @@ export function warningAbout(
   message: string,
   now: Millis,
 ) {
+  const apiVersion = subject.kind === "PriorityClass" ? "scheduling.k8s.io/v1" : "v1";
   return {
     apiVersion: "v1",
     kind: "Event",
-    involvedObject: { apiVersion: "v1", ...subject },
+    involvedObject: { apiVersion, ...subject },
     type: "Warning",
     reason,
     message,

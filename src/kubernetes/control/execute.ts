@@ -120,7 +120,7 @@ async function deletePod(api: Api, pod: PodFacts, options: object = {}): Promise
 
 /** Best effort. The name is deterministic, so a restart does not repeat the event. */
 async function warn(api: Api, about: Subject, reason: string, message: string): Promise<void> {
-  const { namespace, name } = about;
+  const [namespace, name] = [about.namespace || "default", about.name];
   const hash = (hashOf(`${about.uid ?? ""}${message}`) >>> 0).toString(36);
   const metadata = { namespace, name: `${name.slice(0, 200)}.${hash}` };
   const event = { ...warningAbout(about, reason, message, Date.now()), metadata };

@@ -49,13 +49,21 @@ export function readNamespace({ metadata = {} }: NamespaceObject): NamespaceFact
   const given = tags.flatMap(([tag, value]) => (value === null ? [] : [[tag, value] as const]));
   const ugi = findText(annotations, fieldKeys.user) !== null && readUser(annotations, warn);
   const facts = { name, labels, tags: Object.fromEntries(given), warnings, ...(ugi && { ugi }) };
-  const isPrivileged = findText(annotations, fieldKeys.privileged)?.toLowerCase() === "true";
+  const isPrivileged = readPrivileged(annotations, warn);
   const limit = readCount(annotations, fieldKeys.maxPlaceholders, warn);
   return {
     ...facts,
     ...(isPrivileged && { isPrivileged }),
     ...(limit !== null && { maxPlaceholders: Number(limit) }),
   };
+}
+
+/** Whether a Namespace or a PriorityClass has the annotation that makes its pods privileged. */
+export function readPrivileged(annotations: Texts | undefined, warn: Report): boolean {
+  const given = findText(annotations, fieldKeys.privileged)?.toLowerCase() ?? "false";
+  if (given !== "true" && given !== "false")
+    warn(`${fieldKeys.privileged}: expected "true" or "false".`);
+  return given === "true";
 }
 
 /** Amounts in the form that the core reads in a tag. */

@@ -1,5 +1,6 @@
 import { fieldKeys } from "./parsing/field-keys.js";
 import { findText, type ObjectMeta } from "./parsing/object-meta.js";
+import { readPrivileged } from "./read-namespace.js";
 
 /** A PriorityClass as raw JSON of the API server: the fields that are read. */
 export interface PriorityClassObject {
@@ -16,6 +17,8 @@ export interface PriorityClassFacts {
   readonly isPrivileged?: boolean;
   /** The highest priority of the pods of a PodGroup that names the class. */
   readonly value?: number;
+  /** Invalid annotations that are ignored, in sentences. @internal */
+  readonly warnings?: readonly string[];
 }
 
 /** Reads a priority class. */
@@ -24,11 +27,13 @@ export function readPriorityClass({
   value,
 }: PriorityClassObject): PriorityClassFacts {
   const allowed = findText(metadata.annotations, fieldKeys.allowPreemption);
-  const privileged = findText(metadata.annotations, fieldKeys.privileged);
+  const warnings: string[] = [];
+  const isPrivileged = readPrivileged(metadata.annotations, (warning) => warnings.push(warning));
   return {
     name: metadata.name ?? "",
     isSpared: allowed?.toLowerCase() === "false",
-    ...(privileged?.toLowerCase() === "true" && { isPrivileged: true }),
+    ...(isPrivileged && { isPrivileged }),
+    ...(warnings.length > 0 && { warnings }),
     ...(value !== undefined && { value }),
   };
 }

@@ -51,7 +51,9 @@ export function applyChange(book: ClusterBook, change: Change, now: Millis): voi
     case "podGroupGone":
       return updatePodGroup(book, change.key, null);
     case "priorityClass": {
-      const { name, isSpared, isPrivileged, value = null } = change.priorityClass;
+      const { name, isSpared, isPrivileged, value = null, warnings = [] } = change.priorityClass;
+      const about = { kind: "PriorityClass", namespace: "", name } as const;
+      for (const message of warnings) book.actions.push({ kind: "warn", about, message });
       book.sparedClasses[isSpared ? "add" : "delete"](name);
       if (book.privilegedClasses.has(name) !== Boolean(isPrivileged))
         askAgain(book, (pod) => pod.priorityClassName === name);

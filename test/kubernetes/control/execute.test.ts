@@ -39,3 +39,12 @@ test("B-17 an eviction passes a capped grace period to the deletion", async () =
   });
   expect(api.asked[2]).toMatchObject({ method: "DELETE", body: { gracePeriodSeconds: 60 } });
 });
+
+test("a warning about a priority class is an event in the default namespace", async () => {
+  const api = fakeApi(() => undefined);
+  const about = { kind: "PriorityClass", namespace: "", name: "agents" } as const;
+  await execute(api, { kind: "warn", about, message: "ignored" });
+  const involvedObject = { apiVersion: "scheduling.k8s.io/v1", ...about };
+  const body = { metadata: { namespace: "default" }, involvedObject };
+  expect(api.asked).toMatchObject([{ path: "/api/v1/namespaces/default/events", body }]);
+});

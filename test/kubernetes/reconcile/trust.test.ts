@@ -306,3 +306,15 @@ test("a reason names the terminating pod that uses the limit of its namespace's 
     'terminating pod "default/old"',
   );
 });
+
+test.each([
+  ["v1", "Namespace"],
+  ["scheduling.k8s.io/v1", "PriorityClass"],
+])("a privilege that is neither true nor false gives a warning: %s %s", (apiVersion, kind) => {
+  const marked = ["True", "false", "yes"].map((value, i) =>
+    object(apiVersion, kind, `o${i}`, annotated({ "ganger/privileged": value })),
+  );
+  expect(new ObjectCluster(marked).warnings).toEqual([
+    'ganger/privileged: expected "true" or "false".',
+  ]);
+});
