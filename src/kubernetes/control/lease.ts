@@ -106,7 +106,7 @@ export class Lease {
     this.heldUntil = Number.NEGATIVE_INFINITY;
     try {
       this.known ??= await this.read();
-      await this.write(null);
+      if (this.known.spec?.holderIdentity === this.options.identity) await this.write(null);
     } catch {
       // It expires by itself.
     }

@@ -101,6 +101,14 @@ describe("a backup", () => {
     expect([leader.isHeld, world.lease?.spec.holderIdentity]).toEqual([false, null]);
   });
 
+  test("does not make the leader release the lease of another candidate", async () => {
+    const { world, leader, renewAt } = await lead();
+    await renewAt(3000);
+    world.seize("b");
+    await leader.release();
+    expect(world.lease?.spec.holderIdentity).toBe("b");
+  });
+
   test("does not take the lease back from another candidate", async () => {
     const { world, renewAt } = await lead();
     const outdated = world.lease;
