@@ -21,11 +21,18 @@ export function startBackupRenewer(
   onError: (fault: unknown) => void,
 ): LeaseBackup & { stop(): Promise<unknown> } {
   const { port1, port2: port } = new MessageChannel();
-  const worker = new Worker(new URL("./backup-renewer-thread.js", import.meta.url), {
-    workerData: { port, options: { namespace, name, identity } },
-    transferList: [port],
-  });
-  worker.on("error", onError).unref();
+  let worker: Worker | undefined;
+  try {
+    worker = new Worker(new URL("./backup-renewer-thread.js", import.meta.url), {
+      workerData: { port, options: { namespace, name, identity } },
+      transferList: [port],
+    });
+    worker.on("error", onError).unref();
+  } catch (fault) {
+    // Node's permission model can forbid threads. An open port would queue every heartbeat.
+    port.close();
+    onError(fault);
+  }
   const send = async (renewed: LeaseObject): Promise<void> => {
     const cluster = config.getCurrentCluster();
     if (!cluster || cluster.proxyUrl) return;
@@ -41,6 +48,6 @@ export function startBackupRenewer(
       const askedAt: bigint | undefined = receiveMessageOnPort(port1)?.message;
       return askedAt === undefined ? undefined : Number(process.hrtime.bigint() - askedAt) / 1e6;
     },
-    stop: () => worker.terminate(),
+    stop: async () => worker?.terminate(),
   };
 }
