@@ -23,7 +23,8 @@ export class CacheableConditions implements Conditions {
     this.#findCacheKey = findCacheKey;
   }
 
+  /** Undefined through a proxy or a derived object, which may also replace `refuse`. */
   get cacheKey(): string | undefined {
-    return this.#findCacheKey();
+    return #findCacheKey in this ? this.#findCacheKey() : undefined;
   }
 }

@@ -39,6 +39,16 @@ test.each(
       const { conditionsOf } = constraintsHost();
       return { conditionsOf: (...call) => ({ ...conditionsOf(...call), refuse: only(allowed) }) };
     },
+    "derives its filter from one of constraintsHost": (allowed) => {
+      const { conditionsOf } = constraintsHost();
+      const own = { refuse: { value: only(allowed) } };
+      return { conditionsOf: (...call) => Object.create(conditionsOf(...call), own) };
+    },
+    "puts a proxy around a filter of constraintsHost": (allowed) => {
+      const { conditionsOf } = constraintsHost();
+      const get = (...read) => (read[1] === "refuse" ? only(allowed) : Reflect.get(...read));
+      return { conditionsOf: (...call) => new Proxy(conditionsOf(...call), { get }) };
+    },
   }),
 )("a reservation follows a host that %s", (_, hostFor) => {
   let allowed = "n32";
