@@ -34,6 +34,16 @@ test.each(["batch", "classic"])("failed searches count, and no decision changes:
   }
 });
 
+test("the budget also holds while an eviction limit makes preemptors wait", () => {
+  const evictions = { perQueueAndMinute: 1 };
+  const cluster = new Cluster(nodesOf(12, { gpu: 8, memory: 99 }), owner(80), { evictions });
+  cluster.tasks("service", "b", 12, 8);
+  for (const i of range(40)) cluster.tasks(`j${i}`, "a", 1, { gpu: 8, memory: 1 + i });
+  const { calls, result } = settle(cluster.state, { maxAttempts: 1 });
+  expect(calls).toBeGreaterThan(40);
+  expect(result).toEqual(settle(cluster.state, {}).result);
+});
+
 test("a call ends at the same point with and without the index of the previous one", () => {
   const { state } = advance(backlog("batch"), { maxAttempts: 7 }, minute);
   const next = (from) => [...snapshot(advance(from, { maxAttempts: 7 }, minute + 1).state)];

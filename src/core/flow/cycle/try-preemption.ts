@@ -8,6 +8,7 @@ import type { SharedSearches, View } from "../../ledger/view.js";
 import type { Eviction, NoVictims } from "../preemption/eviction.js";
 import { findPreemptingDemand } from "../preemption/preempting-demand.js";
 import { hasCapacitySetAside, mayHaveRule } from "../preemption/shortcuts/possible-rules.js";
+import { mayFreeNode } from "../preemption/start-preemption.js";
 import { planRequiredNodeEviction, strategyFor } from "../preemption/strategy.js";
 import { maxEarlyPreemptors } from "../preemption/units/tuning.js";
 import type { Nomination } from "../preemption/units/victim-search.js";
@@ -15,7 +16,7 @@ import type { FailedAttempt } from "../preemption/yunikorn/plan-preemption.js";
 import type { Decision } from "./decision.js";
 import { isAtNodes, isFailure } from "./failure.js";
 import { tryAsk } from "./try-ask.js";
-import { changesNothing, costOfRecordedFailure, isOutOfBudget } from "./work-budget.js";
+import { costOfRecordedFailure, isOutOfBudget } from "./work-budget.js";
 
 /**
  * The next preemption. Asks without victims retry later. Source: C-35, C-37, C-154.
@@ -34,7 +35,6 @@ export function tryPreemption(
   partition.duePreemptors ??= new DuePreemptors(partition);
   const failed: MemberEntry[] = [];
   let retriesUnprompted = false;
-  let freesNode = false;
   const shared: SharedSearches = {
     divisions: new Divisions(),
     reclaimable: new Map(),
@@ -52,7 +52,7 @@ export function tryPreemption(
     view.shared = undefined;
     if (typeof eviction !== "string") {
       view.searchAgainAt = searchAgainAt;
-      const mayJoin = shortcuts.failuresWithNomination && !retriesUnprompted && !freesNode;
+      const mayJoin = shortcuts.failuresWithNomination && !retriesUnprompted;
       if ("units" in eviction && (failed.length === 0 || mayJoin))
         return { kind: "nominate", nomination: eviction, failed };
       if (failed.length === 0 && !("units" in eviction)) return { kind: "preempt", eviction };
@@ -60,12 +60,11 @@ export function tryPreemption(
     }
     failed.push(ask);
     retriesUnprompted ||= eviction === "later";
-    freesNode ||= !changesNothing(ask);
     view.attemptsLeft -= costOfRecordedFailure;
-    // The others are left to the next call, unless recording these would change their turn.
+    // A failure that matters to later searches is recorded first, whatever the budget.
     const makesOthersDue = retriesUnprompted && preemptionQueue.changedAt < view.now;
-    if (next === undefined && !freesNode && !makesOthersDue && isOutOfBudget(view, partition))
-      break;
+    if (makesOthersDue || mayFreeNode(ask)) break;
+    if (next === undefined && isOutOfBudget(view, partition)) break;
   }
   return failed.length === 0
     ? undefined

@@ -3,7 +3,7 @@
 // step, or after failed searches have been recorded. Both are progress, so any budget terminates.
 // Attempts are counted in front of the index's caches, so equal calls end at the same point.
 
-import type { MemberEntry, PartitionEntry } from "../../index/entries.js";
+import type { PartitionEntry } from "../../index/entries.js";
 import type { View } from "../../ledger/view.js";
 
 /** What it costs to record a preemptor as failed, apart from its search, if it needed one. */
@@ -12,9 +12,4 @@ export const costOfRecordedFailure = 1 / 16;
 /** Whether the call should end. No row says which holders were displaced since the last step. */
 export function isOutOfBudget(view: View, { reservations }: PartitionEntry): boolean {
   return view.attemptsLeft <= 0 && reservations.displaced.size === 0;
-}
-
-/** Whether postponing its search frees no node, so that later searches end as they would now. */
-export function changesNothing({ app, claim }: MemberEntry): boolean {
-  return app.nominatedCount === 0 && claim === null;
 }

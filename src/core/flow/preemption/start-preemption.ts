@@ -54,6 +54,12 @@ export function postponeSearch(
   }
 }
 
+/** Whether `postponeSearch` may end a nomination or a node reservation of an ask. */
+export function mayFreeNode({ app, claim }: MemberEntry): boolean {
+  const mayReopen = claim?.kind === "reservation" && app.partition.options.dropsUselessClaims;
+  return mayReopen || app.nominatedCount > 0;
+}
+
 /** Starts a round of retries: some preemptors are due again, as if they had never searched. */
 export function retrySearches(
   { now }: View,
