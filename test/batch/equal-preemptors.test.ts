@@ -57,6 +57,24 @@ test("C-154 a round rewrites one job of a backlog, and all keep their reason", (
   );
 });
 
+test("C-154 a backlog that outranks nothing in its leaf searches again once it does", () => {
+  const root = { "preemption.withinqueue": "enabled" };
+  const cluster = new SharedCluster(nodesOf(2, 8), { a: {} }, { root });
+  cluster.tasks("service", "a", 2, 8, { priority: 1 });
+  for (const i of range(5)) cluster.tasks(`j${i}`, "a", 1, 8, { priority: 1 });
+  cluster.wait(minute);
+  const { applications: before } = cluster.partition;
+  cluster.addNodes(nodesOf(1, 1));
+  cluster.wait(minute);
+  expect(cluster.partition.applications.get("j0")).toBe(before.get("j0"));
+  cluster.together(() => {
+    cluster.addNodes(nodesOf(1, 8));
+    cluster.tasks("low", "a", 1, 8, { on: [4] });
+  });
+  cluster.wait(minute);
+  expect([cluster.evicted, cluster.running("j0")]).toEqual([["low"], 1]);
+});
+
 test.each([
   ["node filter", { tags: inRack("r1"), priority: 1 }, { tags: inRack("r2"), priority: 1 }],
   ["priority", {}, { priority: 1 }],

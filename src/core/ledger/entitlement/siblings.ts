@@ -15,6 +15,8 @@ export class Divisions {
   readonly siblings = new Map<string, Map<QueueEntry, Siblings>>();
   /** By leaf: whether it or an ancestor is below its guarantee or its fair share. */
   readonly mayReclaim = new Map<QueueEntry, boolean>();
+  /** By leaf: the lowest priority of the work that it could lose. */
+  readonly lowestPriorities = new Map<QueueEntry, number>();
 }
 
 /** The resource types in which shares are compared; undefined: all. */

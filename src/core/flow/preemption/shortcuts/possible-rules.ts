@@ -8,11 +8,13 @@ import { isBelowFairShare, mayReclaimFairShare } from "../../../ledger/entitleme
 import { findGuarantor, isBelowGuarantee } from "../../../ledger/entitlement/guarantees.js";
 import { budgetRefilledAt } from "../../../ledger/entitlement/lost-work-budget.js";
 import type { Divisions } from "../../../ledger/entitlement/siblings.js";
+import { mayBeReclaimed } from "../../../ledger/evictions.js";
 import { releaseForecastOf } from "../../../ledger/release-forecast.js";
 import type { View } from "../../../ledger/view.js";
 import { findPreemptingDemand } from "../preempting-demand.js";
 import { fitsInSum } from "../units/consolidation.js";
-import { victimRulesFor } from "../units/victim-rules.js";
+import { victimsIn } from "../units/list-victims.js";
+import { lowestPriorityOf, victimRulesFor } from "../units/victim-rules.js";
 
 /**
  * False if `listAttempts` would be empty, which is much cheaper to see for many asks at once.
@@ -21,8 +23,8 @@ import { victimRulesFor } from "../units/victim-rules.js";
  */
 export function mayHaveRule(ask: MemberEntry, divisions: Divisions, withMoves = true): boolean {
   const { app, shape } = ask;
-  if (shape.requiredNode !== null || !usesGangPreemption(app) || mayHaveOtherRule(ask, withMoves))
-    return true;
+  if (shape.requiredNode !== null || !usesGangPreemption(app)) return true;
+  if (app.queue.settings.preemptsWithinQueue || mayHaveOtherRule(ask, withMoves)) return true;
   if (!app.gangState?.tree && !mayLeafReclaim(app.queue, divisions)) return false;
   const demand = findPreemptingDemand(ask);
   if (demand === undefined) return false;
@@ -34,8 +36,8 @@ export function mayHaveRule(ask: MemberEntry, divisions: Divisions, withMoves = 
 }
 
 /**
- * Whether an ask can only claim a fair share, no queue has to give way, and the releases in
- * progress are too few for it. Its node filter makes no difference to that.
+ * Whether an ask can only claim a fair share or outrank work of its leaf, nothing has to give way,
+ * and the releases in progress are too few for it. Its node filter makes no difference to that.
  */
 export function hasNothingToTake(view: View, ask: MemberEntry, divisions: Divisions): boolean {
   const { partition, queue } = ask.app;
@@ -43,8 +45,27 @@ export function hasNothingToTake(view: View, ask: MemberEntry, divisions: Divisi
   if (demand === undefined || mayHaveOtherRule(ask) || findGuarantor(demand)) return false;
   // Only a failed search arms the timer for the budget.
   if (budgetRefilledAt(queue) > view.now) return false;
-  if (victimRulesFor(view, demand, undefined, divisions)?.leaves.size) return false;
+  if (queue.settings.preemptsWithinQueue && mayGainInLeaf(view, demand, divisions)) return false;
+  const leaves = victimRulesFor(view, demand, undefined, divisions)?.leaves;
+  if (leaves !== undefined && leaves.size > Number(leaves.has(queue))) return false;
   return partition.ends.releasing.size === 0 || lacksSlotsAfterReleases(view, demand);
+}
+
+/** False if `preemption.withinqueue` gives a demand no victim, and cannot get it within a guarantee. */
+function mayGainInLeaf({ now }: View, demand: Demand, { lowestPriorities }: Divisions): boolean {
+  const { partition, queue } = demand.app;
+  if (queue.settings.preemptsNewer || hasAlternatives(demand)) return true;
+  if (partition.ends.releasing.size > 0 && findUp(queue, (each) => each.guaranteed !== null))
+    return true;
+  const lowest =
+    lowestPriorities.get(queue) ??
+    victimsIn(partition, queue, now).victims.reduce(
+      (least, { member }) =>
+        mayBeReclaimed(member) ? Math.min(least, member.shape.priority) : least,
+      Number.POSITIVE_INFINITY,
+    );
+  lowestPriorities.set(queue, lowest);
+  return lowest < lowestPriorityOf(demand) + Number(queue.surplusGangs.size > 0);
 }
 
 /** Whether counting shows that a demand will not fit once the awaited releases are complete. */
@@ -61,10 +82,10 @@ export function lacksSlotsAfterReleases(view: View, demand: Demand): boolean {
   });
 }
 
-/** Whether an ask may preempt although its queues now use more than their share. */
+/** Whether an ask may evict in other queues although its own now use more than their share. */
 function mayHaveOtherRule(ask: MemberEntry, withMoves = true): boolean {
   const { app } = ask;
-  if (app.queue.settings.preemptsWithinQueue || hasCapacitySetAside(app)) return true;
+  if (hasCapacitySetAside(app)) return true;
   const demand =
     withMoves && app.partition.consolidatesAlways ? findPreemptingDemand(ask) : undefined;
   return demand !== undefined && (hasAlternatives(demand) || fitsInSum(demand));
