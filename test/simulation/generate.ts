@@ -115,8 +115,7 @@ export function generate(seed: number, on: string[] = [], off: string[] = []) {
   for (const kind of ["idleCalls", "forcedTriggers"] as const)
     if (features.includes(kind)) scenario.replays.push({ kind, every: 1 });
   // JSON drops the undefined fields, and makes the run equal to that of a saved case.
-  const text = JSON.stringify(scenario);
-  return { features, scenario: JSON.parse(text) as Scenario };
+  return { features, scenario: JSON.parse(JSON.stringify(scenario)) as Scenario };
 }
 
 class Generator {
