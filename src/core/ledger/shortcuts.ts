@@ -77,7 +77,7 @@ export const allShortcuts = Object.freeze({
   shareBound: true,
   /** Awaited releases are applied only to the nodes that are read. Repeats `Transaction.evict`. */
   deferredReleases: true,
-  /** Without candidates, counting shows that those releases are too few. Repeats the planner. */
+  /** Without candidates, a count or one plan shows that they are too few. Repeats the search. */
   onlyReleases: true,
   /** Counting shows that a nominated gang does not fit yet. Repeats `planNominated`. */
   nomineeSlots: true,
