@@ -51,7 +51,7 @@ export function hasNothingToTake(view: View, ask: MemberEntry, divisions: Divisi
   return partition.ends.releasing.size === 0 || lacksSlotsAfterReleases(view, demand);
 }
 
-/** False if `preemption.withinqueue` gives a demand no victim, and cannot get it within a guarantee. */
+/** False if `preemption.withinqueue` gives a demand neither a victim nor a guarantee. */
 function mayGainInLeaf({ now }: View, demand: Demand, { lowestPriorities }: Divisions): boolean {
   const { partition, queue } = demand.app;
   if (queue.settings.preemptsNewer || hasAlternatives(demand)) return true;
