@@ -3,9 +3,11 @@ import type { SchedulerConfig } from "../core/model/config.js";
 import { amountOf } from "../core/model/resources/resources.js";
 import { levelsIn } from "../report/topology.js";
 import { typesOn } from "../sim/main-resource.js";
+import { withObservedQuotas } from "../sim/observed-quotas.js";
 import { orderJobs } from "../sim/order-jobs.js";
 import { putOnQueues } from "../sim/put-on-queues.js";
 import { addNodes, removeNodes, replaceNodes } from "../sim/resize-cluster.js";
+import { scaleQuotas } from "../sim/scale-quotas.js";
 import { shareWorkloadQuotas } from "../sim/share-quotas.js";
 import { arrivalPeriodOf, scaleLoad } from "../sim/vary-jobs.js";
 import { capacityOf, type NodePlan, type Workload } from "../sim/workload.js";
@@ -38,7 +40,9 @@ export function applySettings(
         : withCluster(original, nodes, spec);
     if (queues !== undefined) workload = putOnQueues(workload, queues);
     if (quotas === "shared") workload = withSharing(workload);
+    if (quotas === "observed") workload = withPeaks(workload);
     workload = resize(workload, spec.settings);
+    if (quotas === "scaled") workload = scaleQuotas(workload, original.nodes);
     if (load !== undefined) workload = withLoad(workload, load);
     if (topology !== undefined) workload = withTopology(workload, topology);
     if (sort !== undefined) workload = orderJobs(workload, sort);
@@ -102,6 +106,12 @@ function withSharing(workload: Workload): Workload {
   throw new UsageError(
     "no queue has a maximum to share; name a queue file, as in teams.yaml+quotas=shared",
   );
+}
+
+function withPeaks(workload: Workload): Workload {
+  const observed = withObservedQuotas(workload);
+  if (observed !== undefined) return observed;
+  throw new UsageError("quotas=observed needs a log with start times and a queue for each team");
 }
 
 function withLoad(workload: Workload, factor: number): Workload {

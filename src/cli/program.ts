@@ -44,6 +44,8 @@ Settings (join several with +):
   nodes=NODES         replace the cluster; written as for --nodes
   load=FACTOR         multiply the arrival rate, such as load=1.2
   quotas=shared       turn each queue's maximum into a guarantee, with borrowing and reclaim
+  quotas=scaled       resize quotas and limits with the cluster, as in add-nodes=4+quotas=scaled
+  quotas=observed     make each queue's recorded peak usage its maximum
   quotas=fixed        leave the queues as they are
   checkpoint=TIME     the run time between checkpoints, such as 1h, or none (default)
   topology=REQUEST    for every gang: none, required:LEVEL, preferred:LEVEL, or both with a comma

@@ -26,8 +26,11 @@ export interface RunSettings {
   readonly load?: number;
   /** Replaces the topology request of every gang; an empty one removes it. */
   readonly topology?: TopologyRequest;
-  /** `shared` turns the queues' maximums into guarantees. */
-  readonly quotas?: "fixed" | "shared";
+  /**
+   * `shared` turns the queues' maximums into guarantees, `scaled` resizes quotas and limits with the
+   * cluster, and `observed` makes each queue's recorded peak its maximum.
+   */
+  readonly quotas?: (typeof quotaModes)[number];
   /** 0: no checkpoints. */
   readonly checkpointIntervalMs?: Millis;
 }
@@ -38,6 +41,7 @@ export const asItIs: RunSettings = Object.freeze({ text: "as-is" });
 /** Parses one setting. `name` is for error messages. */
 type Setting = (value: string, name: string) => Omit<RunSettings, "text">;
 
+const quotaModes = ["fixed", "shared", "scaled", "observed"] as const;
 const profiles: readonly ProfileName[] = ["classic", "modern", "batch"];
 
 const settings: ReadonlyMap<string, Setting> = new Map<string, Setting>([
@@ -51,7 +55,7 @@ const settings: ReadonlyMap<string, Setting> = new Map<string, Setting>([
   ["nodes", (nodes) => ({ nodes })],
   ["topology", (text) => ({ topology: topologyOf(text) })],
   ["load", (text) => ({ load: factorOf(text) })],
-  ["quotas", (word, name) => ({ quotas: choiceOf(name, ["fixed", "shared"], word) })],
+  ["quotas", (word, name) => ({ quotas: choiceOf(name, quotaModes, word) })],
   ["checkpoint", (text) => ({ checkpointIntervalMs: intervalOf(text) })],
 ]);
 

@@ -8,8 +8,12 @@ import { withDynamicProperties } from "./template-properties.js";
 import { capacityOf, type Job, type Workload } from "./workload.js";
 
 const fence = Object.freeze({ "priority.policy": "fence" });
-const maxTag = "namespace.resourcequota";
-const guaranteeTag = "namespace.resourceguaranteed";
+/** The tag that sets the maximum of a dynamic leaf. */
+export const maxTag = "namespace.resourcequota";
+/** The tag that sets its guarantee. */
+export const guaranteeTag = "namespace.resourceguaranteed";
+/** The maximum that stands for no maximum. */
+export const unlimited: number = Number.MAX_SAFE_INTEGER;
 
 /**
  * Applies `shareQuotas`, and converts the maximums that application tags give to dynamic leaves in
@@ -129,12 +133,13 @@ function convert({
 }: Quota): (Required<Quota> & { guaranteed: Resources }) | undefined {
   const limits = Object.entries(max ?? {});
   const forbidden = limits.filter(([, amount]) => amount === 0);
-  if (forbidden.length === limits.length) return undefined;
+  const bounded = limits.filter(([, amount]) => amount > 0 && amount < unlimited);
+  if (bounded.length === 0) return undefined;
   // A maximum of zeros alone counts as unset, so the other types keep the largest possible one.
-  const lifted = limits.map(([type, amount]) => [type, amount === 0 ? 0 : Number.MAX_SAFE_INTEGER]);
+  const lifted = limits.map(([type, amount]) => [type, amount === 0 ? 0 : unlimited]);
   return {
     max: forbidden.length === 0 ? null : Object.fromEntries(lifted),
-    guaranteed: { ...Object.fromEntries(limits.filter(([, amount]) => amount > 0)), ...guaranteed },
+    guaranteed: { ...Object.fromEntries(bounded), ...guaranteed },
     properties: { ...properties, ...fence },
   };
 }

@@ -118,7 +118,10 @@ function startedAfterAnother(runs: readonly RecordedRun[]): RecordedRun[] {
 }
 
 /** The largest total of an amount over the jobs that ran at one time. */
-function peakOf(runs: readonly RecordedRun[], amountIn: (job: Job) => number): number {
+export function peakOf(
+  runs: readonly Omit<RecordedRun, "excessMs">[],
+  amountIn: (job: Job) => number,
+): number {
   const changes = new Map<Millis, number>();
   for (const { job, startAt, endAt } of runs) {
     const amount = amountIn(job);
