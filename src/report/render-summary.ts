@@ -1,6 +1,9 @@
 import type { Millis } from "../core/base/time.js";
 import { escapeControls } from "../protocol/escape-controls.js";
+import { waitCauses } from "../query/wait-causes.js";
 import { hasCost } from "./metrics/preemption-cost.js";
+import { causeLabels, waitIn } from "./metrics/wait-split.js";
+import { renderShortDuration } from "./short-duration.js";
 import type { QueueSummary, RunCost, Summary } from "./summary.js";
 import { type Column, renderTable, wrap } from "./table.js";
 import { renderPeriod } from "./utilisation.js";
@@ -14,6 +17,7 @@ export function renderSummary(summary: Summary): string {
     ...heading(summary),
     "",
     ...queueTable(summary),
+    ...causeTable(summary),
     ...costTable(summary),
     "",
     ...wholeRun(summary),
@@ -125,6 +129,20 @@ function renderUtilisation({
   const arrivals =
     busyWhileSubmitting === null ? "" : `${percent(busyWhileSubmitting)} during arrivals, `;
   return `${arrivals}${percent(busy)} over the makespan, ${percent(reserved)} allocated but idle`;
+}
+
+/** The share of each cause in the total wait of each queue. */
+function causeTable({ queues, total }: Summary): string[] {
+  const rows = [...queues, total].flatMap(({ queue, displayName = queue, waitSplit: split }) => {
+    const waitMs = split === undefined ? 0 : waitIn(split);
+    if (split === undefined || waitMs === 0) return [];
+    const shares = waitCauses.map((cause) => (split[cause] ? percent(split[cause] / waitMs) : "-"));
+    return [[displayName, renderShortDuration(waitMs), ...shares]];
+  });
+  if (rows.length === 0) return [];
+  const titles = ["total wait", ...waitCauses.map((cause) => causeLabels[cause])];
+  const columns = titles.map((title): Column => ({ title, align: "right" }));
+  return ["", ...renderTable([{ title: "why jobs waited", align: "left" }, ...columns], rows)];
 }
 
 function costTable({ queues, total, resource }: Summary): string[] {

@@ -3,10 +3,11 @@ import { compare } from "../core/base/order.js";
 import type { Millis } from "../core/base/time.js";
 import type { Choices, ProfileName } from "../core/model/profile/profile.js";
 import { findDisplayName } from "../sim/display-names.js";
-import type { JobRecord, RunRecord } from "../sim/run/run-record.js";
+import type { JobRecord, RunRecord, WaitSplit } from "../sim/run/run-record.js";
 import { type Calibration, calibrationOf, warnOfGap } from "./metrics/calibration.js";
 import { type PreemptionCost, preemptionCostOf } from "./metrics/preemption-cost.js";
 import { byQueue, waitsOf } from "./metrics/size-classes.js";
+import { totalSplitOf } from "./metrics/wait-split.js";
 import { hoursOf } from "./sums.js";
 import { type Utilisation, utilisationOf } from "./utilisation.js";
 import { type Waiting, waitingOf } from "./waiting.js";
@@ -21,6 +22,8 @@ export interface QueueSummary extends PreemptionCost {
   readonly gangs: number;
   /** From the first submission until all members run; null if no job started. */
   readonly wait: Waiting | null;
+  /** The total wait of the jobs that started, by cause. */
+  readonly waitSplit?: WaitSplit;
   /** Present if the log records waits. */
   readonly calibration?: Calibration;
   /** The resource hours of completed work, rounded to two decimals. */
@@ -138,6 +141,7 @@ function ofQueue(queue: string, jobs: readonly JobRecord[], run: ReportedRun): Q
     applications: jobs.length,
     gangs: jobs.filter((job) => job.gang).length,
     wait: waitingOf(waitsOf(jobs)),
+    ...optional("waitSplit", totalSplitOf(jobs)),
     ...optional("calibration", calibrationOf(jobs)),
     hours: hoursOf(
       total(jobs, (job) => job.worked),

@@ -26,7 +26,7 @@ export { readSwf, type SwfOptions } from "./logs/swf.js";
 export { type Demand, overfill } from "./overfill.js";
 export type { Span } from "./random.js";
 export { callbacksFor } from "./run/callbacks.js";
-export type { JobOutcome, JobRecord, RunRecord, Usage } from "./run/run-record.js";
+export type { JobOutcome, JobRecord, RunRecord, Usage, WaitSplit } from "./run/run-record.js";
 export { type Progress, simulate, startOf, stateAt, type Witness } from "./run/simulate.js";
 export type { Stay, StayEnd } from "./run/stay.js";
 export { type ReadOptions, readScenario } from "./scenario/read-scenario.js";

@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { waitCauses } from "../../query/wait-causes.js";
 import type { RunResult } from "../../report/result.js";
 
 const figure = z.number();
@@ -7,6 +8,7 @@ const wait = waiting.nullable();
 
 const text = z.string().exactOptional();
 const cost = {
+  waitSplit: z.record(z.enum(waitCauses), figure).exactOptional(),
   delay: wait.exactOptional(),
   evictions: figure.exactOptional(),
   lostHours: figure.exactOptional(),

@@ -197,7 +197,7 @@ function describeShortage(view: View, { askSet }: MemberEntry, shortage: Shortag
 }
 
 /** The reason of a demand that would fit on nodes that single asks have reserved. Source: C-60. */
-function describeClaimedNodes(view: View, ask: MemberEntry): Obstacle | undefined {
+export function describeClaimedNodes(view: View, ask: MemberEntry): Obstacle | undefined {
   const { partition } = ask.app;
   if (partition.nodeIndex.claimed.size === 0) return undefined;
   const demand = demandFor(view, ask);

@@ -2,7 +2,7 @@ import { optional } from "../../core/base/optional.js";
 import { compare } from "../../core/base/order.js";
 import type { Millis } from "../../core/base/time.js";
 import { findDisplayName } from "../../sim/display-names.js";
-import type { JobRecord, RunRecord } from "../../sim/run/run-record.js";
+import type { JobRecord, RunRecord, WaitSplit } from "../../sim/run/run-record.js";
 import { type Sample, timeAverage } from "../sample.js";
 import { roundRatio, sumOf } from "../sums.js";
 import { type Utilisation, utilisationOf } from "../utilisation.js";
@@ -12,6 +12,7 @@ import type { DomainUse } from "./domain-counter.js";
 import { type Fairness, fairnessOf } from "./fairness.js";
 import { delayOf, type PreemptionCost, preemptionCostOf } from "./preemption-cost.js";
 import { byQueue, type SizeClass, sizeClassesOf, waitsOf } from "./size-classes.js";
+import { totalSplitOf } from "./wait-split.js";
 
 /** The figures of one leaf queue. */
 export interface QueueMetrics extends PreemptionCost {
@@ -22,6 +23,8 @@ export interface QueueMetrics extends PreemptionCost {
   readonly done?: number;
   readonly jobs: number;
   readonly wait: Waiting | null;
+  /** The total wait of the jobs that started, by cause. Absent in results of earlier releases. */
+  readonly waitSplit?: WaitSplit;
 }
 
 /** The quality metrics of a run. Fractions go from 0 to 1, rounded to four decimals. */
@@ -31,6 +34,8 @@ export interface Metrics extends PreemptionCost {
   readonly unfinished: number;
   /** Over all jobs that started; null if none did. */
   readonly wait: Waiting | null;
+  /** The total wait of the jobs that started, by cause. Absent in results of earlier releases. */
+  readonly waitSplit?: WaitSplit;
   readonly sizes: readonly SizeClass[];
   /** Ascending by path. Absent in result files of earlier releases. */
   readonly queues?: readonly QueueMetrics[];
@@ -67,6 +72,7 @@ export function metricsOf(run: RunRecord, samples: readonly Sample[]): Metrics {
     rejected: jobs.filter(({ outcome }) => outcome === "rejected").length,
     unfinished: jobs.filter(({ outcome }) => outcome === "unfinished").length,
     wait: waitingOf(waitsOf(jobs)),
+    ...optional("waitSplit", totalSplitOf(jobs)),
     ...preemptionCostOf(jobs, run),
     sizes: sizeClassesOf(run),
     queues: [...byQueue(jobs)]
@@ -77,6 +83,7 @@ export function metricsOf(run: RunRecord, samples: readonly Sample[]): Metrics {
         jobs: own.length,
         done: own.filter(({ outcome }) => outcome === "done").length,
         wait: waitingOf(waitsOf(own)),
+        ...optional("waitSplit", totalSplitOf(own)),
         ...preemptionCostOf(own, run, queue),
       })),
     ...optional("calibration", calibrationOf(jobs)),

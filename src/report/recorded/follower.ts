@@ -9,6 +9,7 @@ import type { ResourceType } from "../../core/model/resources/resources.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import { configInForce } from "../../query/config-in-force.js";
 import type { JobRecord } from "../../sim/run/run-record.js";
+import { countWaits } from "../../sim/run/wait-split.js";
 import { unitOf } from "../../sim/workload.js";
 import { Recorder, type Scene } from "../page/recorder.js";
 import type { Sample } from "../sample.js";
@@ -136,6 +137,7 @@ export class Follower implements Scene {
 
   /** Samples the state after the last call of a timestamp. */
   private sample(nextAt: Millis | null): void {
+    countWaits({ state: this.state, host: {} }, this.world.now, nextAt, this.past.waitClockOf);
     this.sampler.onProgress({ now: this.world.now, nextAt, state: this.state });
   }
 

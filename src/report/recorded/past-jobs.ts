@@ -11,6 +11,7 @@ import { isPositive } from "../../core/model/resources/resources.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import type { PodContext } from "../../sim/run/pods.js";
 import type { StayEnd } from "../../sim/run/stay.js";
+import type { WaitClock } from "../../sim/run/wait-split.js";
 import { type Applicant, PastJob } from "./past-job.js";
 
 /** How an allocation ended, by event detail. Releases by the host are handled separately. */
@@ -29,6 +30,10 @@ export class PastJobs {
   private readonly byId = new Map<string, PastJob>();
 
   constructor(private readonly context: PodContext<PastJob>) {}
+
+  /** The clock of a job that has not started. */
+  readonly waitClockOf = (id: string): WaitClock | undefined =>
+    this.byId.get(id)?.history.waitClock;
 
   /**
    * Adds an application that existed before the recording; its allocations count from now.

@@ -4,6 +4,7 @@ import { amountOf, type ResourceType } from "../../core/model/resources/resource
 import { type JobSeen, memberCount } from "../workload.js";
 import type { Pods } from "./pods.js";
 import type { JobOutcome, JobRecord } from "./run-record.js";
+import { WaitClock } from "./wait-split.js";
 
 /** What has happened to one job so far. */
 export class JobHistory<Owner extends JobSeen> {
@@ -18,12 +19,18 @@ export class JobHistory<Owner extends JobSeen> {
   attempts = 0;
   timeouts = 0;
   broken = 0;
+  private readonly clock = new WaitClock();
   private partlyPlaced = 0;
   private partlyPlacedIn = 0;
 
   constructor(private readonly job: Owner) {
     this.queue = job.queue;
     this.submittedAt = job.submitAt;
+  }
+
+  /** Undefined once it has started. */
+  get waitClock(): WaitClock | undefined {
+    return this.startedAt === null ? this.clock : undefined;
   }
 
   /** Counts a partial placement of its placeholders, once per attempt. */
@@ -53,6 +60,7 @@ export class JobHistory<Owner extends JobSeen> {
       reason,
       submittedAt,
       startedAt,
+      ...(startedAt !== null && { waitSplit: this.clock.split(startedAt - submittedAt) }),
       endedAt,
       attempts,
       timeouts,

@@ -5,6 +5,22 @@ import type { Quantity, ResourceType } from "../../core/model/resources/resource
 /** The outcome of a job. `unfinished`: it used up its attempts, or could never run. */
 export type JobOutcome = "done" | "rejected" | "unfinished";
 
+/** Waiting time by cause, in ms. The parts add up to the wait. */
+export interface WaitSplit {
+  /** A queue's `max` or `maxapplications` was reached, whether or not the cluster was full too. */
+  readonly quota: Millis;
+  /** The same for a user or group limit. */
+  readonly userLimit: Millis;
+  /** The nodes that the job may use had too little free capacity in total. */
+  readonly clusterFull: Millis;
+  /** They had enough in total, but the members did not fit on nodes or in a topology domain. */
+  readonly fragmentation: Millis;
+  /** The job would have fitted, but the capacity or headroom was kept for another job. */
+  readonly reserved: Millis;
+  /** The rest, such as waiting for victims to exit, for placeholder replacement or in backoff. */
+  readonly other: Millis;
+}
+
 /** The result of one job. Amounts are in the run's resource. */
 export interface JobRecord {
   readonly id: string;
@@ -23,6 +39,8 @@ export interface JobRecord {
   readonly recordedWaitMs?: Millis;
   /** When all its members had first started; null if they never did. */
   readonly startedAt: Millis | null;
+  /** Why it waited from `submittedAt` to `startedAt`. Absent if it never started. */
+  readonly waitSplit?: WaitSplit;
   /** When the last of its members ended; null when it never did. */
   readonly endedAt: Millis | null;
   /** How often it was submitted. */

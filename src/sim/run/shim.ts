@@ -15,6 +15,7 @@ import { type JobContext, JobRun } from "./job-run.js";
 import { PodKeys } from "./pods.js";
 import type { JobRecord } from "./run-record.js";
 import { Submissions } from "./submissions.js";
+import type { WaitClock } from "./wait-split.js";
 import { World } from "./world.js";
 
 /** The shim's access to the scheduler and to the observer. */
@@ -123,6 +124,10 @@ export class Shim {
     }
     this.autoscaler?.notice(response);
   }
+
+  /** The clock of a job that has not started. */
+  readonly waitClockOf = (id: string): WaitClock | undefined =>
+    this.runs.get(id)?.history.waitClock;
 
   /** The results of all jobs, in workload order. */
   recordAll(): JobRecord[] {

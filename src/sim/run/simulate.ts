@@ -17,6 +17,7 @@ import { resolveInput } from "./resolve-input.js";
 import type { RunRecord } from "./run-record.js";
 import { Shim } from "./shim.js";
 import type { Stay } from "./stay.js";
+import { countWaits } from "./wait-split.js";
 import { WindowMeter } from "./window-meter.js";
 
 /** The progress of a simulation. */
@@ -155,7 +156,9 @@ class Run {
       const { settled } = this.shim;
       const { state, host } = this;
       const jobs = this.workload.jobs.length;
-      this.observer.onProgress?.({ now, nextAt: this.nextAt(), settled, jobs, state, host });
+      const nextAt = this.nextAt();
+      countWaits({ state, host }, now, nextAt, this.shim.waitClockOf);
+      this.observer.onProgress?.({ now, nextAt, settled, jobs, state, host });
     }
   }
 

@@ -196,6 +196,11 @@ test("any workload comes to an end, and every step on the way is sound", () => {
         if (outcome !== "done") expect(reason).not.toBeNull();
         else expect(worked).toBe(job && workOf(job));
       }
+      for (const { waitSplit = {}, submittedAt, startedAt } of run.jobs) {
+        const parts = Object.values<number>(waitSplit);
+        expect(Math.min(...parts)).toBeGreaterThanOrEqual(0);
+        expect(parts.reduce((sum, part) => sum + part, submittedAt)).toBe(startedAt ?? submittedAt);
+      }
       expect(simulate(workload, settings)).toEqual(run);
     }),
     { numRuns },

@@ -1,0 +1,102 @@
+import type { HostCallbacks } from "../core/contract/host.js";
+import { type Failure, isFailure } from "../core/flow/cycle/failure.js";
+import { tryDemand } from "../core/flow/cycle/try-demand.js";
+import { eligibleNodes } from "../core/flow/planner/feasibility.js";
+import { type Demand, demandOfAsk } from "../core/index/asks/demand.js";
+import { demandOf, eligibilityOf, needsNodesAtOnce } from "../core/index/asks/eligibility.js";
+import type { AskSet } from "../core/index/entries.js";
+import { freeOn } from "../core/index/nodes/capacity.js";
+import { findDemandShortage } from "../core/ledger/shortages.js";
+import type { View } from "../core/ledger/view.js";
+import type { ApplicationID } from "../core/model/application/application.js";
+import { findPartition } from "../core/model/partition/partition.js";
+import { amountIn } from "../core/model/resources/amounts.js";
+import type { SchedulerState } from "../core/model/state.js";
+import { lookInto } from "./look-into.js";
+import { describeClaimedNodes } from "./obstacles/describe-failure.js";
+import { isGated } from "./obstacles/find-obstacle.js";
+import { describeHeld } from "./obstacles/held-places.js";
+
+/** In order of precedence: a job that lacks both quota and nodes waits for its quota. */
+export const waitCauses = [
+  "quota",
+  "userLimit",
+  "clusterFull",
+  "fragmentation",
+  "reserved",
+  "other",
+] as const;
+
+/** A group of pending reasons with the same remedy. */
+export type WaitCause = (typeof waitCauses)[number];
+
+/**
+ * Reports why the applications of the default partition wait, once for each of their ask sets.
+ * It runs the checks behind the pending reasons once per equivalence class and describes nothing,
+ * so it is cheap enough for every step of a simulation. It skips ineligible asks.
+ */
+export function findWaitCauses(
+  state: SchedulerState,
+  host: HostCallbacks,
+  report: (applicationID: ApplicationID, cause: WaitCause) => void,
+): void {
+  lookInto(state, host, (view) => {
+    for (const leaf of findPartition(view, undefined)?.queues.values() ?? []) {
+      if (leaf.pendingCount === 0) continue;
+      for (const { askSets } of leaf.askClasses.values()) {
+        let shared: WaitCause | undefined;
+        for (const askSet of askSets) {
+          const { submission, nominatedCount, held } = askSet.app;
+          const isTypical = nominatedCount === 0 && held === null;
+          const cause = (isTypical ? shared : undefined) ?? causeOf(view, askSet);
+          if (isTypical) shared = cause;
+          report(submission.id, cause);
+        }
+      }
+    }
+  });
+}
+
+/** As in pending reasons, a reservation is the cause only for work that would otherwise fit. */
+function causeOf(view: View, askSet: AskSet): WaitCause {
+  const { first } = askSet.asks;
+  const eligibility = eligibilityOf(askSet);
+  if (first === undefined || eligibility === "replacement") return "other";
+  if (first.claim !== null && first.claim.releases.length > 0) return "other";
+  const demand = eligibility === "gang" ? demandOf(askSet) : demandOfAsk(first);
+  const isPlain = askSet.app.nominatedCount === 0 && askSet.app.held === null;
+  const shortage = isPlain ? findDemandShortage(demand) : undefined;
+  if (shortage !== undefined) return causeOfFailure(view, demand, shortage);
+  if (eligibility === "claim") return causeAtNodes(view, demand);
+  const outcome = tryDemand(view, needsNodesAtOnce(demand) ? demand : demandOfAsk(first), []);
+  if (isFailure(outcome)) return causeOfFailure(view, demand, outcome);
+  return isGated(askSet) || askSet.app.partition.reservations.all.length > 0 ? "reserved" : "other";
+}
+
+function causeOfFailure(view: View, demand: Demand, failure: Failure): WaitCause {
+  switch (failure.at) {
+    case "quota": {
+      const { scope, resource } = failure;
+      if (resource === "start" || resource === "gang") return "other";
+      if (scope.kind !== "queue") return "userLimit";
+      return scope.isCluster && typeof resource === "number" ? "clusterFull" : "quota";
+    }
+    case "nodes":
+    case "order":
+    case "host":
+      return (describeClaimedNodes(view, demand.first) ?? describeHeld(view, demand))
+        ? "reserved"
+        : causeAtNodes(view, demand);
+    default:
+      return "other";
+  }
+}
+
+/** The cluster has enough free capacity, but it may be on nodes that the job must not use. */
+function causeAtNodes(view: View, demand: Demand): WaitCause {
+  if (view.host.conditionsOf === undefined) return "fragmentation";
+  const nodes = [...eligibleNodes(view, demand)];
+  const isShort = (type: number): boolean =>
+    nodes.reduce((sum, node) => sum + freeOn(node, type), 0) < amountIn(demand.total, type);
+  return demand.total.types.some(isShort) ? "clusterFull" : "fragmentation";
+}
