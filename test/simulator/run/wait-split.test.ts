@@ -20,8 +20,8 @@ function task(id: string, gpu: number, at: number, run: number, rest: Partial<Jo
 
 const pool = (name: string) => ({ id: name, capacity: { gpu: 2 }, attributes: { pool: name } });
 const tags = podTags({ constraints: { nodeSelector: { pool: "x" } } });
-const inPool = (id: string, at: number) =>
-  aJob(id, { size: { gpu: 2 }, submitAt: minutes(at), tags });
+const groups = [{ name: "worker", members: 1, size: { gpu: 2 }, runsForMs: minutes(10), tags }];
+const inPool = (id: string, at: number): Job => aJob(id, { submitAt: minutes(at), groups });
 
 // The cluster has two nodes with two GPUs each. The expected minutes are those of the last job.
 test.each<[string, Workload, Partial<WaitSplit>]>([
