@@ -15,6 +15,8 @@ export interface ListedVictim extends VictimCost {
   /** The work that is lost per ms of its run time. */
   readonly share: number;
   readonly placedAt: Millis;
+  /** When it has run for as long as it has waited. */
+  readonly turnEndsAt: Millis;
   /** Its application has been listed again since. */
   isReplaced: boolean;
 }

@@ -13,6 +13,7 @@ import {
   lostShareOf,
   surplusAround,
   surplusOfTree,
+  turnEndsAt,
 } from "./victim-cost.js";
 
 const maxEndedVictims = 32;
@@ -127,6 +128,7 @@ function listApplication(list: VictimList, app: ApplicationEntry, now: Millis): 
             ? shareOf(size, app.partition.total)
             : lostShareOf(member, listed),
       placedAt,
+      turnEndsAt: turnEndsAt(member),
       isReplaced: false,
     };
   });

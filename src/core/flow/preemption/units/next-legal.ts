@@ -2,7 +2,6 @@ import type { Millis } from "../../../base/time.js";
 import type { MemberEntry, PartitionEntry } from "../../../index/entries.js";
 import { mayBeReclaimed, minimumRunOf, protectedUntil } from "../../../ledger/evictions.js";
 import { victimsIn } from "./list-victims.js";
-import { longestTurnMs } from "./tuning.js";
 import type { VictimRules } from "./victim-rules.js";
 
 /**
@@ -14,24 +13,18 @@ import type { VictimRules } from "./victim-rules.js";
 export function nextLegalAt(partition: PartitionEntry, rules: VictimRules, now: Millis): Millis {
   const { leaves, preemptor, fairShares } = rules;
   let next = Number.POSITIVE_INFINITY;
+  const consider = (at: Millis, member: MemberEntry): void => {
+    if (at > now && at < next && member.app !== preemptor && mayBeReclaimed(member)) next = at;
+  };
   for (const [leaf, highest] of leaves) {
     const takesTurns = fairShares?.mayReclaim === true && leaf !== preemptor?.queue;
-    if (!takesTurns && minimumRunOf({ queue: leaf, partition }) === 0) continue;
-    for (const { member, priority } of victimsIn(partition, leaf, now).victims) {
-      if (priority > highest || member.app === preemptor) continue;
-      for (const at of [protectedUntil(member), takesTurns ? turnEndsAt(member) : 0])
-        if (at > now && at < next && mayBeReclaimed(member)) next = at;
+    const protects = minimumRunOf({ queue: leaf, partition }) > 0;
+    if (!takesTurns && !protects) continue;
+    for (const { member, priority, turnEndsAt } of victimsIn(partition, leaf, now).victims) {
+      if (priority > highest) continue;
+      if (protects) consider(protectedUntil(member), member);
+      if (takesTurns) consider(turnEndsAt, member);
     }
   }
   return next;
-}
-
-/**
- * A job that is too large for its fair share first runs for as long as it has waited. Otherwise the
- * cluster would drain for it again and again, only for a waiting job to evict it at once.
- */
-export function turnEndsAt(member: MemberEntry | undefined): Millis {
-  if (member?.status !== "allocated") return 0;
-  const waitedMs = member.placedAt - (member.placeholderCreatedAt ?? member.shape.createdAt);
-  return member.placedAt + Math.min(waitedMs, longestTurnMs);
 }

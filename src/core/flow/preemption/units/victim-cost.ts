@@ -9,6 +9,7 @@ import { leastLostMs } from "../../../ledger/entitlement/lost-work-budget.js";
 import { listOf } from "../../../model/resources/amounts.js";
 import { shareOf } from "../../../policy/node-order/packing.js";
 import { penalties, type VictimCost } from "../../../policy/victim-order/unit-order.js";
+import { longestTurnMs } from "./tuning.js";
 
 /** The order of allocation. */
 export const oldestFirst: Order<MemberEntry> = ascending(({ order }) => order);
@@ -146,4 +147,14 @@ export function groupCostOf(
     penalty: cost.penalty + penalties.originator * Number(endsAll),
     lostWork: group.degradedSince !== null && app.held === null ? 0 : cost.lostWork,
   };
+}
+
+/**
+ * A job that is too large for its fair share first runs for as long as it has waited. Otherwise the
+ * cluster would drain for it again and again, only for a waiting job to evict it at once.
+ */
+export function turnEndsAt(member: MemberEntry | undefined): Millis {
+  if (member?.status !== "allocated") return 0;
+  const waitedMs = member.placedAt - (member.placeholderCreatedAt ?? member.shape.createdAt);
+  return member.placedAt + Math.min(waitedMs, longestTurnMs);
 }

@@ -12,8 +12,8 @@ import type { Divisions } from "../../../ledger/entitlement/siblings.js";
 import type { View } from "../../../ledger/view.js";
 import { isEmpty, type Sum } from "../../../model/resources/amounts.js";
 import { reachableLeaves } from "../victim-queues.js";
-import { turnEndsAt } from "./next-legal.js";
 import { Scarcity } from "./scarcity.js";
+import { turnEndsAt } from "./victim-cost.js";
 import type { Candidate } from "./victim-unit.js";
 
 /** Which allocations one preemption may take. Answers follow the open transaction. */
