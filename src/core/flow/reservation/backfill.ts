@@ -201,9 +201,14 @@ function planOnFewestNodes(
   if (demand.asks.length === 1 || !holders.every((entry) => fitsSpare(entry, demand.total)))
     return undefined;
   const { size } = demand.first;
+  const eligible = eligibleNodes(view, demand);
+  const free: NodeEntry[] = [];
+  demand.app.partition.nodeIndex.firstFit(size, (node) => {
+    if (eligible.has(node) && !excluded.has(node)) free.push(node);
+    return false;
+  });
   const emptiest = new Set(
-    [...eligibleNodes(view, demand)]
-      .filter((node) => !excluded.has(node) && slotsOn(node, size) > 0)
+    free
       .sort((a, b) => slotsOn(b, size) - slotsOn(a, size) || compare(a.id, b.id))
       .slice(0, Math.min(...holders.map(({ row }) => row.spare))),
   );
