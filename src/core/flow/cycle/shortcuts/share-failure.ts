@@ -122,8 +122,10 @@ export class WokenClasses {
 
   /** Leaves the groups whose classes were not all checked to the next step. */
   close(): void {
+    const { woken } = this.partition.equalDemands;
     for (const candidates of this.byLeaf.values())
-      for (const { group, grouped } of candidates) if (group.classes.has(grouped)) requeue(group);
+      for (const { group, grouped } of candidates)
+        if (!woken.has(group) && group.classes.has(grouped)) requeue(group);
   }
 
   private review(group: EqualDemands, spareSlots: SpareSlots): void {
