@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 import { Argument, InvalidArgumentError, Option, program } from "commander";
 import { cases, defaultCases } from "./cases.mjs";
 import { distOf, ownDist } from "./dist-of.mjs";
-import { modes } from "./full-cluster/workload.mjs";
+import { defaultModes, modes } from "./full-cluster/workload.mjs";
 import { positiveInteger } from "./positive-integer.mjs";
 
 const child = fileURLToPath(new URL("run-case.mjs", import.meta.url));
@@ -22,7 +22,7 @@ const options = program
   .option("--runs <count>", "repeat each part; the median counts", positiveInteger, 1)
   .optionsGroup("The case full:")
   .option("--max-attempts <count>", "the work budget of a call", positiveInteger)
-  .option("--modes <list>", "features, separated by commas", listOf(mode), Object.keys(modes))
+  .option("--modes <list>", "features, separated by commas", listOf(mode), defaultModes)
   .option(
     "--nodes <list>",
     "cluster sizes, also of placements",

@@ -33,7 +33,13 @@ export const modes = {
   selectors: { limitEvery: 1, selectors: true },
   all: { limitEvery: 2, guarantees: true, topology: true, weights: true },
   realistic: { limitEvery: 2, guarantees: true, selectors: true, podSpecs: true, load: 11 },
+  backlog: { guarantees: true, weights: true, load: 11 },
+  "backlog-pods": { guarantees: true, weights: true, selectors: true, podSpecs: true, load: 11 },
+  "backlog-newer": { guarantees: true, weights: true, newer: true, load: 11 },
 };
+
+/** The others measure known costs, and run only when they are named. */
+export const defaultModes = Object.keys(modes).filter((name) => !name.startsWith("backlog"));
 
 /** The GPU model of each rack, in turn. */
 const models = ["a", "a", "a", "a", "b", "b", "c", "d"];
@@ -70,14 +76,17 @@ export function domainsOf(nodeIndex) {
  *
  * @param names  of the GPU resource, and of the node attributes for blocks and racks
  */
-export function queueFileOf(nodeCount, { guarantees, weights }, { gpu, block, rack }) {
+export function queueFileOf(nodeCount, { guarantees, weights, newer }, { gpu, block, rack }) {
   const guaranteed = { [gpu]: 0.8 * nodesPerQueue * gpusPerNode };
   const queues = Array.from({ length: Math.ceil(nodeCount / nodesPerQueue) }, (_, i) => ({
     name: `q${i}`,
     ...(guarantees && { resources: { guaranteed } }),
     ...(weights && { properties: { "fairshare.weight": `${1 + (i % 3)}` } }),
   }));
-  const properties = weights ? { "fairshare.reclaim": "enabled", "fairshare.halflife": "24h" } : {};
+  const properties = {
+    ...(weights && { "fairshare.reclaim": "enabled", "fairshare.halflife": "24h" }),
+    ...(newer && { "preemption.withinqueue": "newer" }),
+  };
   const root = { name: "root", submitacl: "*", properties, queues };
   const partition = { name: "default", topologylevels: [block, rack], queues: [root] };
   return JSON.stringify({ partitions: [partition] });
