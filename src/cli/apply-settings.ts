@@ -2,10 +2,13 @@ import type { TopologyRequest } from "../core/model/application/gang.js";
 import type { SchedulerConfig } from "../core/model/config.js";
 import { amountOf } from "../core/model/resources/resources.js";
 import { levelsIn } from "../report/topology.js";
+import { InputError } from "../sim/logs/input-error.js";
 import { typesOn } from "../sim/main-resource.js";
 import { withObservedQuotas } from "../sim/observed-quotas.js";
 import { orderJobs } from "../sim/order-jobs.js";
-import { putOnQueues } from "../sim/put-on-queues.js";
+import { putOnQueues, warnOfMissingQueues } from "../sim/put-on-queues.js";
+import { putOnImportedQueues } from "../sim/queues/import-queues.js";
+import { QueueSource } from "../sim/queues/source.js";
 import { addNodes, removeNodes, replaceNodes } from "../sim/resize-cluster.js";
 import { scaleQuotas } from "../sim/scale-quotas.js";
 import { shareWorkloadQuotas } from "../sim/share-quotas.js";
@@ -30,7 +33,7 @@ type Applied =
 export function applySettings(
   original: Workload,
   spec: RunSpec,
-  queues: SchedulerConfig | undefined,
+  queues: SchedulerConfig | QueueSource | undefined,
 ): Applied {
   const { text, nodes, sort, nodeSort, load, topology, quotas } = spec.settings;
   try {
@@ -38,7 +41,13 @@ export function applySettings(
       nodes === undefined
         ? { workload: original, warnings: [] }
         : withCluster(original, nodes, spec);
-    if (queues !== undefined) workload = putOnQueues(workload, queues);
+    if (queues instanceof QueueSource) {
+      const placed = putOnImportedQueues(workload, queues);
+      [workload, warnings] = [placed.workload, [...warnings, ...placed.warnings]];
+    } else if (queues !== undefined) {
+      workload = putOnQueues(workload, queues);
+      warnings = [...warnings, ...warnOfMissingQueues(workload)];
+    }
     if (quotas === "shared") workload = withSharing(workload);
     if (quotas === "observed") workload = withPeaks(workload);
     workload = resize(workload, spec.settings);
@@ -49,7 +58,7 @@ export function applySettings(
     if (nodeSort !== undefined) workload = withNodeSort(workload, nodeSort);
     return { ok: true, workload, warnings };
   } catch (error) {
-    if (!(error instanceof UsageError)) throw error;
+    if (!(error instanceof UsageError || error instanceof InputError)) throw error;
     return { ok: false, message: `${text}: ${error.message}` };
   }
 }

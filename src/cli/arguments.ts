@@ -63,6 +63,8 @@ export interface ValidateArguments {
   readonly json: boolean;
   /** Whether warnings count as errors. */
   readonly strict: boolean;
+  /** Whether to print the file as a queues.yaml, and its issues on standard error. */
+  readonly print?: boolean;
 }
 
 /** The arguments of `kubernetes`. */
@@ -200,7 +202,10 @@ function replayCommand(
 }
 
 function validateCommand(files: readonly string[], flags: ReadonlySet<string>): Command {
-  return { kind: "validate", files, json: flags.has("json"), strict: flags.has("strict") };
+  const [json, strict, print] = [flags.has("json"), flags.has("strict"), flags.has("print")];
+  if (print && (json || files.length > 1))
+    throw new UsageError("--print takes one file and cannot be used with --json");
+  return { kind: "validate", files, json, strict, ...(print && { print }) };
 }
 
 function reportCommand(

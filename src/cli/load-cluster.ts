@@ -10,7 +10,7 @@ import type { SchedulerConfig } from "../protocol/config/index.js";
 import { plural } from "../sim/row-account.js";
 import { show } from "../sim/scenario/messages.js";
 import { reasonOf, sizeLimits, streamText, tooLarge } from "./files.js";
-import { type LoadError, loadQueues } from "./load-queues.js";
+import { type LoadError, loadQueues, warnOfImport } from "./load-queues.js";
 import type { ClusterFiles } from "./query/arguments.js";
 
 /** The queues and objects of a cluster, or an error. */
@@ -51,6 +51,7 @@ export function readCluster({ nodes, pods, queues }: ClusterFiles): ClusterRead 
   }
   const objects = [...machines.objects, ...others.objects];
   const warnings = warnOfMissingNodes(objects, nodes);
+  warnings.push(...warnOfImport(loaded.source).map((warning) => `${queues}: ${warning}`));
   if (pods !== null && isEmptyFile(pods))
     warnings.push(`${pods} is empty, as after a failed export, so the cluster counts as idle`);
   return { ok: true, config: loaded.config, objects, warnings };

@@ -5,6 +5,8 @@ import {
   decodeConfigFile,
   type SchedulerConfig,
 } from "../protocol/config/index.js";
+import { importQueues } from "../sim/queues/import-queues.js";
+import type { QueueSource } from "../sim/queues/source.js";
 import { type FileRead, readText } from "./files.js";
 import { exitCodes, type Io, printError } from "./io.js";
 import { renderIssues } from "./render-issues.js";
@@ -15,12 +17,18 @@ export type LoadError =
   | { readonly ok: false; readonly message: string };
 
 /** The queues of a file, or why there are none. */
-type QueuesLoaded = { readonly ok: true; readonly config: SchedulerConfig } | LoadError;
+type QueuesLoaded =
+  | { readonly ok: true; readonly config: SchedulerConfig; readonly source?: QueueSource }
+  | LoadError;
 
-/** Reads a queues.yaml, or the ConfigMap that holds one. */
+/** Reads a queues.yaml, the ConfigMap that holds one, or the queues of another scheduler. */
 export function loadQueues(file: string): QueuesLoaded {
   const read = readQueueFile(file);
   if (!read.ok) return read;
+  const imported = importQueues(read.text);
+  if (imported && "message" in imported)
+    return { ok: false, message: `${file}: ${imported.message}` };
+  if (imported) return { ok: true, config: imported.config, source: imported.source };
   const decoded = decodeConfigFile(read.text);
   if (!decoded.ok) {
     // A ConfigMap with a misspelled kind was decoded as a plain queue file.
@@ -31,6 +39,15 @@ export function loadQueues(file: string): QueuesLoaded {
   }
   if (decoded.config.partitions.length > 0) return decoded;
   return { ok: false, message: `${file}: there are no queues in it` };
+}
+
+/** What an imported configuration lacks when it is used on its own, outside a simulation. */
+export function warnOfImport(source: QueueSource | undefined): string[] {
+  const routes = [...(source?.localQueues ?? [])];
+  const renamed = routes.flatMap(([local, queue]) => (local.endsWith(`/${queue}`) ? [] : local));
+  for (const name of renamed)
+    source?.omit("LocalQueue names, except by simulations of this file", name);
+  return source?.warnings() ?? [];
 }
 
 /** Prints every error and returns the exit code for invalid input. */

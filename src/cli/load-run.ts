@@ -1,5 +1,6 @@
 import { optional } from "../core/base/optional.js";
 import { configuredLevels } from "../report/topology.js";
+import { withoutKueue } from "../sim/logs/manifests.js";
 import { describeResize } from "../sim/resize-cluster.js";
 import { defaultSettings, type SimulationSettings } from "../sim/settings.js";
 import { warnOfExcessGuarantees } from "../sim/share-quotas.js";
@@ -44,7 +45,7 @@ export function loadRun(spec: RunSpec): RunLoaded {
   const loaded = loadWorkload(given, seed, queues && configuredLevels(queues.config));
   if (!loaded.ok) return loaded;
   const own = loaded.workload;
-  const applied = applySettings(own, spec, queues?.config);
+  const applied = applySettings(own, spec, queues?.source ?? queues?.config);
   if (!applied.ok) return applied;
   const nodeChange =
     own.nodes === applied.workload.nodes ? undefined : describeResize(own, applied.workload);
@@ -60,7 +61,7 @@ export function loadRun(spec: RunSpec): RunLoaded {
     gapCause: isWhatIf ? `the setting ${requested.text}; run as-is to check the model` : undefined,
     given: own,
     warnings: [
-      ...(loaded.warnings ?? []),
+      ...(loaded.warnings ?? []).filter((text) => !(queues?.source && text.endsWith(withoutKueue))),
       ...[
         ...applied.warnings.filter(
           (text) => !loaded.warnings?.some((known) => known.endsWith(text)),

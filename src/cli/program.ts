@@ -153,10 +153,11 @@ function addCheckCommands(program: Command): void {
     .addHelpText("after", expectations);
   program
     .command("validate")
-    .description("check an Apache YuniKorn queues.yaml, or a ConfigMap that contains one")
+    .description("check a queues.yaml or its ConfigMap, or import another scheduler's queues")
     .argument("<file...>", "the files to check")
     .option("--json", "print JSON")
     .option("--strict", "treat warnings as errors")
+    .option("--print", "print the queues of Kueue, Volcano, KAI or sacctmgr as a queues.yaml")
     .addHelpText("after", '\nPrints "file:line:column code message". Warnings start with WARN_.');
 }
 

@@ -3,9 +3,13 @@ import {
   type ConfigWarning,
   decodeConfigFile,
 } from "../protocol/config/index.js";
+import { startOfText } from "../protocol/config/issue.js";
+import { renderDocument } from "../protocol/documents.js";
+import type { LogFault } from "../sim/logs/input-error.js";
+import { type ImportedQueues, importQueues } from "../sim/queues/import-queues.js";
 import type { ValidateArguments } from "./arguments.js";
 import { exitCodes, type Io, printError } from "./io.js";
-import { readQueueFile } from "./load-queues.js";
+import { readQueueFile, warnOfImport } from "./load-queues.js";
 import { renderIssues } from "./render-issues.js";
 
 /** The issues of one file. */
@@ -16,18 +20,23 @@ interface Validated {
 }
 
 /** Runs `validate` and returns the exit code. */
-export function runValidation({ files, json, strict }: ValidateArguments, io: Io): number {
+export function runValidation({ files, json, strict, print }: ValidateArguments, io: Io): number {
   const validated: Validated[] = [];
   let unreadable = false;
   for (const file of files) {
     const read = readQueueFile(file);
-    if (read.ok) validated.push(validate(file, read.text));
-    else {
+    if (read.ok) {
+      const imported = importQueues(read.text);
+      const found = imported ? validateImport(file, imported) : validate(file, read.text);
+      validated.push(found);
+      if (print && found.errors.length === 0)
+        io.stdout.write(imported && "file" in imported ? renderDocument(imported.file) : read.text);
+    } else {
       unreadable = true;
       printError(io, read.message);
     }
   }
-  io.stdout.write(json ? asJson(validated) : validated.map(asText).join(""));
+  (print ? io.stderr : io.stdout).write(json ? asJson(validated) : validated.map(asText).join(""));
   if (unreadable) return exitCodes.usage;
   const counted = validated.flatMap(({ errors, warnings }) => [
     ...errors,
@@ -41,6 +50,17 @@ function validate(file: string, text: string): Validated {
   return decoded.ok
     ? { file, errors: [], warnings: decoded.warnings }
     : { file, errors: decoded.issues, warnings: [] };
+}
+
+function validateImport(file: string, imported: ImportedQueues | LogFault): Validated {
+  if ("message" in imported) {
+    const { message } = imported;
+    return { file, errors: [{ code: "CFG_YAML", message, ...startOfText }], warnings: [] };
+  }
+  const warnings = warnOfImport(imported.source).map(
+    (message): ConfigWarning => ({ code: "WARN_NOT_IMPORTED", message, ...startOfText }),
+  );
+  return { file, errors: [], warnings };
 }
 
 function asText({ file, errors, warnings }: Validated): string {

@@ -1,4 +1,4 @@
-import { CORE_SCHEMA, loadAll, mergeTag, YAMLException } from "js-yaml";
+import { CORE_SCHEMA, dump, loadAll, mergeTag, YAMLException } from "js-yaml";
 import { isPlainObject } from "./plain-object.js";
 
 /** The documents of a YAML or JSON text, or its first error in one line. */
@@ -44,6 +44,11 @@ export function readDocuments(text: string): DocumentsRead {
     const hint = hints.find(([pattern]) => pattern.test(nearby))?.[1];
     return { ok: false, message: `line ${mark.line + 1}: ${reason}${hint ? `; ${hint}` : ""}` };
   }
+}
+
+/** Writes plain data as YAML. */
+export function renderDocument(document: object): string {
+  return dump(document, { noRefs: true });
 }
 
 /** JSON is also YAML, but much faster to parse as JSON. Undefined if the text is not JSON. */

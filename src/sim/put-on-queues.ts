@@ -1,5 +1,10 @@
+import { createState } from "../core/create-state.js";
+import { applicantOf } from "../core/flow/request/admit.js";
+import { decideLeaf } from "../core/flow/request/decide-leaf.js";
 import type { QueueConfig, SchedulerConfig } from "../core/model/config.js";
 import { withTopologyLevels } from "./domains.js";
+import { once } from "./logs/job-log.js";
+import { listNames } from "./queues/source.js";
 import type { Workload } from "./workload.js";
 
 /**
@@ -24,6 +29,29 @@ export function putOnQueues(workload: Workload, queues: SchedulerConfig): Worklo
     return only === undefined || another !== undefined ? job : { ...job, queue: only };
   });
   return { ...workload, config, jobs };
+}
+
+/** Names each queue that jobs request but the configuration lacks, and where those jobs go. */
+export function warnOfMissingQueues({ config, jobs }: Workload): string[] {
+  const configured = config.partitions.find(({ name }) => name === "default");
+  const partition = createState({ config }).partitions.find(({ name }) => name === "default");
+  if (configured === undefined || partition === undefined) return [];
+  const rules = configured.placementRules ?? [];
+  // Rules that never look at the requested queue are meant to place jobs elsewhere.
+  if (rules.length > 0 && rules.every(({ name }) => name !== "provided")) return [];
+  const seen = new Set(["", ...leavesBelow(configured.root, configured.root.name)]);
+  const fallbacks = new Map<string, Set<string>>();
+  for (const { queue, user, userGroups: groups = [], tags = {} } of jobs) {
+    if (seen.size === seen.add(queue).size) continue;
+    const request = { applicationID: "", queueName: queue, ugi: { user, groups }, tags };
+    const leaf = decideLeaf(partition, applicantOf(request));
+    // The summary reports rejected jobs.
+    if (typeof leaf !== "string" || nameOf(leaf) === nameOf(queue).toLowerCase()) continue;
+    once(fallbacks, leaf, () => new Set<string>()).add(queue);
+  }
+  return [...fallbacks].map(
+    ([leaf, names]) => `the jobs of ${listNames(names)} run in ${leaf}: the file has no such queue`,
+  );
 }
 
 function leavesBelow({ queues = [], parent }: QueueConfig, path: string): readonly string[] {

@@ -1,6 +1,7 @@
 import type { QueueConfig } from "../core/model/config.js";
 import { type Resources, type ResourceType, typesOf } from "../core/model/resources/resources.js";
 import { findSynonym } from "./main-resource.js";
+import { unlimited } from "./share-quotas.js";
 import type { Workload } from "./workload.js";
 
 /** Warns about each resource that has a maximum, guarantee or limit but that no job requests. */
@@ -10,8 +11,8 @@ export function warnOfUnusedQuotas({ config, jobs }: Workload): string[] {
     const { max, guaranteed, template, limits = [] } = queue;
     const quotas = [max, guaranteed, template?.max, template?.guaranteed];
     for (const quota of [...quotas, ...limits.map((limit) => limit.maxResources)]) {
-      for (const type of Object.keys(quota ?? {})) {
-        if (!firstQueue.has(type)) firstQueue.set(type, path);
+      for (const [type, amount] of Object.entries(quota ?? {})) {
+        if (amount < unlimited && !firstQueue.has(type)) firstQueue.set(type, path);
       }
     }
     for (const child of queue.queues ?? []) visit(child, `${path}.${child.name}`);

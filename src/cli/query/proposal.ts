@@ -2,7 +2,7 @@ import type { Request } from "../../core/contract/input.js";
 import { quote } from "../../query/render-amount.js";
 import type { Proposal } from "../../query/what-if.js";
 import { loadObjects } from "../load-cluster.js";
-import { type LoadError, loadQueues } from "../load-queues.js";
+import { type LoadError, loadQueues, warnOfImport } from "../load-queues.js";
 import type { WhatIfArguments } from "./arguments.js";
 import { hasName, type QueryContext, statusesOf } from "./context.js";
 
@@ -24,7 +24,7 @@ export function readProposal(context: QueryContext, what: WhatIfArguments): Prop
   const queues = what.newQueues === undefined ? undefined : loadQueues(what.newQueues);
   if (queues?.ok === false) return queues;
   const requests: Request[] = [];
-  const warnings: string[] = [];
+  const warnings = warnOfImport(queues?.source);
   for (const read of [endApplication, removeNode, addNodes, submitJob]) {
     const part = read(context, what);
     if (!part.ok) return part;

@@ -35,6 +35,7 @@ export type ConfigWarningCode =
   /** No ACL in a partition allows submissions. */
   | "WARN_NOBODY_SUBMITS"
   /** A child template on a leaf queue is never used. */
+  | "WARN_NOT_IMPORTED"
   | "WARN_TEMPLATE_ON_LEAF";
 
 /** A line and column, both counted from 1. */

@@ -58,7 +58,7 @@ export function isPath(text: string): boolean {
 }
 
 /** Drops accents, joins words with hyphens and spells other letters by their code points. */
-function validPathFor(text: string): string {
+export function validPathFor(text: string): string {
   const parts = text
     .normalize("NFKD")
     .replaceAll(/\p{M}/gu, "")

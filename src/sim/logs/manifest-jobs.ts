@@ -9,6 +9,7 @@ import { grantedPriorityOf } from "../../kubernetes/cache/trust.js";
 import { OfflineCluster } from "../../kubernetes/exports/offline-cluster.js";
 import type { KubernetesObject } from "../../kubernetes/exports/read-objects.js";
 import { isWork } from "../../kubernetes/exports/workloads/controllers.js";
+import { kueueQueueKey } from "../../kubernetes/exports/workloads/pod-groups.js";
 import { findController } from "../../kubernetes/objects/parsing/object-meta.js";
 import type { Report } from "../../kubernetes/objects/parsing/read-amounts.js";
 import type { PodFacts } from "../../kubernetes/objects/pods/read-pod.js";
@@ -26,6 +27,8 @@ import { partsOf } from "./manifest-trees.js";
 interface Pods {
   readonly changes: readonly Change[];
   readonly timesByPod: ReadonlyMap<string, Times>;
+  /** The Kueue queue that the workload of each pod names. */
+  readonly localQueues: ReadonlyMap<string, string>;
 }
 
 /**
@@ -43,7 +46,7 @@ export function jobsIn(
   const cluster = new OfflineCluster(config, others, undefined);
   const pods = podsOf(cluster, objects.filter(isWork), runTime, warn, tally);
   if ("message" in pods) return pods;
-  const { changes, timesByPod } = pods;
+  const { changes, timesByPod, localQueues } = pods;
   const submitted = new Map<string, AddApplication>();
   for (const request of cluster.ask(changes)) {
     if (request.kind === "addApplication") submitted.set(request.applicationID, request);
@@ -66,11 +69,13 @@ export function jobsIn(
     if (hasNestedTopology(request))
       warn(`${id}: topology requests that span several subgroups are not simulated.`);
     const gang = request.gang !== undefined || !submitted.has(id);
+    const local = optional(kueueQueueKey, localQueues.get(firstOf(app).uid));
+    const tagged = { ...request, tags: { ...request.tags, ...local } };
     for (const part of partsOf(cluster.shim.book, app, warn)) {
       const runs = runsOf(part, gang, timesByPod);
       for (const [at, run] of runs.entries()) {
         jobs.push({
-          ...jobOf(cluster.shim.book, request, app, run),
+          ...jobOf(cluster.shim.book, tagged, app, run),
           gang,
           id: runs.length > 1 ? `${part.id}#${at + 1}` : part.id,
         });
@@ -105,6 +110,9 @@ function findFault({ unsupported, devices }: PodFacts): string | null {
   return unsupported ?? (devices?.claims ? claims : null);
 }
 
+/** A dry run does not apply Kueue's queues, and warns of that. A simulation does apply them. */
+const aboutAdmission = /Kueue admits it|kueue\.x-k8s\.io\/queue-name is ignored/;
+
 function podsOf(
   cluster: OfflineCluster,
   objects: readonly KubernetesObject[],
@@ -115,6 +123,7 @@ function podsOf(
   const history = new ManifestHistory(objects, runTime !== undefined);
   const names = new Set<string>();
   const timesByPod = new Map<string, Times>();
+  const localQueues = new Map<string, string>();
   const changes: Change[] = [];
   const reused = new UniqueNames("-");
   // A history lists the Jobs that a CronJob has created.
@@ -144,8 +153,12 @@ function podsOf(
       continue;
     }
     if (times.isRunning) tally.adjust("still-running", name);
-    for (const warning of planned.warnings) warn(warning);
-    for (const { uid } of planned.pods.flat()) timesByPod.set(uid, times);
+    for (const warning of planned.warnings) if (!aboutAdmission.test(warning)) warn(warning);
+    const local = metadata.labels?.[kueueQueueKey];
+    for (const { uid } of planned.pods.flat()) {
+      timesByPod.set(uid, times);
+      if (local) localQueues.set(uid, local);
+    }
     for (const change of planned.changes) changes.push(change);
   }
   if (history.withoutPods > 0) {
@@ -154,7 +167,7 @@ function podsOf(
         "pods were pending; export the pods too, which also gives recorded waits",
     );
   }
-  return { changes, timesByPod };
+  return { changes, timesByPod, localQueues };
 }
 
 /** An export may list both a workload and the Jobs or pods that it has created. */

@@ -2,10 +2,12 @@ import { optional } from "../../core/base/optional.js";
 import type { Millis } from "../../core/base/time.js";
 import { amountOf } from "../../core/model/resources/resources.js";
 import { readObjects } from "../../kubernetes/exports/read-objects.js";
+import { kueueQueueKey } from "../../kubernetes/exports/workloads/pod-groups.js";
 import { defaultConfig } from "../../protocol/config/index.js";
 import { withTopologyLevels } from "../domains.js";
 import { type ClusterCapacity, clusterCapacityOf, findFitError } from "../fit.js";
 import { mainResource, typesOn } from "../main-resource.js";
+import { putOnImportedQueues, queuesIn } from "../queues/import-queues.js";
 import { plural, RowTally } from "../row-account.js";
 import { type Job, jobSize, type NodePlan, unitOf } from "../workload.js";
 import type { WorkloadRead } from "../workload-read.js";
@@ -31,7 +33,10 @@ export function isManifest(text: string): boolean {
   return /^(?:\s*\{\s*)?"?(?:apiVersion|kind)"?\s*:/m.test(text.slice(0, 10_000));
 }
 
-/** Reads manifests or a `kubectl get` export, with one queue per namespace. Never throws. */
+/**
+ * Reads manifests or a `kubectl get` export. The queues are those of Kueue, Volcano or KAI in the
+ * same text, or else one per namespace, with its ResourceQuota. Never throws.
+ */
 export function readManifests(text: string, options: ManifestOptions = {}): WorkloadRead {
   const read = readObjects(text);
   if (!read.ok) return read;
@@ -57,14 +62,21 @@ export function readManifests(text: string, options: ManifestOptions = {}): Work
   );
   const count = plural(jobs.length, "application");
   const name = `${count} of manifests on ${plural(nodes.length, "node")}`;
-  return catchInputError(() =>
-    withAccount(
-      { name, config, nodes, jobs, resource, ...calendar, ...window },
-      tally,
-      abridge(warnings),
-    ),
-  );
+  return catchInputError(() => {
+    const workload = { name, config, nodes, jobs, resource, ...calendar, ...window };
+    const source = queuesIn(read.objects);
+    const usesKueue = jobs.some(({ tags = {} }) => kueueQueueKey in tags);
+    const placed =
+      source.queues.size > 0
+        ? putOnImportedQueues(workload, source)
+        : { workload, warnings: [...source.warnings(), ...(usesKueue ? [withoutKueue] : [])] };
+    return withAccount(placed.workload, tally, [...placed.warnings, ...abridge(warnings)]);
+  });
 }
+
+/** The warning about jobs that name a Kueue queue in a file without queues. */
+export const withoutKueue: string =
+  "Kueue's quotas are not applied; add the ClusterQueues and LocalQueues, or pass them as --queues";
 
 const maxWarnings = 10;
 

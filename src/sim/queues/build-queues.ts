@@ -1,0 +1,173 @@
+import type { SchedulerConfig } from "../../core/model/config.js";
+import { amountOf, type Resources } from "../../core/model/resources/resources.js";
+import { decodeConfig } from "../../protocol/config/index.js";
+import { InputError } from "../logs/input-error.js";
+import { once, UniqueNames } from "../logs/job-log.js";
+import { isPath, validPathFor } from "../logs/leaf-queues.js";
+import { findSynonym } from "../main-resource.js";
+import { show } from "../scenario/messages.js";
+import { unlimited } from "../share-quotas.js";
+import { type Bounds, mapAmounts, merge, type QueueSource, type SourceQueue } from "./source.js";
+
+/** The configuration for the queues of another scheduler. */
+export interface BuiltQueues {
+  /** The content of the equivalent queues.yaml. */
+  readonly file: object;
+  readonly config: SchedulerConfig;
+  /** The path of the leaf for each queue's jobs, by `kind/name`. */
+  readonly leaves: ReadonlyMap<string, string>;
+}
+
+/** What the ancestors of a queue allow it. */
+interface Allowance {
+  readonly max: Resources;
+  readonly guaranteed: Resources;
+  readonly maxApplications: number;
+}
+
+const maxDepth = 50;
+
+/**
+ * Arranges queues as a tree. Other schedulers accept bounds that exceed a parent's and ganger does
+ * not, so those are lowered. Throws `InputError`.
+ *
+ * @param types  the resources of the nodes, which decide between `gpu` and `nvidia.com/gpu`
+ */
+export function buildQueues(source: QueueSource, types: readonly string[] = []): BuiltQueues {
+  const all = [...source.queues.values()];
+  const children = childrenIn(source);
+  const leaves = new Map<string, string>();
+  const claimOf = (queue: SourceQueue): Resources => ({
+    ...merge((children.get(queue) ?? []).map(claimOf)),
+    ...positive(queue.guaranteed),
+  });
+
+  const level = (queues: readonly SourceQueue[], path: string, above: Allowance): object[] => {
+    const names = new UniqueNames("-");
+    if (path === "root" && isMixed) names.take("namespaces");
+    const claimed = merge(queues.map(claimOf));
+    return queues.map((queue) => {
+      const name = names.take(queueNameFor(queue.name));
+      const claim = claimOf(queue);
+      const max = merge([queue.max, above.max], Math.min);
+      const share = mapAmounts(claim, (amount, type) => {
+        const [budget, sum] = [above.guaranteed[type] ?? Infinity, amountOf(claimed, type)];
+        const part = sum > budget ? Math.floor((amount * budget) / sum) : amount;
+        return Math.min(part, max[type] ?? Infinity);
+      });
+      const guaranteed = positive(mapAmounts(queue.guaranteed, (n, type) => n && share[type]));
+      if (Object.entries(queue.guaranteed ?? {}).some(([type, n]) => n > (guaranteed[type] ?? 0)))
+        source.omit("the part of a guarantee that exceeds a limit or the parent's", queue.name);
+      const maxApplications = Math.min(queue.maxApplications || Infinity, above.maxApplications);
+      const own = { max, guaranteed: share, maxApplications };
+      const below = [...(children.get(queue) ?? [])];
+      // Only leaves take jobs, but a Slurm account may have both jobs and sub-accounts.
+      if (below.length > 0 && queue.kind === "account")
+        below.push({ kind: "account", name: queue.name, users: queue.users ?? new Map() });
+      const isLeaf = below.length === 0 && queue.kind !== "cohort";
+      if (isLeaf) leaves.set(`${queue.kind}/${queue.name}`, `${path}.${name}`);
+      const users = [...((isLeaf && queue.users) || [])];
+      users.sort(([a], [b]) => Number(a === "*") - Number(b === "*"));
+      const { weight = 1 } = queue;
+      return compact({
+        name,
+        parent: !isLeaf,
+        maxapplications: maxApplications,
+        resources: compact({ guaranteed: encode(guaranteed), max: encodeMax(queue, own) }),
+        properties: compact({
+          ...queue.properties,
+          "fairshare.weight": weight !== 1 && Math.min(Math.max(weight, 0.000001), 1e9).toString(),
+        }),
+        limits: users.map(([user, bounds]) =>
+          compact({
+            users: [user],
+            maxapplications: Math.min(bounds.maxApplications || Infinity, maxApplications),
+            maxresources: encodeMax(bounds, own),
+          }),
+        ),
+        queues: level(below, `${path}.${name}`, own),
+      });
+    });
+  };
+
+  const encode = (amounts: Resources): object =>
+    Object.fromEntries(
+      Object.entries(amounts).map(([type, amount]) => [
+        types.includes(type) ? type : (findSynonym(type, types) ?? type),
+        encodeAmount(type, amount),
+      ]),
+    );
+  const encodeMax = ({ max = {} }: Bounds, above: Allowance): object => {
+    const bounds = mapAmounts(max, (amount, type) => Math.min(amount, above.max[type] ?? amount));
+    const amounts = Object.values(bounds);
+    if (amounts.length === 0 || amounts.some(Boolean)) return encode(bounds);
+    // A maximum of zeros alone would count as unset.
+    const spare = "pods" in bounds ? "memory" : "pods";
+    return encode({ [spare]: above.max[spare] ?? unlimited, ...bounds });
+  };
+
+  const open = { max: {}, guaranteed: {}, maxApplications: Infinity };
+  const namespaces = all.filter(({ kind }) => kind === "namespace");
+  const isMixed = namespaces.length < all.length;
+  const top = (children.get(undefined) ?? []).filter(({ kind }) => kind !== "namespace");
+  // Jobs without a queue must not use one that happens to be named like their namespace.
+  const home = isMixed ? "root.namespaces" : "root";
+  const quotas = level(namespaces, home, open);
+  const hasNamespaces = all.some(({ kind }) => kind !== "account");
+  const holder = compact({ name: "namespaces", parent: true, queues: quotas });
+  const queues = isMixed
+    ? [...level(top, "root", open), ...(hasNamespaces ? [holder] : [])]
+    : quotas;
+  const parent = isMixed && { name: "fixed", value: home };
+  const placementrules = [
+    ...(isMixed ? [{ name: "provided" }] : []),
+    ...(hasNamespaces ? [compact({ name: "tag", value: "namespace", create: true, parent })] : []),
+    { name: "provided", create: true },
+  ];
+  const root = { name: "root", submitacl: "*", queues };
+  const file = { partitions: [{ name: "default", placementrules, queues: [root] }] };
+  const decoded = decodeConfig(file);
+  if (decoded.ok) return { file, config: decoded.config, leaves };
+  throw new InputError(`the queues cannot be imported: ${decoded.issues[0]?.message}`);
+}
+
+/** The children of each queue; those of root are under undefined. */
+function childrenIn(source: QueueSource): Map<SourceQueue | undefined, SourceQueue[]> {
+  const parentOf = ({ kind, parent }: SourceQueue): SourceQueue | undefined =>
+    source.queues.get(`cohort/${parent ?? ""}`) ?? source.queues.get(`${kind}/${parent ?? ""}`);
+  const children = new Map<SourceQueue | undefined, SourceQueue[]>();
+  for (const queue of source.queues.values()) {
+    const parent = parentOf(queue);
+    if (queue.parent && !parent)
+      source.omit(`the parent ${show(queue.parent)}, which is not in the file`, queue.name);
+    for (let [above, depth] = [parent, 0]; above; above = parentOf(above), depth += 1) {
+      if (depth > maxDepth) throw new InputError(`the parents of ${show(queue.name)} form a cycle`);
+    }
+    once(children, parent, () => []).push(queue);
+  }
+  return children;
+}
+
+/** The name that a log's reader gives to a queue, without dots. */
+export function queueNameFor(text: string): string {
+  const name = text.toLowerCase().replaceAll(".", "-");
+  return isPath(name) ? name : validPathFor(name);
+}
+
+function positive(amounts: Resources | undefined): Resources {
+  return mapAmounts(amounts, (amount) => amount || undefined);
+}
+
+function encodeAmount(type: string, amount: number): string | number {
+  if (type === "vcore") return amount % 1000 === 0 ? amount / 1000 : `${amount}m`;
+  const units = { Gi: 2 ** 30, Mi: 2 ** 20, G: 1e9, M: 1e6 };
+  const unit = Object.entries(units).find(([, size]) => amount > 0 && amount % size === 0);
+  return unit ? `${amount / unit[1]}${unit[0]}` : amount;
+}
+
+/** Leaves out the fields that are false, infinite or empty. */
+function compact(fields: Readonly<Record<string, unknown>>): object {
+  const isSet = (value: unknown): boolean =>
+    typeof value === "object" ? Object.keys(value ?? {}).length > 0 : value !== Infinity && !!value;
+  return Object.fromEntries(Object.entries(fields).filter(([, value]) => isSet(value)));
+}

@@ -1,0 +1,103 @@
+import { type KubernetesObject, readObjects } from "../../kubernetes/exports/read-objects.js";
+import { kueueQueueKey } from "../../kubernetes/exports/workloads/pod-groups.js";
+import { withTopologyLevels } from "../domains.js";
+import { catchInputError, InputError, type LogFault } from "../logs/input-error.js";
+import { nameOf } from "../logs/job-log.js";
+import { typesOn } from "../main-resource.js";
+import type { Job, Workload } from "../workload.js";
+import { findAssociationHeader, readAssociations } from "./associations.js";
+import { type BuiltQueues, buildQueues, queueNameFor } from "./build-queues.js";
+import { readKueue } from "./kueue.js";
+import { readKaiQueue, readResourceQuota, readVolcanoQueue } from "./queue-objects.js";
+import { listNames, QueueSource } from "./source.js";
+
+/** The queues of another scheduler, with their configuration. */
+export interface ImportedQueues extends BuiltQueues {
+  readonly source: QueueSource;
+}
+
+/**
+ * Reads the queues of Kueue, Volcano or KAI, ResourceQuotas, or Slurm associations. Never throws.
+ *
+ * @returns undefined if the text is none of these
+ */
+export function importQueues(text: string): ImportedQueues | LogFault | undefined {
+  if (/^[\s{"]*(?:partitions|queues\.yaml(?:\.gz)?)"?\s*:/m.test(text)) return undefined;
+  return catchInputError(() => {
+    const read = readObjects(text);
+    const isManifest = read.ok || /\bapiVersion"?\s*:/.test(text);
+    const header = isManifest ? undefined : findAssociationHeader(text);
+    const source = read.ok ? queuesIn(read.objects) : new QueueSource();
+    if (!read.ok && isManifest && /\bkind"?\s*:\s*"?(?:\w*Queue|ResourceQuota)\b/.test(text))
+      throw new InputError(read.message);
+    if (header !== undefined) readAssociations(text, header, source);
+    if (source.queues.size > 0) return { ...buildQueues(source), source };
+    if (source.localQueues.size > 0)
+      throw new InputError("has LocalQueues but no ClusterQueue; export both kinds");
+    if (!read.ok || !read.objects.some(({ kind }) => kind === "ResourceQuota")) return undefined;
+    throw new InputError(["has no quota on pods", ...source.warnings()].join("; "));
+  });
+}
+
+/** Collects the queues among Kubernetes objects. Throws `InputError`. */
+export function queuesIn(objects: readonly KubernetesObject[]): QueueSource {
+  const source = new QueueSource();
+  const of = (group: RegExp, ...kinds: readonly string[]): KubernetesObject[] =>
+    objects.filter(
+      (each) =>
+        kinds.includes(each.kind) && group.test("apiVersion" in each ? `${each.apiVersion}` : ""),
+    );
+  readKueue(of(/^kueue\.x-k8s\.io\/|^$/, "ClusterQueue", "Cohort", "LocalQueue"), source);
+  for (const queue of of(/^scheduling\.volcano\.sh\//, "Queue")) readVolcanoQueue(queue, source);
+  for (const queue of of(/^scheduling\.run\.ai\//, "Queue")) readKaiQueue(queue, source);
+  const hasQueues = source.queues.size > 0;
+  for (const quota of of(/^(?:v1)?$/, "ResourceQuota")) readResourceQuota(quota, source);
+  for (const { kind, name } of source.queues.values()) {
+    if (hasQueues && kind === "namespace")
+      source.omit("a ResourceQuota on jobs that also have a queue", name);
+  }
+  return source;
+}
+
+/**
+ * Replaces the queue configuration, and sends each job to the queue that the other scheduler would
+ * use. A job whose queue is missing runs without a quota. Throws `InputError`.
+ */
+export function putOnImportedQueues(
+  workload: Workload,
+  source: QueueSource,
+): { readonly workload: Workload; readonly warnings: readonly string[] } {
+  const { config, leaves } = buildQueues(source, typesOn(workload.nodes));
+  const [byName, byGroup] = [new Map<string, string>(), new Map<string, string>()];
+  for (const { kind, name } of [...source.queues.values()].reverse()) {
+    const path = leaves.get(`${kind}/${name}`);
+    if (path === undefined) continue;
+    byName.set(queueNameFor(name), path);
+    if (kind === "account") byGroup.set(nameOf("group", name), path);
+  }
+  const missing = new Set<string>();
+  const place = (job: Job): Job => {
+    const { tags = {}, userGroups: [account = ""] = [] } = job;
+    const { namespace, [kueueQueueKey]: label } = tags;
+    const requested = (source.localQueues.size > 0 && label) || job.queue || label || "";
+    // Kueue and Volcano send a job that names no queue to the one called "default".
+    const name = requested.replace(/^root\.(?:.*\.)?/, "") || "default";
+    const target = source.localQueues.get(`${namespace}/${name}`);
+    const queue =
+      byGroup.get(account.toLowerCase()) ??
+      (namespace === undefined
+        ? byName.get(queueNameFor(name))
+        : leaves.get(`queue/${target ?? name}`));
+    if (queue !== undefined) return { ...job, queue };
+    if (requested !== "" && !leaves.has(`namespace/${namespace}`))
+      missing.add((byGroup.size > 0 && account) || requested);
+    return namespace === undefined ? job : { ...job, queue: "" };
+  };
+  const jobs = workload.jobs.map(place);
+  const levels = workload.config.partitions[0]?.topologyLevels;
+  const unplaced = `the jobs of ${listNames(missing)} run without a quota: no such queue was imported`;
+  return {
+    workload: { ...workload, config: withTopologyLevels(config, levels), jobs },
+    warnings: [...source.warnings(), ...(missing.size > 0 ? [unplaced] : [])],
+  };
+}

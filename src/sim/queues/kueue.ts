@@ -1,0 +1,157 @@
+import * as z from "zod";
+import { amountOf, type Resources } from "../../core/model/resources/resources.js";
+import type { KubernetesObject } from "../../kubernetes/exports/read-objects.js";
+import { InputError } from "../logs/input-error.js";
+import { once } from "../logs/job-log.js";
+import { mapAmounts, merge, type QueueSource, quantity, readQuota, readSpec } from "./source.js";
+
+const quota = z.object({
+  name: z.string(),
+  nominalQuota: quantity,
+  borrowingLimit: quantity.optional(),
+  lendingLimit: quantity.optional(),
+});
+const flavors = z.array(z.object({ resources: z.array(quota) }));
+const preemption = z.object({
+  reclaimWithinCohort: z.enum(["Never", "LowerPriority", "Any"]),
+  withinClusterQueue: z.enum(["Never", "LowerPriority", "LowerOrNewerEqualPriority"]),
+  borrowWithinCohort: z.object({ policy: z.string().optional() }),
+});
+/** The fields of a ClusterQueue or a Cohort, in the versions from v1alpha1 to v1beta2. */
+const schema = z
+  .looseObject({
+    cohort: z.string(),
+    cohortName: z.string(),
+    parent: z.string(),
+    parentName: z.string(),
+    resourceGroups: z.array(z.object({ flavors })),
+    preemption: preemption.partial(),
+    fairSharing: z.object({ weight: quantity.optional() }),
+    flavorFungibility: z.unknown(),
+  })
+  .partial();
+
+const withinQueue = {
+  Never: undefined,
+  LowerPriority: "enabled",
+  LowerOrNewerEqualPriority: "newer",
+} as const;
+
+/** A ClusterQueue or a cohort. */
+interface Member {
+  readonly kind: "queue" | "cohort";
+  readonly name: string;
+  readonly spec: z.infer<typeof schema>;
+  readonly children: Member[];
+}
+
+/** Reads Kueue's ClusterQueues, Cohorts and LocalQueues. Throws `InputError`. */
+export function readKueue(objects: readonly KubernetesObject[], source: QueueSource): void {
+  const members: Member[] = [];
+  for (const object of objects) {
+    if (object.kind === "LocalQueue") {
+      const local = z.looseObject({ clusterQueue: z.string() });
+      const [name, spec] = readSpec(object, local);
+      source.localQueues.set(
+        `${object.metadata?.namespace ?? "default"}/${name}`,
+        spec.clusterQueue,
+      );
+      source.omitRest(spec, local.shape, name);
+    } else {
+      const [name, spec] = readSpec(object, schema);
+      const kind = object.kind === "Cohort" ? "cohort" : "queue";
+      members.push({ kind, name, spec, children: [] });
+    }
+  }
+  const cohorts = new Map(members.flatMap((m) => (m.kind === "cohort" ? [[m.name, m]] : [])));
+  // A cohort needs no object of its own.
+  const implied = (name: string): Member => ({ kind: "cohort", name, spec: {}, children: [] });
+  for (const member of members) {
+    const parent = parentOf(member);
+    if (parent) once(cohorts, parent, implied).children.push(member);
+  }
+  const all = new Set([...members, ...cohorts.values()]);
+  for (const top of all) if (!parentOf(top)) addTree(top, totalOf(top), false, source);
+  const lost = members.find(({ kind, name }) => !source.queues.has(`${kind}/${name}`));
+  if (lost) throw new InputError(`the cohorts above ${lost.name} form a cycle`);
+}
+
+function parentOf({ spec }: Member): string | undefined {
+  return spec.cohortName || spec.cohort || spec.parentName || spec.parent || undefined;
+}
+
+function quotasOf({ spec }: Member): z.infer<typeof quota>[] {
+  return (spec.resourceGroups ?? []).flatMap((group) => group.flavors.flatMap((f) => f.resources));
+}
+
+/** Sums a field over the flavors. A resource is absent if one of its flavors does not set it. */
+function sumOf(
+  member: Member,
+  field: "nominalQuota" | "borrowingLimit" | "lendingLimit",
+): Resources {
+  const quotas = quotasOf(member);
+  const unset = new Set(quotas.flatMap((each) => (each[field] === undefined ? each.name : [])));
+  const set = quotas.filter(({ name }) => !unset.has(name));
+  return merge(set.map((each) => readQuota({ [each.name]: each[field] ?? 0 }, member.name)));
+}
+
+function totalOf(member: Member): Resources {
+  return merge([sumOf(member, "nominalQuota"), ...member.children.map(totalOf)]);
+}
+
+/** The quota of a subtree that is never lent out of it. */
+function reservedBy(member: Member): Resources {
+  const total = totalOf(member);
+  const own = mapAmounts(sumOf(member, "lendingLimit"), (lent, type) =>
+    Math.max(0, amountOf(total, type) - lent),
+  );
+  return merge([own, merge(member.children.map(reservedBy))], Math.max);
+}
+
+/**
+ * @param available  the quota of its cohort, less what the other members never lend
+ * @param isFenced  whether a queue of its cohort reclaims from jobs of any priority
+ */
+function addTree(
+  member: Member,
+  available: Resources,
+  isFenced: boolean,
+  source: QueueSource,
+): void {
+  const { kind, name, spec, children } = member;
+  const [guaranteed, borrowed] = [totalOf(member), sumOf(member, "borrowingLimit")];
+  const max = mapAmounts(guaranteed, (amount, type) =>
+    Math.min(amountOf(available, type), amount + (borrowed[type] ?? Infinity)),
+  );
+  const { reclaimWithinCohort: reclaim = "Never", ...policies } = spec.preemption ?? {};
+  const { weight = 1 } = spec.fairSharing ?? {};
+  source.add({
+    kind,
+    name,
+    parent: parentOf(member),
+    max,
+    guaranteed,
+    weight: amountOf(readQuota({ cpu: weight }, name), "vcore") / 1000,
+    properties: {
+      "preemption.policy": kind === "queue" && reclaim === "Never" && "fence",
+      "preemption.withinqueue": withinQueue[policies.withinClusterQueue ?? "Never"],
+      "priority.policy": isFenced && "fence",
+    },
+  });
+  source.omitRest(spec, schema.shape, name);
+  if (spec.resourceGroups?.some((group) => group.flavors.length > 1))
+    source.omit("separate flavors, whose quotas are summed", name);
+  if (quotasOf(member).some(({ lendingLimit }) => lendingLimit !== undefined))
+    source.omit("lendingLimit as a joint limit; it caps each borrower alone", name);
+  if (reclaim === "LowerPriority")
+    source.omit("reclaimWithinCohort: LowerPriority; it may reclaim from other priorities", name);
+  if ((policies.borrowWithinCohort?.policy ?? "Never") !== "Never")
+    source.omit("borrowWithinCohort", name);
+  const reserved = merge(children.map(reservedBy));
+  const reclaimsAny = children.some((each) => each.spec.preemption?.reclaimWithinCohort === "Any");
+  for (const child of children) {
+    const own = reservedBy(child);
+    const left = mapAmounts(max, (n, type) => n - amountOf(reserved, type) + amountOf(own, type));
+    addTree(child, left, reclaimsAny, source);
+  }
+}

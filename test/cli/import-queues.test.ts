@@ -1,0 +1,243 @@
+import { describe, expect, test } from "vitest";
+import { loadRun } from "../../src/cli/load-run.js";
+import { readRunSettings } from "../../src/cli/run-settings.js";
+import type { WorkloadArguments } from "../../src/cli/workload-arguments.js";
+import type { QueueConfig } from "../../src/core/model/config.js";
+import { decodeConfig } from "../../src/protocol/config/index.js";
+import { importQueues } from "../../src/sim/queues/import-queues.js";
+import { simulate } from "../../src/sim/run/simulate.js";
+import { ganger } from "../support/cli.js";
+import { Folder } from "../support/folder.js";
+
+const folder = new Folder();
+const gpu = "nvidia.com/gpu";
+const hour = 3_600_000;
+let files = 0;
+
+const textOf = (objects: readonly object[]): string =>
+  objects.map((each) => JSON.stringify(each)).join("\n---\n");
+const write = (text: string): string => folder.file(`file-${files++}`, text);
+const kindOf =
+  (apiVersion: string, kind: string) =>
+  (name: string, spec: object, metadata: object = {}): object => ({
+    apiVersion,
+    kind,
+    metadata: { name, namespace: "ml", ...metadata },
+    spec,
+  });
+const volcano = kindOf("scheduling.volcano.sh/v1beta1", "Queue");
+const kai = kindOf("scheduling.run.ai/v2", "Queue");
+const quota = kindOf("v1", "ResourceQuota");
+const cohort = kindOf("kueue.x-k8s.io/v1beta2", "Cohort");
+const local = kindOf("kueue.x-k8s.io/v1beta2", "LocalQueue");
+const kueue = (name: string, spec: object, ...quotas: readonly object[]): object =>
+  kindOf("kueue.x-k8s.io/v1beta2", "ClusterQueue")(name, {
+    ...spec,
+    resourceGroups: [{ flavors: quotas.map((each) => ({ resources: [{ name: gpu, ...each }] })) }],
+  });
+const open = { quota: -1, limit: -1 };
+
+function aJob(name: string, metadata: object = {}, ofPods: object = {}): object {
+  const containers = [{ name: "c", resources: { limits: { [gpu]: 4 } } }];
+  const template = { metadata: ofPods, spec: { containers } };
+  return kindOf("batch/v1", "Job")(name, { template }, metadata);
+}
+const inKueue = (name: string): object => ({ labels: { "kueue.x-k8s.io/queue-name": name } });
+
+function run(workload: WorkloadArguments, settings = "as-is") {
+  const loaded = loadRun({ workload, settings: readRunSettings(settings), seed: 1 });
+  if (!loaded.ok) throw new Error(JSON.stringify(loaded));
+  const { jobs } = simulate(loaded.workload, loaded.settings);
+  const waits = jobs.map(({ startedAt, submittedAt }) =>
+    Math.round(((startedAt ?? Number.NaN) - submittedAt) / hour),
+  );
+  return { waits, warnings: loaded.warnings };
+}
+
+const manifests = (objects: readonly object[]): WorkloadArguments => ({
+  file: write(textOf(objects)),
+  nodes: `1x${gpu}=8`,
+  runTime: 2 * hour,
+});
+
+function read(given: string | readonly object[]) {
+  const imported = importQueues(typeof given === "string" ? given : textOf(given));
+  if (imported === undefined || "message" in imported) throw new Error(imported?.message);
+  const queues: Record<string, QueueConfig> = {};
+  const visit = (queue: QueueConfig, path: string): void => {
+    queues[path] = queue;
+    for (const child of queue.queues ?? []) visit(child, `${path}.${child.name}`);
+  };
+  for (const queue of imported.config.partitions[0]?.root.queues ?? []) visit(queue, queue.name);
+  return { queues, warnings: imported.source.warnings().join("\n") };
+}
+
+describe.each<[string, object[], object, object]>([
+  [
+    "Kueue",
+    [kueue("vision", {}, { nominalQuota: 4 }), local("main", { clusterQueue: "vision" })],
+    inKueue("main"),
+    {},
+  ],
+  [
+    "Volcano",
+    [volcano("vision", { capability: { [gpu]: "4" } })],
+    {},
+    { annotations: { "scheduling.volcano.sh/queue-name": "vision" } },
+  ],
+  [
+    "KAI",
+    [kai("vision", { resources: { gpu: { quota: 4, limit: 4 }, cpu: open, memory: open } })],
+    {},
+    { labels: { "kai.scheduler/queue": "vision" } },
+  ],
+  ["ResourceQuota", [quota("q", { hard: { [`requests.${gpu}`]: 4 } })], {}, {}],
+])("a quota of %s", (_, queues, metadata, ofPods) => {
+  const jobs = ["a", "b"].map((name) => aJob(name, metadata, ofPods));
+  const expected = { waits: [0, 2], warnings: [] };
+
+  test("applies in the same file, and as --queues", () => {
+    expect(run(manifests(jobs)).waits).toEqual([0, 0]);
+    expect(run(manifests([...queues, ...jobs]))).toEqual(expected);
+    expect(run(manifests(jobs), write(textOf(queues)))).toEqual(expected);
+  });
+
+  test("is printed as a valid queues.yaml", () => {
+    const { code, stdout } = ganger("validate", write(textOf(queues)), "--print");
+    expect([code, decodeConfig(stdout).ok]).toEqual([0, true]);
+    expect(stdout).toContain(`${gpu}: 4`);
+  });
+});
+
+describe("Kueue", () => {
+  test("cohorts, borrowing and lending limits become maximums", () => {
+    const { queues, warnings } = read([
+      cohort("lab", { parentName: "site" }),
+      kueue("a", { cohortName: "lab" }, { nominalQuota: 8, lendingLimit: 3 }),
+      kueue("b", { cohort: "lab" }, { nominalQuota: 2 }, { nominalQuota: 2 }),
+      kueue("c", { cohort: "site", stopPolicy: "Hold" }, { nominalQuota: 6, borrowingLimit: 1 }),
+    ]);
+    const bounds = Object.entries(queues).map(([path, q]) => [
+      path,
+      q.guaranteed?.[gpu],
+      q.max?.[gpu],
+    ]);
+    expect(bounds.slice(0, 5)).toEqual([
+      ["site", 18, 18],
+      ["site.lab", 12, 18],
+      ["site.lab.a", 8, 18],
+      ["site.lab.b", 4, 13],
+      ["site.c", 6, 7],
+    ]);
+    expect(warnings).toMatch(/lendingLimit.*"a".*\n.*flavors.*"b".*\n.*stopPolicy \("c"\)/);
+  });
+
+  test.each([
+    ["Never", 1],
+    ["Any", 0],
+  ])("with reclaimWithinCohort %s the owner waits %i h", (reclaimWithinCohort, wait) => {
+    const spec = { cohort: "all", preemption: { reclaimWithinCohort } };
+    const queues = ["a", "b"].map((name) => kueue(name, spec, { nominalQuota: 4 }));
+    const file = write("at,run,gpu,team\n0,7200,4,a\n0,7200,4,a\n3600,7200,4,b\n");
+    const log = { file, nodes: "1xgpu=8", columns: "submit=at,run=run,gpu=gpu,queue=team" };
+    expect(run(log, write(textOf(queues))).waits[2]).toBe(wait);
+  });
+
+  test("a job without a label does not use the queue named like its namespace", () => {
+    const objects = [kueue("ml", {}, { nominalQuota: 4 }), aJob("a"), aJob("b")];
+    expect(run(manifests(objects)).waits).toEqual([0, 0]);
+  });
+
+  test("missing queues give one warning", () => {
+    const jobs = [aJob("a", inKueue("x")), aJob("b", inKueue("x"))];
+    expect(run(manifests(jobs)).warnings).toEqual([expect.stringContaining("are not applied")]);
+    expect(run(manifests([kueue("y", {}, { nominalQuota: 4 }), ...jobs])).warnings).toEqual([
+      expect.stringContaining('the jobs of "x" run without a quota'),
+    ]);
+  });
+});
+
+test("KAI counts millicores and megabytes, and guarantees fit their parent's", () => {
+  const child = {
+    gpu: { quota: 6, limit: -1, overQuotaWeight: 3 },
+    cpu: { quota: 500, limit: 1500 },
+  };
+  const { queues, warnings } = read([
+    kai("top", { resources: { gpu: { quota: 8, limit: 16 }, memory: { quota: 0, limit: 2000 } } }),
+    ...["a", "b"].map((name) => kai(name, { parentQueue: "top", resources: child })),
+  ]);
+  expect(queues["top"]?.max).toEqual({ [gpu]: 16, memory: 2e9 });
+  expect(queues["top.a"]).toMatchObject({
+    guaranteed: { [gpu]: 4, vcore: 500 },
+    max: { vcore: 1500 },
+    properties: { "fairshare.weight": "3" },
+  });
+  expect(warnings).toContain("the part of a guarantee");
+});
+
+test("Volcano's hierarchy, priority and reclaimable", () => {
+  const { queues } = read([
+    volcano("root", {}),
+    volcano("top", { parent: "root", capability: { cpu: "8" } }),
+    volcano("a.b", { parent: "top", capability: { cpu: 9 }, priority: 5, reclaimable: false }),
+  ]);
+  expect(queues["top.a-b"]).toMatchObject({
+    max: { vcore: 8000 },
+    priorityOffset: 5,
+    properties: { "preemption.policy": "disabled" },
+  });
+});
+
+test("the lowest ResourceQuota without a scope applies, even if it is 0", () => {
+  const { queues, warnings } = read([
+    quota("a", { hard: { [`requests.${gpu}`]: 0, "requests.storage": "1Ti", "limits.cpu": 1 } }),
+    quota("b", { hard: { [`requests.${gpu}`]: 4 } }),
+    quota("c", { hard: { cpu: 1 }, scopes: ["Terminating"] }),
+  ]);
+  expect(queues["ml"]?.max).toEqual({ [gpu]: 0, pods: Number.MAX_SAFE_INTEGER });
+  expect(warnings).toMatch(/limits.cpu.*only some pods/s);
+});
+
+const associations = `Account|Par Name|User|Share|GrpTRES|GrpJobs|MaxJobs|MaxWall|
+root|||1|||||
+physics|root||10|gres/gpu=8,mem=1T,node=2||||
+physics||ann|1|||1||
+optics|physics||1||||1-00:00:00|
+`;
+
+test("Slurm jobs run in the queue of their account, within its limits", () => {
+  const { queues, warnings } = read(associations);
+  expect(queues["physics"]?.max).toEqual({ gpu: 8, memory: 2 ** 40 });
+  expect(warnings).toMatch(/GrpTRES node.*MaxWall \("optics"\)/s);
+  const rows = ["ann|physics", "ann|physics", "bob|optics", "bob|optics"].map(
+    (owner, at) =>
+      `${at}|${owner}|main|2026-03-02T08:0${at}:00|0${at > 1 ? 3 : 1}:00:00|gres/gpu=4\n`,
+  );
+  const file = write(`JobID|User|Account|Partition|Submit|Elapsed|AllocTRES\n${rows.join("")}`);
+  expect(run({ file, nodes: "4xgpu=8" }, write(associations)).waits).toEqual([0, 1, 0, 2]);
+});
+
+test.each([
+  [textOf([volcano("a", { parent: "b" }), volcano("b", { parent: "a" })]), "form a cycle"],
+  [textOf([cohort("a", { parentName: "a" })]), "form a cycle"],
+  [textOf([volcano("a", {}), volcano("a", {})]), "defined twice"],
+  [textOf([volcano("a", { capability: { cpu: "many" } })]), "not a valid quantity"],
+  [textOf([kueue("a", {}, {})]), "nominalQuota"],
+  [textOf([local("a", { clusterQueue: "b" })]), "no ClusterQueue"],
+  [associations.replace("gres/gpu=8,mem=1T,node=2", "cpu=64,gres/+"), "line 3"],
+])("invalid input %# is an error", (text, message) => {
+  expect(ganger("validate", write(text))).toMatchObject({
+    code: 1,
+    stdout: expect.stringContaining(message),
+  });
+});
+
+test("a logged queue that falls back to root.default is named", () => {
+  const leaves = "[{ name: vision }, { name: default }]";
+  const queues = `partitions: [{ name: default, queues: [{ name: root, submitacl: "*", queues: ${leaves} }] }]`;
+  const file = write("at,run,team\n0,600,vision\n0,600,speech\n");
+  const log = { file, nodes: "1xgpu=8", columns: "submit=at,run=run,gpu=1,queue=team" };
+  expect(run(log, write(queues)).warnings).toEqual([
+    expect.stringContaining('the jobs of "root.speech" run in root.default'),
+  ]);
+});
