@@ -27,8 +27,8 @@ export interface RunSettings {
   /** Replaces the topology request of every gang; an empty one removes it. */
   readonly topology?: TopologyRequest;
   /**
-   * `shared` turns the queues' maximums into guarantees, `scaled` resizes quotas and limits with the
-   * cluster, and `observed` makes each queue's recorded peak its maximum.
+   * `shared` turns the queues' maximums into guarantees, `scaled` resizes quotas and limits with
+   * the cluster, and `observed` makes each queue's recorded peak its maximum.
    */
   readonly quotas?: (typeof quotaModes)[number];
   /** 0: no checkpoints. */

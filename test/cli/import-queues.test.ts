@@ -234,7 +234,8 @@ test.each([
 
 test("a logged queue that falls back to root.default is named", () => {
   const leaves = "[{ name: vision }, { name: default }]";
-  const queues = `partitions: [{ name: default, queues: [{ name: root, submitacl: "*", queues: ${leaves} }] }]`;
+  const root = `{ name: root, submitacl: "*", queues: ${leaves} }`;
+  const queues = `partitions: [{ name: default, queues: [${root}] }]`;
   const file = write("at,run,team\n0,600,vision\n0,600,speech\n");
   const log = { file, nodes: "1xgpu=8", columns: "submit=at,run=run,gpu=1,queue=team" };
   expect(run(log, write(queues)).warnings).toEqual([

@@ -12,7 +12,7 @@ const rows = [0, 3600, 7200].map((start) => `0,${start},3600,8,a\n`).join("");
 const file = folder.file("log.csv", `submit,start,run,gpu,team\n${rows}`);
 const queues = folder.file(
   "teams.yaml",
-  'partitions: [{ name: default, queues: [{ name: a, submitacl: "*", resources: { max: { gpu: 8 } } }] }]',
+  'partitions: [{ queues: [{ name: a, submitacl: "*", resources: { max: { gpu: 8 } } }] }]',
 );
 
 function startHours(text: string, more = ""): number[] | string {

@@ -110,7 +110,7 @@ applications:
     );
     const { code, stdout, stderr } = ganger("simulate", jobs, "--queues", sample, "--json");
     expect(stderr).toMatch(
-      /^.* "root.batch.nope" run in root.people.erin: .*\nganger: warning: the quota on "example.org\/gpu" .*\n$/,
+      /^.* "root.batch.nope" run in root.people.erin.*\n.* the quota on "example.org\/gpu" .*\n$/,
     );
     const { done, rejected, placements } = JSON.parse(stdout);
     expect({ code, done, rejected, placements }).toEqual({

@@ -25,7 +25,16 @@ interface Allowance {
   readonly maxApplications: number;
 }
 
+/** The state of one conversion. */
+interface Tree {
+  readonly source: QueueSource;
+  readonly types: readonly string[];
+  readonly children: ReadonlyMap<SourceQueue | undefined, readonly SourceQueue[]>;
+  readonly leaves: Map<string, string>;
+}
+
 const maxDepth = 50;
+const namespaceParent = "namespaces";
 
 /**
  * Arranges queues as a tree. Other schedulers accept bounds that exceed a parent's and ganger does
@@ -35,88 +44,18 @@ const maxDepth = 50;
  */
 export function buildQueues(source: QueueSource, types: readonly string[] = []): BuiltQueues {
   const all = [...source.queues.values()];
-  const children = childrenIn(source);
-  const leaves = new Map<string, string>();
-  const claimOf = (queue: SourceQueue): Resources => ({
-    ...merge((children.get(queue) ?? []).map(claimOf)),
-    ...positive(queue.guaranteed),
-  });
-
-  const level = (queues: readonly SourceQueue[], path: string, above: Allowance): object[] => {
-    const names = new UniqueNames("-");
-    if (path === "root" && isMixed) names.take("namespaces");
-    const claimed = merge(queues.map(claimOf));
-    return queues.map((queue) => {
-      const name = names.take(queueNameFor(queue.name));
-      const claim = claimOf(queue);
-      const max = merge([queue.max, above.max], Math.min);
-      const share = mapAmounts(claim, (amount, type) => {
-        const [budget, sum] = [above.guaranteed[type] ?? Infinity, amountOf(claimed, type)];
-        const part = sum > budget ? Math.floor((amount * budget) / sum) : amount;
-        return Math.min(part, max[type] ?? Infinity);
-      });
-      const guaranteed = positive(mapAmounts(queue.guaranteed, (n, type) => n && share[type]));
-      if (Object.entries(queue.guaranteed ?? {}).some(([type, n]) => n > (guaranteed[type] ?? 0)))
-        source.omit("the part of a guarantee that exceeds a limit or the parent's", queue.name);
-      const maxApplications = Math.min(queue.maxApplications || Infinity, above.maxApplications);
-      const own = { max, guaranteed: share, maxApplications };
-      const below = [...(children.get(queue) ?? [])];
-      // Only leaves take jobs, but a Slurm account may have both jobs and sub-accounts.
-      if (below.length > 0 && queue.kind === "account")
-        below.push({ kind: "account", name: queue.name, users: queue.users ?? new Map() });
-      const isLeaf = below.length === 0 && queue.kind !== "cohort";
-      if (isLeaf) leaves.set(`${queue.kind}/${queue.name}`, `${path}.${name}`);
-      const users = [...((isLeaf && queue.users) || [])];
-      users.sort(([a], [b]) => Number(a === "*") - Number(b === "*"));
-      const { weight = 1 } = queue;
-      return compact({
-        name,
-        parent: !isLeaf,
-        maxapplications: maxApplications,
-        resources: compact({ guaranteed: encode(guaranteed), max: encodeMax(queue, own) }),
-        properties: compact({
-          ...queue.properties,
-          "fairshare.weight": weight !== 1 && Math.min(Math.max(weight, 0.000001), 1e9).toString(),
-        }),
-        limits: users.map(([user, bounds]) =>
-          compact({
-            users: [user],
-            maxapplications: Math.min(bounds.maxApplications || Infinity, maxApplications),
-            maxresources: encodeMax(bounds, own),
-          }),
-        ),
-        queues: level(below, `${path}.${name}`, own),
-      });
-    });
-  };
-
-  const encode = (amounts: Resources): object =>
-    Object.fromEntries(
-      Object.entries(amounts).map(([type, amount]) => [
-        types.includes(type) ? type : (findSynonym(type, types) ?? type),
-        encodeAmount(type, amount),
-      ]),
-    );
-  const encodeMax = ({ max = {} }: Bounds, above: Allowance): object => {
-    const bounds = mapAmounts(max, (amount, type) => Math.min(amount, above.max[type] ?? amount));
-    const amounts = Object.values(bounds);
-    if (amounts.length === 0 || amounts.some(Boolean)) return encode(bounds);
-    // A maximum of zeros alone would count as unset.
-    const spare = "pods" in bounds ? "memory" : "pods";
-    return encode({ [spare]: above.max[spare] ?? unlimited, ...bounds });
-  };
-
+  const tree: Tree = { source, types, children: childrenIn(source), leaves: new Map() };
   const open = { max: {}, guaranteed: {}, maxApplications: Infinity };
   const namespaces = all.filter(({ kind }) => kind === "namespace");
-  const isMixed = namespaces.length < all.length;
-  const top = (children.get(undefined) ?? []).filter(({ kind }) => kind !== "namespace");
+  const top = (tree.children.get(undefined) ?? []).filter(({ kind }) => kind !== "namespace");
+  const isMixed = top.length > 0;
   // Jobs without a queue must not use one that happens to be named like their namespace.
-  const home = isMixed ? "root.namespaces" : "root";
-  const quotas = level(namespaces, home, open);
+  const home = isMixed ? `root.${namespaceParent}` : "root";
+  const quotas = encodeLevel(namespaces, home, open, tree);
   const hasNamespaces = all.some(({ kind }) => kind !== "account");
-  const holder = compact({ name: "namespaces", parent: true, queues: quotas });
+  const holder = compact({ name: namespaceParent, parent: true, queues: quotas });
   const queues = isMixed
-    ? [...level(top, "root", open), ...(hasNamespaces ? [holder] : [])]
+    ? [...encodeLevel(top, "root", open, tree), ...(hasNamespaces ? [holder] : [])]
     : quotas;
   const parent = isMixed && { name: "fixed", value: home };
   const placementrules = [
@@ -127,8 +66,84 @@ export function buildQueues(source: QueueSource, types: readonly string[] = []):
   const root = { name: "root", submitacl: "*", queues };
   const file = { partitions: [{ name: "default", placementrules, queues: [root] }] };
   const decoded = decodeConfig(file);
-  if (decoded.ok) return { file, config: decoded.config, leaves };
+  if (decoded.ok) return { file, config: decoded.config, leaves: tree.leaves };
   throw new InputError(`the queues cannot be imported: ${decoded.issues[0]?.message}`);
+}
+
+/** Writes sibling queues and their subtrees as in a queues.yaml, and records the leaves. */
+function encodeLevel(
+  queues: readonly SourceQueue[],
+  path: string,
+  above: Allowance,
+  tree: Tree,
+): object[] {
+  const { source, children, leaves, types } = tree;
+  const claimOf = (queue: SourceQueue): Resources => ({
+    ...merge((children.get(queue) ?? []).map(claimOf)),
+    ...positive(queue.guaranteed),
+  });
+  const names = new UniqueNames("-");
+  if (path === "root" && queues[0]?.kind !== "namespace") names.take(namespaceParent);
+  const claimed = merge(queues.map(claimOf));
+  return queues.map((queue) => {
+    const name = names.take(queueNameFor(queue.name));
+    const max = merge([queue.max, above.max], Math.min);
+    const share = mapAmounts(claimOf(queue), (amount, type) => {
+      const [budget, sum] = [above.guaranteed[type] ?? Infinity, amountOf(claimed, type)];
+      const part = sum > budget ? Math.floor((amount * budget) / sum) : amount;
+      return Math.min(part, max[type] ?? Infinity);
+    });
+    const guaranteed = positive(mapAmounts(queue.guaranteed, (n, type) => n && share[type]));
+    if (Object.entries(queue.guaranteed ?? {}).some(([type, n]) => n > (guaranteed[type] ?? 0)))
+      source.omit("the part of a guarantee that exceeds a limit or the parent's", queue.name);
+    const maxApplications = Math.min(queue.maxApplications || Infinity, above.maxApplications);
+    const own = { max, guaranteed: share, maxApplications };
+    const below = [...(children.get(queue) ?? [])];
+    // Only leaves take jobs, but a Slurm account may have both jobs and sub-accounts.
+    if (below.length > 0 && queue.kind === "account")
+      below.push({ kind: "account", name: queue.name, users: queue.users ?? new Map() });
+    const isLeaf = below.length === 0 && queue.kind !== "cohort";
+    if (isLeaf) leaves.set(`${queue.kind}/${queue.name}`, `${path}.${name}`);
+    const users = [...((isLeaf && queue.users) || [])];
+    users.sort(([a], [b]) => Number(a === "*") - Number(b === "*"));
+    const weight = Math.min(Math.max(queue.weight ?? 1, 0.000001), 1e9);
+    return compact({
+      name,
+      parent: !isLeaf,
+      maxapplications: maxApplications,
+      resources: compact({
+        guaranteed: encode(guaranteed, types),
+        max: encodeMax(queue, max, types),
+      }),
+      properties: compact({ ...queue.properties, "fairshare.weight": weight !== 1 && `${weight}` }),
+      limits: users.map(([user, bounds]) =>
+        compact({
+          users: [user],
+          maxapplications: Math.min(bounds.maxApplications || Infinity, maxApplications),
+          maxresources: encodeMax(bounds, max, types),
+        }),
+      ),
+      queues: encodeLevel(below, `${path}.${name}`, own, tree),
+    });
+  });
+}
+
+function encode(amounts: Resources, types: readonly string[]): object {
+  return Object.fromEntries(
+    Object.entries(amounts).map(([type, amount]) => [
+      types.includes(type) ? type : (findSynonym(type, types) ?? type),
+      encodeAmount(type, amount),
+    ]),
+  );
+}
+
+function encodeMax({ max }: Bounds, above: Resources, types: readonly string[]): object {
+  const bounds = mapAmounts(max, (amount, type) => Math.min(amount, above[type] ?? amount));
+  const amounts = Object.values(bounds);
+  if (amounts.length === 0 || amounts.some(Boolean)) return encode(bounds, types);
+  // A maximum of zeros alone would count as unset.
+  const spare = "pods" in bounds ? "memory" : "pods";
+  return encode({ [spare]: above[spare] ?? unlimited, ...bounds }, types);
 }
 
 /** The children of each queue; those of root are under undefined. */

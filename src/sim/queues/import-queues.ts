@@ -95,7 +95,7 @@ export function putOnImportedQueues(
   };
   const jobs = workload.jobs.map(place);
   const levels = workload.config.partitions[0]?.topologyLevels;
-  const unplaced = `the jobs of ${listNames(missing)} run without a quota: no such queue was imported`;
+  const unplaced = `the jobs of ${listNames(missing)} run without a quota: no queue matches`;
   return {
     workload: { ...workload, config: withTopologyLevels(config, levels), jobs },
     warnings: [...source.warnings(), ...(missing.size > 0 ? [unplaced] : [])],

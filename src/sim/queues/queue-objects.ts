@@ -92,7 +92,7 @@ export function readKaiQueue(object: KubernetesObject, source: QueueSource): voi
 
 const resourceQuota = z.looseObject({ hard: quantities.optional() });
 const podResource =
-  /^(?:requests\.(?!.*storage$)(.+)|(?:requests\.|count\/)?(pods|ephemeral-storage)|(cpu|memory|hugepages-.+))$/;
+  /^requests\.(?!storage$)(.+)|^(?:count\/)?(pods|cpu|memory|ephemeral-storage|hugepages-.+)$/;
 
 /** Reads a ResourceQuota. The lowest of a namespace's quotas applies. Throws `InputError`. */
 export function readResourceQuota(object: KubernetesObject, source: QueueSource): void {
