@@ -1,3 +1,4 @@
+import { optional } from "../core/base/optional.js";
 import { readQuantity } from "../kubernetes/objects/parsing/read-quantity.js";
 import { type CompareArguments, compareArguments } from "./compare/arguments.js";
 import { findInfoRequest, type InfoRequest } from "./info.js";
@@ -26,6 +27,7 @@ import type { ReplayArguments } from "./replay.js";
 import type { ReportArguments } from "./report.js";
 import { settingsFrom } from "./run-settings.js";
 import { schedulerNamesOption } from "./scheduler-names.js";
+import { type SizeArguments, sizeArguments } from "./size/arguments.js";
 import { workloadArguments } from "./workload-arguments.js";
 
 /** A parsed command line. */
@@ -33,6 +35,7 @@ export type Command =
   | InfoRequest
   | ({ readonly kind: "simulate" } & SimulateArguments)
   | ({ readonly kind: "compare" } & CompareArguments)
+  | ({ readonly kind: "size" } & SizeArguments)
   | ({ readonly kind: "report" } & ReportArguments)
   | ({ readonly kind: "replay" } & ReplayArguments)
   | ({ readonly kind: "validate" } & ValidateArguments)
@@ -48,6 +51,8 @@ export interface SimulateArguments extends RunSpec {
   readonly trace: string | undefined;
   /** The path of the HTML report, if any. */
   readonly report: string | undefined;
+  /** The path of the per-job CSV, if any. */
+  readonly csv?: string;
   /** The path of the result file for `compare --from`, if any. */
   readonly out: string | undefined;
   /** Whether outputs may replace any existing file. */
@@ -117,6 +122,8 @@ function commandOf(name: string, { flags, texts, positionals: rest }: Options): 
       return { kind: "simulate", ...simulateArguments(rest, flags, texts) };
     case "compare":
       return { kind: "compare", ...compareArguments(rest, flags, texts) };
+    case "size":
+      return { kind: "size", ...sizeArguments(rest, flags, texts) };
     case "report":
       return reportCommand(rest, flags, texts);
     case "replay":
@@ -234,6 +241,7 @@ function simulateArguments(
     force: flags.has("force"),
     trace: texts.get("trace"),
     report: texts.get("report"),
+    ...optional("csv", texts.get("csv")),
     out: texts.get("out"),
     exact: flags.has("exact"),
   };

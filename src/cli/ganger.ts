@@ -16,6 +16,7 @@ export type Runners = {
 const lazyRunners: Runners = {
   simulate: async (args, io) => (await import("./simulate.js")).runSimulation(args, io),
   compare: async (args, io) => (await import("./compare.js")).runComparison(args, io),
+  size: async (args, io) => (await import("./size.js")).runSizing(args, io),
   report: async (args, io) => (await import("./report.js")).runReport(args, io),
   replay: async (args, io) => (await import("./replay.js")).runReplay(args, io),
   validate: async (args, io) => (await import("./validate.js")).runValidation(args, io),

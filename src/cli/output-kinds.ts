@@ -30,7 +30,7 @@ export const outputFormats: Readonly<Record<OutputKind, OutputFormat>> = {
   csv: {
     name: "job table",
     start: /^settings,seed,job,queue,user,gang,members,amount,outcome,/,
-    hint: "to read a workload, use --workload FILE",
+    hint: "to read a workload, use --workload FILE, or ganger simulate FILE",
   },
   junit: {
     name: "JUnit file",

@@ -4,6 +4,7 @@ const examples = `
 Find out how other queues, nodes or settings would affect your jobs:
   ganger simulate --report run.html    simulate three days of a real GPU cluster
   ganger compare as-is add-nodes=2     would two more nodes help?
+  ganger size --target p95=8h          how many nodes does that wait take?
 
 Find out why a job is pending, from files exported into the current folder:
   kubectl get nodes -o yaml > nodes.yaml
@@ -21,7 +22,7 @@ Output files:
 Exit codes:
   0  success
   1  a simulated job did not finish, a gang was partly placed under the start gate "fit",
-     validation or a test failed, or a replay differs from the recording
+     no size meets the target, validation or a test failed, or a replay differs from the recording
   2  invalid arguments, or a file that cannot be read or written`;
 
 const workloads = `
@@ -83,6 +84,7 @@ export function createProgram(): Command {
   addQueryCommands(program);
   addCheckCommands(program);
   addSimulationCommands(program);
+  addSizeCommand(program);
   addRecordingCommands(program);
   addKubernetesCommand(program);
   return program;
@@ -170,7 +172,8 @@ function addSimulationCommands(program: Command): void {
     .option("--json", "print JSON")
     .option("--report <file>", "write an HTML report")
     .option("--trace <file>", "write every request and effect as JSON Lines")
-    .addOption(out.conflicts(["json", "trace", "report"]))
+    .option("--csv <file>", "write one row per job, with the causes of its wait")
+    .addOption(out.conflicts(["json", "trace", "report", "csv"]))
     .option("--exact", "with --out: do not perturb the workload (seed 1 never does)")
     .option("--force", force)
     .addHelpText("after", workloads);
@@ -190,6 +193,25 @@ function addSimulationCommands(program: Command): void {
     .option("--from <folder>", "instead of settings: compare the results of simulate --out")
     .addHelpText("after", settings);
   addWorkloadOptions(compare);
+}
+
+function addSizeCommand(program: Command): void {
+  const size = program
+    .command("size")
+    .description("find the smallest number of nodes that meets a target for the wait")
+    .argument("[workload]", "as for ganger simulate")
+    .option("--target <wait>", "the longest acceptable mean, p50, p95 or max, such as p95=1h")
+    .option("--per-queue", "every queue must meet the target")
+    .option("--node <type>", "only add nodes, such as gpu=4 (default: add or remove the largest)")
+    .option("--queues <file>", "as for ganger simulate")
+    .option("--set <settings>", "settings as for ganger compare, such as quotas=scaled")
+    .option("--seeds <n>", "runs that confirm the answer and its neighbour (default: 5)")
+    .option("--exact", "do not perturb the workload in those runs")
+    .option("--threads <n>", "number of parallel runs (default: one per processor)")
+    .option("--report <file>", "write the sizes that were tried as an HTML page")
+    .option("--force", force)
+    .option("--json", "print JSON");
+  addWorkloadOptions(size);
 }
 
 function addRunOptions(command: Command): void {

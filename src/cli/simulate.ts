@@ -12,6 +12,7 @@ import type { RunRecord } from "../sim/run/run-record.js";
 import { simulate, type Witness } from "../sim/run/simulate.js";
 import type { Workload } from "../sim/workload.js";
 import type { SimulateArguments } from "./arguments.js";
+import { jobRowTitles, renderJobRows } from "./compare/job-rows.js";
 import { writeRun } from "./compare/write-run.js";
 import { isSameFile } from "./files.js";
 import { exitCodes, type Io, printError, warn } from "./io.js";
@@ -56,11 +57,11 @@ export function runSimulation(command: SimulateArguments, io: Io, reportOption =
     json,
   };
   try {
-    return printSummary(
-      runWithOutputs(simulation, openOutputs(command, reportOption), io),
-      simulation,
-      io,
-    );
+    const outputs = openOutputs(command, reportOption);
+    const outcome = runWithOutputs(simulation, outputs, io);
+    outputs.csv?.write(jobRowTitles + renderJobRows(text, outcome.run));
+    outputs.csv?.close();
+    return printSummary(outcome, simulation, io);
   } catch (error) {
     if (!(error instanceof OutputError)) throw error;
     return printError(io, error.message);
@@ -70,19 +71,27 @@ export function runSimulation(command: SimulateArguments, io: Io, reportOption =
 interface Outputs {
   readonly trace: OutputFile | undefined;
   readonly report: OutputFile | undefined;
+  readonly csv: OutputFile | undefined;
 }
 
 function openOutputs(command: SimulateArguments, reportOption: string): Outputs {
-  const { trace, report, force } = command;
+  const { trace, report, csv, force } = command;
   if (trace && report && writing(report, () => isSameFile(report, trace))) {
     throw new OutputError(`--report ${report} would overwrite the trace`);
+  }
+  if (csv && [trace, report].some((path) => path && writing(csv, () => isSameFile(csv, path)))) {
+    throw new OutputError(`--csv ${csv} would overwrite another output`);
   }
   const open = (kind: keyof Outputs, option: string): OutputFile | undefined => {
     const path = command[kind];
     if (path === undefined) return undefined;
     return openOutput({ option, path, kind, force }, sourcesOf(command));
   };
-  return { trace: open("trace", "trace"), report: open("report", reportOption) };
+  return {
+    trace: open("trace", "trace"),
+    report: open("report", reportOption),
+    csv: open("csv", "csv"),
+  };
 }
 
 function runWithOutputs(simulation: Simulation, { trace, report }: Outputs, io: Io): Outcome {

@@ -1,9 +1,14 @@
 import type { Millis } from "../core/base/time.js";
+import type { HostCallbacks } from "../core/contract/host.js";
+import type { StartOptions } from "../core/create-state.js";
 import type { Choices, ProfileName } from "../core/model/profile/profile.js";
 import type { Span } from "./random.js";
 
-/** The settings of a simulation, apart from its workload. */
-export interface SimulationSettings {
+/**
+ * The settings of a simulation, apart from its workload. `choices`, `timing` and `evictions` are
+ * those of `createState`.
+ */
+export interface SimulationSettings extends Pick<StartOptions, "choices" | "timing" | "evictions"> {
   readonly profile: ProfileName;
   /** Null: `fit`, or `quota` with an autoscaler. */
   readonly startGate: Choices["startGate"] | null;
@@ -24,6 +29,8 @@ export interface SimulationSettings {
   readonly lostConfirmations: number;
   /** The run time between checkpoints. Absent or 0: interrupted work starts over. */
   readonly checkpointIntervalMs?: Millis;
+  /** As for `advance`. Their filters and scores apply in addition to the workload's constraints. */
+  readonly callbacks?: HostCallbacks;
 }
 
 const second = 1000;

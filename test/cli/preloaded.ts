@@ -9,11 +9,13 @@ import { runWhatIf } from "../../src/cli/query/what-if.js";
 import { runReplay } from "../../src/cli/replay.js";
 import { runReport } from "../../src/cli/report.js";
 import { runSimulation } from "../../src/cli/simulate.js";
+import { runSizing } from "../../src/cli/size.js";
 import { runValidation } from "../../src/cli/validate.js";
 
 const runners: Runners = {
   simulate: runSimulation,
   compare: runComparison,
+  size: runSizing,
   report: runReport,
   replay: runReplay,
   validate: runValidation,

@@ -61,7 +61,8 @@ export function compareArguments(
   return { source: runs, ...output };
 }
 
-function numberOf(option: string, texts: OptionValues): number | undefined {
+/** The value of an option that counts something. */
+export function numberOf(option: string, texts: OptionValues): number | undefined {
   const text = texts.get(option);
   if (text === undefined) return undefined;
   if (/^[1-9][0-9]{0,3}$/.test(text)) return Number(text);

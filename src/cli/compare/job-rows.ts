@@ -1,18 +1,22 @@
 import { stringify } from "csv-stringify/sync";
+import { waitCauses } from "../../query/wait-causes.js";
 import { findDisplayName } from "../../sim/display-names.js";
 import type { JobRecord, RunRecord } from "../../sim/run/run-record.js";
 
 /** The header line for `renderJobRows`. */
 export const jobRowTitles =
   "settings,seed,job,queue,user,gang,members,amount,outcome," +
-  "submitted_s,wait_s,run_s,attempts,timeouts,broken,delay_s,evictions\n";
+  "submitted_s,wait_s,run_s,attempts,timeouts,broken,delay_s,evictions," +
+  "wait_quota_s,wait_user_limit_s,wait_cluster_full_s,wait_fragmentation_s," +
+  "wait_reserved_s,wait_other_s\n";
 
 /** One CSV row per job. Times are in seconds, and empty if unknown. */
 export function renderJobRows(settings: string, run: RunRecord): string {
   const rows = run.jobs.map((job) => {
     const queue = findDisplayName(run, job.queue) ?? job.queue;
     const user = findDisplayName(run, job.user) ?? job.user;
-    return [settings, run.seed, ...cellsOf({ ...job, queue, user })];
+    const causes = waitCauses.map((cause) => job.waitSplit && job.waitSplit[cause] / 1000);
+    return [settings, run.seed, ...cellsOf({ ...job, queue, user }), ...causes];
   });
   return stringify(rows, {
     escape_formulas: true,

@@ -5,6 +5,7 @@ import { type Change, findChange, isUnchanged, negligibleMs } from "./change.js"
 import type { Comparison } from "./compare-runs.js";
 import { type Contender, differenceTo, eligibleOf, meanOf, variesBySeed } from "./contender.js";
 import { allJobsIn, criterionOf, jobClassesIn, queueNameIn, queuesIn } from "./job-classes.js";
+import { findMainCause, isConfigured } from "./main-cause.js";
 import {
   type Criterion,
   domainMeasures,
@@ -44,7 +45,8 @@ export function findingsOf(comparison: Comparison): string[] {
   // Teams care about the step from the first setting, whether or not both settings are ranked.
   const [first = base, ...others] = contenders;
   const losers = others.flatMap((other) => worseOff(first, other));
-  return [...resized, ...lines, ...losers, conclusion(comparison)];
+  const causes = others.flatMap((other) => remainingCause(first, other));
+  return [...resized, ...lines, ...causes, ...losers, conclusion(comparison)];
 }
 
 /**
@@ -103,6 +105,25 @@ function describe(base: Contender, other: Contender): string {
   }
   return sentences.join(" ");
 }
+
+/**
+ * Names what still holds the jobs back if a setting leaves most of the wait, or if it adds nodes
+ * that quotas or limits keep idle.
+ */
+function remainingCause(from: Contender, to: Contender): string[] {
+  const [before = 0, after = 0] = [from, to].map((each) => meanOf(each, meanWait) ?? 0);
+  const main = findMainCause(to.runs);
+  if (main === undefined || after < negligibleMs) return [];
+  const isIdle = isConfigured(main.cause) && to.nodeChange?.includes("adds") === true;
+  if (!isIdle && after < 0.75 * before) return [];
+  const remedy =
+    isIdle && !to.settings.includes("quotas=")
+      ? ` New nodes do not raise them; try ${to.settings}+quotas=scaled.`
+      : "";
+  return [`Under ${to.settings}, ${main.text}.${remedy}`];
+}
+
+const meanWait: Measure = ({ wait }) => wait?.mean ?? null;
 
 /** Names every queue that loses, however many there are. */
 function worseOff(from: Contender, to: Contender): string[] {

@@ -20,3 +20,11 @@ export function callbacksFor({ devices, jobs }: Workload): HostCallbacks {
   const host = second === undefined ? first : joinHosts(...hosts);
   return [...tagSets].some((tags) => distinctNodesTag in tags) ? withDistinctNodes(host) : host;
 }
+
+/** Adds a user's callbacks to those of a workload, which are only a filter and score. */
+export function joinCallbacks(ofWorkload: HostCallbacks, own: HostCallbacks = {}): HostCallbacks {
+  const [first, second] = [ofWorkload.conditionsOf, own.conditionsOf];
+  const joined =
+    first && second ? joinHosts({ conditionsOf: first }, { conditionsOf: second }) : {};
+  return { ...own, ...ofWorkload, ...joined };
+}

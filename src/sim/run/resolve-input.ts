@@ -1,3 +1,4 @@
+import { resolveProfile } from "../../core/model/profile/profiles.js";
 import { type OptionNames, Warnings } from "../../protocol/warnings.js";
 import { defaultSettings, type SimulationSettings } from "../settings.js";
 import type { Workload } from "../workload.js";
@@ -15,6 +16,10 @@ const settingNames: OptionNames<SimulationSettings> = {
   memberFailures: true,
   lostConfirmations: true,
   checkpointIntervalMs: true,
+  callbacks: true,
+  choices: true,
+  timing: true,
+  evictions: true,
 };
 
 /** Shared, so that a mistake in a loop over seeds is printed once. */
@@ -29,8 +34,13 @@ export function resolveInput(
   overrides: Partial<SimulationSettings>,
 ): [Workload, SimulationSettings] {
   warnings.checkOptions("simulation settings", overrides, settingNames);
+  resolveProfile(overrides.profile ?? defaultSettings.profile, overrides, (_, message) =>
+    warnings.report(message),
+  );
+  // The shim must know the gate, which decides whether gangs use placeholders.
+  const startGate = overrides.choices?.startGate ?? overrides.startGate;
   const given = Object.fromEntries(
-    Object.entries(overrides).filter(([, value]) => value !== undefined),
+    Object.entries({ ...overrides, startGate }).filter(([, value]) => value !== undefined),
   );
   if (!("ok" in input)) return [input, { ...defaultSettings, ...given }];
   const { seed } = overrides;

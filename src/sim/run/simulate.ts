@@ -12,7 +12,7 @@ import type { SimulationSettings } from "../settings.js";
 import { findGapCause } from "../wait-gap.js";
 import { capacityOf, nodeSizeOf, unitOf, type Workload } from "../workload.js";
 import type { WorkloadRead } from "../workload-read.js";
-import { callbacksFor } from "./callbacks.js";
+import { callbacksFor, joinCallbacks } from "./callbacks.js";
 import { resolveInput } from "./resolve-input.js";
 import type { RunRecord } from "./run-record.js";
 import { Shim } from "./shim.js";
@@ -84,7 +84,9 @@ export function startOf(
   return createState({
     config: isConfined ? withAnonymousLimits(workload.config) : workload.config,
     profile: settings.profile,
-    choices: { startGate },
+    choices: { ...settings.choices, startGate },
+    ...optional("timing", settings.timing),
+    ...optional("evictions", settings.evictions),
   });
 }
 
@@ -122,7 +124,7 @@ class Run {
     private readonly settings: SimulationSettings,
     private readonly observer: Witness,
   ) {
-    const callbacks = callbacksFor(workload);
+    const callbacks = joinCallbacks(callbacksFor(workload), settings.callbacks);
     this.host = callbacks;
     const clock = { now: () => this.now };
     this.scheduler = new Scheduler(startOf(workload, settings), {

@@ -1,4 +1,6 @@
 import { assert, expect, test, vi } from "vitest";
+import { podTags } from "../../../src/constraints/index.js";
+import type { HostCallbacks } from "../../../src/core/contract/host.js";
 import {
   defaultSettings,
   readScenario,
@@ -6,6 +8,7 @@ import {
   startOf,
   stateAt,
 } from "../../../src/sim/index.js";
+import { aJob, aWorkload } from "./a-workload.js";
 
 const scenario = {
   settings: { profile: "batch" },
@@ -51,4 +54,35 @@ test("a misspelled setting is named once", () => {
   const printed = warn.mock.calls.flat();
   warn.mockRestore();
   expect(printed).toEqual([expect.stringMatching(/"startgate".*mean startGate/)]);
+});
+
+test("the core's options reach the state, and the shim follows a gate among them", () => {
+  const workload = aWorkload([aJob("gang", { members: 2 })]);
+  const settings = {
+    profile: "batch",
+    choices: { backfill: false, startGate: "quota" },
+    timing: { gangPatienceMs: 1234 },
+    evictions: { perCall: 3 },
+  } as const;
+  const { profile: name, ...options } = settings;
+  expect(stateAt(workload, settings, 0).profile).toMatchObject({ name, ...options });
+  // Two placeholders and two members.
+  expect(simulate(workload, settings).placements).toBe(4);
+});
+
+test("a user's filter applies together with the constraints of the workload", () => {
+  const tags = podTags({ constraints: { nodeSelector: { pool: "x" } } });
+  const groups = [{ name: "worker", members: 1, size: { gpu: 1 }, runsForMs: 1000, tags }];
+  const nodes = ["y", "x", "x"].map((pool, i) => ({
+    id: `n${i}`,
+    capacity: { gpu: 1 },
+    attributes: { pool },
+  }));
+  const callbacks: HostCallbacks = {
+    conditionsOf: () => ({ key: "own", refuse: ({ id }) => (id === "n1" ? "no" : undefined) }),
+  };
+  const used: string[] = [];
+  const workload = aWorkload([aJob("a", { groups }), aJob("b", { groups })], { nodes });
+  simulate(workload, { callbacks }, { onStay: ({ nodeID }) => used.push(nodeID) });
+  expect(used).toEqual(["n2", "n2"]);
 });

@@ -1,0 +1,61 @@
+import type { Millis } from "../../core/base/time.js";
+import { parseDuration } from "../../protocol/duration.js";
+import type { Waiting } from "../../report/waiting.js";
+import { numberOf } from "../compare/arguments.js";
+import { choiceOf, type OptionValues, UsageError } from "../options.js";
+import { type RunSettings, settingsFrom } from "../run-settings.js";
+import { type WorkloadArguments, workloadArguments } from "../workload-arguments.js";
+
+/** An upper bound on a statistic of the waits. */
+export interface Target {
+  readonly statistic: keyof Waiting;
+  readonly limitMs: Millis;
+  /** Whether it applies to every queue, and not to all jobs together. */
+  readonly perQueue: boolean;
+}
+
+/** The arguments of `size`. */
+export interface SizeArguments {
+  readonly workload: WorkloadArguments;
+  readonly settings: RunSettings;
+  readonly target: Target;
+  /** The type of the nodes to add, such as `gpu=8`. Undefined: add or remove the largest. */
+  readonly node: string | undefined;
+  readonly seeds: number;
+  readonly threads: number | undefined;
+  readonly exact: boolean;
+  readonly json: boolean;
+  readonly report: string | undefined;
+  readonly force: boolean;
+}
+
+/** Parses the arguments of `size`. */
+export function sizeArguments(
+  [file]: readonly string[],
+  flags: ReadonlySet<string>,
+  texts: OptionValues,
+): SizeArguments {
+  const text = texts.get("target") ?? "";
+  const [, name = "", duration = ""] = /^([^=]*)=(.*)$/.exec(text) ?? [];
+  const limitMs = parseDuration(duration) ?? -1;
+  if (limitMs < 0) throw new UsageError("size needs a --target such as p95=1h or mean=10m");
+  const statistic = choiceOf("the statistic of --target", ["mean", "p50", "p95", "max"], name);
+  const settings = settingsFrom(texts);
+  if ((settings.addNodes ?? settings.removeNodes) !== undefined)
+    throw new UsageError("size adds and removes nodes itself; use --node to choose their type");
+  const node = texts.get("node");
+  if (node !== undefined && !/^(?!\d+x)[^+]+=[^+]+$/.test(node))
+    throw new UsageError(`--node must be one type without a count, such as gpu=8, not '${node}'`);
+  return {
+    workload: workloadArguments(file, texts),
+    settings,
+    target: { statistic, limitMs, perQueue: flags.has("per-queue") },
+    node,
+    seeds: numberOf("seeds", texts) ?? 5,
+    threads: numberOf("threads", texts),
+    exact: flags.has("exact"),
+    json: flags.has("json"),
+    report: texts.get("report"),
+    force: flags.has("force"),
+  };
+}

@@ -1,0 +1,70 @@
+import { count } from "../../query/render-amount.js";
+import { isConfigured } from "../../report/comparison/main-cause.js";
+import { causeLabels } from "../../report/metrics/wait-split.js";
+import { renderShortDuration } from "../../report/short-duration.js";
+import { type Column, renderTable, wrap } from "../../report/table.js";
+import type { Target } from "./arguments.js";
+import type { Sizing } from "./search.js";
+
+/** The result of a search at one load. */
+export interface SizingAtLoad extends Sizing {
+  readonly load: number;
+  /** The settings that reproduce the answer in `simulate` and `compare`; null without one. */
+  readonly settings: string | null;
+}
+
+const barWidth = 20;
+
+/** The curve and the answer. */
+export function renderSizing(sizing: SizingAtLoad, target: Target, present: number): string[] {
+  const { curve, load } = sizing;
+  const longest = Math.max(1, ...curve.map(({ waitMs }) => waitMs));
+  const numbers = ["nodes", "seeds", `${target.statistic} wait`];
+  const texts = ["", "target", "main cause", target.perQueue ? "worst queue" : ""];
+  const columns = [...numbers, ...texts].map(
+    (title): Column => ({ title, align: numbers.includes(title) ? "right" : "left" }),
+  );
+  const rows = curve.map(({ nodes, seeds, waitMs, meets, undone, mainCause, queue = "" }) => [
+    String(nodes),
+    String(seeds),
+    renderShortDuration(waitMs),
+    "#".repeat(Math.ceil((barWidth * waitMs) / longest)),
+    (meets ? "met" : "missed") + (undone > 0 ? `, ${Math.ceil(undone)} not done` : ""),
+    mainCause === undefined ? "" : causeLabels[mainCause.cause],
+    waitMs > 0 ? queue : "",
+  ]);
+  const answer = `At load=${load}, ${answerOf(sizing, present)}`;
+  return ["", ...renderTable(columns, rows), "", ...wrap(answer)];
+}
+
+function answerOf({ nodes, curve, settings, notMonotonic }: SizingAtLoad, present: number): string {
+  if (nodes === null) return obstacleIn(curve);
+  const change = nodes > present ? `${nodes - present} more than` : `${present - nodes} fewer than`;
+  const sentences = [
+    `the target needs ${count(nodes, "node")},`,
+    `${nodes === present ? "as" : change} now (${settings}).`,
+  ];
+  const undone = Math.ceil(curve.find((point) => point.nodes === nodes)?.undone ?? 0);
+  if (undone > 0)
+    sentences.push(`This leaves out ${count(undone, "job")} that more nodes did not let finish.`);
+  if (notMonotonic !== undefined) {
+    const { meets, misses } = notMonotonic;
+    sentences.push(
+      "The result is not monotonic here: with seed 1, the target is met with",
+      `${count(meets, "node")} but missed with ${misses}.`,
+    );
+  }
+  return sentences.join(" ");
+}
+
+function obstacleIn(curve: Sizing["curve"]): string {
+  const { nodes, mainCause } = curve.at(-1) ?? {};
+  const start = `no number of nodes meets the target. With ${nodes} nodes,`;
+  if (mainCause === undefined) return `${start} no job starts; ganger simulate says why.`;
+  const remedy = isConfigured(mainCause.cause)
+    ? "Raise them, or add --set quotas=scaled to let them grow with the cluster."
+    : mainCause.cause === "other"
+      ? "Choose a longer target."
+      : "These jobs may need another type of node; name it with --node.";
+  return `${start} ${mainCause.text}. ${remedy}`;
+}

@@ -1,0 +1,44 @@
+import { type WaitCause, waitCauses } from "../../query/wait-causes.js";
+import type { Metrics } from "../metrics/metrics.js";
+import { totalSplitOf, waitIn } from "../metrics/wait-split.js";
+
+/** The cause with the largest share of some waits. */
+export interface MainCause {
+  readonly cause: WaitCause;
+  /** Such as `90 % of the wait is due to queue quotas, most of it in queue root.a`. */
+  readonly text: string;
+}
+
+const phrases: Readonly<Record<WaitCause, string>> = {
+  quota: "queue quotas",
+  userLimit: "user or group limits",
+  clusterFull: "a full cluster",
+  fragmentation: "fragmentation",
+  reserved: "reservations for other jobs",
+  other: "pod delays and backoff",
+};
+
+/**
+ * Undefined if no job waited, or if the results are from a release without the split.
+ *
+ * @param path  the only queue to look at; absent: all
+ */
+export function findMainCause(runs: readonly Metrics[], path?: string): MainCause | undefined {
+  const all = runs.flatMap(({ queues = [] }) => queues);
+  const queues = all.filter(({ queue }) => queue === (path ?? queue));
+  const split = totalSplitOf(queues);
+  if (split === undefined || waitIn(split) === 0) return undefined;
+  const cause = waitCauses.reduce((most, each) => (split[each] > split[most] ? each : most));
+  const times = new Map<string, number>();
+  for (const { queue, displayName = queue, waitSplit } of queues)
+    times.set(displayName, (times.get(displayName) ?? 0) + (waitSplit?.[cause] ?? 0));
+  const waiting = [...times].filter(([, ms]) => ms > 0).sort((a, b) => b[1] - a[1]);
+  const place = `${waiting.length > 1 ? "above all " : ""}in queue ${waiting[0]?.[0]}`;
+  const share = Math.round((100 * split[cause]) / waitIn(split));
+  return { cause, text: `${share} % of the wait is due to ${phrases[cause]}, ${place}` };
+}
+
+/** Whether more nodes leave a cause as it is, unless the configuration changes too. */
+export function isConfigured(cause: WaitCause): boolean {
+  return cause === "quota" || cause === "userLimit";
+}

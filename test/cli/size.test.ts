@@ -1,0 +1,124 @@
+import { readFileSync } from "node:fs";
+import { expect, test } from "vitest";
+import { renderSizing } from "../../src/cli/size/render-sizing.js";
+import { findSize } from "../../src/cli/size/search.js";
+import { type Metrics, metricsOf } from "../../src/report/metrics/metrics.js";
+import { Random } from "../../src/sim/random.js";
+import { simulate } from "../../src/sim/run/simulate.js";
+import { aJob, aWorkload } from "../simulator/run/a-workload.js";
+import { gangerLater } from "../support/cli.js";
+import { Folder } from "../support/folder.js";
+
+const folder = new Folder();
+const hour = 3_600_000;
+
+/** A log with the rows `submit,run,gpu,queue`, and the options that run it on 8-GPU nodes. */
+function log(rows: string, nodes: number): string[] {
+  const file = folder.file("log.csv", `submit,run,gpu,queue\n${rows}`);
+  return [file, "--columns=submit=submit,run=run,gpu=gpu,queue=queue", `--nodes=${nodes}xgpu=8`];
+}
+
+function quotas(): string {
+  const queues = ["vision", "speech"].map((name) => ({ name, resources: { max: { gpu: 8 } } }));
+  const partitions = [{ name: "default", queues: [{ name: "root", submitacl: "*", queues }] }];
+  return folder.file("quotas.yaml", JSON.stringify({ partitions }));
+}
+
+const size = (...args: string[]) => gangerLater("size", "--threads=1", ...args);
+const sizings = async (...args: string[]) =>
+  JSON.parse((await size("--json", ...args)).stdout).sizings;
+const twoTeams = "0,3600,8,vision\n0,3600,8,speech\n".repeat(3);
+const oneLine = (text: string): string => text.replaceAll("\n", " ");
+
+test.each([1, 2, 3, 4, 5, 6])(
+  "workload %i: the size is that of an exhaustive scan",
+  async (seed) => {
+    const random = new Random(seed);
+    const draw = (min: number, max: number): number => random.within({ min, max });
+    const row = (): string => `${draw(0, 9000)},${draw(600, 7200)},${2 ** draw(1, 4)},a\n`;
+    const present = draw(2, 9);
+    const input = log(Array.from({ length: 14 }, row).join(""), present);
+    let scanned = 0;
+    for (let isMet = false; !isMet; ) {
+      const added = ++scanned - present;
+      const set =
+        added === 0 ? "as-is" : added > 0 ? `add-nodes=${added}` : `remove-nodes=${-added}`;
+      const { stdout } = await gangerLater("simulate", ...input, `--set=${set}`, "--json");
+      const { total, done } = JSON.parse(stdout);
+      isMet = done === 14 && total.wait.p95 <= hour / 2;
+    }
+    const [{ nodes, notMonotonic }] = await sizings(...input, "--target=p95=30m", "--seeds=1");
+    expect(notMonotonic?.meets ?? nodes).toBe(scanned);
+  },
+);
+
+test("the answer and its neighbour have all seeds, and a higher load needs more", async () => {
+  const rows = Array.from({ length: 12 }, (_, i) => `${i * 1000},3600,8,a\n`).join("");
+  const [now, later] = await sizings(...log(rows, 2), "--target=max=1m", "--seeds=3");
+  expect(now).toMatchObject({ load: 1, nodes: 4, settings: "add-nodes=2" });
+  expect(now.curve.filter(({ seeds }: { seeds: number }) => seeds === 3)).toMatchObject([
+    { nodes: 3, meets: false },
+    { nodes: 4, meets: true },
+  ]);
+  expect(later).toMatchObject({ load: 1.2, nodes: 5, settings: "add-nodes=3+load=1.2" });
+});
+
+test("a small queue counts only with --per-queue, and --node sets the type to add", async () => {
+  const input = log(`${"0,7200,8,big\n".repeat(4)}60,3600,8,small\n`, 4);
+  const target = ["--target=mean=30m", "--seeds=1"];
+  expect((await sizings(...input, ...target))[0].nodes).toBe(4);
+  expect((await sizings(...input, ...target, "--per-queue"))[0].nodes).toBe(5);
+  const [larger] = await sizings(...log(twoTeams, 2), "--target=max=0s", "--node=gpu=16");
+  expect(larger.settings).toBe("add-nodes=2xgpu=16");
+});
+
+test("a quota that no size overcomes is named, and its remedy works", async () => {
+  const args = [...log(twoTeams, 2), `--queues=${quotas()}`, "--target=p95=1m"];
+  const { code, stdout } = await size(...args);
+  expect(code).toBe(1);
+  expect(oneLine(stdout)).toMatch(
+    /no number of nodes meets .* 100 % of the wait is due to queue quotas.* quotas=scaled/,
+  );
+  expect((await sizings(...args, "--set=quotas=scaled"))[0].nodes).toBe(6);
+});
+
+test("the verdict and the job table name the quotas that keep new nodes idle", async () => {
+  const [file = "", ...options] = log(twoTeams, 2);
+  const more = `${quotas()}+add-nodes=4`;
+  const runs = [`--workload=${file}`, ...options, "--seeds=1", "--threads=1", "--json"];
+  const { verdict } = JSON.parse((await gangerLater("compare", quotas(), more, ...runs)).stdout);
+  expect(verdict).toContain(`Under ${more}, 100 % of the wait is due to queue quotas`);
+  expect(verdict).toContain(`try ${more}+quotas=scaled.`);
+  const csv = folder.file("jobs.csv", "");
+  await gangerLater("simulate", file, ...options, `--set=${more}`, `--csv=${csv}`);
+  const [titles = [], ...rows] = readFileSync(csv, "utf8")
+    .trim()
+    .split("\n")
+    .map((row) => row.split(","));
+  const waits = rows.map((row) => Number(row[titles.indexOf("wait_quota_s")]));
+  expect(waits).toEqual([0, 0, 3600, 3600, 7200, 7200]);
+});
+
+test("it says so if a smaller cluster meets the target and a larger one misses it", async () => {
+  const base = metricsOf(simulate(aWorkload([aJob("a", {})])), []);
+  const measure = async (nodes: number): Promise<Metrics[]> => {
+    const p95 = nodes === 6 || nodes >= 8 ? 0 : 2 * hour;
+    return [{ ...base, wait: { mean: p95 / nodes, p50: p95, p95, max: p95 } }];
+  };
+  const target = { statistic: "p95", limitMs: hour, perQueue: false } as const;
+  const sizing = await findSize({ present: 7, least: 1, most: 99, widest: 1, measure }, target, 1);
+  const text = renderSizing({ ...sizing, load: 1, settings: "add-nodes=1" }, target, 7).join(" ");
+  expect(text).toContain("the target needs 8 nodes");
+  expect(text).toContain("not monotonic here: with seed 1, the target is met with 6 nodes");
+  expect(text).toContain("but missed with 7.");
+});
+
+test.each([
+  [[], "needs a --target"],
+  [["--target=p99=1h"], "must be mean, p50, p95 or max"],
+  [["--target=p95=soon"], "needs a --target"],
+  [["--target=p95=1h", "--set=add-nodes=2"], "adds and removes nodes itself"],
+  [["--target=p95=1h", "--node=2xgpu=8"], "one type without a count"],
+])("%j is refused", async (args, message) => {
+  expect(await size(...args)).toMatchObject({ code: 2, stderr: expect.stringContaining(message) });
+});
