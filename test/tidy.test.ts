@@ -64,7 +64,7 @@ const packages: readonly (readonly [folder: string, name: RegExp])[] = [
   ["kubernetes/exports", /^zod$/],
   ["watch", /^$/],
   ["kubernetes", /^(@kubernetes\/client-node|node:.*)$/],
-  ["sim", /^(zod|csv-parse\/sync|node:.*)$/],
+  ["sim", /^(zod|#csv-parse|node:.*)$/],
   ["report/page/write-report.ts", /^node:(fs|zlib)$/],
   ["report", /^$/],
   // Bundled into the page, so that no user has to install it.

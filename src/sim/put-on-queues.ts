@@ -4,7 +4,7 @@ import { decideLeaf } from "../core/flow/request/decide-leaf.js";
 import type { QueueConfig, SchedulerConfig } from "../core/model/config.js";
 import { withTopologyLevels } from "./domains.js";
 import { once } from "./logs/job-log.js";
-import { listNames } from "./queues/source.js";
+import { listNames } from "./scenario/messages.js";
 import type { Workload } from "./workload.js";
 
 /**

@@ -5,6 +5,7 @@ import { once, unknownUser } from "./logs/job-log.js";
 import { hasUnrequestedGpus } from "./main-resource.js";
 import { plural } from "./row-account.js";
 import type { JobRecord } from "./run/run-record.js";
+import { listNames } from "./scenario/messages.js";
 import { capacityOf, type Job, runTimeOf, type Workload } from "./workload.js";
 
 const minute = 60_000;
@@ -56,7 +57,7 @@ export function findGapCause(
   const usage = `the log's peak usage is ${percent(peak)} of these nodes' ${resource}`;
   if (simulated > recorded)
     return peak > 1.05 ? `missing nodes or oversubscription, since ${usage}` : undefined;
-  const cause = findMissingLoad(workload, runs) ?? findUserLimit(workload, runs);
+  const cause = findMissingLoad(workload, runs) ?? findConstraint(workload, runs);
   if (peak > 0.8) return cause;
   if (cause !== undefined) return `${cause}; ${usage}`;
   // Without users, the log cannot rule out their limits.
@@ -71,6 +72,14 @@ function findMissingLoad(workload: Workload, runs: readonly RecordedRun[]): stri
   const share = excessOf(runs.filter(({ job }) => job.submitAt < windowStartAt)) / excessOf(runs);
   if (share < 0.5) return undefined;
   return `load from before the export window, since jobs submitted then have ${renderShare(share)}`;
+}
+
+/** Jobs that wait for a scarce GPU model look like those of a user at a limit. */
+function findConstraint(workload: Workload, runs: readonly RecordedRun[]): string | undefined {
+  const { pooledGpuModels: models } = workload;
+  const limit = findUserLimit(workload, runs);
+  if (models === undefined) return limit;
+  return `GPU models${limit ? " or user limits" : ""}, since ${listNames(models)} count as one`;
 }
 
 function findUserLimit(workload: Workload, runs: readonly RecordedRun[]): string | undefined {

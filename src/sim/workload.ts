@@ -140,6 +140,8 @@ export interface Workload {
    * that schedules each one's jobs. Results still name the job's own queue.
    */
   readonly sharedLeaves?: Readonly<Record<string, string>>;
+  /** The GPU models that a log tells apart, but that are simulated as one resource. */
+  readonly pooledGpuModels?: readonly string[];
   /** Absent: no node is ever lost. */
   readonly faults?: readonly NodeFault[];
   /** Absent: the cluster keeps its size. */

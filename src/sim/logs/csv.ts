@@ -1,4 +1,4 @@
-import { CsvError, parse } from "csv-parse/sync";
+import { CsvError, parse } from "#csv-parse";
 import { InputError } from "./input-error.js";
 import { normalizeLines } from "./job-log.js";
 
@@ -57,7 +57,9 @@ export function findHeader(text: string, expected: readonly string[]): HeaderLin
   for (const candidate of candidates) {
     const names = candidate.fields.filter((name) => name !== "").map(foldName);
     const matches = expected.filter((name) => names.includes(name)).length;
-    const score = matches > 0 ? matches * headerWithin.characters : names.length;
+    // pandas and R leave the column of row numbers without a name.
+    const width = names.length + (candidate.fields[0] === "" && candidate.fields[1] ? 1 : 0);
+    const score = matches > 0 ? matches * headerWithin.characters : width;
     if (score > bestScore) [best, bestScore] = [candidate, score];
   }
   return best;
@@ -96,23 +98,22 @@ export function openTable(
   const { line, separator, ruler } = found;
   const body = whole.slice(whole.split("\n", line - 1).join("").length + line - 1);
   if (ruler !== undefined) return openFixedWidth(body, found, ruler);
-  const bytes = Buffer.from(body);
   const quote = quoting === "csv" || body.startsWith('"');
   let header: Row = found;
-  parseRows(bytes, found, { quote, to: 1 }, ({ fields }) => {
+  parseRows(body, found, { quote, to: 1 }, ({ fields }) => {
     header = { line, fields: fields.map((name) => name.trim()) };
   });
   return {
     header,
     separator,
-    forEachRow: (visit) => parseRows(bytes, found, { quote }, (r) => r.line > line && visit(r)),
+    forEachRow: (visit) => parseRows(body, found, { quote }, (r) => r.line > line && visit(r)),
   };
 }
 
 const unclosedQuote = 'a quote is not closed; close it, or write "" for a quote in a quoted field';
 
 function parseRows(
-  bytes: Buffer,
+  body: string,
   header: HeaderLine,
   options: { readonly quote: boolean; readonly to?: number },
   visit: (row: Row) => void,
@@ -125,7 +126,7 @@ function parseRows(
     field.split(separator).length >= header.fields.length;
   let filledLines = 0;
   try {
-    parse(bytes, {
+    parse(body, {
       ...options,
       delimiter: separator,
       record_delimiter: "\n",
@@ -188,8 +189,17 @@ function cutter(ruler: string): (line: string) => string[] {
   };
   return (line) => {
     // C programs pad to a number of bytes, other programs to a number of characters.
-    const byBytes = /[^ -~]/.test(line) ? cut(Buffer.from(line).toString("latin1")) : undefined;
-    const fields = byBytes?.map((field) => Buffer.from(field, "latin1").toString()) ?? cut(line);
+    const byBytes = /[^ -~]/.test(line) ? cut(toBytes(line)) : undefined;
+    const fields = byBytes?.map(fromBytes) ?? cut(line);
     return (fields ?? [line]).map((field) => field.trim());
   };
+}
+
+/** One character for each byte of the text in UTF-8. */
+function toBytes(text: string): string {
+  return Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join("");
+}
+
+function fromBytes(bytes: string): string {
+  return new TextDecoder().decode(Uint8Array.from(bytes, (byte) => byte.charCodeAt(0)));
 }

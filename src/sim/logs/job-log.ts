@@ -32,6 +32,7 @@ export interface LoggedJob {
    */
   readonly nodeCount?: number | undefined;
   readonly size: Resources;
+  readonly gpuModel?: string | undefined;
   /** What rounding fractional requests up has added to `size`. */
   readonly roundedUpBy?: ReadonlyMap<ResourceType, number> | undefined;
   readonly options?: Pick<Job, "sortKey" | "topology" | "disruption"> | undefined;

@@ -9,9 +9,14 @@ import { Packer } from "./packer.js";
 
 const prefix = "slurm-partition/";
 
+/** A partition's name as a table's reader spells it. */
+export function foldPartition(name: string): string {
+  return name.normalize("NFKC").toLowerCase();
+}
+
 /** The attributes of a node that is in these Slurm partitions. */
 export function partitionAttributes(names: Iterable<string>): Record<string, string> {
-  return Object.fromEntries([...names].map((name) => [`${prefix}${name.toLowerCase()}`, "true"]));
+  return Object.fromEntries([...names].map((name) => [`${prefix}${foldPartition(name)}`, "true"]));
 }
 
 /** Whether a node attribute marks membership of a Slurm partition. */

@@ -6,6 +6,7 @@ import { findHeader, openTable } from "./csv.js";
 import { catchInputError, InputError } from "./input-error.js";
 import type { JobLog } from "./job-log.js";
 import { missingNodes } from "./nodes.js";
+import { unmappedTableError } from "./propose-columns.js";
 import { isSacct, readSacct } from "./slurm/sacct.js";
 import { TableJobs } from "./table-jobs.js";
 import { workloadOf } from "./workload-of-log.js";
@@ -59,12 +60,8 @@ export function readTable(text: string, options: TableOptions): WorkloadRead {
 }
 
 function readMapped(text: string, columns: Columns, nodes: readonly NodePlan[]): JobLog {
+  if (columns.size === 0) throw unmappedTableError(text);
   const table = openTable(text, findHeader(text, expectedNames(columns)));
-  if (columns.size === 0) {
-    const example = "--columns submit=COLUMN,run=COLUMN,gpu=COLUMN";
-    const slurm = table.separator === "|" ? ", or run sacct without --noheader" : "";
-    throw new InputError(`unknown header; map it with ${example}${slurm}`, table.header.line);
-  }
   const missing = findMissingField(columns);
   if (missing !== undefined) throw new InputError(`--columns: ${missing}`);
   if (nodes.length === 0) throw new InputError(missingNodes("64xgpu=8,memory=512Gi"));

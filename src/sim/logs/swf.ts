@@ -7,6 +7,9 @@ import { SwfJobs } from "./swf-jobs.js";
 import { fieldsPerLine, readNumbers } from "./swf-line.js";
 import { workloadOf } from "./workload-of-log.js";
 
+/** Unlike `cut`, it keeps the header and copes with aligned columns. */
+const keepFields = "awk '!/^ *;/ && NF > 18 { NF = 18; $1 = $1 } 1' FILE";
+
 /** Overrides for the header of a log in Standard Workload Format (SWF). */
 export interface SwfOptions {
   /** Default: the nodes of the header, with its processors as cores. */
@@ -50,7 +53,8 @@ function readJobs(text: string, jobs: SwfJobs): void {
     if (count !== fieldsPerLine) {
       const found =
         count < fieldsPerLine ? `${count} numbers` : `more than ${fieldsPerLine} fields`;
-      throw new InputError(`has ${found}, a job has ${fieldsPerLine}`, line);
+      const remedy = count < fieldsPerLine ? "" : `; drop the others with ${keepFields}`;
+      throw new InputError(`has ${found}, a job has ${fieldsPerLine}${remedy}`, line);
     }
     jobs.add(line, values);
     if (jobs.list.length > maxJobs) throw new InputError(tooManyJobs);

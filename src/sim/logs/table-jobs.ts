@@ -9,6 +9,7 @@ import { Cells, cellError, textIn, valueIn } from "./cells.js";
 import { type Column, type Columns, getColumn, resourcesIn } from "./columns.js";
 import type { Row, Table } from "./csv.js";
 import { forEachDataRow } from "./data-rows.js";
+import { gpuModelReader } from "./gpu-models.js";
 import { InputError } from "./input-error.js";
 import {
   type JobLog,
@@ -52,12 +53,14 @@ export class TableJobs {
   private readonly users = new Map<string, string>();
   private readonly groups = new Map<string, readonly string[]>();
   private readonly requests = new Map<string, Request>();
+  private readonly gpuModelIn: (row: Row) => string | undefined;
 
   constructor(
     private readonly table: Table,
     columns: Columns,
     private readonly nodes: readonly NodePlan[],
   ) {
+    this.gpuModelIn = gpuModelReader(table.header);
     const types = typesOn(nodes);
     const resources = resourcesIn(columns, types);
     const all = [...columns].map(([field, source]) => getColumn(table.header, field, source));
@@ -143,6 +146,7 @@ export class TableJobs {
       members: this.membersIn(row),
       nodeCount: this.nodeCountIn(row),
       size,
+      gpuModel: this.gpuModelIn(row),
       roundedUpBy,
       options: this.optionsIn(row),
       after: null,

@@ -4,12 +4,13 @@ import type { NodeSort } from "../../core/model/partition/partition.js";
 import { amountOf, type ResourceType } from "../../core/model/resources/resources.js";
 import { hasUnrequestedGpus, mainResource, typesOn } from "../main-resource.js";
 import { plural, type RowTally, renderRowWarnings } from "../row-account.js";
-import { show } from "../scenario/messages.js";
+import { listNames, show } from "../scenario/messages.js";
 import { longest } from "../scenario/scalars.js";
 import type { SimulationSettings } from "../settings.js";
 import { type Job, memberCount, type NodePlan, unitOf, type Workload } from "../workload.js";
 import type { WorkloadRead } from "../workload-read.js";
 import { findWindowStart } from "./export-window.js";
+import { pooledModels } from "./gpu-models.js";
 import { InputError } from "./input-error.js";
 import { type JobLog, type LoggedJob, minRunTimeMs, UniqueNames } from "./job-log.js";
 import { queuesOf } from "./leaf-queues.js";
@@ -66,6 +67,7 @@ export function workloadOf(
   const jobs = jobsOf(ordered, { partitions, tiers, paths, resource, tally, startAt });
   const nodeSort = optional("nodeSort", nodeSortFor(ordered, nodes, mainResource(used)));
   const title = jobs.length === 1 ? log.title.replace(/\bjobs\b/, "job") : log.title;
+  const models = pooledModels(ordered, partitions);
   const workload: Workload = {
     name: `${jobs.length} ${title} on ${plural(nodes.length, "server")}`,
     config: { partitions: [{ name: "default", ...nodeSort, root }] },
@@ -74,12 +76,16 @@ export function workloadOf(
     resource,
     ...optional("calendarStartAt", originAt === undefined ? undefined : originAt + startAt),
     ...optional("displayNames", displayNamesOf(log, paths)),
+    ...(models.length > 0 && { pooledGpuModels: models }),
   };
   const { gpuAdvice = "waits for GPUs are not simulated" } = log;
   return withAccount(withSharedLeaves(workload, ordered, paths, tiers), tally, [
     ...log.warnings,
     ...warnings,
     ...partitions.warnings(),
+    ...(models.length > 0
+      ? [`the GPU models ${listNames(models)} count as one resource, so waits may be understated`]
+      : []),
     ...(hasUnrequestedGpus(workload)
       ? [`the nodes have GPUs, but no job requests a GPU; ${gpuAdvice}`]
       : []),

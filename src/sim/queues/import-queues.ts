@@ -4,12 +4,13 @@ import { withTopologyLevels } from "../domains.js";
 import { catchInputError, InputError, type LogFault } from "../logs/input-error.js";
 import { nameOf } from "../logs/job-log.js";
 import { typesOn } from "../main-resource.js";
+import { listNames } from "../scenario/messages.js";
 import type { Job, Workload } from "../workload.js";
 import { findAssociationHeader, readAssociations } from "./associations.js";
 import { type BuiltQueues, buildQueues, queueNameFor } from "./build-queues.js";
 import { readKueue } from "./kueue.js";
 import { readKaiQueue, readResourceQuota, readVolcanoQueue } from "./queue-objects.js";
-import { listNames, QueueSource } from "./source.js";
+import { QueueSource } from "./source.js";
 
 /** The queues of another scheduler, with their configuration. */
 export interface ImportedQueues extends BuiltQueues {

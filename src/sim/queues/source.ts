@@ -4,7 +4,7 @@ import type { KubernetesObject } from "../../kubernetes/exports/read-objects.js"
 import { readEach } from "../../kubernetes/objects/parsing/read-amounts.js";
 import { InputError } from "../logs/input-error.js";
 import { once } from "../logs/job-log.js";
-import { show } from "../scenario/messages.js";
+import { listNames, show } from "../scenario/messages.js";
 
 /** The bounds of a queue or a user. Amounts are in base units, and 0 forbids a resource. */
 export interface Bounds {
@@ -60,12 +60,6 @@ export class QueueSource {
   warnings(): string[] {
     return [...this.omitted].map(([what, names]) => `not imported: ${what} (${listNames(names)})`);
   }
-}
-
-/** Quotes the first ten names. */
-export function listNames(names: ReadonlySet<string>): string {
-  const more = names.size > 10 ? ` and ${names.size - 10} more` : "";
-  return [...names].slice(0, 10).map(show).join(", ") + more;
 }
 
 /** A Kubernetes quantity. */

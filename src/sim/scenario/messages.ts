@@ -48,3 +48,10 @@ function amounts(origin: string): string {
 function keysOf(schema: unknown): string[] {
   return schema instanceof z.ZodObject ? Object.keys(schema.shape) : [];
 }
+
+/** Quotes the first ten names. */
+export function listNames(given: Iterable<string>): string {
+  const names = [...given];
+  const more = names.length > 10 ? ` and ${names.length - 10} more` : "";
+  return names.slice(0, 10).map(show).join(", ") + more;
+}

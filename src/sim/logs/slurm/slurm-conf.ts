@@ -6,7 +6,7 @@ import { atMostInAll, type NodePlan } from "../../workload.js";
 import { catchInputError, InputError, type LogFault } from "../input-error.js";
 import type { ClusterPlan } from "../nodes.js";
 import { parseClock } from "../numbers.js";
-import { partitionAttributes } from "../partitions.js";
+import { foldPartition, partitionAttributes } from "../partitions.js";
 import { type ConfEntry, parseConf, type ReadInclude } from "./conf-entries.js";
 import { expandHostlist } from "./hostlist.js";
 import { warnOfIgnoredSettings } from "./ignored-settings.js";
@@ -166,7 +166,7 @@ function tiersIn(entries: readonly ConfEntry[]): Map<string, number> {
     const text = values.get("prioritytier") ?? values.get("priority") ?? "1";
     if (!/^\d{1,9}$/.test(text))
       throw new InputError(`${where}: PriorityTier must be an integer, not ${show(text)}`);
-    tiers.set(name.toLowerCase(), Number(text));
+    tiers.set(foldPartition(name), Number(text));
   }
   return tiers;
 }
@@ -177,7 +177,7 @@ function limitsIn(entries: readonly ConfEntry[]): Map<string, Millis> {
   for (const { kind, name, values } of entries) {
     const text = (values.get("maxtime") ?? "").replaceAll(/:(\d)\b/g, ":0$1");
     const limit = parseClock(text.includes(":") ? text : `${text}:00`, "m");
-    if (kind === "partitionname" && limit) limits.set(name.toLowerCase(), limit);
+    if (kind === "partitionname" && limit) limits.set(foldPartition(name), limit);
   }
   return limits;
 }

@@ -1,0 +1,38 @@
+import { show } from "../scenario/messages.js";
+import { findColumn } from "./columns.js";
+import { findHeader, openTable } from "./csv.js";
+import { InputError } from "./input-error.js";
+
+/** Common column names of each field, best first. */
+const commonNames = Object.entries({
+  submit: "submit submit_time submitted submitted_at submission_time created created_at timestamp",
+  start: "start start_time started started_at",
+  end: "end end_time ended_at finished finished_at",
+  run: "run run_time runtime duration elapsed seconds",
+  gpu: "gpu gpus gpu_num num_gpu num_gpus gpu_count",
+  vcore: "cpu cpus cores cpu_num num_cpus",
+  queue: "queue team project account vc",
+  user: "user username",
+}).map(([field, names]) => [field, names.split(" ")] as const);
+
+/** The error for a table without a mapping: it lists the columns and proposes one. */
+export function unmappedTableError(text: string): InputError {
+  const expected = commonNames.flatMap(([, names]) => names);
+  const { header, separator } = openTable(text, findHeader(text, expected));
+  const found = new Map(
+    commonNames.map(([field, names]) => [field, findColumn(header, ...names)?.name]),
+  );
+  const isRequired = (field: string): boolean =>
+    field === "submit" ||
+    (field === "run" && !(found.get("start") && found.get("end"))) ||
+    (field === "gpu" && !found.get("vcore"));
+  const pairs = [...found].flatMap(([field, name]) =>
+    name || isRequired(field) ? `${field}=${name ?? "COLUMN"}` : [],
+  );
+  const slurm = separator === "|" ? ", or run sacct without --noheader" : "";
+  const columns = header.fields.filter(Boolean).slice(0, 40).map(show).join(", ");
+  return new InputError(
+    `unknown header; map it with --columns ${pairs.join(",")}${slurm}; its columns are ${columns}`,
+    header.line,
+  );
+}
