@@ -157,6 +157,14 @@ describe("Kueue", () => {
   });
 });
 
+test("--queues replaces a ResourceQuota in the file, and jobs keep the queue that they name", () => {
+  const jobs = ["a", "b"].map((name) => aJob(name, {}, { labels: { queue: "root.own" } }));
+  const queues = write('partitions: [{ queues: [{ name: own, submitacl: "*" }] }]');
+  const workload = manifests([quota("q", { hard: { [`requests.${gpu}`]: 4 } }), ...jobs]);
+  expect(run(workload).waits).toEqual([0, 2]);
+  expect(run(workload, queues).waits).toEqual([0, 0]);
+});
+
 test("KAI counts millicores and megabytes, and guarantees fit their parent's", () => {
   const child = {
     gpu: { quota: 6, limit: -1, overQuotaWeight: 3 },
@@ -173,6 +181,9 @@ test("KAI counts millicores and megabytes, and guarantees fit their parent's", (
     properties: { "fairshare.weight": "3" },
   });
   expect(warnings).toContain("the part of a guarantee");
+  const unset = read([kai("a", { resources: { gpu: { quota: 2 }, cpu: open, memory: open } })]);
+  expect(unset.queues["a"]?.max).toEqual({ [gpu]: 2 });
+  expect(unset.warnings).toContain("a gpu limit of 0");
 });
 
 test("Volcano's hierarchy, priority and reclaimable", () => {

@@ -92,7 +92,7 @@ export function putOnImportedQueues(
     if (queue !== undefined) return { ...job, queue };
     if (requested !== "" && !leaves.has(`namespace/${namespace}`))
       missing.add((byGroup.size > 0 && account) || requested);
-    return namespace === undefined ? job : { ...job, queue: "" };
+    return job;
   };
   const jobs = workload.jobs.map(place);
   const levels = workload.config.partitions[0]?.topologyLevels;

@@ -45,7 +45,7 @@ const kai = z
   .looseObject({
     displayName: z.string(),
     parentQueue: z.string(),
-    resources: z.strictObject({ gpu: share, cpu: share, memory: share }).partial(),
+    resources: z.looseObject({ gpu: share, cpu: share, memory: share }).partial(),
   })
   .partial();
 
@@ -69,6 +69,8 @@ export function readKaiQueue(object: KubernetesObject, source: QueueSource): voi
     }
     const { quota = 0 } = given;
     const limit = given.limit || quota;
+    // KAI's documentation then allows the quota, but its scheduler admits nothing.
+    if (limit !== (given.limit ?? 0)) source.omit(`a ${key} limit of 0; the quota applies`, name);
     const deserved = quota < 0 ? limit : quota;
     if (limit >= 0) max[type] = Math.floor(limit * unit);
     if (deserved > 0) guaranteed[type] = Math.floor(deserved * unit);
@@ -88,6 +90,7 @@ export function readKaiQueue(object: KubernetesObject, source: QueueSource): voi
     properties,
   });
   source.omitRest(spec, kai.shape, name);
+  source.omitRest(resources, Object.fromEntries(kaiUnits), name);
 }
 
 const resourceQuota = z.looseObject({ hard: quantities.optional() });
