@@ -94,7 +94,7 @@ export class TableJobs {
     this.startOlderJobs();
     const warnings = [...this.cells.warnings, ...warnOfUnits(this.unitless(), jobs, this.nodes)];
     const respelled = [...this.users].filter(([text, name]) => !name.endsWith(text));
-    const users = new Map(respelled.map(([text, name]) => [name, text]));
+    const users = new Map(respelled.map(([text, name]) => [name, text.normalize()]));
     const spellings = { queues: this.queueSpellings, users };
     return { title, jobs, tally, warnings, spellings, originAt: this.originAt() };
   }
@@ -130,7 +130,7 @@ export class TableJobs {
     if (!isOlder) this.firstRow ??= row;
     const queue = this.queueIn(row);
     if (!this.queueSpellings.has(queue) && !isPath(queue))
-      this.queueSpellings.set(queue, textIn(row, fields.get("queue")));
+      this.queueSpellings.set(queue, textIn(row, fields.get("queue")).normalize());
     this.jobs.push({
       line: row.line,
       id: textIn(row, fields.get("id")) || null,

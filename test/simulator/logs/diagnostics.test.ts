@@ -30,6 +30,12 @@ test("a partition for each GPU model needs no warning, however its accent is enc
   expect(readLog(log, "", nodes).warnings.join()).not.toMatch(/GPU models|no nodes/);
 });
 
+test("names are shown with composed accents", () => {
+  const table = "at,run,team,user\n0,600,Cafe\u0301,Zoe\u0308\n";
+  const { displayNames = {} } = readLog(table, "submit=at,run=run,gpu=1,queue=team,user=user");
+  expect(Object.values(displayNames)).toEqual(["root.Caf\u00e9", "Zo\u00eb"]);
+});
+
 test.each([
   [",job,created,seconds,gpus\n0,1,17,36,8\n", "submit=created,run=seconds,gpu=gpus; its columns"],
   [",a,b\n0,1,2\n", 'submit=COLUMN,run=COLUMN,gpu=COLUMN; its columns are "a", "b"'],
