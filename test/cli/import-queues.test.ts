@@ -157,7 +157,7 @@ describe("Kueue", () => {
   });
 });
 
-test("--queues replaces a ResourceQuota in the file, and jobs keep the queue that they name", () => {
+test("--queues replaces a ResourceQuota, and jobs keep the queue that they name", () => {
   const jobs = ["a", "b"].map((name) => aJob(name, {}, { labels: { queue: "root.own" } }));
   const queues = write('partitions: [{ queues: [{ name: own, submitacl: "*" }] }]');
   const workload = manifests([quota("q", { hard: { [`requests.${gpu}`]: 4 } }), ...jobs]);
