@@ -18,6 +18,7 @@ import { loadNodes } from "./load-nodes.js";
 import type { RunSpec } from "./load-run.js";
 import { loadWorkload } from "./load-workload.js";
 import { UsageError } from "./options.js";
+import { selectPeriod } from "./period.js";
 import type { RunSettings } from "./run-settings.js";
 
 /** The changed workload with the warnings about its new nodes, or why a setting does not apply. */
@@ -72,7 +73,7 @@ function withCluster(
   const { resource } = workload;
   const replaced = replaceNodes(workload, readNodes(nodes, workload));
   if (capacityOf(replaced) === 0) throw new UsageError(`these nodes have no '${resource}'`);
-  const log = loadWorkload({ ...spec.workload, nodes }, spec.seed);
+  const log = selectPeriod(loadWorkload({ ...spec.workload, nodes }, spec.seed), spec.workload);
   if (!log.ok) return { workload: replaced, warnings: [] };
   const prefix = `${spec.workload.file}: `;
   const warnings = (log.warnings ?? []).map((text) =>

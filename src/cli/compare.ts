@@ -79,7 +79,7 @@ async function runSettings(runs: Runs, io: Io): Promise<readonly RunOutcome[]> {
   }
   const bar = new RunsBar(io, orders.length);
   try {
-    return await executeAll(orders, pool, (done) => bar.show(done));
+    return await executeAll(orders, pool, (done, worked) => bar.show(done, worked));
   } finally {
     bar.clear();
   }

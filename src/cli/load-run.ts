@@ -10,6 +10,7 @@ import { applySettings } from "./apply-settings.js";
 import { type LoadError, loadQueues } from "./load-queues.js";
 import { loadWorkload, sourceOf } from "./load-workload.js";
 import type { Sources } from "./output-file.js";
+import { selectPeriod } from "./period.js";
 import type { RunSettings } from "./run-settings.js";
 import type { WorkloadArguments } from "./workload-arguments.js";
 
@@ -42,7 +43,10 @@ export function loadRun(spec: RunSpec): RunLoaded {
   const { workload: given, settings: requested, seed } = spec;
   const queues = requested.queues === undefined ? undefined : loadQueues(requested.queues);
   if (queues?.ok === false) return queues;
-  const loaded = loadWorkload(given, seed, queues && configuredLevels(queues.config));
+  const loaded = selectPeriod(
+    loadWorkload(given, seed, queues && configuredLevels(queues.config)),
+    given,
+  );
   if (!loaded.ok) return loaded;
   const own = loaded.workload;
   const applied = applySettings(own, spec, queues?.source ?? queues?.config);

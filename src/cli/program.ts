@@ -239,7 +239,12 @@ function addWorkloadOptions(command: Command): void {
     )
     .option("--columns <mapping>", "table columns, such as submit=time,run=duration,gpu=num_gpus")
     .option("--resource <name>", "what the results of a table count (default: gpu, else vcore)")
-    .option("--run-time <duration>", "run time of a manifest's pods, unless they have finished");
+    .option("--run-time <duration>", "run time of a manifest's pods, unless they have finished")
+    .option(
+      "--since <time>",
+      "count only jobs submitted from this date (2026-03-01) or offset (36h); the others still run",
+    )
+    .option("--until <time>", "count only jobs submitted before this date or offset");
 }
 
 function addRecordingCommands(program: Command): void {

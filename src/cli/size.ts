@@ -42,9 +42,18 @@ export async function runSizing(command: SizeArguments, io: Io): Promise<number>
     const { sizings, results } = await searchAll(command, loaded.workload, io);
     const comparison = compareRuns(results);
     const calibrationWarning = findCalibrationWarning(comparison.contenders);
-    const data = { calibrationWarning, workload: name, nodes: nodes.length, target, sizings };
+    const calibrationNote = results[0]?.metrics.calibrationNote;
+    const caveat = calibrationWarning ?? calibrationNote;
+    const data = {
+      calibrationWarning,
+      calibrationNote,
+      workload: name,
+      nodes: nodes.length,
+      target,
+      sizings,
+    };
     const lines = [
-      ...(calibrationWarning === undefined ? [] : [...wrap(calibrationWarning), ""]),
+      ...(caveat === undefined ? [] : [...wrap(caveat), ""]),
       name,
       `${count(nodes.length, "node")} now; target: a ${target.statistic} wait of at most ` +
         `${renderShortDuration(target.limitMs)}${target.perQueue ? " in every queue" : ""}`,
@@ -81,7 +90,8 @@ async function searchAll(
   const sizings: SizingAtLoad[] = [];
   const results: RunResult[] = [];
   let done = 0;
-  const showNext = (): void => bar.show(Math.min(++done, expected - 1));
+  const show = (more: number, worked: number): void =>
+    bar.show(Math.min(done + more, expected - 1), Math.min(done + worked, expected - 1));
   try {
     for (const load of loads) {
       const known = new Map<number, RunResult[]>();
@@ -94,7 +104,8 @@ async function searchAll(
           .map((seed) => ({ workload, settings, seed, exact, wantsJobs: false }));
         const parallel = Math.min(orders.length, threads);
         const pool = parallel > 1 ? await openThreads(parallel) : undefined;
-        runs.push(...(await executeAll(orders, pool, showNext)).map(({ result }) => result));
+        runs.push(...(await executeAll(orders, pool, show)).map(({ result }) => result));
+        done += orders.length;
         return runs.slice(0, wanted).map(({ metrics }) => metrics);
       };
       const least = command.node === undefined ? 1 : present;

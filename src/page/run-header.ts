@@ -10,7 +10,7 @@ import type { Theme } from "./theme.js";
 export function fillHeader(host: HTMLElement, head: PageHead, theme: Theme): void {
   const { summary, beginsAt, warnings = [] } = head;
   const { workload, nodes, capacity, resource, profile, startGate, seed } = summary;
-  const caveats = [summary.calibrationWarning ?? []].flat();
+  const caveats = [summary.calibrationWarning ?? summary.calibrationNote ?? []].flat();
   const facts = [
     `${renderPlural(nodes, "node")} with ${renderCount(capacity)} ${resource}`,
     `profile ${profile}`,

@@ -1,6 +1,7 @@
 import type { Millis } from "../core/base/time.js";
 import { escapeControls } from "../protocol/escape-controls.js";
 import { waitCauses } from "../query/wait-causes.js";
+import { judgedOf, type WaitPair } from "./metrics/calibration.js";
 import { hasCost } from "./metrics/preemption-cost.js";
 import { causeLabels, waitIn } from "./metrics/wait-split.js";
 import { renderShortDuration } from "./short-duration.js";
@@ -11,7 +12,7 @@ import type { Waiting } from "./waiting.js";
 
 /** Renders a summary as text. The output is deterministic. */
 export function renderSummary(summary: Summary): string {
-  const { calibrationWarning: warning } = summary;
+  const { calibrationWarning: warning, calibrationNote: note } = summary;
   const lines = [
     ...(warning === undefined ? [] : [...wrap(warning), ""]),
     ...heading(summary),
@@ -20,6 +21,7 @@ export function renderSummary(summary: Summary): string {
     ...causeTable(summary),
     ...costTable(summary),
     "",
+    ...(note === undefined ? [] : [...wrap(note), ""]),
     ...wholeRun(summary),
   ];
   return `${lines.map(escapeControls).join("\n")}\n`;
@@ -65,7 +67,7 @@ function queueTable(summary: Summary): string[] {
   const { queues, total } = summary;
   const rows = [...queues, total].flatMap((each) => [
     queueRow(each),
-    ...(each === total || queues.length > 1 ? recordedRows(each) : []),
+    ...(each === total || queues.length > 1 ? recordedRows(each, each === total) : []),
   ]);
   return renderTable(columns, rows);
 }
@@ -75,16 +77,16 @@ function queueRow(figures: QueueSummary): string[] {
   return [displayName, group(applications), group(gangs), ...waitCells(wait), group(hours)];
 }
 
-/** If only some jobs have both waits, their simulated waits get a row of their own. */
-function recordedRows({ calibration, applications }: QueueSummary): string[][] {
-  if (calibration === undefined) return [];
-  const row = (side: "recorded" | "simulated"): string[] => [
-    `  ${side}`,
-    group(calibration.jobs),
-    "",
-    ...waitCells(calibration[side]),
-  ];
-  return [row("recorded"), ...(calibration.jobs < applications ? [row("simulated")] : [])];
+/** If only some jobs are calibrated, their simulated waits get a row of their own. */
+function recordedRows({ calibration, applications }: QueueSummary, isTotal: boolean): string[][] {
+  const rows = (waits: WaitPair | undefined, which: string): string[][] =>
+    (["recorded", "simulated"] as const).flatMap((side) =>
+      waits === undefined || (side === "simulated" && waits.jobs === applications)
+        ? []
+        : [[`  ${side}${which}`, group(waits.jobs), "", ...waitCells(waits[side])]],
+    );
+  const early = isTotal ? calibration?.beforeWindow : undefined;
+  return [...rows(judgedOf(calibration), ""), ...rows(early, " before the window")];
 }
 
 function waitCells(wait: Waiting | null): string[] {

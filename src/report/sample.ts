@@ -41,3 +41,13 @@ export function timeAverage(
   }
   return totalMs === 0 ? null : sum / totalMs;
 }
+
+/** The samples that hold during a period, cut to its bounds. */
+export function samplesIn(
+  samples: readonly Sample[],
+  { from, to }: { readonly from: Millis; readonly to: Millis },
+): Sample[] {
+  return samples
+    .filter((_, i) => (samples[i + 1]?.at ?? to) > from && (samples[i - 1]?.at ?? 0) <= to)
+    .map((sample) => ({ ...sample, at: Math.min(to, Math.max(from, sample.at)) }));
+}

@@ -4,6 +4,7 @@ import type { Millis } from "../core/base/time.js";
 import type { Choices, ProfileName } from "../core/model/profile/profile.js";
 import { findDisplayName } from "../sim/display-names.js";
 import type { JobRecord, RunRecord, WaitSplit } from "../sim/run/run-record.js";
+import { calibratedFrom } from "../sim/wait-gap.js";
 import { type Calibration, calibrationOf, warnOfGap } from "./metrics/calibration.js";
 import { type PreemptionCost, preemptionCostOf } from "./metrics/preemption-cost.js";
 import { byQueue, waitsOf } from "./metrics/size-classes.js";
@@ -34,6 +35,8 @@ export interface QueueSummary extends PreemptionCost {
 export interface Summary {
   /** Present if the simulated waits are far from the recorded ones. Show it before any figure. */
   readonly calibrationWarning?: string;
+  /** Present for a log without recorded waits: says so, and whether quotas were assumed. */
+  readonly calibrationNote?: string;
   readonly workload: string;
   readonly profile: ProfileName;
   readonly startGate: Choices["startGate"];
@@ -88,12 +91,13 @@ export function summarize(run: ReportedRun): Summary {
   const { workload, profile, startGate, seed, nodes, resource, unit, capacity } = run;
   const { jobs, placements, requests, calls } = run;
   const queues = [...byQueue(jobs)].sort(([a], [b]) => compare(a, b));
-  const all = ofQueue("all", jobs, run);
-  const { calibration: waits } = all;
-  const warning =
-    waits && warnOfGap("The simulation", waits.recorded.mean, waits.simulated.mean, run.gapCause);
+  const from = calibratedFrom(run);
+  const all = ofQueue("all", jobs, run, from);
+  const ofQueues = queues.map(([path, own]) => ofQueue(path, own, run, from));
+  const warning = warnOfGap("The simulation", all.calibration, ofQueues, run.gapCause);
   return {
     ...optional("calibrationWarning", warning),
+    ...optional("calibrationNote", run.calibrationNote),
     workload,
     profile,
     startGate,
@@ -101,7 +105,7 @@ export function summarize(run: ReportedRun): Summary {
     nodes,
     resource,
     capacity: capacity / unit,
-    queues: queues.map(([path, own]) => ofQueue(path, own, run)),
+    queues: ofQueues,
     total: all,
     done: count(jobs, "done"),
     rejected: count(jobs, "rejected"),
@@ -134,7 +138,12 @@ export function costOf(run: RunRecord, wallMs: Millis): RunCost {
   return { wallMs, placementsPerSecond: Math.round(run.placements / seconds) };
 }
 
-function ofQueue(queue: string, jobs: readonly JobRecord[], run: ReportedRun): QueueSummary {
+function ofQueue(
+  queue: string,
+  jobs: readonly JobRecord[],
+  run: ReportedRun,
+  from: Millis,
+): QueueSummary {
   return {
     queue,
     ...optional("displayName", findDisplayName(run, queue)),
@@ -142,7 +151,7 @@ function ofQueue(queue: string, jobs: readonly JobRecord[], run: ReportedRun): Q
     gangs: jobs.filter((job) => job.gang).length,
     wait: waitingOf(waitsOf(jobs)),
     ...optional("waitSplit", totalSplitOf(jobs)),
-    ...optional("calibration", calibrationOf(jobs)),
+    ...optional("calibration", calibrationOf(jobs, from)),
     hours: hoursOf(
       total(jobs, (job) => job.worked),
       run.unit,

@@ -15,7 +15,7 @@ export interface Utilisation {
    * at once.
    */
   readonly busyWhileSubmitting: number | null;
-  /** Present for a log with several partitions, or with jobs from before its export window. */
+  /** Present with a period, several partitions, or jobs from before a log's export window. */
   readonly window?: WindowUsage;
 }
 
@@ -25,7 +25,11 @@ export function headlineOf({ window, busyWhileSubmitting, busy }: Utilisation): 
 }
 
 /** The measured period: `from 2026-03-02 00:00 to 2026-03-30 00:00`, or `from 2.0 d to 30 d`. */
-export function renderPeriod({ from, to, calendarStartAt }: WindowUsage): string {
+export function renderPeriod({
+  from,
+  to,
+  calendarStartAt,
+}: Pick<WindowUsage, "from" | "to" | "calendarStartAt">): string {
   // A period of a few minutes needs its seconds.
   const length = to - from < 600_000 ? 19 : 16;
   const render = (at: Millis): string =>

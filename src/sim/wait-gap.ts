@@ -1,17 +1,15 @@
 import type { Millis } from "../core/base/time.js";
+import type { QueueConfig } from "../core/model/config.js";
 import { amountOf } from "../core/model/resources/resources.js";
 import { findDisplayName } from "./display-names.js";
-import { once, unknownUser } from "./logs/job-log.js";
+import { defaultUsers, once } from "./logs/job-log.js";
 import { hasUnrequestedGpus } from "./main-resource.js";
 import { plural } from "./row-account.js";
-import type { JobRecord } from "./run/run-record.js";
+import type { JobRecord, RunRecord } from "./run/run-record.js";
 import { listNames } from "./scenario/messages.js";
 import { capacityOf, type Job, runTimeOf, type Workload } from "./workload.js";
 
 const minute = 60_000;
-
-/** The users that tables, manifests and pod lists give to jobs without one. */
-const defaultUsers: ReadonlySet<string> = new Set([unknownUser, "nobody", "openb"]);
 
 /** A job as it ran on the real cluster. */
 interface RecordedRun {
@@ -22,38 +20,65 @@ interface RecordedRun {
   readonly excessMs: Millis;
 }
 
-/** Whether two mean waits differ by a minute and by a factor of 1.5, or more. */
+/** Whether two waits differ by a minute and by a factor of 1.5, or more. */
 export function areFarApart(a: Millis, b: Millis): boolean {
   return Math.abs(a - b) >= Math.max(minute, Math.min(a, b) / 2);
 }
 
 /**
- * Looks in the log for the reason why its waits are far from the simulated ones.
+ * The submission time from which jobs are calibrated. Jobs from before a log's export window waited
+ * for load that the log omits, so they are left out, unless they are most of its jobs.
+ */
+export function calibratedFrom({ jobs, window }: Pick<RunRecord, "jobs" | "window">): Millis {
+  const from = window?.from ?? 0;
+  return 2 * jobs.filter(({ submittedAt }) => submittedAt < from).length > jobs.length ? 0 : from;
+}
+
+/** What a reader must know if a log has no waits to check the simulation against. */
+export function findCalibrationNote({ rows, jobs, config }: Workload): string | undefined {
+  if (rows === undefined || jobs.some((job) => job.recordedWaitMs !== undefined)) return undefined;
+  const isLimited = (queue: QueueConfig): boolean =>
+    [queue, queue.template].some((bounds) => bounds?.max ?? bounds?.maxApplications) ||
+    Boolean(queue.limits?.length || queue.queues?.some(isLimited));
+  const note = "The workload has no recorded waits to check these figures against.";
+  return config.partitions.some(({ root }) => isLimited(root))
+    ? note
+    : `${note} No quotas or limits were assumed; give any real ones in a queue file.`;
+}
+
+/**
+ * Looks in the log for the reason why its mean wait is far from the simulated one.
  *
- * @param records  the results of the workload's jobs, in the same order
  * @returns a clause for people; undefined if the waits are close or the log shows no cause
  */
 export function findGapCause(
   workload: Workload,
-  records: readonly JobRecord[],
+  run: Pick<RunRecord, "jobs" | "window">,
 ): string | undefined {
+  const from = calibratedFrom(run);
+  const records = new Map<string, JobRecord>(run.jobs.map((job) => [job.id, job]));
+  const all: RecordedRun[] = [];
   const runs: RecordedRun[] = [];
   let [recorded, simulated] = [0, 0];
-  for (const [index, { submittedAt, startedAt }] of records.entries()) {
-    const job = workload.jobs[index];
-    if (job?.recordedWaitMs === undefined || startedAt === null) continue;
+  for (const job of workload.jobs) {
+    if (job.recordedWaitMs === undefined) continue;
+    const { submittedAt = 0, startedAt = null } = records.get(job.id) ?? {};
+    const waitMs = (startedAt ?? submittedAt) - submittedAt;
     const startAt = job.submitAt + job.recordedWaitMs;
-    const excessMs = job.recordedWaitMs - (startedAt - submittedAt);
-    runs.push({ job, startAt, endAt: startAt + runTimeOf(job), excessMs });
+    const excessMs = job.recordedWaitMs - waitMs;
+    const real = { job, startAt, endAt: startAt + runTimeOf(job), excessMs };
+    all.push(real);
+    if (startedAt === null || submittedAt < from) continue;
+    runs.push(real);
     recorded += job.recordedWaitMs;
-    simulated += startedAt - submittedAt;
+    simulated += waitMs;
   }
   if (runs.length === 0 || !areFarApart(recorded / runs.length, simulated / runs.length))
     return undefined;
   const { resource } = workload;
   const amountIn = ({ groups }: Job): number =>
     groups.reduce((sum, { members, size }) => sum + members * amountOf(size, resource), 0);
-  const peak = peakOf(runs, amountIn) / capacityOf(workload);
+  const peak = peakOf(all, amountIn) / capacityOf(workload);
   const usage = `the log's peak usage is ${percent(peak)} of these nodes' ${resource}`;
   if (simulated > recorded)
     return peak > 1.05 ? `missing nodes or oversubscription, since ${usage}` : undefined;

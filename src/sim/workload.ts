@@ -133,6 +133,15 @@ export interface Workload {
   readonly rows?: RowAccount;
   /** The start of a log's export window. Earlier jobs are listed only if they lasted until then. */
   readonly windowStartAt?: Millis;
+  /**
+   * The period that results cover, and the ids of the jobs submitted in it. The other jobs still
+   * run. Absent: every job counts.
+   */
+  readonly period?: {
+    readonly from: Millis;
+    readonly to: Millis;
+    readonly jobs: readonly string[];
+  };
   /** The log's spelling of the queue paths and users whose characters had to be replaced. */
   readonly displayNames?: Readonly<Record<string, string>>;
   /**

@@ -108,7 +108,7 @@ test("recorded and simulated waits of the same jobs are shown side by side", asy
   );
   const args = ["as-is", "add-nodes=1", "--workload", file, "--threads=1"];
   const { stdout } = await gangerLater("compare", ...args);
-  expect(stdout).toMatch(/recorded in the log +2.5 h.*\nsimulated \(as-is\) +30 min/);
+  expect(stdout).toMatch(/calibration of as-is\n.*\nall jobs +2 +2.5 h +2.0 h +3.0 h +30 min/);
 });
 
 test("a required level trades waiting time for fewer domains", async () => {

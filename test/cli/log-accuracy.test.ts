@@ -211,7 +211,7 @@ test("perturbed runs do not fail the calibration of a log that is reproduced exa
   );
   const text = await compare("add-nodes=1", ...args);
   expect(text).not.toContain("far from");
-  expect(text).toMatch(/simulated \(as-is\) +0 s +0 s +0 s/);
+  expect(text).toMatch(/in the export window +\d+( +0 s){6}/);
 });
 
 test("a pod list is calibrated too", () => {

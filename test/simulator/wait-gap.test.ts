@@ -23,7 +23,7 @@ test.each([
   ],
   [
     "load from before the export window",
-    aSacct([{ submit: -9000, wait: 9000, run: 60 }, ...prompt]),
+    aSacct([...Array(6).fill({ submit: -90_000, wait: 90_000, run: 1 }), ...prompt]),
     "1xvcore=8",
   ],
   ["No cause was found", aSacct([{ wait: 600, run: 60 }]), "1xvcore=8"],

@@ -43,31 +43,42 @@ async function importTinypool() {
  * Returns the results in the order of the runs. Throws a `RunError` at the first failure.
  *
  * @param pool  undefined to run sequentially on this thread
+ * @param onProgress  gets the finished runs, and their number plus the parts done of the others
  */
 export async function executeAll(
   orders: readonly ComparedRun[],
   pool: Pool | undefined,
-  onDone: (done: number) => void,
+  onProgress: (done: number, worked: number) => void,
 ): Promise<readonly RunOutcome[]> {
   let done = 0;
-  const execute = async (order: ComparedRun): Promise<RunOutcome> => {
+  const parts = new Float32Array(new SharedArrayBuffer(4 * orders.length));
+  const report = (): void =>
+    onProgress(
+      done,
+      parts.reduce((sum, part) => sum + part, 0),
+    );
+  const execute = async (order: ComparedRun, index: number): Promise<RunOutcome> => {
     try {
-      const outcome = await (pool === undefined ? executeRun(order) : pool.run(order));
+      const own = { ...order, progress: parts.subarray(index, index + 1) };
+      const outcome = await (pool === undefined ? executeRun(own, report) : pool.run(own));
+      parts[index] = 1;
       done += 1;
-      onDone(done);
+      report();
       return outcome;
     } catch (error) {
       throw new RunError(order, error);
     }
   };
   if (pool !== undefined) {
+    const timer = setInterval(report, 250);
     try {
       return await Promise.all(orders.map(execute));
     } finally {
+      clearInterval(timer);
       await pool.destroy();
     }
   }
   const outcome: RunOutcome[] = [];
-  for (const order of orders) outcome.push(await execute(order));
+  for (const [index, order] of orders.entries()) outcome.push(await execute(order, index));
   return outcome;
 }

@@ -22,6 +22,8 @@ export interface ComparedRun extends RunSpec {
   readonly exact: boolean;
   /** Topology levels that any of the compared settings name. */
   readonly levels?: readonly string[];
+  /** Shared with the main thread: the run writes the fraction of its jobs that are settled. */
+  readonly progress?: Float32Array;
 }
 
 /** The outcome of a run. */
@@ -32,13 +34,16 @@ export interface RunOutcome {
 }
 
 /** Loads and simulates a run. Throws if an input became invalid after the initial check. */
-export function executeRun(spec: ComparedRun): RunOutcome {
+export function executeRun(spec: ComparedRun, onProgress?: () => void): RunOutcome {
   const loaded = loadRun(spec);
   if (!loaded.ok) {
     throw new Error("message" in loaded ? loaded.message : `${loaded.file} has errors now`);
   }
   const { text } = spec.settings;
-  const { run, result } = measureRun(spec, loaded);
+  const { run, result } = measureRun(spec, loaded, (part) => {
+    spec.progress?.fill(part);
+    onProgress?.();
+  });
   return { result, jobs: spec.wantsJobs ? renderJobRows(text, run) : "" };
 }
 
@@ -50,6 +55,7 @@ export function measureRun(
     levels = [],
   }: Pick<ComparedRun, "settings" | "exact" | "levels">,
   { workload, settings, given, warnings, nodeChange, gapCause }: LoadedRun,
+  onProgress?: (part: number) => void,
 ): { readonly run: RunRecord; readonly result: RunResult } {
   const sampler = new Sampler(workload);
   const requests = given.jobs.flatMap((job) => [job, ...job.groups].map((each) => each.topology));
@@ -62,7 +68,10 @@ export function measureRun(
     perturbed ? perturb(workload, settings.seed) : workload,
     settings,
     {
-      onProgress: (progress) => sampler.onProgress(progress),
+      onProgress: (progress) => {
+        sampler.onProgress(progress);
+        onProgress?.(progress.settled / Math.max(1, progress.jobs));
+      },
       onCall: (_, sent) => domains.topology.observe(sent),
       onStay: (stay) => domains.add(stay),
     },
@@ -75,7 +84,7 @@ export function measureRun(
     ...optional("nodeSize", nodeSizeOf(given)),
   };
   // Perturbed times would hide the coincidences in the log that show a cause.
-  const cause = gapCause ?? (perturbed ? findGapCause(workload, run.jobs) : ownCause);
+  const cause = gapCause ?? (perturbed ? findGapCause(workload, run) : ownCause);
   const result = resultOf(
     text,
     { ...run, ...original, ...optional("gapCause", cause) },

@@ -7,6 +7,10 @@ const waiting = z.object({ mean: figure, p50: figure, p95: figure, max: figure }
 const wait = waiting.nullable();
 
 const text = z.string().exactOptional();
+const pair = z.object({ jobs: figure, recorded: waiting, simulated: waiting });
+const calibration = pair
+  .extend({ inWindow: pair.exactOptional(), beforeWindow: pair.exactOptional() })
+  .exactOptional();
 const cost = {
   waitSplit: z.record(z.enum(waitCauses), figure).exactOptional(),
   delay: wait.exactOptional(),
@@ -21,6 +25,7 @@ const queue = z.object({
   done: figure.exactOptional(),
   wait,
   ...cost,
+  calibration,
 });
 const window = z.object({
   from: figure,
@@ -38,7 +43,8 @@ const metrics = z.object({
   ...cost,
   sizes: z.array(z.object({ name: z.string(), jobs: figure, wait, delay: cost.delay })),
   queues: z.array(queue).exactOptional(),
-  calibration: z.object({ jobs: figure, recorded: waiting, simulated: waiting }).exactOptional(),
+  calibration,
+  calibrationNote: text,
   gapCause: text,
   domains: z.array(z.object({ level: z.string(), mean: figure, max: figure })).exactOptional(),
   slowdown: figure.nullable(),

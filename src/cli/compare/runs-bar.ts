@@ -3,11 +3,13 @@ import type { Io } from "../io.js";
 import { StatusLine } from "../status-line.js";
 
 const width = 30;
+const intervalMs = 200;
 
 /** A terminal progress bar for a number of runs. */
 export class RunsBar {
   private readonly line: StatusLine;
   private readonly startedAt: number;
+  private shown = { done: -1, at: 0 };
 
   constructor(
     private readonly io: Io,
@@ -18,13 +20,22 @@ export class RunsBar {
     this.show(0);
   }
 
-  /** Shows the finished runs and the estimated time left. */
-  show(done: number): void {
-    const full = Math.round((width * done) / this.runs);
-    const bar = `${"#".repeat(full)}${"-".repeat(width - full)}`;
-    const left = ((this.io.now() - this.startedAt) / done) * (this.runs - done);
-    const rest = done === 0 ? "" : `, about ${renderShortDuration(left)} left`;
-    this.line.show(`[${bar}] ${done} of ${this.runs} runs${rest}`);
+  /**
+   * Shows the finished runs and the estimated time left.
+   *
+   * @param worked  `done` plus the finished parts of the runs in progress
+   */
+  show(done: number, worked: number = done): void {
+    if (!this.line.isTerminal) return;
+    const at = this.io.now();
+    if (done === this.shown.done && at - this.shown.at < intervalMs) return;
+    this.shown = { done, at };
+    const part = worked / this.runs;
+    const bar = "#".repeat(Math.round(width * part)).padEnd(width, "-");
+    const left = ((at - this.startedAt) / part) * (1 - part);
+    // The start of a run is mostly loading, which says little about the rest.
+    const rest = worked < 0.05 ? "" : `, about ${renderShortDuration(left)} left`;
+    this.line.show(`[${bar}] ${Math.floor(100 * part)} %, ${done} of ${this.runs} runs${rest}`);
   }
 
   /** Erases the bar. */

@@ -1,5 +1,5 @@
 import { warnOfGap } from "../metrics/calibration.js";
-import { type Contender, isFromEarlierRelease, meanOf } from "./contender.js";
+import { type Contender, isFromEarlierRelease } from "./contender.js";
 
 /**
  * The runs that stand for the real cluster: those of `as-is`, or else of the first setting.
@@ -12,17 +12,14 @@ export function calibratedOf(contenders: readonly Contender[]): Contender | unde
 
 /** The warning if that setting does not reproduce the waits of its log. */
 export function findCalibrationWarning(contenders: readonly Contender[]): string | undefined {
-  const base = calibratedOf(contenders);
-  if (base === undefined) return undefined;
-  const mean = (side: "recorded" | "simulated"): number =>
-    meanOf(base, ({ calibration }) => calibration?.[side].mean ?? null) ?? 0;
-  const cause = base.runs.find(({ gapCause }) => gapCause)?.gapCause;
-  return warnOfGap("The baseline", mean("recorded"), mean("simulated"), cause);
+  const [run] = calibratedOf(contenders)?.runs ?? [];
+  return run && warnOfGap("The baseline", run.calibration, run.queues ?? [], run.gapCause);
 }
 
 /** The reasons to distrust a comparison, which come before its findings. */
 export function caveatsOf(contenders: readonly Contender[]): string[] {
-  const caveats = [findCalibrationWarning(contenders) ?? []].flat();
+  const note = calibratedOf(contenders)?.runs[0]?.calibrationNote;
+  const caveats = [findCalibrationWarning(contenders) ?? note ?? []].flat();
   const runs = contenders.flatMap((contender) => contender.runs);
   if (runs.some(isFromEarlierRelease) && !runs.every(isFromEarlierRelease)) {
     caveats.push(

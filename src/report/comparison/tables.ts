@@ -1,3 +1,4 @@
+import { calibrationRows } from "../metrics/calibration.js";
 import { hasCost } from "../metrics/preemption-cost.js";
 import { renderShortDuration } from "../short-duration.js";
 import type { Column } from "../table.js";
@@ -107,17 +108,18 @@ function partitionTable(contenders: readonly Contender[]): ComparisonTable[] {
 }
 
 function calibrationTable(contender: Contender | undefined): ComparisonTable[] {
-  if (contender?.runs[0]?.calibration === undefined) return [];
-  const cells = (side: "recorded" | "simulated"): string[] =>
-    (["mean", "p50", "p95"] as const).map((name) =>
-      span(contender, ({ calibration }) => calibration?.[side][name] ?? null),
-    );
-  const rows = [
-    ["recorded in the log", ...cells("recorded")],
-    [`simulated (${contender.settings})`, ...cells("simulated")],
-  ];
-  const columns = [left("wait"), ...["mean", "median", "p95"].map(right)];
-  return [{ title: "calibration", columns, rows }];
+  const run = contender?.runs[0];
+  if (run?.calibration === undefined) return [];
+  const rows = calibrationRows(run.calibration, run.queues ?? []).map((row) => [
+    row.name,
+    String(row.jobs),
+    ...[row.recorded, row.simulated].flatMap(({ mean, p50, p95 }) =>
+      [mean, p50, p95].map(renderShortDuration),
+    ),
+  ]);
+  const titles = ["jobs", "recorded mean", "median", "p95", "simulated mean", "median", "p95"];
+  const columns = [left("wait of"), ...titles.map(right)];
+  return [{ title: `calibration of ${contender?.settings}`, columns, rows }];
 }
 
 function costTable(contender: Contender, resource: string): ComparisonTable[] {

@@ -3,7 +3,8 @@ import { compare } from "../../core/base/order.js";
 import type { Millis } from "../../core/base/time.js";
 import { findDisplayName } from "../../sim/display-names.js";
 import type { JobRecord, RunRecord, WaitSplit } from "../../sim/run/run-record.js";
-import { type Sample, timeAverage } from "../sample.js";
+import { calibratedFrom } from "../../sim/wait-gap.js";
+import { type Sample, samplesIn, timeAverage } from "../sample.js";
 import { roundRatio, sumOf } from "../sums.js";
 import { type Utilisation, utilisationOf } from "../utilisation.js";
 import { type Waiting, waitingOf } from "../waiting.js";
@@ -22,6 +23,8 @@ export interface QueueMetrics extends PreemptionCost {
   /** The number of jobs that finished. */
   readonly done?: number;
   readonly jobs: number;
+  /** Present if the log records waits. */
+  readonly calibration?: Calibration;
   readonly wait: Waiting | null;
   /** The total wait of the jobs that started, by cause. Absent in results of earlier releases. */
   readonly waitSplit?: WaitSplit;
@@ -43,6 +46,8 @@ export interface Metrics extends PreemptionCost {
   readonly calibration?: Calibration;
   /** Why recorded and simulated waits are far apart, if they are and the log shows it. */
   readonly gapCause?: string;
+  /** Present for a log without recorded waits: says so, and whether quotas were assumed. */
+  readonly calibrationNote?: string;
   /** Domains per gang at each topology level; measured by `ganger compare`. */
   readonly domains?: readonly DomainUse[];
   /** Mean bounded slowdown: (delay + run time) / max(run time, 10 s), at least 1. */
@@ -63,7 +68,9 @@ export interface Metrics extends PreemptionCost {
 
 /** Computes the metrics of a run from its record and samples. */
 export function metricsOf(run: RunRecord, samples: readonly Sample[]): Metrics {
-  const { jobs } = run;
+  const { jobs, period } = run;
+  const from = calibratedFrom(run);
+  const counted = period ? samplesIn(samples, period) : samples;
   const slowdowns = jobs.flatMap(slowdownOf);
   const lost = sumOf(jobs.map((job) => job.lost));
   const worked = sumOf(jobs.map((job) => job.worked));
@@ -85,13 +92,15 @@ export function metricsOf(run: RunRecord, samples: readonly Sample[]): Metrics {
         wait: waitingOf(waitsOf(own)),
         ...optional("waitSplit", totalSplitOf(own)),
         ...preemptionCostOf(own, run, queue),
+        ...optional("calibration", calibrationOf(own, from)),
       })),
-    ...optional("calibration", calibrationOf(jobs)),
+    ...optional("calibration", calibrationOf(jobs, from)),
+    ...optional("calibrationNote", run.calibrationNote),
     ...optional("gapCause", run.gapCause),
     slowdown: slowdowns.length === 0 ? null : roundRatio(sumOf(slowdowns) / slowdowns.length),
     utilisation: utilisationOf(run),
-    stranded: strandedOf(samples),
-    fairness: fairnessOf(samples),
+    stranded: strandedOf(counted),
+    fairness: fairnessOf(counted),
     starved: jobs.filter(isStarved).length,
     lost: lost === 0 ? 0 : roundRatio(lost / (lost + worked)),
     gangsBroken: jobs.filter(({ gang, broken }) => gang && broken > 0).length,

@@ -58,7 +58,8 @@ export function pageData(
 ): PageData {
   const { scene, nodes, topology } = recorder;
   const words = { queues: new StringTable(), users: new StringTable(), reasons: new StringTable() };
-  const jobs = jobColumns(run.jobs, words);
+  const records = run.period?.allJobs ?? run.jobs;
+  const jobs = jobColumns(records, words);
   for (const sample of samples)
     for (const path of sample.queues.keys()) words.queues.numberOf(path);
   const paths = words.queues.list();
@@ -82,7 +83,7 @@ export function pageData(
       users: words.users.list().map((user) => findDisplayName(run, user) ?? user),
       ...optional("warnings", scene.warnings),
       reasons: words.reasons.list(),
-      jobs: run.jobs.map((job) => job.id),
+      jobs: records.map((job) => job.id),
       obstacles,
       left: recorder.left,
     },

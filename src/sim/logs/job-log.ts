@@ -66,6 +66,9 @@ export interface JobLog {
 /** The user of a job for which the log names none. */
 export const unknownUser = "somebody";
 
+/** The users that tables, manifests and pod lists give to jobs without one. */
+export const defaultUsers: ReadonlySet<string> = new Set([unknownUser, "nobody", "openb"]);
+
 /** The shortest simulated run time. Logs round to seconds, so 0 means less than this. */
 export const minRunTimeMs = 500;
 

@@ -115,7 +115,7 @@ export interface RunRecord {
   readonly usage: Usage;
   /** The usage from the first submission to the last; null if they coincide. */
   readonly usageWhileSubmitting: Usage | null;
-  /** Present for a log with several partitions, or with jobs from before its export window. */
+  /** Present with a period, several partitions, or jobs from before a log's export window. */
   readonly window?: WindowUsage;
   /** The most common capacity among the nodes that have the resource. */
   readonly nodeSize?: Quantity;
@@ -123,9 +123,17 @@ export interface RunRecord {
   readonly guaranteeWaits?: Readonly<Record<string, GuaranteeWait>>;
   /** If recorded and simulated waits are far apart: the likely cause, where the log shows one. */
   readonly gapCause?: string;
+  /** Present for a log without recorded waits: says so, and whether quotas were assumed. */
+  readonly calibrationNote?: string;
+  /** The workload's period, if it has one, with the results of the jobs in and outside it. */
+  readonly period?: {
+    readonly from: Millis;
+    readonly to: Millis;
+    readonly allJobs: readonly JobRecord[];
+  };
   /** As in the workload. */
   readonly displayNames?: Readonly<Record<string, string>>;
-  /** In the order of the workload. */
+  /** In the order of the workload; with a period, only those submitted in it. */
   readonly jobs: readonly JobRecord[];
   /** New allocations, including placeholders and their replacements. */
   readonly placements: number;

@@ -9,7 +9,7 @@ import type { Choices } from "../../core/model/profile/profile.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import { Scheduler } from "../../host/scheduler.js";
 import type { SimulationSettings } from "../settings.js";
-import { findGapCause } from "../wait-gap.js";
+import { findCalibrationNote, findGapCause } from "../wait-gap.js";
 import { capacityOf, nodeSizeOf, unitOf, type Workload } from "../workload.js";
 import type { WorkloadRead } from "../workload-read.js";
 import { callbacksFor, joinCallbacks } from "./callbacks.js";
@@ -165,7 +165,11 @@ class Run {
   }
 
   record(): RunRecord {
-    const jobs = this.shim.recordAll();
+    const allJobs = this.shim.recordAll();
+    const { period } = this.workload;
+    const counted = new Set(period?.jobs);
+    const jobs = period ? allJobs.filter(({ id }) => counted.has(id)) : allJobs;
+    const window = optional("window", this.window?.result());
     const { meter } = this.shim.cluster;
     return {
       workload: this.workload.name,
@@ -177,10 +181,12 @@ class Run {
       unit: unitOf(this.workload),
       capacity: capacityOf(this.workload),
       ...meter.summary(),
-      ...optional("window", this.window?.result()),
+      ...window,
       ...optional("nodeSize", nodeSizeOf(this.workload)),
       ...optional("guaranteeWaits", this.shim.guaranteeWaits.result()),
-      ...optional("gapCause", findGapCause(this.workload, jobs)),
+      ...optional("gapCause", findGapCause(this.workload, { jobs, ...window })),
+      ...optional("calibrationNote", findCalibrationNote(this.workload)),
+      ...(period && { period: { from: period.from, to: period.to, allJobs } }),
       ...optional("displayNames", this.workload.displayNames),
       jobs,
       placements: this.placements,

@@ -9,7 +9,7 @@ import type { Stay } from "./stay.js";
 
 /**
  * Measures the utilisation of a log's nodes from the start of its export window to its last
- * submission, or to the last end if all jobs arrive at once.
+ * submission, or to the last end if all jobs arrive at once. A workload's period narrows this.
  */
 export class WindowMeter {
   /** Amount times ms, by resource and node. */
@@ -19,7 +19,8 @@ export class WindowMeter {
   private lastEndAt: Millis;
 
   private constructor(private readonly workload: Workload) {
-    const { first, last } = arrivalsOf(workload.jobs);
+    const arrivals = arrivalsOf(workload.jobs);
+    const { from: first = arrivals.first, to: last = arrivals.last } = workload.period ?? {};
     const { windowStartAt = first, resource } = workload;
     this.from = windowStartAt < last ? Math.max(first, windowStartAt) : first;
     this.until = last > first ? last : undefined;
@@ -29,9 +30,9 @@ export class WindowMeter {
 
   /** Undefined if the cluster's size varies, or if its overall utilisation says it all. */
   static of(workload: Workload): WindowMeter | undefined {
-    const { windowStartAt, nodes, jobs, faults, autoscaler } = workload;
+    const { windowStartAt, period, nodes, jobs, faults, autoscaler } = workload;
     if (faults || autoscaler || jobs.length === 0) return undefined;
-    const isNeeded = windowStartAt !== undefined || nodesByPartition(nodes).size > 1;
+    const isNeeded = (period ?? windowStartAt) !== undefined || nodesByPartition(nodes).size > 1;
     return isNeeded ? new WindowMeter(workload) : undefined;
   }
 
