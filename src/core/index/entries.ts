@@ -236,6 +236,9 @@ export interface QueueEntry extends QuotaScope {
   readonly priorities: PriorityCount;
   /** Its effective priority, as indexed in its parent. Source: Q-136. */
   priority: number;
+  /** The applications that wait below it, and the first one's submission time. Only in `batch`. */
+  readonly oldestFirst: OrderedList<ApplicationRank>;
+  waitingSince: Millis;
   /** Its usage relative to its fair base. Source: Q-26. */
   share: number;
   /** Its children are ordered by `weightedShare`. */

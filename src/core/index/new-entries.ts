@@ -10,7 +10,7 @@ import { addTo, newAmounts, type Size, type TypeNames } from "../model/resources
 import type { Quota } from "../model/resources/quota.js";
 import { amountOf, noResources, typesOf } from "../model/resources/resources.js";
 import type { QuotaAmounts } from "../model/resources/share.js";
-import { applicationOrder } from "../policy/application-order.js";
+import { applicationOrder, bySubmission } from "../policy/application-order.js";
 import { ActiveList, StartGate } from "./asks/active-list.js";
 import type { Stage } from "./asks/ask-class.js";
 import { markActive } from "./asks/ask-class.js";
@@ -98,6 +98,8 @@ export function newQueue(
     applications: new Set(),
     priorities: new PriorityCount(),
     priority: noPriority,
+    oldestFirst: new OrderedList(bySubmission),
+    waitingSince: 0,
     share: 0,
     sharesByWeight: false,
     usageHistory: null,

@@ -14,6 +14,8 @@ export interface ApplicationRank {
   readonly tier: number;
   /** Its submission time or sort key, or its due time in a `due` leaf. Source: B-32, B-33. */
   readonly submittedAt: Millis;
+  /** Its submission time, which breaks ties between queues. */
+  readonly since: Millis;
   /** Breaks ties in the order of submission; 0 where the id does, as in YuniKorn. */
   readonly arrival: number;
   /** Its usage relative to the leaf's guarantee, largest share first; empty unless `fair`. */
@@ -32,6 +34,10 @@ const fairPriorityFirst: Order<ApplicationRank> = (a, b) =>
   b.priority - a.priority || compareShares(a.shares, b.shares) || tie(a, b);
 const fairPriorityLast: Order<ApplicationRank> = (a, b) =>
   compareShares(a.shares, b.shares) || b.priority - a.priority || tie(a, b);
+
+/** The order of submission, whatever the policy of the leaf. */
+export const bySubmission: Order<ApplicationRank> = (a, b) =>
+  a.since - b.since || a.arrival - b.arrival;
 
 const longestDueDelayMs = 86_400_000;
 

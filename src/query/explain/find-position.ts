@@ -88,6 +88,7 @@ function queuesBefore(leaf: QueueEntry): Rival[] {
     const keys = [
       ["priority", "priority"],
       ["share", "share"],
+      ["waitingSince", "age"],
     ] as const;
     for (const sibling of siblings) {
       const by =

@@ -63,6 +63,8 @@ function reindexApplication(app: ApplicationEntry): void {
   indexAskSets(app);
   listCandidate(app);
   requeueApplication(app);
+  if (old?.since !== rank?.since && app.partition.options.tiesByArrival)
+    propagateAge(queue, old, rank);
   if (old?.priority === rank?.priority) return;
   if (old !== null) queue.priorities.remove(old.priority);
   if (rank !== null) queue.priorities.add(rank.priority);
@@ -84,8 +86,9 @@ function rankOf(app: ApplicationEntry): ApplicationRank | null {
   const shares =
     settings.applicationSortPolicy === "fair" ? sharesOf(app.allocated, guaranteed) : [];
   const { rank, submission, gangState } = app;
+  const since = app.life.submittedAt;
   const submittedAt =
-    (submission.sortKey ?? app.life.submittedAt) +
+    (submission.sortKey ?? since) +
     (settings.applicationSortPolicy === "due" ? dueDelayOf(submission) : 0);
   const tier =
     gangState === null ? 0 : Number(gangState.wantsOnlySurplus) - Number(gangState.isUnderRepair);
@@ -94,9 +97,25 @@ function rankOf(app: ApplicationEntry): ApplicationRank | null {
   const same =
     rank?.priority === priority &&
     rank.submittedAt === submittedAt &&
+    rank.since === since &&
     rank.tier === tier &&
     compareShares(rank.shares, shares) === 0;
-  return same ? rank : { id: submission.id, priority, tier, submittedAt, arrival, shares };
+  return same ? rank : { id: submission.id, priority, tier, submittedAt, since, arrival, shares };
+}
+
+/** Replaces the rank of an application in the queues above it, whose ties its age may break. */
+function propagateAge(
+  leaf: QueueEntry,
+  old: ApplicationRank | null,
+  rank: ApplicationRank | null,
+): void {
+  for (let queue = leaf; queue.parent !== null; queue = queue.parent) {
+    const { oldestFirst, waitingSince } = queue;
+    if (old !== null) oldestFirst.remove(old);
+    if (rank !== null) oldestFirst.insert(rank);
+    queue.waitingSince = oldestFirst.first?.since ?? 0;
+    if (queue.waitingSince !== waitingSince) queue.parent.waiting.note(queue);
+  }
 }
 
 /** Propagates a queue's effective priority to its ancestors. Source. */

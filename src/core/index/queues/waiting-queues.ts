@@ -21,6 +21,7 @@ export interface WaitingQueue extends QueueStanding {
 interface IndexedPeers<Q> extends Peers<Q> {
   priority: number;
   share: number;
+  waitingSince: number;
   pending: Amounts;
   readonly queues: OrderedList<Q>;
 }
@@ -85,7 +86,7 @@ export class WaitingQueues<Q extends WaitingQueue> {
     for (const queue of this.all()) if (queue !== first) yield queue;
   }
 
-  /** The leading children that tie in the first two keys. */
+  /** The leading children that tie in `firstKeys`. */
   private *firstTied(): Generator<IndexedPeers<Q>> {
     const head = this.indexed.first;
     for (const peers of this.indexed) {
@@ -158,10 +159,10 @@ export class WaitingQueues<Q extends WaitingQueue> {
 
   private putIn(queue: Q): void {
     this.dropOrder();
-    const { priority, share, pending } = queue;
+    const { priority, share, waitingSince, pending } = queue;
     const known = this.indexed.find(queue);
     const queues = known?.queues ?? new OrderedList<Q>(byPath);
-    const peers = known ?? { priority, share, pending: [...pending], queues };
+    const peers = known ?? { priority, share, waitingSince, pending: [...pending], queues };
     if (known === undefined) this.indexed.insert(peers);
     queues.insert(queue);
     this.peersOf.set(queue, peers);
@@ -187,10 +188,11 @@ export class WaitingQueues<Q extends WaitingQueue> {
   }
 }
 
-function copyKeys<Q>({ priority, share, pending }: QueueStanding, peers: IndexedPeers<Q>): void {
-  peers.priority = priority;
-  peers.share = share;
-  peers.pending = pending.slice();
+function copyKeys<Q>(queue: QueueStanding, peers: IndexedPeers<Q>): void {
+  peers.priority = queue.priority;
+  peers.share = queue.share;
+  peers.waitingSince = queue.waitingSince;
+  peers.pending = queue.pending.slice();
 }
 
 /** Source: Q-87, Q-138. */

@@ -1,4 +1,5 @@
 import { compare, type Order } from "../../base/order.js";
+import type { Millis } from "../../base/time.js";
 import type { Amounts } from "../../model/resources/amounts.js";
 
 /** The sort keys of a queue among its siblings, except its name. */
@@ -6,16 +7,18 @@ export interface QueueStanding {
   readonly priority: number;
   /** Its usage relative to its fair base. Source: Q-26. */
   readonly share: number;
+  /** When its oldest waiting application was submitted; 0 where age breaks no ties. */
+  readonly waitingSince: Millis;
   readonly pending: Amounts;
 }
 
 // Written out for speed: every step compares queues with these.
 const priorityFirst: Order<QueueStanding> = (a, b) =>
-  b.priority - a.priority || compare(a.share, b.share);
+  b.priority - a.priority || compare(a.share, b.share) || a.waitingSince - b.waitingSince;
 const priorityLast: Order<QueueStanding> = (a, b) =>
-  compare(a.share, b.share) || b.priority - a.priority;
+  compare(a.share, b.share) || b.priority - a.priority || a.waitingSince - b.waitingSince;
 
-/** The first two keys of a parent's order. Source. */
+/** The keys of a parent's order that come before pending resources. Source. */
 export function queueOrder(parent: { readonly prioritySort: boolean }): Order<QueueStanding> {
   return parent.prioritySort ? priorityFirst : priorityLast;
 }

@@ -8,6 +8,7 @@ interface Sibling {
   state: QueueState;
   priority: number;
   share: number;
+  waitingSince: number;
   pending: number[];
   pendingCount: number;
 }
@@ -18,7 +19,8 @@ type Keys = Omit<Sibling, "path">;
 function compareKeys(a: Sibling, b: Sibling, prioritySort: boolean): number {
   const byPriority = b.priority - a.priority;
   const byShare = a.share - b.share;
-  return prioritySort ? byPriority || byShare : byShare || byPriority;
+  const byAge = a.waitingSince - b.waitingSince;
+  return (prioritySort ? byPriority || byShare : byShare || byPriority) || byAge;
 }
 
 function hasStrictlyMore(a: Sibling, b: Sibling): boolean {
@@ -55,6 +57,7 @@ const someKeys: fc.Arbitrary<Keys> = fc.record({
   state: fc.constantFrom("Active", "Active", "Draining", "Stopped"),
   priority: fc.constantFrom(0, 0, 0, 5),
   share: fc.constantFrom(0, 0, 0, 0.5),
+  waitingSince: fc.constantFrom(0, 0, 0, 7),
   pending: fc.array(fc.nat(4), { minLength: 3, maxLength: 3 }),
   pendingCount: fc.constantFrom(0, 1, 2, 3),
 });
@@ -87,7 +90,13 @@ describe("the children of a parent that want something", () => {
   });
 
   test("match a plain sort when all shares change, and some become equal or cease to be", () => {
-    const keys = { state: "Active", priority: 0, share: 0, pendingCount: 1 } as const;
+    const keys = {
+      state: "Active",
+      priority: 0,
+      share: 0,
+      waitingSince: 0,
+      pendingCount: 1,
+    } as const;
     const siblings: Sibling[] = [..."abcdefgh"].map((path) => ({ ...keys, path, pending: [1] }));
     const waiting = waitingOf(siblings);
     for (const shares of ["87654321", "12344321", "21345678", "55555555", "12345678"]) {
@@ -107,6 +116,7 @@ describe("the children of a parent that want something", () => {
           path: `root.${i}`,
           ...keys,
           share: 0,
+          waitingSince: 0,
         }));
         const waiting = waitingOf(siblings);
         for (let [first] = waiting; first !== undefined; [first] = waiting) {
@@ -126,6 +136,7 @@ describe("the children of a parent that want something", () => {
       state: "Active",
       priority,
       share,
+      waitingSince: 0,
       pending: [1],
       pendingCount: 1,
     });
