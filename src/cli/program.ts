@@ -183,6 +183,7 @@ function addSimulationCommands(program: Command): void {
     .description("simulate one workload under several settings and compare the results")
     .argument("[settings...]", "two or more settings; the first is the baseline")
     .option("--workload <workload>", "as for ganger simulate (default: philly)")
+    .option("--queues <file>", "the queues for each setting that names none")
     .option("--seeds <n>", "runs per setting; all but the first perturb the workload (default: 10)")
     .option("--exact", "do not perturb the workload; intervals then understate the uncertainty")
     .option("--threads <n>", "number of parallel runs (default: one per processor)")

@@ -12,6 +12,8 @@ const fence = Object.freeze({ "priority.policy": "fence" });
 export const maxTag = "namespace.resourcequota";
 /** The tag that sets its guarantee. */
 export const guaranteeTag = "namespace.resourceguaranteed";
+/** Marks a preemption fence that only stands for Kueue's default, and that sharing removes. */
+export const importedFence = "kueue.reclaimwithincohort";
 /** The maximum that stands for no maximum. */
 export const unlimited: number = Number.MAX_SAFE_INTEGER;
 
@@ -137,9 +139,10 @@ function convert({
   if (bounded.length === 0) return undefined;
   // A maximum of zeros alone counts as unset, so the other types keep the largest possible one.
   const lifted = limits.map(([type, amount]) => [type, amount === 0 ? 0 : unlimited]);
+  const reclaims = properties?.[importedFence] && { "preemption.policy": "default" };
   return {
     max: forbidden.length === 0 ? null : Object.fromEntries(lifted),
     guaranteed: { ...Object.fromEntries(bounded), ...guaranteed },
-    properties: { ...properties, ...fence },
+    properties: { ...properties, ...fence, ...reclaims },
   };
 }

@@ -143,6 +143,21 @@ describe("Kueue", () => {
     expect(run(log, write(textOf(queues))).waits[2]).toBe(wait);
   });
 
+  test("with quotas=shared, a ClusterQueue reclaims what it lent", () => {
+    const queues = write(textOf(["a", "b"].map((name) => kueue(name, {}, { nominalQuota: 4 }))));
+    const file = write("at,run,gpu,team\n0,7200,4,a\n0,7200,4,a\n3600,7200,4,b\n");
+    const log = { file, nodes: `1x${gpu}=8`, columns: "submit=at,run=run,gpu=gpu,queue=team" };
+    expect(run(log, `${queues}+quotas=shared`).waits).toEqual([0, 0, 0]);
+    const printed = write(ganger("validate", queues, "--print").stdout);
+    expect(run(log, `${printed}+quotas=shared`).waits).toEqual([0, 0, 0]);
+    expect(ganger("validate", printed, "--strict").code).toBe(0);
+  });
+
+  test("jobs with the same generateName are distinct", () => {
+    const job = aJob("", { name: undefined, generateName: "train-" });
+    expect(run(manifests([job, job, job])).waits).toEqual([0, 0, 2]);
+  });
+
   test("a job without a label does not use the queue named like its namespace", () => {
     const objects = [kueue("ml", {}, { nominalQuota: 4 }), aJob("a"), aJob("b")];
     expect(run(manifests(objects)).waits).toEqual([0, 0]);
@@ -199,6 +214,13 @@ test("Volcano's hierarchy, priority and reclaimable", () => {
   });
 });
 
+test("a Volcano capability of 0 forbids GPUs but not CPU or memory; a priority warns", () => {
+  const capability = { cpu: 0, memory: "0", pods: 5, [gpu]: 0 };
+  const { queues, warnings } = read([volcano("a", { capability, priority: 1 })]);
+  expect(queues["a"]?.max).toEqual({ pods: 5, [gpu]: 0 });
+  expect(warnings).toContain("reclaim from a queue of higher priority");
+});
+
 test("the lowest ResourceQuota without a scope applies, even if it is 0", () => {
   const { queues, warnings } = read([
     quota("a", { hard: { [`requests.${gpu}`]: 0, "requests.storage": "1Ti", "limits.cpu": 1 } }),
@@ -226,6 +248,13 @@ test("Slurm jobs run in the queue of their account, within its limits", () => {
   );
   const file = write(`JobID|User|Account|Partition|Submit|Elapsed|AllocTRES\n${rows.join("")}`);
   expect(run({ file, nodes: "4xgpu=8" }, write(associations)).waits).toEqual([0, 1, 0, 2]);
+});
+
+test("a row of totals is no account, but an account may be called total", () => {
+  const { queues, warnings } = read(`${associations}Total|||13|||1||\n`);
+  expect(queues["total"]).toBeUndefined();
+  expect(warnings).toContain("a row of totals");
+  expect(read(`${associations}total|root||1|||||\n`).queues["total"]).toBeDefined();
 });
 
 test.each([

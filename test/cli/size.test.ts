@@ -18,8 +18,8 @@ function log(rows: string, nodes: number): string[] {
   return [file, "--columns=submit=submit,run=run,gpu=gpu,queue=queue", `--nodes=${nodes}xgpu=8`];
 }
 
-function quotas(): string {
-  const queues = ["vision", "speech"].map((name) => ({ name, resources: { max: { gpu: 8 } } }));
+function quotas(bounds: object = { resources: { max: { gpu: 8 } } }): string {
+  const queues = ["vision", "speech"].map((name) => ({ name, ...bounds }));
   const partitions = [{ name: "default", queues: [{ name: "root", submitacl: "*", queues }] }];
   return folder.file("quotas.yaml", JSON.stringify({ partitions }));
 }
@@ -80,6 +80,33 @@ test("a quota that no size overcomes is named, and its remedy works", async () =
     /no number of nodes meets .* 100 % of the wait is due to queue quotas.* quotas=scaled/,
   );
   expect((await sizings(...args, "--set=quotas=scaled"))[0].nodes).toBe(6);
+});
+
+test("a user limit is named with its user", async () => {
+  const file = folder.file(
+    "users.csv",
+    `at,user,team\n0,bob,vision\n${"0,ann,vision\n".repeat(3)}`,
+  );
+  const columns = "--columns=submit=at,run=3600,gpu=8,user=user,queue=team";
+  const limits = [{ users: ["*"], maxapplications: 1 }];
+  const queues = `--queues=${quotas({ limits })}`;
+  const { stdout } = await size(file, columns, "--nodes=4xgpu=8", queues, "--target=max=1m");
+  expect(oneLine(stdout)).toContain("limits, in queue root.vision, where user ann waits longest");
+});
+
+test("jobs that exceed their quota are reported with their queue", async () => {
+  const sized = async (rows: string): Promise<string> =>
+    oneLine((await size(...log(rows, 2), `--queues=${quotas()}`, "--target=max=1m")).stdout);
+  expect(await sized("0,60,8,speech\n0,60,16,vision\n")).toContain('1 job of "root.vision"');
+  expect(await sized("0,60,16,vision\n")).toContain("missed, 1 not done");
+});
+
+test("compare applies --queues to the settings that name none", async () => {
+  const [file = "", ...options] = log(twoTeams, 6);
+  const runs = [`--workload=${file}`, ...options, "--seeds=1", "--threads=1", "--json"];
+  const settings = ["as-is", "quotas=shared", `--queues=${quotas()}`];
+  const { verdict } = JSON.parse((await gangerLater("compare", ...settings, ...runs)).stdout);
+  expect(verdict).toContain("falls by 1.0 h (100 %)");
 });
 
 test("the verdict and the job table name the quotas that keep new nodes idle", async () => {

@@ -1,5 +1,5 @@
 import { type OptionValues, UsageError } from "../options.js";
-import { type RunSettings, readRunSettings } from "../run-settings.js";
+import { type RunSettings, readRunSettings, settingsFrom } from "../run-settings.js";
 import { type WorkloadArguments, workloadArguments } from "../workload-arguments.js";
 
 /** The arguments of `compare`: runs to simulate, or a folder of saved results. */
@@ -51,7 +51,7 @@ export function compareArguments(
   if (duplicate !== undefined) throw new UsageError(`'${duplicate}' is given twice`);
   const runs = {
     workload: workloadArguments(texts.get("workload"), texts),
-    settings: settings.map(readRunSettings),
+    settings: settings.map((text) => withQueues(readRunSettings(text), texts.get("queues"))),
     seeds: numberOf("seeds", texts) ?? 10,
     threads: numberOf("threads", texts),
     csv: texts.get("csv"),
@@ -59,6 +59,12 @@ export function compareArguments(
     exact: flags.has("exact"),
   };
   return { source: runs, ...output };
+}
+
+/** `--queues` applies to the settings that name no queue file. */
+function withQueues(own: RunSettings, queues: string | undefined): RunSettings {
+  if (queues === undefined || own.queues !== undefined) return own;
+  return settingsFrom(new Map(Object.entries({ set: own.text, queues })));
 }
 
 /** The value of an option that counts something. */

@@ -21,6 +21,7 @@ const cost = {
 const queue = z.object({
   queue: z.string(),
   displayName: text,
+  limitedUser: text,
   jobs: figure,
   done: figure.exactOptional(),
   wait,

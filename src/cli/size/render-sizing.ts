@@ -3,6 +3,7 @@ import { isConfigured } from "../../report/comparison/main-cause.js";
 import { causeLabels } from "../../report/metrics/wait-split.js";
 import { renderShortDuration } from "../../report/short-duration.js";
 import { type Column, renderTable, wrap } from "../../report/table.js";
+import { listNames } from "../../sim/scenario/messages.js";
 import type { Target } from "./arguments.js";
 import type { Sizing } from "./search.js";
 
@@ -44,9 +45,13 @@ function answerOf({ nodes, curve, settings, notMonotonic }: SizingAtLoad, presen
     `the target needs ${count(nodes, "node")},`,
     `${nodes === present ? "as" : change} now (${settings}).`,
   ];
-  const undone = Math.ceil(curve.find((point) => point.nodes === nodes)?.undone ?? 0);
-  if (undone > 0)
-    sentences.push(`This leaves out ${count(undone, "job")} that more nodes did not let finish.`);
+  const { undone = 0, undoneIn = [] } = curve.find((point) => point.nodes === nodes) ?? {};
+  if (undone > 0) {
+    sentences.push(
+      `This leaves out ${count(Math.ceil(undone), "job")} of ${listNames(undoneIn)} that more`,
+      "nodes did not let finish, perhaps for exceeding a quota; ganger simulate says why.",
+    );
+  }
   if (notMonotonic !== undefined) {
     const { meets, misses } = notMonotonic;
     sentences.push(

@@ -25,6 +25,8 @@ export interface Point {
   readonly queue?: string;
   /** Jobs that were rejected or did not finish. */
   readonly undone: number;
+  /** The queues of those jobs. */
+  readonly undoneIn: readonly string[];
   readonly mainCause: MainCause | undefined;
 }
 
@@ -112,9 +114,8 @@ class Search {
         meanOver(now, undoneOf) === meanOver(old, undoneOf) &&
         (nodes >= widest || meanOver(now, undoneOf) === 0);
       if (gainsNothing || nodes === most) {
-        this.tolerated = meanOver(now, undoneOf);
-        const isUseful = now.some(({ wait }) => wait !== null);
-        return isUseful && (await this.meets(nodes)) ? nodes : null;
+        if (now.some(({ wait }) => wait !== null)) this.tolerated = meanOver(now, undoneOf);
+        return (await this.meets(nodes)) ? nodes : null;
       }
       [before, nodes] = [nodes, Math.min(nodes + step, 2 * nodes, most)];
     }
@@ -133,7 +134,8 @@ function pointOf(nodes: number, runs: readonly Metrics[], target: Target): Point
       const jobs = path === undefined ? run : run.queues?.find(({ queue }) => queue === path);
       return jobs?.wait?.[target.statistic] ?? 0;
     });
-  const paths = new Set(runs.flatMap(({ queues = [] }) => queues.map(({ queue }) => queue)));
+  const all = runs.flatMap(({ queues = [] }) => queues);
+  const paths = new Set(all.map(({ queue }) => queue));
   const [queue] = target.perQueue ? [...paths].sort((a, b) => waitOf(b) - waitOf(a)) : [];
   return {
     nodes,
@@ -141,6 +143,7 @@ function pointOf(nodes: number, runs: readonly Metrics[], target: Target): Point
     waitMs: Math.round(waitOf(queue)),
     ...(queue !== undefined && { queue }),
     undone: meanOver(runs, undoneOf),
+    undoneIn: [...new Set(all.flatMap((each) => (each.done === each.jobs ? [] : each.queue)))],
     mainCause: findMainCause(runs, queue),
   };
 }

@@ -33,7 +33,10 @@ export function findMainCause(runs: readonly Metrics[], path?: string): MainCaus
   for (const { queue, displayName = queue, waitSplit } of queues)
     times.set(displayName, (times.get(displayName) ?? 0) + (waitSplit?.[cause] ?? 0));
   const waiting = [...times].filter(([, ms]) => ms > 0).sort((a, b) => b[1] - a[1]);
-  const place = `${waiting.length > 1 ? "above all " : ""}in queue ${waiting[0]?.[0]}`;
+  const name = waiting[0]?.[0];
+  const user = queues.find((each) => (each.displayName ?? each.queue) === name)?.limitedUser;
+  const owner = cause === "userLimit" && user ? `, where user ${user} waits longest` : "";
+  const place = `${waiting.length > 1 ? "above all " : ""}in queue ${name}${owner}`;
   const share = Math.round((100 * split[cause]) / waitIn(split));
   return { cause, text: `${share} % of the wait is due to ${phrases[cause]}, ${place}` };
 }

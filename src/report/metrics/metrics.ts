@@ -13,7 +13,7 @@ import type { DomainUse } from "./domain-counter.js";
 import { type Fairness, fairnessOf } from "./fairness.js";
 import { delayOf, type PreemptionCost, preemptionCostOf } from "./preemption-cost.js";
 import { byQueue, type SizeClass, sizeClassesOf, waitsOf } from "./size-classes.js";
-import { totalSplitOf } from "./wait-split.js";
+import { findLimitedUser, totalSplitOf } from "./wait-split.js";
 
 /** The figures of one leaf queue. */
 export interface QueueMetrics extends PreemptionCost {
@@ -28,6 +28,8 @@ export interface QueueMetrics extends PreemptionCost {
   readonly wait: Waiting | null;
   /** The total wait of the jobs that started, by cause. Absent in results of earlier releases. */
   readonly waitSplit?: WaitSplit;
+  /** The user who waited longest for a user or group limit, if any did. */
+  readonly limitedUser?: string;
 }
 
 /** The quality metrics of a run. Fractions go from 0 to 1, rounded to four decimals. */
@@ -91,6 +93,7 @@ export function metricsOf(run: RunRecord, samples: readonly Sample[]): Metrics {
         done: own.filter(({ outcome }) => outcome === "done").length,
         wait: waitingOf(waitsOf(own)),
         ...optional("waitSplit", totalSplitOf(own)),
+        ...optional("limitedUser", findLimitedUser(own, run)),
         ...preemptionCostOf(own, run, queue),
         ...optional("calibration", calibrationOf(own, from)),
       })),

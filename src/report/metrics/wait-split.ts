@@ -1,5 +1,6 @@
 import { type WaitCause, waitCauses } from "../../query/wait-causes.js";
-import type { WaitSplit } from "../../sim/run/run-record.js";
+import { findDisplayName } from "../../sim/display-names.js";
+import type { JobRecord, RunRecord, WaitSplit } from "../../sim/run/run-record.js";
 import { splitBy } from "../../sim/run/wait-split.js";
 import { sumOf } from "../sums.js";
 
@@ -25,4 +26,13 @@ export function totalSplitOf(
 /** The whole wait. */
 export function waitIn(split: WaitSplit): number {
   return sumOf(waitCauses.map((cause) => split[cause]));
+}
+
+/** The user whose jobs waited longest in total for a user or group limit. */
+export function findLimitedUser(jobs: readonly JobRecord[], run: RunRecord): string | undefined {
+  const times = new Map<string, number>();
+  for (const { user, waitSplit } of jobs)
+    if (waitSplit?.userLimit) times.set(user, (times.get(user) ?? 0) + waitSplit.userLimit);
+  const [[user] = []] = [...times].sort((a, b) => b[1] - a[1]);
+  return user && (findDisplayName(run, user) ?? user);
 }

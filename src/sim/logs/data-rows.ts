@@ -10,6 +10,11 @@ export function isRemark({ fields }: Row): boolean {
   return remark.test(fields[0] ?? "");
 }
 
+/** Whether a row is labelled as a spreadsheet's sum. */
+export function isTotal({ fields }: Row): boolean {
+  return total.test(fields.find((field) => field.trim() !== "")?.trim() ?? "");
+}
+
 /**
  * Visits the rows that hold data, after checking their length. Remarks, repeated headers and a
  * final row of totals are counted as skipped.
@@ -36,7 +41,6 @@ export function forEachDataRow(table: Table, tally: RowTally, visit: (row: Row) 
     last = row;
   });
   if (last === undefined) return;
-  const label = last.fields.find((field) => field.trim() !== "") ?? "";
-  if (total.test(label.trim())) tally.skip("not-a-job", last.line);
+  if (isTotal(last)) tally.skip("not-a-job", last.line);
   else accept(last);
 }

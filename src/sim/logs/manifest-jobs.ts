@@ -132,9 +132,9 @@ function podsOf(
     const { kind, metadata = {} } = object;
     const name = `${kind} ${metadata.name ?? metadata.generateName}`;
     const key = `${metadata.namespace} ${name}`;
-    if (names.size === names.add(history.hasFinished ? `${key} ${metadata.uid}` : key).size) {
+    const id = history.hasFinished ? `${key} ${metadata.uid}` : key;
+    if ((metadata.name || !metadata.generateName) && names.size === names.add(id).size)
       return { message: `${name} is defined twice` };
-    }
     if (kind === "CronJob")
       return { message: `${name} makes no pods itself; give the Job that it creates` };
     const planned = cluster.plan([asCreated(object, reused.take(key).slice(key.length))]);
@@ -184,10 +184,11 @@ function withoutDependents(objects: readonly KubernetesObject[]): readonly Kuber
 function asCreated(object: KubernetesObject, suffix: string): KubernetesObject {
   const { nodeName: _node, ...spec } = object.spec ?? {};
   const { deletionTimestamp: _deleted, ...metadata } = object.metadata ?? {};
+  const name = `${metadata.name ?? metadata.generateName?.replace(/-$/, "")}${suffix}`;
   return {
     ...object,
     ...(object.spec && { spec }),
-    metadata: suffix === "" ? metadata : { ...metadata, name: `${metadata.name}${suffix}` },
+    metadata: suffix === "" ? metadata : { ...metadata, name },
   };
 }
 

@@ -2,6 +2,7 @@ import type { Resources } from "../../core/model/resources/resources.js";
 import { textIn } from "../logs/cells.js";
 import { findColumn } from "../logs/columns.js";
 import { findHeader, foldName, type HeaderLine, openTable, type Row } from "../logs/csv.js";
+import { isTotal } from "../logs/data-rows.js";
 import { InputError } from "../logs/input-error.js";
 import { nameOf, once } from "../logs/job-log.js";
 import { parseTres } from "../logs/slurm/tres.js";
@@ -40,6 +41,9 @@ export function readAssociations(text: string, header: HeaderLine, source: Queue
   const clusters = new Set<string>();
   table.forEachRow((row) => {
     const [name, user] = [cell(row, "account").toLowerCase(), cell(row, "user")];
+    // A real account of that name has a parent, and its users' rows name them.
+    if (isTotal(row) && user + cell(row, ...parentColumns) === "")
+      return source.omit("a row of totals", name);
     if (name === "" || row.fields.length < table.header.fields.filter(Boolean).length)
       throw new InputError(`is not a complete association; run: ${command}`, row.line);
     if (clusters.add(cell(row, "cluster")).size > 1)

@@ -3,6 +3,7 @@ import { amountOf, type Resources } from "../../core/model/resources/resources.j
 import type { KubernetesObject } from "../../kubernetes/exports/read-objects.js";
 import { InputError } from "../logs/input-error.js";
 import { once } from "../logs/job-log.js";
+import { importedFence } from "../share-quotas.js";
 import { mapAmounts, merge, type QueueSource, quantity, readQuota, readSpec } from "./source.js";
 
 const quota = z.object({
@@ -133,7 +134,8 @@ function addTree(
     guaranteed,
     weight: amountOf(readQuota({ cpu: weight }, name), "vcore") / 1000,
     properties: {
-      "preemption.policy": kind === "queue" && reclaim === "Never" && "fence",
+      ...(kind === "queue" &&
+        reclaim === "Never" && { "preemption.policy": "fence", [importedFence]: reclaim }),
       "preemption.withinqueue": withinQueue[policies.withinClusterQueue ?? "Never"],
       "priority.policy": isFenced && "fence",
     },

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import type { KubernetesObject } from "../../kubernetes/exports/read-objects.js";
-import { merge, type QueueSource, quantities, readQuota, readSpec } from "./source.js";
+import { mapAmounts, merge, type QueueSource, quantities, readQuota, readSpec } from "./source.js";
 
 const volcano = z
   .looseObject({
@@ -24,7 +24,10 @@ export function readVolcanoQueue(object: KubernetesObject, source: QueueSource):
     kind: "queue",
     name,
     parent: spec.parent === "root" ? undefined : spec.parent,
-    max: readQuota(spec.capability, name),
+    // Volcano reads 0 as unlimited, but only for CPU and memory.
+    max: mapAmounts(readQuota(spec.capability, name), (amount, type) =>
+      amount === 0 && (type === "vcore" || type === "memory") ? undefined : amount,
+    ),
     guaranteed: merge([readQuota(spec.deserved, name), reserved], Math.max),
     weight: spec.weight,
     properties: {
@@ -35,6 +38,7 @@ export function readVolcanoQueue(object: KubernetesObject, source: QueueSource):
     },
   });
   source.omitRest(spec, volcano.shape, name);
+  if (spec.priority) source.omit("reclaim from a queue of higher priority", name);
   if (Object.values(reserved).some(Boolean))
     source.omit("guarantee as idle capacity; it is lent and reclaimed", name);
 }
