@@ -72,6 +72,13 @@ test("a small queue counts only with --per-queue, and --node sets the type to ad
   expect(larger.settings).toBe("add-nodes=2xgpu=16");
 });
 
+test("small nodes are added until a waiting gang fits on them", async () => {
+  const file = folder.file("gangs.csv", "at,pods\n0,4\n0,4\n");
+  const input = [file, "--columns=submit=at,run=3600,gpu=2,members=pods", "--nodes=1xgpu=8"];
+  const [{ settings }] = await sizings(...input, "--target=max=1m", "--node=gpu=2", "--seeds=1");
+  expect(settings).toBe("add-nodes=4xgpu=2");
+});
+
 test("a quota that no size overcomes is named, and its remedy works", async () => {
   const args = [...log(twoTeams, 2), `--queues=${quotas()}`, "--target=p95=1m"];
   const { code, stdout } = await size(...args);

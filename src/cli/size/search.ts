@@ -104,15 +104,18 @@ class Search {
 
   /** Grows the cluster until it meets the target, or until doubling it gains nothing. */
   private async findEnough(start: number, firstStep: number): Promise<number | null> {
-    const { most, widest, measure } = this.range;
+    const { least, most, widest, measure } = this.range;
     let [before, nodes] = [start, start];
     for (let step = firstStep; !(await this.meets(nodes)); step *= 4) {
       const [old, now] = [await measure(before, this.seeds), await measure(nodes, this.seeds)];
+      // A waiting gang gains nothing from small nodes until there is one for each member.
+      const mayLackNodes =
+        meanOver(now, undoneOf) > 0 || findMainCause(now)?.cause === "clusterFull";
       const gainsNothing =
         nodes === 2 * before &&
         meanOver(now, meanWaitOf) > meanOver(old, meanWaitOf) - 1 &&
         meanOver(now, undoneOf) === meanOver(old, undoneOf) &&
-        (nodes >= widest || meanOver(now, undoneOf) === 0);
+        (nodes - least >= widest || !mayLackNodes);
       if (gainsNothing || nodes === most) {
         if (now.some(({ wait }) => wait !== null)) this.tolerated = meanOver(now, undoneOf);
         return (await this.meets(nodes)) ? nodes : null;
