@@ -1,5 +1,6 @@
 import { optional } from "../core/base/optional.js";
 import { readQuantity } from "../kubernetes/objects/parsing/read-quantity.js";
+import type { Origin } from "../report/page/page-data.js";
 import { type CompareArguments, compareArguments } from "./compare/arguments.js";
 import { findInfoRequest, type InfoRequest } from "./info.js";
 import { type LogSettings, logLevels } from "./kubernetes-log.js";
@@ -12,6 +13,7 @@ import {
   parseOptions,
   UsageError,
 } from "./options.js";
+import { originOf } from "./origin.js";
 import {
   type EntitlementArguments,
   type ExplainArguments,
@@ -47,6 +49,7 @@ export type Command =
 
 /** The arguments of `simulate`. */
 export interface SimulateArguments extends RunSpec {
+  readonly origin: Origin;
   readonly json: boolean;
   readonly trace: string | undefined;
   /** The path of the HTML report, if any. */
@@ -224,7 +227,8 @@ function reportCommand(
   const { out = "report.html", ...settings } = Object.fromEntries(texts);
   const values = new Map(Object.entries({ ...settings, report: out }));
   const simulation = simulateArguments(positionals, flags, values);
-  return { kind: "report", file, out, simulation, settings: Object.keys(settings) };
+  const origin = originOf("report", { positionals, flags, texts });
+  return { kind: "report", origin, file, out, simulation, settings: Object.keys(settings) };
 }
 
 function simulateArguments(
@@ -234,6 +238,7 @@ function simulateArguments(
 ): SimulateArguments {
   const [file] = positionals;
   return {
+    origin: originOf("simulate", { positionals, flags, texts }),
     workload: workloadArguments(file, texts),
     settings: settingsFrom(texts),
     seed: seedOf(texts.get("seed")),

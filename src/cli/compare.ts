@@ -22,12 +22,12 @@ import { renderWritten } from "./simulate.js";
 
 /** Runs `compare` and returns the exit code. */
 export async function runComparison(command: CompareArguments, io: Io): Promise<number> {
-  const { source, json } = command;
+  const { source } = command;
   try {
     if ("from" in source) {
       const read = readResults(source.from);
       if (!read.ok) return printError(io, read.message);
-      return printComparison(read.results, json, openOutputs(command).report, io);
+      return printComparison(read.results, command, openOutputs(command).report, io);
     }
     const refused = checkFiles(source, io);
     if (refused !== undefined) return refused;
@@ -37,7 +37,7 @@ export async function runComparison(command: CompareArguments, io: Io): Promise<
     for (const { jobs } of outcomes) csv?.write(jobs);
     csv?.close();
     const results = outcomes.map(({ result }) => result);
-    return printComparison(results, json, report, io);
+    return printComparison(results, command, report, io);
   } catch (error) {
     if (error instanceof RunError) {
       printError(io, error.message);
@@ -87,7 +87,7 @@ async function runSettings(runs: Runs, io: Io): Promise<readonly RunOutcome[]> {
 
 function printComparison(
   results: readonly RunResult[],
-  json: boolean,
+  { json, origin }: CompareArguments,
   report: OutputFile | undefined,
   io: Io,
 ): number {
@@ -106,7 +106,7 @@ function printComparison(
   );
   if (report !== undefined) {
     const ofInputs = new Set(results.flatMap(({ warnings = [] }) => warnings));
-    report.write(writeComparison(comparison, [...missing, ...pairing, ...ofInputs]));
+    report.write(writeComparison(comparison, [...missing, ...pairing, ...ofInputs], { origin }));
     report.close();
     if (!json) io.stdout.write(renderWritten(report.path));
   }

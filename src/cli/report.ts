@@ -1,7 +1,8 @@
 import { findPartition } from "../core/model/partition/partition.js";
 import type { SchedulerState } from "../core/model/state.js";
 import type { Difference } from "../protocol/replay/difference.js";
-import { writeReport } from "../report/page/write-report.js";
+import type { Origin } from "../report/page/page-data.js";
+import { pageData, writePage } from "../report/page/write-report.js";
 import { Follower } from "../report/recorded/follower.js";
 import { renderSummary } from "../report/render-summary.js";
 import { type Summary, summarize } from "../report/summary.js";
@@ -17,6 +18,8 @@ import { openSource } from "./source-file.js";
 
 /** The arguments of `report`. */
 export interface ReportArguments {
+  /** Used if the file is a recording. */
+  readonly origin: Origin;
   /** A store, a trace, or a workload. */
   readonly file: string;
   readonly out: string;
@@ -37,7 +40,8 @@ interface Reported {
 }
 
 /** Runs `report` and returns the exit code. */
-export function runReport({ file, out, simulation, settings }: ReportArguments, io: Io): number {
+export function runReport(command: ReportArguments, io: Io): number {
+  const { file, out, simulation, settings } = command;
   const source = openSource(file);
   if (!source.ok) return printError(io, source.message);
   if (source.kind === "scenario") return runSimulation(simulation, io, "out");
@@ -51,7 +55,7 @@ export function runReport({ file, out, simulation, settings }: ReportArguments, 
     const read = readRecording(file, source, (recording) => {
       const sources = files.map((path) => [path, path] as const);
       const target = { option: "out", path: out, kind: "report", force: simulation.force } as const;
-      return report(file, recording, openOutput(target, sources));
+      return report(command, recording, openOutput(target, sources));
     });
     return read.ok ? printSummary(read.answer, out, io) : printError(io, read.message);
   } catch (error) {
@@ -67,7 +71,11 @@ function printSummary({ summary, difference }: Reported, out: string, io: Io): n
   return exitCodes.incomplete;
 }
 
-function report(name: string, recording: Recording, file: OutputFile): Reported {
+function report(
+  { file: name, origin }: ReportArguments,
+  recording: Recording,
+  file: OutputFile,
+): Reported {
   let difference: Difference | null = null;
   let follower: Follower | undefined;
   for (const segment of recording.until(end)) {
@@ -83,7 +91,7 @@ function report(name: string, recording: Recording, file: OutputFile): Reported 
   }
   if (follower === undefined) throw new Error("a recording has a beginning");
   const run = follower.record(name, null);
-  file.write(writeReport(run, follower.recorder, follower.samples));
+  file.write(writePage(pageData(run, follower.recorder, follower.samples, origin)));
   file.close();
   return { summary: summarize(run), difference };
 }

@@ -2,8 +2,9 @@ import { optional } from "../core/base/optional.js";
 import { amountOf } from "../core/model/resources/resources.js";
 import { escapeControls } from "../protocol/escape-controls.js";
 import { count } from "../query/render-amount.js";
+import type { Origin } from "../report/page/page-data.js";
 import { Recorder } from "../report/page/recorder.js";
-import { writeReport } from "../report/page/write-report.js";
+import { pageData, writePage } from "../report/page/write-report.js";
 import { renderCost, renderSummary } from "../report/render-summary.js";
 import { Sampler } from "../report/sampler.js";
 import { costOf, type RunCost, type Summary, summarize } from "../report/summary.js";
@@ -24,6 +25,7 @@ import { traceInto } from "./tracer.js";
 
 /** A simulation to run, and its output format. */
 interface Simulation extends LoadedRun {
+  readonly origin: Origin;
   readonly json: boolean;
 }
 
@@ -42,7 +44,7 @@ interface Outcome {
  * @param reportOption  the option that named the report, for messages
  */
 export function runSimulation(command: SimulateArguments, io: Io, reportOption = "report"): number {
-  const { out, json } = command;
+  const { out, json, origin } = command;
   if (out !== undefined) return writeRun(out, command, io);
   const loaded = loadRun(command);
   if (!loaded.ok) return printLoadError(loaded, io);
@@ -55,6 +57,7 @@ export function runSimulation(command: SimulateArguments, io: Io, reportOption =
     workload: { ...workload, name },
     nodeChange: nodeChange && `${text} ${nodeChange}`,
     json,
+    origin,
   };
   try {
     const outputs = openOutputs(command, reportOption);
@@ -128,7 +131,7 @@ function runWithReport(
     onStay: recorder.onStay,
     onProgress: (moment) => sampler.onProgress(moment),
   });
-  file.write(writeReport(outcome.run, recorder, sampler.samples));
+  file.write(writePage(pageData(outcome.run, recorder, sampler.samples, simulation.origin)));
   file.close();
   return { ...outcome, report: file.path };
 }

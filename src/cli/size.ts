@@ -63,7 +63,7 @@ export async function runSizing(command: SizeArguments, io: Io): Promise<number>
       `${json ? JSON.stringify(data, null, 2) : lines.map(escapeControls).join("\n")}\n`,
     );
     if (report) {
-      report.write(writeComparison(comparison, loaded.warnings));
+      report.write(writeComparison(comparison, loaded.warnings, { origin: command.origin }));
       report.close();
       if (!json) io.stdout.write(renderWritten(report.path));
     }

@@ -1,8 +1,10 @@
+import type { Origin } from "../report/page/page-data.js";
 import { make } from "./dom.js";
 import type { Theme } from "./theme.js";
 
 interface Heading {
   readonly workload: string;
+  readonly origin?: Origin | undefined;
   readonly facts: readonly string[];
   /** Reasons to distrust the whole page. */
   readonly caveats: readonly string[];
@@ -13,12 +15,14 @@ interface Heading {
 export function fillHeading(
   host: HTMLElement,
   kind: "report" | "comparison",
-  { workload, facts, caveats, warnings }: Heading,
+  { workload, origin, facts, caveats, warnings }: Heading,
   theme: Theme,
 ): void {
   const list = (texts: readonly string[]): HTMLElement[] =>
     texts.map((text) => make("li", {}, text));
-  document.title = `${workload} · ganger`;
+  const { input = "", command = "" } = origin ?? {};
+  const name = workload.includes(input) ? workload : `${input}: ${workload}`;
+  document.title = `${name} · ganger`;
   host.replaceChildren(
     make(
       "div",
@@ -26,8 +30,10 @@ export function fillHeading(
       make("span", { class: "brand" }, `ganger ${kind}`),
       theme.switch(),
     ),
-    make("h1", {}, workload),
+    make("h1", {}, name),
     make("ul", { class: "facts" }, ...list(facts)),
+    command &&
+      make("pre", { class: "command", title: "The command that writes this page" }, command),
     ...caveats.map((text) => make("p", { class: "caveat", role: "alert" }, text)),
   );
   if (warnings.length === 0) return;

@@ -10,6 +10,7 @@ import { fillCluster } from "./charts/cluster-section.js";
 import { fillPendingReasons } from "./charts/pending-section.js";
 import { fillQueues } from "./charts/queue-section.js";
 import { busyUntil, usageOf } from "./charts/usage.js";
+import { fillCauses } from "./charts/wait-causes.js";
 import { fillWaits } from "./charts/wait-section.js";
 import { rankQueues } from "./colours.js";
 import { drawComparison } from "./comparison.js";
@@ -48,7 +49,12 @@ function draw(data: PageData): void {
   const to = busyUntil(usage, window.end);
   // A log's time starts at midnight, which can be long before its first job.
   const firstAt = columns.jobSubmitted.reduce((first, at) => Math.min(first, at), to);
-  window.show(firstAt > to / 10 && firstAt < to ? firstAt : 0, to);
+  // Before its export window, a log has only the few jobs that lasted until then.
+  const from = Math.max(firstAt, head.summary.utilisation.window?.from ?? 0);
+  const isLate = firstAt > to / 10 && firstAt < to;
+  const { period } = head;
+  if (period && period.from < period.to) window.show(period.from, period.to);
+  else window.show(from > firstAt && from < to ? from : isLate ? firstAt : 0, to);
   const charts = { window, theme };
   const selection = new Selection();
   const queues = rankQueues(columns, head.queues.length);
@@ -58,6 +64,7 @@ function draw(data: PageData): void {
   fillQueues(find("queues"), data, queues.order, charts);
   fillPendingReasons(find("obstacles"), data, charts);
   fillWaits(find("waits"), data, queues.order, theme);
+  fillCauses(find("causes"), head.summary);
   fillCalibration(find("calibration"), head.summary);
   fillPartitions(find("cluster"), head.summary);
   fillCosts(find("costs"), head.summary);

@@ -8,7 +8,7 @@ import type { Theme } from "./theme.js";
 
 /** Shows the run's settings and headline figures. */
 export function fillHeader(host: HTMLElement, head: PageHead, theme: Theme): void {
-  const { summary, beginsAt, warnings = [] } = head;
+  const { summary, beginsAt, origin, warnings = [] } = head;
   const { workload, nodes, capacity, resource, profile, startGate, seed } = summary;
   const caveats = [summary.calibrationWarning ?? summary.calibrationNote ?? []].flat();
   const facts = [
@@ -18,7 +18,7 @@ export function fillHeader(host: HTMLElement, head: PageHead, theme: Theme): voi
     ...(beginsAt === null ? [] : [`from ${renderDate(beginsAt)} UTC`]),
     ...(seed === null ? [] : [`seed ${seed}`]),
   ];
-  fillHeading(host, "report", { workload, facts, caveats, warnings }, theme);
+  fillHeading(host, "report", { workload, origin, facts, caveats, warnings }, theme);
   host.append(make("dl", { class: "figures" }, ...figuresOf(summary)));
 }
 

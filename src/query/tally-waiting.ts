@@ -1,6 +1,7 @@
 import type { HostCallbacks } from "../core/contract/host.js";
 import type { Obstacle } from "../core/model/obstacle.js";
 import { findPartition } from "../core/model/partition/partition.js";
+import { rootPath } from "../core/model/queue/tree.js";
 import type { Size } from "../core/model/resources/amounts.js";
 import { noResources, type Resources } from "../core/model/resources/resources.js";
 import type { SchedulerState } from "../core/model/state.js";
@@ -12,6 +13,8 @@ import { strandedCapacity } from "./tally-waiting/stranded-capacity.js";
 export interface WaitingTally {
   /** The number of asks per pending reason. */
   readonly byObstacle: ReadonlyMap<Obstacle["kind"], number>;
+  /** Of those, the asks that lack headroom at the root queue, which is the whole cluster. */
+  readonly clusterFull: ReadonlyMap<Obstacle["kind"], number>;
   /** Free capacity on nodes that fit no pending ask; empty if none is pending. */
   readonly stranded: Resources;
 }
@@ -29,16 +32,28 @@ export function tallyWaiting(
 ): WaitingTally {
   return lookInto(state, host, (view) => {
     const byObstacle = new Map<Obstacle["kind"], number>();
+    const clusterFull = new Map<Obstacle["kind"], number>();
     const partition = findPartition(view, partitionName);
-    if (partition === undefined) return { byObstacle, stranded: noResources };
+    if (partition === undefined) return { byObstacle, clusterFull, stranded: noResources };
     const sizes = new Set<Size>();
     for (const leaf of partition.queues.values()) {
       if (leaf.pendingCount === 0 || leaf.applications.size === 0) continue;
-      countLeaf(view, partition, leaf, ({ size, asks }, kind) => {
+      countLeaf(view, partition, leaf, ({ size, asks }, reason) => {
         sizes.add(size);
-        if (kind !== undefined) byObstacle.set(kind, (byObstacle.get(kind) ?? 0) + asks.size);
+        if (reason === undefined) return;
+        const { kind } = reason;
+        const isAtRoot =
+          (kind === "account-full" || kind === "start-gate") &&
+          reason.at.kind === "queue" &&
+          reason.at.path === rootPath;
+        byObstacle.set(kind, (byObstacle.get(kind) ?? 0) + asks.size);
+        if (isAtRoot) clusterFull.set(kind, (clusterFull.get(kind) ?? 0) + asks.size);
       });
     }
-    return { byObstacle, stranded: view.names.resourcesOf(strandedCapacity(partition, sizes)) };
+    return {
+      byObstacle,
+      clusterFull,
+      stranded: view.names.resourcesOf(strandedCapacity(partition, sizes)),
+    };
   });
 }

@@ -24,6 +24,8 @@ export interface Sample {
   readonly queues: ReadonlyMap<string, QueueSample>;
   /** The number of pending asks, by reason. */
   readonly waiting: ReadonlyMap<Obstacle["kind"], number>;
+  /** Of those, the asks that wait because the cluster is full, and not for a quota or limit. */
+  readonly clusterFull?: ReadonlyMap<Obstacle["kind"], number>;
 }
 
 /** The mean of a value over time, skipping nulls. Each sample holds until the next one. */

@@ -79,7 +79,7 @@ function sampleOf(
 ): Sample {
   const partition = findPartition(state, undefined);
   const capacity = amountOf(partition?.total ?? {}, resource);
-  const { byObstacle, stranded } = tallyWaiting(state, partition?.name, host);
+  const { byObstacle, clusterFull, stranded } = tallyWaiting(state, partition?.name, host);
   return {
     at,
     capacity,
@@ -87,5 +87,6 @@ function sampleOf(
     stranded: amountOf(stranded, resource),
     queues: sampleQueues(partition?.queues.rows() ?? [], resource, capacity, partitions),
     waiting: byObstacle,
+    ...(clusterFull.size > 0 && { clusterFull }),
   };
 }

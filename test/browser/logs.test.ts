@@ -49,7 +49,7 @@ test("a comparison shows its verdict, intervals and the change of each queue", a
     resultOf("as-is", aRun([job("a", 50), job(markup, 10)], { seed }), []),
     resultOf("shared", aRun([job("a", 10), job(markup, 28 + seed)], { seed }), []),
   ]);
-  const page = await open(writeComparison(compareRuns(results), [markup], template));
+  const page = await open(writeComparison(compareRuns(results), [markup], { template }));
   expect(await page.getByLabel("verdict").textContent()).toContain(
     `Worse off under shared: queue ${markup} (10 min to 30 min)`,
   );
@@ -77,7 +77,7 @@ test("a comparison shows its verdict, intervals and the change of each queue", a
 test("both pages start with a failed calibration", async () => {
   const { page, run } = await reportOf(oneAtATime, "4xvcore=8");
   const comparison = compareRuns(["as-is", "other"].map((name) => resultOf(name, run, [])));
-  for (const each of [page, await open(writeComparison(comparison, [], template))]) {
+  for (const each of [page, await open(writeComparison(comparison, [], { template }))]) {
     expect(await each.textContent("header [role=alert]")).toMatch(
       /far from the recorded.*per-user/,
     );

@@ -1,9 +1,12 @@
+import type { Origin } from "../../report/page/page-data.js";
 import { type OptionValues, UsageError } from "../options.js";
+import { originOf } from "../origin.js";
 import { type RunSettings, readRunSettings, settingsFrom } from "../run-settings.js";
 import { type WorkloadArguments, workloadArguments } from "../workload-arguments.js";
 
 /** The arguments of `compare`: runs to simulate, or a folder of saved results. */
 export interface CompareArguments {
+  readonly origin: Origin;
   readonly source: Runs | { readonly from: string };
   readonly json: boolean;
   /** The path of the HTML page, if any. */
@@ -39,12 +42,13 @@ export function compareArguments(
     report: texts.get("report"),
     force: flags.has("force"),
   };
+  const origin = originOf("compare", { positionals: settings, flags, texts });
   const from = texts.get("from");
   if (from !== undefined) {
     const other = [...texts.keys(), ...flags].find((name) => name !== "from" && !(name in output));
     if (other !== undefined) throw new UsageError(`--${other} cannot be used with --from`);
     if (settings.length > 0) throw new UsageError("--from takes no settings");
-    return { source: { from }, ...output };
+    return { source: { from }, origin, ...output };
   }
   if (settings.length < 2) throw new UsageError("compare needs at least two settings");
   const duplicate = settings.find((text, index) => settings.indexOf(text) < index);
@@ -58,7 +62,7 @@ export function compareArguments(
 
     exact: flags.has("exact"),
   };
-  return { source: runs, ...output };
+  return { source: runs, origin, ...output };
 }
 
 /** `--queues` applies to the settings that name no queue file. */

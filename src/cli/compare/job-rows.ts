@@ -8,7 +8,7 @@ export const jobRowTitles =
   "settings,seed,job,queue,user,gang,members,amount,outcome," +
   "submitted_s,wait_s,run_s,attempts,timeouts,broken,delay_s,evictions," +
   "wait_quota_s,wait_user_limit_s,wait_cluster_full_s,wait_fragmentation_s," +
-  "wait_reserved_s,wait_other_s\n";
+  "wait_reserved_s,wait_other_s,recorded_wait_s\n";
 
 /** One CSV row per job. Times are in seconds, and empty if unknown. */
 export function renderJobRows(settings: string, run: RunRecord): string {
@@ -16,7 +16,8 @@ export function renderJobRows(settings: string, run: RunRecord): string {
     const queue = findDisplayName(run, job.queue) ?? job.queue;
     const user = findDisplayName(run, job.user) ?? job.user;
     const causes = waitCauses.map((cause) => job.waitSplit && job.waitSplit[cause] / 1000);
-    return [settings, run.seed, ...cellsOf({ ...job, queue, user }), ...causes];
+    const recorded = job.recordedWaitMs && job.recordedWaitMs / 1000;
+    return [settings, run.seed, ...cellsOf({ ...job, queue, user }), ...causes, recorded];
   });
   return stringify(rows, {
     escape_formulas: true,

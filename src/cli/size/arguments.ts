@@ -1,8 +1,10 @@
 import type { Millis } from "../../core/base/time.js";
 import { parseDuration } from "../../protocol/duration.js";
+import type { Origin } from "../../report/page/page-data.js";
 import type { Waiting } from "../../report/waiting.js";
 import { numberOf } from "../compare/arguments.js";
 import { choiceOf, type OptionValues, UsageError } from "../options.js";
+import { originOf } from "../origin.js";
 import { type RunSettings, settingsFrom } from "../run-settings.js";
 import { type WorkloadArguments, workloadArguments } from "../workload-arguments.js";
 
@@ -16,6 +18,7 @@ export interface Target {
 
 /** The arguments of `size`. */
 export interface SizeArguments {
+  readonly origin: Origin;
   readonly workload: WorkloadArguments;
   readonly settings: RunSettings;
   readonly target: Target;
@@ -31,7 +34,7 @@ export interface SizeArguments {
 
 /** Parses the arguments of `size`. */
 export function sizeArguments(
-  [file]: readonly string[],
+  positionals: readonly string[],
   flags: ReadonlySet<string>,
   texts: OptionValues,
 ): SizeArguments {
@@ -47,7 +50,8 @@ export function sizeArguments(
   if (node !== undefined && !/^(?!\d+x)[^+]+=[^+]+$/.test(node))
     throw new UsageError(`--node must be one type without a count, such as gpu=8, not '${node}'`);
   return {
-    workload: workloadArguments(file, texts),
+    origin: originOf("size", { positionals, flags, texts }),
+    workload: workloadArguments(positionals[0], texts),
     settings,
     target: { statistic, limitMs, perQueue: flags.has("per-queue") },
     node,

@@ -1,7 +1,7 @@
-import type { Obstacle } from "../../core/model/obstacle.js";
+import type { PageReason } from "../../report/page/page-data.js";
 
 /** The legend label of each pending reason. */
-export const reasonLabels: Readonly<Record<Obstacle["kind"], string>> = {
+export const reasonLabels: Readonly<Record<PageReason, string>> = {
   stopped: "queue stopped",
   "no-capacity": "no cluster capacity",
   "application-ending": "job ending",
@@ -11,11 +11,12 @@ export const reasonLabels: Readonly<Record<Obstacle["kind"], string>> = {
   "another-gang-builds": "another gang is partly placed",
   "earlier-gang": "behind an earlier gang",
   "gang-incomplete": "gang incomplete",
-  "start-gate": "no headroom for the whole gang",
+  "start-gate": "no quota for the whole gang",
   "placeholders-first": "waiting for placeholders",
   confirmation: "awaiting placeholder replacement",
   paused: "backoff",
-  "account-full": "quota or cluster full",
+  "account-full": "quota or limit reached",
+  "cluster-full": "cluster full",
   "no-node": "no node fits",
   "kept-for-gang": "capacity reserved for a gang",
   "room-kept": "waiting for a reserved node",

@@ -35,6 +35,21 @@ export function byQueue(data: PageData, order: readonly number[], maximum: numbe
   return classify(data, names, (job) => classes.get(data.columns.jobQueue[job] ?? 0) ?? maximum);
 }
 
+/** The simulated and the recorded waits of the calibrated jobs; empty if the log has none. */
+export function bySource(data: PageData): WaitClass[] {
+  const { calibration } = data.head.summary.total;
+  const { jobWait, jobRecordedWait, jobSubmitted } = data.columns;
+  const from = calibration?.beforeWindow ? (data.head.summary.utilisation.window?.from ?? 0) : 0;
+  const classOf = (job: number): number =>
+    Math.min(jobWait[job] ?? -1, jobRecordedWait[job] ?? -1, (jobSubmitted[job] ?? 0) - from) < 0
+      ? -1
+      : 0;
+  return [
+    ...classify(data, ["simulated"], classOf),
+    ...classify(data, ["recorded in the log"], classOf, jobRecordedWait),
+  ];
+}
+
 /** The fraction of a class that started within `wait`. */
 export function startedWithin({ waits, jobs }: WaitClass, wait: number): number {
   let low = 0;
@@ -51,15 +66,16 @@ function classify(
   { columns }: PageData,
   names: readonly string[],
   classOf: (job: number) => number,
+  times: Float64Array = columns.jobWait,
 ): WaitClass[] {
   const jobs = names.map(() => 0);
   const waits = names.map((): number[] => []);
   const rejected = outcomes.indexOf("rejected");
   for (let job = 0; job < columns.jobWait.length; job++) {
-    if (columns.jobOutcome[job] === rejected) continue;
     const own = classOf(job);
+    if (own < 0 || columns.jobOutcome[job] === rejected || !columns.jobCounted[job]) continue;
     jobs[own] = (jobs[own] ?? 0) + 1;
-    const wait = columns.jobWait[job] ?? -1;
+    const wait = times[job] ?? -1;
     if (wait >= 0) waits[own]?.push(wait);
   }
   return names

@@ -6,7 +6,7 @@ import { choice, make } from "../dom.js";
 import { renderCount, renderPercent, renderTime } from "../format.js";
 import type { Theme } from "../theme.js";
 import { axisStyle, fitLabels } from "../time/time-axis.js";
-import { byQueue, bySize, startedWithin, type WaitClass } from "./wait-classes.js";
+import { byQueue, bySize, bySource, startedWithin, type WaitClass } from "./wait-classes.js";
 
 const points = 240;
 const height = 260;
@@ -15,7 +15,7 @@ const second = 1000;
 const marks = [1, 10, 60, 600, 3600, 21_600, 86_400, 604_800, 6_048_000].map((s) => s * second);
 const dashes: readonly number[][] = [[], [10, 4], [3, 3], [14, 4, 3, 4], [6, 6], [1, 5], [20, 5]];
 
-/** Draws the cumulative distribution of waits, by job size or by queue. */
+/** Draws the cumulative distribution of waits, against the recorded ones, by size or by queue. */
 export function fillWaits(
   host: HTMLElement,
   data: PageData,
@@ -23,19 +23,20 @@ export function fillWaits(
   theme: Theme,
 ): void {
   const box = make("div");
-  const show = (classes: readonly WaitClass[]) => {
+  const sources = bySource(data);
+  const options = [...(sources.length > 0 ? ["source"] : []), "size", "queue"];
+  const show = (chosen: string | undefined) => {
     box.replaceChildren();
-    drawWaits(box, classes, theme);
+    if (chosen === "queue") drawWaits(box, byQueue(data, order, maxClasses), theme);
+    else drawWaits(box, chosen === "size" ? bySize(data) : sources, theme);
   };
-  const grouping = choice("Jobs by", ["size", "queue"], (chosen) =>
-    show(chosen === "size" ? bySize(data) : byQueue(data, order, maxClasses)),
-  );
+  const grouping = choice("Jobs by", options, show);
   host.append(
     make("p", { class: "hint" }, "The share of jobs that started within a given wait."),
     make("div", { class: "controls" }, grouping),
     box,
   );
-  show(bySize(data));
+  show(options[0]);
 }
 
 function drawWaits(box: HTMLElement, classes: readonly WaitClass[], theme: Theme): void {

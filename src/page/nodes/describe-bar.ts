@@ -1,4 +1,5 @@
 import type { PageData } from "../../report/page/page-data.js";
+import { describeWait } from "../charts/wait-causes.js";
 import { renderInstant, renderPlural, renderQuantity, renderQueue, renderTime } from "../format.js";
 import { findDomain } from "./domains.js";
 import { markOf, marks } from "./marks.js";
@@ -17,11 +18,13 @@ export function describeBar({ head, columns }: PageData, bars: NodeBars, bar: nu
   const period = [from, to].map((at) => renderInstant(head.beginsAt, at)).join(" to ");
   const node = nodeOf(bars, bar);
   const domain = findDomain(head, node);
+  const waited = describeWait(columns, job);
   return [
     head.jobs[job] ?? "",
     `${renderQueue(queue)} · ${user}`,
     `${pods} with ${amount} on ${head.nodes[node] ?? ""}${domain ? ` (${domain})` : ""}`,
     `${period} (${renderTime(to - from)})`,
+    ...(waited === "" ? [] : [`why it waited: ${waited}`]),
     ...describeEnd(bars, bar, isPlaceholder),
   ];
 }

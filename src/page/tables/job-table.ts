@@ -1,4 +1,5 @@
 import { outcomes, type PageData } from "../../report/page/page-data.js";
+import { describeWait } from "../charts/wait-causes.js";
 import { renderCount, renderInstant, renderQuantity, renderQueue, renderTime } from "../format.js";
 import type { Selection } from "../selection.js";
 import { type Column, Table } from "./table.js";
@@ -45,12 +46,15 @@ function columnsOf({ head, columns }: PageData): Column[] {
   const isInterrupted = lost.members > 0;
   const recorded =
     total.calibration && figure("recorded wait", columns.jobRecordedWait, renderTime, "6rem");
-  const showsAttempts = !recorded || (!isInterrupted && gangs.submittedAgain > 0);
+  const showsAttempts = gangs.submittedAgain > 0 && !(recorded && isInterrupted);
+  const isAllDone = columns.jobOutcome.every((outcome) => outcomes[outcome] === "done");
+  const why = (job: number) => describeWait(columns, job);
   // The most useful columns come first, because a phone shows only a few.
   return [
     { title: "job", width: "minmax(8rem, 2fr)", text: name, key: name },
     figure("wait", columns.jobWait, renderTime),
     recorded,
+    { title: "why it waited", width: "minmax(6rem, 4fr)", text: why, key: why },
     isInterrupted
       ? figure("delay", columns.jobDelay, renderTime)
       : figure("turnaround", columns.jobLasts, renderTime),
@@ -70,8 +74,13 @@ function columnsOf({ head, columns }: PageData): Column[] {
       head.beginsAt === null ? "8.5rem" : "10rem",
     ),
     showsAttempts && figure("attempts", columns.jobAttempts, renderCount, "4.2rem"),
-    (!recorded || isInterrupted) && figure("interrupted", columns.jobBroken, renderCount),
-    { title: "outcome", width: "minmax(5rem, 2fr)", text: outcomeText, key: outcomeText },
+    isInterrupted && figure("interrupted", columns.jobBroken, renderCount),
+    !isAllDone && {
+      title: "outcome",
+      width: "minmax(5rem, 2fr)",
+      text: outcomeText,
+      key: outcomeText,
+    },
   ].flatMap((column) => column || []);
 }
 

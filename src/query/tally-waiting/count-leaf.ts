@@ -10,11 +10,11 @@ import { describeFailure } from "../obstacles/describe-failure.js";
 import { findCommon, isGated, ObstacleFinder } from "../obstacles/find-obstacle.js";
 import { reservationsKey } from "../obstacles/reservations.js";
 
-/** The kind of a pending reason; undefined: schedulable. */
-type Kind = Obstacle["kind"] | undefined;
+/** A pending reason; undefined: schedulable. */
+type Reason = Obstacle | undefined;
 
 /** Records the pending reason of a set of equivalent asks. */
-type Count = (askSet: AskSet, kind: Kind) => void;
+type Count = (askSet: AskSet, reason: Reason) => void;
 
 /** Counts the asks of a leaf by pending reason. */
 export function countLeaf(
@@ -25,30 +25,30 @@ export function countLeaf(
 ): void {
   const common = findCommon(partition, leaf);
   const gangs: AskSet[] = [];
-  const kindOf = kindsByClass(view, leaf);
+  const reasonOf = reasonsByClass(view, leaf);
   for (const { askSets } of leaf.applications) {
     for (const askSet of askSets.values()) {
-      if (common !== undefined) count(askSet, common.kind);
+      if (common !== undefined) count(askSet, common);
       else if (isGated(askSet)) gangs.push(askSet);
-      else count(askSet, kindOf(askSet));
+      else count(askSet, reasonOf(askSet));
     }
   }
   countGangs(view, leaf, gangs.sort(leaf.order), count);
 }
 
 /** Evaluates one ask set for all of its equivalence class that face the same reservations. */
-function kindsByClass(view: View, leaf: QueueEntry): (askSet: AskSet) => Kind {
-  const kinds = new Map<AskClass, Map<string, Kind>>();
+function reasonsByClass(view: View, leaf: QueueEntry): (askSet: AskSet) => Reason {
+  const reasons = new Map<AskClass, Map<string, Reason>>();
   const finder = new ObstacleFinder(view);
   return (askSet) => {
     const { askClass, asks, app } = askSet;
-    const find = (): Kind => asks.first && finder.find(askSet, asks.first)?.kind;
+    const find = (): Reason => asks.first && finder.find(askSet, asks.first);
     // With backoff, a class holds all asks of one application, whatever their size.
     if (askClass === null || leaf.settings.backoff > 0) return find();
     const key =
       app.partition.reservations.all.length === 0 ? "" : reservationsKey(view, demandOf(askSet));
     return cached(
-      cached(kinds, askClass, () => new Map<string, Kind>()),
+      cached(reasons, askClass, () => new Map<string, Reason>()),
       key,
       find,
     );
@@ -58,13 +58,13 @@ function kindsByClass(view: View, leaf: QueueEntry): (askSet: AskSet) => Kind {
 /** Counts gangs by the result of the start gate, evaluated in scheduling order. */
 function countGangs(view: View, leaf: QueueEntry, gangs: readonly AskSet[], count: Count): void {
   const failures = new GateIterator(view, leaf).findFailures(gangs);
-  const kinds = new Map<Failure, Kind>();
+  const reasons = new Map<Failure, Reason>();
   for (const askSet of gangs) {
     const [failure, { first }] = [failures.get(askSet.app), askSet.asks];
     if (failure === undefined || first === undefined) continue;
     count(
       askSet,
-      cached(kinds, failure, () => describeFailure(view, first, failure).kind),
+      cached(reasons, failure, () => describeFailure(view, first, failure)),
     );
   }
 }

@@ -6,26 +6,34 @@ import { type ComparisonTable, left, right, span } from "./tables.js";
 
 /** A table with one change per row; null where no job of the class ran under both settings. */
 export interface ChangeTable extends ComparisonTable {
+  readonly figure: "mean" | "p95";
   readonly changes: readonly (Change | null)[];
 }
 
-/** For each setting but the baseline, the mean delay of every class of jobs before and after. */
+/** For each setting but the baseline, the p95 and mean delay of every class before and after. */
 export function changeTables(
   base: Contender | undefined,
   contenders: readonly Contender[],
 ): ChangeTable[] {
   if (base === undefined) return [];
-  return contenders.filter((other) => other !== base).map((other) => changeTable(base, other));
+  return contenders
+    .filter((other) => other !== base)
+    .flatMap((other) => [changeTable(base, other, "p95"), changeTable(base, other, "mean")]);
 }
 
-function changeTable(base: Contender, other: Contender): ChangeTable {
+function changeTable(
+  base: Contender,
+  other: Contender,
+  figure: ChangeTable["figure"],
+): ChangeTable {
   const pair = [base, other];
-  const classes = jobClassesIn(pair);
+  const classes = jobClassesIn(pair, figure);
   const changes = classes.map((jobs) => findChange(base, other, jobs) ?? null);
   return {
-    title: `from ${base.settings} to ${other.settings}`,
+    title: `${figure === "p95" ? "p95 " : ""}from ${base.settings} to ${other.settings}`,
+    figure,
     columns: [
-      left(`mean ${criterionOf(pair)} of`),
+      left(`${figure} ${criterionOf(pair)} of`),
       ...["before", "after", "change"].map(right),
       ...["95 % interval", ""].map(left),
     ],

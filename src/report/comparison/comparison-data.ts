@@ -1,5 +1,5 @@
 import type { Waiting } from "../waiting.js";
-import { findCalibrationWarning } from "./caveats.js";
+import { calibratedOf, findCalibrationWarning } from "./caveats.js";
 import type { Comparison } from "./compare-runs.js";
 import { type Contender, differenceTo, eligibleOf, meanOf } from "./contender.js";
 import type { Difference } from "./difference.js";
@@ -8,6 +8,7 @@ import {
   costMeasures,
   domainMeasures,
   type Measure,
+  overallWaitOf,
   queueWaitOf,
   runMeasures,
   waitOf,
@@ -39,6 +40,7 @@ export function comparisonData(comparison: Comparison): object {
     Object.fromEntries(statistics.map((name) => [name, figureOf(contender, measureOf(name))]));
   return {
     calibrationWarning: findCalibrationWarning(contenders),
+    calibrationNote: calibratedOf(contenders)?.runs[0]?.calibrationNote,
     ...whole,
     verdict: verdictOf(comparison),
     winner: findWinner(comparison)?.settings ?? null,
@@ -46,6 +48,8 @@ export function comparisonData(comparison: Comparison): object {
     settings: contenders.map((contender) => ({
       settings: contender.settings,
       nodeChange: contender.nodeChange,
+      wait: waits(contender, overallWaitOf),
+      delay: waits(contender, (statistic) => overallWaitOf(statistic, "delay")),
       sizes: (contender.runs[0]?.sizes ?? []).map(({ name, jobs }, index) => ({
         name,
         jobs,

@@ -1,11 +1,12 @@
+import type { Waiting } from "../waiting.js";
 import { type Contender, isFromEarlierRelease } from "./contender.js";
-import { type Criterion, type Measure, queueWaitOf, runMeasures, waitOf } from "./measures.js";
+import { type Criterion, type Measure, overallWaitOf, queueWaitOf, waitOf } from "./measures.js";
 
 /** Jobs that are compared together. */
 export interface JobClass {
   readonly name: string;
   readonly kind: "all" | "size" | "queue";
-  /** Their mean delay or wait. */
+  /** A statistic of their delay or wait. */
   readonly measure: Measure;
 }
 
@@ -20,8 +21,11 @@ export function criterionOf(contenders: readonly Contender[]): Criterion {
 }
 
 /** The whole workload. */
-export function allJobsIn(contenders: readonly Contender[]): JobClass {
-  return { name: "all jobs", kind: "all", measure: runMeasures[criterionOf(contenders)] };
+export function allJobsIn(
+  contenders: readonly Contender[],
+  figure: keyof Waiting = "mean",
+): JobClass {
+  return { name: "all jobs", kind: "all", measure: overallWaitOf(figure, criterionOf(contenders)) };
 }
 
 /** A queue's path as its log spells it. */
@@ -49,21 +53,27 @@ export function queuesIn(contenders: readonly Contender[]): string[] {
 }
 
 /** All jobs, each size class and each queue. A lone size or queue would only repeat the first. */
-export function jobClassesIn(contenders: readonly Contender[]): JobClass[] {
+export function jobClassesIn(
+  contenders: readonly Contender[],
+  figure: keyof Waiting = "mean",
+): JobClass[] {
   const criterion = criterionOf(contenders);
   const sizes = sizesIn(contenders).map(
     ({ name, index }): JobClass => ({
       name: `jobs ${name}`,
       kind: "size",
-      measure: waitOf(index, "mean", criterion),
+      measure: waitOf(index, figure, criterion),
     }),
   );
   const queues = queuesIn(contenders).map(
     (path): JobClass => ({
       name: `queue ${queueNameIn(contenders, path)}`,
       kind: "queue",
-      measure: queueWaitOf(path, "mean", criterion),
+      measure: queueWaitOf(path, figure, criterion),
     }),
   );
-  return [allJobsIn(contenders), ...[sizes, queues].filter(({ length }) => length > 1).flat()];
+  return [
+    allJobsIn(contenders, figure),
+    ...[sizes, queues].filter(({ length }) => length > 1).flat(),
+  ];
 }

@@ -27,6 +27,11 @@ export const runMeasures = {
 /** The time by which settings are judged. */
 export type Criterion = "wait" | "delay";
 
+/** A statistic of all jobs. */
+export function overallWaitOf(figure: keyof Waiting, of: Criterion = "wait"): Measure {
+  return (metrics) => metrics[of]?.[figure] ?? null;
+}
+
 /** A statistic of the size class with the given index. */
 export function waitOf(index: number, figure: keyof Waiting, of: Criterion = "wait"): Measure {
   return ({ sizes }) => sizes[index]?.[of]?.[figure] ?? null;

@@ -8,14 +8,23 @@ import type { Comparison } from "./compare-runs.js";
 import { eligibleOf } from "./contender.js";
 import { criterionOf, sizesIn } from "./job-classes.js";
 import { labelsOf } from "./labels.js";
-import { type Measure, waitOf } from "./measures.js";
-import { figureTables, right, span } from "./tables.js";
+import { waitOf } from "./measures.js";
+import {
+  type ComparisonTable,
+  causeTable,
+  figureTables,
+  right,
+  span,
+  waitTable,
+} from "./tables.js";
 import { verdictOf } from "./verdict.js";
 
 /** Renders a comparison as text tables and a verdict. */
 export function renderComparison(comparison: Comparison): string {
   const { workload, contenders } = comparison;
-  const tables = [
+  const tables: ComparisonTable[] = [
+    ...waitTable(contenders),
+    ...causeTable(contenders),
     ...figureTables(comparison),
     ...changeTables(eligibleOf(contenders)[0], contenders),
   ];
@@ -24,9 +33,14 @@ export function renderComparison(comparison: Comparison): string {
     ...(findCalibrationWarning(contenders) === undefined ? [] : [alert, ""]),
     workload,
     `${factsOf(comparison).join(", ")}; mean values`,
-    "",
-    ...waitTable(comparison),
-    ...tables.flatMap(({ title, columns, rows }) => ["", title, ...renderTable(columns, rows)]),
+    ...wrap(describeSeeds(comparison)),
+    ...sizeTable(comparison),
+    ...tables.flatMap(({ title, columns, rows, legend = [] }) => [
+      "",
+      title,
+      ...renderTable(columns, rows),
+      ...legend.map((line) => `  ${line}`),
+    ]),
     "",
     ...wrap(verdictOf(comparison)),
   ];
@@ -42,6 +56,13 @@ export function factsOf(comparison: Comparison): string[] {
   ];
 }
 
+/** Why the figures differ from those of a single simulation; empty if no run is perturbed. */
+export function describeSeeds({ contenders }: Comparison): string {
+  return contenders.some(({ exactRuns }) => exactRuns !== undefined)
+    ? "Seed 1 is the run of ganger simulate; the others delay submissions by up to 5 min at random."
+    : "";
+}
+
 /** "1 to 5", or "1, 4 and 7". */
 function renderSeeds(seeds: readonly number[]): string {
   const [first = 0, last = 0] = [seeds[0], seeds.at(-1)];
@@ -52,20 +73,15 @@ function renderSeeds(seeds: readonly number[]): string {
 
 const figures = ["mean", "p50", "p95"] as const;
 
-/** Three columns per size class, or for all jobs if the results have no classes in common. */
-function waitTable({ contenders }: Comparison): string[] {
+/** Three columns per size class; nothing if the results have no classes in common. */
+function sizeTable({ contenders }: Comparison): string[] {
   const labels = labelsOf(contenders.map(({ settings }) => settings));
   const criterion = criterionOf(contenders);
-  const classes = sizesIn(contenders).map(({ name, index }) => ({
+  const sizes = sizesIn(contenders).map(({ name, index }) => ({
     name,
     measures: figures.map((one) => waitOf(index, one, criterion)),
   }));
-  const ofAll = figures.map(
-    (one): Measure =>
-      (run) =>
-        run[criterion]?.[one] ?? null,
-  );
-  const sizes = classes.length > 0 ? classes : [{ name: "all jobs", measures: ofAll }];
+  if (sizes.length === 0) return [];
   const columns = sizes.flatMap(() => ["mean", "median", "p95"].map(right));
   const rows = contenders.map((contender, i) => [
     ...(labels.rows[i] ?? []),
@@ -76,5 +92,5 @@ function waitTable({ contenders }: Comparison): string[] {
   const heading = sizes.reduce((line, { name }, i) => {
     return `${line.padEnd((ends[i] ?? 0) - name.length)}${name}`;
   }, String(criterion));
-  return [heading, ...table];
+  return ["", heading, ...table];
 }

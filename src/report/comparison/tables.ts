@@ -1,17 +1,20 @@
+import { waitCauses } from "../../query/wait-causes.js";
 import { calibrationRows } from "../metrics/calibration.js";
 import { hasCost } from "../metrics/preemption-cost.js";
+import { causeLabels, totalSplitOf, waitIn } from "../metrics/wait-split.js";
 import { renderShortDuration } from "../short-duration.js";
 import type { Column } from "../table.js";
 import { headlineOf, renderPeriod } from "../utilisation.js";
 import { calibratedOf } from "./caveats.js";
 import type { Comparison } from "./compare-runs.js";
 import { type Contender, isFromEarlierRelease, meanOf } from "./contender.js";
-import { queueNameIn, queuesIn } from "./job-classes.js";
+import { criterionOf, queueNameIn, queuesIn } from "./job-classes.js";
 import { labelsOf } from "./labels.js";
 import {
   costMeasures,
   domainMeasures,
   type Measure,
+  overallWaitOf,
   queueWaitOf,
   runMeasures,
 } from "./measures.js";
@@ -21,6 +24,8 @@ export interface ComparisonTable {
   readonly title: string;
   readonly columns: readonly Column[];
   readonly rows: readonly (readonly string[])[];
+  /** One line for each column whose title does not explain it. */
+  readonly legend?: readonly string[];
 }
 
 /** A column of text. */
@@ -77,6 +82,42 @@ const runFigures = (utilisation: Measure): readonly Figure[] => [
   { title: "fairness", measure: runMeasures.jain, render: percent },
 ];
 
+const meanings: ReadonlyMap<string, string> = new Map([
+  ["starved", "jobs that never ran, or waited over a day and over ten times their run time"],
+  ["slowdown", "the mean of a job's time from submission to end, divided by its run time"],
+  ["stranded", "capacity that was free while jobs waited, on nodes where none of them fitted"],
+  ["fairness", "how evenly queues got their fair shares while jobs waited; 100 % is even"],
+]);
+
+/** The mean, median and p95 of all jobs under each setting. */
+export function waitTable(contenders: readonly Contender[]): ComparisonTable[] {
+  const criterion = criterionOf(contenders);
+  const figures = (["mean", "p50", "p95"] as const).map(
+    (name): Figure => ({
+      title: name === "p50" ? "median" : name,
+      measure: overallWaitOf(name, criterion),
+      render: duration,
+    }),
+  );
+  return bySetting(`${criterion} of all jobs`, contenders, figures);
+}
+
+/** The share of each cause in the total wait under each setting. */
+export function causeTable(contenders: readonly Contender[]): ComparisonTable[] {
+  const total: Measure = ({ waitSplit }) => (waitSplit ? waitIn(waitSplit) : null);
+  if (!contenders.some((each) => meanOf(each, total))) return [];
+  const labels = labelsOf(contenders.map(({ settings }) => settings));
+  const rows = contenders.map((contender, i) => {
+    const split = totalSplitOf(contender.runs);
+    const shares = waitCauses.map((cause) =>
+      split?.[cause] ? split[cause] / waitIn(split) : null,
+    );
+    return [...(labels.rows[i] ?? []), span(contender, total), ...shares.map(percent)];
+  });
+  const titles = ["total wait", ...waitCauses.map((cause) => causeLabels[cause])];
+  return [{ title: "why jobs waited", columns: [...labels.columns, ...titles.map(right)], rows }];
+}
+
 function bySetting(
   title: string,
   contenders: readonly Contender[],
@@ -88,9 +129,11 @@ function bySetting(
     ...(labels.rows[i] ?? []),
     ...figures.map(({ measure, render }) => render(meanOf(contender, measure))),
   ]);
-  return [
-    { title, columns: [...labels.columns, ...figures.map((each) => right(each.title))], rows },
-  ];
+  const columns = [...labels.columns, ...figures.map((each) => right(each.title))];
+  const legend = figures.flatMap((each) =>
+    meanings.has(each.title) ? `${each.title}: ${meanings.get(each.title)}` : [],
+  );
+  return [{ title, columns, rows, legend }];
 }
 
 function partitionTable(contenders: readonly Contender[]): ComparisonTable[] {
@@ -148,7 +191,10 @@ function costTable(contender: Contender, resource: string): ComparisonTable[] {
 
 /** Formats the mean of a duration. */
 export function span(contender: Contender, measure: Measure): string {
-  const mean = meanOf(contender, measure);
+  return duration(meanOf(contender, measure));
+}
+
+function duration(mean: number | null): string {
   return mean === null ? "-" : renderShortDuration(mean);
 }
 

@@ -1,35 +1,70 @@
+import { optional } from "../../core/base/optional.js";
+import type { WaitSplit } from "../../sim/run/run-record.js";
 import { caveatsOf } from "../comparison/caveats.js";
 import { type ChangeTable, changeTables } from "../comparison/change-table.js";
 import type { Comparison } from "../comparison/compare-runs.js";
-import { eligibleOf } from "../comparison/contender.js";
-import { factsOf } from "../comparison/render-comparison.js";
-import { type ComparisonTable, figureTables } from "../comparison/tables.js";
+import { eligibleOf, meanOf } from "../comparison/contender.js";
+import { allJobsIn, criterionOf } from "../comparison/job-classes.js";
+import { findNodeCounts } from "../comparison/node-counts.js";
+import { describeSeeds, factsOf } from "../comparison/render-comparison.js";
+import { type ComparisonTable, causeTable, figureTables } from "../comparison/tables.js";
 import { findingsOf } from "../comparison/verdict.js";
+import { totalSplitOf } from "../metrics/wait-split.js";
+import type { Origin } from "./page-data.js";
+
+/** The figures of all jobs under one setting. */
+export interface PageSetting {
+  readonly name: string;
+  /** Present if the settings differ in nothing else. */
+  readonly nodes?: number;
+  /** The mean, median and p95 of the criterion; null if no job started. */
+  readonly waits: readonly (number | null)[];
+  readonly split?: WaitSplit;
+}
 
 /** The data embedded in the page of a comparison. */
 export interface ComparisonPage {
   readonly workload: string;
+  readonly origin?: Origin;
   readonly facts: readonly string[];
   readonly caveats: readonly string[];
   readonly warnings: readonly string[];
   /** The last one is the conclusion. */
   readonly findings: readonly string[];
+  readonly criterion: string;
+  /** What the seeds change; empty if nothing. */
+  readonly seeds: string;
+  readonly settings: readonly PageSetting[];
+  /** One row per setting; absent if no job waited. */
+  readonly causes?: ComparisonTable;
   readonly changes: readonly ChangeTable[];
   readonly tables: readonly ComparisonTable[];
 }
 
-/** The page has the terminal's verdict and tables, except the percentiles by size class. */
+/** The page has the terminal's verdict and tables, except the medians by size class. */
 export function comparisonPage(
   comparison: Comparison,
   warnings: readonly string[],
 ): ComparisonPage {
   const { workload, contenders } = comparison;
+  const nodes = findNodeCounts(comparison);
   return {
     workload,
     facts: factsOf(comparison),
     caveats: caveatsOf(contenders),
     warnings,
     findings: findingsOf(comparison),
+    criterion: criterionOf(contenders),
+    seeds: describeSeeds(comparison),
+    settings: contenders.map((contender, index) => ({
+      name: contender.settings,
+      ...optional("nodes", nodes?.[index]),
+      waits: (["mean", "p50", "p95"] as const).map((figure) =>
+        meanOf(contender, allJobsIn(contenders, figure).measure),
+      ),
+      ...optional("split", totalSplitOf(contender.runs)),
+    })),
+    ...optional("causes", causeTable(contenders)[0]),
     changes: changeTables(eligibleOf(contenders)[0], contenders),
     tables: figureTables(comparison),
   };

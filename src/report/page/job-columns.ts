@@ -1,4 +1,5 @@
 import type { Millis } from "../../core/base/time.js";
+import { waitCauses } from "../../query/wait-causes.js";
 import type { JobRecord } from "../../sim/run/run-record.js";
 import { delayOf } from "../metrics/preemption-cost.js";
 import { type Columns, outcomes } from "./page-data.js";
@@ -34,6 +35,7 @@ export interface JobStrings {
 /** The jobs of a run as columns. */
 export function jobColumns(
   records: readonly JobRecord[],
+  counted: ReadonlySet<JobRecord>,
   { queues, users, reasons }: JobStrings,
 ): JobColumns {
   const column = (figure: (record: JobRecord) => number) => Float64Array.from(records, figure);
@@ -47,6 +49,10 @@ export function jobColumns(
     jobSubmitted: column(({ submittedAt }) => submittedAt),
     jobWait: column(({ submittedAt, startedAt }) => since(submittedAt, startedAt)),
     jobRecordedWait: column(({ recordedWaitMs = -1 }) => recordedWaitMs),
+    jobWaitSplit: Float64Array.from(
+      waitCauses.flatMap((cause) => records.map(({ waitSplit }) => waitSplit?.[cause] ?? 0)),
+    ),
+    jobCounted: column((job) => Number(counted.has(job))),
     jobDelay: column((job) => delayOf(job) ?? -1),
     jobLasts: column(({ submittedAt, endedAt }) => since(submittedAt, endedAt)),
     jobAttempts: column(({ attempts }) => attempts),

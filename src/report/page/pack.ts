@@ -72,6 +72,8 @@ function everyColumn(column: (name: keyof Columns) => Float64Array): Columns {
     jobSubmitted: column("jobSubmitted"),
     jobWait: column("jobWait"),
     jobRecordedWait: column("jobRecordedWait"),
+    jobWaitSplit: column("jobWaitSplit"),
+    jobCounted: column("jobCounted"),
     jobDelay: column("jobDelay"),
     jobLasts: column("jobLasts"),
     jobAttempts: column("jobAttempts"),

@@ -14,9 +14,23 @@ export interface PageQueue {
   readonly max: number | null;
 }
 
+/** Where a page comes from. */
+export interface Origin {
+  /** The name of the input file, if any. */
+  readonly input?: string;
+  /** A shell command that writes the page again. */
+  readonly command: string;
+}
+
+/** A pending reason. A shortage at the root queue is a full cluster, and not a quota. */
+export type PageReason = Obstacle["kind"] | "cluster-full";
+
 /** The JSON part of the page data. Columns refer to its lists by index. */
 export interface PageHead {
   readonly summary: Summary;
+  readonly origin?: Origin;
+  /** The period whose jobs count, if it is not the whole run. */
+  readonly period?: { readonly from: Millis; readonly to: Millis };
   readonly warnings?: readonly string[];
   /** Base units per displayed unit, such as 1000 for vcore. */
   readonly unit: number;
@@ -32,7 +46,7 @@ export interface PageHead {
   /** The ids of the jobs, in the order of the workload. */
   readonly jobs: readonly string[];
   /** The pending reasons that occurred. */
-  readonly obstacles: readonly Obstacle["kind"][];
+  readonly obstacles: readonly PageReason[];
   /** The number of allocations omitted because of the size limit. */
   readonly left: number;
 }
@@ -73,6 +87,10 @@ export interface Columns {
   /** From submission until all members run. */
   readonly jobWait: Float64Array;
   readonly jobRecordedWait: Float64Array;
+  /** The parts of the wait, indexed by cause and then by job. */
+  readonly jobWaitSplit: Float64Array;
+  /** 1 if the job is in the period that results cover, otherwise 0. */
+  readonly jobCounted: Float64Array;
   /** Completion less submission and run time. */
   readonly jobDelay: Float64Array;
   /** From submission until all members have ended. */

@@ -1,6 +1,5 @@
-import type { Obstacle } from "../../core/model/obstacle.js";
 import type { Sample } from "../sample.js";
-import type { Columns } from "./page-data.js";
+import type { Columns, PageReason } from "./page-data.js";
 
 /** The page columns that come from samples. */
 type SampleColumns = Pick<
@@ -9,9 +8,9 @@ type SampleColumns = Pick<
 >;
 
 /** The pending reasons in the samples, most frequent first. */
-export function obstaclesIn(samples: readonly Sample[]): Obstacle["kind"][] {
-  const sums = new Map<Obstacle["kind"], number>();
-  for (const { waiting } of samples) {
+export function obstaclesIn(samples: readonly Sample[]): PageReason[] {
+  const sums = new Map<PageReason, number>();
+  for (const waiting of samples.map(reasonsIn)) {
     for (const [kind, asks] of waiting) sums.set(kind, (sums.get(kind) ?? 0) + asks);
   }
   return [...sums].sort(([a, most], [b, more]) => more - most || (a < b ? -1 : 1)).map(([a]) => a);
@@ -21,10 +20,11 @@ export function obstaclesIn(samples: readonly Sample[]): Obstacle["kind"][] {
 export function sampleColumns(
   samples: readonly Sample[],
   queues: readonly string[],
-  obstacles: readonly Obstacle["kind"][],
+  obstacles: readonly PageReason[],
 ): SampleColumns {
   const column = (figure: (sample: Sample) => number) =>
     Float64Array.from(samples, (sample) => Math.round(figure(sample)));
+  const reasons = samples.map(reasonsIn);
   return {
     sampleAt: column((sample) => sample.at),
     sampleStranded: column((sample) => sample.stranded),
@@ -32,7 +32,17 @@ export function sampleColumns(
       queues.flatMap((path) => [...column((sample) => sample.queues.get(path)?.entitled ?? 0)]),
     ),
     waiting: Float64Array.from(
-      obstacles.flatMap((kind) => [...column(({ waiting }) => waiting.get(kind) ?? 0)]),
+      obstacles.flatMap((kind) => reasons.map((waiting) => waiting.get(kind) ?? 0)),
     ),
   };
+}
+
+function reasonsIn({ waiting, clusterFull }: Sample): ReadonlyMap<PageReason, number> {
+  const reasons = new Map<PageReason, number>(waiting);
+  for (const [kind, asks] of clusterFull ?? []) {
+    reasons.set("cluster-full", (reasons.get("cluster-full") ?? 0) + asks);
+    reasons.set(kind, (reasons.get(kind) ?? 0) - asks);
+    if (reasons.get(kind) === 0) reasons.delete(kind);
+  }
+  return reasons;
 }

@@ -10,7 +10,7 @@ import { comparisonPage } from "./comparison-page.js";
 import { groupNodes } from "./group-nodes.js";
 import { jobColumns, StringTable } from "./job-columns.js";
 import { packPage } from "./pack.js";
-import type { PageData } from "./page-data.js";
+import type { Origin, PageData } from "./page-data.js";
 import { comparisonPrefix } from "./page-data.js";
 import { queueBounds } from "./queue-bounds.js";
 import type { Recorder } from "./recorder.js";
@@ -36,17 +36,21 @@ export function writeReport(
   samples: readonly Sample[] = [],
   template: string = readFileSync(page, "utf8"),
 ): string {
-  const packed = gzipSync(packPage(pageData(run, recorder, samples)));
-  return template.replace(slot, packed.toString("base64"));
+  return writePage(pageData(run, recorder, samples), template);
+}
+
+/** Embeds the data of a run in the template. */
+export function writePage(data: PageData, template: string = readFileSync(page, "utf8")): string {
+  return template.replace(slot, gzipSync(packPage(data)).toString("base64"));
 }
 
 /** Renders a comparison as one self-contained HTML file, from the same template. */
 export function writeComparison(
   comparison: Comparison,
   warnings: readonly string[],
-  template: string = readFileSync(page, "utf8"),
+  { origin, template = readFileSync(page, "utf8") }: { origin?: Origin; template?: string } = {},
 ): string {
-  const packed = gzipSync(JSON.stringify(comparisonPage(comparison, warnings)));
+  const packed = gzipSync(JSON.stringify({ ...comparisonPage(comparison, warnings), origin }));
   return template.replace(slot, comparisonPrefix + packed.toString("base64"));
 }
 
@@ -55,11 +59,12 @@ export function pageData(
   run: ReportedRun,
   recorder: Recorder,
   samples: readonly Sample[],
+  origin?: Origin,
 ): PageData {
   const { scene, nodes, topology } = recorder;
   const words = { queues: new StringTable(), users: new StringTable(), reasons: new StringTable() };
   const records = run.period?.allJobs ?? run.jobs;
-  const jobs = jobColumns(records, words);
+  const jobs = jobColumns(records, new Set(run.jobs), words);
   for (const sample of samples)
     for (const path of sample.queues.keys()) words.queues.numberOf(path);
   const paths = words.queues.list();
@@ -69,6 +74,8 @@ export function pageData(
   const data: PageData = {
     head: {
       summary: summarize(run),
+      ...optional("origin", origin),
+      ...(run.period && { period: { from: run.period.from, to: run.period.to } }),
       unit: run.unit,
       beginsAt: scene.calendarStartAt ?? (scene.beginsAt || null),
       nodes: nodes.names,

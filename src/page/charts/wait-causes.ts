@@ -1,0 +1,79 @@
+import { waitCauses } from "../../query/wait-causes.js";
+import { causeLabels, waitIn } from "../../report/metrics/wait-split.js";
+import type { Columns } from "../../report/page/page-data.js";
+import type { Summary } from "../../report/summary.js";
+import type { WaitSplit } from "../../sim/run/run-record.js";
+import { hueName, hues } from "../colours.js";
+import { make } from "../dom.js";
+import { renderPercent, renderQueue, renderTime } from "../format.js";
+import { plainTable } from "../tables/plain-table.js";
+import { Legend } from "./legend.js";
+
+const hint =
+  "Shares of the total wait. A quota or limit calls for a setting, and a full cluster for more " +
+  "nodes. Fragmented capacity was free but did not fit; reserved capacity was kept for another job.";
+
+const colours = [1, 5, 0, 2, 4, hues].map(hueName);
+
+/** A table of the causes of waits, with a stacked bar after each row's name. */
+export function causeChart(
+  [first = "", ...titles]: readonly string[],
+  rows: readonly (readonly string[])[],
+  splits: readonly (WaitSplit | undefined)[],
+): HTMLElement[] {
+  const longest = splits.reduce((most, split) => Math.max(most, split ? waitIn(split) : 0), 1);
+  const bar = (split: WaitSplit | undefined): HTMLElement =>
+    make(
+      "div",
+      { class: "split", "aria-hidden": "true" },
+      ...waitCauses.map((cause, i) =>
+        make("span", {
+          style: `width: ${(100 * (split?.[cause] ?? 0)) / longest}%; --own: var(${colours[i]})`,
+        }),
+      ),
+    );
+  const entries = waitCauses.map((key, i) => ({
+    name: causeLabels[key],
+    colour: colours[i] ?? "",
+  }));
+  const body = rows.map(([name = "", ...cells], row) => [name, bar(splits[row]), ...cells]);
+  return [
+    make("p", { class: "hint" }, hint),
+    new Legend(entries).element,
+    plainTable([first, "", ...titles], body),
+  ];
+}
+
+/** Shows why the jobs of each queue waited, longest total first. Hidden if no job waited. */
+export function fillCauses(host: HTMLElement, { queues, total }: Summary): void {
+  const waiting = [total, ...(queues.length > 1 ? queues : [])]
+    .flatMap(({ queue, displayName: name = queue, waitSplit: split }) =>
+      split && waitIn(split) > 0 ? { name, split } : [],
+    )
+    .sort((a, b) => waitIn(b.split) - waitIn(a.split));
+  if (waiting.length === 0) return;
+  const rows = waiting.map(({ name, split }) => [
+    renderQueue(name),
+    renderTime(waitIn(split)),
+    ...waitCauses.map((key) => (split[key] ? renderPercent(split[key] / waitIn(split)) : "–")),
+  ]);
+  const titles = ["queue", "total wait", ...waitCauses.map((cause) => causeLabels[cause])];
+  host.append(
+    ...causeChart(
+      titles,
+      rows,
+      waiting.map(({ split }) => split),
+    ),
+  );
+  host.hidden = false;
+}
+
+/** The parts of a job's wait, longest first, such as `own quota 2h, cluster full 5m`. */
+export function describeWait({ jobWait, jobWaitSplit }: Columns, job: number): string {
+  return waitCauses
+    .map((cause, i) => ({ cause, ms: jobWaitSplit[i * jobWait.length + job] ?? 0 }))
+    .filter(({ ms }) => ms > 0)
+    .sort((a, b) => b.ms - a.ms)
+    .map(({ cause, ms }) => `${causeLabels[cause]} ${renderTime(ms)}`)
+    .join(", ");
+}
