@@ -50,11 +50,11 @@ function draw(data: PageData): void {
   // A log's time starts at midnight, which can be long before its first job.
   const firstAt = columns.jobSubmitted.reduce((first, at) => Math.min(first, at), to);
   // Before its export window, a log has only the few jobs that lasted until then.
-  const from = Math.max(firstAt, head.summary.utilisation.window?.from ?? 0);
-  const isLate = firstAt > to / 10 && firstAt < to;
+  const windowAt = head.summary.utilisation.window?.from ?? 0;
+  const from = windowAt > firstAt ? windowAt : firstAt > to / 10 ? firstAt : 0;
   const { period } = head;
   if (period && period.from < period.to) window.show(period.from, period.to);
-  else window.show(from > firstAt && from < to ? from : isLate ? firstAt : 0, to);
+  else window.show(from < to ? from : 0, to);
   const charts = { window, theme };
   const selection = new Selection();
   const queues = rankQueues(columns, head.queues.length);

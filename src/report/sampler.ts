@@ -6,7 +6,7 @@ import { amountOf } from "../core/model/resources/resources.js";
 import type { SchedulerState } from "../core/model/state.js";
 import { tallyWaiting } from "../query/tally-waiting.js";
 import { partitionCapacities } from "../sim/logs/partitions.js";
-import { arrivalPeriodOf } from "../sim/vary-jobs.js";
+import { arrivalsOf } from "../sim/vary-jobs.js";
 import type { Workload } from "../sim/workload.js";
 import { sampleQueues } from "./queue-samples.js";
 import type { Sample } from "./sample.js";
@@ -38,10 +38,10 @@ export class Sampler {
 
   constructor(private readonly workload: Pick<Workload, "resource" | "jobs"> & Partial<Workload>) {
     this.partitions = partitionCapacities(workload);
-    this.intervalMs = Math.max(
-      second,
-      Math.ceil((2 * arrivalPeriodOf(workload.jobs)) / maxSamples),
-    );
+    // A job from long before a log's export window must not stretch the interval.
+    const { first, last } = arrivalsOf(workload.jobs);
+    const periodMs = last - Math.max(first, workload.windowStartAt ?? 0);
+    this.intervalMs = Math.max(second, Math.ceil((2 * periodMs) / maxSamples));
   }
 
   /** In order of time. */

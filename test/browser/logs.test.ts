@@ -4,7 +4,7 @@ import { writeComparison } from "../../src/report/page/write-report.js";
 import { simulate } from "../../src/sim/index.js";
 import { logSettings } from "../../src/sim/logs/workload-of-log.js";
 import { aJob, aRun } from "../report/a-run.js";
-import { cpuBacklog, mixedNodes, oneAtATime } from "../simulator/logs/a-sacct.js";
+import { aSacct, cpuBacklog, mixedNodes, oneAtATime } from "../simulator/logs/a-sacct.js";
 import { readLog } from "../simulator/logs/read-log.js";
 import { minutes } from "../simulator/run/a-workload.js";
 import { type OpenBrowser, type OpenPage, openBrowser } from "./open-browser.js";
@@ -54,7 +54,7 @@ test("a comparison shows its verdict, intervals and the change of each queue", a
     `Worse off under shared: queue ${markup} (10 min to 30 min)`,
   );
   expect(await page.locator("img").count()).toBe(0);
-  const rows = page.getByLabel("from as-is to shared").locator("tbody tr");
+  const rows = page.getByLabel("from as-is to shared", { exact: true }).locator("tbody tr");
   expect((await rows.nth(1).locator("td").allTextContents()).slice(0, 4)).toEqual([
     "10 min",
     "30 min",
@@ -106,6 +106,67 @@ test("a full partition is named, and bounds its fair share", async () => {
   expect(await page.textContent("#obstacles")).toContain("partition full");
   expect(await page.textContent("#queues")).toContain("partition capacity");
   expect(await page.textContent("#cluster")).toContain("cpu100 % of its vcore");
+  await page.locator("#waits select").selectOption("size");
   expect(await page.textContent("#waits")).toContain("up to 8 vcore");
   expect(samples[0]?.queues.get("root.cpu")?.entitled).toBe(32_000);
+});
+
+/** A comparison of one job, which waits these minutes for its quota under each setting. */
+function comparisonOf(waits: Readonly<Record<string, number>>, command = "") {
+  const none = { userLimit: 0, clusterFull: 0, fragmentation: 0, reserved: 0, other: 0 };
+  const results = Object.entries(waits).map(([name, wait]) => {
+    const quota = minutes(wait);
+    const times = { startedAt: quota, endedAt: minutes(500), waitSplit: { ...none, quota } };
+    return resultOf(name, aRun([aJob("a", times)]), []);
+  });
+  const origin = { input: "<b>jobs</b>.csv", command };
+  return open(writeComparison(compareRuns(results), [], { origin, template }));
+}
+
+async function widthsOf(page: OpenPage["page"], selector: string): Promise<number[]> {
+  const bars = await page.locator(selector).all();
+  const boxes = await Promise.all(bars.map((bar) => bar.boundingBox()));
+  return boxes.map((box) => Math.round((10 * Number(box?.width)) / Number(boxes[0]?.width)) / 10);
+}
+
+test("settings that differ in node count form a curve, and share one scale", async () => {
+  const page = await comparisonOf({ "as-is": 50, "add-nodes=4": 10, "add-nodes=1": 40 });
+  const overview = page.getByLabel("wait of all jobs");
+  expect(await overview.locator("canvas").count()).toBe(1);
+  expect(await overview.locator("tbody tr").nth(1).locator("td").allTextContents()).toEqual([
+    "2",
+    ...Array(3).fill("40 min"),
+  ]);
+  expect(await widthsOf(page, "[aria-label^=from] .gain")).toEqual([1, 0.3]);
+  expect(await widthsOf(page, ".split :first-child")).toEqual([1, 0.2, 0.8]);
+  await page.setViewportSize({ width: 375, height: 700 });
+  await expect.poll(() => page.evaluate("document.documentElement.scrollWidth")).toBe(375);
+});
+
+test("other settings get bars, and the input and command are shown as text", async () => {
+  const command = "npx ganger compare --workload '<img src=x>'";
+  const page = await comparisonOf({ "as-is": 50, "sort=due": 25 }, command);
+  expect(await widthsOf(page, ".bars :last-child")).toEqual([1, 0.5]);
+  expect(await page.textContent("h1")).toBe("<b>jobs</b>.csv: a workload");
+  expect(await page.textContent(".command")).toBe(command);
+});
+
+test("a report opens on the export window, with both wait curves and the causes", async () => {
+  const pairs = [0, 1, 2, 3].flatMap((index) => [
+    { submit: 20_000 * index, run: 7200 },
+    { submit: 20_000 * index + 3600, wait: 3600, run: 600 },
+  ]);
+  const held = { submit: -86_400 * 30, wait: 86_400 * 30 - 3600, run: 60 };
+  const { page, samples } = await reportOf(aSacct([held, ...pairs]), "1xvcore=8");
+  expect(await page.textContent("#toolbar output")).toMatch(/^19h \d+m of 30d/);
+  expect(samples.filter(({ waiting }) => waiting.size > 0)).toHaveLength(4);
+  expect(await page.locator("#waits tbody tr").allTextContents()).toEqual([
+    "simulated0 s1h1h8100 %",
+    "recorded in the log0 s1h1h8100 %",
+  ]);
+  expect(await page.textContent("#causes tbody")).toBe("all4h––100 %–––");
+  expect(await page.textContent("#obstacles .legend")).toBe("cluster full");
+  expect(await page.locator("#job-table .rows .row").nth(2).textContent()).toContain(
+    "cluster full 1h",
+  );
 });

@@ -55,7 +55,7 @@ function drawCurves(
   const options: uPlot.Options = {
     width: 100,
     height,
-    padding: [12, 16, 0, 0],
+    padding: [12, 40, 0, 0],
     legend: { show: false },
     cursor: { show: false },
     scales: { x: { time: false }, y: { range: [0, 1.05 * longest] } },
