@@ -85,7 +85,7 @@ test("all table columns fit at 1280 pixels", async () => {
 });
 
 test("clicking a heading sorts in descending order", async () => {
-  const sort = page.locator("#job-table").getByRole("button", { name: "wait" });
+  const sort = page.locator("#job-table").getByRole("button", { name: /^wait/ });
   await sort.click();
   const waits = page.locator("#job-table .rows .row > :nth-child(2)");
   const longest = await page.locator("#queue-table .rows .row > :nth-child(7)").allTextContents();

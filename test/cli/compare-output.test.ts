@@ -64,7 +64,7 @@ test("so does the command on a comparison", async () => {
   await gangerLater(...compare, "--seeds=2", "--json", "--report", page);
   const first = dataOfPage();
   const { origin } = JSON.parse(String(first));
-  expect((await gangerLater(...argumentsOf(origin.command))).stdout).toContain(page);
+  expect((await gangerLater(...argumentsOf(origin.command), "--threads=1")).stdout).toContain(page);
   expect(dataOfPage()).toEqual(first);
 });
 

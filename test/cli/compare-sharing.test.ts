@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { gunzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { shareQuotas } from "../../src/sim/share-quotas.js";
 import { ganger, gangerLater } from "../support/cli.js";
@@ -101,7 +102,7 @@ test("saved results give the same comparison, also as a page", async () => {
   expect(await gangerLater("compare", "--from", results, "--json", "--report", page)).toEqual(
     direct,
   );
-  expect(readFileSync(page, "utf8")).toBe(html);
+  expect(dataIn(readFileSync(page, "utf8"))).toEqual(dataIn(html));
 });
 
 test("the page replaces neither an input nor the job table", async () => {
@@ -156,3 +157,9 @@ test("results without delays cannot show that no queue is worse off", async () =
   expect(stdout).toContain("Repeat those runs to compare delays");
   expect(stdout).not.toContain("No queue is worse off");
 });
+
+/** The data of a comparison page, without the command that wrote it. */
+function dataIn(html: string): object {
+  const [, packed = ""] = /id="data">comparison:([^<]*)</.exec(html) ?? [];
+  return { ...JSON.parse(String(gunzipSync(Buffer.from(packed, "base64")))), origin: null };
+}

@@ -147,7 +147,7 @@ test("tables fit into 100 columns, and name only what differs", () => {
   );
   const lines = renderComparison(compareRuns(results)).trimEnd().split("\n");
   expect(lines.filter((line) => line.length > 100)).toEqual([]);
-  expect(lines.filter((line) => /^start-gate {2}sort {9}/.test(line))).toHaveLength(2);
+  expect(lines.filter((line) => /^start-gate {2}sort {9}/.test(line))).toHaveLength(3);
   expect(lines.find((line) => line.includes("starved"))).toContain("slowdown");
 });
 
@@ -206,7 +206,7 @@ test("results with different size classes show the waits of all jobs", () => {
     aResult("new", 1, { small: 5, large: 5 }),
   ];
   expect(renderComparison(compareRuns(results))).toMatch(
-    /^wait +all jobs\nsettings +mean +median +p95\nold +15 min +10 min +20 min$/m,
+    /^wait of all jobs\nsettings +mean +median +p95\nold +15 min +10 min +20 min$/m,
   );
 });
 

@@ -52,6 +52,7 @@ test("a sample has usage, demand, pending reasons and stranded capacity", () => 
   expect(sample).toEqual({
     at: 5,
     capacity: 8,
+    clusterFull: new Map([["account-full", 3]]),
     used: 6,
     stranded: 2,
     queues: new Map([

@@ -11,7 +11,7 @@ import { Legend } from "./legend.js";
 
 const hint =
   "Shares of the total wait. A quota or limit calls for a setting, and a full cluster for more " +
-  "nodes. Fragmented capacity was free but did not fit; reserved capacity was kept for another job.";
+  "nodes. Fragmented capacity was free but did not fit; reserved capacity was kept for other jobs.";
 
 const colours = [1, 5, 0, 2, 4, hues].map(hueName);
 

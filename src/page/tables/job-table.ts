@@ -29,37 +29,25 @@ function columnsOf({ head, columns }: PageData): Column[] {
     return reason === undefined ? outcome : `${outcome}: ${reason}`;
   };
   const name = (job: number) => head.jobs[job] ?? "";
-  const figure = (
-    title: string,
-    column: Float64Array,
-    render: (value: number) => string,
-    minimum = "5rem",
-  ): Column => ({
-    title,
-    width: `minmax(${minimum}, 1fr)`,
-    isNumber: true,
-    key: of(column),
-    text: (job) => (of(column)(job) < 0 ? "–" : render(of(column)(job))),
-  });
   const { resource, total, lost, gangs } = head.summary;
   // Columns that say little about this run make way, so that the table fits a laptop's screen.
   const isInterrupted = lost.members > 0;
   const recorded =
     total.calibration && figure("recorded wait", columns.jobRecordedWait, renderTime, "6rem");
-  const showsAttempts = gangs.submittedAgain > 0 && !(recorded && isInterrupted);
+  const showsAttempts = gangs.submittedAgain > 0 && !isInterrupted;
   const isAllDone = columns.jobOutcome.every((outcome) => outcomes[outcome] === "done");
   const why = (job: number) => describeWait(columns, job);
   // The most useful columns come first, because a phone shows only a few.
   return [
-    { title: "job", width: "minmax(8rem, 2fr)", text: name, key: name },
+    { title: "job", width: "minmax(7.5rem, 2fr)", text: name, key: name },
     figure("wait", columns.jobWait, renderTime),
     recorded,
-    { title: "why it waited", width: "minmax(6rem, 4fr)", text: why, key: why },
+    { title: "why it waited", width: "minmax(5.5rem, 4fr)", text: why, key: why },
     isInterrupted
       ? figure("delay", columns.jobDelay, renderTime)
       : figure("turnaround", columns.jobLasts, renderTime),
-    { title: "queue", width: "minmax(7.5rem, 1.4fr)", text: queue, key: queue },
-    { title: "user", width: "minmax(6rem, 1.2fr)", text: user, key: user },
+    { title: "queue", width: "minmax(6.5rem, 1.4fr)", text: queue, key: queue },
+    { title: "user", width: "minmax(5rem, 1.2fr)", text: user, key: user },
     figure("members", columns.jobMembers, renderCount, "4.2rem"),
     figure(
       resource.replace(/^.*\//, ""),
@@ -82,6 +70,18 @@ function columnsOf({ head, columns }: PageData): Column[] {
       key: outcomeText,
     },
   ].flatMap((column) => column || []);
+}
+
+/** A numeric column, in which a negative value means none. */
+function figure(
+  title: string,
+  values: Float64Array,
+  render: (value: number) => string,
+  minimum = "5rem",
+): Column {
+  const key = (job: number): number => values[job] ?? 0;
+  const text = (job: number): string => (key(job) < 0 ? "–" : render(key(job)));
+  return { title, width: `minmax(${minimum}, 1fr)`, isNumber: true, key, text };
 }
 
 /** Searches the names of jobs, queues and users. */
