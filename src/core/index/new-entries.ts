@@ -96,11 +96,7 @@ export function newQueue(
     starting: 0,
     pendingCount: 0,
     applications: new Set(),
-    priorities: new PriorityCount(),
-    priority: noPriority,
-    oldestFirst: new OrderedList(bySubmission),
-    waitingSince: 0,
-    share: 0,
+    ...newSortKeys(),
     sharesByWeight: false,
     usageHistory: null,
     pendingJobs: 0,
@@ -118,6 +114,19 @@ export function newQueue(
   };
   if (parent !== null) insertChild(parent.children, queue);
   return queue;
+}
+
+function newSortKeys(): Pick<
+  QueueEntry,
+  "priorities" | "priority" | "oldestFirst" | "waitingSince" | "share"
+> {
+  return {
+    priorities: new PriorityCount(),
+    priority: noPriority,
+    oldestFirst: new OrderedList(bySubmission),
+    waitingSince: 0,
+    share: 0,
+  };
 }
 
 function newStages(
