@@ -9,7 +9,7 @@ import type { ResourceType } from "../../core/model/resources/resources.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import { configInForce } from "../../query/config-in-force.js";
 import type { JobRecord } from "../../sim/run/run-record.js";
-import { countWaits } from "../../sim/run/wait-split.js";
+import { WaitCounter } from "../../sim/run/wait-split.js";
 import { unitOf } from "../../sim/workload.js";
 import { Recorder, type Scene } from "../page/recorder.js";
 import type { Sample } from "../sample.js";
@@ -24,6 +24,7 @@ import { RecordedNodes } from "./recorded-nodes.js";
  * partition `default`. Times are relative to the first call.
  */
 export class Follower implements Scene {
+  private readonly waits = new WaitCounter();
   readonly recorder = new Recorder(this);
   /** The calendar time of the first call, if the calls have simulated times. */
   calendarStartAt?: Millis;
@@ -137,7 +138,12 @@ export class Follower implements Scene {
 
   /** Samples the state after the last call of a timestamp. */
   private sample(nextAt: Millis | null): void {
-    countWaits({ state: this.state, host: {} }, this.world.now, nextAt, this.past.waitClockOf);
+    this.waits.count(
+      { state: this.state, host: {} },
+      this.world.now,
+      nextAt,
+      this.past.waitClockOf,
+    );
     this.sampler.onProgress({ now: this.world.now, nextAt, state: this.state });
   }
 

@@ -17,7 +17,7 @@ import { resolveInput } from "./resolve-input.js";
 import type { RunRecord } from "./run-record.js";
 import { Shim } from "./shim.js";
 import type { Stay } from "./stay.js";
-import { countWaits } from "./wait-split.js";
+import { WaitCounter } from "./wait-split.js";
 import { WindowMeter } from "./window-meter.js";
 
 /** The progress of a simulation. */
@@ -106,6 +106,7 @@ const maxIdleCalls = 1000;
 
 /** One simulation: a shim and a scheduler on a virtual clock. */
 class Run {
+  private readonly waits = new WaitCounter();
   private readonly shim: Shim;
   private readonly window: WindowMeter | undefined;
   private readonly scheduler: Scheduler;
@@ -159,7 +160,7 @@ class Run {
       const { state, host } = this;
       const jobs = this.workload.jobs.length;
       const nextAt = this.nextAt();
-      countWaits({ state, host }, now, nextAt, this.shim.waitClockOf);
+      this.waits.count({ state, host }, now, nextAt, this.shim.waitClockOf);
       this.observer.onProgress?.({ now, nextAt, settled, jobs, state, host });
     }
   }

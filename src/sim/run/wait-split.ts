@@ -19,48 +19,83 @@ export function splitBy(timeOf: (cause: keyof WaitSplit) => Millis): WaitSplit {
   };
 }
 
+/** The time for which one sample of the causes stands. It grows while steps are skipped. */
+interface Period {
+  readonly from: Millis;
+  until: Millis;
+  /** Steps were skipped before it, so a job may have waited before it was first seen. */
+  readonly followsGap: boolean;
+}
+
+const other = waitCauses.indexOf("other");
+
 /** The time that one job has waited for each cause. */
 export class WaitClock {
-  /** In the order of `waitCauses`. */
+  /** In the order of `waitCauses`, without the last period. */
   private readonly times = waitCauses.map(() => 0);
-  private lastAt: Millis | null = null;
-  private lastRank = 0;
+  private last: Period | null = null;
+  private lastRank = other;
+  /** The cause of the time that no period covers, such as a backoff. */
+  private restRank = other;
 
   /** Counts a period. If the job's asks have several causes, the first in precedence gets it. */
-  add(rank: number, from: Millis, spanMs: Millis): void {
-    const { times, lastRank } = this;
-    if (this.lastAt === from) {
-      if (rank >= lastRank) return;
-      times[lastRank] = (times[lastRank] ?? 0) - spanMs;
-    }
-    times[rank] = (times[rank] ?? 0) + spanMs;
-    this.lastAt = from;
-    this.lastRank = rank;
+  add(rank: number, period: Period): void {
+    const { times, last, lastRank } = this;
+    if (last === null) this.restRank = period.followsGap ? rank : other;
+    else if (last !== period) times[lastRank] = (times[lastRank] ?? 0) + last.until - last.from;
+    this.lastRank = last === period ? Math.min(rank, lastRank) : rank;
+    this.last = period;
   }
 
-  /** Time without a pending ask, such as a backoff, counts as `other`. */
   split(waitMs: Millis): WaitSplit {
-    const rest = this.times.reduce((left, time) => left - time, waitMs);
-    return splitBy(
-      (cause) => (this.times[waitCauses.indexOf(cause)] ?? 0) + (cause === "other" ? rest : 0),
-    );
+    const { last, lastRank, restRank } = this;
+    const times = [...this.times];
+    const left = times.reduce((rest, time) => rest - time, waitMs);
+    const lastMs = last === null ? 0 : Math.max(0, Math.min(left, last.until - last.from));
+    times[lastRank] = (times[lastRank] ?? 0) + lastMs;
+    times[restRank] = (times[restRank] ?? 0) + left - lastMs;
+    return splitBy((cause) => times[waitCauses.indexOf(cause)] ?? 0);
   }
 }
 
+/** How many waiting jobs may be visited per step on average, and how many more in a run. */
+const visitsPerStep = 500;
+const extraVisits = 1_000_000;
+
 /**
- * Adds a period in which the state does not change to the clocks of the waiting jobs.
- *
- * @param clockOf  undefined for a job that has started
+ * Advances the clocks of the waiting jobs. Visiting all of them at each step would be quadratic in
+ * the backlog, so a long one is sampled: with 5,000 waiting jobs, at every tenth step.
  */
-export function countWaits(
-  { state, host }: { readonly state: SchedulerState; readonly host: HostCallbacks },
-  from: Millis,
-  until: Millis | null,
-  clockOf: (id: string) => WaitClock | undefined,
-): void {
-  const pending = findPartition(state, undefined)?.queues.get(rootPath)?.pending ?? {};
-  if (until === null || until <= from || !isPositive(pending)) return;
-  findWaitCauses(state, host, (id, cause) =>
-    clockOf(id)?.add(waitCauses.indexOf(cause), from, until - from),
-  );
+export class WaitCounter {
+  private credit = extraVisits;
+  private period: Period | null = null;
+  private hasSkipped = false;
+
+  /**
+   * Counts a period in which the state does not change.
+   *
+   * @param clockOf  undefined for a job that has started
+   */
+  count(
+    { state, host }: { readonly state: SchedulerState; readonly host: HostCallbacks },
+    from: Millis,
+    until: Millis | null,
+    clockOf: (id: string) => WaitClock | undefined,
+  ): void {
+    const pending = findPartition(state, undefined)?.queues.get(rootPath)?.pending ?? {};
+    if (until === null || until <= from || !isPositive(pending)) return;
+    const followsGap = this.hasSkipped;
+    this.credit += visitsPerStep;
+    this.hasSkipped = this.credit < 0 && this.period?.until === from;
+    if (this.hasSkipped && this.period !== null) {
+      this.period.until = until;
+      return;
+    }
+    const period = { from, until, followsGap };
+    this.period = period;
+    findWaitCauses(state, host, (id, cause) => {
+      this.credit -= 1;
+      clockOf(id)?.add(waitCauses.indexOf(cause), period);
+    });
+  }
 }

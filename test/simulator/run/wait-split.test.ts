@@ -136,3 +136,13 @@ test("the split equals the pending reasons, summed over time", () => {
   );
   expect(seen.size).toBe(5);
 });
+
+test("a long backlog is sampled, and keeps its causes and its totals", () => {
+  // The quota lets one job run. The first 2,000 are there at once, and the others come later.
+  const arrivalOf = (i: number) => Math.max(0, i - 2000) * 3;
+  const tasks = Array.from({ length: 2400 }, (_, i) => task(`t${i}`, 2, arrivalOf(i), 1));
+  const { jobs } = simulate(aWorkload(tasks, { config: aConfig("root.a max gpu=2") }), batch);
+  expect(jobs.map(({ waitSplit }) => waitSplit)).toEqual(
+    tasks.map((_, i) => ({ ...none, quota: minutes(i - arrivalOf(i)) })),
+  );
+});
