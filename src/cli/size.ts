@@ -18,7 +18,7 @@ import { OutputError, openOutput } from "./output-file.js";
 import { asItIs, type RunSettings } from "./run-settings.js";
 import { renderWritten } from "./simulate.js";
 import type { SizeArguments } from "./size/arguments.js";
-import { renderSizing, type SizingAtLoad } from "./size/render-sizing.js";
+import { renderAnswer, renderSizing, type SizingAtLoad } from "./size/render-sizing.js";
 import { findSize } from "./size/search.js";
 
 /** The search is repeated with this factor on the load. */
@@ -52,18 +52,23 @@ export async function runSizing(command: SizeArguments, io: Io): Promise<number>
       target,
       sizings,
     };
+    const goal =
+      `${count(nodes.length, "node")} now; target: a ${target.statistic} wait of at most ` +
+      `${renderShortDuration(target.limitMs)}${target.perQueue ? " in every queue" : ""}`;
     const lines = [
       ...(caveat === undefined ? [] : [...wrap(caveat), ""]),
       name,
-      `${count(nodes.length, "node")} now; target: a ${target.statistic} wait of at most ` +
-        `${renderShortDuration(target.limitMs)}${target.perQueue ? " in every queue" : ""}`,
+      goal,
       ...sizings.flatMap((sizing) => renderSizing(sizing, target, nodes.length)),
     ];
     io.stdout.write(
       `${json ? JSON.stringify(data, null, 2) : lines.map(escapeControls).join("\n")}\n`,
     );
     if (report) {
-      report.write(writeComparison(comparison, loaded.warnings, { origin: command.origin }));
+      const [answer = "", ...others] = sizings.map((each) => renderAnswer(each, nodes.length));
+      const findings = [`${goal}.`, ...others, "The figures below are those of seed 1.", answer];
+      const { origin } = command;
+      report.write(writeComparison(comparison, loaded.warnings, { origin, findings }));
       report.close();
       if (!json) io.stdout.write(renderWritten(report.path));
     }

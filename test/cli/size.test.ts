@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { gunzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { renderSizing } from "../../src/cli/size/render-sizing.js";
 import { findSize } from "../../src/cli/size/search.js";
@@ -106,6 +107,15 @@ test("jobs that exceed their quota are reported with their queue", async () => {
     oneLine((await size(...log(rows, 2), `--queues=${quotas()}`, "--target=max=1m")).stdout);
   expect(await sized("0,60,8,speech\n0,60,16,vision\n")).toContain('1 job of "root.vision"');
   expect(await sized("0,60,16,vision\n")).toContain("missed, 1 not done");
+});
+
+test("the page states the target and concludes with the answer", async () => {
+  const page = folder.file("answer.html", "");
+  await size(...log(twoTeams, 2), "--target=max=1m", "--seeds=1", `--report=${page}`, "--force");
+  const [, packed = ""] = /id="data">comparison:([^<]*)</.exec(readFileSync(page, "utf8")) ?? [];
+  const { findings } = JSON.parse(String(gunzipSync(Buffer.from(packed, "base64"))));
+  expect(findings[0]).toBe("2 nodes now; target: a max wait of at most 1 min.");
+  expect(findings.at(-1)).toContain("the target needs 6 nodes");
 });
 
 test("compare applies --queues to the settings that name none", async () => {

@@ -18,7 +18,7 @@ const barWidth = 20;
 
 /** The curve and the answer. */
 export function renderSizing(sizing: SizingAtLoad, target: Target, present: number): string[] {
-  const { curve, load } = sizing;
+  const { curve } = sizing;
   const longest = Math.max(1, ...curve.map(({ waitMs }) => waitMs));
   const numbers = ["nodes", "seeds", `${target.statistic} wait`];
   const texts = ["", "target", "main cause", target.perQueue ? "worst queue" : ""];
@@ -34,8 +34,12 @@ export function renderSizing(sizing: SizingAtLoad, target: Target, present: numb
     mainCause === undefined ? "" : causeLabels[mainCause.cause],
     waitMs > 0 ? queue : "",
   ]);
-  const answer = `At load=${load}, ${answerOf(sizing, present)}`;
-  return ["", ...renderTable(columns, rows), "", ...wrap(answer)];
+  return ["", ...renderTable(columns, rows), "", ...wrap(renderAnswer(sizing, present))];
+}
+
+/** The number of nodes that the target needs, or what is in the way. */
+export function renderAnswer(sizing: SizingAtLoad, present: number): string {
+  return `At load=${sizing.load}, ${answerOf(sizing, present)}`;
 }
 
 function answerOf({ nodes, curve, settings, notMonotonic }: SizingAtLoad, present: number): string {

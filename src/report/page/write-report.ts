@@ -6,7 +6,7 @@ import { partitionCapacities } from "../../sim/logs/partitions.js";
 import type { Comparison } from "../comparison/compare-runs.js";
 import type { Sample } from "../sample.js";
 import { type ReportedRun, summarize } from "../summary.js";
-import { comparisonPage } from "./comparison-page.js";
+import { type ComparisonPage, comparisonPage } from "./comparison-page.js";
 import { groupNodes } from "./group-nodes.js";
 import { jobColumns, StringTable } from "./job-columns.js";
 import { packPage } from "./pack.js";
@@ -44,13 +44,18 @@ export function writePage(data: PageData, template: string = readFileSync(page, 
   return template.replace(slot, gzipSync(packPage(data)).toString("base64"));
 }
 
+/** The findings replace the comparison's verdict. */
+interface ComparisonOptions extends Partial<Pick<ComparisonPage, "origin" | "findings">> {
+  readonly template?: string;
+}
+
 /** Renders a comparison as one self-contained HTML file, from the same template. */
 export function writeComparison(
   comparison: Comparison,
   warnings: readonly string[],
-  { origin, template = readFileSync(page, "utf8") }: { origin?: Origin; template?: string } = {},
+  { template = readFileSync(page, "utf8"), ...own }: ComparisonOptions = {},
 ): string {
-  const packed = gzipSync(JSON.stringify({ ...comparisonPage(comparison, warnings), origin }));
+  const packed = gzipSync(JSON.stringify({ ...comparisonPage(comparison, warnings), ...own }));
   return template.replace(slot, comparisonPrefix + packed.toString("base64"));
 }
 
