@@ -53,7 +53,9 @@ export type { PartitionConfig, QueueConfig, SchedulerConfig } from "./core/model
 export type { ConfigCode, ConfigFault } from "./core/model/config-fault.js";
 export { checkInvariants } from "./core/model/invariants.js";
 export { availableOn, type Node } from "./core/model/node/node.js";
+export type { NodeWindow } from "./core/model/node/window.js";
 export type { HostRefusal, Obstacle } from "./core/model/obstacle.js";
+export type { Flavor } from "./core/model/partition/flavor.js";
 export type {
   NodeSort,
   Partition,

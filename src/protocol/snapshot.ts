@@ -3,6 +3,7 @@ import type { Allocation } from "../core/model/application/allocation.js";
 import type { Application } from "../core/model/application/application.js";
 import type { Ask } from "../core/model/application/ask.js";
 import type { Node } from "../core/model/node/node.js";
+import { keepFlavors } from "../core/model/partition/flavor.js";
 import type { Partition } from "../core/model/partition/partition.js";
 import type { Queue } from "../core/model/queue/queue.js";
 import type { SchedulerState } from "../core/model/state.js";
@@ -61,6 +62,7 @@ export function partitionLine(partition: Partition): string {
     placementRules: partition.placementRules,
     preemption: partition.preemption,
     ...optional("topologyLevels", partition.topologyLevels),
+    ...keepFlavors(partition),
     total: partition.total,
     allocationCount: partition.allocationCount,
     placeholderCount: partition.placeholderCount,

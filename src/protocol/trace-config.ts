@@ -1,11 +1,13 @@
 import * as z from "zod";
 import type { PartitionConfig, QueueConfig, SchedulerConfig } from "../core/model/config.js";
+import type { Flavor } from "../core/model/partition/flavor.js";
 import type { NodeSort } from "../core/model/partition/partition.js";
 import type { PlacementFilter, PlacementRule } from "../core/model/partition/placement-rule.js";
 import type { Limit } from "../core/model/queue/limit.js";
 import type { QueueTemplate } from "../core/model/queue/template.js";
 import { atMost } from "./at-most.js";
 import { isBounded } from "./bounded.js";
+import { tags } from "./input/applications.js";
 import { entriesOf, type Fields, list, strict, texts } from "./input/records.js";
 import { report } from "./input/report.js";
 import { int32, text } from "./input/scalars.js";
@@ -97,12 +99,16 @@ export const preemption = strict({
   quotaEnabled: z.boolean(),
 } satisfies Fields<NonNullable<PartitionConfig["preemption"]>>);
 
+const flavor = strict({ name: text(atMost.id), nodeLabels: tags } satisfies Fields<Flavor>);
+
 const partition = strict({
   name: text(atMost.id),
   nodeSort: nodeSort.optional(),
   placementRules: list(placementRule, atMost.requests).optional(),
   preemption: preemption.optional(),
   topologyLevels: names.optional(),
+  flavorResources: names.optional(),
+  flavors: list(flavor, atMost.requests).optional(),
   root: queue,
 } satisfies Fields<PartitionConfig>);
 

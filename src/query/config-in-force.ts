@@ -2,6 +2,7 @@ import { must } from "../core/base/fail.js";
 import { optional } from "../core/base/optional.js";
 import { ascending } from "../core/base/order.js";
 import type { PartitionConfig, QueueConfig } from "../core/model/config.js";
+import { type FlavorSettings, keepFlavors } from "../core/model/partition/flavor.js";
 import type { Partition } from "../core/model/partition/partition.js";
 import type { Acl } from "../core/model/queue/acl.js";
 import { wildcard } from "../core/model/queue/limit.js";
@@ -17,7 +18,9 @@ export interface ConfigInForce {
 }
 
 /** One partition of it. */
-export interface PartitionInForce extends Required<Omit<PartitionConfig, "topologyLevels">> {
+export interface PartitionInForce
+  extends Required<Omit<PartitionConfig, "topologyLevels" | keyof FlavorSettings>>,
+    FlavorSettings {
   readonly topologyLevels?: readonly string[];
   readonly root: QueueInForce;
 }
@@ -53,6 +56,7 @@ function partitionConfig(partition: Partition): PartitionInForce {
     placementRules,
     preemption,
     ...optional("topologyLevels", partition.topologyLevels),
+    ...keepFlavors(partition),
     root: queueConfig(root, below),
   };
 }

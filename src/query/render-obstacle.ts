@@ -39,6 +39,8 @@ export function renderObstacleAt(obstacle: Obstacle, now: Millis | undefined): s
   if (obstacle.kind === "never" && obstacle.isDueToForeign) {
     clauses.push("this counts the work of other schedulers as permanent, and it fits if that ends");
   }
+  if (obstacle.kind === "window" && obstacle.opensAt !== null)
+    clauses.push(`they open ${when(obstacle.opensAt)}`);
   if (reservation !== undefined) {
     const { startAt, isFirm, waitsFor } = reservation;
     const start =
@@ -159,14 +161,14 @@ function renderReason(obstacle: Obstacle): string {
       return `its required node ${quote(obstacle.nodeID)} is not registered`;
     case "gang-does-not-pack":
       return `each gang member fits alone, but all ${obstacle.members} do not fit together`;
-    case "search-exhausted": {
-      const members = count(obstacle.members, "member");
-      return `the search for a placement of its ${members} reached its step limit`;
-    }
+    case "search-exhausted":
+      return renderExhausted(obstacle);
     case "no-domain":
       return renderNoDomain(obstacle);
     case "unknown-level":
       return `no node has the attribute ${quote(obstacle.level)} that its topology requires`;
+    case "window":
+      return renderWindow(obstacle);
     case "refused":
       return renderRefusals(obstacle);
     case "never":
@@ -201,6 +203,15 @@ function renderNever(because: Obstacle): string {
     default:
       return renderReason(because);
   }
+}
+
+function renderExhausted({ members }: OfKind<"search-exhausted">): string {
+  return `the search for a placement of its ${count(members, "member")} reached its step limit`;
+}
+
+function renderWindow({ opensAt }: OfKind<"window">): string {
+  const closes = opensAt === null ? "permanently closes" : "closes";
+  return `a window ${closes} the nodes on which it fits, before it would end`;
 }
 
 function renderOwnReservation({ nodeID, releases }: OfKind<"room-kept">): string {

@@ -30,6 +30,7 @@ export const preemptionCauses: Readonly<Record<Preemption["rule"], string>> = {
   "required-node": "it can run only on this node",
   quota: "the queue is above its maximum",
   "degraded-gang": "the gang stayed below its minimum for its whole grace period",
+  window: "a window closed its node, or a node of its gang",
 };
 
 const maxNamedVictims = 10;

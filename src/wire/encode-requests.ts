@@ -44,7 +44,8 @@ export function encodeRequests(requests: readonly Request[], rmID: string): Enco
     if (
       request.kind === "configure" ||
       request.kind === "releaseAsk" ||
-      request.kind === "updateGang"
+      request.kind === "updateGang" ||
+      request.kind === "updateApplication"
     ) {
       issues.push(unsupported(`${i}.kind`, `no message for ${request.kind}`));
       continue;

@@ -3,6 +3,7 @@ import type { PreemptionPolicy } from "../model/application/ask.js";
 import type { GangSpec } from "../model/application/gang.js";
 import type { SchedulerConfig } from "../model/config.js";
 import type { ConfigFault } from "../model/config-fault.js";
+import type { NodeWindow } from "../model/node/window.js";
 import type { Resources } from "../model/resources/resources.js";
 
 /** The input of `advance`. Requests are applied in order. */
@@ -25,6 +26,7 @@ export type Request =
   | AddApplication
   | RemoveApplication
   | UpdateGang
+  | UpdateApplication
   | AllocationAsk
   | PlacedAllocation
   | ReleaseAsk
@@ -132,6 +134,23 @@ export interface UpdateGang {
   readonly hold?: { readonly resources: Resources; readonly durationMs: number };
 }
 
+/**
+ * Changes a pending or running application under `batch`. Absent fields stay, as do start times,
+ * waiting times and nodes. It has no answer. An invalid one changes nothing and is listed in
+ * `ignored`, with the code `INVALID_UPDATE` and a reason. Source: K-30 to K-33.
+ */
+export interface UpdateApplication {
+  readonly kind: "updateApplication";
+  readonly applicationID: string;
+  readonly partitionName?: string;
+  /** Replaces that of its present asks, allocations and held places. Later asks state their own. */
+  readonly priority?: number;
+  /** Replaces the `sortKey` of its submission. */
+  readonly sortKey?: number;
+  /** When it last saved its work, not in the future. An eviction loses only what came later. */
+  readonly checkpointAt?: number;
+}
+
 /** Removes an application with all its asks and allocations. Source: G-70. */
 export interface RemoveApplication {
   readonly kind: "removeApplication";
@@ -157,6 +176,11 @@ export interface Member {
   readonly preemptionPolicy?: PreemptionPolicy;
   /** How long it may take to stop, after which its release is overdue. Default: 10 minutes. */
   readonly terminationGracePeriodMs?: number;
+  /**
+   * The flavors that it accepts, best first. Absent or empty: all. A gang takes one flavor, apart
+   * from its members that list exactly one.
+   */
+  readonly flavors?: readonly string[];
 }
 
 /** Requests one allocation, or resizes an existing ask or allocation. Source: A-08. */
@@ -247,6 +271,8 @@ export interface NodeRequest {
   readonly schedulableResource?: Resources;
   /** Allocations to recover with the node. If one is invalid, the node is rejected. */
   readonly existingAllocations?: readonly ExistingAllocation[];
+  /** When the node is closed; at most 16, under `batch`. An UPDATE that has them replaces them. */
+  readonly windows?: readonly NodeWindow[];
 }
 
 /**

@@ -28,7 +28,8 @@ export type RejectionCode =
   | "INVALID_GANG"
   | "INVALID_TOPOLOGY"
   | "INVALID_RUN_TIME_LIMIT"
-  | "INVALID_SORT_KEY";
+  | "INVALID_SORT_KEY"
+  | "INVALID_WINDOW";
 
 /** Why a request changed nothing and got no message. Source: A-11. */
 export type IgnoredCode =
@@ -40,6 +41,7 @@ export type IgnoredCode =
   | "ALREADY_RELEASED"
   | "NO_CHANGE"
   | "INVALID_UPDATE"
+  | "INVALID_WINDOW"
   | "NEGATIVE_RESOURCES"
   | "QUANTITY_OVERFLOW"
   | "TOO_MANY_RESOURCE_TYPES";

@@ -72,6 +72,7 @@ const member: FieldsOf<Member & RemoveApplication> = {
   originator: true,
   preemptionPolicy: policy,
   terminationGracePeriodMs: true,
+  flavors: true,
 };
 
 const allocation: FieldsOf<PlacedAllocation> = {
@@ -122,6 +123,7 @@ export const requestFields: {
     gangSchedulingStyle: true,
     hold: { resources: true, durationMs: true },
   },
+  updateApplication: { ...application, priority: true, sortKey: true, checkpointAt: true },
   removeApplication: application,
   ask: {
     ...member,
@@ -141,6 +143,7 @@ export const requestFields: {
     attributes: true,
     schedulableResource: true,
     existingAllocations: allocation,
+    windows: { startAt: true, endAt: true, queues: true, evict: true },
   },
   configure,
 };

@@ -89,6 +89,8 @@ export interface NewAllocation extends OfMember {
   readonly taskGroupName: string;
   readonly placeholder: boolean;
   readonly originator: boolean;
+  /** The flavor of its node. Absent unless it uses one of the `flavorResources`. */
+  readonly flavor?: string;
 }
 
 /** An ask or allocation was rejected. The shim should report it; the core will not retry. */
@@ -110,6 +112,7 @@ export interface Preemption {
    * - `fair-share`: the queue of an ask is below its fair share.
    * - `consolidation`: the member makes way for a larger job. A place is held for its next ask.
    * - `degraded-gang`: the gang stayed below its minimum for its grace period.
+   * - `window`: a window with `evict` has closed the node of the member, or one of its gang.
    */
   readonly rule:
     | "guarantee"
@@ -118,7 +121,8 @@ export interface Preemption {
     | "priority"
     | "fair-share"
     | "consolidation"
-    | "degraded-gang";
+    | "degraded-gang"
+    | "window";
   /** The queue of the ask, or the one that is above its quota. */
   readonly queue: string;
   /** Null: no ask is involved. */
@@ -185,7 +189,7 @@ export interface Ignored {
   /** The caller's own object, as it was given. */
   readonly request: Request;
   readonly code: IgnoredCode;
-  /** For `INVALID_UPDATE`: what is wrong. It starts with a rejection code. */
+  /** For `INVALID_UPDATE` and `INVALID_WINDOW`: what is wrong. It starts with a code. */
   readonly reason?: string;
 }
 

@@ -7,6 +7,7 @@ import {
   withdrawPlaceholder,
 } from "../index/asks/ask-set.js";
 import { awaitsVictims, holdsAmount } from "../index/asks/claim-target.js";
+import { demandOfAsk } from "../index/asks/demand.js";
 import type { MemberStatus } from "../index/asks/member-status.js";
 import { requeueFiltered } from "../index/asks/reindex.js";
 import type {
@@ -36,7 +37,14 @@ import { countNeverPreempt } from "./never-preempt.js";
 import { noteClaims } from "./notes.js";
 import { noteReleaseOn } from "./release-forecast.js";
 import { endReservation, updateReservations } from "./reservations.js";
-import { groupOf, markMemberDirty, markNodeDirty, markQueueDirty, markUsageDirty } from "./view.js";
+import {
+  groupOf,
+  markApplicationDirty,
+  markMemberDirty,
+  markNodeDirty,
+  markQueueDirty,
+  markUsageDirty,
+} from "./view.js";
 
 /** The target status of a member. */
 export interface MemberPosition {
@@ -159,6 +167,10 @@ export function redeclare(app: ApplicationEntry, change: () => void): void {
     count(member, addTo, 1);
     indexMember(member);
   }
+  const { reservation } = app;
+  if (reservation?.demand.isGang === false)
+    reservation.demand = demandOfAsk(reservation.demand.first);
+  app.partition.reservations.invalidateAll();
 }
 
 /** Replaces the shape of a member that is in no index that depends on the difference. */
@@ -166,7 +178,8 @@ export function setShape(member: MemberEntry, shape: MemberShape): void {
   member.shape = Object.freeze(shape);
   member.asked = null;
   if (member.node !== null) noteSite(member.app.partition, member.node);
-  markMemberDirty(member);
+  if (member.status === "held") markApplicationDirty(member.app);
+  else markMemberDirty(member);
 }
 
 /** Whether an allocation is a terminating victim. */

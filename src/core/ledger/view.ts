@@ -1,4 +1,5 @@
 import { must } from "../base/fail.js";
+import { optional } from "../base/optional.js";
 import type { Millis } from "../base/time.js";
 import type { SchedulerEvent } from "../contract/event.js";
 import type { HostCallbacks } from "../contract/host.js";
@@ -111,8 +112,8 @@ export function tell(view: View, effect: Effect): void {
 }
 
 /** Notes a request that changes nothing. */
-export function ignore(view: View, request: Request, code: IgnoredCode): void {
-  view.ignored.push(Object.freeze({ request, code }));
+export function ignore(view: View, request: Request, code: IgnoredCode, reason?: string): void {
+  view.ignored.push(Object.freeze({ request, code, ...optional("reason", reason) }));
 }
 
 /** A placeholder's task group, which always exists. */

@@ -1,4 +1,5 @@
 import type { PartitionConfig, QueueConfig, SchedulerConfig } from "./config.js";
+import { findFlavorError } from "./flavor-error.js";
 import { defaultPartition } from "./partition/partition.js";
 import type { PlacementRule } from "./partition/placement-rule.js";
 import { parseAcl } from "./queue/acl.js";
@@ -48,6 +49,7 @@ export const configCodes = [
   "CFG_FILTER_GROUPS",
   "CFG_NODESORT",
   "CFG_WEIGHT",
+  "CFG_FLAVOR",
   "QTY_SYNTAX",
   "QTY_OVERFLOW",
   "QTY_SUFFIX",
@@ -104,6 +106,8 @@ function errorInPartition(partition: PartitionConfig): ConfigFault | undefined {
   if (partition.placementRules?.some(lacksName)) {
     return error("CFG_RULE_UNKNOWN", name, "a placement rule must be provided, user, fixed or tag");
   }
+  const flavorError = findFlavorError(partition);
+  if (flavorError !== undefined) return error("CFG_FLAVOR", name, flavorError);
   const found = errorInQueue(root, rootPath);
   return found && error(found.code, found.path, `${found.message}, in partition ${name}`);
 }

@@ -1,3 +1,4 @@
+import type { FlavorSettings } from "./partition/flavor.js";
 import type { NodeSort, PreemptionSwitches } from "./partition/partition.js";
 import type { PlacementRule } from "./partition/placement-rule.js";
 import type { Limit } from "./queue/limit.js";
@@ -11,7 +12,7 @@ export interface SchedulerConfig {
 }
 
 /** One partition as configured. Names are unique. */
-export interface PartitionConfig {
+export interface PartitionConfig extends FlavorSettings {
   readonly name: string;
   /** Absent: `fair` with weight 1 for vcore and memory; in `batch`, packs accelerators. */
   readonly nodeSort?: NodeSort;

@@ -31,12 +31,17 @@ interface ReservedStart {
 /** Facts that may accompany any kind of pending reason. */
 interface Details {
   readonly reservation?: ReservedStart;
-  /** A reservation blocks it, but it would start now if its run-time limit ended by this time. */
+  /** A reservation or window blocks it, but it would start now if its limit ended by this time. */
   readonly backfillUntil?: Millis;
   /** The holder does not trust its run-time limit, after overruns by its user or queue. */
   readonly isLimitDistrusted?: true;
   /** Its gang is degraded, and is released whole at this time unless repaired. Source: B-06. */
   readonly releaseAt?: Millis;
+  /**
+   * The reason in each flavor that it accepts and that has nodes, best first. The other fields are
+   * those of the reserved flavor, or else of the first feasible one. Source: K-08.
+   */
+  readonly flavors?: readonly { readonly flavor: string; readonly obstacle: Obstacle }[];
 }
 
 /** The first check that a pending ask fails, with its figures. Source: L-01. */
@@ -113,6 +118,12 @@ type Reason =
       readonly applicationID: ApplicationID;
       /** The capacity is held only for other, expected members of the ask's own application. */
       readonly isOwn?: boolean;
+    }
+  /** It would fit, but its run-time limit overlaps a window of the nodes. Source: K-16. */
+  | {
+      readonly kind: "window";
+      /** When enough of those nodes are open for its whole limit; null: never. */
+      readonly opensAt: Millis | null;
     }
   /** Its required node is not registered. */
   | { readonly kind: "unknown-node"; readonly nodeID: NodeID }

@@ -12,6 +12,7 @@ import {
 } from "../base/lenient.js";
 import { findSimilar } from "../base/similar-name.js";
 import type { PartitionConfig, QueueConfig, SchedulerConfig } from "./config.js";
+import type { Flavor } from "./partition/flavor.js";
 import type { NodeSort, PreemptionSwitches } from "./partition/partition.js";
 import type { PlacementFilter, PlacementRule } from "./partition/placement-rule.js";
 import type { Limit } from "./queue/limit.js";
@@ -133,6 +134,10 @@ const partition = objectOf<PartitionConfig>(
       { enabled: false, quotaEnabled: false },
     ),
     topologyLevels: names,
+    flavorResources: names,
+    flavors: listOf(
+      objectOf<Flavor>({ name: text, nodeLabels: recordOf(text) }, { name: "", nodeLabels: {} }),
+    ),
     root: queue,
   },
   { name: "" },

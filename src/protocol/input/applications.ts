@@ -2,6 +2,7 @@ import * as z from "zod";
 import type {
   AddApplication,
   RemoveApplication,
+  UpdateApplication,
   UpdateGang,
   UserGroupInformation,
 } from "../../core/contract/input.js";
@@ -88,3 +89,13 @@ export const updateGang = strict({
   gangSchedulingStyle: anyID.optional(),
   hold: strict({ resources: resources, durationMs: z.number() }).optional(),
 } satisfies Fields<UpdateGang>) satisfies z.ZodType<UpdateGang, unknown>;
+
+/** Decodes a new priority, sort key or checkpoint. Source: K-30. */
+export const updateApplication = strict({
+  kind: z.literal("updateApplication"),
+  applicationID: anyID,
+  partitionName: anyID.optional(),
+  priority: z.number().optional(),
+  sortKey: z.number().optional(),
+  checkpointAt: z.number().optional(),
+} satisfies Fields<UpdateApplication>) satisfies z.ZodType<UpdateApplication, unknown>;

@@ -6,9 +6,10 @@ import type {
   PlacedAllocation,
 } from "../../core/contract/input.js";
 import type { PreemptionPolicy } from "../../core/model/application/ask.js";
+import { atMost } from "../at-most.js";
 import { tags } from "./applications.js";
 import { resources } from "./quantities.js";
-import { type Fields, strict } from "./records.js";
+import { type Fields, list, strict } from "./records.js";
 import { anyID, givenID, int32, int53, int64Millis } from "./scalars.js";
 
 const preemptionPolicy = strict({
@@ -29,6 +30,7 @@ const member = {
   originator: z.boolean().optional(),
   preemptionPolicy: preemptionPolicy.optional(),
   terminationGracePeriodMs: int53.optional(),
+  flavors: list(anyID, atMost.requests).optional(),
 } satisfies Fields<Member>;
 
 const placed = {

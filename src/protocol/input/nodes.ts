@@ -1,11 +1,12 @@
 import * as z from "zod";
 import type { NodeAction, NodeRequest } from "../../core/contract/input.js";
+import type { NodeWindow } from "../../core/model/node/window.js";
 import { atMost } from "../at-most.js";
 import { tags } from "./applications.js";
 import { existingAllocation } from "./members.js";
 import { capacity } from "./quantities.js";
 import { type Fields, list, strict } from "./records.js";
-import { anyID, givenID } from "./scalars.js";
+import { anyID, givenID, int53 } from "./scalars.js";
 
 const action = z.enum({
   CREATE: "CREATE",
@@ -17,6 +18,13 @@ const action = z.enum({
   DECOMISSION: "DECOMISSION",
 } satisfies { [Action in NodeAction]: Action });
 
+const window = strict({
+  startAt: int53,
+  endAt: int53.optional(),
+  queues: list(anyID, atMost.requests).optional(),
+  evict: z.boolean().optional(),
+} satisfies Fields<NodeWindow>);
+
 /** Decodes a node request. Source: C-104. */
 export const node = strict({
   kind: z.literal("node"),
@@ -26,4 +34,5 @@ export const node = strict({
   attributes: tags.optional(),
   schedulableResource: capacity.optional(),
   existingAllocations: list(existingAllocation, atMost.existingAllocations).optional(),
+  windows: list(window, atMost.requests).optional(),
 } satisfies Fields<NodeRequest>) satisfies z.ZodType<NodeRequest, unknown>;

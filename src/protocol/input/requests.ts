@@ -3,7 +3,12 @@ import type { Request } from "../../core/contract/input.js";
 import { atMost } from "../at-most.js";
 import { type Issue, issuesOf, unreadable } from "../issue.js";
 import { isPlainObject } from "../plain-object.js";
-import { addApplication, removeApplication, updateGang } from "./applications.js";
+import {
+  addApplication,
+  removeApplication,
+  updateApplication,
+  updateGang,
+} from "./applications.js";
 import { configure } from "./configure.js";
 import { allocation, ask } from "./members.js";
 import { node } from "./nodes.js";
@@ -15,6 +20,7 @@ const schemas = {
   addApplication,
   removeApplication,
   updateGang,
+  updateApplication,
   ask,
   allocation,
   releaseAsk,

@@ -67,6 +67,7 @@ export const submission = frozen({
   sortKey: z.number().exactOptional(),
   predictedRunTimeMs: count.exactOptional(),
   sharesApplicationSlot: z.literal(true).exactOptional(),
+  checkpointAt: count.exactOptional(),
 } satisfies Fields<Submission>);
 
 const taskGroup = frozen({
@@ -101,6 +102,7 @@ export const shape = z.strictObject({
   rank: count.exactOptional(),
   terminationGracePeriodMs: count.exactOptional(),
   stopsAt: count.exactOptional(),
+  flavors: z.array(z.string()).readonly().exactOptional(),
 } satisfies Fields<MemberShape>);
 
 const heldPlace = frozen({
@@ -112,6 +114,7 @@ const heldPlace = frozen({
   failures: count,
   sequence: count.exactOptional(),
   quotaOnly: z.literal(true).exactOptional(),
+  flavor: z.string().exactOptional(),
 } satisfies Fields<HeldPlace>);
 
 const postponement = frozen({

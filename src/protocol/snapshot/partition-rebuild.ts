@@ -195,6 +195,7 @@ function keepShape({ row }: ApplicationRebuild, shape: MemberShape): MemberShape
     executionTimeoutMs: shape.executionTimeoutMs,
     ...optional("rank", shape.rank),
     ...optional("terminationGracePeriodMs", shape.terminationGracePeriodMs),
+    ...optional("flavors", shape.flavors),
     ...optional("stopsAt", shape.stopsAt),
   });
 }

@@ -1,4 +1,6 @@
 import * as z from "zod";
+import type { NodeWindow } from "../../core/model/node/window.js";
+import type { Flavor } from "../../core/model/partition/flavor.js";
 import type { GangClaim } from "../../core/model/partition/gang-claim.js";
 import type { Reservation } from "../../core/model/partition/reservation.js";
 import type { RunHistory } from "../../core/model/partition/run-times.js";
@@ -76,7 +78,10 @@ const reservation = frozen({
     group: z.string(),
     members: z.array(frozen({ name: z.string(), minMember: count })).readonly(),
   }).exactOptional(),
+  flavor: z.string().exactOptional(),
 } satisfies Fields<Reservation>);
+
+const flavor = frozen({ name: z.string(), nodeLabels: tags } satisfies Fields<Flavor>);
 
 /** Decodes a partition row. Placement rules nest, so the depth is checked first. */
 export const partition = z
@@ -90,6 +95,8 @@ export const partition = z
       placementRules: z.array(placementRule).min(1).readonly(),
       preemption,
       topologyLevels: names.exactOptional(),
+      flavorResources: names.exactOptional(),
+      flavors: z.array(flavor).readonly().exactOptional(),
       total: amounts,
       allocationCount: count,
       placeholderCount: count,
@@ -164,6 +171,13 @@ export const queue = z.strictObject({
 
 const foreign = frozen({ key: z.string(), resources: amounts } satisfies Fields<ForeignRow>);
 
+const window = frozen({
+  startAt: count,
+  endAt: count.exactOptional(),
+  queues: names.exactOptional(),
+  evict: z.boolean().exactOptional(),
+} satisfies Fields<NodeWindow>);
+
 /** Decodes a node. */
 export const node = z.strictObject({
   id: z.string(),
@@ -172,6 +186,7 @@ export const node = z.strictObject({
   allocated: amounts,
   occupied: amounts,
   schedulable: z.boolean(),
+  windows: z.array(window).readonly().exactOptional(),
   foreign: z.array(foreign),
 } satisfies Fields<SnapshotRows["node"]>);
 

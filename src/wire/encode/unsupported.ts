@@ -2,7 +2,10 @@ import type { Request } from "../../core/contract/input.js";
 import { areExact, noResources, type Resources } from "../../core/model/resources/resources.js";
 
 /** The requests that have a wire message. */
-export type Encodable = Exclude<Request, { kind: "configure" | "releaseAsk" | "updateGang" }>;
+export type Encodable = Exclude<
+  Request,
+  { kind: "configure" | "releaseAsk" | "updateGang" | "updateApplication" }
+>;
 
 /** A field or value that the wire cannot express. */
 export interface Unsupported {

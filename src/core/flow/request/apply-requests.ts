@@ -9,6 +9,7 @@ import { applyForeign, isForeign, refuseForeignAsk, releaseForeign } from "./for
 import { applyAllocation, applyAsk } from "./members.js";
 import { applyNode } from "./nodes.js";
 import { releaseAllocation, releaseAsk } from "./releases.js";
+import { updateApplication } from "./update-application.js";
 import { updateGang } from "./update-gang.js";
 
 /** Applies the requests in the order given; each is complete before the next. Source: G-96. */
@@ -68,6 +69,8 @@ function apply(view: View, request: Request): void {
       return removeApplication(view, request);
     case "updateGang":
       return updateGang(view, request);
+    case "updateApplication":
+      return updateApplication(view, request);
     case "ask":
       if (isForeign(request.tags)) return refuseForeignAsk(view, request);
       return applyAsk(view, request);

@@ -1,6 +1,5 @@
 import { groupBy } from "../../base/group-by.js";
 import { closesNode } from "../../index/asks/claim-target.js";
-import { demandOfAsk } from "../../index/asks/demand.js";
 import { findGangDemand } from "../../index/asks/eligibility.js";
 import type { GangState } from "../../index/asks/gang-state.js";
 import type { ApplicationEntry, MemberEntry } from "../../index/entries.js";
@@ -51,12 +50,8 @@ export function replaceGang(
   });
   if (old !== null && !staysUndeclared) carryOver(view, app, old);
   endInvalidClaims(app, isRegrouped);
-  const { reservation } = app;
-  if (reservation?.demand.isGang === false)
-    reservation.demand = demandOfAsk(reservation.demand.first);
   // What is known about the demands of a tree is filed under its application.
   if (app.gangState?.tree !== undefined) partition.emptyCluster = null;
-  partition.reservations.invalidateAll();
   app.gangState?.noteChange();
   // The new declaration may turn its members into victims.
   retryUnitSearches(partition);

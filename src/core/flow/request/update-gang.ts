@@ -24,8 +24,7 @@ export function updateGang(view: View, request: UpdateGang): void {
     refuseUpdate(app, request) ?? refuseMoves(view, app, request) ?? refuseHold(view, request);
   if (refused !== undefined) {
     const reason = reasonFor(`update of ${request.applicationID}`, refused);
-    view.ignored.push(Object.freeze({ request, code: "INVALID_UPDATE", reason }));
-    return;
+    return ignore(view, request, "INVALID_UPDATE", reason);
   }
   const [submission, moves] = [editSubmission(view, app, request), movesOf(app, request)];
   const { hold } = request;

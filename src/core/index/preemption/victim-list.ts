@@ -14,7 +14,8 @@ export interface ListedVictim extends VictimCost {
   readonly unitSize: Sum | null;
   /** The work that is lost per ms of its run time. */
   readonly share: number;
-  readonly placedAt: Millis;
+  /** Its start, or a later checkpoint. */
+  readonly since: Millis;
   /** When it has run for as long as it has waited. */
   readonly turnEndsAt: Millis;
   /** Its application has been listed again since. */

@@ -43,6 +43,11 @@ export function overdrawnUntil(queue: QueueEntry): Millis {
   return waitMs > 0 ? Math.min(at + waitMs, Number.MAX_SAFE_INTEGER) : 0;
 }
 
+/** From when the work of an allocation is lost if it is evicted. Source: K-33. */
+export function unsavedSince({ placedAt, app }: MemberEntry): Millis {
+  return Math.max(placedAt, app.submission.checkpointAt ?? 0);
+}
+
 /** Charges the victims of an optional eviction to the queues of their preemptor. */
 export function chargeLostWork(
   { queue: leaf, partition }: ApplicationEntry,
@@ -50,9 +55,9 @@ export function chargeLostWork(
   now: Millis,
 ): void {
   let lost = 0;
-  for (const { size, placedAt } of allocationsIn(victims)) {
-    const runMs = Math.min(mostLostMs, Math.max(leastLostMs, now - placedAt));
-    lost += Math.floor(Math.min(1, shareOf(size, partition.total)) * runMs);
+  for (const victim of allocationsIn(victims)) {
+    const runMs = Math.min(mostLostMs, Math.max(leastLostMs, now - unsavedSince(victim)));
+    lost += Math.floor(Math.min(1, shareOf(victim.size, partition.total)) * runMs);
   }
   for (const queue of queuesUp(leaf)) {
     const rate = rateOf(queue);

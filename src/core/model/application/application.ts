@@ -13,7 +13,7 @@ import type { TaskGroup } from "./task-group.js";
 /** The name of an application; unique among the active ones of its partition. */
 export type ApplicationID = string;
 
-/** The declaration of an application. Only `updateGang` changes it. */
+/** The declaration of an application. Only `updateGang` and `updateApplication` change it. */
 export interface Submission {
   readonly id: ApplicationID;
   /** A unique number that orders timers with equal due times. */
@@ -35,6 +35,8 @@ export interface Submission {
   /** Predicted at submission from the user's recent run times. Source: B-31, B-32. */
   readonly predictedRunTimeMs?: Millis;
   readonly sharesApplicationSlot?: true;
+  /** When it last saved its work. Source: K-33. */
+  readonly checkpointAt?: Millis;
 }
 
 /** The lifecycle fields of an application. */

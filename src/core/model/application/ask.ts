@@ -43,6 +43,8 @@ export interface MemberShape {
   readonly terminationGracePeriodMs?: Millis;
   /** The end of its grace period, once the shim has reported it as stopping. */
   readonly stopsAt?: Millis;
+  /** The flavors that it accepts, best first. Absent: all. */
+  readonly flavors?: readonly string[];
 }
 
 /** A requested member: pending, or awaiting the release of the placeholder that it replaces. */

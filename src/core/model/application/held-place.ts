@@ -19,6 +19,8 @@ export interface Hold {
   readonly sequence?: number;
   /** It has lost its node, and holds only quota and guarantee. Its `nodeID` is empty. */
   readonly quotaOnly?: true;
+  /** With `quotaOnly`: the flavor of the node that it has lost. */
+  readonly flavor?: string;
 }
 
 /**

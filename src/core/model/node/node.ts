@@ -1,5 +1,6 @@
 import type { Table } from "../../base/table.js";
 import { minus, type Resources } from "../resources/resources.js";
+import type { NodeWindow } from "./window.js";
 
 /** The name of a node; unique in its partition. */
 export type NodeID = string;
@@ -19,6 +20,8 @@ export interface Node {
   readonly occupied: Resources;
   /** False while the node is draining and accepts no new allocations. */
   readonly schedulable: boolean;
+  /** The windows that have not ended yet. Absent: none. */
+  readonly windows?: readonly NodeWindow[];
 }
 
 /** A node's free capacity; negative if it is overcommitted. Source: C-101. */

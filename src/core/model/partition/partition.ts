@@ -7,6 +7,7 @@ import type { QueueState } from "../queue/queue-state.js";
 import type { Usage } from "../queue/usage.js";
 import type { Resources, ResourceType } from "../resources/resources.js";
 import type { Timer } from "../timer/timer.js";
+import type { FlavorSettings } from "./flavor.js";
 import type { GangClaim } from "./gang-claim.js";
 import type { PlacementRule } from "./placement-rule.js";
 import type { Reservation } from "./reservation.js";
@@ -43,7 +44,7 @@ export interface PreemptionSwitches {
 }
 
 /** An independent set of nodes, queues and applications. */
-export interface Partition {
+export interface Partition extends FlavorSettings {
   readonly name: string;
   readonly state: QueueState;
   readonly nodeSort: NodeSort;

@@ -36,6 +36,8 @@ export interface Reservation extends GangClaim, Horizon {
   readonly isStale: boolean;
   /** For a group tree: the part that holds it. Source: B-52. */
   readonly choice?: GroupChoice;
+  /** The flavor in which it is planned. The holder still starts in any that fits first. */
+  readonly flavor?: string;
 }
 
 /** The members with which one part of a group tree is to start. */

@@ -12,6 +12,8 @@ export interface DerivedOptions {
   readonly dropsUselessClaims: boolean;
   /** An application that has lost all its allocations needs a slot again. */
   readonly restartsNeedSlot: boolean;
+  /** Flavors, node windows and `updateApplication` are accepted. */
+  readonly managesCapacity: boolean;
 }
 
 /** All of them depart from YuniKorn's behaviour, and so come with `backfill`. */
@@ -22,5 +24,6 @@ export function deriveOptions({ backfill = false }: Choices): DerivedOptions {
     ownersFirst: backfill,
     dropsUselessClaims: backfill,
     restartsNeedSlot: backfill,
+    managesCapacity: backfill,
   };
 }

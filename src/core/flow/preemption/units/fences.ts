@@ -6,6 +6,7 @@
 import type { Millis } from "../../../base/time.js";
 import type { QueueEntry } from "../../../index/entries.js";
 import { contains } from "../../../index/queues/find-up.js";
+import { unsavedSince } from "../../../ledger/entitlement/lost-work-budget.js";
 import { priorityAgainst } from "../../../ledger/entitlement/priority.js";
 import { mayBeReclaimed } from "../../../ledger/evictions.js";
 import { shareOf } from "../../../policy/node-order/packing.js";
@@ -44,7 +45,7 @@ export function costWithin(
   // Otherwise an originator stands for its whole application.
   const lostWork =
     isFenced && first?.shape.originator && first.status !== "held" && other === undefined
-      ? shareOf(first.size, app.partition.total) * countedRunMs(first.placedAt, now)
+      ? shareOf(first.size, app.partition.total) * countedRunMs(unsavedSince(first), now)
       : cost.lostWork;
   return { ...cost, penalty: isFenced ? 0 : cost.penalty, priority, lostWork };
 }

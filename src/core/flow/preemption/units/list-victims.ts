@@ -3,6 +3,7 @@ import { keyedSum, totalOf } from "../../../index/asks/demand.js";
 import { isLive } from "../../../index/asks/member-status.js";
 import type { ApplicationEntry, PartitionEntry, QueueEntry } from "../../../index/entries.js";
 import { type ListedVictim, VictimList } from "../../../index/preemption/victim-list.js";
+import { unsavedSince } from "../../../ledger/entitlement/lost-work-budget.js";
 import { mayBeReclaimed } from "../../../ledger/evictions.js";
 import type { Sum } from "../../../model/resources/amounts.js";
 import { shareOf } from "../../../policy/node-order/packing.js";
@@ -78,8 +79,8 @@ function distinctUnitSizes(victims: readonly ListedVictim[]): Sum[] {
   return [...sizes];
 }
 
-function lostWorkOf({ member, share, placedAt, isSurplus }: ListedVictim, now: Millis): number {
-  if (!Number.isNaN(share)) return share * countedRunMs(placedAt, now);
+function lostWorkOf({ member, share, since, isSurplus }: ListedVictim, now: Millis): number {
+  if (!Number.isNaN(share)) return share * countedRunMs(since, now);
   const around = surplusAround(member);
   return baseCostOf(member, isSurplus || !Number.isFinite(around) ? around : 0, now).lostWork;
 }
@@ -100,7 +101,7 @@ function listApplication(list: VictimList, app: ApplicationEntry, now: Millis): 
       ? surplusOfTree(gangState.tree)
       : new Set(gangState.listSurplus().flat());
   return own.map((member) => {
-    const { shape, size, status, placedAt, node } = member;
+    const { shape, size, status, node } = member;
     const around = surplusAround(member);
     const listed = surplus?.has(member) || !Number.isFinite(around) ? around : 0;
     const { penalty, priority, excess, isSurplus, lostWork, order } = baseCostOf(
@@ -127,7 +128,7 @@ function listApplication(list: VictimList, app: ApplicationEntry, now: Millis): 
           : shape.originator && !isWhole
             ? shareOf(size, app.partition.total)
             : lostShareOf(member, listed),
-      placedAt,
+      since: unsavedSince(member),
       turnEndsAt: turnEndsAt(member),
       isReplaced: false,
     };

@@ -5,7 +5,7 @@ import type { GroupNode } from "../../../index/asks/tree/group-node.js";
 import type { GroupTree } from "../../../index/asks/tree/group-tree.js";
 import { TreeLosses } from "../../../index/asks/tree/tree-losses.js";
 import type { ApplicationEntry, MemberEntry } from "../../../index/entries.js";
-import { leastLostMs } from "../../../ledger/entitlement/lost-work-budget.js";
+import { leastLostMs, unsavedSince } from "../../../ledger/entitlement/lost-work-budget.js";
 import { listOf } from "../../../model/resources/amounts.js";
 import { shareOf } from "../../../policy/node-order/packing.js";
 import { penalties, type VictimCost } from "../../../policy/victim-order/unit-order.js";
@@ -32,7 +32,7 @@ class BaseCost implements VictimCost {
   readonly order: number;
 
   constructor(member: MemberEntry, surplus: number, now: Millis) {
-    const { app, shape, order, placedAt, status } = member;
+    const { app, shape, order, status } = member;
     this.penalty =
       penalties.originator * Number(shape.originator) +
       penalties.optedOut * Number(!shape.preemptionPolicy.allowPreemptSelf);
@@ -42,7 +42,7 @@ class BaseCost implements VictimCost {
     this.lostWork =
       status === "held"
         ? (takesAll(member, surplus) ? lostWorkOf(app, now) : 0) - 1
-        : lostShareOf(member, surplus) * countedRunMs(placedAt, now);
+        : lostShareOf(member, surplus) * countedRunMs(unsavedSince(member), now);
     this.order = order;
   }
 }
@@ -83,8 +83,8 @@ export function surplusOfTree(tree: GroupTree): ReadonlySet<MemberEntry> {
 }
 
 /** The run time that an eviction is taken to waste. */
-export function countedRunMs(placedAt: Millis, now: Millis): Millis {
-  return Math.max(leastLostMs, now - placedAt);
+export function countedRunMs(since: Millis, now: Millis): Millis {
+  return Math.max(leastLostMs, now - since);
 }
 
 /**
@@ -102,8 +102,9 @@ function lostWorkOf({ members }: ApplicationEntry, now: Millis): number {
 
 function lostWorkIn(members: readonly MemberEntry[], now: Millis): number {
   return members.reduce(
-    (sum, { app, size, placedAt }) =>
-      sum + shareOf(size, app.partition.total) * countedRunMs(placedAt, now),
+    (sum, member) =>
+      sum +
+      shareOf(member.size, member.app.partition.total) * countedRunMs(unsavedSince(member), now),
     0,
   );
 }
