@@ -16,6 +16,7 @@ import { lookInto } from "./look-into.js";
 import { describeClaimedNodes } from "./obstacles/describe-failure.js";
 import { isGated } from "./obstacles/find-obstacle.js";
 import { describeHeld } from "./obstacles/held-places.js";
+import { describeWindows } from "./obstacles/windows.js";
 
 /** In order of precedence: a job that lacks both quota and nodes waits for its quota. */
 export const waitCauses = [
@@ -94,6 +95,7 @@ function causeOfFailure(view: View, demand: Demand, failure: Failure): WaitCause
 
 /** The cluster has enough free capacity, but it may be on nodes that the job must not use. */
 function causeAtNodes(view: View, demand: Demand): WaitCause {
+  if (describeWindows(view, demand) !== undefined) return "other";
   if (view.host.conditionsOf === undefined) return "fragmentation";
   const nodes = [...eligibleNodes(view, demand)];
   const isShort = (type: number): boolean =>

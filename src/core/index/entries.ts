@@ -25,6 +25,7 @@ import type { PriorityCount } from "./collections/priority-count.js";
 import type { DomainOf } from "./nodes/domain.js";
 import type { EmptyCluster, NodePool, PooledNode } from "./nodes/node-pool.js";
 import type { HostMember, NodeSite, PartitionSites } from "./nodes/sites.js";
+import type { NodeWindows, WindowedNode } from "./nodes/windows.js";
 import type {
   PartitionCapUsage,
   PartitionHistory,
@@ -268,7 +269,7 @@ export interface QueueEntry extends QuotaScope {
 }
 
 /** A node and its members. */
-export interface NodeEntry extends Entry, PooledNode {
+export interface NodeEntry extends Entry, PooledNode, WindowedNode {
   readonly id: string;
   attributes: Readonly<Record<string, string>>;
   /** Its capacity, as a record and by type. */
@@ -309,6 +310,7 @@ interface PartitionNodes {
   /** The node of each foreign allocation, by key. */
   readonly foreign: Map<string, NodeEntry>;
   readonly nodeIndex: NodePool<NodeEntry>;
+  readonly windows: NodeWindows<NodeEntry>;
   /** Null after the nodes have changed. */
   emptyCluster: EmptyCluster<NodeEntry> | null;
   /** The nodes as passed to the host in this call; null until needed. */

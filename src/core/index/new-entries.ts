@@ -44,6 +44,7 @@ export function newNode(names: TypeNames, row: Omit<Node, "allocated" | "occupie
     foreign,
     occupied,
     schedulable,
+    windows: row.windows,
     isRemoved: false,
     members: new Set(),
     claims: new Set(),

@@ -159,7 +159,8 @@ export function redeclare(app: ApplicationEntry, change: () => void): void {
     unindexMember(member);
     count(member, takeFrom, -1);
     member.demand = null;
-    // Its expected end may change.
+    // With its limit, the key of its node filter and its expected end may change.
+    if (!app.partition.windows.isEmpty) member.conditions = "";
     if (member.node !== null) app.partition.nodeIndex.touch(member.node);
   }
   change();

@@ -19,6 +19,7 @@ import type {
 import { NamedTypes } from "../index/named-types.js";
 import { newApplication, newGroup, newMember, newNode, newQueue } from "../index/new-entries.js";
 import { NodePool } from "../index/nodes/node-pool.js";
+import { NodeWindows } from "../index/nodes/windows.js";
 import { PreemptionQueue } from "../index/preemption/preemption-queue.js";
 import { PreemptorClasses } from "../index/preemption/preemptor-classes.js";
 import { consolidatesAlways, preemptorRules } from "../index/preemption/preemptor-rules.js";
@@ -86,6 +87,7 @@ function buildPartition(names: TypeNames, profile: Profile, row: Partition): Par
   sortTurns(partition);
   for (const node of partition.nodes.values()) {
     partition.nodeIndex.insert(node);
+    partition.windows.track(node);
     trackOvercommit(partition, node);
   }
   for (const timer of row.timers.rows()) partition.due.insert(timer);
@@ -180,6 +182,7 @@ function emptyPartition(names: TypeNames, profile: Profile, row: Partition): Par
     nodes,
     foreign: new Map(),
     nodeIndex: new NodePool<NodeEntry>(score, types),
+    windows: new NodeWindows(),
     applications: new Map(),
     users: new Map(),
     groups: new Map(),

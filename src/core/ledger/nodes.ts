@@ -7,10 +7,12 @@ import {
   refreshFreedNode,
   trackOvercommit,
 } from "../index/waiting/mark-freed.js";
+import { endOfWindow, keepWindows, type NodeWindow } from "../model/node/window.js";
 import { addTo, takeFrom } from "../model/resources/amounts.js";
 import { isSame, noResources, type Resources } from "../model/resources/resources.js";
 import { forgetTurns } from "./entitlement/contention.js";
 import { unreserveNode } from "./reservations.js";
+import { clearTimer, setTimer } from "./timers.js";
 import { markNodeDirty, markQueueDirty, type View } from "./view.js";
 
 /** Adds an empty node, and its capacity to the cluster. */
@@ -85,6 +87,24 @@ export function setNodeSchedulable(
   noteSchedulable(partition, node);
 }
 
+/** Replaces the windows of a node, and arms its timer for their next start or end. */
+export function setWindows(
+  { now }: View,
+  partition: PartitionEntry,
+  node: NodeEntry,
+  windows: readonly NodeWindow[],
+): void {
+  node.windows = keepWindows(windows, now);
+  partition.windows.track(node);
+  const times = windows.flatMap((window) => [window.startAt, endOfWindow(window)]);
+  const dueAt = Math.min(...times.filter((at) => at > now));
+  if (Number.isFinite(dueAt))
+    setTimer(partition, { kind: "window", subject: node.id, dueAt, sequence: 0 });
+  else clearTimer(partition, "window", node.id);
+  forgetTurns(partition, now);
+  refreshFeasibility(partition, node);
+}
+
 function noteSchedulable({ note }: PartitionEntry, { id, schedulable }: NodeEntry): void {
   const message = `schedulable: ${schedulable}`;
   note?.({ kind: "node", change: "set", detail: "NODE_SCHEDULABLE", objectID: id, message });
@@ -148,6 +168,7 @@ function refreshFeasibility(partition: PartitionEntry, node: NodeEntry): void {
  */
 export function withdrawNode(view: View, partition: PartitionEntry, node: NodeEntry): void {
   unreserveNode(view, partition, node);
+  if (node.windows !== undefined) setWindows(view, partition, node, []);
   partition.nodes.delete(node.id);
   node.schedulable = false;
   noteSchedulable(partition, node);

@@ -154,7 +154,7 @@ export function queueRow(names: TypeNames, queue: QueueEntry): Queue {
 
 /** The row of a node. */
 export function nodeRow(names: TypeNames, node: NodeEntry): Node {
-  return Object.freeze({
+  const row: Mutable<Node> = {
     id: node.id,
     attributes: node.attributes,
     total: node.capacity,
@@ -166,7 +166,9 @@ export function nodeRow(names: TypeNames, node: NodeEntry): Node {
     foreign: node.foreign,
     occupied: names.resourcesOf(node.occupied),
     schedulable: node.schedulable,
-  });
+  };
+  if (node.windows !== undefined) row.windows = node.windows;
+  return Object.freeze(row);
 }
 
 /** The row of a user's or group's usage in a queue. */

@@ -19,6 +19,7 @@ import type {
   QueueEntry,
 } from "../index/entries.js";
 import type { NodeSet } from "../index/nodes/node-set.js";
+import type { Span } from "../index/nodes/windows.js";
 import { noteVictimChange } from "../index/preemption/victim-list.js";
 import type { Index } from "../index/state-index.js";
 import type { BlockTracker } from "../index/waiting/block-tracker.js";
@@ -55,6 +56,8 @@ export interface View {
   eligibleUntil?: Map<NodeSet<NodeEntry>, RequeueHint>;
   /** What the searches for victims share while they fail one after the other. */
   shared?: SharedSearches | undefined;
+  /** The time for which members need open nodes. Default: from now, for their run-time limits. */
+  span?: Span | undefined;
   /** A node filter of this call had `assign`. */
   assignsDevices?: boolean;
   /** When the searches that failed in this step may next find a victim that is protected now. */

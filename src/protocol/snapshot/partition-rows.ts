@@ -213,6 +213,7 @@ const timerKind = z.enum({
   hold: "hold",
   search: "search",
   "crash-loop": "crash-loop",
+  window: "window",
 } satisfies { [Kind in TimerKind]: Kind });
 
 /** Decodes a timer. */

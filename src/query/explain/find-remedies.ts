@@ -56,6 +56,8 @@ export function findRemedies(view: View, ask: MemberEntry, obstacle: Obstacle): 
     }
     case "paused":
       return afterBackoff(view, ask, obstacle.until);
+    case "window":
+      return [...waitingUntil(obstacle.opensAt), ...checked(view, ask, enlarge)];
     case "earlier-gang":
       return stopping(
         view,
@@ -117,7 +119,11 @@ function waiting({ queue, partition }: ApplicationEntry): Remedy[] {
     ({ submission }) => partition.timers.get(timerKey("state", submission.id))?.dueAt,
   );
   const until = Math.max(...due.map((dueAt) => dueAt ?? Number.POSITIVE_INFINITY));
-  return Number.isFinite(until) ? [partial({ kind: "wait", until })] : [];
+  return waitingUntil(until);
+}
+
+function waitingUntil(until: Millis | null): Remedy[] {
+  return until !== null && Number.isFinite(until) ? [partial({ kind: "wait", until })] : [];
 }
 
 /** One remedy with the changes that are defined, if any. */

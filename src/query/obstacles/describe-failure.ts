@@ -29,6 +29,7 @@ import { likeliestChoice } from "./likeliest-choice.js";
 import { describeRefusals } from "./refusals.js";
 import { describeReserved } from "./reservations.js";
 import { describeDomains, findUnknownLevel } from "./topology.js";
+import { describeWindows } from "./windows.js";
 
 /** Turns a failed scheduling attempt into a pending reason. Source: L-01, L-16. */
 export function describeFailure(view: View, ask: MemberEntry, failure: Failure): Obstacle {
@@ -40,6 +41,8 @@ export function describeFailure(view: View, ask: MemberEntry, failure: Failure):
     return { kind: "search-exhausted", members: demand.asks.length };
   if (permanent !== undefined) return permanent;
   const lacksNodes = cause.at === "nodes" || cause.at === "order";
+  const closed = lacksNodes || cause.at === "host" ? describeWindows(view, demand) : undefined;
+  if (closed !== undefined) return closed;
   const claimed = lacksNodes || cause.at === "host" ? describeClaimedNodes(view, ask) : undefined;
   const reserved = claimed ?? (lacksNodes ? describeHeld(view, demand) : undefined);
   if (reserved !== undefined) return reserved;

@@ -4,6 +4,7 @@ import type { View } from "../../ledger/view.js";
 import { reconcileGangs } from "../application/reconcile-gangs.js";
 import { hasHostFilter } from "../member/node-filter.js";
 import { forgetEligibleNodes } from "../planner/feasibility.js";
+import { enforceWindows } from "../preemption/enforce-windows.js";
 import { makeDue } from "../preemption/start-preemption.js";
 import { listSuccessors } from "../preemption/units/retries.js";
 import { mayLosePrecedence } from "../reservation/precedence.js";
@@ -23,6 +24,7 @@ export function runCycle(view: View, maxSteps: number): boolean {
   let steps = 0;
   let isSpent = maxSteps === 0;
   for (const partition of view.partitions) {
+    enforceWindows(view, partition);
     reconcileGangs(view, partition);
     reviewReservations(view, partition);
     while (!isSpent) {

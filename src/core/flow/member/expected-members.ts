@@ -6,6 +6,7 @@ import type {
   NodeEntry,
   PartitionEntry,
 } from "../../index/entries.js";
+import { isClosed } from "../../index/nodes/windows.js";
 import { endClaim } from "../../ledger/claims.js";
 import { armHoldTimer, dropHeldPlace, holdPlace, keepQuotaOnly } from "../../ledger/held-places.js";
 import { hasTimer, setTimer } from "../../ledger/timers.js";
@@ -14,6 +15,7 @@ import type { Hold, HoldPurpose } from "../../model/application/held-place.js";
 import { graceCapOf } from "../../model/queue/safeguards.js";
 import { checkIdle } from "../application/check-idle.js";
 import { armGraceTimer, gracePeriodOf, noteLoss } from "../application/reconcile-gangs.js";
+import { instantAt } from "./open-nodes.js";
 
 /** A member that fails this often in a row, each time within `healthyRunMs`, loses its place. */
 const maxFailures = 5;
@@ -45,11 +47,12 @@ export function expectReplacement(view: View, member: MemberEntry): void {
   for (const { claim } of [...node.claims])
     if (claim?.kind === "reservation" && claim.ask.app === app) endClaim(claim);
   const hold = { ...holdUntil("replacement", now + graceMs, failures), sequence: view.sequence };
-  holdPlace({ app, shape, size, node: node.schedulable ? node : null, hold });
+  const isOpen = node.schedulable && !isClosed(node, app.queue.path, instantAt(now));
+  holdPlace({ app, shape, size, node: isOpen ? node : null, hold });
 }
 
-/** Ends the places on a node that is drained or removed. Those of replacements keep their quota. */
-export function vacateNode(view: View, { members }: NodeEntry): void {
+/** Ends the places on a node that closes or is removed. Those of replacements keep their quota. */
+export function vacateNode(view: View, { members }: Pick<NodeEntry, "members">): void {
   for (const place of [...members].sort(ascending(({ order }) => order)))
     if (place.app.held?.get(place)?.purpose === "replacement") keepQuotaOnly(place);
   releaseHeldPlaces(view, members);

@@ -1,9 +1,12 @@
 import type { Conditions, Replaced } from "../../contract/host.js";
+import { demandOfAsk } from "../../index/asks/demand.js";
 import type { MemberEntry, NodeEntry } from "../../index/entries.js";
 import { askedMember, sitesOf } from "../../index/nodes/sites.js";
+import type { NodeTest } from "../../index/reservations/slot-forecast.js";
 import { neverRequeue, type RequeueHint } from "../../index/waiting/wait-list.js";
 import { nodeRow } from "../../ledger/rows.js";
 import type { View } from "../../ledger/view.js";
+import { openNodes, spanOf, windowKeyOf } from "./open-nodes.js";
 
 /** An ask's node filter and score, valid until the next placement. */
 export interface NodeFilter {
@@ -38,7 +41,7 @@ export const anyNode: NodeFilter = {
 };
 
 /**
- * Combines the host's callbacks into an ask's node filter. Source: C-88.
+ * Combines the host's callbacks and the nodes' windows into an ask's node filter. Source: C-88.
  *
  * @param replaced  the placeholder that the ask would replace, if any
  */
@@ -47,6 +50,24 @@ export function nodeFilterOf(
   ask: MemberEntry,
   replaced: MemberEntry | null = null,
 ): NodeFilter {
+  const filter = hostFilterOf(view, ask, replaced);
+  const { app } = ask;
+  if (app.partition.windows.isEmpty) return filter;
+  const span = view.span ?? spanOf(app, view.now);
+  if (!app.partition.windows.startsBefore(span.until)) return filter;
+  let isOpen: NodeTest | undefined;
+  return {
+    ...filter,
+    key: filter.key === undefined ? undefined : windowKeyOf(app) + filter.key,
+    findCacheKey: () => undefined,
+    refuse: (node) => {
+      isOpen ??= openNodes(demandOfAsk(ask), span, replaced);
+      return isOpen(node) ? filter.refuse(node) : "closed by a window";
+    },
+  };
+}
+
+function hostFilterOf(view: View, ask: MemberEntry, replaced: MemberEntry | null): NodeFilter {
   const { predicate, conditionsOf } = view.host;
   const conditions = conditionsOf?.(
     askedMember(ask),
@@ -76,9 +97,13 @@ export function mayEverAccept({ ignoresMembers, refuse }: NodeFilter, node: Node
   return !ignoresMembers || refuse(node) === undefined;
 }
 
-/** Whether the host filters or scores nodes. */
-export function hasHostFilter({ host }: View): boolean {
-  return host.predicate !== undefined || host.conditionsOf !== undefined;
+/** Whether the host filters or scores nodes, or windows close some. */
+export function hasHostFilter({ host, partitions }: View): boolean {
+  return (
+    host.predicate !== undefined ||
+    host.conditionsOf !== undefined ||
+    partitions.some(({ windows }) => !windows.isEmpty)
+  );
 }
 
 /** The union of several requeue hints. */

@@ -75,6 +75,7 @@ function isOfEndedUnit(
 /** Source: C-184, C-196, C-214. */
 function preemptorOf({ app }: MemberEntry, { ask, queue, rule }: Preemption): string {
   if (rule === "degraded-gang") return "the end of the grace period of its gang";
+  if (rule === "window") return "a node window";
   if (ask === null) return `Quota change enforcement process in ${app.queue.path}`;
   return `${ask.allocationKey} from application ${ask.applicationID} in ${queue}`;
 }

@@ -9,6 +9,7 @@ import {
   NodePool,
 } from "../../index/nodes/node-pool.js";
 import { NodeSet } from "../../index/nodes/node-set.js";
+import { isClosed } from "../../index/nodes/windows.js";
 import { findInfeasibleQuota } from "../../ledger/shortages.js";
 import { Transaction, tentatively } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
@@ -19,6 +20,7 @@ import {
   type NodeFilter,
   nodeFilterOf,
 } from "../member/node-filter.js";
+import { during, noSpan, spanOf } from "../member/open-nodes.js";
 import { Packing } from "./packing.js";
 import { conditionsKeyOf, isPlan, planPlacement } from "./plan.js";
 import { maxRememberedDemands } from "./tuning.js";
@@ -42,12 +44,13 @@ export function fitsEmptyCluster(view: View, demand: Demand): boolean {
   return keep(verdicts, demand.key, fits);
 }
 
-/** The nodes that could take a member of a demand if they were empty. */
+/** The nodes that could take a member of a demand if they were empty, whatever their windows. */
 export function eligibleNodes(view: View, demand: Demand): NodeSet<NodeEntry> {
   if (!hasHostFilter(view)) return findEligibleNodes(view, demand);
   view.eligibleNodes ??= new Map();
   const subject = demand.isGang ? demand : demand.first;
-  const nodes = view.eligibleNodes.get(subject) ?? findEligibleNodes(view, demand);
+  const nodes =
+    view.eligibleNodes.get(subject) ?? during(view, noSpan, () => findEligibleNodes(view, demand));
   view.eligibleNodes.set(subject, nodes);
   return nodes;
 }
@@ -192,10 +195,24 @@ function mayBePlanned(view: View, demand: Demand): boolean {
   return isPlan(plan) || (plan.at === "order" && plan.isExhausted === true);
 }
 
+/** The eligible nodes of a holder, less those that windows close to it at its start time. */
+export function contestedNodes(view: View, demand: Demand): NodeSet<NodeEntry> {
+  const { partition, queue, reservation } = demand.app;
+  const eligible = eligibleNodes(view, demand);
+  if (partition.windows.isEmpty || !reservation?.nodes.size) return eligible;
+  const span = spanOf(demand.app, reservation.startAt);
+  const key = `open to ${queue.path} ${span.from} ${span.until}`;
+  const { byFilter } = emptyClusterOf(partition);
+  const isOpen = (node: NodeEntry): boolean => !isClosed(node, queue.path, span);
+  return eligible.intersection(
+    byFilter.get(key) ?? keep(byFilter, key, nodesWhere(partition, isOpen)),
+  );
+}
+
 /** Whether other demands could use every node that a demand could. */
 export function hasNoNodeOfItsOwn(view: View, demand: Demand, others: readonly Demand[]): boolean {
   if (others.length === 0) return false;
-  const taken = others.map((other) => eligibleNodes(view, other));
+  const taken = others.map((other) => contestedNodes(view, other));
   const { size } = demand.app.partition.nodes;
   return (
     taken.some((nodes) => nodes.size === size) || eligibleNodes(view, demand).isCoveredBy(taken)
@@ -209,5 +226,5 @@ export function couldUseAllNodes(
   demands: readonly Demand[],
 ): boolean {
   const schedulable = nodesHolding(partition, { types: [], amounts: [], key: "" });
-  return schedulable.isCoveredBy(demands.map((demand) => eligibleNodes(view, demand)));
+  return schedulable.isCoveredBy(demands.map((demand) => contestedNodes(view, demand)));
 }

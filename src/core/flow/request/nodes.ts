@@ -1,14 +1,21 @@
 import { argumentError } from "../../base/fail.js";
-import { ascending } from "../../base/order.js";
 import { emptyTable } from "../../base/table.js";
 import type { NodeRequest } from "../../contract/input.js";
 import { nodeActions } from "../../contract/request-fields.js";
 import type { NodeEntry, PartitionEntry } from "../../index/entries.js";
 import { newNode } from "../../index/new-entries.js";
 import { endUselessClaims } from "../../ledger/claims.js";
-import { addNode, relabelNode, resizeNode, setNodeSchedulable } from "../../ledger/nodes.js";
+import {
+  addNode,
+  relabelNode,
+  resizeNode,
+  setNodeSchedulable,
+  setWindows,
+} from "../../ledger/nodes.js";
 import { ignore, type View } from "../../ledger/view.js";
+import { keepWindows } from "../../model/node/window.js";
 import { findPartition } from "../../model/partition/partition.js";
+import { isSameData } from "../../model/reconfigure.js";
 import {
   areExact,
   copyOf,
@@ -17,15 +24,15 @@ import {
   noResources,
   type Resources,
 } from "../../model/resources/resources.js";
-import { vacateNode } from "../member/expected-members.js";
 import { emitAcceptedNode, emitRejectedNode } from "../messages/node-messages.js";
-import { type Refusal, refusal } from "../messages/refusal.js";
+import { type Refusal, reasonFor, refusal } from "../messages/refusal.js";
 import { refuseNodeTypes } from "../queue/caps.js";
 import { inexact } from "./check-amounts.js";
-import { decommission, loseClaim } from "./decommission.js";
+import { decommission } from "./decommission.js";
 import { partitionFor, stopped } from "./partition-for.js";
 import { recoverAll, refuseAll } from "./recovery.js";
 import { keepTags } from "./tags.js";
+import { applyWindows, endPlacesAndNominations, refuseWindows } from "./windows.js";
 
 /** Applies a node request. Only a creation is answered. Source: C-104. */
 export function applyNode(view: View, request: NodeRequest): void {
@@ -72,6 +79,7 @@ export function acceptNode(view: View, partition: PartitionEntry, request: NodeR
   const schedulable = action === "CREATE";
   const fresh = newNode(view.names, { id: nodeID, attributes, total, foreign, schedulable });
   addNode(view, partition, fresh);
+  if (request.windows?.length) setWindows(view, partition, fresh, request.windows);
   emitAcceptedNode(view, request);
   recoverAll(view, partition, fresh, existingAllocations);
 }
@@ -88,28 +96,39 @@ function refuseNode(
   const total = request.schedulableResource ?? noResources;
   if (hasNegative(total)) return refusal("NEGATIVE_RESOURCES", "the capacity is negative");
   if (!areExact(total)) return inexact;
-  return refuseNodeTypes(view, partition, total) ?? refuseAll(partition, request);
+  return (
+    refuseNodeTypes(view, partition, total) ??
+    refuseWindows(partition, request) ??
+    refuseAll(partition, request)
+  );
 }
 
-/** Changes the capacity and the attributes; allocations stay. Source: C-69, C-111, C-112. */
+/** Changes capacity, attributes and windows; allocations stay. Source: C-69, C-111, C-112. */
 function updateNode(
   view: View,
   partition: PartitionEntry,
   known: NodeEntry,
   request: NodeRequest,
 ): void {
-  const { schedulableResource: total = known.capacity } = request;
+  const refused = refuseWindows(partition, request);
+  if (refused !== undefined)
+    return ignore(view, request, "INVALID_WINDOW", reasonFor(`node ${known.id}`, refused));
+  const { schedulableResource: total = known.capacity, windows } = request;
+  const hasNewWindows =
+    windows !== undefined && !isSameData(keepWindows(windows, view.now), known.windows);
   const isResized = !isSame(known.capacity, total);
   const attributes = partition.choices.updatesAttributes
     ? findNewAttributes(known, request)
     : undefined;
-  if (!isResized && attributes === undefined) return ignore(view, request, "NO_CHANGE");
+  if (!isResized && !hasNewWindows && attributes === undefined)
+    return ignore(view, request, "NO_CHANGE");
   if (hasNegative(total)) return ignore(view, request, "NEGATIVE_RESOURCES");
   if (!areExact(total)) return ignore(view, request, "QUANTITY_OVERFLOW");
   if (refuseNodeTypes(view, partition, total, known) !== undefined) {
     return ignore(view, request, "TOO_MANY_RESOURCE_TYPES");
   }
   if (attributes !== undefined) relabelNode(partition, known, attributes);
+  if (hasNewWindows) applyWindows(view, partition, known, windows);
   if (!isResized) return;
   resizeNode(view, partition, known, copyOf(total));
   endUselessClaims(known);
@@ -136,8 +155,5 @@ function setSchedulable(
   const schedulable = request.action === "DRAIN_TO_SCHEDULABLE";
   if (known.schedulable === schedulable) return ignore(view, request, "NO_CHANGE");
   setNodeSchedulable(partition, known, { schedulable });
-  if (schedulable) return;
-  vacateNode(view, known);
-  for (const { claim } of [...known.members].sort(ascending(({ shape }) => shape.arrival)))
-    if (claim?.kind === "nomination") loseClaim(claim);
+  if (!schedulable) endPlacesAndNominations(view, known.members);
 }

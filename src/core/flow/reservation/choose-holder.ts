@@ -13,7 +13,7 @@ import { findGuaranteeShortage } from "../../ledger/never-preempt.js";
 import { findInfeasibleQuota } from "../../ledger/shortages.js";
 import type { View } from "../../ledger/view.js";
 import { searchChoices } from "../planner/choose-groups.js";
-import { couldUseAllNodes, eligibleNodes, isInfeasible } from "../planner/feasibility.js";
+import { contestedNodes, couldUseAllNodes, isInfeasible } from "../planner/feasibility.js";
 import { maxCostlyTrials } from "../planner/tuning.js";
 import { agedAt, hasAged, listUnservedLeaves } from "./aging.js";
 import { HolderScan } from "./holder-scan.js";
@@ -57,13 +57,11 @@ export function chooseHolder(
 }
 
 /** False where it is known that no demand can get a reservation. */
-export function mayAnyReserve(
-  { now, profile }: View,
-  { reservations, ends, gangs }: PartitionEntry,
-): boolean {
+export function mayAnyReserve({ now, profile }: View, partition: PartitionEntry): boolean {
+  const { reservations, gangs } = partition;
   if (reservations.starvingGangs + gangs.degraded.size > 0) return true;
   if (!profile.choices.backfill) return false;
-  return ends.limitedCount > 0 || now - reservations.oldestAskAt >= profile.timing.gangPatienceMs;
+  return hasKnownEnds(partition) || now - reservations.oldestAskAt >= profile.timing.gangPatienceMs;
 }
 
 /** The leaves with pending asks, in the order in which they are offered capacity. */
@@ -217,8 +215,13 @@ function considerChoices(view: View, first: Demand, scan: HolderScan): Reservati
   return outcome;
 }
 
+/** A job need not starve before it waits for a limit or a window to end. Source: B-31, K-13. */
+function hasKnownEnds({ ends, windows }: PartitionEntry): boolean {
+  return ends.limitedCount > 0 || !windows.isEmpty;
+}
+
 function mayReserveYet(view: View, demand: Demand): boolean {
-  return demand.app.partition.ends.limitedCount > 0 || isStarving(view, demand);
+  return hasKnownEnds(demand.app.partition) || isStarving(view, demand);
 }
 
 /** A reservation for a demand, or what its denial costs of the budget of the leaf. */
@@ -289,7 +292,7 @@ function findHolderOfAllNodes(
   { root, nodes }: PartitionEntry,
 ): ReservationEntry | undefined {
   const holder = root.reservations.find((entry) => entry.nodes.size > 0);
-  return holder && eligibleNodes(view, holder.demand).size === nodes.size ? holder : undefined;
+  return holder && contestedNodes(view, holder.demand).size === nodes.size ? holder : undefined;
 }
 
 function hasBounds({ settings: { max, maxApplications, limits } }: QueueEntry): boolean {

@@ -102,7 +102,7 @@ export class CountForecast {
       this.findBest(domains, Number.POSITIVE_INFINITY);
     if (best === undefined) return undefined;
     const { at, domain } = best;
-    const spare = view.profile.choices.backfill ? this.spareAt(at) : 0;
+    const spare = view.profile.choices.backfill ? spareAt(demand, horizon, at) : 0;
     const placements =
       shapes === null
         ? this.place(transaction, this.slots.openAt(at, domain, this.allows), at)
@@ -133,14 +133,6 @@ export class CountForecast {
       if (at === atOnce) break;
     }
     return best;
-  }
-
-  private spareAt(time: Millis): number {
-    const spares = this.demand.bounds.map(({ size, count }) => {
-      const slots = this.slotsOf(size);
-      return slots.slotsAt(time, slots.everywhere) - count;
-    });
-    return Math.max(...spares);
   }
 
   private get isNarrow(): boolean {
@@ -228,6 +220,15 @@ export class CountForecast {
     transaction.rollback(checkpoint);
     return isPlan(plan) ? plan : undefined;
   }
+}
+
+/** How many more members of a demand fit at a time, at most. */
+export function spareAt({ app, bounds }: Demand, horizon: Horizon, time: Millis): number {
+  const spares = bounds.map(({ size, count }) => {
+    const slots = slotForecastOf(app.partition, size, horizon);
+    return slots.slotsAt(time, slots.everywhere) - count;
+  });
+  return Math.max(0, ...spares);
 }
 
 /** The shapes of a demand, unless the end of running work could change what the host refuses. */

@@ -6,16 +6,18 @@ import { holdsWhenEmpty } from "../../index/nodes/node-pool.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
 import type { NodeTest } from "../../index/reservations/slot-forecast.js";
 import { findFull } from "../../ledger/shortages.js";
-import { tentatively } from "../../ledger/transaction.js";
+import { type Transaction, tentatively } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
 import type { Horizon } from "../../model/partition/reservation.js";
 import { assignDevicesIn } from "../member/assign-devices.js";
+import { during, noSpan, openNodes, spanOf } from "../member/open-nodes.js";
 import { withAssumedMembers } from "../planner/assumed-members.js";
 import { allowedDomains, innermostCohort } from "../planner/cohort.js";
 import { eligibleNodes } from "../planner/feasibility.js";
 import type { Placement } from "../planner/packing.js";
 import { mayHold } from "../planner/place-cohort.js";
 import { dependsOnNeighbours, isPlan, planPlacement } from "../planner/plan.js";
+import { forecastAroundWindows } from "./around-windows.js";
 import { CountForecast, emptiestFirst, limitTo } from "./count-forecast.js";
 import { findPassersNodes } from "./precedence.js";
 import { Timeline } from "./timeline.js";
@@ -56,6 +58,20 @@ export function forecastNodes(
   demand: Demand,
   horizon: Horizon,
   allowed?: NodeTest,
+): Forecast | undefined {
+  if (demand.app.partition.windows.isEmpty) return forecastOn(view, demand, horizon, allowed);
+  return forecastAroundWindows(demand, horizon, (isOpen) =>
+    during(view, noSpan, () =>
+      forecastOn(view, demand, horizon, (node) => isOpen(node) && allowed?.(node) !== false),
+    ),
+  );
+}
+
+function forecastOn(
+  view: View,
+  demand: Demand,
+  horizon: Horizon,
+  allowed: NodeTest | undefined,
 ): Forecast | undefined {
   const { partition, gangState } = demand.app;
   return tentatively(partition, (transaction) => {
@@ -178,7 +194,11 @@ export function canRelocate(
   );
   const passers = findPassersNodes(entry.demand);
   if (passers !== undefined) contested.push(passers);
-  return tentatively(entry.app.partition, (transaction) => {
+  if (!entry.app.partition.windows.isEmpty) {
+    const isOpen = openNodes(entry.demand, spanOf(entry.app, entry.startAt));
+    contested.push({ has: (node) => !isOpen(node) });
+  }
+  const fitsElsewhere = (transaction: Transaction): boolean => {
     transaction.reopenClaimedNodes();
     for (const { ask, node } of placements) transaction.allocate(ask, node);
     for (const { ask, node } of placements) assignDevicesIn(view, transaction, ask, node);
@@ -192,7 +212,8 @@ export function canRelocate(
     if (fits !== "unknown") return fits;
     new Timeline(transaction, entry.row).moveTo(Number.POSITIVE_INFINITY, entry.startAt);
     return isPlan(planPlacement(view, transaction, entry.demand, { limitOn: limitTo(allowed) }));
-  });
+  };
+  return during(view, noSpan, () => tentatively(entry.app.partition, fitsElsewhere));
 }
 
 /** A test that rules out some sets of nodes. */

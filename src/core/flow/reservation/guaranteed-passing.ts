@@ -11,6 +11,7 @@ import { findFull } from "../../ledger/shortages.js";
 import type { Transaction } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
 import { amountIn } from "../../model/resources/amounts.js";
+import { during, spanOf } from "../member/open-nodes.js";
 import type { Placement } from "../planner/packing.js";
 import { isPlan, planPlacement } from "../planner/plan.js";
 import { blockingReservations, planAround } from "./backfill.js";
@@ -44,7 +45,8 @@ function mayPass(view: View, transaction: Transaction, demand: Demand, holder: D
  * A holder that waits only for its own leaf keeps its place, or small jobs there would starve it.
  */
 function fitsWithoutLeaf(view: View, transaction: Transaction, holder: Demand): boolean {
-  const { queue, scopes } = holder.app;
+  const { queue, scopes, reservation } = holder.app;
+  const span = spanOf(holder.app, Math.max(view.now, reservation?.startAt ?? 0));
   const checkpoint = transaction.checkpoint();
   for (const app of queue.applications) {
     if (app === holder.app && holder.isGang) continue;
@@ -53,7 +55,7 @@ function fitsWithoutLeaf(view: View, transaction: Transaction, holder: Demand): 
   }
   const fits =
     findFull(scopes, holder.total) === undefined &&
-    isPlan(planPlacement(view, transaction, holder));
+    isPlan(during(view, span, () => planPlacement(view, transaction, holder)));
   transaction.rollback(checkpoint);
   return fits;
 }

@@ -2,6 +2,7 @@ import type { Demand } from "../../index/asks/demand.js";
 import { isConfined } from "../../index/asks/eligibility.js";
 import type { ApplicationEntry } from "../../index/entries.js";
 import type { View } from "../../ledger/view.js";
+import { during, noSpan, windowKeyOf } from "../member/open-nodes.js";
 import { conditionsKeyOf } from "../planner/plan.js";
 import type { ReservationPlan } from "./plan-reservation.js";
 import { isRepair } from "./precedence.js";
@@ -55,11 +56,12 @@ export class HolderScan {
     const hasHistory = app.reservation !== null || displaced.has(app) || postponed.has(app);
     const isAlone = hasHistory || app.gangState?.live || isRepair(demand);
     const conditions =
-      (isAlone ? undefined : conditionsKeyOf(view, demand)) ?? app.submission.sequence;
+      (isAlone ? undefined : during(view, noSpan, () => conditionsKeyOf(view, demand))) ??
+      app.submission.sequence;
     const confined = app.queue.settings.confinesNeverPreempt === true && asks.some(isConfined);
     const where = `${app.limitKey} ${conditions}`;
     const rights = `${priority} ${starves} ${confined} ${app.eligibilityFlags}`;
-    const kind = `${key} ${isGang} ${rights} ${where}`;
+    const kind = `${windowKeyOf(app)}${key} ${isGang} ${rights} ${where}`;
     this.lasting = starves && !isAlone ? { app, kind } : undefined;
     const outcome = this.denied?.get(kind) ?? consider() ?? 0;
     if (typeof outcome !== "string") return outcome;

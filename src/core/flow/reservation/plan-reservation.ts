@@ -20,10 +20,12 @@ import type { Horizon, Reservation } from "../../model/partition/reservation.js"
 import { addTo, newAmounts } from "../../model/resources/amounts.js";
 import type { Resources } from "../../model/resources/resources.js";
 import { anyNode, hasHostFilter, nodeFilterOf } from "../member/node-filter.js";
+import { during, noSpan } from "../member/open-nodes.js";
 import { eligibleNodes, hasNoNodeOfItsOwn } from "../planner/feasibility.js";
 import type { Placement } from "../planner/packing.js";
 import { conditionsKeyOf, dependsOnNeighbours } from "../planner/plan.js";
 import { slotFreedAt } from "./application-slots.js";
+import { findOpening } from "./around-windows.js";
 import { findReservedHeadroom } from "./backfill.js";
 import { type Forecast, forecastNodes, forecastQuota, outside } from "./forecast.js";
 import { findSuspension } from "./postponement.js";
@@ -61,7 +63,8 @@ export function planReservation(
   demand: Demand,
   isAged = false,
 ): ReservationPlan | NoReservation {
-  return new ReservationPlanner(view, demand, isAged).plan();
+  // Forecasts apply the windows for the time of the start, so filters must not apply them for now.
+  return during(view, noSpan, () => new ReservationPlanner(view, demand, isAged).plan());
 }
 
 /** How many of some nodes the host refuses for a demand as they are now. */
@@ -140,7 +143,8 @@ class ReservationPlanner {
     if (this.horizon.limitsOnly) return "no-start-time";
     const rivals = this.rivalsIn(this.short.slotScopes, "slotScopes");
     if (rivals.some((rival) => this.isBehind(rival))) return "quota-taken";
-    return this.mayFitNodes() ? this.finish(null, [], rivals) : "no-start-time";
+    const opens = findOpening(this.view, this.demand, this.view.now) !== undefined;
+    return opens && this.mayFitNodes() ? this.finish(null, [], rivals) : "no-start-time";
   }
 
   private planQuota(
@@ -155,11 +159,9 @@ class ReservationPlanner {
       this.mayFitNodes() ? forecastQuota(this.demand, scopes, this.horizon) : undefined,
     );
     if (forecast === undefined) return "no-start-time";
-    return this.finish(
-      { ...forecast, startAt: Math.max(forecast.startAt, notBefore) },
-      scopes,
-      rivals,
-    );
+    const startAt = findOpening(this.view, this.demand, Math.max(forecast.startAt, notBefore));
+    if (startAt === undefined) return "no-start-time";
+    return this.finish({ ...forecast, startAt }, scopes, rivals);
   }
 
   /**
@@ -260,7 +262,7 @@ class ReservationPlanner {
   ): Forecast | undefined {
     const { view, demand, horizon } = this;
     const {
-      partition: { reservations },
+      partition: { reservations, windows },
       queue,
       limitKey,
       gangState,
@@ -269,7 +271,10 @@ class ReservationPlanner {
     const failed = horizon.limitsOnly ? reservations.unplannableByLimits : reservations.unplannable;
     const keyOf = (): string | undefined => {
       const isPlain =
-        scope !== undefined && !gangState?.live && conditionsKeyOf(view, demand) === "";
+        scope !== undefined &&
+        windows.isEmpty &&
+        !gangState?.live &&
+        conditionsKeyOf(view, demand) === "";
       return isPlain ? `${horizon.timeoutMs} ${queue.path} ${limitKey} ${scope}` : undefined;
     };
     // The key of a demand can be very long, so it is not copied into another string.

@@ -39,3 +39,6 @@ export const maxOverrunUsers = 32;
 
 /** Each shape of a gang needs a forecast of its own, so one with more is not counted. */
 export const maxCountedShapes = 4;
+
+/** A demand gets no reservation if windows rule out so many forecasts in a row. */
+export const maxWindowForecasts = 64;

@@ -13,6 +13,7 @@ import { armGraceTimer, reconcileGangs } from "../application/reconcile-gangs.js
 import { expireHeldPlaces } from "../member/expected-members.js";
 import { enforceQuota } from "../preemption/enforce-quota.js";
 import { cleanQueues } from "../queue/clean-queues.js";
+import { applyWindows } from "../request/windows.js";
 import { nextTakeoverAt } from "../reservation/next-takeover.js";
 import { nextResumeAt } from "../reservation/postponement.js";
 import { expireReservation } from "../reservation/renew.js";
@@ -127,6 +128,12 @@ function fire(view: View, partition: PartitionEntry, timer: Timer): void {
     case "quota":
       enforceQuota(view, partition, timer.subject);
       return;
+    case "window":
+      return applyWindows(
+        view,
+        partition,
+        must(partition.nodes.get(timer.subject), "it has a node"),
+      );
     default:
       unreachable(timer.kind);
   }

@@ -52,6 +52,7 @@ function hasSubject(partition: Partition, timer: Timer): boolean {
   if (timer.kind === "cleanup" || timer.kind === "search") return timer.subject === "";
   if (timer.kind === "expiry") return partition.finished.has(timer.subject);
   if (timer.kind === "rejection") return partition.rejected.has(timer.subject);
+  if (timer.kind === "window") return partition.nodes.has(timer.subject);
   if (timer.kind === "quota") return partition.queues.has(timer.subject);
   const app = partition.applications.get(timer.subject);
   if (app === undefined || app.submission.sequence !== timer.sequence) return false;

@@ -16,12 +16,13 @@ export type TimerKind =
   | "grace"
   | "hold"
   | "search"
-  | "crash-loop";
+  | "crash-loop"
+  | "window";
 
 /** A timer, stored in the state, that fires for its subject at `dueAt`. */
 export interface Timer {
   readonly kind: TimerKind;
-  /** An application id, the key of a finished record, or a queue; empty for the whole partition. */
+  /** An application, a finished record, a queue or a node; empty for the whole partition. */
   readonly subject: string;
   readonly dueAt: Millis;
   /** The application's sequence number, which breaks ties. Queue timers have 0 and fire first. */
@@ -43,6 +44,7 @@ const rank: Readonly<Record<TimerKind, number>> = {
   hold: 11,
   search: 12,
   "crash-loop": 13,
+  window: 14,
 };
 
 /** The key of a timer in its table; a kind has no blank, so no two timers share one. */

@@ -8,6 +8,7 @@ import type { Classified, PreemptorClass } from "../../../index/preemption/preem
 import { mayContend } from "../../../ledger/entitlement/contention.js";
 import { Divisions } from "../../../ledger/entitlement/siblings.js";
 import type { View } from "../../../ledger/view.js";
+import { hasHostFilter } from "../../member/node-filter.js";
 import { conditionsKeyOf, dependsOnNeighbours } from "../../planner/plan.js";
 import { blockingReservations } from "../../reservation/backfill.js";
 import { findPreemptingDemand } from "../preempting-demand.js";
@@ -93,16 +94,16 @@ function groupByFilter(view: View, sets: Iterable<Classified>): MemberEntry[][] 
     const same = groups.get(key) ?? [];
     groups.set(key, same);
     if (same.length < maxComparedJobs) same.push(ask);
-    else if (view.host.conditionsOf === undefined) break;
+    else if (!hasHostFilter(view)) break;
   }
   return [...groups.values()];
 }
 
 /** Equal for sets of a class that the host treats alike; undefined: it is like no other. */
 function filterKeyOf(view: View, ask: MemberEntry): string | undefined {
-  const { predicate, preemptionPredicate, conditionsOf } = view.host;
+  const { predicate, preemptionPredicate } = view.host;
   if (predicate || preemptionPredicate) return undefined;
-  if (conditionsOf === undefined) return "";
+  if (!hasHostFilter(view)) return "";
   const demand = findPreemptingDemand(ask);
   const set = ask.preemptorSet?.asks;
   if (!demand || !set || (!demand.isGang && set.size > maxComparedAsks)) return undefined;

@@ -1,0 +1,62 @@
+import type { Millis } from "../../base/time.js";
+import type { Demand } from "../../index/asks/demand.js";
+import type { ApplicationEntry, MemberEntry } from "../../index/entries.js";
+import { isClosed, type Span } from "../../index/nodes/windows.js";
+import type { NodeTest } from "../../index/reservations/slot-forecast.js";
+import { placesFor } from "../../ledger/held-places.js";
+import type { View } from "../../ledger/view.js";
+import { defaultRunTimeMs } from "../../model/profile/reservation-times.js";
+
+/** The time for which a member that starts at `from` needs its node. Source: K-11, K-12. */
+export function spanOf({ submission, partition }: ApplicationEntry, from: Millis): Span {
+  return {
+    from,
+    until: from + (submission.runTimeLimitMs ?? defaultRunTimeMs(partition.profile.timing)),
+  };
+}
+
+/** The span that overlaps only the windows in force at a time. */
+export function instantAt(from: Millis): Span {
+  return { from, until: from + 1 };
+}
+
+/** The span that overlaps no window. */
+export const noSpan: Span = { from: 0, until: 0 };
+
+/** Answers a question as if every member needed its node for another span. */
+export function during<Answer>(view: View, span: Span, answer: () => Answer): Answer {
+  const { span: before } = view;
+  view.span = span;
+  const found = answer();
+  view.span = before;
+  return found;
+}
+
+/** Equal for applications that windows treat alike; empty if the partition has none. */
+export function windowKeyOf({ partition, queue, submission, held }: ApplicationEntry): string {
+  if (partition.windows.isEmpty) return "";
+  return `window ${queue.path} ${submission.runTimeLimitMs} ${held && submission.sequence} `;
+}
+
+/**
+ * The nodes that no window closes to a demand during a span. A gang should not die early of one
+ * failure, so a replacement may take its place until the window starts. Source: K-10, K-11.
+ *
+ * @param replaced  a placeholder whose place it takes
+ */
+export function openNodes(
+  demand: Demand,
+  span: Span,
+  replaced: MemberEntry | null = null,
+): NodeTest {
+  const { app, asks } = demand;
+  const places = placesFor(demand).filter(
+    (place) => app.held?.get(place)?.purpose === "replacement",
+  );
+  const own = new Set([...places, replaced].map((place) => place?.node));
+  const required = new Set(asks.map(({ shape }) => shape.requiredNode));
+  return (node) =>
+    !isClosed(node, app.queue.path, span) ||
+    required.has(node.id) ||
+    (own.has(node) && !isClosed(node, app.queue.path, instantAt(span.from)));
+}

@@ -1,0 +1,54 @@
+import type { Millis } from "../../base/time.js";
+import type { Demand } from "../../index/asks/demand.js";
+import { holdsWhenEmpty } from "../../index/nodes/node-pool.js";
+import type { NodeTest } from "../../index/reservations/slot-forecast.js";
+import type { View } from "../../ledger/view.js";
+import type { Horizon } from "../../model/partition/reservation.js";
+import { openNodes, spanOf } from "../member/open-nodes.js";
+import { eligibleNodes } from "../planner/feasibility.js";
+import { spareAt } from "./count-forecast.js";
+import type { Forecast } from "./forecast.js";
+import { maxWindowForecasts } from "./tuning.js";
+
+// With windows, waiting can also make a job fit less. A job of 2 h whose nodes are free at 3:00
+// cannot start before a window from 4:00 to 6:00. Between two ends of windows, nodes only close. So
+// a forecast on the nodes that are open at one time is a lower bound until the next end. If its own
+// nodes are still open at its start, it is the answer. Otherwise the search goes on from that start
+// or from the next end, whichever comes first. Source: K-13.
+
+/** The earliest start on nodes that stay open for the whole run-time limit of a demand. */
+export function forecastAroundWindows(
+  demand: Demand,
+  horizon: Horizon,
+  forecastOn: (isOpen: NodeTest) => Forecast | undefined,
+): Forecast | undefined {
+  const { app } = demand;
+  const openAt = (at: Millis): NodeTest => openNodes(demand, spanOf(app, at));
+  const isOpenAt = ({ placements }: Forecast, at: Millis): boolean =>
+    placements.map(({ node }) => node).every(openAt(at));
+  const earliest = forecastOn(() => true);
+  if (earliest === undefined || isOpenAt(earliest, earliest.startAt)) return earliest;
+  const ends = app.partition.windows.listAfter(earliest.startAt, "ends");
+  let from = earliest.startAt;
+  for (let round = 0; round < maxWindowForecasts && Number.isFinite(from); round++) {
+    const found = forecastOn(openAt(from));
+    const startAt = Math.max(from, found?.startAt ?? Number.POSITIVE_INFINITY);
+    from = Math.min(startAt, ends.find((at) => at > from) ?? startAt);
+    if (found === undefined || from < startAt || !isOpenAt(found, startAt)) continue;
+    return startAt === found.startAt
+      ? found
+      : { ...found, startAt, spare: spareAt(demand, horizon, startAt) };
+  }
+  return undefined;
+}
+
+/** The first time from `from` on at which enough nodes are open to a demand; undefined: never. */
+export function findOpening(view: View, demand: Demand, from: Millis): Millis | undefined {
+  const { app, bounds } = demand;
+  if (!app.partition.windows.startsBefore(spanOf(app, from).until)) return from;
+  const eligible = [...eligibleNodes(view, demand)];
+  return [from, ...app.partition.windows.listAfter(from, "ends")].find((at) => {
+    const open = eligible.filter(openNodes(demand, spanOf(app, at)));
+    return bounds.every((bound) => holdsWhenEmpty(open, bound));
+  });
+}

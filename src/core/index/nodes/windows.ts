@@ -1,0 +1,72 @@
+import { compare } from "../../base/order.js";
+import type { Millis } from "../../base/time.js";
+import { endOfWindow, type NodeWindow } from "../../model/node/window.js";
+import { isBelow } from "../../model/queue/tree.js";
+
+/** The time for which a member needs its node. It may end exactly when a window starts. */
+export interface Span {
+  readonly from: Millis;
+  readonly until: Millis;
+}
+
+/** The windows of a node; undefined: none. */
+export interface WindowedNode {
+  windows: readonly NodeWindow[] | undefined;
+}
+
+/** Whether a window keeps the work of a leaf off its node during a span. Source: K-10, K-11. */
+export function excludes(window: NodeWindow, leaf: string, { from, until }: Span): boolean {
+  return (
+    window.startAt < until &&
+    from < endOfWindow(window) &&
+    !window.queues?.some((path) => isBelow(leaf, path))
+  );
+}
+
+/** Whether any window of a node does. */
+export function isClosed({ windows }: WindowedNode, leaf: string, span: Span): boolean {
+  return windows?.some((window) => excludes(window, leaf, span)) ?? false;
+}
+
+/** A search tries so many times in a row, and then skips ever more. */
+const exactTimes = 16;
+
+/** The nodes of a partition that have windows, and the times at which these start and end. */
+export class NodeWindows<N extends WindowedNode> {
+  readonly nodes = new Set<N>();
+  private known: { readonly starts: Millis[]; readonly ends: Millis[] } | null = null;
+
+  get isEmpty(): boolean {
+    return this.nodes.size === 0;
+  }
+
+  /** Call this after the windows of a node have changed. */
+  track(node: N): void {
+    this.nodes[node.windows === undefined ? "delete" : "add"](node);
+    this.known = null;
+  }
+
+  /** Whether any window starts before a time, or has started. */
+  startsBefore(time: Millis): boolean {
+    return !this.isEmpty && (this.times.starts[0] ?? time) < time;
+  }
+
+  /**
+   * The later starts or ends, in order. A rolling upgrade can have thousands, and each costs a
+   * plan, so the distant ones are only sampled. The last is always included.
+   */
+  listAfter(time: Millis, kind: "starts" | "ends"): Millis[] {
+    const later = this.times[kind].filter((at) => at > time && Number.isFinite(at));
+    const isPowerOfTwo = (i: number): boolean => (i & (i - 1)) === 0;
+    return later.filter((_, i) => i < exactTimes || isPowerOfTwo(i) || i === later.length - 1);
+  }
+
+  private get times(): NonNullable<NodeWindows<N>["known"]> {
+    const sorted = (timeOf: (window: NodeWindow) => Millis): Millis[] =>
+      [...new Set([...this.nodes].flatMap(({ windows = [] }) => windows.map(timeOf)))].sort(
+        compare,
+      );
+    this.known ??= { starts: sorted(({ startAt }) => startAt), ends: sorted(endOfWindow) };
+    return this.known;
+  }
+}

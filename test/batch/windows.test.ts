@@ -1,0 +1,200 @@
+import { describe, expect, test } from "vitest";
+import { advance, createState, outstanding, renderExplanation } from "../../src/index.js";
+import { day, hour, minute, nodesOf, range, stopMs } from "./cluster.js";
+import { configOf, SharedCluster, tenants } from "./shared-cluster.js";
+
+const stop = { startAt: 4 * hour, endAt: 6 * hour };
+const lasting = (limit, more = {}) => ({ limit, runs: limit, ...more });
+const update = (node, windows) => ({ kind: "node", action: "UPDATE", nodeID: `n${node}`, windows });
+const startsOf = (cluster) => [...cluster.jobs.values()].map(({ startedAt }) => startedAt / hour);
+const whole = { spec: { disruption: "gang" } };
+
+function announce(cluster, window, count = cluster.nodeCount) {
+  cluster.send(range(count).map((i) => update(i + 1, [window])));
+  return cluster;
+}
+const closing = (count, window = stop, queues?) =>
+  announce(new SharedCluster(nodesOf(count, 8), queues), window);
+
+describe("K-10 to K-13 starts", () => {
+  test("a job starts only if it ends by the window", () => {
+    const cluster = closing(2, { ...stop, evict: true });
+    cluster.tasks("fits", "a", 1, 8, lasting(4 * hour));
+    cluster.tasks("long", "a", 1, 8, lasting(5 * hour));
+    cluster.restart();
+    cluster.wait(day);
+    expect(startsOf(cluster)).toEqual([0, 6]);
+    expect(cluster.evicted).toEqual([]);
+    expect(cluster.partition.nodes.get("n1")).not.toHaveProperty("windows");
+  });
+
+  test.each([
+    [4, 6],
+    [30, 0],
+  ])("without a limit, a window at %ih means a start at %ih", (at, start) => {
+    const cluster = closing(1, { startAt: at * hour, endAt: (at + 2) * hour });
+    cluster.tasks("x", "a", 1, 8);
+    cluster.wait(day);
+    expect(startsOf(cluster)).toEqual([start]);
+  });
+
+  test("a holder that cannot end in time reserves for after the window", () => {
+    const cluster = closing(2);
+    cluster.tasks("first", "a", 1, 8, lasting(3 * hour));
+    cluster.gang("wide", "a", [[2, 8]], lasting(2 * hour));
+    cluster.tasks("fills", "a", 1, 8, lasting(210 * minute));
+    expect(cluster.reservationOf("wide")).toMatchObject({ startAt: 6 * hour, isFirm: true });
+    cluster.wait(day);
+    expect(startsOf(cluster)).toEqual([0, 6, 0]);
+  });
+
+  test("it reserves at once, also on nodes without a window", () => {
+    const cluster = announce(new SharedCluster(nodesOf(2, 8)), stop, 1);
+    cluster.gang("wide", "a", [[2, 8]], lasting(5 * hour));
+    cluster.tasks("long", "a", 1, 8, lasting(20 * hour));
+    cluster.wait(2 * day);
+    expect(startsOf(cluster)).toEqual([6, 11]);
+  });
+
+  test("it skips the gaps between windows that are too short", () => {
+    const cluster = new SharedCluster(nodesOf(1, 8));
+    const windows = [1, 3, 5, 9].map((at) => ({ startAt: at * hour, endAt: (at + 1) * hour }));
+    cluster.send([update(1, windows)]);
+    cluster.tasks("x", "a", 1, 8, lasting(3 * hour));
+    expect(cluster.reservationOf("x").startAt).toBe(6 * hour);
+  });
+
+  test("a gang of all nodes reserves for the end of a rolling upgrade", () => {
+    const cluster = new SharedCluster(nodesOf(100, 8));
+    cluster.send(
+      range(100).map((i) => update(i + 1, [{ startAt: i * hour, endAt: (i + 1) * hour }])),
+    );
+    cluster.gang("wide", "a", [[100, 8]], lasting(hour));
+    expect(cluster.reservationOf("wide").startAt).toBe(100 * hour);
+  });
+
+  test("K-15 a gang reserves its booked nodes behind a holder that cannot use them", () => {
+    const cluster = new SharedCluster(nodesOf(3, 8), { a: {}, demo: {} });
+    announce(cluster, { startAt: 0, endAt: 7 * day, queues: ["root.demo"] }, 2);
+    for (const id of ["runs", "holder"]) cluster.tasks(id, "a", 1, 8, lasting(day));
+    cluster.tasks("first", "demo", 1, 8, lasting(hour));
+    cluster.gang("wide", "demo", [[2, 8]], lasting(hour));
+    cluster.tasks("later", "demo", 1, 8, lasting(5 * hour));
+    cluster.wait(2 * day);
+    expect(startsOf(cluster)).toEqual([0, 24, 0, 1, 2]);
+  });
+
+  test("an owner does not evict for a node that expires too soon", () => {
+    const cluster = closing(1, { startAt: 4 * hour }, tenants({ a: 8, b: 0 }));
+    cluster.tasks("borrower", "b", 1, 8, lasting(3 * hour));
+    cluster.tasks("owner", "a", 1, 8, lasting(5 * hour));
+    cluster.wait(day);
+    expect([cluster.evicted, cluster.running("owner")]).toEqual([[], 0]);
+  });
+
+  test.each([
+    [3 * hour, 2],
+    [4 * hour, 1],
+  ])("a replacement at %i ms leaves %i members running", (at, running) => {
+    const cluster = closing(2);
+    cluster.gang("x", "a", [[2, 8]], { limit: 4 * hour });
+    cluster.wait(at - minute);
+    const replace = cluster.fail("x");
+    cluster.wait(minute);
+    replace();
+    expect(cluster.running("x")).toBe(running);
+  });
+
+  test("a cancelled window or a shorter limit starts a job at once", () => {
+    const cluster = closing(2);
+    for (const id of ["x", "y"]) cluster.tasks(id, "a", 1, 8, { limit: 5 * hour });
+    cluster.send([{ kind: "updateGang", applicationID: "y", gang: null, runTimeLimitMs: hour }]);
+    expect([cluster.running("x"), cluster.running("y")]).toEqual([0, 1]);
+    cluster.send([update(1, []), update(2, [])]);
+    expect(cluster.running("x")).toBe(1);
+  });
+});
+
+describe("K-14 running work", () => {
+  test("a booking evicts at its start, and the victim returns at its end", () => {
+    const cluster = new SharedCluster(nodesOf(1, 8), { a: {}, demo: {} });
+    cluster.tasks("endless", "a", 1, 8);
+    announce(cluster, { ...stop, queues: ["root.Demo"], evict: true });
+    cluster.tasks("demo", "demo", 1, 8, lasting(hour));
+    cluster.wait(6 * hour - 1);
+    expect(cluster.waitOf("demo")).toBe(4 * hour + stopMs);
+    expect([cluster.rules, cluster.running("endless")]).toEqual([["window"], 0]);
+    cluster.wait(1);
+    expect(cluster.running("endless")).toBe(1);
+  });
+
+  test.each([
+    ["stays without evict", false, whole, 0],
+    ["loses the member", true, {}, 1],
+    ["goes as a whole gang", true, whole, 2],
+    ["stays if never preemptible", true, { policy: { neverPreempt: true } }, 0],
+  ])("%s", (_, evict, options, lost) => {
+    const cluster = new SharedCluster(
+      nodesOf(2, 8),
+      tenants({ a: 16 }, { "preemption.minruntime": "24h" }),
+    );
+    cluster.gang("x", "a", [[2, 8]], { spec: { disruption: "member" }, ...options });
+    announce(cluster, { ...stop, evict }, 1).wait(5 * hour);
+    expect(cluster.lost("x")).toBe(lost);
+  });
+
+  test("a required-node ask starts and stays on a closed node", () => {
+    const cluster = closing(1, { startAt: 0, evict: true });
+    cluster.tasks("daemon", "a", 1, 1, { tags: { "yunikorn.apache.org/requiredNode": "n1" } });
+    cluster.send([]);
+    expect(cluster.running("daemon")).toBe(1);
+  });
+});
+
+describe("K-16 the pending reason", () => {
+  test("says when the nodes open, and which limit would do", () => {
+    const cluster = closing(1);
+    cluster.tasks("x", "a", 1, 8, lasting(5 * hour));
+    const explanation = cluster.explain("x");
+    expect(explanation.obstacle).toMatchObject({
+      kind: "window",
+      opensAt: 6 * hour,
+      backfillUntil: 4 * hour,
+    });
+    expect(renderExplanation(explanation)).toContain("they open in 6");
+  });
+
+  test("nodes that never open are not reserved, and new ones are asked for", () => {
+    const cluster = closing(1, { startAt: hour });
+    cluster.tasks("x", "a", 1, 8, lasting(5 * hour));
+    cluster.wait(2 * hour);
+    expect(cluster.explain("x").obstacle).toEqual({ kind: "window", opensAt: null });
+    const { nodes } = outstanding(cluster.state, [{ name: "gpu", resources: { gpu: 8 } }]);
+    expect(nodes).toMatchObject([{ shape: "gpu", count: 1 }]);
+  });
+});
+
+test.each([
+  ["batch", [{ startAt: 5, endAt: 5 }], "endAt"],
+  ["batch", [{ endAt: 5 }], "startAt"],
+  ["batch", [null], "startAt"],
+  ["batch", stop, "a list"],
+  ["batch", [{ ...stop, queues: ["demo"] }], "full paths"],
+  ["batch", range(17).map(() => stop), "at most 16"],
+  ["modern", [stop], "batch profile"],
+])("invalid windows under %s change nothing (%#)", (profile, windows, text) => {
+  const create = (node, given?) => ({ ...update(node, given), action: "CREATE" });
+  const requests = [
+    create(1),
+    { ...update(1, windows), schedulableResource: { gpu: 1 } },
+    create(2, windows),
+  ];
+  const { state, response } = advance(
+    createState({ config: configOf({ a: {} }), profile }),
+    { requests },
+    0,
+  );
+  const refusal = { code: "INVALID_WINDOW", reason: expect.stringContaining(text) };
+  expect([...response.ignored, ...response.rejectedNodes]).toMatchObject([refusal, refusal]);
+  expect(state.partitions[0].total).toEqual({});
+});
