@@ -18,7 +18,7 @@ export function renderAmount(
   quantity: Quantity,
   rounding: "up" | "down" = "up",
 ): string {
-  if (type === "vcore") return `${quantity / 1000}`;
+  if (withoutFlavor(type) === "vcore") return `${quantity / 1000}`;
   if (!countsBytes(type)) return `${quantity}`;
   let amount = quantity;
   let power = 0;
@@ -88,5 +88,12 @@ export function renderTime(at: Millis): string {
 const units = ["", "Ki", "Mi", "Gi", "Ti", "Pi", "Ei"];
 
 function countsBytes(type: ResourceType): boolean {
-  return type === "memory" || type === "ephemeral-storage" || type.startsWith("hugepages-");
+  const name = withoutFlavor(type);
+  return name === "memory" || name === "ephemeral-storage" || name.startsWith("hugepages-");
+}
+
+/** The resource that gives a type its unit: `gpu` for both `gpu` and `gpu@fast`. */
+export function withoutFlavor(type: string): string {
+  const at = type.indexOf("@");
+  return at < 0 ? type : type.slice(0, at);
 }

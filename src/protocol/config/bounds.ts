@@ -22,15 +22,21 @@ export function boundsOf(draft: AmountsDraft | undefined, queue: string, report:
   return draft.bounds;
 }
 
-/** Converts to frozen resources; undefined if no quantity is positive. Source: Q-57. */
-export function resourcesOfBounds(bounds: Bounds): Resources | undefined {
+/** What a set of bounds is for. User and group limits are maximums. */
+export type QuotaKind = "max" | "guaranteed";
+
+/** Only zeros count as unset, unless they forbid a flavor. Source: Q-57, K-03. */
+export function isSet(bounds: Bounds, kind: QuotaKind): boolean {
+  return [...bounds].some(
+    ([type, amount]) => amount > 0n || (kind === "max" && type.includes("@")),
+  );
+}
+
+/** Converts to frozen resources. */
+export function resourcesOfBounds(bounds: Bounds): Resources {
   const record: Record<ResourceType, number> = Object.create(null);
-  let isSet = false;
-  for (const [type, amount] of bounds) {
-    record[type] = Number(amount);
-    isSet ||= amount > 0n;
-  }
-  return isSet ? Object.freeze(record) : undefined;
+  for (const [type, amount] of bounds) record[type] = Number(amount);
+  return Object.freeze(record);
 }
 
 /** The first resource type, by name, for which `wanted` exceeds `ceiling`. Source: Q-12. */

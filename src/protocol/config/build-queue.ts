@@ -5,7 +5,7 @@ import { type Properties, settingsOf } from "../../core/model/queue/properties.j
 import type { QueueTemplate } from "../../core/model/queue/template.js";
 import type { Resources } from "../../core/model/resources/resources.js";
 import { aclOf } from "./acl.js";
-import { resourcesOfBounds } from "./bounds.js";
+import { isSet, type QuotaKind, resourcesOfBounds } from "./bounds.js";
 import type { AmountsDraft, LimitDraft, QueueDraft, TemplateDraft } from "./draft.js";
 import { effectiveOf, inheritedFrom, noProperties, templateProperties } from "./properties.js";
 
@@ -18,8 +18,8 @@ export function buildQueue(draft: QueueDraft, inherited: Properties): QueueConfi
     name: draft.name.toLowerCase(),
     ...(draft.parent ? { parent: true } : {}),
     ...(queues.length === 0 ? {} : { queues: Object.freeze(queues) }),
-    ...optional("max", buildResources(draft.max)),
-    ...optional("guaranteed", buildResources(draft.guaranteed)),
+    ...optional("max", buildResources(draft.max, "max")),
+    ...optional("guaranteed", buildResources(draft.guaranteed, "guaranteed")),
     ...(draft.maxApplications === 0 ? {} : { maxApplications: draft.maxApplications }),
     ...prioritiesOf(properties),
     ...(properties === noProperties ? {} : { properties }),
@@ -36,9 +36,8 @@ function prioritiesOf(properties: Properties) {
   return { applicationSortPolicy, prioritySort, priorityPolicy, priorityOffset };
 }
 
-/** Undefined if no quantity is positive, which counts as unset. Source: Q-57. */
-function buildResources(draft: AmountsDraft | undefined): Resources | undefined {
-  return draft && resourcesOfBounds(draft.bounds);
+function buildResources(draft: AmountsDraft | undefined, kind: QuotaKind): Resources | undefined {
+  return draft && isSet(draft.bounds, kind) ? resourcesOfBounds(draft.bounds) : undefined;
 }
 
 /** Undefined if the template is empty. Source: Q-97. */
@@ -54,8 +53,8 @@ function buildTemplate(draft: TemplateDraft | undefined): QueueTemplate | undefi
   return Object.freeze({
     maxApplications: draft.maxApplications,
     properties,
-    guaranteed: buildResources(draft.guaranteed) ?? null,
-    max: buildResources(draft.max) ?? null,
+    guaranteed: buildResources(draft.guaranteed, "guaranteed") ?? null,
+    max: buildResources(draft.max, "max") ?? null,
   });
 }
 
@@ -64,7 +63,7 @@ function buildLimit(draft: LimitDraft): Limit {
     description: draft.description,
     users: Object.freeze(draft.users.map(({ text }) => text)),
     groups: Object.freeze(draft.groups.map(({ text }) => text)),
-    maxResources: buildResources(draft.maxResources) ?? null,
+    maxResources: buildResources(draft.maxResources, "max") ?? null,
     maxApplications: draft.maxApplications,
   });
 }

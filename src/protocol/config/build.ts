@@ -1,4 +1,5 @@
 import type { PartitionConfig, SchedulerConfig } from "../../core/model/config.js";
+import { keepFlavors } from "../../core/model/partition/flavor.js";
 import { buildQueue } from "./build-queue.js";
 import type { PartitionDraft } from "./draft.js";
 import { partitionName, rootOf } from "./names.js";
@@ -19,6 +20,7 @@ function buildPartition(draft: PartitionDraft): PartitionConfig {
     ...(rules.length === 0 ? {} : { placementRules: Object.freeze(rules.map(placementRuleOf)) }),
     ...(preemption === undefined ? {} : { preemption: Object.freeze({ ...preemption }) }),
     ...(topologyLevels.length === 0 ? {} : { topologyLevels }),
+    ...keepFlavors(draft.flavors),
     root: buildQueue(rootOf(draft, draft.queues ?? []), noProperties),
   });
 }

@@ -1,4 +1,6 @@
+import { findFlavorError } from "../../core/model/flavor-error.js";
 import { checkAcls } from "./acl.js";
+import { buildQueue } from "./build-queue.js";
 import { checkLimitLevels } from "./check-limit-levels.js";
 import { checkLimits, checkRootLimits } from "./check-limits.js";
 import { checkMaxApplications } from "./check-max-applications.js";
@@ -9,6 +11,8 @@ import type { PartitionDraft, QueueDraft } from "./draft.js";
 import type { Report } from "./issue.js";
 import { checkChildNames, checkPartitionName, checkRoot, rootOf } from "./names.js";
 import { checkNodeSort } from "./node-sort.js";
+import { noProperties } from "./properties.js";
+import { visitAll } from "./warnings/visit.js";
 
 /** Validates all partitions, reporting errors in the order of Q-65. */
 export function checkPartitions(partitions: readonly PartitionDraft[], report: Report): void {
@@ -38,6 +42,19 @@ function checkPartition(partition: PartitionDraft, entries: SingleEntries, repor
   checkNodeSort(nodeSort, report);
   checkMaxApplications(root, report);
   checkLimitLevels(root, report);
+  checkFlavors(partition, root, report);
+}
+
+function checkFlavors({ name, flavors }: PartitionDraft, root: QueueDraft, report: Report): void {
+  if (flavors.flavors.length + flavors.flavorResources.length === 0) return;
+  const error = findFlavorError({ name, ...flavors, root: buildQueue(root, noProperties) });
+  if (error === undefined) return;
+  let { place } = flavors;
+  // An error in a quota starts with the path of its queue.
+  visitAll(root, ({ path, queue }) => {
+    if (error.startsWith(`${path} `)) place = queue.place;
+  });
+  report("CFG_FLAVOR", place, error);
 }
 
 function checkTree(queue: QueueDraft, level: number, report: Report): void {

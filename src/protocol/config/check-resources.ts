@@ -1,5 +1,6 @@
 import type { ConfigCode } from "../../core/model/config-fault.js";
 import type { ResourceType } from "../../core/model/resources/resources.js";
+import { withoutFlavor } from "../../query/render-amount.js";
 import { clip } from "../issue.js";
 import { type Bounds, boundsOf, firstAbove } from "./bounds.js";
 import type { AmountsDraft, QueueDraft } from "./draft.js";
@@ -55,7 +56,7 @@ function ownChecks({ guaranteed, max, parent }: Level, queue: QueueDraft): Check
     {
       code: "CFG_GUAR_GT_MAX",
       ceiling: (type) => max.get(type),
-      wanted: guaranteed,
+      wanted: withFlavorSums(guaranteed),
       draft: queue.guaranteed,
       message: "guaranteed resource is larger than maximum resource",
     },
@@ -70,17 +71,21 @@ function ownChecks({ guaranteed, max, parent }: Level, queue: QueueDraft): Check
 }
 
 function claimChecks(level: Level, claimed: Bounds): Check[] {
+  // A guarantee that names one flavor guarantees 0 of the others. Source: K-03.
+  const flavored = flavorSums(level.guaranteed);
   return [
     {
       code: "CFG_GUAR_SUM",
-      ceiling: (type) => level.guaranteed.get(type),
+      ceiling: (type) =>
+        level.guaranteed.get(type) ??
+        (flavored.has(withoutFlavor(type)) && type.includes("@") ? 0n : undefined),
       wanted: claimed,
       message: "guaranteed resource of parent is smaller than sum of guaranteed",
     },
     {
       code: "CFG_GUAR_SUM_MAX",
       ceiling: (type) => maximumOf(level, type),
-      wanted: claimed,
+      wanted: withFlavorSums(claimed),
       message: "max resource is smaller than sum of guaranteed resources",
     },
   ];
@@ -107,6 +112,17 @@ function maximumOf(level: Level | null, type: ResourceType): bigint | undefined 
     if (max !== undefined && (lowest === undefined || max < lowest)) lowest = max;
   }
   return lowest;
+}
+
+/** By resource, the sum over its flavors. */
+function flavorSums(bounds: Bounds): Bounds {
+  const flavored = [...bounds].filter(([type, amount]) => type.includes("@") && amount > 0n);
+  return sumOf(flavored.map(([type, amount]) => new Map([[withoutFlavor(type), amount]])));
+}
+
+/** A maximum of `gpu` has to cover the guarantees of all its flavors together. */
+function withFlavorSums(bounds: Bounds): Bounds {
+  return new Map([...flavorSums(bounds), ...bounds]);
 }
 
 function sumOf(claims: readonly Bounds[]): Bounds {

@@ -1,3 +1,4 @@
+import type { FlavorSettings } from "../../core/model/partition/flavor.js";
 import type { Bounds } from "./bounds.js";
 import type { Place } from "./issue.js";
 import type { ParsedQuantity } from "./quantities.js";
@@ -14,6 +15,7 @@ export interface PartitionDraft {
   /** Undefined: the key is absent or null. */
   readonly preemption: PreemptionDraft | undefined;
   readonly topologyLevels: readonly string[];
+  readonly flavors: Required<FlavorSettings> & { readonly place: Place };
   readonly resolver: TextDraft;
 }
 

@@ -32,10 +32,21 @@ const quantity = z
 
 const cores = z
   .union([z.int().min(0), z.string().regex(/^\s*[0-9]+\s*(?:[mkMGTPE]|[KMGTPE]i)?\s*$/)])
-  .describe("Whole cores, or thousandths with the suffix m.");
+  .meta({ id: "cores", description: "Whole cores, or thousandths with the suffix m." });
 
 const amounts = z
-  .union([z.object({ vcore: cores.optional() }).catchall(quantity), z.null()])
+  .union([
+    z
+      .object({ vcore: cores.optional() })
+      .catchall(quantity)
+      .meta({
+        patternProperties: {
+          "^vcore@": { $ref: "#/definitions/cores" },
+          "^(?!vcore(@|$))": { $ref: "#/definitions/quantity" },
+        },
+      }),
+    z.null(),
+  ])
   .meta({ id: "amounts" })
   .describe("By type. In a max, an absent type is unlimited and 0 forbids it.");
 
@@ -135,6 +146,11 @@ const queueFields = z.strictObject({
   limits: limits.optional(),
 } satisfies FieldsOf<"queue">);
 
+const flavor = z.strictObject({
+  name: text.describe("Letters, digits and . _ -; quotas name it as in gpu@fast."),
+  nodelabels: z.record(z.string(), text).nullish().describe("A node must have all of them."),
+} satisfies FieldsOf<"flavor">);
+
 const partition = z
   .strictObject({
     name: text.optional(),
@@ -152,6 +168,8 @@ const partition = z
         .optional(),
     }).optional(),
     topologylevels: texts.optional().describe("Node attribute keys, widest first."),
+    flavorresources: texts.optional().describe("The resources that are also charged per flavor."),
+    flavors: z.array(flavor).nullish().describe("Sets of nodes, in order of preference."),
     usergroupresolver: mapping("resolver", { type: text.optional() }).optional(),
   } satisfies FieldsOf<"partition">)
   .meta({ id: "partition" });

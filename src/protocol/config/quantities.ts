@@ -1,5 +1,6 @@
 import type { ConfigCode } from "../../core/model/config-fault.js";
 import type { Quantity, ResourceType } from "../../core/model/resources/resources.js";
+import { withoutFlavor } from "../../query/render-amount.js";
 
 /** The error code of an invalid quantity. */
 type QuantityCode = Extract<ConfigCode, `QTY_${string}`>;
@@ -59,7 +60,7 @@ function int64Of(digits: string): bigint | undefined {
 
 /** vcore alone counts in thousandths. */
 function factorOf(type: ResourceType, suffix: string): bigint | undefined {
-  if (type !== "vcore") return factors.get(suffix);
+  if (withoutFlavor(type) !== "vcore") return factors.get(suffix);
   if (suffix === "m") return 1n;
   const factor = factors.get(suffix);
   return factor === undefined ? undefined : factor * 1000n;
@@ -68,7 +69,7 @@ function factorOf(type: ResourceType, suffix: string): bigint | undefined {
 /** The hint shown for a malformed quantity. */
 export function formOfQuantities(type: ResourceType): string {
   const known = [...factors.keys()].filter((suffix) => suffix !== "").join(" ");
-  const ofVcore = type === "vcore" ? " or m, such as 1500m" : "";
+  const ofVcore = withoutFlavor(type) === "vcore" ? " or m, such as 1500m" : "";
   return `write a whole number and one of ${known}${ofVcore}`;
 }
 

@@ -12,6 +12,11 @@ interface PartitionEntry {
   readonly preemption?: { readonly enabled?: boolean; readonly quotapreemptionenabled?: boolean };
   readonly nodesortpolicy?: { readonly type?: string; readonly resourceweights?: Quantities };
   readonly topologylevels?: readonly string[];
+  readonly flavorresources?: readonly string[];
+  readonly flavors?: readonly {
+    readonly name: string;
+    readonly nodelabels?: Readonly<Record<string, string | undefined>>;
+  }[];
   readonly usergroupresolver?: { readonly type?: string };
 }
 

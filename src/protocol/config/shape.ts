@@ -1,4 +1,5 @@
 import { findLevelsError } from "../../core/model/config-fault.js";
+import type { Flavor } from "../../core/model/partition/flavor.js";
 import { atMost } from "../at-most.js";
 import type { NodeSortDraft, PartitionDraft, PreemptionDraft } from "./draft.js";
 import type { Report } from "./issue.js";
@@ -23,6 +24,7 @@ function partitionOf(located: Located, report: Report): PartitionDraft {
   const nodeSort = fields.get("nodesortpolicy");
   const preemption = fields.get("preemption");
   const resolver = fields.get("usergroupresolver");
+  const [flavors, flavorResources] = [fields.get("flavors"), fields.get("flavorresources")];
   const resolved = resolver && fieldsOf(resolver, keys.resolver, report);
   return {
     place: located.place,
@@ -33,6 +35,11 @@ function partitionOf(located: Located, report: Report): PartitionDraft {
     limits: limitsOf(fields.get("limits"), report),
     preemption: isGiven(preemption) ? preemptionOf(preemption, report) : undefined,
     topologyLevels: topologyLevelsOf(fields.get("topologylevels"), report),
+    flavors: {
+      place: (flavors ?? flavorResources ?? located).place,
+      flavorResources: textsOf(flavorResources, report).map(({ text }) => text),
+      flavors: isGiven(flavors) ? itemsOf(flavors, report).map((it) => flavorOf(it, report)) : [],
+    },
     resolver: placedTextOf(resolved?.get("type"), located.place, report),
   };
 }
@@ -42,6 +49,16 @@ function topologyLevelsOf(located: Located | undefined, report: Report): readonl
   const error = findLevelsError(levels);
   if (located !== undefined && error !== undefined) report("CFG_YAML", located.place, error);
   return Object.freeze(levels);
+}
+
+function flavorOf(located: Located, report: Report): Flavor {
+  const fields = fieldsOf(located, keys.flavor, report);
+  const given = fields.get("nodelabels");
+  const labels = isGiven(given) ? [...anyFieldsOf(given, report)] : [];
+  return {
+    name: textOf(fields.get("name"), report, atMost.id),
+    nodeLabels: Object.fromEntries(labels.map(([key, value]) => [key, textOf(value, report)])),
+  };
 }
 
 function nodeSortOf(located: Located, report: Report): NodeSortDraft {

@@ -1,3 +1,4 @@
+import { isSet, type QuotaKind } from "../bounds.js";
 import type { AmountsDraft } from "../draft.js";
 import type { Warn } from "../issue.js";
 import { type Visit, validBounds } from "./visit.js";
@@ -7,30 +8,26 @@ import { type Visit, validBounds } from "./visit.js";
  */
 export function warnOfDropped({ queue }: Visit, warn: Warn): void {
   const { template } = queue;
-  warnOfAmounts(queue.guaranteed, warn);
-  warnOfAmounts(queue.max, warn);
-  warnOfAmounts(template?.guaranteed, warn);
-  warnOfAmounts(template?.max, warn);
+  warnOfAmounts(queue.guaranteed, "guaranteed", warn);
+  warnOfAmounts(queue.max, "max", warn);
+  warnOfAmounts(template?.guaranteed, "guaranteed", warn);
+  warnOfAmounts(template?.max, "max", warn);
   warnOfZeros(queue.max, warn);
   warnOfZeros(template?.max, warn);
 }
 
-function warnOfAmounts(draft: AmountsDraft | undefined, warn: Warn): void {
-  if (draft === undefined || draft.amounts.length === 0 || isSet(draft)) return;
+function warnOfAmounts(draft: AmountsDraft | undefined, kind: QuotaKind, warn: Warn): void {
+  if (draft === undefined || draft.amounts.length === 0 || isSet(draft.bounds, kind)) return;
   const message = "no quantity is above 0, so this counts as unset (unlimited for a max)";
   warn("WARN_RESOURCES_DROPPED", draft.place, message);
 }
 
 /** Practically every ask needs these resources. */
 function warnOfZeros(draft: AmountsDraft | undefined, warn: Warn): void {
-  if (draft === undefined || !isSet(draft)) return;
+  if (draft === undefined || !isSet(draft.bounds, "max")) return;
   const bounds = validBounds(draft);
   for (const { type, place } of draft.amounts) {
     if ((type !== "memory" && type !== "vcore") || bounds.get(type) !== 0n) continue;
     warn("WARN_MAX_ZERO", place, `a max of 0 blocks every ask that requests ${type}`);
   }
-}
-
-function isSet(draft: AmountsDraft): boolean {
-  return [...validBounds(draft).values()].some((amount) => amount > 0n);
 }

@@ -16,7 +16,7 @@ import { type Visit, visitAll } from "./visit.js";
 import { warnOfWildcards } from "./wildcards.js";
 
 /** The checks that run on each queue. */
-const families: readonly ((visit: Visit, warn: Warn) => void)[] = [
+const families: readonly ((visit: Visit, warn: Warn, partition: PartitionDraft) => void)[] = [
   warnOfAcls,
   warnOfDropped,
   warnOfFairLeaves,
@@ -47,7 +47,7 @@ export function findWarnings(
     warnOfResolver(partition.resolver, warn);
     for (const rule of partition.placementRules) warnOfFilters(rule, warn);
     visitAll(rootOf(partition, partition.queues ?? []), (visit) => {
-      for (const family of families) family(visit, warn);
+      for (const family of families) family(visit, warn, partition);
       submitters.look(visit);
     });
     submitters.warn(partition, warn);

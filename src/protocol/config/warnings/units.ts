@@ -1,5 +1,6 @@
+import { withoutFlavor } from "../../../query/render-amount.js";
 import { clip } from "../../issue.js";
-import type { AmountDraft, AmountsDraft } from "../draft.js";
+import type { AmountDraft, AmountsDraft, PartitionDraft } from "../draft.js";
 import type { Warn } from "../issue.js";
 import type { Visit } from "./visit.js";
 
@@ -8,17 +9,21 @@ const mebibyte = 2 ** 20;
 const manyCores = 100_000_000;
 
 /** Warns of amounts that were probably meant in another unit, or for another type. Source: Q-04. */
-export function warnOfUnits({ queue }: Visit, warn: Warn): void {
+export function warnOfUnits({ queue }: Visit, warn: Warn, { flavors }: PartitionDraft): void {
   const { template, limits } = queue;
   const drafts = [queue.guaranteed, queue.max, template?.guaranteed, template?.max];
-  for (const draft of drafts) warnOfAmounts(draft, warn);
-  for (const limit of limits) warnOfAmounts(limit.maxResources, warn);
+  for (const draft of [...drafts, ...limits.map(({ maxResources }) => maxResources)])
+    warnOfAmounts(draft, flavors.flavors.length > 0, warn);
 }
 
-function warnOfAmounts(draft: AmountsDraft | undefined, warn: Warn): void {
+function warnOfAmounts(draft: AmountsDraft | undefined, hasFlavors: boolean, warn: Warn): void {
   for (const amount of draft?.amounts ?? []) {
     const unit = oddUnitOf(amount);
     if (unit !== undefined) warn("WARN_UNIT", amount.place, unit);
+    if (!hasFlavors && amount.type.includes("@")) {
+      const message = `"${clip(amount.type)}" names a flavor, but the partition has no flavors`;
+      warn("WARN_RESOURCE_TYPE", amount.place, message);
+    }
     const meant = similar.get(amount.type.toLowerCase());
     if (meant === undefined || meant === amount.type) continue;
     const message = `"${clip(amount.type)}" is a separate resource type; did you mean ${meant}?`;
@@ -39,11 +44,12 @@ const similar: ReadonlyMap<string, string> = new Map([
 function oddUnitOf({ type, text, parsed }: AmountDraft): string | undefined {
   if (!parsed.ok || parsed.quantity === 0) return undefined;
   const shown = `${clip(type)} "${clip(text)}"`;
-  if (type === "memory") {
+  const resource = withoutFlavor(type);
+  if (resource === "memory") {
     return parsed.quantity < mebibyte ? `${shown} is less than 1Mi: the unit is bytes` : undefined;
   }
-  const isPieces = type === "vcore" || /gpu/i.test(type);
+  const isPieces = resource === "vcore" || /gpu/i.test(resource);
   if (isPieces && /[KMGTPE]i?\s*$/.test(text)) return `${shown} has a memory suffix`;
-  const isMuch = type === "vcore" && parsed.quantity >= manyCores;
+  const isMuch = resource === "vcore" && parsed.quantity >= manyCores;
   return isMuch ? `${shown} is in whole cores` : undefined;
 }
