@@ -13,6 +13,7 @@ const postponingFeatures = [
   ..."requiredNodes lostNodes drainedNodes shrinkingNodes reloads quotaPreemption".split(" "),
   ..."failures replacements placeholders minResources edits stoppingMembers modern".split(" "),
   "nodeReservations",
+  "updates",
 ];
 
 /** Their searches are expensive among many jobs, so a dense seed has one of them at most. */

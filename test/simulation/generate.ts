@@ -1,4 +1,6 @@
 import { dice, range } from "../batch/cluster.js";
+import { baseOdds, batchOnly, featureOdds } from "./features.js";
+import { addCapacityFeatures, capacityFeatureOdds } from "./generate-capacity.js";
 import { listDropped, makeDense, varySizes } from "./generate-dense.js";
 import { addEvictionFeatures, evictionFeatureOdds } from "./generate-evictions.js";
 import { generateRepairs } from "./generate-repairs.js";
@@ -15,76 +17,6 @@ import {
   streamAt,
 } from "./scenario.js";
 
-/** The percentage of seeds that have each feature. */
-const baseOdds = {
-  nested: 40,
-  guarantees: 90,
-  cpu: 35,
-  extended: 15,
-  devices: 8,
-  quotas: 30,
-  userLimits: 15,
-  applicationLimits: 25,
-  priorities: 40,
-  fences: 25,
-  withinQueue: 30,
-  weights: 25,
-  fairShareReclaim: 25,
-  pastUsage: 10,
-  dueOrder: 20,
-  protectedJobs: 25,
-  evictionLimits: 8,
-  quotaPreemption: 15,
-  requiredNodes: 10,
-  gangs: 85,
-  elastic: 50,
-  memberDisruption: 25,
-  placeholders: 25,
-  topology: 30,
-  selectors: 20,
-  podFilters: 25,
-  runTimeLimits: 30,
-  services: 75,
-  stream: 8,
-  lostNodes: 30,
-  drainedNodes: 15,
-  shrinkingNodes: 20,
-  failures: 20,
-  slowVictims: 20,
-  reloads: 20,
-  modern: 4,
-  queries: 15,
-  restores: 8,
-  recovery: 2,
-  recordedRecovery: 4,
-  maxSteps: 10,
-  consolidation: 25,
-  immovable: 30,
-  newer: 15,
-  minRuntime: 15,
-  replacements: 25,
-  crashLoops: 10,
-  minResources: 15,
-};
-
-export const featureOdds = {
-  ...baseOdds,
-  ...treeFeatureOdds,
-  ...evictionFeatureOdds,
-  idleCalls: 30,
-  large: 0,
-  dense: 0,
-  firmStarts: 25,
-  forcedTriggers: 25,
-  nodeReservations: 30,
-  similarSizes: 30,
-};
-
-const batchOnly = [
-  ...["maxSteps", "recordedRecovery", "requiredNodes", "replacements", "minResources"],
-  ...Object.keys({ ...treeFeatureOdds, ...evictionFeatureOdds }),
-];
-
 /** Draws the features of a seed, and a small, overloaded cluster that uses them. */
 export function generate(seed: number, on: string[] = [], off: string[] = []) {
   if (on.includes("long")) return generateLong(seed, 96);
@@ -94,9 +26,11 @@ export function generate(seed: number, on: string[] = [], off: string[] = []) {
   // With dice of their own, features leave the rest of a seed's scenario as it is.
   const [random, forTrees, others] = [dice(seed), dice(-seed), dice(~seed)];
   const [forEvictions, forSizes] = [dice(seed + 2 ** 20), dice(seed + 2 ** 21)];
+  const forCapacity = dice(seed + 2 ** 22);
   const drawn = Object.keys(featureOdds).filter((name) => {
     const own = name in treeFeatureOdds ? forTrees : name in evictionFeatureOdds && forEvictions;
-    const rest = name === "similarSizes" ? forSizes : others;
+    const rest =
+      name === "similarSizes" ? forSizes : name in capacityFeatureOdds ? forCapacity : others;
     const roll = (name in baseOdds ? random : own || rest).int(1, 100);
     return (roll <= featureOdds[name] || on.includes(name)) && !off.includes(name);
   });
@@ -106,12 +40,16 @@ export function generate(seed: number, on: string[] = [], off: string[] = []) {
     ? listDropped(others, isFirm).filter((name) => !on.includes(name))
     : ["firmStarts", "nodeReservations", "similarSizes"];
   const kept = drawn.filter((name) => !dropped.includes(name));
-  const features = kept.filter((name) => !kept.includes("modern") || !batchOnly.includes(name));
+  const isBatch = !kept.includes("modern") && !kept.includes("nodeReservations");
+  const features = kept
+    .filter((name) => !kept.includes("modern") || !batchOnly.includes(name))
+    .filter((name) => isBatch || !(name in capacityFeatureOdds));
   const scenario = new Generator(random, features).scenario();
   addTreeFeatures(scenario, forTrees, features);
   if (isDense) makeDense(scenario, others, features);
   if (features.includes("similarSizes")) varySizes(scenario, forSizes);
   addEvictionFeatures(scenario, forEvictions, features);
+  addCapacityFeatures(scenario, seed, features);
   for (const kind of ["idleCalls", "forcedTriggers"] as const)
     if (features.includes(kind)) scenario.replays.push({ kind, every: 1 });
   // JSON drops the undefined fields, and makes the run equal to that of a saved case.

@@ -1,5 +1,6 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { featureOdds, generate } from "./generate.js";
+import { featureOdds } from "./features.js";
+import { generate } from "./generate.js";
 import { bisectShortcuts } from "./reference.js";
 import type { Scenario } from "./scenario.js";
 import { shrink } from "./shrink.js";

@@ -1,10 +1,10 @@
 // Translates the parts of a scenario into the scheduler's options and requests.
 import { constraintsHost, joinHosts, podTags, sharedDevices } from "./product.js";
-import type { JobSpec, NodeSpec, QueueSpec, Scenario, Size } from "./scenario.js";
+import type { JobSpec, NodeSpec, QueueSpec, Scenario, Size, WindowSpec } from "./scenario.js";
 
-export function startOptions({ queues, modern, options, evictions }: Scenario) {
+export function startOptions({ queues, modern, options, evictions, flavors }: Scenario) {
   return {
-    config: configOf(queues),
+    config: configOf(queues, flavors),
     ...(modern ? { profile: "modern", choices: { startGate: "fit" } } : { profile: "batch" }),
     ...options,
     ...(evictions && { evictions }),
@@ -25,7 +25,8 @@ export function createHost(scenario: Scenario) {
 
 const isSet = (record = {}) => Object.keys(record).length > 0;
 
-export function configOf(queues: QueueSpec[]) {
+/** @param models  the label of the nodes of each flavor */
+export function configOf(queues: QueueSpec[], flavors: string[] = [], models = flavors) {
   const convert = ({ path, userMax, userApplications, guaranteed, ...rest }: QueueSpec) => {
     const { properties = {} } = rest;
     const children = queues.filter((each) => each.path.match(/^(.*)\./)?.[1] === path);
@@ -45,12 +46,30 @@ export function configOf(queues: QueueSpec[]) {
     };
   };
   const preemption = { enabled: true, quotaEnabled: true };
-  return { partitions: [{ name: "default", preemption, root: convert(queues[0]) }] };
+  const flavored = flavors.length > 0 && {
+    flavorResources: ["gpu"],
+    flavors: flavors.map((name, i) => ({ name, nodeLabels: { model: models[i] } })),
+  };
+  return { partitions: [{ name: "default", preemption, ...flavored, root: convert(queues[0]) }] };
 }
 
-export function addNode({ id, size, rack }: NodeSpec) {
-  const attributes = { rack };
-  return { kind: "node", action: "CREATE", nodeID: id, schedulableResource: size, attributes };
+export const windowsOf = (windows: WindowSpec[] = []) =>
+  windows.map(({ at, lasts, ...rest }) => ({
+    startAt: at * 1000,
+    ...(lasts && { endAt: (at + lasts) * 1000 }),
+    ...rest,
+  }));
+
+export function addNode({ id, size, rack, model, windows }: NodeSpec) {
+  const attributes = { rack, ...(model && { model }) };
+  return {
+    kind: "node",
+    action: "CREATE",
+    nodeID: id,
+    schedulableResource: size,
+    attributes,
+    ...(windows && { windows: windowsOf(windows) }),
+  };
 }
 
 export const groupName = ({ prefix = "g" }: JobSpec, group: number) => `${prefix}${group}`;
@@ -90,7 +109,8 @@ export function addApplication(job: JobSpec) {
 }
 
 export function askFor(job: JobSpec, allocationKey: string, group: number, placeholder: boolean) {
-  const { rack } = job.groups[group];
+  const { rack, flavor } = job.groups[group];
+  const flavors = flavor ? [flavor] : job.flavors;
   const filters = rack ? { ...job.filters, rack } : job.filters;
   return {
     kind: "ask",
@@ -101,6 +121,7 @@ export function askFor(job: JobSpec, allocationKey: string, group: number, place
     preemptionPolicy: { allowPreemptSelf: true, allowPreemptOther: true, ...job.policy },
     ...(job.grace && { terminationGracePeriodMs: job.grace * 1000 }),
     ...(job.gang && { taskGroupName: groupName(job, group), placeholder }),
+    ...(flavors && { flavors }),
     tags: {
       ...(isSet(filters) && filterTags({ ...job, filters })),
       ...(job.requiredNode && { "yunikorn.apache.org/requiredNode": job.requiredNode }),

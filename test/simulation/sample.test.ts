@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { seeds } from "../batch/cluster.js";
 import { generate } from "./generate.js";
+import { capacityFeatureOdds } from "./generate-capacity.js";
 import { evictionFeatureOdds } from "./generate-evictions.js";
 import { treeFeatureOdds } from "./generate-trees.js";
 import { simulate } from "./simulate.js";
@@ -13,8 +14,8 @@ const rare = [
 ];
 
 const treeFeatures = Object.keys(treeFeatureOdds);
-const evictionFeatures = Object.keys(evictionFeatureOdds);
-const later = [...treeFeatures, ...evictionFeatures];
+const afterTrees = Object.keys({ ...evictionFeatureOdds, ...capacityFeatureOdds });
+const later = [...treeFeatures, ...afterTrees];
 
 test.each(rare)(`the promises hold: --seed %i --without ${later}`, (seed) => {
   expect(simulate(generate(seed, [], later).scenario).violations).toEqual([]);
@@ -33,15 +34,11 @@ const placed = `${contested},topology,replacements,consolidation,elastic,podFilt
 test.each([
   [2433, `${contested},edits`],
   ...[5959, 6088, 6460, 6554, 6912].map((seed): [number, string] => [seed, placed]),
-])(
-  `the promises hold: --seed %i --with %s --without modern,${evictionFeatures}`,
-  (seed, features) => {
-    expect(
-      simulate(generate(seed, features.split(","), ["modern", ...evictionFeatures]).scenario)
-        .violations,
-    ).toEqual([]);
-  },
-);
+])(`the promises hold: --seed %i --with %s --without modern,${afterTrees}`, (seed, features) => {
+  expect(
+    simulate(generate(seed, features.split(","), ["modern", ...afterTrees]).scenario).violations,
+  ).toEqual([]);
+});
 
 test.each(seeds(20))(`the promises hold: --seed %i --with ${treeFeatures}`, (seed) => {
   expect(simulate(generate(seed, treeFeatures).scenario).violations).toEqual([]);
@@ -60,5 +57,5 @@ test.each(seeds(12))("gangs that lose nodes are repaired: --seed %i --with repai
 });
 
 test("wakeAt does not depend on the victims that a search has read: --seed 111", () => {
-  expect(simulate(generate(111, [], evictionFeatures).scenario).violations).toEqual([]);
+  expect(simulate(generate(111, [], afterTrees).scenario).violations).toEqual([]);
 });

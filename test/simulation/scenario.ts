@@ -24,6 +24,8 @@ export interface Scenario {
   firmStarts?: boolean;
   /** The shortcuts that the reference turns off. Default: all. */
   shortcutsOff?: string[];
+  /** In order of preference. Each has the nodes whose `model` is its name. */
+  flavors?: string[];
   evictions?: { perQueueAndMinute?: number; minimumRunMs?: number };
 }
 
@@ -31,6 +33,16 @@ export interface NodeSpec {
   id: string;
   size: Size;
   rack: string;
+  model?: string;
+  windows?: WindowSpec[];
+}
+
+export interface WindowSpec {
+  at: number;
+  /** Absent: for ever. */
+  lasts?: number;
+  queues?: string[];
+  evict?: boolean;
 }
 
 export interface QueueSpec {
@@ -56,6 +68,8 @@ export interface GroupSpec extends TreeFields {
   isInner?: boolean;
   /** A node selector of this group alone. */
   rack?: string;
+  /** The only flavor of this group. */
+  flavor?: string;
 }
 
 /** What an edit changes. The gang keeps its asks. */
@@ -66,6 +80,16 @@ export interface Edit {
   limit?: number;
   /** Gives all task groups new names, and moves their members. */
   renames?: boolean;
+}
+
+/** What an `updateApplication` changes. */
+export interface Update {
+  priority?: number;
+  /** Later asks state the old priority. */
+  isPresentOnly?: boolean;
+  sortKey?: number;
+  /** The age of the checkpoint. */
+  savedAgo?: number;
 }
 
 export interface JobSpec {
@@ -101,6 +125,7 @@ export interface JobSpec {
   priority?: number;
   policy?: { allowPreemptOther?: false; neverPreempt?: true; movable?: false };
   requiredNode?: string;
+  flavors?: string[];
   /** The names of its task groups start with this. Default: `g`. */
   prefix?: string;
   filters?: { rack?: string; color?: string; avoids?: string; port?: number; together?: boolean };
@@ -111,7 +136,12 @@ export type ClusterEvent = { at: number } & (
   /** A node that no job can use. */
   | { kind: "join"; node: string }
   | { kind: "resize"; node: string; size: Size }
-  | { kind: "reload"; queue?: QueueSpec }
+  /** With `swapsModels`, the two flavors exchange their nodes. */
+  | { kind: "reload"; queue?: QueueSpec; swapsModels?: boolean }
+  | { kind: "relabel"; node: string; model?: string }
+  /** Replaces the windows of a node. */
+  | { kind: "announce"; node: string; windows?: WindowSpec[] }
+  | ({ kind: "update"; job: string } & Update)
   /** With `replacedAfter` the release announces a replacement, which fails `again` more times. */
   | { kind: "fail"; job: string; replacedAfter?: number; again?: number }
   /** A member is reported as stopping, and is released this much later. */

@@ -1,5 +1,5 @@
 import type { Effect, Release, Request } from "../../src/index.js";
-import { addApplication, addNode, askFor, configOf, groupName } from "./requests.js";
+import { addApplication, addNode, askFor, configOf, groupName, windowsOf } from "./requests.js";
 import { type ClusterEvent, calmUntil, type JobSpec, minute, type Scenario } from "./scenario.js";
 
 interface Member {
@@ -31,9 +31,11 @@ export class Shim {
   private readonly jobs = new Map<string, Job>();
   private readonly lostNodes = new Set<string>();
   private queues: Scenario["queues"];
+  private models: Scenario["flavors"];
 
   constructor(private readonly scenario: Scenario) {
     this.queues = scenario.queues;
+    this.models = scenario.flavors;
     this.after(0, () => scenario.nodes.map(addNode));
     for (const job of scenario.jobs)
       this.after(job.at, () => (job.every ? this.stream(job, 0) : this.submit(job)));
@@ -159,6 +161,7 @@ export class Shim {
   private play(event: ClusterEvent): Request[] {
     if (event.kind === "fail") return this.fail(event);
     if (event.kind === "edit") return this.edit(event);
+    if (event.kind === "update") return this.update(event);
     if (event.kind === "join")
       return [addNode({ id: event.node, size: { disk: 1 }, rack: "none" })];
     if (event.kind === "stop") return this.beginToStop(event);
@@ -167,12 +170,18 @@ export class Shim {
       this.queues = this.queues.map((old) =>
         old.path === queue?.path ? { ...old, ...queue } : old,
       );
-      return [{ kind: "configure", config: configOf(this.queues) }];
+      if (event.swapsModels) this.models = this.models?.toReversed();
+      return [
+        { kind: "configure", config: configOf(this.queues, this.scenario.flavors, this.models) },
+      ];
     }
     const node = this.scenario.nodes.find(({ id }) => id === event.node);
     if (!node || this.lostNodes.has(node.id)) return [];
     const request = (action, more = {}) => [{ kind: "node", nodeID: node.id, action, ...more }];
     if (event.kind === "resize") return request("UPDATE", { schedulableResource: event.size });
+    if (event.kind === "announce") return request("UPDATE", { windows: windowsOf(event.windows) });
+    if (event.kind === "relabel")
+      return request("UPDATE", { attributes: addNode({ ...node, model: event.model }).attributes });
     if (event.backAfter)
       this.after(event.backAfter, () =>
         this.lostNodes.delete(node.id) ? [addNode(node)] : request("DRAIN_TO_SCHEDULABLE"),
@@ -180,6 +189,19 @@ export class Shim {
     if (event.kind === "drain") return request("DRAIN_NODE");
     this.lostNodes.add(node.id);
     return request("DECOMISSION");
+  }
+
+  private update(event: Extract<ClusterEvent, { kind: "update" }>): Request[] {
+    const { priority, sortKey, savedAgo, isPresentOnly } = event;
+    const job = this.jobs.get(event.job);
+    if (!job) return [];
+    if (priority !== undefined && !isPresentOnly) job.spec = { ...job.spec, priority };
+    const changes = {
+      ...(priority !== undefined && { priority }),
+      ...(sortKey !== undefined && { sortKey: sortKey * 1000 }),
+      ...(savedAgo !== undefined && { checkpointAt: Math.max(0, this.nowMs - savedAgo * 1000) }),
+    };
+    return [{ kind: "updateApplication", applicationID: event.job, ...changes }];
   }
 
   private edit(event: Extract<ClusterEvent, { kind: "edit" }>): Request[] {

@@ -59,11 +59,13 @@ function simpler(value, name: string) {
   });
 }
 
-function isValid({ nodes, queues, jobs, events }: Scenario): boolean {
+function isValid({ nodes, queues, jobs, events, flavors }: Scenario): boolean {
+  const namesFlavors = /@|"flavors?"/.test(JSON.stringify([queues, jobs]));
   const has = (path: string) => queues.some((queue) => queue.path === path);
   const hasSize = ({ size }) => Object.keys(size).length > 0;
   return (
     queues.length > 1 &&
+    (flavors ? flavors.length === 2 : !namesFlavors) &&
     events.every((event) => event.kind !== "resize" || hasSize(event)) &&
     queues.every(({ path }) => has(path.replace(/\.\w+$/, ""))) &&
     nodes.every((node) => node.rack && hasSize(node)) &&

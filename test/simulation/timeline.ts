@@ -1,6 +1,6 @@
 import type { Effect, Request } from "../../src/index.js";
 import type { Violation } from "./checker/checker.js";
-import type { Scenario } from "./scenario.js";
+import type { NodeSpec, Scenario } from "./scenario.js";
 import type { Call } from "./simulate.js";
 
 const maxLines = 40;
@@ -17,7 +17,7 @@ export function renderTimeline(scenario: Scenario, calls: Call[], violation?: Vi
   if (violation && lines.length > maxLines)
     lines.splice(maxLines / 2, lines.length - maxLines, "...");
   return [
-    `nodes ${nodes.map(({ id, size, rack }) => `${id} ${rack} ${compact(size)}`).join("; ")}`,
+    `nodes ${nodes.map(renderNode).join("; ")}`,
     ...queues.map(({ path, ...rest }) => `queue ${path} ${compact(rest)}`),
     ...jobs.map(({ id, at: _, queue, groups, ...rest }) => {
       const members = groups
@@ -64,13 +64,18 @@ function describeRequest(request: Request): Phrase[] {
       return [["end", request.applicationID]];
     case "updateGang":
       return [["edit", request.applicationID]];
+    case "updateApplication": {
+      const { kind: _, applicationID, ...changes } = request;
+      return [["update", `${applicationID} ${compact(changes)}`]];
+    }
     case "allocation":
       return [["stopping", request.allocationKey]];
     case "configure":
       return [["reload", "queues"]];
     case "node": {
-      const size = request.action === "UPDATE" ? ` ${compact(request.schedulableResource)}` : "";
-      return [[request.action, request.nodeID + size]];
+      const { action, nodeID, schedulableResource, attributes, windows } = request;
+      const change = compact({ ...schedulableResource, ...attributes, windows });
+      return [[action, action === "UPDATE" ? `${nodeID} ${change}` : nodeID]];
     }
     case "releaseAllocation": {
       const failed = request.replacementExpected ? "failed (replacement expected)" : "failed";
@@ -92,6 +97,9 @@ function join(phrases: Phrase[]): string {
 }
 
 const compact = (value: object) => JSON.stringify(value).slice(1, -1).replaceAll('"', "");
+
+const renderNode = ({ id, size, rack, ...more }: NodeSpec) =>
+  `${id} ${rack} ${compact({ ...size, ...more })}`;
 
 function renderTime(ms: number): string {
   const rest = new Date(ms).toISOString().slice(13, ms % 1000 === 0 ? 19 : 23);

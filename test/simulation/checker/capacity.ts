@@ -47,7 +47,13 @@ export function capacity(checker: Checker): Check {
         mates.some(({ stopping }) => !stopping) &&
         mates.every((mate) => mate.node.rack !== node.rack),
     );
-    const isRefused = !selects(pod, node) || leavesGroup || isApart || clashes;
+    // A member takes the node of its placeholder, even if that has been relabelled.
+    const mayInherit = job.isRelabelled && replaced.some((old) => old.job === job);
+    const isRefused =
+      !selects(mayInherit ? { job, rack: pod.rack } : pod, node) ||
+      leavesGroup ||
+      isApart ||
+      clashes;
     checker.verify("1-constraint", isRefused && `${key} may not run on ${node.id}`);
     // A member inherits its placeholder's capacity, even if the node or quota has shrunk since.
     if (replaced.some((old) => old.job === job && old.startedAt < cluster.changedAt)) return;

@@ -2,14 +2,20 @@ import type { Call } from "../simulate.js";
 import { capacity } from "./capacity.js";
 import { Cluster, capOf, type Demand, type Pod, without } from "./cluster.js";
 import { mayFit } from "./fit.js";
+import { flavorChoice } from "./flavor-choice.js";
+import { inFlavor, variantsOf } from "./flavors.js";
 import { guarantees } from "./guarantees.js";
 import { HeldCapacity } from "./held-capacity.js";
+import { windowEdges } from "./open-times.js";
 import { optionalEvictions } from "./optional-evictions.js";
 import { noIdling, noStarvation, stability, trueReasons } from "./progress.js";
 import { protection } from "./protection.js";
+import { startTimes } from "./start-times.js";
+import { updates } from "./updates.js";
 import { usefulEvictions } from "./useful-evictions.js";
 import { victimOrder } from "./victim-order.js";
 import { wholeGangs } from "./whole-gangs.js";
+import { windows } from "./windows.js";
 
 export interface Violation {
   /** The number of the promise and a name, such as `5-spared`. 0 is for crashes and invariants. */
@@ -61,6 +67,10 @@ export class Checker {
       victimOrder,
       optionalEvictions,
       noIdling,
+      windows,
+      updates,
+      startTimes,
+      ...(this.cluster.flavors.length > 0 ? [flavorChoice] : []),
       () => this.held,
     ];
     const all = [capacity, stability, noStarvation, trueReasons, ...(this.isBatch ? ofBatch : [])];
@@ -87,7 +97,7 @@ export class Checker {
   }
 
   observe({ at, requests, effects }: Call): void {
-    if (at > this.cluster.now) this.notify("rest", at);
+    this.restUntil(at);
     this.cluster.now = at;
     for (const request of requests) {
       this.count(`events ${request.action ?? request.kind}`);
@@ -106,8 +116,21 @@ export class Checker {
   }
 
   finish(at: number): void {
-    this.notify("rest", at);
+    this.restUntil(at);
     this.notify("finish");
+  }
+
+  /** The start or end of a window is a change of its node, even if the scheduler sleeps through. */
+  private restUntil(at: number): void {
+    const { cluster } = this;
+    for (const edge of windowEdges(cluster).filter((each) => each <= at)) {
+      this.notify("rest", edge);
+      Object.assign(cluster, { now: edge, changedAt: edge });
+      for (const node of cluster.nodes)
+        if (node.windows.some(({ startAt, endAt }) => startAt === edge || endAt === edge))
+          this.notify("request", { kind: "node", nodeID: node.id });
+    }
+    if (at > cluster.now) this.notify("rest", at);
   }
 
   /** Whether a check would pass. Nothing is recorded. */
@@ -125,13 +148,22 @@ export class Checker {
 
   private start(allocations): void {
     const { cluster } = this;
-    const pods = allocations.flatMap(({ allocationKey, nodeID }) => {
+    const pods = allocations.flatMap(({ allocationKey, nodeID, flavor, resourcePerAlloc }) => {
       const pod = cluster.find(allocationKey);
       if (pod?.node) this.fail("1-twice", `${allocationKey} is started twice`);
       // A later request of the same call may have removed the job or the node.
       const node = cluster.nodes.find(({ id }) => id === nodeID);
       if (!node) cluster.remove((each) => each === pod);
-      return pod && node ? [Object.assign(pod, { node })] : [];
+      if (!pod || !node) return [];
+      const isAsAsked = Object.keys(resourcePerAlloc).every((type) => type in pod.size);
+      Object.assign(pod, { node }, inFlavor(pod, node.flavor));
+      if (node.flavor)
+        this.verify(
+          "1-flavor",
+          (flavor !== pod.flavor || !isAsAsked) &&
+            `${pod.key} is reported as ${flavor}, with ${Object.keys(resourcePerAlloc)}`,
+        );
+      return [pod];
     });
     if (pods.length > 0) this.notify("start", pods);
     for (const pod of pods) cluster.start(pod);
@@ -151,14 +183,20 @@ export class Checker {
     }
     const ask = cluster.find(releases[0].preemption.ask?.allocationKey);
     // The asks of a task group are equal, so it does not matter which of them a tree chooses.
-    const isNamed = (pod: Pod) => pod === ask || (pod.job.isTree && pod.group === ask.group);
+    const isNamed = (pod: Pod) =>
+      pod.key === ask.key || (pod.job.isTree && pod.group === ask.group);
     const demands = ask ? cluster.demandsOf(ask.job).filter(({ asks }) => asks.some(isNamed)) : [];
-    // Effects do not say for which choice of groups a tree preempts, so one has to justify them.
+    if (ask && demands.length === 0)
+      demands.push(...variantsOf({ job: ask.job, asks: [ask] }, cluster.running));
+    // Effects do not name the flavor or the groups of a preemptor, so one has to justify them.
+    const left = without(cluster.running, victims);
+    const served = demands.length > 1 ? demands.filter((d) => mayFit(d, cluster.nodes, left)) : [];
+    const isNear = ({ flavor }: Demand) =>
+      Number(victims.some(({ node }) => node.flavor === flavor));
+    served.sort((a, b) => isNear(b) - isNear(a));
     const isJustified = (preemptor: Demand) =>
-      mayFit(preemptor, cluster.nodes, without(cluster.running, victims)) &&
       this.passes(() => this.notify("assess", { victims, rules, preemptor }));
-    const whole = (demands.length > 1 && demands.find(isJustified)) || demands[0];
-    const preemptor = whole ?? (ask && { job: ask.job, asks: [ask] });
+    const preemptor = served.find(isJustified) ?? served[0] ?? demands[0];
     this.notify("assess", { victims, rules, preemptor });
     this.notify("evict", { victims, rules, preemptor });
     for (const pod of victims) {

@@ -1,4 +1,6 @@
+import type { NodeWindow } from "../../../src/index.js";
 import type { Size } from "../scenario.js";
+import { charge, inFlavor, isFlavorType, variantsOf } from "./flavors.js";
 import { demandsOfTree, type Group, isSatisfied, isTree } from "./trees.js";
 
 export interface Node {
@@ -6,6 +8,9 @@ export interface Node {
   size: Size;
   rack: string;
   isDraining: boolean;
+  model?: string;
+  flavor?: string;
+  windows: NodeWindow[];
 }
 
 export interface Queue {
@@ -15,6 +20,8 @@ export interface Queue {
   maxApplications?: number;
   limits?: { maxResources: Size | null; maxApplications: number }[];
   properties: Record<string, string>;
+  /** On root: the guarantees of the partition name flavors instead of `gpu`. */
+  guaranteesFlavors?: boolean;
 }
 
 /** An application. All its asks have the same priority, policy and filters. */
@@ -37,7 +44,13 @@ export interface Job {
   /** The node selectors of its asks; undefined stands for none. */
   racks: Set<string | undefined>;
   requiredNode?: string;
-  hasLimit: boolean;
+  limitMs?: number;
+  sortKey: number;
+  checkpointAt?: number;
+  /** When its priority or sort key was last replaced. */
+  updatedAt?: number;
+  /** A node has changed its flavor since the submission. */
+  isRelabelled?: boolean;
   /** The termination grace period that its asks declare. */
   graceMs: number;
   submittedAt: number;
@@ -55,6 +68,10 @@ export interface Pod {
   isPlaceholder: boolean;
   /** Its node selector. */
   rack?: string;
+  /** Those that it accepts, best first. Absent: it has no flavor. */
+  flavors?: string[];
+  /** That of its node, or of the variant of a demand. */
+  flavor?: string;
   node?: Node;
   startedAt?: number;
   /** The termination type of a release that is not yet confirmed. */
@@ -68,6 +85,11 @@ export interface Demand {
   asks: Pod[];
   /** In a tree: the group that they satisfy. Other demands may be other choices for it. */
   subgang?: Group;
+  flavor?: string;
+  /** The same demand in each of its flavors. Their asks are copies. */
+  variants?: Demand[];
+  /** Relabelling has left its gang without one acceptable flavor, so it need not start. */
+  isDoubtful?: boolean;
 }
 
 export const [second, minute] = [1000, 60_000];
@@ -83,6 +105,15 @@ export function sumOf(pods: Pod[], type: string, counts = (_: Pod) => true): num
 export const usageOf = (queue: Queue, pods: Pod[], type: string) =>
   sumOf(pods, type, ({ job }) => job.queues.includes(queue));
 export const typesOf = (pods: Pod[]) => [...new Set(pods.flatMap(({ size }) => Object.keys(size)))];
+export const plainTypesOf = (pods: Pod[]) => typesOf(pods).filter((type) => !isFlavorType(type));
+/** The types in which some pods are guaranteed or borrow: either `gpu` or its flavors. */
+export const ownedTypesOf = (pods: Pod[]) =>
+  pods[0]?.job.queues.at(-1).guaranteesFlavors
+    ? typesOf(pods).filter((type) => type !== "gpu")
+    : plainTypesOf(pods);
+export const includes = (pods: Pod[], { key }: Pod) => pods.some((pod) => pod.key === key);
+/** Since when the work of a pod would be lost. */
+export const unsavedSince = ({ startedAt, job }: Pod) => Math.max(startedAt, job.checkpointAt ?? 0);
 export const without = (pods: Pod[], gone: Pod[]) => pods.filter((pod) => !gone.includes(pod));
 export const keysOf = (pods: Pod[]) => pods.map(({ key }) => key).join(" ");
 export const countIn = (pods: Pod[], job: Job, group: string) =>
@@ -106,6 +137,7 @@ export const isSlow = (job: Job) => capOf(job) === Infinity && job.graceMs > 2 *
 export class Cluster {
   now = 0;
   nodes: Node[] = [];
+  flavors: { name: string; nodeLabels: { model: string } }[] = [];
   readonly queues = new Map<string, Queue>();
   readonly jobs = new Map<string, Job>();
   pending: Pod[] = [];
@@ -118,7 +150,7 @@ export class Cluster {
     config,
     readonly evictionLimits: { perQueueAndMinute?: number; minimumRunMs?: number } = {},
   ) {
-    this.configure(config.partitions[0].root, "root");
+    this.reload(config.partitions[0]);
   }
 
   /** The allocations that stay. A placeholder that is being replaced stands for its successor. */
@@ -135,7 +167,7 @@ export class Cluster {
     const total = (type) => this.nodes.reduce((sum, { size }) => sum + (size[type] ?? 0), 0);
     return Math.max(
       0,
-      ...typesOf(pods).map((type) => total(type) && sumOf(pods, type) / total(type)),
+      ...plainTypesOf(pods).map((type) => total(type) && sumOf(pods, type) / total(type)),
     );
   }
 
@@ -162,6 +194,10 @@ export class Cluster {
 
   demandsOf(job: Job): Demand[] {
     const { running } = this;
+    return this.plainDemandsOf(job, running).flatMap((demand) => variantsOf(demand, running));
+  }
+
+  private plainDemandsOf(job: Job, running: Pod[]): Demand[] {
     const pending = this.pending.filter((pod) => pod.job === job);
     if (job.isTree) return demandsOfTree(job, pending, running);
     const missing = (group) => (job.minimum[group] ?? 0) - countIn(running, job, group);
@@ -179,9 +215,10 @@ export class Cluster {
     const { kind, applicationID } = request;
     if (kind === "node" || kind === "configure") this.changedAt = this.now;
     if (kind === "node") this.changeNode(request);
-    if (kind === "configure") this.configure(request.config.partitions[0].root, "root");
+    if (kind === "configure") this.reload(request.config.partitions[0]);
     if (kind === "addApplication") this.addJob(request);
     if (kind === "updateGang" && this.jobs.has(applicationID)) this.editJob(request);
+    if (kind === "updateApplication" && this.jobs.has(applicationID)) this.updateJob(request);
     if (kind === "allocation") this.noteStopping(request.allocationKey);
     if (kind === "removeApplication") this.removeJob(applicationID);
     if (kind === "ask" && this.jobs.has(applicationID)) this.addAsk(request);
@@ -208,6 +245,32 @@ export class Cluster {
     this.pending = this.pending.filter((pod) => !isGone(pod));
   }
 
+  private reload({ root, flavors = [] }): void {
+    this.flavors = flavors;
+    this.configure(root, "root");
+    const owners = [...this.queues.values()].filter(({ guaranteed = {} }) =>
+      Object.keys(guaranteed).some(isFlavorType),
+    );
+    const zeros = Object.fromEntries(this.flavorNames.map((name) => [`gpu@${name}`, 0]));
+    for (const queue of owners) queue.guaranteed = { ...zeros, ...queue.guaranteed };
+    this.queues.get("root").guaranteesFlavors = owners.length > 0;
+    this.chargeFlavors();
+  }
+
+  get flavorNames(): string[] {
+    return [...this.flavors.map(({ name }) => name), "other"];
+  }
+
+  private chargeFlavors(): void {
+    for (const node of this.flavors.length > 0 ? this.nodes : []) {
+      const flavor = this.flavors.find((f) => f.nodeLabels.model === node.model)?.name ?? "other";
+      if (node.flavor && node.flavor !== flavor)
+        for (const job of this.jobs.values()) job.isRelabelled = true;
+      Object.assign(node, { flavor, size: charge(node.size, flavor) });
+    }
+    for (const pod of this.placed) Object.assign(pod, inFlavor(pod, pod.node.flavor));
+  }
+
   private configure(config, path: string): void {
     const { guaranteed, max, maxApplications, limits, properties = {}, queues = [] } = config;
     const settings = { path, guaranteed, max, maxApplications, limits, properties };
@@ -215,11 +278,14 @@ export class Cluster {
     for (const child of queues) this.configure(child, `${path}.${child.name}`);
   }
 
-  private changeNode({ action, nodeID: id, schedulableResource: size, attributes }): void {
+  private changeNode({ action, nodeID: id, schedulableResource: size, attributes, windows }): void {
     if (action === "CREATE")
-      this.nodes.push({ id, size, rack: attributes.rack, isDraining: false });
+      this.nodes.push({ id, size, rack: attributes.rack, isDraining: false, windows: [] });
     const node = this.nodes.find((each) => each.id === id);
-    if (action === "UPDATE") node.size = size;
+    if (size) node.size = size;
+    if (attributes) node.model = attributes.model;
+    if (windows) node.windows = windows;
+    this.chargeFlavors();
     if (action.startsWith("DRAIN")) node.isDraining = action === "DRAIN_NODE";
     if (action !== "DECOMISSION") return;
     this.nodes = this.nodes.filter((each) => each !== node);
@@ -233,7 +299,8 @@ export class Cluster {
       user: ugi.user,
       queues: above.reverse(),
       ...declare(gang, placeholderAsk),
-      hasLimit: runTimeLimitMs > 0,
+      limitMs: runTimeLimitMs,
+      sortKey: this.now,
       submittedAt: this.now,
       hasStarted: false,
     });
@@ -241,13 +308,18 @@ export class Cluster {
 
   private editJob({ applicationID, gang, members, runTimeLimitMs }): void {
     const job = Object.assign(this.jobs.get(applicationID), declare(gang));
-    job.hasLimit ||= runTimeLimitMs > 0;
+    job.limitMs = runTimeLimitMs ?? job.limitMs;
     job.changedAt = this.now;
     this.changedAt = this.now;
     for (const { allocationKey, taskGroupName } of members) {
       const pod = this.find(allocationKey);
       if (pod) pod.group = taskGroupName;
     }
+  }
+
+  private updateJob({ kind: _, applicationID, ...changes }): void {
+    const job = Object.assign(this.jobs.get(applicationID), changes);
+    if ("priority" in changes || "sortKey" in changes) job.updatedAt = this.now;
   }
 
   private noteStopping(key: string): void {
@@ -268,7 +340,9 @@ export class Cluster {
     job.changedAt = this.now;
     if (isPlaceholder && !job.gang && !job.hasStarted)
       job.minimum[group] = (job.minimum[group] ?? 0) + 1;
-    this.pending.push({ key, job, group, size: ask.resourceAsk, isPlaceholder, rack });
+    const accepted = ask.flavors?.length > 0 ? ask.flavors : this.flavorNames;
+    const flavors = this.flavors.length > 0 && ask.resourceAsk.gpu ? accepted : undefined;
+    this.pending.push({ key, job, group, size: ask.resourceAsk, isPlaceholder, rack, flavors });
   }
 }
 

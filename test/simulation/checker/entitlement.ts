@@ -1,21 +1,27 @@
 // Which job may take capacity from which. Where the promises leave a choice, a function named
 // `may...` errs towards yes and the others towards no, so that no check raises a false alarm.
+
 import {
   type Cluster,
   countIn,
   type Demand,
   durationOf,
   hasMinimum,
+  includes,
   type Job,
+  ownedTypesOf,
   type Pod,
   type Queue,
   sumOf,
-  typesOf,
   usageOf,
   without,
 } from "./cluster.js";
 import { fits, lacks, mayFit, withRest } from "./fit.js";
+import { findOpening, nodesOpenTo } from "./open-times.js";
 import { unitInTree } from "./trees.js";
+
+/** A failed search for victims is repeated at most every 15 seconds. */
+export const retryMs = 16_000;
 
 export const isExtended = (type: string) => type !== "vcore";
 
@@ -51,7 +57,7 @@ export function findProtection(cluster: Cluster, pod: Pod, preemptor: Job, at = 
 /** Whether a guarantee names a type of the asks, and has enough left of each that it names. */
 export function mayCover(queue: Queue, asks: Pod[], pods: Pod[]): boolean {
   const { guaranteed = {} } = queue;
-  const named = typesOf(asks).filter((type) => type in guaranteed);
+  const named = ownedTypesOf(asks).filter((type) => type in guaranteed);
   const isLeft = (type) => usageOf(queue, pods, type) + sumOf(asks, type) <= guaranteed[type];
   return named.length > 0 && named.every(isLeft);
 }
@@ -62,7 +68,7 @@ export function guarantorsOf(demand: Demand, pods: Pod[]): Queue[] {
   return demand.job.queues.filter(
     (queue) =>
       mayCover(queue, asks, pods) &&
-      typesOf(asks).every((type) => !isExtended(type) || type in queue.guaranteed),
+      ownedTypesOf(asks).every((type) => !isExtended(type) || type in queue.guaranteed),
   );
 }
 
@@ -79,15 +85,19 @@ export function mayPreempt(job: Job, victim: Job): boolean {
   return sharesFairly(job) || branchOf(job, victim).some(({ guaranteed }) => guaranteed);
 }
 
+/** A demand cannot start before this time, even on an empty cluster. */
+export const opensAt = (cluster: Cluster, demand: Demand) =>
+  findOpening(cluster, demand.job, (nodes) => mayFit(demand, nodes, [])) ?? Infinity;
+
 /** The other waiting demands that could hold a reservation: an infeasible one never does. */
 export function possibleHolders(cluster: Cluster, { asks, subgang }: Demand): Demand[] {
   return cluster
     .demands()
     .filter(
       (other) =>
-        !asks.includes(other.asks[0]) &&
+        !includes(asks, other.asks[0]) &&
         (subgang === undefined || other.subgang !== subgang) &&
-        (other.job.gang?.minResources || mayFit(other, cluster.nodes, [])),
+        (other.job.gang?.minResources || opensAt(cluster, other) < Infinity),
     );
 }
 
@@ -172,7 +182,8 @@ export function findReclaim(
   at: number,
   accepts = (_: Job) => true,
 ) {
-  const { nodes, placed } = cluster;
+  const { nodes, placed, now } = cluster;
+  const open = openNodes(cluster, demand, at > now ? at + retryMs : now);
   const isBorrowed = (unit: Pod[], type: string, pods: Pod[]) =>
     sumOf(unit, type) > 0 &&
     branchOf(unit[0].job, demand.job).every((queue) => {
@@ -182,10 +193,12 @@ export function findReclaim(
       const keeps = (each) =>
         each === type || !isExtended(each) || excess(each) >= sumOf(unit, each);
       return (
-        (isExtended(type) || type in guaranteed) && excess(type) > 0 && typesOf(unit).every(keeps)
+        (isExtended(type) || type in guaranteed) &&
+        excess(type) > 0 &&
+        ownedTypesOf(unit).every(keeps)
       );
     });
-  const types = typesOf(demand.asks).filter((type) => type in guarantor.guaranteed);
+  const types = ownedTypesOf(demand.asks).filter((type) => type in guarantor.guaranteed);
   const isLegal = (unit: Pod[], left: Pod[]) => {
     const isMinimum = unit[0].group && !unit.every((pod) => isSurplus(pod, left));
     const counted = isMinimum ? withoutSurplus(left) : left;
@@ -200,13 +213,12 @@ export function findReclaim(
       !findProtection(cluster, pod, demand.job, at) &&
       types.some((type) => isBorrowed(unitOf(pod, placed), type, placed)),
   );
-  return searchVictims(placed, candidates, isLegal, (left) =>
-    fits(demand, openNodes(cluster, demand), left),
-  );
+  return searchVictims(placed, candidates, isLegal, (left) => fits(demand, open, left));
 }
 
-/** A waiting ask with a required node may have closed that node to other jobs. */
-export const openNodes = ({ nodes, pending }: Cluster, { job }: Demand) =>
-  nodes.filter(
-    ({ id }) => id === job.requiredNode || pending.every((ask) => ask.job.requiredNode !== id),
+/** The nodes that no window closes until some time, nor a waiting ask that requires them. */
+export const openNodes = (cluster: Cluster, { job }: Demand, until = cluster.now) =>
+  nodesOpenTo(cluster, job, cluster.now, until).filter(
+    ({ id }) =>
+      id === job.requiredNode || cluster.pending.every((ask) => ask.job.requiredNode !== id),
   );

@@ -15,8 +15,10 @@ export const deviceSize = 1000;
 export const needsOneRack = ({ gang, filters }: Job) =>
   gang?.topology?.required || filters.together;
 
-export const selects = ({ rack, job }: Pick<Pod, "rack" | "job">, node: Node) =>
-  (rack ?? node.rack) === node.rack && (job.requiredNode ?? node.id) === node.id;
+export const selects = ({ rack, job, flavor, flavors }: Partial<Pod>, node: Node) =>
+  (!flavors || (flavors.includes(node.flavor) && (flavor ?? node.flavor) === node.flavor)) &&
+  (rack ?? node.rack) === node.rack &&
+  (job.requiredNode ?? node.id) === node.id;
 
 /** Whether a host port or anti-affinity keeps the pods of two jobs off the same node. */
 export const conflicts = ({ filters: a }: Job, { filters: b }: Job) =>
@@ -93,6 +95,7 @@ function hasDevice({ size }: Pod, node: Node, pods: Pod[]): boolean {
 /** Whether a demand certainly fits the nodes and quotas beside `pods`. */
 export function fits(demand: Demand, nodes: Node[], pods: Pod[]): boolean {
   const accepts = (ask, node, all) => hasCapacity(ask, node, all) && hasDevice(ask, node, all);
+  if (demand.isDoubtful) return false;
   const asks = withRest(demand);
   return !findFullQuota({ ...demand, asks }, pods) && canAssign(asks, nodes, pods, accepts);
 }

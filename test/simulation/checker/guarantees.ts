@@ -1,17 +1,24 @@
 import type { Check, Checker } from "./checker.js";
-import { type Demand, durationOf, hasMinimum, keysOf, type Pod, second } from "./cluster.js";
+import {
+  type Demand,
+  durationOf,
+  hasMinimum,
+  includes,
+  keysOf,
+  type Pod,
+  second,
+} from "./cluster.js";
 import {
   branchOf,
   findReclaim,
   guarantorsOf,
   mayCover,
   outranks,
+  retryMs,
   rivalsOf,
 } from "./entitlement.js";
 import { fits, hasSlot, mayFit } from "./fit.js";
-
-/** A failed search for victims is repeated at most every 15 seconds. */
-export const retryMs = 16 * second;
+import { nodesOpenTo } from "./open-times.js";
 
 /** Promise 6: a job within its guarantee reclaims in time, and no borrower starts in its place. */
 export function guarantees(checker: Checker): Check {
@@ -28,16 +35,17 @@ export function guarantees(checker: Checker): Check {
 
   function checkBorrower(pods: Pod[]): void {
     const [{ job }] = pods;
-    const { nodes, placed, running } = cluster;
+    const { placed, running } = cluster;
     // The first demand among the starts decides: surplus members may follow a guaranteed minimum.
     const isFirst = ({ asks }: Demand) =>
-      asks.includes(pods[0]) &&
-      (!job.isTree || asks.every((ask) => pods.slice(0, asks.length).includes(ask)));
+      includes(asks, pods[0]) &&
+      (!job.isTree || asks.every((ask) => includes(pods.slice(0, asks.length), ask)));
     const first = cluster.demandsOf(job).find(isFirst)?.asks ?? pods;
     // The further steps of a tree cannot be told apart.
     const rest = job.isTree ? [] : pods.slice(first.length);
     for (const { demand, queue } of owners()) {
       if (job.queues.includes(queue) || outranks(job, demand.job)) continue;
+      const nodes = nodesOpenTo(cluster, demand.job);
       let before = placed;
       for (const step of [pods.slice(0, first.length), ...rest.map((p) => [p])]) {
         const counted = [...running, ...before.slice(placed.length)];
@@ -84,7 +92,7 @@ export function guarantees(checker: Checker): Check {
         });
       // A rival's reservation is no excuse if that rival should itself have started.
       const isEntitled = ({ asks }: Demand) =>
-        entitled.some(({ demand }) => demand.asks[0] === asks[0]);
+        entitled.some(({ demand }) => demand.asks[0].key === asks[0].key);
       for (let rounds = entitled.length; rounds > 0; rounds--)
         entitled = entitled.filter(
           ({ rivals, victims }) => victims.length > 0 || rivals.every(isEntitled),

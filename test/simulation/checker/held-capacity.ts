@@ -4,14 +4,19 @@ import {
   capOf,
   gracePeriodMs,
   hasMinimum,
+  includes,
   type Job,
   minute,
+  type Node,
   type Pod,
+  plainTypesOf,
   sumOf,
   typesOf,
 } from "./cluster.js";
 import { mayPreempt } from "./entitlement.js";
 import { findFullQuota, fits, freeOn, hasSlot, withRest } from "./fit.js";
+import { flavorsOfMates, inFlavor } from "./flavors.js";
+import { nodesOpenTo, windowsAgainst } from "./open-times.js";
 import { within } from "./trees.js";
 
 /** Capacity for a member that has no ask yet. */
@@ -32,6 +37,12 @@ interface Hold {
 const longestHoldMs = 30 * minute;
 /** After so many failures of one job, idle capacity counts as held indefinitely. */
 const maxFailures = 25;
+
+/** A moved job may change its flavor. */
+const withoutFlavor = (pod: Pod) => ({
+  ...pod,
+  size: Object.fromEntries(plainTypesOf([pod]).map((type) => [type, pod.size[type]])),
+});
 
 export function isFreeInSum({ nodes, placed }: Cluster, pods: Pod[]): boolean {
   const free = (type) => nodes.reduce((n, node) => n + Math.max(0, freeOn(node, placed, type)), 0);
@@ -55,7 +66,30 @@ export class HeldCapacity implements Check {
   /** The asks and expected members for which capacity may be set aside. */
   pods(at = this.cluster.now): Pod[] {
     const expected = this.holds.filter(({ until }) => until >= at).map(({ pod }) => pod);
-    return [...expected, ...this.nominated.filter((ask) => this.cluster.pending.includes(ask))];
+    return [...expected, ...this.nominated.filter((ask) => includes(this.cluster.pending, ask))];
+  }
+
+  /** The same, each in every flavor to which it could be charged. */
+  charges(): Pod[] {
+    const { flavorNames } = this.cluster;
+    return this.pods().map((pod) => ({
+      ...pod,
+      size: Object.assign({}, pod.size, ...flavorNames.map((name) => inFlavor(pod, name)?.size)),
+    }));
+  }
+
+  /** The lost members whose place or quota is certainly held. */
+  firmPlaces(): Pod[] {
+    return this.holds
+      .filter(({ kind, firmUntil }) => kind !== "moved" && firmUntil > this.cluster.now)
+      .map(({ pod }) => pod);
+  }
+
+  mayHold(job: Job, node: Node): boolean {
+    return this.holds.some(
+      ({ kind, pod, isQuotaOnly }) =>
+        pod.job === job && (kind !== "replacement" || isQuotaOnly || pod.node === node),
+    );
   }
 
   expects(job: Job): boolean {
@@ -65,7 +99,8 @@ export class HeldCapacity implements Check {
   request(request): void {
     const { kind, applicationID, allocationKey, terminationType, replacementExpected } = request;
     const { cluster } = this;
-    if (kind === "configure") this.loosen(() => true);
+    if (kind === "configure" || (request.action === "UPDATE" && request.attributes))
+      this.loosen(() => true);
     for (const hold of kind === "node" ? this.holds : []) {
       if (hold.kind === "replacement") hold.isQuotaOnly = true;
       else hold.firmUntil = 0;
@@ -83,7 +118,10 @@ export class HeldCapacity implements Check {
     this.failures.set(pod.job, count);
     // A member keeps its placeholder's place on a shrunk or drained node; a replacement cannot.
     const isOverfull = typesOf([pod]).some((type) => freeOn(pod.node, cluster.placed, type) < 0);
-    const isUnchanged = cluster.changedAt <= pod.startedAt && !isOverfull && !pod.node.isDraining;
+    const isClosed =
+      pod.node.isDraining || windowsAgainst(pod.job, pod.node, cluster.now).length > 0;
+    const isUnchanged =
+      cluster.changedAt <= pod.startedAt && !isOverfull && !isClosed && !pod.job.isRelabelled;
     const isFirm = count === 1 && isUnchanged && hasMinimum(pod.job, cluster.running);
     if (count <= maxFailures) this.add("replacement", pod, gracePeriodMs, isFirm);
     if (count <= 3 && isUnchanged && !pod.stopping)
@@ -124,7 +162,7 @@ export class HeldCapacity implements Check {
       this.nominated.push(...within(preemptor.job, preemptor.subgang, this.cluster.pending));
     else if (preemptor) this.nominated.push(...withRest(preemptor));
     for (const [pod, rule] of rules)
-      if (rule === "consolidation") this.add("moved", pod, longestHoldMs, true);
+      if (rule === "consolidation") this.add("moved", withoutFlavor(pod), longestHoldMs, true);
   }
 
   rest(until: number): void {
@@ -178,8 +216,14 @@ export class HeldCapacity implements Check {
     });
     for (const job of jobs) {
       if (Object.values(job.filters).some(Boolean) || !hasSlot(cluster, job)) continue;
-      const [demand] = cluster.demandsOf(job);
-      const canStart = fits(demand, nodes, [...cluster.placed, ...others]);
+      const open = nodesOpenTo({ ...cluster, nodes }, job);
+      const keepsFlavor = ({ asks, flavor }) =>
+        asks.every((ask) => flavorsOfMates(ask, places).every((name) => name === flavor));
+      const canStart = cluster
+        .demandsOf(job)
+        .some(
+          (demand) => keepsFlavor(demand) && fits(demand, open, [...cluster.placed, ...others]),
+        );
       this.checker.verify("7-stalled", canStart && `${job.id} fits in the places of stalled gangs`);
     }
   }

@@ -1,5 +1,6 @@
 // Evictions for a fair share, for an older job and by consolidation. No promise demands every one
 // that is possible, so this demands only the plainest: for a single ask that needs only GPUs.
+
 import type { Check, Checker } from "./checker.js";
 import {
   type Demand,
@@ -9,10 +10,12 @@ import {
   keysOf,
   minute,
   type Pod,
+  plainTypesOf,
   type Queue,
   second,
   sumOf,
   typesOf,
+  unsavedSince,
   usageOf,
   without,
 } from "./cluster.js";
@@ -22,10 +25,11 @@ import {
   isSurplus,
   openNodes,
   possibleHolders,
+  retryMs,
   unitOf,
 } from "./entitlement.js";
 import { findFullQuota, fits, hasSlot } from "./fit.js";
-import { retryMs } from "./guarantees.js";
+import { nodesOpenTo } from "./open-times.js";
 
 /** A budget holds what it regains in this time. */
 const refillMs = 100 * 60 * minute;
@@ -65,7 +69,7 @@ export function optionalEvictions(checker: Checker): Check {
         cluster.shareOf([pod]) <= cluster.shareOf(asks)
       );
     };
-    const nodes = openNodes(cluster, demand);
+    const nodes = openNodes(cluster, demand, at + retryMs);
     const isOverfull = cluster.nodes.some((node) =>
       typesOf(placed).some(
         (type) => sumOf(placed, type, (pod) => pod.node === node) > node.size[type],
@@ -77,7 +81,11 @@ export function optionalEvictions(checker: Checker): Check {
       .find(({ node, pods }) => {
         const left = without(placed, pods);
         const takes = (other) =>
-          other !== node && fits({ job: pods[0].job, asks: pods }, [other], left);
+          other !== node &&
+          pods.every((pod) =>
+            openNodes(cluster, { job: pod.job, asks: [pod] }, at + retryMs).includes(other),
+          ) &&
+          fits({ job: pods[0].job, asks: pods }, [other], left);
         return (
           pods.length > 0 && pods.every(mayMove) && fits(demand, [node], left) && nodes.some(takes)
         );
@@ -119,7 +127,7 @@ export function optionalEvictions(checker: Checker): Check {
         (unit) =>
           unit.every((pod) => pod.size.gpu && !findProtection(cluster, pod, job, at)) &&
           levelOf(unit[0].job.queues[0], without(placed, unit)) >= wanted &&
-          fits(demand, openNodes(cluster, demand), without(placed, unit)),
+          fits(demand, openNodes(cluster, demand, at + retryMs), without(placed, unit)),
       );
   }
 
@@ -127,7 +135,7 @@ export function optionalEvictions(checker: Checker): Check {
     const { job, asks } = demand;
     return (
       asks.length === 1 &&
-      typesOf(asks).join() === "gpu" &&
+      plainTypesOf(asks).join() === "gpu" &&
       !job.isTree &&
       !job.gang?.minResources &&
       job.policy.allowPreemptOther &&
@@ -135,7 +143,7 @@ export function optionalEvictions(checker: Checker): Check {
       hasSlot(cluster, job) &&
       job.changedAt + durationOf(job, "preemption.delay", 30 * second) <= at &&
       spent < rateOf(job) * refillMs &&
-      !fits(demand, cluster.nodes, cluster.placed)
+      !fits(demand, nodesOpenTo(cluster, job), cluster.placed)
     );
   }
 
@@ -144,7 +152,7 @@ export function optionalEvictions(checker: Checker): Check {
       if (!preemptor) return;
       const { job } = preemptor;
       const runMs = (pod: Pod) =>
-        Math.min(60 * minute, Math.max(10 * minute, cluster.now - pod.startedAt));
+        Math.min(60 * minute, Math.max(10 * minute, cluster.now - unsavedSince(pod)));
       const lost = victims.reduce(
         (sum, pod) => sum + Math.min(1, cluster.shareOf([pod])) * runMs(pod),
         0,

@@ -1,7 +1,8 @@
 import type { Check, Checker } from "./checker.js";
 import { type Cluster, type Demand, type Job, keysOf, minute } from "./cluster.js";
-import { branchOf, outranks, possibleHolders } from "./entitlement.js";
-import { fits, hasSlot, scopesOf, selects } from "./fit.js";
+import { branchOf, opensAt, outranks, possibleHolders } from "./entitlement.js";
+import { fits, hasSlot, mayFit, scopesOf, selects } from "./fit.js";
+import { findOpening, nodesOpenTo, runTimeOf, windowEdges } from "./open-times.js";
 
 /** A job has at most five members, so a finite chain of preemptions stays well below this. */
 const maxEvictions = 12;
@@ -34,19 +35,22 @@ export function noStarvation(checker: Checker): Check {
   const feasible = () =>
     cluster
       .demands()
-      .filter((demand) => !cluster.runs(demand.job) && fits(demand, cluster.nodes, []));
+      .filter(
+        (demand) => !cluster.runs(demand.job) && fits(demand, nodesOpenTo(cluster, demand.job), []),
+      );
   const mayPrecede = (other: Job, job: Job) =>
     other.submittedAt <= job.changedAt ||
+    other.sortKey < job.sortKey ||
     outranks(other, job) ||
     // The order `due` puts jobs with a short limit first, for up to a day.
-    (other.hasLimit &&
+    (other.limitMs &&
       other.queues[0] === job.queues[0] &&
       job.queues[0].properties["application.sort.policy"] === "due") ||
     branchOf(other, job).some(({ guaranteed }) => guaranteed);
   return {
     request({ kind }) {
       if (kind !== "removeApplication" || !checker.isBatch) return;
-      for (const { job } of feasible()) {
+      for (const job of new Set(feasible().map((demand) => demand.job))) {
         const isExcused = cluster.placed.some((pod) => mayPrecede(pod.job, job));
         const count = isExcused ? 0 : (overtakers.get(job) ?? 0) + 1;
         overtakers.set(job, count);
@@ -65,42 +69,56 @@ export function noStarvation(checker: Checker): Check {
 }
 
 const fitsNow = (cluster: Cluster, demand: Demand, nodes = cluster.nodes) =>
-  fits(demand, nodes, cluster.placed) && hasSlot(cluster, demand.job);
+  fits(
+    demand,
+    nodesOpenTo(cluster, demand.job).filter((node) => nodes.includes(node)),
+    cluster.placed,
+  ) && hasSlot(cluster, demand.job);
 
 /** Promise 9: a job that fits has started, unless it could delay a reservation or nomination. */
 export function noIdling(checker: Checker): Check {
   const { cluster, held } = checker;
   let hasSeenEnds = false;
+  let hasSeenOverrun = false;
 
   function isIdling(demand: Demand): boolean {
     if (!fitsNow(cluster, demand)) return false;
     const others = possibleHolders(cluster, demand);
     // Jobs that all fit cannot be waiting for each other.
-    if (others.every((other) => fitsNow(cluster, other))) return true;
-    const holders = others
-      .map(({ job }) => job)
-      .filter(
-        (job) =>
-          hasSeenEnds ||
-          job.hasStarted ||
-          job.requiredNode ||
-          cluster.now >= job.submittedAt + gangPatienceMs,
-      );
-    if (scopesOf(demand.job).some(({ has }) => holders.some(has))) return false;
+    const fitsAny = (other: Demand) => (other.variants ?? [other]).some((v) => fitsNow(cluster, v));
+    if (others.every(fitsAny)) return true;
+    const holders = others.filter(
+      ({ job }) =>
+        hasSeenEnds ||
+        job.hasStarted ||
+        job.requiredNode ||
+        cluster.now >= job.submittedAt + gangPatienceMs,
+    );
+    if (scopesOf(demand.job).some(({ has }) => holders.some(({ job }) => has(job)))) return false;
+    // Work that ends before the nodes of a holder open cannot delay it.
+    const endAt = cluster.now + ((!hasSeenOverrun && demand.job.limitMs) || Infinity);
+    const delayed = holders.filter(
+      (other) => other.job.gang?.minResources || opensAt(cluster, other) < endAt,
+    );
     const unwanted = cluster.nodes.filter(
       (node) =>
-        !holders.some(
-          (job) =>
-            job.gang?.minResources || [...job.racks].some((rack) => selects({ job, rack }, node)),
+        !delayed.some(
+          ({ job, asks }) =>
+            job.gang?.minResources ||
+            [...job.racks].some((rack) => asks.some((ask) => selects({ ...ask, rack }, node))),
         ),
     );
     return fitsNow(cluster, demand, unwanted);
   }
 
   return {
-    rest() {
+    rest(until) {
+      hasSeenOverrun ||= cluster.placed.some(
+        ({ job, startedAt }) => startedAt + job.limitMs < until,
+      );
       // With known ends, a blocked job reserves without waiting for `gangPatienceMs`.
-      hasSeenEnds ||= cluster.placed.some(({ job, stopping }) => job.hasLimit || stopping);
+      hasSeenEnds ||= cluster.placed.some(({ job, stopping }) => job.limitMs || stopping);
+      hasSeenEnds ||= windowEdges(cluster).length > 0;
       if (cluster.hasReleases || held.pods().length > 0) return;
       for (const demand of cluster.demands())
         checker.verify("9-idle", isIdling(demand) && `${keysOf(demand.asks)} fits and waits`);
@@ -123,12 +141,37 @@ const shortages = [
 export function trueReasons(checker: Checker): Check {
   const { cluster, held } = checker;
 
-  function isFalse(demand: Demand, { kind, applicationID }): boolean {
+  /** K-16. The reason of a tree may be that of another choice of groups. */
+  function isFalseWindow(demand: Demand, reason): boolean {
+    const { job } = demand;
+    if (fitsNow(cluster, demand) || cluster.nodes.length === nodesOpenTo(cluster, job).length)
+      return true;
+    if (job.isTree || job.gang?.minResources) return false;
+    const latest = findOpening(cluster, job, (nodes) => fits(demand, nodes, cluster.placed));
+    const at = reason.opensAt ?? Infinity;
+    if (at > latest || at < opensAt(cluster, demand)) return true;
+    if (reason.backfillUntil === undefined) return false;
+    const limitMs = reason.backfillUntil - cluster.now;
+    return (
+      limitMs >= runTimeOf(job) ||
+      !mayFit(demand, nodesOpenTo(cluster, { ...job, limitMs }), cluster.placed)
+    );
+  }
+
+  function isFalse(demand: Demand, whole): boolean {
+    const reason = whole.flavors?.find(({ flavor }) => flavor === demand.flavor)?.obstacle ?? whole;
+    const { kind, applicationID } = reason;
+    if (kind === "window")
+      return reason === whole && demand.variants?.length > 1
+        ? fitsNow(cluster, demand)
+        : isFalseWindow(demand, reason);
     const own = cluster.placed.filter(({ job }) => job === demand.job);
     if (kind === "never") return fits(demand, cluster.nodes, own);
     if (kind.startsWith("kept-for"))
       return cluster.pending.every(({ job }) => job.id !== applicationID);
-    return kind === "gang-incomplete" || (shortages.includes(kind) && fitsNow(cluster, demand));
+    const fitsButForWindows =
+      fits(demand, cluster.nodes, cluster.placed) && hasSlot(cluster, demand.job);
+    return kind === "gang-incomplete" || (shortages.includes(kind) && fitsButForWindows);
   }
 
   return {

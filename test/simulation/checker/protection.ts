@@ -5,6 +5,7 @@ import {
   hasMinimum,
   keysOf,
   minute,
+  ownedTypesOf,
   type Pod,
   sumOf,
   typesOf,
@@ -62,12 +63,16 @@ export function protection(checker: Checker): Check {
     const { job } = preemptor;
     const { placed, nodes } = cluster;
     if (victims.some((pod) => conflicts(job, pod.job)))
-      return typesOf([...preemptor.asks, ...victims]);
-    const asks = [...withRest(preemptor), ...held.pods()];
-    return typesOf(preemptor.asks).filter(
+      return ownedTypesOf([...preemptor.asks, ...victims]);
+    const asks = [...withRest(preemptor), ...held.charges()];
+    return ownedTypesOf(preemptor.asks).filter(
       (type) =>
         type === "share" ||
-        findFullQuota({ job, asks }, placed, [type]) ||
+        findFullQuota(
+          { job, asks },
+          placed,
+          typesOf(preemptor.asks).filter((t) => t.split("@")[0] === type.split("@")[0]),
+        ) ||
         nodes.some((node) => freeOn(node, placed, type) < sumOf(asks, type)),
     );
   }
@@ -78,7 +83,7 @@ export function protection(checker: Checker): Check {
     // A queue answers for the members that its own shim is slow to stop.
     const stopping = cluster.placed.filter((pod) => pod.stopping === "STOPPED_BY_RM");
     const borrows = (queue, pods, type) =>
-      usageOf(queue, [...pods, ...held.pods(), ...stopping], type) >
+      usageOf(queue, [...pods, ...held.charges(), ...stopping], type) >
       (queue.guaranteed?.[type] ?? 0);
     const isLegal = (unit: Pod[], left: Pod[]) => {
       const [{ job }] = unit;

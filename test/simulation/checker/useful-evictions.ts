@@ -1,5 +1,14 @@
 import type { Check, Checker, Eviction } from "./checker.js";
-import { hasMinimum, isSlow, keysOf, type Pod, usageOf, without } from "./cluster.js";
+import {
+  hasMinimum,
+  includes,
+  isSlow,
+  keysOf,
+  type Node,
+  type Pod,
+  usageOf,
+  without,
+} from "./cluster.js";
 import {
   branchOf,
   findProtection,
@@ -9,12 +18,13 @@ import {
   searchVictims,
 } from "./entitlement.js";
 import { fits } from "./fit.js";
+import { nodesOpenTo } from "./open-times.js";
 import { brokenGroups, keepsUnits } from "./trees.js";
 
 /** Promise 5: the preemptor starts, every victim is needed, and none has only just started. */
 export function usefulEvictions(checker: Checker): Check {
   const { cluster, held } = checker;
-  let open: (Eviction & { at: number })[] = [];
+  let open: (Eviction & { at: number; nodes: Node[] })[] = [];
   /** When a release last became overdue. A preemptor may then give up its nominated nodes. */
   let overdueAt = -1;
 
@@ -90,7 +100,12 @@ export function usefulEvictions(checker: Checker): Check {
       if (eviction.preemptor) checkNeed(eviction);
     },
     evict(eviction) {
-      if (eviction.preemptor) open.push({ ...eviction, at: cluster.now });
+      if (eviction.preemptor)
+        open.push({
+          ...eviction,
+          at: cluster.now,
+          nodes: nodesOpenTo(cluster, eviction.preemptor.job),
+        });
     },
     start(pods) {
       const [{ job }] = pods;
@@ -105,14 +120,17 @@ export function usefulEvictions(checker: Checker): Check {
         if (pod.overdueAt <= until) overdueAt = Math.max(overdueAt, pod.overdueAt);
       // A preemptor may also count on releases that were requested for other reasons.
       if (cluster.hasReleases) return;
-      for (const { preemptor, victims, at } of open.splice(0)) {
+      for (const { preemptor, victims, at, nodes } of open.splice(0)) {
         const { job, asks } = preemptor;
         const isOutranked = [...cluster.jobs.values()].some(
-          (other) => other.submittedAt > at && (other.requiredNode || outranks(other, job)),
+          (other) =>
+            Math.max(other.submittedAt, other.updatedAt ?? 0, job.updatedAt ?? 0) > at &&
+            (other.requiredNode || outranks(other, job)),
         );
         const hasChanged = cluster.changedAt > at || job.changedAt > at || isOutranked;
-        if (hasChanged || overdueAt > at) continue;
-        const waits = asks.some((ask) => cluster.pending.includes(ask));
+        const isTooLate = nodes.some((node) => !nodesOpenTo(cluster, job).includes(node));
+        if (hasChanged || isTooLate || overdueAt > at) continue;
+        const waits = asks.some((ask) => includes(cluster.pending, ask));
         checker.verify("5-starts", waits && `${job.id} evicted ${keysOf(victims)} and still waits`);
       }
     },

@@ -1,5 +1,6 @@
 // The search for victims is greedy, so only a choice that it cannot miss is demanded: one unit that
 // is enough for a single ask, and that is the cheapest on its nodes.
+
 import type { Check, Checker, Eviction } from "./checker.js";
 import {
   type Demand,
@@ -9,8 +10,10 @@ import {
   keysOf,
   minute,
   type Pod,
+  plainTypesOf,
   sumOf,
   typesOf,
+  unsavedSince,
   without,
 } from "./cluster.js";
 import {
@@ -32,7 +35,7 @@ export function victimOrder(checker: Checker): Check {
   const lostWorkOf = (pods: Pod[]) =>
     pods.reduce(
       (sum, pod) =>
-        sum + cluster.shareOf([pod]) * Math.max(10 * minute, cluster.now - pod.startedAt),
+        sum + cluster.shareOf([pod]) * Math.max(10 * minute, cluster.now - unsavedSince(pod)),
       0,
     );
   const losesLess = (a: Pod[], b: Pod[]) => lostWorkOf(a) < 0.999 * lostWorkOf(b);
@@ -88,7 +91,7 @@ export function victimOrder(checker: Checker): Check {
       );
       if (hasItsTurn && rules.get(victims[0]) === "fair-share") continue;
       // With several types, what is lacking, and so what is legal, differs from node to node.
-      if (typesOf([...preemptor.asks, ...unit, ...victims]).join() !== "gpu") continue;
+      if (plainTypesOf([...preemptor.asks, ...unit, ...victims]).join() !== "gpu") continue;
       const isFirstOnNodes = without(legal, unit)
         .filter(({ node }) => unit.some((pod) => pod.node === node))
         .every((pod) => isPlain(pod) && precedesInLeaf(unit, unitOf(pod, placed)));
