@@ -1,8 +1,9 @@
 import { totalOf } from "../index/asks/demand.js";
 import { isConfined } from "../index/asks/eligibility.js";
 import type { ApplicationEntry, MemberEntry, QueueEntry } from "../index/entries.js";
-import { findUp, queuesUp } from "../index/queues/find-up.js";
+import { queuesUp } from "../index/queues/find-up.js";
 import { type Amounts, amountIn, isEmpty, type Size } from "../model/resources/amounts.js";
+import { findNearestGuarantee } from "./entitlement/guarantees.js";
 
 /** Never-preemptible work would exceed the guarantee of a queue in one type. Source: B-16. */
 export interface GuaranteeShortage {
@@ -42,9 +43,7 @@ export function findGuaranteeShortage(
   // Nominated asks have passed this check, and are counted already.
   if (asks.some(({ claim }) => claim?.kind === "nomination")) return undefined;
   const total = totalOf(isEvictedWhole(app) ? asks : asks.filter(isConfined));
-  const guarantor = findUp(app.queue, ({ guaranteed }) =>
-    total.types.some((type) => guaranteed?.[type] !== undefined),
-  );
+  const guarantor = findNearestGuarantee({ app, total });
   const scope = guarantor ?? app.queue;
   for (const type of total.types) {
     const guaranteed = guarantor === undefined ? 0 : guarantor.guaranteed?.[type];

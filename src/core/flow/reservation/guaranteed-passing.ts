@@ -1,16 +1,13 @@
 import type { Demand } from "../../index/asks/demand.js";
-import type { QueueEntry } from "../../index/entries.js";
-import { maximumAt } from "../../index/queues/headroom.js";
 import {
   findGuarantor,
+  guaranteesFit,
   isGuaranteedAgainst,
-  settledUsage,
 } from "../../ledger/entitlement/guarantees.js";
 import { comparePriority } from "../../ledger/entitlement/priority.js";
 import { findFull } from "../../ledger/shortages.js";
 import type { Transaction } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
-import { amountIn } from "../../model/resources/amounts.js";
 import { during, spanOf } from "../member/open-nodes.js";
 import type { Placement } from "../planner/packing.js";
 import { isPlan, planPlacement } from "../planner/plan.js";
@@ -58,20 +55,4 @@ function fitsWithoutLeaf(view: View, transaction: Transaction, holder: Demand): 
     isPlan(during(view, span, () => planPlacement(view, transaction, holder)));
   transaction.rollback(checkpoint);
   return fits;
-}
-
-/** Where guarantees exceed the cluster, as after a node loss, their owners have to take turns. */
-function guaranteesFit({ app, total }: Demand, holder: Demand): boolean {
-  const { root } = app.partition;
-  return total.types.every(
-    (type) =>
-      usedGuarantee(root, type) + amountIn(total, type) + amountIn(holder.total, type) <=
-      maximumAt(root, type),
-  );
-}
-
-function usedGuarantee(queue: QueueEntry, type: number): number {
-  const guaranteed = queue.guaranteed?.[type];
-  if (guaranteed !== undefined) return Math.min(guaranteed, settledUsage(queue, type));
-  return queue.children.reduce((sum, child) => sum + usedGuarantee(child, type), 0);
 }

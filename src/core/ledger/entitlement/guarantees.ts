@@ -1,6 +1,7 @@
 import type { Demand } from "../../index/asks/demand.js";
 import type { QueueEntry } from "../../index/entries.js";
-import { contains, findUp } from "../../index/queues/find-up.js";
+import { contains, findUp, queuesUp } from "../../index/queues/find-up.js";
+import { maximumAt } from "../../index/queues/headroom.js";
 import { amountIn, type Sum } from "../../model/resources/amounts.js";
 
 /** What a queue will use of a type once the preemptions in progress are complete. Source: C-188. */
@@ -112,5 +113,56 @@ export function excessOver(
 ): number {
   return (
     (allocated[type] ?? 0) - (preempting[type] ?? 0) + (held[type] ?? 0) - (guaranteed?.[type] ?? 0)
+  );
+}
+
+/** Whether the guarantee of a queue would cover a size if nothing ran there. */
+export function couldCover({ guaranteed }: QueueEntry, size: Sum): boolean {
+  const named = size.types.filter((type) => guaranteed?.[type] !== undefined);
+  return (
+    named.length > 0 && named.every((type) => amountIn(size, type) <= (guaranteed?.[type] ?? 0))
+  );
+}
+
+/** A part that uses no guaranteed type has no claim, but may have one beside another group. */
+export function mayGainGuarantee({ app, total }: Demand): boolean {
+  return queuesUp(app.queue).some(
+    ({ guaranteed }) => guaranteed && total.types.every((type) => guaranteed[type] === undefined),
+  );
+}
+
+/** Where guarantees exceed the cluster, as after a node loss, their owners have to take turns. */
+export function guaranteesFit({ app, total }: Demand, holder: Demand): boolean {
+  const { root } = app.partition;
+  return total.types.every(
+    (type) =>
+      usedGuarantee(root, type) + amountIn(total, type) + amountIn(holder.total, type) <=
+      maximumAt(root, type),
+  );
+}
+
+function usedGuarantee(queue: QueueEntry, type: number): number {
+  const guaranteed = queue.guaranteed?.[type];
+  if (guaranteed !== undefined) return Math.min(guaranteed, settledUsage(queue, type));
+  return queue.children.reduce((sum, child) => sum + usedGuarantee(child, type), 0);
+}
+
+/** Whether a loss takes a queue below its guarantee of a type. */
+export function breaksGuarantee(queue: QueueEntry, loss: Sum): boolean {
+  return loss.types.some(
+    (type) =>
+      queue.guaranteed?.[type] !== undefined && excessOver(queue, type) < amountIn(loss, type),
+  );
+}
+
+/** Whether a queue would be within its guarantee of some types after a loss. */
+export function isWithinGuaranteeAfter(
+  queue: QueueEntry,
+  loss: Sum,
+  types: readonly number[],
+): boolean {
+  return types.every(
+    (type) =>
+      queue.guaranteed?.[type] === undefined || excessOver(queue, type) <= amountIn(loss, type),
   );
 }

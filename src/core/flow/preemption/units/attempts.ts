@@ -3,11 +3,9 @@ import type { QueueEntry } from "../../../index/entries.js";
 import { preemptsNewerAt } from "../../../index/preemption/preemptor-rules.js";
 import { queuesUp } from "../../../index/queues/find-up.js";
 import { mayContend } from "../../../ledger/entitlement/contention.js";
-import { covers, findGuarantor } from "../../../ledger/entitlement/guarantees.js";
+import { couldCover, covers, findGuarantor } from "../../../ledger/entitlement/guarantees.js";
 import { budgetRefilledAt } from "../../../ledger/entitlement/lost-work-budget.js";
 import type { View } from "../../../ledger/view.js";
-import type { Sum } from "../../../model/resources/amounts.js";
-import { amountIn } from "../../../model/resources/amounts.js";
 import { consolidationRules } from "./consolidation.js";
 import { withNewerJobs } from "./newer-jobs.js";
 import type { VictimRules } from "./victim-rules.js";
@@ -53,12 +51,4 @@ export function listAttempts(view: View, demand: Demand): Attempt[] {
 
 function attempt(rules: VictimRules | undefined, queue: QueueEntry | null): Attempt[] {
   return rules === undefined ? [] : [[rules, queue]];
-}
-
-/** Whether the guarantee of a queue would cover a size if nothing ran there. */
-function couldCover({ guaranteed }: QueueEntry, size: Sum): boolean {
-  const named = size.types.filter((type) => guaranteed?.[type] !== undefined);
-  return (
-    named.length > 0 && named.every((type) => amountIn(size, type) <= (guaranteed?.[type] ?? 0))
-  );
 }

@@ -1,9 +1,11 @@
 import type { Demand } from "../../../index/asks/demand.js";
 import { totalOf } from "../../../index/asks/demand.js";
 import type { ApplicationEntry, MemberEntry } from "../../../index/entries.js";
-import { excessOver, findNearestGuarantee } from "../../../ledger/entitlement/guarantees.js";
+import {
+  findNearestGuarantee,
+  isWithinGuaranteeAfter,
+} from "../../../ledger/entitlement/guarantees.js";
 import { mayBeEvicted } from "../../../ledger/evictions.js";
-import { amountIn } from "../../../model/resources/amounts.js";
 import type { VictimRules } from "./victim-rules.js";
 import { lowestPriorityOf } from "./victim-rules.js";
 import type { Candidate } from "./victim-unit.js";
@@ -45,9 +47,5 @@ function couldAnswer({ app, size, cost }: Candidate): boolean {
   const later = totalOf(
     [...app.queue.applications].flatMap(({ members }) => [...members.values()].filter(yields)),
   );
-  return size.types.every(
-    (type) =>
-      guarantor.guaranteed?.[type] === undefined ||
-      excessOver(guarantor, type) <= amountIn(later, type),
-  );
+  return isWithinGuaranteeAfter(guarantor, later, size.types);
 }

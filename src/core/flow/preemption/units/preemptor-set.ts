@@ -2,7 +2,7 @@ import { type Demand, nomineesOf } from "../../../index/asks/demand.js";
 import { findGangDemandFor } from "../../../index/asks/eligibility.js";
 import type { MemberEntry } from "../../../index/entries.js";
 import { entitledAt } from "../../../index/preemption/preemptor-rules.js";
-import { queuesUp } from "../../../index/queues/find-up.js";
+import { mayGainGuarantee } from "../../../ledger/entitlement/guarantees.js";
 import { tentatively } from "../../../ledger/transaction.js";
 import type { View } from "../../../ledger/view.js";
 import { hasHostFilter, nodeFilterOf } from "../../member/node-filter.js";
@@ -44,13 +44,6 @@ function unitsForSubgang(view: View, first: Demand): Nomination | NoVictims {
     });
   });
   return typeof best === "object" || !isLater ? (best ?? "no-help") : "later";
-}
-
-/** A part that uses no guaranteed type has no claim, but may have one beside another group. */
-function mayGainGuarantee({ app, total }: Demand): boolean {
-  return queuesUp(app.queue).some(
-    ({ guaranteed }) => guaranteed && total.types.every((type) => guaranteed[type] === undefined),
-  );
 }
 
 /** The asks of a preemptor set are equal, but the host may allow them different nodes. */

@@ -14,11 +14,11 @@ import { contains } from "../../../index/queues/find-up.js";
 import { weightOf } from "../../../index/queues/weighted-share.js";
 import { isAwaited } from "../../../index/reservations/expected-ends.js";
 import { noLoss } from "../../../ledger/entitlement/borrowing.js";
-import { branchOf, excessOver } from "../../../ledger/entitlement/guarantees.js";
+import { branchOf, breaksGuarantee, excessOver } from "../../../ledger/entitlement/guarantees.js";
 import { allocationsIn, mayBeReclaimed, protectedUntil } from "../../../ledger/evictions.js";
 import type { Transaction } from "../../../ledger/transaction.js";
 import type { View } from "../../../ledger/view.js";
-import { amountIn, emptySum, type Sum } from "../../../model/resources/amounts.js";
+import { emptySum, type Sum } from "../../../model/resources/amounts.js";
 import { shareOf } from "../../../policy/node-order/packing.js";
 import { costOrder, penalties, type VictimCost } from "../../../policy/victim-order/unit-order.js";
 import { LikelyVictims } from "../shortcuts/likely-victims.js";
@@ -329,15 +329,7 @@ export class VictimSet {
       !findFence(leaf, this.scope) &&
       this.wouldPreemptInLeaf(leaf, members, unit.cost.priority);
     const isUnfair = cascades || branch.some((queue) => fairShares?.fallsBelow(queue, size));
-    const breaks =
-      cascades ||
-      branch.some((queue) =>
-        size.types.some(
-          (type) =>
-            queue.guaranteed?.[type] !== undefined &&
-            excessOver(queue, type) < amountIn(size, type),
-        ),
-      );
+    const breaks = cascades || branch.some((queue) => breaksGuarantee(queue, size));
     const penalty =
       cost.penalty +
       penalties.breaksGuarantee * Number(breaks) +
