@@ -5,6 +5,7 @@ import { findPartition, type Partition } from "../core/model/partition/partition
 import type { Resources } from "../core/model/resources/resources.js";
 import type { Sparse, SparseResources } from "../core/model/resources/sparse/sparse.js";
 import type { SchedulerState } from "../core/model/state.js";
+import { chargedPartition } from "./charged-partition.js";
 import { type FairShare, listFairShares } from "./entitlement/fair-shares.js";
 import { type LimitStanding, listLimits } from "./entitlement/list-limits.js";
 import { type Loan, listLoans } from "./entitlement/list-loans.js";
@@ -50,7 +51,8 @@ export function entitlement(
   state: SchedulerState,
   { queuePath, partitionName, user, groups = [] }: QueueQuestion,
 ): Entitlement | undefined {
-  const partition = findPartition(state, partitionName);
+  const row = findPartition(state, partitionName);
+  const partition = row && chargedPartition(row);
   const queue = partition?.queues.get(queuePath);
   if (partition === undefined || queue === undefined) return undefined;
   return Object.freeze({

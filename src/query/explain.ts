@@ -5,6 +5,7 @@ import { findVictims } from "../core/flow/cycle/try-preemption.js";
 import { findSuspension } from "../core/flow/reservation/postponement.js";
 import type { Demand } from "../core/index/asks/demand.js";
 import { mayPreemptOthers } from "../core/index/asks/demand.js";
+import { baseOf, variantsOf } from "../core/index/asks/variants.js";
 import type { ApplicationEntry, AskSet, MemberEntry } from "../core/index/entries.js";
 import { usesGangPreemption } from "../core/index/preemption/preemptor-rules.js";
 import { isGuaranteedAgainst } from "../core/ledger/entitlement/guarantees.js";
@@ -23,6 +24,7 @@ import { tallyNodes } from "./explain/tally-nodes.js";
 import { lookInto } from "./look-into.js";
 import { demandFor } from "./obstacles/describe-failure.js";
 import { obstacleOf } from "./obstacles/find-obstacle.js";
+import { askIn } from "./obstacles/flavors.js";
 import { heldAgainst } from "./obstacles/held-places.js";
 import { findLongRunning } from "./obstacles/reservations.js";
 
@@ -56,6 +58,7 @@ function explainAsk(view: View, ask: MemberEntry, askSet: AskSet): Explanation {
   const { app, shape } = ask;
   const obstacle = obstacleOf(view, askSet, ask) ?? null;
   const others = obstacle === null ? [] : otherConsumers(app);
+  const inFlavor = askIn(demandFor(view, ask), ask);
   const needsNodes = obstacle !== null && lacksNodes(obstacle);
   return Object.freeze({
     partitionName: app.partition.name,
@@ -65,9 +68,9 @@ function explainAsk(view: View, ask: MemberEntry, askSet: AskSet): Explanation {
     now: view.now,
     obstacle: Object.freeze(obstacle),
     level: levelOf(obstacle),
-    left: queueHeadroom(view, app, obstacle),
-    nodes: tallyNodes(view, ask),
-    holders: findConsumers(view, ask, obstacle, others),
+    left: queueHeadroom(app, obstacle),
+    nodes: tallyNodes(view, inFlavor),
+    holders: findConsumers(view, inFlavor, obstacle, others),
     remedies: Object.freeze(
       obstacle === null
         ? []
@@ -119,10 +122,16 @@ function whyNoPreemption(
 ): Pick<Explanation, "noPreemption" | "exceedsEvictionLimit"> | undefined {
   if (!usesGangPreemption(demand.app)) return undefined;
   const queues = [...new Set(others.map(({ queue }) => queue))];
-  if (!queues.some((queue) => queue !== demand.app.queue && isGuaranteedAgainst(demand, queue)))
+  if (
+    !queues.some(
+      (queue) =>
+        queue !== demand.app.queue &&
+        variantsOf(baseOf(demand)).some((each) => isGuaranteedAgainst(each, queue)),
+    )
+  )
     return undefined;
   if (!mayPreemptOthers(demand)) return { noPreemption: "not-allowed" };
-  const preemptor = demand.asks.find(
+  const preemptor = baseOf(demand).asks.find(
     ({ preemptorSet }) => preemptorSet !== null && preemptorSet.soughtAt !== null,
   );
   const outcome = preemptor && findVictims(view, preemptor);

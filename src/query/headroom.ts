@@ -1,4 +1,5 @@
 import { describe } from "../core/base/fail.js";
+import type { Partition } from "../core/model/partition/partition.js";
 import type { QueueSettings } from "../core/model/queue/queue.js";
 import { pathToRoot, rootPath } from "../core/model/queue/tree.js";
 import type { Resources } from "../core/model/resources/resources.js";
@@ -9,6 +10,7 @@ import {
   type Sparse,
   type SparseResources,
 } from "../core/model/resources/sparse/sparse.js";
+import { chargedPartition } from "./charged-partition.js";
 import { subtractOnlyExisting } from "./sparse/arithmetic.js";
 
 /** The fields of a queue that the functions below read. */
@@ -79,7 +81,12 @@ export function preemptable(tree: QueueTree, path: string): SparseResources {
 
 /** Null while there are no nodes: root then has no maximum. */
 function clusterMax(tree: QueueTree): Sparse {
-  return isAllZero(tree.total) ? null : tree.total;
+  return isAllZero(tree.total) ? null : charged(tree).total;
+}
+
+/** The rows of a partition do not show its usage per flavor. */
+function charged(tree: QueueTree | Partition): QueueTree {
+  return "applications" in tree ? chargedPartition(tree) : tree;
 }
 
 function maxOf(queue: QueueLevel): Sparse {
@@ -101,7 +108,7 @@ function belowRoot(tree: QueueTree, path: string): QueueLevel[] {
 }
 
 function levelAt(tree: QueueTree, path: string): QueueLevel {
-  const level = tree.queues.get(path);
+  const level = charged(tree).queues.get(path);
   if (level !== undefined) return level;
   throw new RangeError(`unknown queue ${describe(path)}: give a full path in lower case`);
 }

@@ -6,12 +6,27 @@ import { blockingReservations, findReservedHeadroom } from "../core/flow/reserva
 import { findOwnReservation } from "../core/flow/reservation/precedence.js";
 import { type Demand, demandOfAsk } from "../core/index/asks/demand.js";
 import { hasAlternatives } from "../core/index/asks/tree/subgang-demand.js";
-import type { MemberEntry, PartitionEntry, QueueEntry } from "../core/index/entries.js";
+import {
+  baseOf,
+  hasNodes,
+  needsFlavor,
+  originalOf,
+  variantsOf,
+} from "../core/index/asks/variants.js";
+import type {
+  ApplicationEntry,
+  MemberEntry,
+  PartitionEntry,
+  QueueEntry,
+} from "../core/index/entries.js";
+import { noFlavor } from "../core/index/flavors.js";
 import { findStopped } from "../core/index/queues/find-up.js";
 import { accountName } from "../core/index/queues/usage.js";
 import type { ReservationEntry } from "../core/index/reservations/reservation-entry.js";
+import { guaranteedFirst } from "../core/ledger/entitlement/guarantees.js";
 import { findDemandShortage } from "../core/ledger/shortages.js";
 import type { View } from "../core/ledger/view.js";
+import { otherFlavor } from "../core/model/partition/flavor.js";
 import type { Resources } from "../core/model/resources/resources.js";
 import type { SchedulerState } from "../core/model/state.js";
 import { cached } from "./cached.js";
@@ -85,6 +100,7 @@ class Pass {
   private readonly newNodes: NewNodes | undefined;
   private readonly asks: OutstandingAsk[] = [];
   private readonly leftOut: LeftOutAsk[] = [];
+  private readonly flavors = new Map<ApplicationEntry, string>();
   private readonly verdicts = new Map<Unit, LeftOutReason | undefined>();
   /** The reservations whose holders the new nodes would start, so that they block nothing. */
   private readonly served = new Set<ReservationEntry | undefined>();
@@ -109,7 +125,7 @@ class Pass {
     // Holders take quota first, and the minimum of a gang takes it before the surplus of another.
     const ofHolders = units.filter(({ asks }) => asks[0]?.app.reservation);
     for (const { demand } of this.partition.reservations.all) {
-      const holder = ofHolders.find(({ asks }) => asks.includes(demand.first));
+      const holder = ofHolders.find(({ asks }) => asks.includes(originalOf(demand.first)));
       if (holder !== undefined) this.verdictOf(holder);
     }
     const verdicts = units.map((unit) => (unit.minimum ? undefined : this.verdictOf(unit)));
@@ -129,6 +145,7 @@ class Pass {
     const isNominated = first.asks.some(({ claim }) => claim?.kind === "nomination");
     if (isNominated || !hasAlternatives(first)) return first;
     const succeeds = (demand: Demand): boolean => {
+      if (needsFlavor(demand)) return variantsOf(demand).some(succeeds);
       if (findDemandShortage(demand)?.scope.isCluster === false) return false;
       const isPlaced = newNodes?.place(demand, []) ?? true;
       newNodes?.rollback();
@@ -164,6 +181,30 @@ class Pass {
     if (first === undefined) return undefined;
     const demand =
       chosen ?? (minimum === undefined ? demandFor(this.view, first) : demandOfAsk(first));
+    let reason: LeftOutReason | undefined;
+    for (const variant of this.variantsToTry(baseOf(demand))) {
+      const lack = this.tryVariant(variant);
+      if (lack === undefined) return undefined;
+      if (reason?.kind !== "held") reason = lack;
+    }
+    return reason;
+  }
+
+  /** Surplus members join their minimum. Without shapes, new nodes are like those that exist. */
+  private variantsToTry(demand: Demand): readonly Demand[] {
+    const all = guaranteedFirst(demand);
+    const planned = this.flavors.get(demand.app);
+    const likely = all.filter((each) =>
+      planned
+        ? each.flavor === planned
+        : this.newNodes || each.flavor !== otherFlavor || hasNodes(each),
+    );
+    return likely.length > 0 ? likely : all;
+  }
+
+  private tryVariant(demand: Demand): LeftOutReason | undefined {
+    const { first, flavor } = demand;
+    if (flavor === noFlavor) return { kind: "no-shape" };
     const blocking = blockingReservations(this.view, demand).filter(
       (entry) => !this.served.has(entry),
     );
@@ -172,6 +213,7 @@ class Pass {
     if (full) return { kind: "held", at: accountName(full) };
     if (this.newNodes?.place(demand, blocking) === false) return { kind: "no-shape" };
     this.usage.take(first.app, demand.total);
+    if (demand.isGang && flavor !== undefined) this.flavors.set(first.app, flavor);
     this.served.add(findOwnReservation(demand));
     return undefined;
   }

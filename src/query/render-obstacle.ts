@@ -35,7 +35,7 @@ export function renderObstacleAt(obstacle: Obstacle, now: Millis | undefined): s
       : at > now
         ? `in ${renderDuration(at - now)}`
         : "shortly";
-  const clauses = [renderReason(obstacle)];
+  const clauses = renderFlavors(obstacle);
   if (obstacle.kind === "never" && obstacle.isDueToForeign) {
     clauses.push("this counts the work of other schedulers as permanent, and it fits if that ends");
   }
@@ -61,6 +61,17 @@ export function renderObstacleAt(obstacle: Obstacle, now: Millis | undefined): s
       `its gang is below its minimum and is released ${when(releaseAt)} unless repaired`,
     );
   return clauses.join("; ");
+}
+
+/** One clause for each flavor. */
+function renderFlavors(obstacle: Obstacle): string[] {
+  const { flavors, kind } = obstacle;
+  if (flavors?.length === 0 && kind === "never")
+    return ["it can never start as configured: no node has a flavor that it and its gang accept"];
+  const texts = (flavors ?? []).map((each) => renderReason(each.obstacle));
+  if (!flavors?.length || (texts.length > 1 && new Set(texts).size === 1))
+    return [renderReason(obstacle)];
+  return flavors.map(({ flavor }, i) => `in flavor ${flavor}, ${texts[i]}`);
 }
 
 /** Rounds down, so that the limit shown is short enough. */

@@ -15,6 +15,7 @@ import type { SchedulerState } from "../core/model/state.js";
 import { lookInto } from "./look-into.js";
 import { describeClaimedNodes } from "./obstacles/describe-failure.js";
 import { isGated } from "./obstacles/find-obstacle.js";
+import { likeliestVariant } from "./obstacles/flavors.js";
 import { describeHeld } from "./obstacles/held-places.js";
 import { describeWindows } from "./obstacles/windows.js";
 
@@ -64,7 +65,10 @@ function causeOf(view: View, askSet: AskSet): WaitCause {
   const eligibility = eligibilityOf(askSet);
   if (first === undefined || eligibility === "replacement") return "other";
   if (first.claim !== null && first.claim.releases.length > 0) return "other";
-  const demand = eligibility === "gang" ? demandOf(askSet) : demandOfAsk(first);
+  const demand = likeliestVariant(
+    view,
+    eligibility === "gang" ? demandOf(askSet) : demandOfAsk(first),
+  );
   const isPlain = askSet.app.nominatedCount === 0 && askSet.app.held === null;
   const shortage = isPlain ? findDemandShortage(demand) : undefined;
   if (shortage !== undefined) return causeOfFailure(view, demand, shortage);

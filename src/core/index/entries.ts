@@ -22,11 +22,13 @@ import type { GangState } from "./asks/gang-state.js";
 import type { MemberLifecycle, ReservationStatus } from "./asks/member-status.js";
 import type { OrderedList } from "./collections/ordered.js";
 import type { PriorityCount } from "./collections/priority-count.js";
+import type { Flavors, Guarantee } from "./flavors.js";
 import type { DomainOf } from "./nodes/domain.js";
 import type { EmptyCluster, NodePool, PooledNode } from "./nodes/node-pool.js";
 import type { HostMember, NodeSite, PartitionSites } from "./nodes/sites.js";
 import type { NodeWindows, WindowedNode } from "./nodes/windows.js";
 import type {
+  DirtyEntries,
   PartitionCapUsage,
   PartitionHistory,
   PartitionSettings,
@@ -85,6 +87,8 @@ export interface MemberEntry extends Entry, HostMember, MemberLifecycle, Preempt
   demand: Demand | null;
   /** Its last node filter key; empty if it has none or it is not known yet. */
   conditions: string;
+  /** Set in a variant of a demand. */
+  standsIn?: { readonly original: MemberEntry; readonly flavor: string };
 }
 
 /** Capacity held for an ask, and the releases that must be confirmed before it is placed. */
@@ -201,7 +205,7 @@ export interface ApplicationEntry extends Entry {
 }
 
 /** A queue with the totals and pending asks of its subtree. */
-export interface QueueEntry extends QuotaScope {
+export interface QueueEntry extends QuotaScope, Guarantee {
   readonly kind: "queue";
   settings: QueueSettings;
   readonly parent: QueueEntry | null;
@@ -212,7 +216,7 @@ export interface QueueEntry extends QuotaScope {
   state: QueueState;
   isRemoved: boolean;
   max: QuotaAmounts | null;
-  guaranteed: QuotaAmounts | null;
+  readonly flavors: Flavors;
   /** The maximum that its share is measured against; null: none. Source: Q-100. */
   fairMax: QuotaAmounts | null;
   maxApplications: number;
@@ -272,7 +276,8 @@ export interface QueueEntry extends QuotaScope {
 export interface NodeEntry extends Entry, PooledNode, WindowedNode {
   readonly id: string;
   attributes: Readonly<Record<string, string>>;
-  /** Its capacity, as a record and by type. */
+  flavor: string;
+  /** Its capacity, as a record and by type with its charges. */
   capacity: Resources;
   total: Amounts;
   readonly allocated: Amounts;
@@ -303,6 +308,7 @@ export interface UsageEntry extends QuotaScope {
 
 /** The nodes of a partition and their capacity. */
 interface PartitionNodes {
+  /** Without the charges of flavors, so that shares ignore them. */
   readonly total: Amounts;
   /** The same as a record. */
   capacity: Resources;
@@ -371,17 +377,6 @@ export interface PartitionEntry
   /** Whether it has dirty entries. */
   isDirty: boolean;
   readonly dirty: DirtyEntries;
-}
-
-/** The entries of a partition whose rows the next commit rebuilds. */
-export interface DirtyEntries {
-  readonly queues: QueueEntry[];
-  /** The keys of timers that were armed or disarmed. */
-  readonly timers: Set<string>;
-  readonly nodes: NodeEntry[];
-  readonly applications: ApplicationEntry[];
-  readonly users: UsageEntry[];
-  readonly groups: UsageEntry[];
 }
 
 /** An application that may get a reservation, under the rank that it was listed with. */

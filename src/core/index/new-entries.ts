@@ -7,9 +7,7 @@ import type { Node } from "../model/node/node.js";
 import type { Choices } from "../model/profile/profile.js";
 import type { QueueSettings } from "../model/queue/queue.js";
 import { addTo, newAmounts, type Size, type TypeNames } from "../model/resources/amounts.js";
-import type { Quota } from "../model/resources/quota.js";
-import { amountOf, noResources, typesOf } from "../model/resources/resources.js";
-import type { QuotaAmounts } from "../model/resources/share.js";
+import { noResources } from "../model/resources/resources.js";
 import { applicationOrder, bySubmission } from "../policy/application-order.js";
 import { ActiveList, StartGate } from "./asks/active-list.js";
 import type { Stage } from "./asks/ask-class.js";
@@ -26,20 +24,27 @@ import type {
   PartitionEntry,
   QueueEntry,
 } from "./entries.js";
+import type { Flavors } from "./flavors.js";
 import { NodeSite } from "./nodes/sites.js";
 import { WaitingQueues } from "./queues/waiting-queues.js";
 import { noReservations } from "./reservations/reservations.js";
 
 /** A node without members. */
-export function newNode(names: TypeNames, row: Omit<Node, "allocated" | "occupied">): NodeEntry {
-  const { id, attributes, total, foreign, schedulable } = row;
+export function newNode(
+  names: TypeNames,
+  flavors: Flavors,
+  row: Omit<Node, "allocated" | "occupied">,
+): NodeEntry {
+  const { id, attributes, total: capacity, foreign, schedulable } = row;
+  const { flavor, total } = flavors.describeNode(capacity, attributes);
   const occupied = newAmounts();
   for (const resources of foreign.rows()) addTo(occupied, names.sizeOf(resources));
   const node: Omit<NodeEntry, "site"> = {
     id,
     attributes,
-    capacity: total,
-    total: names.amountsOf(total),
+    flavor,
+    capacity,
+    total,
     allocated: newAmounts(),
     foreign,
     occupied,
@@ -59,7 +64,7 @@ export function newNode(names: TypeNames, row: Omit<Node, "allocated" | "occupie
 
 /** Creates an empty queue and links it to its parent. */
 export function newQueue(
-  names: TypeNames,
+  flavors: Flavors,
   choices: Choices,
   settings: QueueSettings,
   parent: QueueEntry | null,
@@ -81,8 +86,9 @@ export function newQueue(
     waiting: new WaitingQueues(settings),
     state: "Active",
     isRemoved: false,
-    max: quotaAmountsOf(names, settings.max),
-    guaranteed: quotaAmountsOf(names, settings.guaranteed),
+    flavors,
+    max: flavors.quotaOf(settings.max),
+    ...flavors.guaranteeOf(settings.guaranteed),
     fairMax: null,
     allocated: newAmounts(),
     pending: newAmounts(),
@@ -143,11 +149,11 @@ function newStages(
 }
 
 /** Replaces a queue's settings, except for its application order. */
-export function setSettings(names: TypeNames, queue: QueueEntry, settings: QueueSettings): void {
+export function setSettings(queue: QueueEntry, settings: QueueSettings): void {
   queue.settings = settings;
-  queue.max = quotaAmountsOf(names, settings.max);
+  queue.max = queue.flavors.quotaOf(settings.max);
   queue.maxApplications = settings.maxApplications;
-  queue.guaranteed = quotaAmountsOf(names, settings.guaranteed);
+  Object.assign(queue, queue.flavors.guaranteeOf(settings.guaranteed));
 }
 
 /** An application without members or quota scopes. */
@@ -266,12 +272,4 @@ function insertChild(children: QueueEntry[], queue: QueueEntry): void {
     else high = middle;
   }
   children.splice(low, 0, queue);
-}
-
-/** Converts a quota to interned types. */
-export function quotaAmountsOf(names: TypeNames, quota: Quota | null): QuotaAmounts | null {
-  if (quota === null) return null;
-  const amounts: (number | undefined)[] = [];
-  for (const type of typesOf(quota.max)) amounts[names.numberOf(type)] = amountOf(quota.max, type);
-  return amounts;
 }

@@ -7,6 +7,8 @@ import type { DerivedOptions } from "../model/profile/derived-options.js";
 import type { Choices, Profile } from "../model/profile/profile.js";
 import type { Timer } from "../model/timer/timer.js";
 import type { DueTimers } from "./due-timers.js";
+import type { ApplicationEntry, NodeEntry, QueueEntry, UsageEntry } from "./entries.js";
+import type { Flavors } from "./flavors.js";
 import type { NamedTypes } from "./named-types.js";
 
 /** The configuration of a partition. A reload builds a new index. */
@@ -14,6 +16,7 @@ export interface PartitionSettings {
   readonly name: string;
   readonly nodeSort: NodeSort;
   readonly topologyLevels: readonly string[] | undefined;
+  readonly flavors: Flavors;
   readonly placementRules: readonly PlacementRule[];
   readonly preemption: PreemptionSwitches;
   readonly profile: Profile;
@@ -42,4 +45,15 @@ export interface PartitionHistory {
 export interface PartitionTimers {
   readonly timers: Map<string, Timer>;
   readonly due: DueTimers;
+}
+
+/** The entries of a partition whose rows the next commit rebuilds. */
+export interface DirtyEntries {
+  readonly queues: QueueEntry[];
+  /** The keys of timers that were armed or disarmed. */
+  readonly timers: Set<string>;
+  readonly nodes: NodeEntry[];
+  readonly applications: ApplicationEntry[];
+  readonly users: UsageEntry[];
+  readonly groups: UsageEntry[];
 }

@@ -1,15 +1,15 @@
 import type { ApplicationEntry, MemberEntry } from "../index/entries.js";
 import { chargeUser, discharge } from "../index/queues/usage.js";
 import type { TerminationType } from "../model/application/allocation.js";
-import type { TypeNames } from "../model/resources/amounts.js";
+import { requestedOf } from "../model/resources/amounts.js";
 import { noteOfApplication } from "./notes.js";
 
 /** Counts an application among those of its partition, leaf and user. */
-export function registerApplication(names: TypeNames, app: ApplicationEntry): void {
+export function registerApplication(app: ApplicationEntry): void {
   app.partition.applications.set(app.submission.id, app);
   app.queue.applications.add(app);
   app.partition.requestedTypes.count(app.gang.types, 1);
-  chargeUser(names, app);
+  chargeUser(app);
   noteInQueue(app, "add");
 }
 
@@ -41,13 +41,13 @@ function noteInQueue({ partition, queue, submission }: ApplicationEntry, change:
 /** Adds a member to its application. */
 export function joinApplication(member: MemberEntry): void {
   member.app.members.set(member.shape.key, member);
-  member.app.partition.requestedTypes.count(member.size.types, 1);
+  member.app.partition.requestedTypes.count(requestedOf(member.size).types, 1);
   noteOfApplication(member, "add", "APP_REQUEST");
 }
 
 /** Undoes `joinApplication`. */
 export function leaveApplication(member: MemberEntry, type: TerminationType): void {
   member.app.members.delete(member.shape.key);
-  member.app.partition.requestedTypes.count(member.size.types, -1);
+  member.app.partition.requestedTypes.count(requestedOf(member.size).types, -1);
   noteOfApplication(member, "remove", type === "TIMEOUT" ? "REQUEST_TIMEOUT" : "REQUEST_CANCEL");
 }

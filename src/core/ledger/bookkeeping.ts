@@ -10,6 +10,7 @@ import { awaitsVictims, holdsAmount } from "../index/asks/claim-target.js";
 import { demandOfAsk } from "../index/asks/demand.js";
 import type { MemberStatus } from "../index/asks/member-status.js";
 import { requeueFiltered } from "../index/asks/reindex.js";
+import { originalOf } from "../index/asks/variants.js";
 import type {
   ApplicationEntry,
   ClaimEntry,
@@ -93,6 +94,7 @@ export function moveMember(member: MemberEntry, to: MemberPosition): void {
   member.node = to.node;
   member.demand = null;
   if (to.claim !== null) setClaim(member, to.claim);
+  if (to.status !== "removed") chargeFlavor(member);
   count(member, addTo, 1);
   indexMember(member);
   refreshCounted(app);
@@ -113,6 +115,13 @@ export function moveMember(member: MemberEntry, to: MemberPosition): void {
   if (app.partition.note !== null) noteClaims(member, ended);
 }
 
+/** Gives a member that is in no total the charge for its node, or none. Source: K-01. */
+export function chargeFlavor(member: MemberEntry): void {
+  const { flavors } = member.app.partition;
+  if (!flavors.isEmpty)
+    member.size = flavors.sizeIn(member.size, siteOf(member)?.flavor, member.shape.flavors);
+}
+
 /** Resizes a member in place. */
 export function resizeMember(member: MemberEntry, size: Size): void {
   const { app } = member;
@@ -121,6 +130,7 @@ export function resizeMember(member: MemberEntry, size: Size): void {
   unindexMember(member);
   count(member, takeFrom, -1);
   member.size = size;
+  chargeFlavor(member);
   count(member, addTo, 1);
   indexMember(member);
   if (node !== null) refreshNode(app.partition, node);
@@ -170,7 +180,7 @@ export function redeclare(app: ApplicationEntry, change: () => void): void {
   }
   const { reservation } = app;
   if (reservation?.demand.isGang === false)
-    reservation.demand = demandOfAsk(reservation.demand.first);
+    reservation.follow(demandOfAsk(originalOf(reservation.demand.first)));
   app.partition.reservations.invalidateAll();
 }
 
@@ -315,7 +325,7 @@ function countPending(member: MemberEntry, one: 1 | -1): void {
   const isGang = app.submission.gang !== undefined || app.gang.types.length > 0;
   const jobs = !isGang || app.pendingCount === Math.max(0, one) ? one : 0;
   for (let queue: QueueEntry | null = app.queue; queue !== null; queue = queue.parent) {
-    addTo(queue.pending, size, one);
+    addTo(queue.pending, size.wanted ?? size, one);
     if (awaitsVictims(claim)) addTo(queue.reclaiming, size, one);
     queue.pendingCount += one;
     queue.pendingJobs += jobs;

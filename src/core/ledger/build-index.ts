@@ -16,6 +16,7 @@ import type {
   PartitionEntry,
   QueueEntry,
 } from "../index/entries.js";
+import { Flavors } from "../index/flavors.js";
 import { NamedTypes } from "../index/named-types.js";
 import { newApplication, newGroup, newMember, newNode, newQueue } from "../index/new-entries.js";
 import { NodePool } from "../index/nodes/node-pool.js";
@@ -37,17 +38,18 @@ import { type Application, lifeOf } from "../model/application/application.js";
 import type { Ask } from "../model/application/ask.js";
 import type { Claim } from "../model/application/claim.js";
 import { defaultNodeSort, isDefaultNodeSort } from "../model/partition/default-node-sort.js";
+import { keepFlavors } from "../model/partition/flavor.js";
 import type { NodeSort, Partition } from "../model/partition/partition.js";
 import { type Reservation, reservationsIn } from "../model/partition/reservation.js";
 import { deriveOptions } from "../model/profile/derived-options.js";
 import type { Choices, Profile } from "../model/profile/profile.js";
 import { rootPath } from "../model/queue/tree.js";
-import { addTo, newAmounts, TypeNames } from "../model/resources/amounts.js";
+import { addTo, listOf, newAmounts, shift, TypeNames } from "../model/resources/amounts.js";
 import type { SchedulerState } from "../model/state.js";
 import { nodeScore, type Weights } from "../policy/node-order/index.js";
 import { acceleratorScore } from "../policy/node-order/pack-accelerators.js";
 import { joinApplication, registerApplication } from "./applications.js";
-import { claiming, count, indexMember, pending } from "./bookkeeping.js";
+import { chargeFlavor, claiming, count, indexMember, pending } from "./bookkeeping.js";
 import { countState, setCounted } from "./count-state.js";
 import { sortTurns } from "./entitlement/contention.js";
 import { linkHeldPlace } from "./held-places.js";
@@ -74,11 +76,12 @@ function buildPartition(names: TypeNames, profile: Profile, row: Partition): Par
   const partition = emptyPartition(names, profile, row);
   for (const queue of partition.queues.values()) countQueue(partition, queue, 1);
   for (const node of row.nodes.rows()) {
-    const entry = newNode(names, node);
+    const entry = newNode(names, partition.flavors, node);
     partition.nodes.set(node.id, entry);
     for (const key of node.foreign.keys()) partition.foreign.set(key, entry);
     // Recompute the total: above 2^53 the row holds only an approximation.
     addTo(partition.total, names.sizeOf(node.total));
+    addTo(partition.flavors.capacity, listOf(entry.total));
   }
   const applications = [...row.applications.rows()];
   for (const app of applications) buildApplication(names, partition, app);
@@ -154,8 +157,7 @@ function emptyPartition(names: TypeNames, profile: Profile, row: Partition): Par
   const types = weights.map(([type]) => type);
   const { queues, root, total } = buildQueues(names, profile.choices, row);
   const nodes = new Map<string, NodeEntry>();
-  const { preemptionRetry } = profile.timing;
-  const preemptorClasses = new PreemptorClasses();
+  const classes = new PreemptorClasses();
   return {
     name: row.name,
     state: row.state,
@@ -163,6 +165,7 @@ function emptyPartition(names: TypeNames, profile: Profile, row: Partition): Par
     placementRules: row.placementRules,
     preemption: row.preemption,
     topologyLevels: row.topologyLevels,
+    flavors: root.flavors,
     total,
     capacity: row.total,
     allocationCount: 0,
@@ -193,8 +196,13 @@ function emptyPartition(names: TypeNames, profile: Profile, row: Partition): Par
     profile,
     choices: profile.choices,
     options: deriveOptions(profile.choices),
-    preemptionQueue: new PreemptionQueue(row, preemptionRetry, preemptorRules, preemptorClasses),
-    preemptorClasses,
+    preemptionQueue: new PreemptionQueue(
+      row,
+      profile.timing.preemptionRetry,
+      preemptorRules,
+      classes,
+    ),
+    preemptorClasses: classes,
     waiting: new WaitingAsks(),
     reservations: new Reservations(),
     ends: new ExpectedEnds(nodes),
@@ -215,12 +223,13 @@ function buildQueues(
   choices: Choices,
   row: Partition,
 ): Pick<PartitionEntry, "queues" | "root" | "total"> {
+  const flavors = new Flavors(names, keepFlavors(row));
   const queues = new Map<string, QueueEntry>();
   const rows = sorted(row.queues, (queue) => queue.path);
   for (const { settings, state, evictions, served, lostWork } of rows) {
     const above = settings.parent;
     const parent = above === null ? null : must(queues.get(above), "a queue has its parent");
-    const queue = newQueue(names, choices, settings, parent);
+    const queue = newQueue(flavors, choices, settings, parent);
     queue.state = state;
     queue.evictions = evictions;
     queue.served = served;
@@ -229,8 +238,10 @@ function buildQueues(
   }
   const root = must(queues.get(rootPath), "a partition has a root");
   // Shared array: root's maximum is the cluster's capacity.
+  root.max = flavors.capacity;
   const total = newAmounts();
-  root.max = total;
+  // Shares read the usage of as many types as this has.
+  for (const charge of flavors.resources.keys()) shift(total, charge, 0);
   return { queues, root, total };
 }
 
@@ -238,8 +249,8 @@ function buildApplication(names: TypeNames, partition: PartitionEntry, row: Appl
   const queue = must(partition.queues.get(row.submission.queue), "an application has its queue");
   const life = { ...lifeOf(row), counted: false, pausedUntil: null };
   const app = newApplication(names, partition, queue, row.submission, life);
-  registerApplication(names, app);
-  chargeGroup(names, app, row.group);
+  registerApplication(app);
+  chargeGroup(app, row.group);
   const { asks, allocations, taskGroups } = row;
   Object.assign(app, { asks, allocations, taskGroups });
   app.wholeGang = names.sizeOf(row.wholeGang);
@@ -313,6 +324,7 @@ function linkClaims({ applications }: PartitionEntry, row: Application): void {
 
 function registerMember(member: MemberEntry): void {
   joinApplication(member);
+  chargeFlavor(member);
   count(member, addTo, 1);
   indexMember(member);
 }

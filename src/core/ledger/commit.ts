@@ -80,6 +80,7 @@ function partitionRow(base: Partition, partition: PartitionEntry, names: TypeNam
   };
   if (partition.topologyLevels !== undefined) row.topologyLevels = partition.topologyLevels;
   if (partition.preemptionQueue.retriedAt > 0) row.retriedAt = partition.preemptionQueue.retriedAt;
+  if (!partition.flavors.isEmpty) Object.assign(row, partition.flavors.settings);
   if (reservations !== undefined) row.reservations = reservations;
   if (partition.runTimes.size > 0) row.runTimes = partition.runTimes;
   return Object.freeze(row);

@@ -1,4 +1,5 @@
 import { must } from "../base/fail.js";
+import { optional } from "../base/optional.js";
 import { ascending } from "../base/order.js";
 import type { Millis } from "../base/time.js";
 import type { Demand } from "../index/asks/demand.js";
@@ -10,11 +11,13 @@ import { noteVictimChange } from "../index/preemption/victim-list.js";
 import { refreshShare } from "../index/queues/fair-base.js";
 import { queuesUp } from "../index/queues/find-up.js";
 import { markScopesFreed, refreshFreedNode } from "../index/waiting/mark-freed.js";
+import { acceptsFlavor } from "../model/application/ask.js";
 import type { Hold, HoldPurpose } from "../model/application/held-place.js";
 import {
   addTo,
   amountIn,
   isEmpty,
+  requestedOf,
   type Sum,
   type TypeNames,
   takeFrom,
@@ -41,9 +44,19 @@ export function holdPlace(planned: AnyHold): void {
 
 /** Adds a held place to the index. */
 export function linkHeldPlace({ app, shape, size, node, hold }: AnyHold): void {
-  const place = Object.assign(newMember(app, shape, size), { node, order: shape.arrival });
+  const { flavors } = app.partition;
+  // A reload may have removed the flavor of a place that has no node.
+  const flavor =
+    node?.flavor ?? flavors.names.find((name) => name === (hold.flavor ?? size.flavor));
+  const place = Object.assign(newMember(app, shape, flavors.sizeIn(size, flavor)), {
+    node,
+    order: shape.arrival,
+  });
   place.status = "held";
-  app.held = (app.held ?? new Map()).set(place, node ? hold : { ...hold, quotaOnly: true });
+  app.held = (app.held ?? new Map()).set(
+    place,
+    node ? hold : { ...hold, quotaOnly: true, ...optional("flavor", hold.flavor ?? size.flavor) },
+  );
   app.partition.holding.add(app);
   trackNominee(app);
   chargeHeldPlace(place, 1);
@@ -58,6 +71,14 @@ export function keepQuotaOnly(place: MemberEntry): void {
   if (hold === undefined || node === null) return;
   holdPlace({ app, shape, size, node: null, hold });
   dropHeldPlace(place);
+}
+
+/** Moves the charge of a held place to the present flavor of its node. */
+export function rechargeHeldPlace(place: MemberEntry): void {
+  chargeHeldPlace(place, -1);
+  place.size = place.app.partition.flavors.sizeIn(place.size, place.node?.flavor);
+  chargeHeldPlace(place, 1);
+  publish(place.app, place.node);
 }
 
 /** Whether a held place counts at present, which it does not while a transaction lifts it. */
@@ -143,7 +164,7 @@ export function placesFor(demand: Demand): MemberEntry[] {
   if (app.held === null || remainder !== undefined) return heldPlacesOf(app);
   const matched = [...matchHeldPlaces(demand).values()];
   const isAlike = (place: MemberEntry): boolean =>
-    place.size.key === first.size.key && suits(place, first, "fits");
+    isSameSize(place, first) && suits(place, first, "fits");
   const hasChoice = asks.length === 1 && matched.some(isAlike);
   const others = hasChoice ? heldPlacesOf(app, "replacement").filter(isAlike) : [];
   return [...new Set([...matched, ...others]), ...heldPlacesOf(app, "remainder")];
@@ -155,9 +176,12 @@ export function takeHeldPlace(names: TypeNames, ask: MemberEntry, node: NodeEntr
   if (app.held === null) return;
   const match = matchHeldPlaces({ app, asks: [ask] }).get(ask);
   if (match === undefined) return shrinkRemainder(names, ask, node);
-  const local = heldPlacesOf(app).find(
-    (each) => each.node === node && each.size.key === match.size.key && suits(each, ask, "retry"),
+  const alike = heldPlacesOf(app).filter(
+    (each) => isSameSize(each, match) && suits(each, ask, "retry"),
   );
+  const local =
+    alike.find((each) => each.node === node) ??
+    [match, ...alike].find(({ size }) => size.flavor === node.flavor);
   ask.failures = app.held.get(local ?? match)?.failures ?? 0;
   dropHeldPlace(local ?? match);
 }
@@ -198,22 +222,24 @@ export function shrinkRemainder(
  * more memory. It is an ask that came after the failure, in the same task group or, without one, in
  * an application of which nothing else runs. A place without a task group suits a retry in any.
  */
-function suits(
-  place: MemberEntry,
-  { app, shape, size }: MemberEntry,
-  match: "exact" | "fits" | "retry",
-): boolean {
+function suits(place: MemberEntry, ask: MemberEntry, match: "exact" | "fits" | "retry"): boolean {
+  const { app, shape, size } = ask;
+  if (!acceptsFlavor(shape, place.size.flavor)) return false;
   const [group, other] = [shape.taskGroupName, place.shape.taskGroupName];
-  if (size.key === place.size.key)
+  if (isSameSize(ask, place))
     return match === "exact"
       ? group === other && shape.rank === place.shape.rank
       : (group ?? other) === (other ?? group);
   if (match === "exact" || group !== (other ?? group)) return false;
-  if (other !== null && fitsInPlace(size, place)) return true;
+  if (other !== null && fitsInPlace(requestedOf(size), place)) return true;
   const isLater = shape.arrival > (app.held?.get(place)?.sequence ?? Number.POSITIVE_INFINITY);
   return (
     match === "retry" && isLater && (group !== null || app.realCount + app.placeholderCount === 0)
   );
+}
+
+function isSameSize(a: MemberEntry, b: MemberEntry): boolean {
+  return requestedOf(a.size).key === requestedOf(b.size).key;
 }
 
 /** Whether a size needs no more than a held place has. */

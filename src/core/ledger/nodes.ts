@@ -8,7 +8,7 @@ import {
   trackOvercommit,
 } from "../index/waiting/mark-freed.js";
 import { endOfWindow, keepWindows, type NodeWindow } from "../model/node/window.js";
-import { addTo, takeFrom } from "../model/resources/amounts.js";
+import { addTo, listOf, takeFrom } from "../model/resources/amounts.js";
 import { isSame, noResources, type Resources } from "../model/resources/resources.js";
 import { forgetTurns } from "./entitlement/contention.js";
 import { unreserveNode } from "./reservations.js";
@@ -24,6 +24,7 @@ export function addNode(view: View, partition: PartitionEntry, node: NodeEntry):
   markNodeDirty(partition, node);
   noteSchedulable(partition, node);
   const { emptyCluster: known } = partition;
+  addTo(partition.flavors.capacity, listOf(node.total));
   resizeCluster(view, partition, noResources, node.capacity);
   if (view.shortcuts.nodesBySize && known?.positions) {
     known.positions.set(node, known.positions.size);
@@ -48,7 +49,7 @@ export function resizeNode(
 ): void {
   const old = node.capacity;
   node.capacity = capacity;
-  node.total = view.names.amountsOf(capacity);
+  deriveCapacity(partition, node);
   refreshFreedNode(partition, node);
   markNodeDirty(partition, node);
   partition.note?.({
@@ -69,11 +70,19 @@ export function relabelNode(
 ): void {
   partition.nodeIndex.remove(node);
   node.attributes = attributes;
+  if (!partition.flavors.isEmpty) deriveCapacity(partition, node);
   // A host may cache labels for as long as it sees the same site.
   node.site = new NodeSite(node);
   partition.sites = null;
   partition.nodeIndex.insert(node);
   refreshFeasibility(partition, node);
+}
+
+function deriveCapacity({ flavors, waiting, root }: PartitionEntry, node: NodeEntry): void {
+  takeFrom(flavors.capacity, listOf(node.total));
+  Object.assign(node, flavors.describeNode(node.capacity, node.attributes));
+  addTo(flavors.capacity, listOf(node.total));
+  waiting.freeScope(root);
 }
 
 /** Makes a node schedulable or draining. */
@@ -186,6 +195,7 @@ export function withdrawNode(view: View, partition: PartitionEntry, node: NodeEn
 
 /** Takes the capacity of a node that was withdrawn off the cluster. */
 export function dropCapacity(view: View, partition: PartitionEntry, node: NodeEntry): void {
+  takeFrom(partition.flavors.capacity, listOf(node.total));
   resizeCluster(view, partition, node.capacity, noResources);
   partition.note?.({
     kind: "node",

@@ -4,19 +4,14 @@ import type { PartitionEntry, QueueEntry } from "../index/entries.js";
 import { newQueue, setSettings } from "../index/new-entries.js";
 import { refreshQueueBase, refreshWeighting } from "../index/queues/fair-base.js";
 import type { QueueSettings } from "../model/queue/queue.js";
-import type { TypeNames } from "../model/resources/amounts.js";
 import { noteQueue, noteSettings } from "./queue-notes.js";
 import { clearTimer } from "./timers.js";
 import { markQueueDirty } from "./view.js";
 
 /** Adds an empty queue below one that exists. */
-export function addQueue(
-  names: TypeNames,
-  partition: PartitionEntry,
-  settings: QueueSettings,
-): QueueEntry {
+export function addQueue(partition: PartitionEntry, settings: QueueSettings): QueueEntry {
   const parent = must(partition.queues.get(settings.parent ?? ""), "a new queue has a parent");
-  const queue = newQueue(names, partition.choices, settings, parent);
+  const queue = newQueue(partition.flavors, partition.choices, settings, parent);
   partition.queues.set(settings.path, queue);
   countQueue(partition, queue, 1);
   refreshQueueBase(queue);
@@ -44,15 +39,10 @@ export function countQueue(partition: PartitionEntry, queue: QueueEntry, one: 1 
 export type Bounds = Pick<QueueSettings, "max" | "guaranteed" | "maxApplications">;
 
 /** Changes a queue's quotas and requeues the asks that they blocked. */
-export function changeBounds(
-  names: TypeNames,
-  partition: PartitionEntry,
-  queue: QueueEntry,
-  bounds: Bounds,
-): void {
+export function changeBounds(partition: PartitionEntry, queue: QueueEntry, bounds: Bounds): void {
   const { settings: before } = queue;
   countQueue(partition, queue, -1);
-  setSettings(names, queue, Object.freeze({ ...queue.settings, ...bounds }));
+  setSettings(queue, Object.freeze({ ...queue.settings, ...bounds }));
   countQueue(partition, queue, 1);
   refreshQueueBase(queue);
   reindexBelow(queue, (before.guaranteed === null) !== (bounds.guaranteed === null));

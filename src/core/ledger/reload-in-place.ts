@@ -4,6 +4,7 @@ import type { PartitionEntry } from "../index/entries.js";
 import { consolidatesAlways } from "../index/preemption/preemptor-rules.js";
 import { ReservationEntry } from "../index/reservations/reservation-entry.js";
 import { requeue } from "../index/waiting/wait-list.js";
+import { keepFlavors } from "../model/partition/flavor.js";
 import type { Partition } from "../model/partition/partition.js";
 import type { Queue, QueueSettings } from "../model/queue/queue.js";
 import { isSameData } from "../model/reconfigure.js";
@@ -41,6 +42,7 @@ function canFollow(partition: PartitionEntry, before: Partition, after: Partitio
     row.placementRules,
     row.preemption,
     row.topologyLevels,
+    keepFlavors(row),
   ];
   if (before.applications !== after.applications || !isSameData(rulesOf(before), rulesOf(after)))
     return false;
@@ -67,9 +69,9 @@ function follow(names: TypeNames, partition: PartitionEntry, row: Partition): vo
   // The events of a reload come from its rows.
   partition.note = null;
   for (const { path, settings } of [...row.queues.rows()].sort(ascending(({ path }) => path))) {
-    const queue = queues.get(path) ?? addQueue(names, partition, settings);
+    const queue = queues.get(path) ?? addQueue(partition, settings);
     if (!isSameData(boundsOf(queue.settings), boundsOf(settings)))
-      changeBounds(names, partition, queue, boundsOf(settings));
+      changeBounds(partition, queue, boundsOf(settings));
     const timer = row.timers.get(timerKey("quota", path));
     if (timer === undefined) clearTimer(partition, "quota", path);
     else setTimer(partition, timer);

@@ -1,5 +1,6 @@
 import type { Millis } from "../base/time.js";
 import type { Demand } from "../index/asks/demand.js";
+import { baseOf } from "../index/asks/variants.js";
 import type {
   ApplicationEntry,
   MemberEntry,
@@ -185,9 +186,13 @@ function mayAdvance(
   node: NodeEntry,
   size: Sum,
 ): boolean {
-  if (scope.isCluster) return isUsableBy(entry.demand, size, entry.freeAt(node, entry.startAt - 1));
+  // Another flavor may now give an earlier start.
+  const demand = baseOf(entry.demand);
+  const { flavors } = entry.app.partition;
+  if (scope.isCluster) return isUsableBy(demand, size, entry.freeAt(node, entry.startAt - 1));
   return size.types.some(
-    (type) => scope.max?.[type] !== undefined && amountIn(entry.demand.total, type) > 0,
+    (type) =>
+      scope.max?.[type] !== undefined && amountIn(demand.total, flavors.resourceOf(type)) > 0,
   );
 }
 

@@ -119,10 +119,8 @@ export function applicationRow(names: TypeNames, app: ApplicationEntry): Applica
   });
 }
 
-function heldRow([{ shape, size, node }, { purpose, expiresAt, failures, sequence, quotaOnly }]: [
-  MemberEntry,
-  Hold,
-]): HeldPlace {
+function heldRow([{ shape, size, node }, hold]: [MemberEntry, Hold]): HeldPlace {
+  const { purpose, expiresAt, failures, sequence, quotaOnly, flavor } = hold;
   return Object.freeze({
     shape,
     resources: size.resources,
@@ -132,6 +130,7 @@ function heldRow([{ shape, size, node }, { purpose, expiresAt, failures, sequenc
     failures,
     ...optional("sequence", sequence),
     ...optional("quotaOnly", quotaOnly),
+    ...optional("flavor", flavor),
   });
 }
 

@@ -64,10 +64,18 @@ export function findGangShortage(app: ApplicationEntry): Shortage | undefined {
 }
 
 /** The same for any demand. */
-export function findDemandShortage({ app, asks, isGang, total }: Demand): Shortage | undefined {
+export function findDemandShortage({
+  app,
+  asks,
+  isGang,
+  total,
+  base,
+}: Demand): Shortage | undefined {
   return (
     findGuaranteeShortage(app, asks) ??
-    (isGang && isBeforeGate(app) ? findGangShortage(app) : findShortage(app, total))
+    (isGang && isBeforeGate(app)
+      ? (findGangShortage(app) ?? (base && findFull(wantedToStart(app).scopes, total)))
+      : findShortage(app, total))
   );
 }
 
@@ -134,9 +142,10 @@ export function needsSlot({ life, sharesSlot }: SlotUser, { kind }: QuotaScope):
 }
 
 /** A scope whose maximum is too small for the whole gang. Source: L-16. */
-export function findInfeasibleQuota({ app, isGang, total }: Demand): Shortage | undefined {
-  const { scopes, size } =
+export function findInfeasibleQuota({ app, isGang, total, base }: Demand): Shortage | undefined {
+  const { scopes, size: announced } =
     isGang && isBeforeGate(app) ? wantedToStart(app) : { scopes: app.scopes, size: total };
+  const size = base === undefined ? announced : total;
   for (const scope of scopes) {
     if (scope.max === null && !scope.isCluster) continue;
     for (let i = 0; i < size.types.length; i++) {

@@ -188,7 +188,7 @@ export class Transaction {
     do this.lastNodeNumber += 1;
     while (partition.nodes.has(`new-${this.lastNodeNumber}`));
     const id = `new-${this.lastNodeNumber}`;
-    const node = newNode(names, {
+    const node = newNode(names, partition.flavors, {
       id,
       attributes,
       total,
@@ -196,6 +196,7 @@ export class Transaction {
       schedulable: true,
     });
     this.charge(partition.total, names.sizeOf(total), 1);
+    this.charge(partition.flavors.capacity, listOf(node.total), 1);
     this.set(partition, "emptyCluster", null);
     partition.nodes.set(id, node);
     this.nodes.insert(node);

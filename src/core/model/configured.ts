@@ -2,6 +2,7 @@ import { must } from "../base/fail.js";
 import { frozenCopy } from "../base/frozen-copy.js";
 import type { PartitionConfig, QueueConfig } from "./config.js";
 import { defaultNodeSort, type NodeSortChoices } from "./partition/default-node-sort.js";
+import { type FlavorSettings, keepFlavors } from "./partition/flavor.js";
 import {
   defaultPartition,
   type NodeSort,
@@ -21,7 +22,7 @@ import { childPath, rootPath } from "./queue/tree.js";
 export interface ConfiguredPartition
   extends Pick<
     Partition,
-    "name" | "nodeSort" | "placementRules" | "preemption" | "topologyLevels"
+    "name" | "nodeSort" | "placementRules" | "preemption" | "topologyLevels" | keyof FlavorSettings
   > {
   /** Parents come before their children. */
   readonly queues: readonly QueueSettings[];
@@ -51,6 +52,7 @@ export function configuredPartition(
     placementRules: Object.freeze(rules.map(keepRule)),
     preemption: Object.freeze({ ...preemption }),
     ...(topologyLevels.length > 0 && { topologyLevels: Object.freeze([...topologyLevels]) }),
+    ...keepFlavors(config),
     queues: configuredQueues(config.root, null),
   };
 }

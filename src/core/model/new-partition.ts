@@ -1,6 +1,7 @@
 import { optional } from "../base/optional.js";
 import { emptyTable, tableOf } from "../base/table.js";
 import type { ConfiguredPartition } from "./configured.js";
+import { keepFlavors } from "./partition/flavor.js";
 import type { Partition } from "./partition/partition.js";
 import type { Queue, QueueSettings } from "./queue/queue.js";
 import { noResources } from "./resources/resources.js";
@@ -15,6 +16,7 @@ export function newPartition(configured: ConfiguredPartition): Partition {
     placementRules,
     preemption,
     ...optional("topologyLevels", configured.topologyLevels),
+    ...keepFlavors(configured),
     total: noResources,
     allocationCount: 0,
     placeholderCount: 0,

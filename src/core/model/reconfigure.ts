@@ -7,9 +7,12 @@ import type { Millis } from "../base/time.js";
 import type { SchedulerConfig } from "./config.js";
 import { type ConfigFault, findConfigError, findShapeError } from "./config-fault.js";
 import { type ConfiguredPartition, configuredPartition } from "./configured.js";
+import { withFlavorCharges } from "./flavor-charges.js";
 import { newPartition, newQueueRow } from "./new-partition.js";
-import type { NodeSortChoices } from "./partition/default-node-sort.js";
+import { type FlavorSettings, keepFlavors } from "./partition/flavor.js";
 import type { Partition } from "./partition/partition.js";
+import { deriveOptions } from "./profile/derived-options.js";
+import type { Choices } from "./profile/profile.js";
 import type { Queue, QueueSettings } from "./queue/queue.js";
 import { nextQueueState, type QueueEvent, type QueueState } from "./queue/queue-state.js";
 import { isBelow, pathToRoot } from "./queue/tree.js";
@@ -26,13 +29,19 @@ export function partitionsUnder(
   given: SchedulerConfig,
   known: readonly Partition[],
   now: Millis,
-  choices: NodeSortChoices,
+  choices: Choices,
 ): readonly Partition[] | ConfigFault {
   const config = readConfig(given, ignoreMistakes);
   const error = findShapeError(given) ?? findConfigError(config);
   if (error !== undefined) return error;
   const next: Partition[] = [];
   for (const configured of config.partitions.map((one) => configuredPartition(one, choices))) {
+    if (configured.flavors !== undefined && !deriveOptions(choices).managesCapacity)
+      return {
+        code: "CFG_FLAVOR",
+        path: configured.name,
+        message: "flavors need the batch profile",
+      };
     const before = known.find(({ name }) => name === configured.name);
     const after = reconfigure(before, configured, now);
     if ("code" in after) return after;
@@ -65,8 +74,15 @@ export function reconfigure(
     draft.preemption = preemption;
     if (configured.topologyLevels === undefined) delete draft.topologyLevels;
     else draft.topologyLevels = castDraft(configured.topologyLevels);
+    delete draft.flavors;
+    delete draft.flavorResources;
+    Object.assign(draft, keepFlavors(configured));
     draft.queues = queues;
-    draft.timers = quotaTimersUnder(partition, { queues, preemption }, now);
+    draft.timers = quotaTimersUnder(
+      withFlavorCharges({ ...partition, ...keepFlavors(configured) }),
+      { queues, preemption },
+      now,
+    );
     if (isSame) return;
     // Quotas, limits and groups may have changed, so gang reservations are planned again.
     if (draft.gangClaim !== null) Object.assign(draft.gangClaim, { accounts: [], places: [] });
@@ -76,7 +92,7 @@ export function reconfigure(
 }
 
 type Settings = Pick<Partition, "nodeSort" | "preemption" | "queues"> &
-  Pick<ConfiguredPartition, "topologyLevels">;
+  Pick<ConfiguredPartition, "topologyLevels" | keyof FlavorSettings>;
 
 /** Whether a reload has left everything that plans and searches depend on as it was. */
 export function hasSameSettings(before: Settings, after: Settings): boolean {
@@ -89,7 +105,10 @@ export function hasSameSettings(before: Settings, after: Settings): boolean {
       rows.map(({ settings, state }) => [settings, state]),
     ];
   };
-  return isSameData(partsOf(before), partsOf(after));
+  return (
+    isSameData(partsOf(before), partsOf(after)) &&
+    isSameData(keepFlavors(before), keepFlavors(after))
+  );
 }
 
 /** Compares JSON values apart from the order of their keys, which differs after a restore. */

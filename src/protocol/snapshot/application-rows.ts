@@ -101,8 +101,8 @@ export const shape = z.strictObject({
   executionTimeoutMs: whole,
   rank: count.exactOptional(),
   terminationGracePeriodMs: count.exactOptional(),
-  stopsAt: count.exactOptional(),
   flavors: z.array(z.string()).readonly().exactOptional(),
+  stopsAt: count.exactOptional(),
 } satisfies Fields<MemberShape>);
 
 const heldPlace = frozen({

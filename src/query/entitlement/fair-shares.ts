@@ -1,5 +1,5 @@
 import type { PartitionEntry, QueueEntry } from "../../core/index/entries.js";
-import { cappedDemand, weightOf } from "../../core/index/queues/weighted-share.js";
+import { cappedDemand, usableGuarantee, weightOf } from "../../core/index/queues/weighted-share.js";
 import type { Amounts, TypeNames } from "../../core/model/resources/amounts.js";
 import type { Resources } from "../../core/model/resources/resources.js";
 import { fillLevel } from "../../core/policy/queue-order/fill-level.js";
@@ -44,8 +44,9 @@ export function listFairShares(
 
 function divideByWeight({ children }: QueueEntry, type: number, capacity: number): number[] {
   const demands = children.map((child) => {
-    const wanted = cappedDemand(child)[type] ?? 0;
-    const guaranteed = Math.min(wanted, child.guaranteed?.[type] ?? 0);
+    const demand = cappedDemand(child);
+    const wanted = demand[type] ?? 0;
+    const guaranteed = Math.min(wanted, usableGuarantee(child, demand, type) ?? 0);
     return { weight: weightOf(child), guaranteed, demand: wanted - guaranteed };
   });
   const guarantees = demands.reduce((sum, { guaranteed }) => sum + guaranteed, 0);
@@ -64,7 +65,10 @@ function divideByUsage(
 ): number[] {
   const free = Math.max(0, capacity - (allocated[type] ?? 0));
   return children.map((child) => {
-    const available = Math.max((child.allocated[type] ?? 0) + free, child.guaranteed?.[type] ?? 0);
+    const available = Math.max(
+      (child.allocated[type] ?? 0) + free,
+      child.summedGuarantee?.[type] ?? 0,
+    );
     return Math.min(available, capacity, cappedDemand(child)[type] ?? 0);
   });
 }

@@ -64,7 +64,11 @@ function growCluster(view: View, ask: MemberEntry, transaction: Transaction): Ch
   if (requiredNode !== null) return undefined;
   const shape = shapeFor(view, ask);
   const demand = demandFor(view, ask);
-  const attributes = domainToGrow(view, demand);
+  const domain = domainToGrow(view, demand);
+  const flavor = ask.app.partition.flavors.settings.flavors?.find(
+    ({ name }) => name === demand.flavor,
+  );
+  const attributes = flavor ? Object.freeze({ ...domain, ...flavor.nodeLabels }) : domain;
   const count = addFewestNodes(
     transaction,
     maxNodesPerMember * demand.asks.length,

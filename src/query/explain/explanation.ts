@@ -123,7 +123,7 @@ export type Change =
       readonly kind: "add-nodes";
       readonly count: number;
       readonly shape: Resources;
-      /** The topology domain that they must be in. */
+      /** The topology domain that they must be in, and the labels of their flavor. */
       readonly attributes?: Readonly<Record<string, string>>;
     }
   /** Register its required node with at least this capacity. */

@@ -1,5 +1,6 @@
 import { ascending, descending, inOrder } from "../../core/base/order.js";
 import type { ApplicationEntry, MemberEntry, QuotaScope } from "../../core/index/entries.js";
+import type { Flavors } from "../../core/index/flavors.js";
 import { headroomAt } from "../../core/index/queues/headroom.js";
 import { accountName } from "../../core/index/queues/usage.js";
 import type { View } from "../../core/ledger/view.js";
@@ -22,15 +23,14 @@ export function levelOf(obstacle: Obstacle | null): AccountName | null {
 
 /** The queue headroom in the resource that a user or group limit blocks; otherwise null. */
 export function queueHeadroom(
-  view: View,
-  { scopes }: Pick<ApplicationEntry, "scopes">,
+  app: ApplicationEntry,
   obstacle: Obstacle | null,
 ): Explanation["left"] {
-  if (obstacle?.kind === "never") return queueHeadroom(view, { scopes }, obstacle.because);
+  if (obstacle?.kind === "never") return queueHeadroom(app, obstacle.because);
   if (obstacle === null || !("resource" in obstacle) || obstacle.at.kind === "queue") return null;
   const { resource } = obstacle;
-  const type = view.names.numberOf(resource);
-  const queues = scopes.filter(({ kind }) => kind === "queue");
+  const type = app.partition.flavors.numberOf(resource);
+  const queues = app.scopes.filter(({ kind }) => kind === "queue");
   const amount = Math.min(...queues.map((scope) => headroomAt(scope, type)));
   return Object.freeze({ resource, amount: Math.max(0, amount) });
 }
@@ -48,7 +48,7 @@ export function findConsumers(
 ): readonly Holder[] {
   const level = levelOf(obstacle);
   const scope = level === null ? app.partition.root : accountAt(app, level);
-  const scarce = wantedOf(view, size, obstacle);
+  const scarce = wantedOf(app.partition.flavors, size, obstacle);
   const isThere = (other: ApplicationEntry) =>
     other.scopes.includes(scope) && timesHeld(other, scarce) > 0;
   const mostFirst = inOrder<ApplicationEntry>(
@@ -86,11 +86,11 @@ function accountAt({ scopes, partition }: ApplicationEntry, level: AccountName):
 }
 
 /** The blocking resource of a quota, or else all resources of the ask. */
-function wantedOf(view: View, size: Sum, obstacle: Obstacle | null): Sum {
+function wantedOf(flavors: Flavors, size: Sum, obstacle: Obstacle | null): Sum {
   if (obstacle === null) return size;
-  if (obstacle.kind === "never") return wantedOf(view, size, obstacle.because);
+  if (obstacle.kind === "never") return wantedOf(flavors, size, obstacle.because);
   if (!("resource" in obstacle)) return size;
-  return { types: [view.names.numberOf(obstacle.resource)], amounts: [1] };
+  return { types: [flavors.numberOf(obstacle.resource)], amounts: [1] };
 }
 
 /** An application's usage as a multiple of a request, in its dominant resource. */

@@ -6,6 +6,7 @@ import { nodeFilterOf } from "../../core/flow/member/node-filter.js";
 import { fitsEmptyCluster, isInfeasible } from "../../core/flow/planner/feasibility.js";
 import { type Demand, demandOfAsk, type SlotBound } from "../../core/index/asks/demand.js";
 import { demandOf, eligibilityOf, needsNodesAtOnce } from "../../core/index/asks/eligibility.js";
+import { originalOf, variantIn } from "../../core/index/asks/variants.js";
 import type { ApplicationEntry, MemberEntry, NodeEntry } from "../../core/index/entries.js";
 import { couldHold, fitsOn, freeOn } from "../../core/index/nodes/capacity.js";
 import { isOpen } from "../../core/index/nodes/node-index.js";
@@ -24,6 +25,7 @@ import {
   type Sum,
 } from "../../core/model/resources/amounts.js";
 import type { Resources } from "../../core/model/resources/resources.js";
+import { askIn, describeFlavors, likeliestVariant } from "./flavors.js";
 import { describeHeld } from "./held-places.js";
 import { likeliestChoice } from "./likeliest-choice.js";
 import { describeRefusals } from "./refusals.js";
@@ -33,6 +35,14 @@ import { describeWindows } from "./windows.js";
 
 /** Turns a failed scheduling attempt into a pending reason. Source: L-01, L-16. */
 export function describeFailure(view: View, ask: MemberEntry, failure: Failure): Obstacle {
+  const demand = demandFor(view, ask);
+  if (demand.base === undefined) return describeCause(view, ask, failure);
+  return describeFlavors(demand, (each) =>
+    describeCause(view, askIn(each, ask), failure.byFlavor?.get(each.flavor) ?? failure),
+  );
+}
+
+function describeCause(view: View, ask: MemberEntry, failure: Failure): Obstacle {
   const demand = demandFor(view, ask);
   const cause =
     failure.at === "reserved" ? (findUnreservedFailure(view, demand) ?? failure) : failure;
@@ -161,7 +171,8 @@ function describeHostFailure(view: View, ask: MemberEntry): Obstacle {
   return describeRefusals(view, subject, asks) ?? describeOrder(view, ask);
 }
 
-function describeShortage(view: View, { askSet }: MemberEntry, shortage: Shortage): Obstacle {
+function describeShortage(view: View, ask: MemberEntry, shortage: Shortage): Obstacle {
+  const { askSet } = originalOf(ask);
   const { scope, resource, need: wanted } = shortage;
   const { path, slotsTaken, maxApplications, gangReserved } = scope;
   const at = accountName(scope);
@@ -264,7 +275,11 @@ function mostFree(
 ): Resources {
   const most: Amounts = [];
   for (const node of partition.nodes.values()) {
-    if (!node.schedulable) continue;
+    if (
+      !node.schedulable ||
+      types.some((type) => partition.flavors.isCharge(type) && !node.total[type])
+    )
+      continue;
     for (const type of types) most[type] = Math.max(most[type] ?? 0, freeOn(node, type));
   }
   return view.names.resourcesOf(most);
@@ -272,7 +287,10 @@ function mostFree(
 
 /** What is placed in one step when an ask has its turn: the minimum of its gang, or the ask. */
 export function demandFor(view: View, ask: MemberEntry): Demand {
-  return ask.askSet !== null && eligibilityOf(ask.askSet) === "gang"
-    ? likeliestChoice(view, demandOf(ask.askSet)).demand
-    : demandOfAsk(ask);
+  const { askSet } = originalOf(ask);
+  const demand =
+    askSet !== null && eligibilityOf(askSet) === "gang"
+      ? likeliestChoice(view, demandOf(askSet)).demand
+      : demandOfAsk(originalOf(ask));
+  return ask.standsIn ? variantIn(demand, ask.standsIn.flavor) : likeliestVariant(view, demand);
 }

@@ -139,7 +139,9 @@ export class ObstacleFinder {
           : this.tryGang(demandOf(askSet));
     if (failure === undefined) return undefined;
     const conditions =
-      failure.at === "host" || failure.at === "reserved" ? nodeFilterOf(view, ask).key : "";
+      failure.at === "host" || failure.at === "reserved" || failure.byFlavor
+        ? nodeFilterOf(view, ask).key
+        : "";
     const reasons = cached(this.reasons, failure, () => new Map<string, Obstacle>());
     // A gang with a topology request may have hundreds of task groups, which share their reason.
     const isShared =
@@ -147,7 +149,8 @@ export class ObstacleFinder {
       (ask.app.gangState?.scopes ?? ask.app.gangState?.tree) &&
       ask.claim === null;
     const subject = isShared ? `${ask.size.key} ${ask.shape.requiredNode}` : askSet.key;
-    return cached(reasons, `${subject}  ${conditions ?? ask.shape.arrival}`, () =>
+    const reserved = ask.app.reservation?.row.flavor ?? "";
+    return cached(reasons, `${subject} ${reserved} ${conditions ?? ask.shape.arrival}`, () =>
       describeFailure(view, ask, failure),
     );
   }

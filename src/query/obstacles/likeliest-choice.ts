@@ -10,6 +10,7 @@ import { findOwnReservation } from "../../core/flow/reservation/precedence.js";
 import { type Demand, demandOfGang } from "../../core/index/asks/demand.js";
 import type { GroupNode } from "../../core/index/asks/tree/group-node.js";
 import { hasAlternatives } from "../../core/index/asks/tree/subgang-demand.js";
+import { baseOf } from "../../core/index/asks/variants.js";
 import { holdsWhenEmpty } from "../../core/index/nodes/node-pool.js";
 import { findShortage } from "../../core/ledger/shortages.js";
 import type { View } from "../../core/ledger/view.js";
@@ -59,7 +60,7 @@ function choose(view: View, first: Demand): LikeliestChoice {
     () => search(isFeasible),
   ]) {
     outcome = find();
-    if (typeof outcome !== "string") return { demand: outcome, isExhausted: false };
+    if (typeof outcome !== "string") return { demand: baseOf(outcome), isExhausted: false };
   }
   return { demand: first, isExhausted: outcome === "exhausted" };
 }

@@ -4,7 +4,8 @@ import { groupBy } from "../../core/base/group-by.js";
 import { nodeFilterOf } from "../../core/flow/member/node-filter.js";
 import { pickNode } from "../../core/flow/member/pick-node.js";
 import { tallyRefusals } from "../../core/flow/member/tally-refusals.js";
-import type { MemberEntry, NodeEntry } from "../../core/index/entries.js";
+import { originalOf } from "../../core/index/asks/variants.js";
+import type { AskSet, MemberEntry, NodeEntry } from "../../core/index/entries.js";
 import { tentatively } from "../../core/ledger/transaction.js";
 import type { View } from "../../core/ledger/view.js";
 import type { HostRefusal, Obstacle } from "../../core/model/obstacle.js";
@@ -42,8 +43,11 @@ export function describeRefusals(
 /** One member for each of the different sizes, task groups and node filters in a sample. */
 function sampleOf(view: View, members: readonly MemberEntry[]): readonly MemberEntry[] {
   const stride = Math.ceil(members.length / maxPeers);
-  const sample = members.filter((each, i) => i % stride === 0 || each.askSet?.asks.first === each);
-  const kinds = groupBy(sample, (each) => `${each.askSet?.key} ${nodeFilterOf(view, each).key}`);
+  const setOf = (ask: MemberEntry): AskSet | null => originalOf(ask).askSet;
+  const sample = members.filter(
+    (each, i) => i % stride === 0 || setOf(each)?.asks.first === originalOf(each),
+  );
+  const kinds = groupBy(sample, (each) => `${setOf(each)?.key} ${nodeFilterOf(view, each).key}`);
   return [...kinds.values()].slice(0, maxKinds).flatMap((alike) => alike.slice(0, 1));
 }
 

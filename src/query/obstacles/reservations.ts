@@ -4,7 +4,11 @@ import type { Millis } from "../../core/base/time.js";
 import { isFailure } from "../../core/flow/cycle/failure.js";
 import { tryDemand } from "../../core/flow/cycle/try-demand.js";
 import { eligibleNodes, isInfeasible } from "../../core/flow/planner/feasibility.js";
-import { blockingReservations, type Reserved } from "../../core/flow/reservation/backfill.js";
+import {
+  blockingAnyVariant,
+  blockingReservations,
+  type Reserved,
+} from "../../core/flow/reservation/backfill.js";
 import { forecastNodes } from "../../core/flow/reservation/forecast.js";
 import { distrusts, horizonFor, isStarving } from "../../core/flow/reservation/run-time.js";
 import type { Demand } from "../../core/index/asks/demand.js";
@@ -75,7 +79,7 @@ function findBackfillEnd(view: View, demand: Demand): Millis | undefined {
 
 /** Equal for demands that the same reservations may block. */
 export function reservationsKey(view: View, demand: Demand): string {
-  return blockingReservations(view, demand)
+  return blockingAnyVariant(view, demand)
     .map((entry) => `${entry.seniority} ${distrusts(entry, demand.app)}`)
     .join();
 }

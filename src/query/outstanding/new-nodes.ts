@@ -53,7 +53,10 @@ export class NewNodes {
     shapes: readonly NodeShape[],
   ) {
     this.shapes = shapes.map((shape) => {
-      return { shape, total: view.names.amountsOf(shape.resources) };
+      return {
+        shape,
+        total: partition.flavors.describeNode(shape.resources, shape.attributes ?? {}).total,
+      };
     });
     this.transaction = new Transaction(partition);
   }

@@ -10,6 +10,7 @@ import {
 } from "../../core/index/asks/eligibility.js";
 import type { GroupNode } from "../../core/index/asks/tree/group-node.js";
 import { choiceOf, demandOfSubgang, treeOf } from "../../core/index/asks/tree/subgang-demand.js";
+import { variantsOf } from "../../core/index/asks/variants.js";
 import type { AskSet, MemberEntry, QueueEntry } from "../../core/index/entries.js";
 import { accountName } from "../../core/index/queues/usage.js";
 import { findDemandShortage } from "../../core/ledger/shortages.js";
@@ -153,7 +154,8 @@ function findReason(askSet: AskSet): LeftOutReason | undefined {
 }
 
 function findHeld(demand: Demand): LeftOutReason | undefined {
-  const shortage = findDemandShortage(demand);
-  if (shortage === undefined || shortage.scope.isCluster) return undefined;
-  return { kind: "held", at: accountName(shortage.scope) };
+  const shortages = variantsOf(demand).map(findDemandShortage);
+  const [shortage] = shortages;
+  if (shortages.some((each) => each === undefined || each.scope.isCluster)) return undefined;
+  return shortage && { kind: "held", at: accountName(shortage.scope) };
 }

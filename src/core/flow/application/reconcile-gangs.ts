@@ -55,7 +55,7 @@ function reconcileWait(view: View, app: ApplicationEntry, gang: GangState): void
   const { reservation } = app;
   if (reservation === null) return;
   if (reservation.demand.isGang !== (demand !== undefined)) return endReservation(app);
-  if (demand !== undefined) reservation.demand = demand;
+  if (demand !== undefined) reservation.follow(demand);
   partition.reservations.invalidate(reservation);
 }
 

@@ -30,7 +30,7 @@ export function reconcileSubgangs(view: View, app: ApplicationEntry, tree: Group
   const { demand, row } = reservation;
   const waiting = demand.isGang ? findReservingGang(app, row) : demand;
   if (waiting === undefined) return endReservation(app);
-  reservation.demand = waiting;
+  reservation.follow(waiting);
   app.partition.reservations.invalidate(reservation);
 }
 

@@ -1,5 +1,6 @@
 import { unreachable } from "../../base/fail.js";
 import { type Demand, demandOfAsk, nomineesOf } from "../../index/asks/demand.js";
+import { baseOf, originalOf } from "../../index/asks/variants.js";
 import type { MemberEntry } from "../../index/entries.js";
 import { endClaim, endNominations, makeClaim } from "../../ledger/claims.js";
 import { dropHeldPlace, heldPlacesOf, holdPlace, keepQuotaOnly } from "../../ledger/held-places.js";
@@ -28,14 +29,11 @@ export function applyDecision(view: View, decision: Decision): void {
     case "place":
       noteStart(view, demandOfAsk(decision.placement.ask), [decision.placement]);
       clearNode(decision.placement);
-      noteUnblocked(view, decision.placement.ask);
-      placeMember(view, decision.placement.ask, decision.placement.node);
+      placeAll(view, [decision.placement]);
       if (view.assignsDevices) assignDevices(view, membersOf(decision));
       return;
     case "reserve":
-      clearNode(decision.placement);
-      makeClaim(view, { kind: "reservation", ...decision.placement });
-      return;
+      return reserveNode(view, decision.placement);
     case "endClaim":
       return endClaim(decision.claim);
     case "startGang":
@@ -85,16 +83,25 @@ export function applyDecision(view: View, decision: Decision): void {
 }
 
 function startGang(view: View, demand: Demand, placements: readonly Placement[]): void {
-  const { app, asks, remainder, subgang } = demand;
+  const { app, asks, remainder, subgang } = baseOf(demand);
   noteStart(view, demand, placements);
   if (subgang === undefined || findOwnReservation(demand) !== undefined) endReservation(app);
   if (remainder !== undefined) for (const place of heldPlacesOf(app)) dropHeldPlace(place);
-  for (const { ask } of placements) noteUnblocked(view, ask);
-  for (const { ask, node } of placements) placeMember(view, ask, node);
+  placeAll(view, placements);
   // It may have preempted for another choice of groups.
   if (subgang !== undefined) endNominations(nomineesOf(demand));
   if (view.assignsDevices) assignDevices(view, asks);
   for (const planned of spreadRemainder(view, demand, placements)) holdPlace(planned);
+}
+
+function reserveNode(view: View, { ask, node }: Placement): void {
+  clearNode({ ask, node });
+  makeClaim(view, { kind: "reservation", ask: originalOf(ask), node });
+}
+
+function placeAll(view: View, placements: readonly Placement[]): void {
+  for (const { ask } of placements) noteUnblocked(view, originalOf(ask));
+  for (const { ask, node } of placements) placeMember(view, originalOf(ask), node);
 }
 
 /** Source: C-77. */

@@ -1,5 +1,6 @@
 import { unreachable } from "../../base/fail.js";
 import { type Demand, demandOfAsk } from "../../index/asks/demand.js";
+import { baseOf, originalOf } from "../../index/asks/variants.js";
 import type {
   ApplicationEntry,
   ClaimEntry,
@@ -70,15 +71,15 @@ export function membersOf(decision: Decision): readonly MemberEntry[] {
   switch (decision.kind) {
     case "place":
     case "reserve":
-      return [decision.placement.ask];
+      return [originalOf(decision.placement.ask)];
     case "startGang":
-      return decision.placements.map(({ ask }) => ask);
+      return decision.placements.map(({ ask }) => originalOf(ask));
     case "replace":
       return [decision.replacement.ask, decision.replacement.placeholder];
     case "preempt":
       return [decision.eviction.ask];
     case "nominate":
-      return decision.nomination.demand.asks;
+      return baseOf(decision.nomination.demand).asks;
     case "postponeSearch":
     case "retrySearches":
     case "setReservation":

@@ -14,7 +14,12 @@ import type { Decision } from "./decision.js";
  * A failed scheduling attempt: a quota shortage, too little node capacity, a gang that does not
  * pack, or a node filter.
  */
-export type Failure =
+export type Failure = Cause & {
+  /** For a demand with variants: how each has failed. It waits for all of them. */
+  readonly byFlavor?: ReadonlyMap<string | undefined, Failure>;
+};
+
+type Cause =
   | Shortage
   | PlanFailure
   | Reserved
@@ -43,11 +48,17 @@ export function blockAskClass(
   askClass.leave();
   waitAt(partition, askClass, failure);
   // The amounts that it lacks were measured with its held places lifted.
-  if (askClass.askSets.first?.app.held) partition.waiting.waitFor("capacity", askClass);
+  // A flavor stays fixed only while the members in it do.
+  const { held, gangState } = askClass.askSets.first?.app ?? {};
+  if (held || gangState?.flavors?.size) partition.waiting.waitFor("capacity", askClass);
 }
 
 /** Adds a waiter to the wait list for a failure. */
 export function waitAt(partition: PartitionEntry, waiter: Waiter, failure: Failure): void {
+  if (failure.byFlavor !== undefined) {
+    for (const each of failure.byFlavor.values()) waitAt(partition, waiter, each);
+    return;
+  }
   switch (failure.at) {
     case "quota":
       waitListAt(failure.scope, failure.resource).wait(waiter, failure.need);

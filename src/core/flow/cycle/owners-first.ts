@@ -1,6 +1,7 @@
 import { must } from "../../base/fail.js";
 import type { Demand } from "../../index/asks/demand.js";
 import { demandOf, eligibilityOf } from "../../index/asks/eligibility.js";
+import { variantsOf } from "../../index/asks/variants.js";
 import type { AskSet, PartitionEntry, QueueEntry } from "../../index/entries.js";
 import { WaitList } from "../../index/waiting/wait-list.js";
 import {
@@ -51,7 +52,8 @@ export function tryOwnersBefore(
 
 function tryOwners(view: View, leaf: QueueEntry, borrower: Demand): Decision | undefined {
   const { askClasses } = leaf.placement;
-  const isOwner = (demand: Demand): boolean => outranksByGuarantee(demand, borrower);
+  const isOwner = (demand: Demand): boolean =>
+    variantsOf(demand).some((each) => outranksByGuarantee(each, borrower));
   const passed = new WaitList();
   const shared = new SharedAttempts(view, borrower.app.partition);
   let best: Placeable | undefined;

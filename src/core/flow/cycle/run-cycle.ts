@@ -1,4 +1,5 @@
 import { requeueFiltered } from "../../index/asks/reindex.js";
+import { baseOf } from "../../index/asks/variants.js";
 import type { PartitionEntry } from "../../index/entries.js";
 import type { View } from "../../ledger/view.js";
 import { reconcileGangs } from "../application/reconcile-gangs.js";
@@ -50,7 +51,7 @@ function applyAndWake(view: View, partition: PartitionEntry, decision: Decision)
   const weakensHolder =
     started !== undefined && reservations.all.some((entry) => mayLosePrecedence(entry, started));
   const served = decision.kind === "nominate" ? decision.nomination.demand : started;
-  if (served !== undefined) makeDue(listSuccessors(view, served));
+  if (served !== undefined) makeDue(listSuccessors(view, baseOf(served)));
   applyDecision(view, decision);
   if (weakensHolder) waiting.notify("holder-weakened");
   // Backfill asks a holder to spare the nodes that the node order prefers, which a start changes.

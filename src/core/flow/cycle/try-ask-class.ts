@@ -10,7 +10,7 @@ import { neverRequeue } from "../../index/waiting/wait-list.js";
 import type { View } from "../../ledger/view.js";
 import { nodeFilterOf } from "../member/node-filter.js";
 import { conditionsKeyOf } from "../planner/plan.js";
-import { blockingReservations } from "../reservation/backfill.js";
+import { blockingAnyVariant } from "../reservation/backfill.js";
 import { runTimeAgainst } from "../reservation/run-time.js";
 import type { Decision } from "./decision.js";
 import { blockAskClass, type Failure, isAtNodes, isFailure } from "./failure.js";
@@ -61,7 +61,7 @@ export function tryAskClass(
   let outcome = tryAskSet(view, askSet, spareSlots);
   const isReserved = outcome !== undefined && isFailure(outcome) && outcome.at === "reserved";
   for (const reservation of isReserved && askClass.askSets.size > 1
-    ? blockingReservations(view, demandOf(first))
+    ? blockingAnyVariant(view, demandOf(first))
     : []) {
     const shorter = askClass.askSets.findAtMost(
       runTimeAgainst(view, reservation),

@@ -9,6 +9,7 @@ import type { Decision } from "./decision.js";
 import type { Failure } from "./failure.js";
 import { findNode } from "./find-node.js";
 import { tryDemand } from "./try-demand.js";
+import { tryFlavors } from "./try-flavors.js";
 import { tryRequiredNode } from "./try-required-node.js";
 
 /**
@@ -17,6 +18,8 @@ import { tryRequiredNode } from "./try-required-node.js";
  * @param filter  its node filter; default: requested from the host if needed
  */
 export function tryAsk(view: View, ask: MemberEntry, filter?: NodeFilter): Decision | Failure {
+  if (ask.size.wanted !== undefined)
+    return tryFlavors(demandOfAsk(ask), ({ first }) => tryAsk(view, first));
   const { partition, gangState } = ask.app;
   if (ask.app.held !== null && placesFor(demandOfAsk(ask)).length > 0)
     return tryDemand(view, demandOfAsk(ask));

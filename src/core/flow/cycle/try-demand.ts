@@ -1,6 +1,7 @@
 import { must } from "../../base/fail.js";
 import { memberOrder } from "../../index/asks/ask-set.js";
 import { type Demand, totalOf } from "../../index/asks/demand.js";
+import { baseOf, needsFlavor } from "../../index/asks/variants.js";
 import type { MemberEntry } from "../../index/entries.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
 import { fitsInPlace, matchHeldPlaces } from "../../ledger/held-places.js";
@@ -15,6 +16,7 @@ import { planNominated } from "../preemption/units/nominate.js";
 import { blockingReservations, planAround } from "../reservation/backfill.js";
 import type { Decision } from "./decision.js";
 import type { Failure } from "./failure.js";
+import { tryFlavors } from "./try-flavors.js";
 
 /** Starts a demand through the gang planner, or says what is in its way. Source: B-02, B-10. */
 export function tryDemand(
@@ -22,11 +24,12 @@ export function tryDemand(
   demand: Demand,
   blocking?: readonly ReservationEntry[],
 ): Decision | Failure {
+  if (needsFlavor(demand)) return tryFlavors(demand, (each) => tryDemand(view, each, blocking));
   const isNominated = demand.isGang
     ? demand.app.nominatedCount > 0 && demand.asks.some(isNominee)
     : isNominee(demand.first);
   const plan = isNominated ? planNominated(view, demand) : planFresh(view, demand, blocking);
-  if (plan === "void") return { kind: "endNomination", demand };
+  if (plan === "void") return { kind: "endNomination", demand: baseOf(demand) };
   return isPlan(plan) ? decisionFor(demand, plan) : plan;
 }
 
@@ -40,6 +43,7 @@ export function tryUnnominated(
   demand: Demand,
   places: readonly MemberEntry[] = [],
 ): Decision | Failure {
+  if (needsFlavor(demand)) return tryFlavors(demand, (each) => tryUnnominated(view, each, places));
   const plan = planFresh(view, demand, undefined, places);
   return isPlan(plan) ? decisionFor(demand, plan) : plan;
 }

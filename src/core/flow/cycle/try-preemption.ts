@@ -1,4 +1,5 @@
 import type { Demand } from "../../index/asks/demand.js";
+import { variantsOf } from "../../index/asks/variants.js";
 import type { MemberEntry, PartitionEntry } from "../../index/entries.js";
 import { DuePreemptors } from "../../index/preemption/due-preemptors.js";
 import { findStopped } from "../../index/queues/find-up.js";
@@ -76,7 +77,8 @@ function* threatsTo(next: Demand, due: Iterable<MemberEntry>): Generator<MemberE
   for (const ask of due) {
     if (++read > maxEarlyPreemptors) return;
     const demand = ask.app === next.app ? undefined : findPreemptingDemand(ask);
-    if (demand !== undefined && couldEvict(demand, next)) yield ask;
+    if (demand !== undefined && variantsOf(demand).some((each) => couldEvict(each, next)))
+      yield ask;
   }
 }
 

@@ -1,5 +1,6 @@
 import { usesStartGate } from "../../index/asks/eligibility.js";
 import { reindexMarked, requeueFiltered } from "../../index/asks/reindex.js";
+import { originalOf } from "../../index/asks/variants.js";
 import type { PartitionEntry } from "../../index/entries.js";
 import type { View } from "../../ledger/view.js";
 import { chooseHolder, mayAnyReserve } from "../reservation/choose-holder.js";
@@ -41,7 +42,7 @@ export function tryGatedHolders(
   { reservations }: PartitionEntry,
 ): Decision | undefined {
   for (const { startAt, app, demand } of reservations.all) {
-    const { askSet } = demand.first;
+    const { askSet } = originalOf(demand.first);
     if (startAt > view.now || askSet === null || !usesStartGate(app)) continue;
     const outcome = new GangAdmission(view).admit(askSet);
     if (!isFailure(outcome)) return outcome;

@@ -39,7 +39,7 @@ export function tryStalledGangs(view: View, { holding }: PartitionEntry): Decisi
     if (isFailure(start) || start.kind !== "startGang") continue;
     const needsQuota = tentatively(app.partition, (transaction) => {
       transaction.liftHeldPlaces(demand);
-      return findDemandShortage(demand) !== undefined;
+      return findDemandShortage(start.demand) !== undefined;
     });
     const used = new Set(start.placements.map(({ node }) => node));
     const taken = places.filter(({ node }) => needsQuota || (node !== null && used.has(node)));

@@ -9,7 +9,7 @@ import type { View } from "../../ledger/view.js";
 import { searchChoices, type Trial } from "../planner/choose-groups.js";
 import { maxCostlyTrials, maxStartTrials } from "../planner/tuning.js";
 import { findOwnReservation } from "../reservation/precedence.js";
-import type { Decision } from "./decision.js";
+import { type Decision, placedBy } from "./decision.js";
 import { blockAskClass, type Failure, isFailure, waitAt } from "./failure.js";
 import { tryDemand, tryUnnominated } from "./try-demand.js";
 
@@ -67,10 +67,11 @@ export function tryChoiceWhere(
   let start: Decision | undefined;
   const trial: Trial = {
     budget: maxCostlyTrials,
-    rulesOut: (total) => !holds({ ...first, total }),
+    rulesOut: (total) => first.app.partition.flavors.isEmpty && !holds({ ...first, total }),
     succeeds(demand, isWhole) {
       const result = holds(demand) ? tryUnnominated(view, demand) : undefined;
-      if (result === undefined || isFailure(result)) return false;
+      if (result === undefined || isFailure(result) || !holds(placedBy(result) ?? demand))
+        return false;
       if (isWhole) start = result;
       return true;
     },

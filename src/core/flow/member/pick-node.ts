@@ -28,7 +28,7 @@ export function pickNode(
   return first ?? best;
 }
 
-/** The same among the other nodes in the required domains of `own`. */
+/** The same among the other nodes in the flavor and the required domains of `own`. */
 export function pickOtherNode(
   ask: MemberEntry,
   own: NodeEntry | null,
@@ -41,7 +41,9 @@ export function pickOtherNode(
       level === undefined ? [] : keysDownTo(ask.app.partition.topologyLevels, level),
     );
   const isExcluded = (node: NodeEntry): boolean =>
-    node === own || keys.some((key) => node.attributes[key] !== own?.attributes[key]);
+    node === own ||
+    (ask.size.requested !== undefined && node.flavor !== own?.flavor) ||
+    keys.some((key) => node.attributes[key] !== own?.attributes[key]);
   const refuse = (node: NodeEntry): string | undefined =>
     isExcluded(node) ? "excluded" : filter.refuse(node);
   return pickNode(ask.app.partition.nodeIndex, ask, { ...filter, refuse });

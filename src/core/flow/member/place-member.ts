@@ -86,7 +86,11 @@ function runCompleteGang(view: View, app: ApplicationEntry): void {
   const { types, amounts } = app.gang;
   const placed = app.allocatedPlaceholder;
   const named = types.every((type, i) => placed[type] === amounts[i]);
-  const complete = named && placed.every((amount, type) => amount === 0 || types.includes(type));
+  const complete =
+    named &&
+    placed.every(
+      (amount, type) => amount === 0 || types.includes(app.partition.flavors.resourceOf(type)),
+    );
   const isDeclaredWhole = app.submission.gang !== undefined && !app.gangState?.isBelowMinimum;
   if (isDeclaredWhole || (complete && types.length > 0)) changeState(view, app, "run");
 }

@@ -6,7 +6,9 @@ import { allocatedOn, moveMember } from "../../ledger/bookkeeping.js";
 import { endClaim, makeClaim } from "../../ledger/claims.js";
 import { noteAllocated, noteOnNode } from "../../ledger/notes.js";
 import { nextSequence, type View } from "../../ledger/view.js";
+import { acceptsFlavor } from "../../model/application/ask.js";
 import { isIdleState } from "../../model/profile/life-cycle.js";
+import { requestedOf } from "../../model/resources/amounts.js";
 import { changeState } from "../application/change-state.js";
 import { checkIdle } from "../application/check-idle.js";
 import { resetStart } from "../application/reset-start.js";
@@ -80,10 +82,11 @@ export function confirmReplacement(view: View, placeholder: MemberEntry): void {
   if (placed !== undefined) emitNewAllocation(view, placed);
 }
 
-/** True when the ask is at or below the placeholder in every type. Source: G-34, G-35. */
+/** Whether an ask accepts the flavor of a placeholder, and is no larger. Source: G-34, G-35. */
 export function fitsPlaceholder(ask: MemberEntry, placeholder: MemberEntry): boolean {
   const { types, amounts } = placeholder.size;
-  return ask.size.types.every((type, i) => {
+  if (ask.size.requested && !acceptsFlavor(ask.shape, placeholder.size.flavor)) return false;
+  return requestedOf(ask.size).types.every((type, i) => {
     const available = types.indexOf(type);
     return available >= 0 && (ask.size.amounts[i] ?? 0) <= (amounts[available] ?? 0);
   });

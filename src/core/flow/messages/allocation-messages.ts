@@ -1,3 +1,5 @@
+import type { Mutable } from "../../base/mutable.js";
+import type { NewAllocation } from "../../contract/response.js";
 import type { MemberEntry } from "../../index/entries.js";
 import { tell, type View } from "../../ledger/view.js";
 import { findPartition } from "../../model/partition/partition.js";
@@ -6,7 +8,7 @@ import { partitionNameOf, type Refusal, reasonFor } from "./refusal.js";
 /** Emits `newAllocation`. Source: G-23, G-43. */
 export function emitNewAllocation(view: View, member: MemberEntry): void {
   const { app, shape, size, node } = member;
-  tell(view, {
+  const effect: Mutable<NewAllocation> = {
     kind: "newAllocation",
     partitionName: app.partition.name,
     applicationID: app.submission.id,
@@ -18,7 +20,9 @@ export function emitNewAllocation(view: View, member: MemberEntry): void {
     placeholder: shape.placeholder,
     originator: shape.originator,
     arrival: shape.arrival,
-  });
+  };
+  if (size.flavor !== undefined) effect.flavor = size.flavor;
+  tell(view, effect);
 }
 
 /** Emits `rejectedAllocation`. Source: A-08, C-130. */

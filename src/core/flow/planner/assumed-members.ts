@@ -6,11 +6,13 @@ import { newMember } from "../../index/new-entries.js";
 import { freeOn } from "../../index/nodes/capacity.js";
 import { isOpen } from "../../index/nodes/node-index.js";
 import { holdsWhenEmpty, slotsIn } from "../../index/nodes/node-pool.js";
+import { isClosed } from "../../index/nodes/windows.js";
 import type { Transaction } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
 import type { MemberShape } from "../../model/application/ask.js";
 import { amountIn, type Sum } from "../../model/resources/amounts.js";
 import { hasHostFilter, nodeFilterOf } from "../member/node-filter.js";
+import { spanOf } from "../member/open-nodes.js";
 import { maxAssumedMembers } from "./tuning.js";
 
 /**
@@ -70,17 +72,25 @@ export function expectedAsk({
 
 /**
  * The nodes on which a remainder of unknown shape may be held: those that the host accepts for it,
- * or all if these could never hold it.
+ * or all open ones of its flavor if these could never hold it.
  */
 export function remainderFilterOf(view: View, demand: Demand): (node: NodeEntry) => boolean {
   const { app, first, remainder } = demand;
-  if (remainder === undefined || !hasHostFilter(view)) return () => true;
+  const flavor =
+    remainder && app.partition.flavors.appliesTo(remainder) ? demand.flavor : undefined;
+  const isInFlavor = (node: NodeEntry): boolean => node.flavor === (flavor ?? node.flavor);
+  if (remainder === undefined || !hasHostFilter(view)) return isInFlavor;
   const shape = remainderShapeOf(first, false);
   const { refuse } = nodeFilterOf(view, expectedAsk({ app, shape, size: first.size }));
-  const accepted = [...app.partition.nodes.values()].filter((node) => !refuse(node));
+  const accepted = [...app.partition.nodes.values()].filter(
+    (node) => isInFlavor(node) && !refuse(node),
+  );
   // A plan for the empty cluster has copies of the nodes.
   const ids = new Set(accepted.map(({ id }) => id));
-  return holdsInSum(accepted, remainder, capacityOf) ? ({ id }) => ids.has(id) : () => true;
+  return holdsInSum(accepted, remainder, capacityOf)
+    ? ({ id }) => ids.has(id)
+    : (node) =>
+        isInFlavor(node) && !isClosed(node, app.queue.path, view.span ?? spanOf(app, view.now));
 }
 
 /**

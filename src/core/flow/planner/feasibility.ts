@@ -1,5 +1,6 @@
 import type { Demand } from "../../index/asks/demand.js";
 import { needsNodesAtOnce } from "../../index/asks/eligibility.js";
+import { needsFlavor, variantsOf } from "../../index/asks/variants.js";
 import type { MemberEntry, NodeEntry, PartitionEntry } from "../../index/entries.js";
 import { couldHold } from "../../index/nodes/capacity.js";
 import {
@@ -27,6 +28,7 @@ import { maxRememberedDemands } from "./tuning.js";
 
 /** Whether it is proven that a demand could not start even on the empty cluster. Source: L-16. */
 export function isInfeasible(view: View, demand: Demand): boolean {
+  if (needsFlavor(demand)) return variantsOf(demand).every((each) => isInfeasible(view, each));
   return (
     findInfeasibleQuota(demand) !== undefined ||
     (needsNodesAtOnce(demand) && !fitsEmptyCluster(view, demand))

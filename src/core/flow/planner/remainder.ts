@@ -3,6 +3,7 @@ import type { Millis } from "../../base/time.js";
 import type { Demand } from "../../index/asks/demand.js";
 import { demandOfGang } from "../../index/asks/demand.js";
 import { isLive } from "../../index/asks/member-status.js";
+import { variantsOf } from "../../index/asks/variants.js";
 import type { ApplicationEntry, NodeEntry } from "../../index/entries.js";
 import { freeOn } from "../../index/nodes/capacity.js";
 import { isOpen } from "../../index/nodes/node-index.js";
@@ -15,7 +16,12 @@ import type { Amounts, Sum } from "../../model/resources/amounts.js";
 import { amountIn, shift } from "../../model/resources/amounts.js";
 import type { Resources } from "../../model/resources/resources.js";
 import { holdUntil } from "../member/expected-members.js";
-import { remainderFilterOf, remainderShapeOf, withAssumedMembers } from "./assumed-members.js";
+import {
+  remainderFilterOf,
+  remainderFits,
+  remainderShapeOf,
+  withAssumedMembers,
+} from "./assumed-members.js";
 import type { Placement } from "./packing.js";
 import { isPlan, planPlacement } from "./plan.js";
 
@@ -135,8 +141,13 @@ export function restoreRemainder(
   const live = [...app.members.values()].filter(isLive).sort(ascending(({ order }) => order));
   const remainder = view.names.sizeOf(resources);
   const quotas = app.scopes.filter(({ isCluster }) => !isCluster);
-  if (live.length === 0 || findFull(quotas, remainder) !== undefined) return;
+  if (live.length === 0) return;
   const placements = live.flatMap((ask) => (ask.node === null ? [] : { ask, node: ask.node }));
-  const demand = { ...demandOfGang(app, live), remainder };
+  const allowed = variantsOf({ ...demandOfGang(app, live), remainder }).filter(
+    (each) => findFull(quotas, each.remainder ?? remainder) === undefined,
+  );
+  const demand =
+    allowed.find((each) => remainderFits(view, new Transaction(app.partition), each)) ?? allowed[0];
+  if (demand === undefined) return;
   for (const place of spreadRemainder(view, demand, placements, durationMs)) holdPlace(place);
 }

@@ -41,7 +41,7 @@ export function applyBounds(
   if (isSameBounds(bounds, queue.settings)) return undefined;
   const named = Object.keys({ ...bounds.max?.max, ...bounds.guaranteed?.max });
   const refused = refuseTypes(view, partition, named);
-  if (refused === undefined) changeBounds(view.names, partition, queue, bounds);
+  if (refused === undefined) changeBounds(partition, queue, bounds);
   return refused;
 }
 

@@ -26,10 +26,10 @@ export function createQueues(
   if (refused !== undefined) return refused;
   let queue = nearest;
   for (const name of missing.slice(0, -1)) {
-    queue = addQueue(view.names, partition, dynamicParent(childPath(queue.path, name)));
+    queue = addQueue(partition, dynamicParent(childPath(queue.path, name)));
   }
   const template = path === recoveryPath ? null : templateAt(queue);
-  return addQueue(view.names, partition, dynamicLeaf(path, template));
+  return addQueue(partition, dynamicLeaf(path, template));
 }
 
 /** Why no queue can be created below this one, or undefined. Source. */

@@ -2,10 +2,12 @@ import { groupBy } from "../../base/group-by.js";
 import type { Release } from "../../contract/response.js";
 import { demandOfAsk, nomineesOf } from "../../index/asks/demand.js";
 import { findGangDemandFor, needsNodesAtOnce } from "../../index/asks/eligibility.js";
+import { originalOf } from "../../index/asks/variants.js";
 import type { MemberEntry, NodeEntry } from "../../index/entries.js";
 import { freeOn } from "../../index/nodes/capacity.js";
 import { usesGangPreemption } from "../../index/preemption/preemptor-rules.js";
 import { endClaim, makeClaim } from "../../ledger/claims.js";
+import { guaranteedFirst } from "../../ledger/entitlement/guarantees.js";
 import { chargeLostWork } from "../../ledger/entitlement/lost-work-budget.js";
 import { tentatively } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
@@ -54,9 +56,16 @@ function planNodes(view: View, ask: MemberEntry, victims: readonly MemberEntry[]
     return searchChoices(view, first, {
       budget: maxCostlyTrials,
       succeeds(each) {
-        const plan = planPlacement(view, transaction, each);
-        if (isPlan(plan)) placements = plan;
-        return isPlan(plan);
+        const plans = guaranteedFirst(each)
+          .map((variant) => planPlacement(view, transaction, variant))
+          .filter(isPlan);
+        const isOnVictims = (plan: readonly Placement[]): boolean =>
+          plan.some(({ node }) => node.flavor === victims[0]?.node?.flavor);
+        placements = (plans.find(isOnVictims) ?? plans[0] ?? placements).map(({ ask, node }) => ({
+          ask: originalOf(ask),
+          node,
+        }));
+        return plans.length > 0;
       },
     });
   });

@@ -16,6 +16,7 @@ import {
 } from "../../ledger/view.js";
 import type { MemberShape, PreemptionPolicy } from "../../model/application/ask.js";
 import { isIdleState } from "../../model/profile/life-cycle.js";
+import { requestedOf } from "../../model/resources/amounts.js";
 import type { Resources } from "../../model/resources/resources.js";
 import { awaitAsks } from "../application/await-start.js";
 import { changeState } from "../application/change-state.js";
@@ -56,7 +57,7 @@ export function addMember(
 
 /** Chooses the charged group. Only a reload changes it afterwards. */
 function begin(view: View, app: ApplicationEntry): void {
-  chargeGroup(view.names, app, groupFor(app));
+  chargeGroup(app, groupFor(app));
   forgetTurns(app.partition, view.now);
   changeState(view, app, "run");
 }
@@ -101,6 +102,7 @@ function shapeOf(
   const { terminationGracePeriodMs } = request;
   if (terminationGracePeriodMs !== undefined)
     shape.terminationGracePeriodMs = terminationGracePeriodMs;
+  if (request.flavors?.length) shape.flavors = Object.freeze([...new Set(request.flavors)]);
   return Object.freeze(shape);
 }
 
@@ -111,7 +113,7 @@ function expectedGroup(
   { resources }: MemberDetails,
 ): string {
   for (const [{ size, shape }, { purpose }] of held ?? [])
-    if (purpose !== "remainder" && size.key === names.sizeOf(resources).key)
+    if (purpose !== "remainder" && requestedOf(size).key === names.sizeOf(resources).key)
       return shape.taskGroupName ?? "";
   return "";
 }

@@ -51,7 +51,7 @@ export function acceptApplication(
   const { partition } = admitted;
   const submission = submissionOf(view, leaf, admitted, request);
   const app = newApplication(view.names, partition, leaf, submission, newLife(view.now));
-  registerApplication(view.names, app);
+  registerApplication(app);
   markApplicationDirty(app);
   armStartDeadline(view, app, request.startDeadlineMilliSeconds);
   emitAcceptedApplication(view, app);

@@ -11,6 +11,7 @@ import { reconcileGangs } from "../application/reconcile-gangs.js";
 import { capHolds } from "../member/expected-members.js";
 import { emitAcceptedConfig, emitRejectedConfig } from "../messages/config-messages.js";
 import { armCleanup } from "../queue/arm-cleanup.js";
+import { followFlavors } from "./flavors.js";
 import { noteReload } from "./note-reload.js";
 import { removePartition } from "./remove-partition.js";
 
@@ -46,6 +47,7 @@ export function configure(view: View, request: Configure): void {
     partition.preemptionQueue.hasChanged = !(before && after && hasSameSettings(before, after));
     partition.isDirty = true;
     capHolds(view, partition);
+    followFlavors(view, partition, before ?? {});
   }
   armCleanups(view);
 }

@@ -1,3 +1,4 @@
+import { describe } from "../../base/fail.js";
 import type { AllocationAsk, Member, PlacedAllocation } from "../../contract/input.js";
 import { regroupByFilter } from "../../index/asks/ask-set.js";
 import { markForReindex } from "../../index/asks/reindex.js";
@@ -12,6 +13,7 @@ import { type Refusal, refusal } from "../messages/refusal.js";
 import { refuseTaskGroup, refuseTypes } from "../queue/caps.js";
 import { addMember } from "./add-member.js";
 import { refuseSize } from "./check-amounts.js";
+import { refuseFlavors } from "./flavors.js";
 import { openPartitionFor } from "./partition-for.js";
 import { resizeKnown } from "./resize-known.js";
 
@@ -25,6 +27,7 @@ export function applyAsk(view: View, request: AllocationAsk): void {
     refuseAsk(request) ??
     refuseNew(app, known) ??
     refuseSize(resources) ??
+    refuseFlavors(app.partition, request) ??
     refuseTypes(view, app.partition, typesIn(resources)) ??
     refuseTaskGroup(view, app, request);
   if (refused !== undefined) return emitRejectedAllocation(view, request, refused);
@@ -143,9 +146,14 @@ function refuseAsk(request: AllocationAsk): Refusal | undefined {
 
 /** Every member needs a key, because a release without one means all members. */
 function refuseMember(member: Member): Refusal | undefined {
-  const { allocationKey, priority = 0, rank = 0, terminationGracePeriodMs } = member;
+  const { allocationKey, priority = 0, rank = 0, terminationGracePeriodMs, flavors } = member;
   if ((rank | 0) !== rank || rank < 0)
     return refusal("INVALID_ASK", `rank must be a 32-bit integer of at least 0, got ${rank}`);
+  if (
+    flavors !== undefined &&
+    !(Array.isArray(flavors) && flavors.every((name) => typeof name === "string"))
+  )
+    return refusal("INVALID_ASK", `flavors must be a list of names, got ${describe(flavors)}`);
   if (allocationKey === "") return refusal("INVALID_ASK", "an ask needs a key");
   if ((priority | 0) === priority)
     return refuseTime("terminationGracePeriodMs", terminationGracePeriodMs);

@@ -29,6 +29,7 @@ import { type Refusal, reasonFor, refusal } from "../messages/refusal.js";
 import { refuseNodeTypes } from "../queue/caps.js";
 import { inexact } from "./check-amounts.js";
 import { decommission } from "./decommission.js";
+import { followFlavor } from "./flavors.js";
 import { partitionFor, stopped } from "./partition-for.js";
 import { recoverAll, refuseAll } from "./recovery.js";
 import { keepTags } from "./tags.js";
@@ -77,7 +78,13 @@ export function acceptNode(view: View, partition: PartitionEntry, request: NodeR
   const attributes = keepTags(request.attributes);
   const foreign = emptyTable<Resources>();
   const schedulable = action === "CREATE";
-  const fresh = newNode(view.names, { id: nodeID, attributes, total, foreign, schedulable });
+  const fresh = newNode(view.names, partition.flavors, {
+    id: nodeID,
+    attributes,
+    total,
+    foreign,
+    schedulable,
+  });
   addNode(view, partition, fresh);
   if (request.windows?.length) setWindows(view, partition, fresh, request.windows);
   emitAcceptedNode(view, request);
@@ -127,7 +134,9 @@ function updateNode(
   if (refuseNodeTypes(view, partition, total, known) !== undefined) {
     return ignore(view, request, "TOO_MANY_RESOURCE_TYPES");
   }
+  const { flavor } = known;
   if (attributes !== undefined) relabelNode(partition, known, attributes);
+  if (known.flavor !== flavor) followFlavor(view, known);
   if (hasNewWindows) applyWindows(view, partition, known, windows);
   if (!isResized) return;
   resizeNode(view, partition, known, copyOf(total));

@@ -3,7 +3,7 @@ import { freeOn } from "../../index/nodes/capacity.js";
 import { resizeMember } from "../../ledger/bookkeeping.js";
 import { endClaim, endUselessClaims } from "../../ledger/claims.js";
 import type { View } from "../../ledger/view.js";
-import type { Size } from "../../model/resources/amounts.js";
+import { requestedOf, type Size } from "../../model/resources/amounts.js";
 import { isSame, minus, type Resources } from "../../model/resources/resources.js";
 import { awaitAsks } from "../application/await-start.js";
 import { fitsPlaceholder } from "../member/replacement.js";
@@ -23,7 +23,7 @@ export function resizeKnown(
   const more = minus(resources, member.size.resources);
   const fits = canGrow(member, size);
   const { requestedTypes } = member.app.partition;
-  requestedTypes.count(member.size.types, -1);
+  requestedTypes.count(requestedOf(member.size).types, -1);
   resizeMember(member, size);
   requestedTypes.count(size.types, 1);
   if (member.status === "allocated") watchQuotas(view, member.app, more);

@@ -8,6 +8,7 @@ import { redeclare, setShape } from "../../ledger/bookkeeping.js";
 import { forgetTurns } from "../../ledger/entitlement/contention.js";
 import { heldPlacesOf } from "../../ledger/held-places.js";
 import { ignore, markApplicationDirty, type View } from "../../ledger/view.js";
+import { keepSubmission } from "../../model/application/application.js";
 import { findApplication } from "./find-application.js";
 
 /** Changes the priority, sort key or checkpoint of an application. Source: K-30 to K-33. */
@@ -29,7 +30,7 @@ export function updateApplication(view: View, request: UpdateApplication): void 
   ).filter(({ shape }) => shape.priority !== priority);
   const isReordered = changed.length > 0 || sortKey !== old.sortKey;
   if (!isReordered && checkpointAt === old.checkpointAt) return ignore(view, request, "NO_CHANGE");
-  app.submission = Object.freeze({
+  app.submission = keepSubmission({
     ...old,
     ...optional("sortKey", sortKey),
     ...optional("checkpointAt", checkpointAt),

@@ -4,7 +4,7 @@ import type { UpdateGang } from "../../contract/input.js";
 import type { ApplicationEntry, MemberEntry } from "../../index/entries.js";
 import { shrinkRemainder } from "../../ledger/held-places.js";
 import { ignore, type View } from "../../ledger/view.js";
-import type { Submission } from "../../model/application/application.js";
+import { keepSubmission, type Submission } from "../../model/application/application.js";
 import type { GangStyle } from "../../model/profile/profile.js";
 import { excessOf, noResources } from "../../model/resources/resources.js";
 import { predictRunTime } from "../application/run-history.js";
@@ -103,22 +103,19 @@ function movesOf(app: ApplicationEntry, { members = [] }: UpdateGang): Moves {
 
 function editSubmission(view: View, app: ApplicationEntry, request: UpdateGang): Submission {
   const { gang: _, runTimeLimitMs, predictedRunTimeMs, ...kept } = app.submission;
-  const { sortKey, sharesApplicationSlot, ...common } = kept;
   const { gang, runTimeLimitMs: wanted = runTimeLimitMs ?? 0 } = request;
   const limitMs = isDuration(wanted) ? wanted : undefined;
   const predictedMs =
     limitMs === runTimeLimitMs
       ? predictedRunTimeMs
       : predictRunTime(app.partition, app.queue, kept.user, limitMs);
-  return Object.freeze({
-    ...common,
+  return keepSubmission({
+    ...kept,
     placeholderAsk: gang === null ? kept.placeholderAsk : noResources,
     style: styleAfter(view, app, request),
     ...optional("gang", gang === null ? undefined : keepGangSpec(gang)),
     ...optional("runTimeLimitMs", limitMs),
-    ...optional("sortKey", sortKey),
     ...optional("predictedRunTimeMs", predictedMs),
-    ...optional("sharesApplicationSlot", sharesApplicationSlot),
   });
 }
 

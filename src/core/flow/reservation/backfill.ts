@@ -2,6 +2,7 @@ import { groupBy } from "../../base/group-by.js";
 import { optional } from "../../base/optional.js";
 import { compare } from "../../base/order.js";
 import { type Demand, totalOf } from "../../index/asks/demand.js";
+import { needsFlavor, variantsOf } from "../../index/asks/variants.js";
 import type { NodeEntry, QuotaScope } from "../../index/entries.js";
 import { slotsIn, slotsOn } from "../../index/nodes/node-pool.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
@@ -46,6 +47,13 @@ export function blockingReservations(view: View, demand: Demand): readonly Reser
   return ahead.length === 0
     ? ahead
     : ahead.filter((entry) => view.now + runTimeAgainst(view, entry)(demand) > entry.startAt);
+}
+
+/** Those that block a demand in any flavor, the latest start first. */
+export function blockingAnyVariant(view: View, demand: Demand): readonly ReservationEntry[] {
+  if (!needsFlavor(demand)) return blockingReservations(view, demand);
+  const all = new Set(variantsOf(demand).flatMap((each) => blockingReservations(view, each)));
+  return [...all].sort((a, b) => compare(b.startAt, a.startAt));
 }
 
 /** The first reservation whose headroom or application slot a demand would take. */

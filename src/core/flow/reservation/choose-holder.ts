@@ -3,21 +3,22 @@ import { memberOrder } from "../../index/asks/ask-set.js";
 import { type Demand, demandOfAsk } from "../../index/asks/demand.js";
 import { eligibilityOf, findGangDemand, listSubgangDemands } from "../../index/asks/eligibility.js";
 import { hasAlternatives } from "../../index/asks/tree/subgang-demand.js";
+import { baseOf, variantsOf } from "../../index/asks/variants.js";
 import type { ApplicationEntry, PartitionEntry, QueueEntry } from "../../index/entries.js";
 import { findUp } from "../../index/queues/find-up.js";
 import { candidatesOf, gangsUnderRepair } from "../../index/reservations/holder-candidates.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
 import { hasUnusedGuarantee, isGuaranteedAgainst } from "../../ledger/entitlement/guarantees.js";
 import { comparePriority } from "../../ledger/entitlement/priority.js";
-import { findGuaranteeShortage } from "../../ledger/never-preempt.js";
 import { findInfeasibleQuota } from "../../ledger/shortages.js";
 import type { View } from "../../ledger/view.js";
 import { searchChoices } from "../planner/choose-groups.js";
 import { contestedNodes, couldUseAllNodes, isInfeasible } from "../planner/feasibility.js";
 import { maxCostlyTrials } from "../planner/tuning.js";
 import { agedAt, hasAged, listUnservedLeaves } from "./aging.js";
+import { planInBestFlavor, reservableVariants } from "./choose-flavor.js";
 import { HolderScan } from "./holder-scan.js";
-import { planReservation, type ReservationPlan } from "./plan-reservation.js";
+import type { ReservationPlan } from "./plan-reservation.js";
 import { isSuspended } from "./postponement.js";
 import {
   findOwnReservation,
@@ -227,23 +228,25 @@ function mayReserveYet(view: View, demand: Demand): boolean {
 /** A reservation for a demand, or what its denial costs of the budget of the leaf. */
 function consider(
   view: View,
-  demand: Demand,
+  candidate: Demand,
   scan: HolderScan,
   isAged = false,
 ): ReservationPlan | number {
+  const demand = baseOf(candidate);
   const { app } = demand;
   const own = findOwnReservation(demand);
-  const isAhead = (entry: ReservationEntry): boolean => entry === own || !yieldsTo(entry, demand);
+  const isAhead = (entry: ReservationEntry): boolean =>
+    entry === own || !variantsOf(demand).some((each) => yieldsTo(entry, each));
   const isBehind = !isAged && isBehindHolders(view, app.partition, app.queue, isAhead);
   if (isBehind && !mayOutrankByGuarantee(app)) return leafBudget;
   if (own !== undefined && (own.nodes.size > 0 || own.row.waitsFor !== "nodes")) return 0;
   return scan.oncePerKind(view, demand, () => {
-    if (isInfeasible(view, demand) || findGuaranteeShortage(app, demand.asks))
-      return "unreservable";
+    const variants = reservableVariants(view, demand);
+    if (variants.length === 0) return "unreservable";
     if (!mayReserveYet(view, demand)) return "quota-taken";
     const sibling = own === undefined ? app.reservation : null;
     if (isBehind || (sibling !== null && !replacesSibling(sibling, demand))) return "nodes-taken";
-    const plan = planReservation(view, demand, isAged);
+    const plan = planInBestFlavor(view, variants, isAged);
     if (plan === "no-start-time") return isStarving(view, demand) ? "unreservable" : "not-starving";
     return typeof plan === "string" || own === undefined || plan.row.nodes.length > 0
       ? plan

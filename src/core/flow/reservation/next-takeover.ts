@@ -2,6 +2,7 @@ import type { Millis } from "../../base/time.js";
 import type { Demand } from "../../index/asks/demand.js";
 import { eligibilityOf } from "../../index/asks/eligibility.js";
 import { reindexMarked } from "../../index/asks/reindex.js";
+import { variantsOf } from "../../index/asks/variants.js";
 import type { ApplicationEntry, MemberEntry, PartitionEntry } from "../../index/entries.js";
 import { candidatesOf } from "../../index/reservations/holder-candidates.js";
 import type { View } from "../../ledger/view.js";
@@ -47,7 +48,13 @@ function takeoverAt(view: View, app: ApplicationEntry, limit: Millis): Millis {
     demands ??= new Map(singleDemandsOf(app).map((each) => [each.first, each]));
     const demand = demands.get(ask);
     const { all } = app.partition.reservations;
-    if (demand && all.some((entry) => entry !== app.reservation && passesTo(entry, demand)))
+    if (
+      demand &&
+      all.some(
+        (entry) =>
+          entry !== app.reservation && variantsOf(demand).some((each) => passesTo(entry, each)),
+      )
+    )
       next = at;
   }
   return next;

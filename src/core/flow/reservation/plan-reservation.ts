@@ -317,6 +317,7 @@ class ReservationPlanner {
       refused: countRefused(view, demand, byNode),
       isStale: false,
       ...optional("choice", encodeChoice(demand)),
+      ...optional("flavor", demand.flavor),
     });
     // A younger holder that it does not outrank keeps its nodes, and respects this headroom.
     const displaced = byNode.size > 0 ? rivals : rivals.filter((rival) => this.mayTake(rival));

@@ -2,6 +2,7 @@ import { compare } from "../../base/order.js";
 import { memberOrder } from "../../index/asks/ask-set.js";
 import type { Demand } from "../../index/asks/demand.js";
 import { isBuilding, needsNodesAtOnce } from "../../index/asks/eligibility.js";
+import { originalOf } from "../../index/asks/variants.js";
 import type { NodeEntry, QueueEntry } from "../../index/entries.js";
 import { contains, findUp } from "../../index/queues/find-up.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
@@ -85,7 +86,7 @@ export function mayYieldToLeaf(
  * the holder, or raises a share by which the holder is compared under fair-share reclaim.
  */
 export function mayLosePrecedence({ demand: holder }: ReservationEntry, started: Demand): boolean {
-  if (holder.first === started.first) return false;
+  if (originalOf(holder.first) === originalOf(started.first)) return false;
   for (let { queue } = holder.app; queue.parent !== null; queue = queue.parent) {
     if (!contains(queue, started.app.queue)) continue;
     if (queue.parent.settings.reclaimsFairShare && queue.parent.children.length > 1) return true;
@@ -151,7 +152,9 @@ export function findOwnReservation({
 }: Demand): ReservationEntry | undefined {
   const isOwn =
     reservation?.demand.isGang === isGang &&
-    (isGang ? reservation.demand.subgang === subgang : reservation.demand.first === first);
+    (isGang
+      ? reservation.demand.subgang === subgang
+      : originalOf(reservation.demand.first) === originalOf(first));
   return isOwn ? reservation : undefined;
 }
 

@@ -1,6 +1,7 @@
 import { must } from "../../base/fail.js";
 import type { Demand } from "../../index/asks/demand.js";
 import { eligibilityOf } from "../../index/asks/eligibility.js";
+import { originalOf } from "../../index/asks/variants.js";
 import type { ApplicationEntry, MemberEntry, PartitionEntry } from "../../index/entries.js";
 import { slotsIn } from "../../index/nodes/node-pool.js";
 import { findStopped } from "../../index/queues/find-up.js";
@@ -18,15 +19,11 @@ import { findShortScopes } from "../../ledger/shortages.js";
 import type { View } from "../../ledger/view.js";
 import { abandonGangReservation } from "../application/await-start.js";
 import { nodeFilterOf } from "../member/node-filter.js";
-import { eligibleNodes, isInfeasible } from "../planner/feasibility.js";
+import { eligibleNodes } from "../planner/feasibility.js";
 import type { Placement } from "../planner/packing.js";
 import { noteServed } from "./aging.js";
-import {
-  countRefused,
-  planReservation,
-  type ReservationPlan,
-  waitsFor,
-} from "./plan-reservation.js";
+import { planInBestFlavor, reservableVariants } from "./choose-flavor.js";
+import { countRefused, type ReservationPlan, waitsFor } from "./plan-reservation.js";
 import { noteDelayedHolders, noteNewPlan, notePassing } from "./postponement.js";
 import { findOwnReservation } from "./precedence.js";
 import { isStarving } from "./run-time.js";
@@ -80,13 +77,9 @@ export function renewReservation(
   { demand, app }: ReservationEntry,
 ): ReservationPlan | undefined {
   if (app.partition.state === "Stopped" || findStopped(app.queue) !== undefined) return undefined;
-  const isWaiting =
-    demand.isGang ||
-    demand.first.askSet === null ||
-    eligibilityOf(demand.first.askSet) === "placement";
-  if (!isWaiting || isInfeasible(view, demand)) return undefined;
-  if (findGuaranteeShortage(app, demand.asks) !== undefined) return undefined;
-  const plan = planReservation(view, demand);
+  const { askSet } = originalOf(demand.first);
+  if (!demand.isGang && askSet !== null && eligibilityOf(askSet) !== "placement") return undefined;
+  const plan = planInBestFlavor(view, reservableVariants(view, demand));
   return typeof plan === "string" ? undefined : plan;
 }
 
@@ -125,8 +118,9 @@ export function expireReservation(view: View, app: ApplicationEntry): void {
     return void setReservation(view, demand, Object.freeze({ ...row, isStale: true }));
   if (demand.isGang) return abandonGangReservation(view, app);
   endReservation(app);
-  demand.first.gaveUpAt = view.now;
-  moveMember(demand.first, pending);
+  const ask = originalOf(demand.first);
+  ask.gaveUpAt = view.now;
+  moveMember(ask, pending);
 }
 
 /**

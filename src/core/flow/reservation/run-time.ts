@@ -1,5 +1,6 @@
 import type { Millis } from "../../base/time.js";
 import type { Demand } from "../../index/asks/demand.js";
+import { originalOf } from "../../index/asks/variants.js";
 import type { ApplicationEntry, MemberEntry } from "../../index/entries.js";
 import type { ReservationEntry, RunTime } from "../../index/reservations/reservation-entry.js";
 import { findPostponement } from "../../ledger/reservations.js";
@@ -75,7 +76,7 @@ function trustedRunTime({ now, profile }: View, { demand, app }: ReservationEntr
 export function isStarving(view: View, demand: Demand): boolean {
   const { app, isGang, first } = demand;
   if (isGang) return app.life.impatientSince !== null || isRepair(demand);
-  return view.now >= starvesAt(view, first);
+  return view.now >= starvesAt(view, originalOf(first));
 }
 
 /** When a single ask reaches the starvation threshold. */

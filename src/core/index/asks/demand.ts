@@ -5,6 +5,7 @@ import { addTo, amountIn, newAmounts, type Size, type Sum } from "../../model/re
 import type { ApplicationEntry, MemberEntry } from "../entries.js";
 import type { KeyedSum } from "../nodes/node-pool.js";
 import type { GroupNode } from "./tree/group-node.js";
+import type { FlavorChoices } from "./variants.js";
 
 /** A necessary condition for a placement: `count` members of `size` have to fit. */
 export interface SlotBound {
@@ -36,6 +37,10 @@ export interface Demand {
   readonly bounds: readonly SlotBound[];
   /** Equal for demands that need the same of the nodes, apart from the host's conditions. */
   readonly key: string;
+  /** For a variant: its flavor, and the demand of the real asks. */
+  readonly flavor?: string;
+  readonly base?: Demand;
+  choices?: FlavorChoices;
 }
 
 /** The demand of an ask that is scheduled on its own. */
@@ -94,7 +99,7 @@ export function withRemainder(demand: Demand, minResources: Sum): Demand {
     ...demand,
     remainder,
     total: totalOf([{ size: demand.total }, { size: remainder }]),
-    key: `${demand.key} +${remainder.key}`,
+    key: `${demand.key} +${remainder.key}${demand.first.shape.flavors ?? ""}`,
   };
 }
 

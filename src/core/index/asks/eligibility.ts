@@ -80,8 +80,8 @@ export function eligibilityFlagsOf(app: ApplicationEntry): number {
     32 * Number(isAccepted) +
     64 * Number(app.partition.choices.startGate !== "off" && isBuilding(app)) +
     128 * Number(isInBackoff(app)) +
-    // With held places it is equivalent to no other application.
-    (app.held === null ? 0 : 4096 * app.submission.sequence) +
+    // With held places or a fixed flavor it is equivalent to no other application.
+    (app.held === null && !app.gangState?.flavors?.size ? 0 : 4096 * app.submission.sequence) +
     2048 * Number(isRestarting(app)) +
     1024 * Number(app.sharesSlot) +
     256 * Number(app.gangState?.isBelowMinimum === true)

@@ -2,6 +2,7 @@ import { groupBy } from "../../base/group-by.js";
 import { optional } from "../../base/optional.js";
 import { ascending } from "../../base/order.js";
 import type { Millis } from "../../base/time.js";
+import { ownFlavorOf } from "../../model/application/ask.js";
 import {
   type Disruption,
   type GangLoss,
@@ -66,6 +67,8 @@ export class GangState {
   readonly isDeclaredTree: boolean;
   /** Allocations in its task groups that were not asked to stop. */
   live = 0;
+  /** By flavor, its live and nominated members that do not list exactly one. Source: K-04. */
+  flavors: Map<string, number> | undefined;
   lostTo: GangLoss | null = null;
   degradedSince: Millis | null = null;
   /** As in `GangStatus`. */
@@ -276,6 +279,7 @@ export class GangState {
 
   /** Counts a member in or out, according to its present place. */
   count(member: MemberEntry, one: 1 | -1): void {
+    if (member.size.flavor !== undefined) this.countFlavor(member, member.size.flavor, one);
     const group = this.findGroup(member.shape.taskGroupName);
     if (group === undefined) return;
     this.tree?.count(member, one);
@@ -306,6 +310,14 @@ export class GangState {
     noteVictimChange(this.app, "gang");
     if (!this.isUnreconciled) this.app.partition.gangs.changed.push(this.app);
     this.isUnreconciled = true;
+  }
+
+  private countFlavor(member: MemberEntry, flavor: string, one: 1 | -1): void {
+    if (ownFlavorOf(member.shape) !== undefined || !(isLive(member) || member.claim)) return;
+    this.flavors ??= new Map();
+    const count = (this.flavors.get(flavor) ?? 0) + one;
+    if (count > 0) this.flavors.set(flavor, count);
+    else this.flavors.delete(flavor);
   }
 
   private trackSurplus(group: GroupCount): void {

@@ -82,9 +82,11 @@ function unindexOutdated(tree: GroupTree): boolean {
 
 function rankOf(app: ApplicationEntry): ApplicationRank | null {
   if (app.pendingCount === 0) return null;
-  const { settings, guaranteed } = app.queue;
+  const { settings, summedGuarantee, flavors } = app.queue;
   const shares =
-    settings.applicationSortPolicy === "fair" ? sharesOf(app.allocated, guaranteed) : [];
+    settings.applicationSortPolicy === "fair"
+      ? sharesOf(flavors.withoutCharges(app.allocated, 0), summedGuarantee)
+      : [];
   const { rank, submission, gangState } = app;
   const since = app.life.submittedAt;
   const submittedAt =

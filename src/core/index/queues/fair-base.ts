@@ -12,14 +12,14 @@ export function refreshFairBase(partition: PartitionEntry): void {
 
 /** Recomputes the fair bases of one subtree. */
 export function refreshQueueBase(queue: QueueEntry): void {
-  spread(queue, withOwn(queue.parent?.fairMax ?? null, queue.max));
+  spread(queue, withOwn(queue.parent?.fairMax ?? null, queue));
 }
 
 /** Recomputes a queue's share after its usage changed. Source: Q-26. */
 export function refreshShare(queue: QueueEntry): void {
   queue.share = queue.parent?.sharesByWeight
     ? weightedShare(queue)
-    : fairShare(queue.allocated, queue.guaranteed, queue.fairMax);
+    : fairShare(queue.allocated, queue.summedGuarantee, queue.fairMax);
   queue.parent?.waiting.note(queue);
   queue.parent?.usageHistory?.touched?.add(queue);
 }
@@ -40,15 +40,18 @@ function spread(queue: QueueEntry, base: QuotaAmounts | null): void {
   queue.fairMax = base;
   queue.sharesByWeight = hasWeightedChildren(queue);
   refreshShare(queue);
-  for (const child of queue.children) spread(child, withOwn(base, child.max));
+  for (const child of queue.children) spread(child, withOwn(base, child));
 }
 
 /** The parent's base, overridden by the queue's own maximums. A null base stays null. */
-function withOwn(base: QuotaAmounts | null, own: QuotaAmounts | null): QuotaAmounts | null {
+function withOwn(
+  base: QuotaAmounts | null,
+  { max: own, flavors }: QueueEntry,
+): QuotaAmounts | null {
   if (base === null || own === null) return base;
   const merged = [...base];
   own.forEach((maximum, type) => {
-    if (maximum !== undefined) merged[type] = maximum;
+    if (maximum !== undefined && !flavors.isCharge(type)) merged[type] = maximum;
   });
   return merged;
 }

@@ -7,23 +7,23 @@ import {
   type Limit,
 } from "../../model/queue/limit.js";
 import { usageKey } from "../../model/queue/usage.js";
-import { newAmounts, type TypeNames } from "../../model/resources/amounts.js";
+import { newAmounts } from "../../model/resources/amounts.js";
 import type { ApplicationEntry, PartitionEntry, QuotaScope, UsageEntry } from "../entries.js";
-import { quotaAmountsOf } from "../new-entries.js";
+import type { Flavors } from "../flavors.js";
 import { noReservations } from "../reservations/reservations.js";
 import { queuesUp } from "./find-up.js";
 
 /** Charges an application to its queues and to its user there. Source: Q-187. */
-export function chargeUser(names: TypeNames, app: ApplicationEntry): void {
+export function chargeUser(app: ApplicationEntry): void {
   app.scopes = queuesUp(app.queue);
-  charge(names, app, "user", app.submission.user);
+  charge(app, "user", app.submission.user);
 }
 
 /** Charges an application that has nothing placed yet to a group too; null: to none. */
-export function chargeGroup(names: TypeNames, app: ApplicationEntry, group: string | null): void {
+export function chargeGroup(app: ApplicationEntry, group: string | null): void {
   app.life.group = group;
   if (group === null) return;
-  charge(names, app, "group", group);
+  charge(app, "group", group);
   noteLink(app, group, "set");
 }
 
@@ -62,18 +62,14 @@ function usagesOf({ users, groups }: PartitionEntry, kind: UsageEntry["kind"]) {
   return kind === "user" ? users : groups;
 }
 
-function charge(
-  names: TypeNames,
-  app: ApplicationEntry,
-  kind: UsageEntry["kind"],
-  name: string,
-): void {
+function charge(app: ApplicationEntry, kind: UsageEntry["kind"], name: string): void {
   const known = usagesOf(app.partition, kind);
   const find: FindLimit = kind === "user" ? findUserLimit : findGroupLimit;
   const joined = Array.from(queuesUp(app.queue), ({ path, settings }) => {
     const key = usageKey(name, path);
     const usage =
-      known.get(key) ?? newUsage(names, { kind, key, name, path }, find(settings.limits, name));
+      known.get(key) ??
+      newUsage(app.partition.flavors, { kind, key, name, path }, find(settings.limits, name));
     known.set(key, usage);
     usage.applicationCount += 1;
     return usage;
@@ -89,7 +85,7 @@ const isBounded = ({ max, maxApplications }: UsageEntry) => max !== null || maxA
 const nameOf = ({ kind, key }: UsageEntry) => `${kind} ${key}`;
 
 function newUsage(
-  names: TypeNames,
+  flavors: Flavors,
   { kind, key, name, path }: Pick<UsageEntry, "kind" | "key" | "name" | "path">,
   limit: Limit | undefined,
 ): UsageEntry {
@@ -99,7 +95,7 @@ function newUsage(
     key,
     name,
     path,
-    max: quotaAmountsOf(names, max === null ? null : { max }),
+    max: flavors.quotaOf(max === null ? null : { max }),
     isCluster: false,
     maxApplications: limit?.maxApplications ?? 0,
     allocated: newAmounts(),

@@ -2,6 +2,7 @@ import { type Amounts, addTo, isEmpty, listOf, newAmounts } from "../../model/re
 import { fairShare } from "../../model/resources/share.js";
 import { fillLevel } from "../../policy/queue-order/fill-level.js";
 import type { QueueEntry } from "../entries.js";
+import { isGuaranteedByFlavor } from "../flavors.js";
 
 /** Shares that differ by less than this are equal. */
 export const tolerance = 1e-12;
@@ -42,7 +43,7 @@ export function weightedShare(queue: QueueEntry): number {
   const held = isEmpty(reclaiming)
     ? allocated
     : (queue.fairMax ?? []).map((_, type) => (allocated[type] ?? 0) + (reclaiming[type] ?? 0));
-  const used = fairShare(held, queue.guaranteed, null);
+  const used = fairShare(held, queue.summedGuarantee, null);
   if (used < 1 && wantsGuaranteedType(queue)) return used;
   return 1 + usagePerWeight(queue, borrowedShare(queue, held));
 }
@@ -103,19 +104,15 @@ export function wantedShare(queue: QueueEntry, held: number, types?: readonly nu
  *
  * @param types  the types that may be the dominant one; default: all
  */
-export function borrowedShare(
-  { guaranteed, parent }: QueueEntry,
-  held: Amounts,
-  types?: readonly number[],
-): number {
+export function borrowedShare(queue: QueueEntry, held: Amounts, types?: readonly number[]): number {
   let borrowed = 0;
   let covered = 0;
   let unnamed = 0;
   for (let type = 0; type < held.length; type++) {
-    const capacity = parent?.fairMax?.[type] ?? 0;
+    const capacity = queue.parent?.fairMax?.[type] ?? 0;
     if (capacity <= 0) continue;
     const amount = held[type] ?? 0;
-    const guarantee = guaranteed?.[type];
+    const guarantee = usableGuarantee(queue, held, type);
     if (guarantee !== undefined)
       covered = Math.max(covered, Math.min(amount, guarantee) / capacity);
     if (types?.includes(type) === false) continue;
@@ -123,6 +120,19 @@ export function borrowedShare(
     else borrowed = Math.max(borrowed, (amount - guarantee) / capacity);
   }
   return Math.max(borrowed, unnamed - covered);
+}
+
+/** The guarantee of one flavor does not make up for borrowing another. Source: K-07. */
+export function usableGuarantee(
+  queue: QueueEntry,
+  held: Amounts,
+  type: number,
+): number | undefined {
+  const { guaranteed, flavors } = queue;
+  if (!isGuaranteedByFlavor(queue, type)) return guaranteed?.[type];
+  return flavors
+    .chargesOf(type)
+    .reduce((sum, charge) => sum + Math.min(held[charge] ?? 0, guaranteed?.[charge] ?? 0), 0);
 }
 
 /** An unused GPU guarantee gives no precedence to a queue that only waits for CPUs. */
@@ -134,17 +144,31 @@ function wantsGuaranteedType({ guaranteed, pending, pendingCount }: QueueEntry):
 }
 
 /** What a queue holds or waits for. A maximum on one type limits the other types in proportion. */
-export function cappedDemand({ children, allocated, pending, max }: QueueEntry): Amounts {
+export function cappedDemand({ children, allocated, pending, max, flavors }: QueueEntry): Amounts {
   const wanted = newAmounts();
   for (const part of children.length === 0 ? [allocated, pending] : children.map(cappedDemand))
     for (let type = 0; type < part.length; type++)
       wanted[type] = (wanted[type] ?? 0) + (part[type] ?? 0);
-  if (max === null) return wanted;
+  if (max === null && flavors.isEmpty) return wanted;
   const held = (type: number): number => allocated[type] ?? 0;
+  const headroomOf = (type: number): number =>
+    Math.max(0, (max?.[type] ?? wanted[type] ?? 0) - held(type));
+  // An ask is pending in each flavor that it accepts, and may start in any with nodes and headroom.
+  const moreOf = (charge: number): number =>
+    flavors.capacity[charge]
+      ? Math.min(headroomOf(charge), (wanted[charge] ?? 0) - held(charge))
+      : 0;
   let fraction = 1;
   wanted.forEach((amount, type) => {
-    const headroom = Math.max(0, (max[type] ?? amount) - held(type));
+    if (flavors.isCharge(type)) return;
+    const charges = flavors.chargesOf(type);
+    const inFlavors =
+      charges.length === 0 ? amount : charges.reduce((sum, each) => sum + moreOf(each), 0);
+    const headroom = Math.min(headroomOf(type), inFlavors);
     if (amount > held(type)) fraction = Math.min(fraction, headroom / (amount - held(type)));
   });
-  return wanted.map((amount, type) => held(type) + fraction * (amount - held(type)));
+  return wanted.map(
+    (amount, type) =>
+      held(type) + (flavors.isCharge(type) ? moreOf(type) : fraction * (amount - held(type))),
+  );
 }

@@ -8,12 +8,14 @@ import {
   addTo,
   amountIn,
   newAmounts,
+  requestedOf,
   type Sum,
   type TypeNames,
   takeFrom,
 } from "../../model/resources/amounts.js";
 import { noResources } from "../../model/resources/resources.js";
 import type { Demand } from "../asks/demand.js";
+import { variantIn } from "../asks/variants.js";
 import type { ApplicationEntry, MemberEntry, NodeEntry, QuotaScope } from "../entries.js";
 import { freeOn } from "../nodes/capacity.js";
 import { type KeyedSum, slotsIn } from "../nodes/node-pool.js";
@@ -49,6 +51,7 @@ export class ReservationEntry {
     public row: Reservation,
   ) {
     const { scopes, partition } = demand.app;
+    this.follow(demand);
     const resolve = (listed: readonly AccountName[]): QuotaScope[] =>
       scopes.filter((scope) =>
         listed.some(({ kind, path }) => kind === scope.kind && path === scope.path),
@@ -57,12 +60,17 @@ export class ReservationEntry {
       row.nodes.length > 0 ? [...resolve(row.accounts), partition.root] : resolve(row.accounts);
     this.slotScopes = resolve(row.places);
     this.startAt = row.startAt ?? Number.NEGATIVE_INFINITY;
-    let size = demand.first.size;
+    let size = requestedOf(demand.first.size);
     row.nodes.forEach((id, i) => {
       const amount = row.amounts[i] ?? noResources;
       if (amount !== size.resources) size = names.sizeOf(amount);
       this.nodes.set(must(partition.nodes.get(id), "a reserved node exists"), size);
     });
+  }
+
+  /** Links it to the present demand of its holder, in the reserved flavor. */
+  follow(demand: Demand): void {
+    this.demand = variantIn(demand, this.row.flavor);
   }
 
   get app(): ApplicationEntry {

@@ -1,4 +1,5 @@
 import type { QueueEntry } from "../../index/entries.js";
+import { isGuaranteedByFlavor } from "../../index/flavors.js";
 import { contains, queuesUp } from "../../index/queues/find-up.js";
 import type { Sum } from "../../model/resources/amounts.js";
 import { amountIn, emptySum, type TypeNames } from "../../model/resources/amounts.js";
@@ -15,7 +16,7 @@ export interface Loss {
 export const noLoss: Loss = { size: emptySum, surplusIn: () => emptySum };
 
 /** Every other resource is an extended one, as in Kubernetes: a GPU, a MIG slice, a NIC. */
-const standardResource = /^(vcore|cpu|memory|pods|ephemeral-storage|hugepages-.*)$/;
+const standardResource = /^(vcore|cpu|memory|pods|ephemeral-storage|hugepages-.*)(@.*)?$/;
 
 /**
  * Decides, for one preemptor, whether a queue borrows. Only a resource that the preemptor lacks
@@ -42,8 +43,9 @@ export class Borrowing {
     return this.wanted.some((type) => this.borrows(queue, type, noLoss));
   }
 
-  /** @param scarce  the types that the unit holds and the preemptor lacks */
-  mayLose(queue: QueueEntry, loss: Loss, scarce: readonly number[]): boolean {
+  /** @param lacking  the types that the unit holds and the preemptor lacks */
+  mayLose(queue: QueueEntry, loss: Loss, lacking: readonly number[]): boolean {
+    const scarce = queue.flavors.isEmpty ? lacking : asGuaranteed(queue, loss, lacking);
     return (
       scarce.some((type) => this.borrows(queue, type, loss)) &&
       !scarce.some((type) => this.protects(queue, type, loss))
@@ -52,7 +54,7 @@ export class Borrowing {
 
   private borrows(queue: QueueEntry, type: number, loss: Loss): boolean {
     const isNamed = (each: number): boolean => queue.guaranteed?.[each] !== undefined;
-    if (isNamed(type)) return excessFor(queue, type, loss) > 0;
+    if (isNamed(type) || isGuaranteedByFlavor(queue, type)) return excessFor(queue, type, loss) > 0;
     if (queue.guaranteed === null || (this.extended.includes(type) && this.owns(type, queue)))
       return true;
     // A guarantee of GPUs also covers the CPUs that come with them.
@@ -72,9 +74,22 @@ export class Borrowing {
 
   private owns(type: number, against: QueueEntry): boolean {
     return this.guarantors.some(
-      (queue) => queue.guaranteed?.[type] !== undefined && !contains(queue, against),
+      (queue) =>
+        (queue.guaranteed?.[type] ?? queue.summedGuarantee?.[type]) !== undefined &&
+        !contains(queue, against),
     );
   }
+}
+
+/** The lacking types of a loss as its queue is guaranteed them: by flavor, or as one resource. */
+function asGuaranteed(queue: QueueEntry, { size }: Loss, lacking: readonly number[]): number[] {
+  return lacking.flatMap((type) => {
+    const resource = queue.flavors.resourceOf(type);
+    if (!isGuaranteedByFlavor(queue, resource)) return resource;
+    const held = queue.flavors.chargesOf(resource).filter((each) => size.types.includes(each));
+    const short = held.filter((each) => lacking.includes(each));
+    return short.length > 0 ? short : held;
+  });
 }
 
 function excessFor(queue: QueueEntry, type: number, { surplusIn }: Loss): number {

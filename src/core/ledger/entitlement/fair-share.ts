@@ -58,7 +58,7 @@ export class FairShares {
   ) {
     const { app, total } = demand;
     const types = lackingTypes(demand);
-    const free = (type: number): number => freeFor(app.queue, type);
+    const free = (type: number): number => freeFor(demand, type);
     this.types = types;
     this.free = { types, amounts: types.map(free) };
     this.deficit = {
@@ -218,9 +218,14 @@ export class FairShares {
   }
 }
 
-/** What is left for a leaf once the preemptions in progress are complete. */
-function freeFor(leaf: QueueEntry, type: number): number {
-  let free = Number.POSITIVE_INFINITY;
+/** What is left for a demand, in its flavor, once the preemptions in progress are complete. */
+function freeFor(demand: Demand, type: number): number {
+  const { queue: leaf } = demand.app;
+  const charges = leaf.flavors.chargesOf(type).filter((each) => demand.total.types.includes(each));
+  let free =
+    charges.length === 0
+      ? Number.POSITIVE_INFINITY
+      : charges.reduce((sum, each) => sum + freeFor(demand, each), 0);
   for (let queue: QueueEntry | null = leaf; queue !== null; queue = queue.parent)
     free = Math.min(free, maximumAt(queue, type) - settledUsage(queue, type));
   return Math.max(0, free);
@@ -230,11 +235,13 @@ function freeFor(leaf: QueueEntry, type: number): number {
  * The types of which too little is free for a demand. If it fits in sum and not on nodes, those of
  * which it needs the greatest part of what is free.
  */
-function lackingTypes({ app, total }: Demand): readonly number[] {
+function lackingTypes(demand: Demand): readonly number[] {
+  const { app, total } = demand;
   if (total.types.length === 1) return total.types;
-  const parts = total.types.map((type) => amountIn(total, type) / freeFor(app.queue, type));
+  const types = total.types.filter((type) => !app.queue.flavors.isCharge(type));
+  const parts = types.map((type) => amountIn(total, type) / freeFor(demand, type));
   const greatest = Math.max(...parts);
-  return total.types.filter((_, i) => (parts[i] ?? 0) > 1 || parts[i] === greatest);
+  return types.filter((_, i) => (parts[i] ?? 0) > 1 || parts[i] === greatest);
 }
 
 /** Whether a sibling borrows more for its weight than the preemptor's queue will. */
@@ -267,7 +274,7 @@ const maxCombinedTypes = 4;
 export function isBelowFairShare(queue: QueueEntry, divisions: Divisions): boolean {
   const { parent, pending } = queue;
   if (!parent?.settings.reclaimsFairShare) return false;
-  const { types } = listOf(pending);
+  const types = listOf(pending).types.filter((type) => !queue.flavors.isCharge(type));
   if (types.length > maxCombinedTypes) return true;
   // A demand may lack any combination of the types that the queue waits for.
   const combinations: number[][] = [];

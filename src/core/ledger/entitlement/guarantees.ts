@@ -1,5 +1,8 @@
+import { descending } from "../../base/order.js";
 import type { Demand } from "../../index/asks/demand.js";
+import { variantsOf } from "../../index/asks/variants.js";
 import type { QueueEntry } from "../../index/entries.js";
+import { isGuaranteedByFlavor } from "../../index/flavors.js";
 import { contains, findUp, queuesUp } from "../../index/queues/find-up.js";
 import { maximumAt } from "../../index/queues/headroom.js";
 import { amountIn, type Sum } from "../../model/resources/amounts.js";
@@ -18,6 +21,14 @@ export function settledUsage(
  */
 export function findGuarantor({ app, total }: Demand): QueueEntry | undefined {
   return findCovering(app.queue, total);
+}
+
+/**
+ * The variants of a demand in the order in which it tries them. Borrowing risks eviction, so those
+ * within a guarantee come first, its own queue's before an ancestor's. Source: K-05.
+ */
+export function guaranteedFirst(demand: Demand): Demand[] {
+  return [...variantsOf(demand)].sort(descending((each) => findGuarantor(each)?.path.length ?? 0));
 }
 
 /** The lowest queue, from a leaf up, whose guarantee covers a size. */
@@ -107,10 +118,12 @@ export function hasBetterGuarantee(a: Demand, b: Demand): boolean {
 }
 
 /** How much of a type a queue holds above its guarantee, not counting what it is releasing. */
-export function excessOver(
-  { allocated, preempting, guaranteed, held }: QueueEntry,
-  type: number,
-): number {
+export function excessOver(queue: QueueEntry, type: number): number {
+  const { allocated, preempting, guaranteed, held, flavors } = queue;
+  if (isGuaranteedByFlavor(queue, type))
+    return flavors
+      .chargesOf(type)
+      .reduce((sum, each) => sum + Math.max(0, excessOver(queue, each)), 0);
   return (
     (allocated[type] ?? 0) - (preempting[type] ?? 0) + (held[type] ?? 0) - (guaranteed?.[type] ?? 0)
   );

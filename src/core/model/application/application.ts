@@ -1,3 +1,4 @@
+import { optional } from "../../base/optional.js";
 import type { Table } from "../../base/table.js";
 import type { Millis } from "../../base/time.js";
 import type { ApplicationState } from "../profile/life-cycle.js";
@@ -37,6 +38,28 @@ export interface Submission {
   readonly sharesApplicationSlot?: true;
   /** When it last saved its work. Source: K-33. */
   readonly checkpointAt?: Millis;
+}
+
+/** A frozen copy with the optional fields in the order in which a restored state has them. */
+export function keepSubmission(edited: Submission): Submission {
+  const {
+    gang,
+    runTimeLimitMs,
+    sortKey,
+    predictedRunTimeMs,
+    sharesApplicationSlot,
+    checkpointAt,
+    ...required
+  } = edited;
+  return Object.freeze({
+    ...required,
+    ...optional("gang", gang),
+    ...optional("runTimeLimitMs", runTimeLimitMs),
+    ...optional("sortKey", sortKey),
+    ...optional("predictedRunTimeMs", predictedRunTimeMs),
+    ...optional("sharesApplicationSlot", sharesApplicationSlot),
+    ...optional("checkpointAt", checkpointAt),
+  });
 }
 
 /** The lifecycle fields of an application. */

@@ -73,3 +73,13 @@ export function awaitsReplacement({ claim }: Ask): boolean {
 export function heldOn({ claim }: Ask): NodeID | null {
   return claim?.counted === true ? claim.nodeID : null;
 }
+
+/** The flavor of a member that lists exactly one. It need not be that of its gang. Source: K-04. */
+export function ownFlavorOf({ flavors }: MemberShape): string | undefined {
+  return flavors?.length === 1 ? flavors[0] : undefined;
+}
+
+/** Whether a member may take a place in a flavor, or one that has none. */
+export function acceptsFlavor({ flavors }: MemberShape, flavor: string | undefined): boolean {
+  return flavor === undefined || flavors === undefined || flavors.includes(flavor);
+}

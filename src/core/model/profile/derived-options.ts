@@ -17,13 +17,14 @@ export interface DerivedOptions {
 }
 
 /** All of them depart from YuniKorn's behaviour, and so come with `backfill`. */
-export function deriveOptions({ backfill = false }: Choices): DerivedOptions {
+export function deriveOptions(choices: Choices): DerivedOptions {
+  const { backfill = false, gangPreemption = false, reservesNodes } = choices;
   return {
     tiesByArrival: backfill,
     isolatesOvercommit: backfill,
     ownersFirst: backfill,
     dropsUselessClaims: backfill,
     restartsNeedSlot: backfill,
-    managesCapacity: backfill,
+    managesCapacity: backfill && gangPreemption && !reservesNodes,
   };
 }

@@ -1,5 +1,5 @@
-import { type Quota, quotaOf } from "../resources/quota.js";
-import { isPositive, type Resources } from "../resources/resources.js";
+import { isBound, type Quota, quotaOf } from "../resources/quota.js";
+import type { Resources } from "../resources/resources.js";
 import { noAcl } from "./acl.js";
 import { batchSettingsOf, settingsOf } from "./properties.js";
 import type { QueueSettings } from "./queue.js";
@@ -10,7 +10,7 @@ const noLimits: QueueSettings["limits"] = Object.freeze([]);
 
 /** A maximum or guarantee without a positive quantity counts as unset. Source. */
 export function boundOf(resources: Resources | null): Quota | null {
-  return resources !== null && isPositive(resources) ? quotaOf(resources) : null;
+  return resources !== null && isBound(resources) ? quotaOf(resources) : null;
 }
 
 /** The settings of a dynamic leaf, which come only from the template. Source: Q-99. */

@@ -1,5 +1,6 @@
 import { frozenCopy } from "../../base/frozen-copy.js";
-import { isPositive, type Resources } from "../resources/resources.js";
+import { isBound } from "../resources/quota.js";
+import type { Resources } from "../resources/resources.js";
 
 /** The name that matches all unlisted users or groups. */
 export const wildcard = "*";
@@ -63,7 +64,7 @@ export function keepLimits(limits: readonly Limit[]): readonly Limit[] {
 
 function keepLimit(limit: Limit): Limit {
   const { description, users, groups, maxResources, maxApplications } = limit;
-  const bounds = maxResources !== null && isPositive(maxResources);
+  const bounds = maxResources !== null && isBound(maxResources);
   return Object.freeze({
     description,
     users: Object.freeze([...users]),

@@ -39,6 +39,12 @@ export interface Size {
   readonly resources: Resources;
   /** The same as a text: equal sizes have equal keys. */
   readonly key: string;
+  /** With a flavor resource: the size as it was asked for, which `resources` also shows. */
+  readonly requested?: Size;
+  /** The flavor whose charge it includes; undefined: none has been chosen. */
+  readonly flavor?: string | undefined;
+  /** Until one is chosen: itself with the charge in each flavor that it accepts. */
+  readonly wanted?: Sum | undefined;
 }
 
 /** Amounts by interned type, without a record of them. */
@@ -75,6 +81,11 @@ export class TypeNames {
     this.names.push(type);
     this.sorted.splice(this.placeOf(type), 0, fresh);
     return fresh;
+  }
+
+  /** A new type that exists only in the index: no name finds it, and records leave it out. */
+  derive(name: ResourceType): number {
+    return this.names.push(name) - 1;
   }
 
   /** The number of a type that has been seen, or undefined. */
@@ -255,3 +266,8 @@ function areEqual(a: Amounts, b: Amounts): boolean {
 
 /** The sum of nothing. */
 export const emptySum: Sum = Object.freeze({ types: [], amounts: [] });
+
+/** A size apart from flavors. */
+export function requestedOf(size: Size): Size {
+  return size.requested ?? size;
+}

@@ -1,6 +1,8 @@
 import { frozenCopy } from "../../base/frozen-copy.js";
 import {
   amountOf,
+  hasNegative,
+  isPositive,
   type Quantity,
   type Resources,
   type ResourceType,
@@ -29,4 +31,9 @@ export function fitsQuota(quota: Quota, wanted: Resources): boolean {
 export function lowerQuota(a: Quota | null, b: Quota | null): Quota | null {
   const max = minimumOf(a?.max ?? null, b?.max ?? null);
   return max && quotaOf(max);
+}
+
+/** Amounts of only zeros count as unset, as in YuniKorn, unless they forbid a flavor (K-03). */
+export function isBound(max: Resources): boolean {
+  return isPositive(max) || (!hasNegative(max) && typesOf(max).some((type) => type.includes("@")));
 }

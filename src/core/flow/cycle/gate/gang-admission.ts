@@ -1,5 +1,6 @@
 import type { AskClass } from "../../../index/asks/ask-class.js";
 import { demandOf, needsNodesAtOnce } from "../../../index/asks/eligibility.js";
+import { needsFlavor } from "../../../index/asks/variants.js";
 import type { ApplicationEntry, AskSet, QuotaScope } from "../../../index/entries.js";
 import type { RequeueHint } from "../../../index/waiting/wait-list.js";
 import { findGuaranteeShortage } from "../../../ledger/never-preempt.js";
@@ -47,7 +48,7 @@ export class GangAdmission {
     const demand = demandOf(askSet);
     const isFit = needsNodesAtOnce(demand);
     if (isFit && app.nominatedCount > 0) return tryDemand(this.view, demand);
-    const confined = findGuaranteeShortage(app, demand.asks);
+    const confined = needsFlavor(demand) ? undefined : findGuaranteeShortage(app, demand.asks);
     if (confined !== undefined) return confined;
     const shortage = findGangShortage(app);
     if (shortage !== undefined) return this.fail(askSet, shortage);

@@ -1,5 +1,6 @@
 import type { Demand } from "../../../index/asks/demand.js";
 import { demandOf } from "../../../index/asks/eligibility.js";
+import { needsFlavor } from "../../../index/asks/variants.js";
 import type { AskSet } from "../../../index/entries.js";
 import type { ReservationEntry } from "../../../index/reservations/reservation-entry.js";
 import type { GroupedClass } from "../../../index/waiting/equal-demands.js";
@@ -20,9 +21,10 @@ import { likelyRunTime, runTimeAgainst } from "../../reservation/run-time.js";
 import type { Failure } from "../failure.js";
 import { blocksEveryLeaf, findMainFilter, type SlotCount, type SpareSlots } from "./spare-slots.js";
 
-/** Not so with held or nominated capacity, a required node, or members that fix a domain. */
-export function dependsOnlyOnKey({ app, asks, first, remainder }: Demand): boolean {
-  if (remainder !== undefined || app.held !== null) return false;
+/** Not so with held or nominated capacity, a required node, a fixed domain or variants. */
+export function dependsOnlyOnKey(demand: Demand): boolean {
+  const { app, asks, first, remainder } = demand;
+  if (remainder !== undefined || app.held !== null || needsFlavor(demand)) return false;
   if (app.nominatedCount > 0 || first.mayReserve || first.shape.requiredNode !== null) return false;
   const { gangState } = app;
   return !gangState?.topologyKey || (gangState.live === 0 && app.pendingCount === asks.length);

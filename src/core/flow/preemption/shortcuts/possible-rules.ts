@@ -1,5 +1,6 @@
 import type { Demand } from "../../../index/asks/demand.js";
 import { hasAlternatives } from "../../../index/asks/tree/subgang-demand.js";
+import { variantsOf } from "../../../index/asks/variants.js";
 import type { ApplicationEntry, MemberEntry, QueueEntry } from "../../../index/entries.js";
 import { slotsOn } from "../../../index/nodes/node-pool.js";
 import { usesGangPreemption } from "../../../index/preemption/preemptor-rules.js";
@@ -30,8 +31,9 @@ export function mayHaveRule(ask: MemberEntry, divisions: Divisions, withMoves = 
   if (demand === undefined) return false;
   return (
     hasAlternatives(demand) ||
-    findGuarantor(demand) !== undefined ||
-    mayReclaimFairShare(demand, divisions)
+    variantsOf(demand).some(
+      (each) => findGuarantor(each) !== undefined || mayReclaimFairShare(each, divisions),
+    )
   );
 }
 
@@ -40,9 +42,14 @@ export function mayHaveRule(ask: MemberEntry, divisions: Divisions, withMoves = 
  * and the releases in progress are too few for it. Its node filter makes no difference to that.
  */
 export function hasNothingToTake(view: View, ask: MemberEntry, divisions: Divisions): boolean {
-  const { partition, queue } = ask.app;
   const demand = findPreemptingDemand(ask);
-  if (demand === undefined || mayHaveOtherRule(ask) || findGuarantor(demand)) return false;
+  if (demand === undefined || mayHaveOtherRule(ask)) return false;
+  return variantsOf(demand).every((each) => findsNothing(view, each, divisions));
+}
+
+function findsNothing(view: View, demand: Demand, divisions: Divisions): boolean {
+  const { partition, queue } = demand.app;
+  if (findGuarantor(demand) !== undefined) return false;
   // Only a failed search arms the timer for the budget.
   if (budgetRefilledAt(queue) > view.now) return false;
   if (queue.settings.preemptsWithinQueue && mayGainInLeaf(view, demand, divisions)) return false;

@@ -1,5 +1,6 @@
 import { groupBy } from "../../../base/group-by.js";
 import { type Demand, nomineesOf } from "../../../index/asks/demand.js";
+import { baseOf, originalOf } from "../../../index/asks/variants.js";
 import type { MemberEntry, NodeEntry } from "../../../index/entries.js";
 import { freeOn } from "../../../index/nodes/capacity.js";
 import { slotsIn, slotsOn } from "../../../index/nodes/node-pool.js";
@@ -55,7 +56,7 @@ export function nominate(view: View, { demand, placements, units, holds }: Nomin
   if (contends || units.some(isMoved)) chargeLostWork(app, victims, view.now);
   if (demand.remainder !== undefined) for (const place of heldPlacesOf(app)) dropHeldPlace(place);
   for (const { ask, node } of placements)
-    if (ask.claim === null) takeHeldPlace(view.names, ask, node);
+    if (ask.claim === null) takeHeldPlace(view.names, originalOf(ask), node);
   holdNominatedNodes(view, demand, placements, victims);
   for (const planned of holds) holdPlace(planned);
 }
@@ -74,8 +75,9 @@ export function holdNominatedNodes(
     placements.map(({ ask, node }) => [node, ask]),
   );
   const victimsOf = groupBy(victims, ({ node }) => askOn.get(node) ?? first);
-  for (const { ask, node } of placements) {
-    makeClaim(view, { kind: "nomination", ask, node }, victimsOf.get(ask));
+  for (const { ask: planned, node } of placements) {
+    const ask = originalOf(planned);
+    makeClaim(view, { kind: "nomination", ask, node }, victimsOf.get(planned));
     ask.preemptedAt = view.now;
     ask.soughtAt = null;
   }
@@ -148,7 +150,7 @@ export function planNominated(
           dependsOnNeighbours(view, demand)));
     // The ask that lost its node is about to look for victims again.
     const isReplanned =
-      isPartial && asks.some(({ preemptorSet }) => preemptorSet?.soughtAt === null);
+      isPartial && baseOf(demand).asks.some(({ preemptorSet }) => preemptorSet?.soughtAt === null);
     return awaits || isReplanned || outwaitsVictims(demand) ? { at: "victims", on } : "void";
   });
 }

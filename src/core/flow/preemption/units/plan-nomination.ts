@@ -1,6 +1,7 @@
 import type { Millis } from "../../../base/time.js";
 import type { Demand } from "../../../index/asks/demand.js";
 import { mayPreemptOthers } from "../../../index/asks/demand.js";
+import { needsFlavor } from "../../../index/asks/variants.js";
 import type { QueueEntry } from "../../../index/entries.js";
 import { preemptsNewerAt } from "../../../index/preemption/preemptor-rules.js";
 import { mayContend } from "../../../ledger/entitlement/contention.js";
@@ -19,6 +20,7 @@ import type { NoEviction, NoVictims } from "../eviction.js";
 import { assumeReleases } from "../shortcuts/assume-releases.js";
 import { hasCapacitySetAside, lacksSlotsAfterReleases } from "../shortcuts/possible-rules.js";
 import { type Attempt, listAttempts } from "./attempts.js";
+import { nominateInBestFlavor } from "./choose-flavor.js";
 import { mayMoveAsBorrower } from "./consolidation.js";
 import { nextLegalAt } from "./next-legal.js";
 import { listSlowReleases, promptStopMs, stopTimeOf } from "./stop-time.js";
@@ -31,6 +33,8 @@ import type { VictimUnit } from "./victim-unit.js";
 /** Chooses victims whose eviction lets a whole demand start, or none. Source: B-12 to B-15. */
 export function planNomination(view: View, demand: Demand): Nomination | NoVictims {
   if (!mayPreemptOthers(demand)) return "not-allowed";
+  if (needsFlavor(demand))
+    return nominateInBestFlavor(view, demand, (each) => planNomination(view, each));
   if (findGuaranteeShortage(demand.app, demand.asks) !== undefined) return "guarantee";
   const kind = view.shared && kindOf(view, demand);
   const known = kind === undefined ? undefined : view.shared?.failures.get(kind);

@@ -10,7 +10,7 @@ import { Divisions } from "../../../ledger/entitlement/siblings.js";
 import type { View } from "../../../ledger/view.js";
 import { hasHostFilter } from "../../member/node-filter.js";
 import { conditionsKeyOf, dependsOnNeighbours } from "../../planner/plan.js";
-import { blockingReservations } from "../../reservation/backfill.js";
+import { blockingAnyVariant } from "../../reservation/backfill.js";
 import { findPreemptingDemand } from "../preempting-demand.js";
 import { hasCapacitySetAside, hasNothingToTake, mayHaveRule } from "../shortcuts/possible-rules.js";
 import { dependsOnAge, kindOf } from "./plan-nomination.js";
@@ -119,7 +119,7 @@ export function searchKeyOf(view: View, demand: Demand): string | undefined {
 }
 
 function holdersOf(view: View, demand: Demand): string {
-  return blockingReservations(view, demand)
+  return blockingAnyVariant(view, demand)
     .map(({ seniority }) => seniority)
     .join();
 }

@@ -1,0 +1,43 @@
+import type { Millis } from "../../base/time.js";
+import type { Demand } from "../../index/asks/demand.js";
+import { baseOf, variantsOf } from "../../index/asks/variants.js";
+import { findGuaranteeShortage } from "../../ledger/never-preempt.js";
+import type { View } from "../../ledger/view.js";
+import { isInfeasible } from "../planner/feasibility.js";
+import { forecastNodes } from "./forecast.js";
+import { type NoReservation, planReservation, type ReservationPlan } from "./plan-reservation.js";
+import { findOwnReservation } from "./precedence.js";
+
+/** The variants of a demand that could start once running work has ended. */
+export function reservableVariants(view: View, demand: Demand): Demand[] {
+  return variantsOf(baseOf(demand)).filter(
+    (each) => !isInfeasible(view, each) && findGuaranteeShortage(each.app, each.asks) === undefined,
+  );
+}
+
+/**
+ * Plans a reservation in the flavor with the earliest start. A holder changes its flavor only for
+ * nodes, and does not give up a firm start time for an estimate. Source: K-06.
+ */
+export function planInBestFlavor(
+  view: View,
+  variants: readonly Demand[],
+  isAged = false,
+): ReservationPlan | NoReservation {
+  const outcomes = variants.map((each) => planReservation(view, each, isAged));
+  const plans = outcomes.filter((each) => typeof each !== "string");
+  if (plans.length < 2)
+    return plans[0] ?? outcomes.find((each) => each !== "no-start-time") ?? "no-start-time";
+  const kept = plans.find(({ demand }) => findOwnReservation(demand)?.row.flavor === demand.flavor);
+  const isSafe = ({ row }: ReservationPlan): boolean =>
+    row.nodes.length > 0 && (row.isFirm || !kept?.row.isFirm);
+  return (kept === undefined ? plans : [kept, ...plans.filter(isSafe)])
+    .map((plan) => ({ plan, at: expectedStartOf(view, plan) }))
+    .reduce((best, next) => (next.at < best.at ? next : best)).plan;
+}
+
+/** The row of a holder that waits for quota says nothing about the nodes. */
+function expectedStartOf(view: View, { demand, row }: ReservationPlan): Millis {
+  const onNodes = row.nodes.length > 0 ? row : forecastNodes(view, demand, row);
+  return Math.max(row.startAt ?? 0, onNodes?.startAt ?? Number.POSITIVE_INFINITY);
+}
