@@ -33,7 +33,10 @@ export interface QueueConfig {
   /** Makes a queue without children a parent. */
   readonly parent?: boolean;
   readonly queues?: readonly QueueConfig[];
-  /** The quota. An absent type is unlimited, and 0 forbids that type. */
+  /**
+   * The quota. An absent type is unlimited, and 0 forbids that type. But only zeros, as in
+   * `{ gpu: 0 }`, count as unlimited and give a warning, unless one names a flavor (`gpu@fast`).
+   */
   readonly max?: Resources;
   readonly guaranteed?: Resources;
   /** The maximum number of running applications in the subtree; absent or 0: unlimited. */

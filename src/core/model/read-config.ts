@@ -18,6 +18,8 @@ import type { PlacementFilter, PlacementRule } from "./partition/placement-rule.
 import type { Limit } from "./queue/limit.js";
 import { fallbackOf, type Properties, propertyNames, settingsOf } from "./queue/properties.js";
 import type { QueueTemplate } from "./queue/template.js";
+import { isBound } from "./resources/quota.js";
+import type { Resources } from "./resources/resources.js";
 
 /**
  * A copy of a configuration object without unknown fields and values of the wrong type, which are
@@ -30,6 +32,16 @@ export function readConfig(config: SchedulerConfig, report: ReportMistake): Sche
 const count = numberFrom(0);
 const amounts = recordOf(count);
 const names = listOf(text);
+
+/** The warning for a maximum or guarantee of only zeros. */
+export const onlyZeros = "no quantity is above 0, so this counts as unset (unlimited for a max)";
+
+const maximum: Reader = (value, path, report) => {
+  const read = amounts(value, path, report) as Resources | undefined;
+  if (read !== undefined && Object.keys(read).length > 0 && !isBound(read))
+    report("INVALID_VALUE", `${path}: ${onlyZeros}`);
+  return read;
+};
 
 const properties: Reader = (value, path, report) => {
   const read = recordOf(text)(value, path, report) as Properties | undefined;
@@ -55,7 +67,7 @@ const hints = {
 };
 
 const template = objectOf<QueueTemplate>(
-  { maxApplications: count, properties, guaranteed: amounts, max: amounts },
+  { maxApplications: count, properties, guaranteed: amounts, max: maximum },
   { maxApplications: 0, properties: {}, guaranteed: null, max: null },
   hints,
 );
@@ -70,7 +82,7 @@ const queueFields = objectOf<QueueConfig>(
     name: text,
     parent: flag,
     queues: listOf(queue),
-    max: amounts,
+    max: maximum,
     guaranteed: amounts,
     maxApplications: count,
     applicationSortPolicy: oneOf("fifo", "fair", "stateaware", "due"),

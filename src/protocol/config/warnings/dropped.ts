@@ -1,3 +1,4 @@
+import { onlyZeros } from "../../../core/model/read-config.js";
 import { isSet, type QuotaKind } from "../bounds.js";
 import type { AmountsDraft } from "../draft.js";
 import type { Warn } from "../issue.js";
@@ -18,8 +19,7 @@ export function warnOfDropped({ queue }: Visit, warn: Warn): void {
 
 function warnOfAmounts(draft: AmountsDraft | undefined, kind: QuotaKind, warn: Warn): void {
   if (draft === undefined || draft.amounts.length === 0 || isSet(draft.bounds, kind)) return;
-  const message = "no quantity is above 0, so this counts as unset (unlimited for a max)";
-  warn("WARN_RESOURCES_DROPPED", draft.place, message);
+  warn("WARN_RESOURCES_DROPPED", draft.place, onlyZeros);
 }
 
 /** Practically every ask needs these resources. */
