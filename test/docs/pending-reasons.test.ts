@@ -39,6 +39,8 @@ const kinds: Readonly<Record<Obstacle["kind"], boolean>> = {
   "search-exhausted": false,
   "no-domain": false,
   "unknown-level": false,
+  // Nor windows; see test/batch/windows.test.ts.
+  window: false,
   refused: true,
   never: true,
 };

@@ -12,8 +12,8 @@ interface Entry {
   readonly text: string;
 }
 
-const rule = /\b([ABCGILQSX])-(\d{2,3})[a-z]?\b/g;
-const rangeOfRules = /\b([ABCGILQSX])-(\d{2,3}) to \1-(\d{2,3})\b/g;
+const rule = /\b([ABCGIKLQSX])-(\d{2,3})[a-z]?\b/g;
+const rangeOfRules = /\b([ABCGIKLQSX])-(\d{2,3}) to \1-(\d{2,3})\b/g;
 
 const pages = readdirSync(folder).filter((page) => page !== "README.md");
 const entries = pages.flatMap(entriesOf);

@@ -142,22 +142,22 @@ function nodeScoringOf(
   names: TypeNames,
   profile: Profile,
   row: Partition,
-): { weights: Weights; score: (node: NodeEntry) => number } {
+): { types: number[]; score: (node: NodeEntry) => number } {
   const packs =
     profile.choices.packsAccelerators && isDefaultNodeSort(row.nodeSort, profile.choices);
   const weights = weightsOf(names, packs ? defaultNodeSort({}) : row.nodeSort);
   const score = packs
     ? acceleratorScore(names, row.nodeSort, weights)
     : nodeScore(row.nodeSort, weights);
-  return { weights, score };
+  return { types: weights.map(([type]) => type), score };
 }
 
 function emptyPartition(names: TypeNames, profile: Profile, row: Partition): PartitionEntry {
-  const { weights, score } = nodeScoringOf(names, profile, row);
-  const types = weights.map(([type]) => type);
+  const { types, score } = nodeScoringOf(names, profile, row);
   const { queues, root, total } = buildQueues(names, profile.choices, row);
   const nodes = new Map<string, NodeEntry>();
-  const classes = new PreemptorClasses();
+  const { preemptionRetry } = profile.timing;
+  const preemptorClasses = new PreemptorClasses();
   return {
     name: row.name,
     state: row.state,
@@ -196,13 +196,8 @@ function emptyPartition(names: TypeNames, profile: Profile, row: Partition): Par
     profile,
     choices: profile.choices,
     options: deriveOptions(profile.choices),
-    preemptionQueue: new PreemptionQueue(
-      row,
-      profile.timing.preemptionRetry,
-      preemptorRules,
-      classes,
-    ),
-    preemptorClasses: classes,
+    preemptionQueue: new PreemptionQueue(row, preemptionRetry, preemptorRules, preemptorClasses),
+    preemptorClasses,
     waiting: new WaitingAsks(),
     reservations: new Reservations(),
     ends: new ExpectedEnds(nodes),

@@ -1,6 +1,7 @@
 import { expect, test, vi } from "vitest";
 import { emptyTable } from "../../../../src/core/base/table.js";
 import type { NodeEntry } from "../../../../src/core/index/entries.js";
+import { Flavors } from "../../../../src/core/index/flavors.js";
 import { newNode } from "../../../../src/core/index/new-entries.js";
 import { NodePool } from "../../../../src/core/index/nodes/node-pool.js";
 import { NodeSet } from "../../../../src/core/index/nodes/node-set.js";
@@ -21,7 +22,7 @@ test("after nodes come and go, a forecast reads only the new and the changed one
   const names = new TypeNames();
   const pool = new NodePool<NodeEntry>(() => 0);
   const add = (id: string, gpu: number): NodeEntry => {
-    const node = newNode(names, {
+    const node = newNode(names, new Flavors(names, {}), {
       id,
       total: { gpu },
       attributes: {},
