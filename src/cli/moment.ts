@@ -28,7 +28,7 @@ export interface Timeline {
 export class TimeError extends Error {}
 
 /** Times of a simulation without dates are printed as dates from 1970, and may be given as such. */
-const firstRealDate = Date.UTC(2000, 0);
+export const firstRealDate: Millis = Date.UTC(2000, 0);
 
 /**
  * Resolves a point in a recording to the scheduler's time. Throws `TimeError`.

@@ -117,7 +117,8 @@ function addQueryCommands(program: Command): void {
     .option("--end <application>", "end this application")
     .option("--new-queues <file>", "replace the queue configuration")
     .option("--add-nodes <node=n>", "add n copies of this node")
-    .option("--remove-node <node>", "remove this node");
+    .option("--remove-node <node>", "remove this node")
+    .option("--window <node=from..to>", "close nodes, as in n1,n2=4h..6h or *=4h..,evict");
   const entitlement = program
     .command("entitlement")
     .description("show a queue's quota and usage, and what it lends or borrows")

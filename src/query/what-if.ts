@@ -13,6 +13,7 @@ import { explain, type Question } from "./explain.js";
 import { lookInto } from "./look-into.js";
 import { obstacleOf } from "./obstacles/find-obstacle.js";
 import type { WaitingAsk } from "./obstacles.js";
+import { reducesNodes, type Side, withBacklog } from "./what-if/backlog.js";
 import { Journal } from "./what-if/journal.js";
 import type { NamedMember, Outcome } from "./what-if/outcome.js";
 import { tryCall } from "./what-if/try-call.js";
@@ -47,23 +48,25 @@ export function whatIf(
   host: HostCallbacks = {},
 ): Outcome {
   const all = config === undefined ? requests : [configureTo(state, config), ...requests];
-  const withIt = new Journal();
-  const without = new Journal();
-  const ask = (next: SchedulerState) => ({
-    waiting: findWaits(next, requests, host),
-    explanations: Object.freeze(questions.flatMap((one) => explain(next, one, host) ?? [])),
-  });
-  if (advanceBy === undefined) {
-    const answers = tryCall(state, all, host, (next) => {
-      withIt.note(next.response, state.now);
-      return ask(next.state);
+  const run = <Answer>(sent: readonly Request[], read: (side: Side) => Answer): Answer => {
+    const journal = new Journal();
+    if (advanceBy !== undefined)
+      return read({ journal, end: simulate(state, sent, advanceBy, host, journal) });
+    return tryCall(state, sent, host, (next) => {
+      journal.note(next.response, state.now);
+      return read({ journal, end: next.state });
     });
-    tryCall(state, [], host, ({ response }) => without.note(response, state.now));
-    return Object.freeze({ ...withIt.comparedWith(without), ...answers });
-  }
-  const end = simulate(state, all, advanceBy, host, withIt);
-  simulate(state, [], advanceBy, host, without);
-  return Object.freeze({ ...withIt.comparedWith(without), ...ask(end) });
+  };
+  const { withIt, ...answers } = run(all, (side) => ({
+    withIt: side,
+    waiting: findWaits(side.end, requests, host),
+    explanations: Object.freeze(questions.flatMap((one) => explain(side.end, one, host) ?? [])),
+  }));
+  const without = run([], (side) => side);
+  const outcome = { ...withIt.journal.comparedWith(without.journal), ...answers };
+  return Object.freeze(
+    requests.some(reducesNodes) ? withBacklog(outcome, withIt, without, host) : outcome,
+  );
 }
 
 function configureTo(state: SchedulerState, config: SchedulerConfig | ConfigRecipe): Request {

@@ -109,6 +109,7 @@ export interface WhatIfArguments {
   readonly newQueues: string | undefined;
   readonly addNodes: { readonly like: string; readonly count: number } | undefined;
   readonly removeNode: string | undefined;
+  readonly window: WindowOption | undefined;
   /** An application to end. */
   readonly end: string | undefined;
   /** How long to simulate after the change. */
@@ -116,8 +117,16 @@ export interface WhatIfArguments {
   readonly json: boolean;
 }
 
+/** A window for some nodes, or with `*` for all. Offsets count from now. */
+interface WindowOption {
+  readonly nodes: readonly string[];
+  readonly from: Moment;
+  readonly to: Moment | undefined;
+  readonly evict: boolean;
+}
+
 /** The options that describe a change. At least one is required. */
-const whatIfOptions = ["job", "new-queues", "add-nodes", "remove-node", "end"] as const;
+const whatIfOptions = ["job", "new-queues", "add-nodes", "remove-node", "end", "window"] as const;
 
 /** Parses the arguments of `what-if`. */
 export function whatIfArguments(flags: ReadonlySet<string>, texts: OptionValues): WhatIfArguments {
@@ -130,6 +139,7 @@ export function whatIfArguments(flags: ReadonlySet<string>, texts: OptionValues)
     newQueues: texts.get("new-queues"),
     addNodes: nodesOf(texts.get("add-nodes")),
     removeNode: texts.get("remove-node"),
+    window: windowOf(texts.get("window")),
     end: texts.get("end"),
     span: durationOption("for", texts.get("for")) ?? 60_000,
     json: flags.has("json"),
@@ -141,6 +151,14 @@ function nodesOf(text: string | undefined): WhatIfArguments["addNodes"] {
   const [, like, digits] = /^(.+)=([1-9][0-9]{0,3})$/.exec(text) ?? [];
   if (like !== undefined) return { like, count: Number(digits) };
   throw new UsageError(`--add-nodes must be NODE=COUNT, such as n1=3, not '${text}'`);
+}
+
+function windowOf(text: string | undefined): WindowOption | undefined {
+  if (text === undefined) return undefined;
+  const [, nodes, start, end, evict] = /^(.+)=(.+?)(?:\.\.(.*?))?(,evict)?$/.exec(text) ?? [];
+  const [from, to] = [start, end].map((time) => timeOption("window", time || undefined));
+  if (nodes && from) return { nodes: nodes.split(","), from, to, evict: evict !== undefined };
+  throw new UsageError(`--window must be NODES=FROM..TO, such as n1,n2=4h..6h, not '${text}'`);
 }
 
 /** The options that select the source of a query. */

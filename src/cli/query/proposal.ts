@@ -3,6 +3,7 @@ import { quote } from "../../query/render-amount.js";
 import type { Proposal } from "../../query/what-if.js";
 import { loadObjects } from "../load-cluster.js";
 import { type LoadError, loadQueues, warnOfImport } from "../load-queues.js";
+import { firstRealDate, instantOf } from "../moment.js";
 import type { WhatIfArguments } from "./arguments.js";
 import { hasName, type QueryContext, statusesOf } from "./context.js";
 
@@ -25,7 +26,7 @@ export function readProposal(context: QueryContext, what: WhatIfArguments): Prop
   if (queues?.ok === false) return queues;
   const requests: Request[] = [];
   const warnings = warnOfImport(queues?.source);
-  for (const read of [endApplication, removeNode, addNodes, submitJob]) {
+  for (const read of [endApplication, addWindow, removeNode, addNodes, submitJob]) {
     const part = read(context, what);
     if (!part.ok) return part;
     requests.push(...part.requests);
@@ -53,6 +54,31 @@ function removeNode({ state }: QueryContext, { removeNode: nodeID }: WhatIfArgum
   const partition = state.partitions.find(({ nodes }) => nodes.has(nodeID));
   if (partition === undefined) return reject(`there is no node ${quote(nodeID)}`);
   return accept([{ kind: "node", nodeID, action: "DECOMISSION", partitionName: partition.name }]);
+}
+
+function addWindow({ state }: QueryContext, { window }: WhatIfArguments): Part {
+  if (window === undefined) return nothing;
+  const { nodes: names, from, to, evict } = window;
+  if (state.profile.name !== "batch") return reject("--window needs the batch profile");
+  if (state.now < firstRealDate && [from, to].some((time) => time?.kind === "instant"))
+    return reject("this state has no dates; give --window offsets from now, such as 4h..6h");
+  const timeline = { beginsAt: state.now, calendarStartAt: 0 };
+  const [startAt, endAt] = [instantOf(from, timeline), instantOf(to, timeline)];
+  if (endAt <= Math.max(startAt, state.now))
+    return reject("--window must end after its start, and in the future");
+  const unknown = names.find(
+    (id) => id !== "*" && !state.partitions.some(({ nodes }) => nodes.has(id)),
+  );
+  if (unknown !== undefined) return reject(`there is no node ${quote(unknown)}`);
+  const requests: Request[] = [];
+  for (const { name: partitionName, nodes } of state.partitions) {
+    for (const { id: nodeID, windows: known = [] } of nodes.rows()) {
+      if (!names.includes("*") && !names.includes(nodeID)) continue;
+      const windows = [...known, { startAt, ...(to && { endAt }), evict }];
+      requests.push({ kind: "node", action: "UPDATE", partitionName, nodeID, windows });
+    }
+  }
+  return accept(requests);
 }
 
 function addNodes({ state, cluster }: QueryContext, { addNodes: more }: WhatIfArguments): Part {

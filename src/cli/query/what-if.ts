@@ -2,6 +2,8 @@ import type { Millis } from "../../core/base/time.js";
 import type { Explanation } from "../../query/explain/explanation.js";
 import { quote, renderDuration, renderSome } from "../../query/render-amount.js";
 import { renderExplanation } from "../../query/render-explanation.js";
+import { renderObstacleAt } from "../../query/render-obstacle.js";
+import { isInfeasible } from "../../query/what-if/backlog.js";
 import type { NamedMember, Outcome } from "../../query/what-if/outcome.js";
 import { whatIf } from "../../query/what-if.js";
 import { exitCodes, type Io, printResult, warn } from "../io.js";
@@ -28,12 +30,23 @@ function answer(context: QueryContext, query: WhatIfArguments, io: Io): number {
 
 function renderOutcome(context: QueryContext, outcome: Outcome, span: Millis): readonly string[] {
   const { placed, delayed, evicted, refused, explanations } = outcome;
+  const infeasible = outcome.waiting.filter(
+    ({ applicationID: id, obstacle }) =>
+      isInfeasible(obstacle) && explanations.every(({ applicationID }) => applicationID !== id),
+  );
+  const later = delayed.filter(({ applicationID: id }) =>
+    infeasible.every(({ applicationID }) => applicationID !== id),
+  );
   const lines = [
     ...byApplication(context, placed, ({ nodeID }) => ` on ${nodeID}`).map(
       ([id, members]) => `${quote(id)} would start earlier: ${members}.`,
     ),
-    ...byApplication(context, delayed, () => "").map(
-      ([id, members]) => `${quote(id)} would start later: ${members}.`,
+    ...byApplication(context, later, ({ at, otherwiseAt }) =>
+      at === null ? "" : ` by ${renderDuration(at - otherwiseAt)}`,
+    ).map(([id, members]) => `${quote(id)} would start later: ${members}.`),
+    ...infeasible.map(
+      ({ applicationID: id, obstacle }) =>
+        `${quote(id)} would not start: ${renderObstacleAt(obstacle, context.state.now)}.`,
     ),
     ...byApplication(context, evicted, () => "").map(
       ([id, members]) => `${quote(id)} would be evicted: ${members}.`,
@@ -42,6 +55,7 @@ function renderOutcome(context: QueryContext, outcome: Outcome, span: Millis): r
     ...refused
       .filter(({ reason }, i) => i === 0 || !reason.startsWith("APP_UNKNOWN"))
       .map(({ reason }) => `Rejected: ${reason}.`),
+    ...outcome.ignored.flatMap(({ reason }) => (reason ? `Rejected: ${reason}.` : [])),
     ...explanations.map((explanation) => renderWaiting(context, explanation)),
   ];
   return lines.length > 0 ? lines : [`Nothing would change within ${renderDuration(span)}.`];

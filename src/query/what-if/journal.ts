@@ -55,6 +55,7 @@ export class Journal {
   }
 }
 
-function keyOf({ partitionName, applicationID, allocationKey }: NamedMember): string {
+/** Identifies a member across simulations. */
+export function keyOf({ partitionName, applicationID, allocationKey }: NamedMember): string {
   return JSON.stringify([partitionName, applicationID, allocationKey]);
 }

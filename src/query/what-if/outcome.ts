@@ -25,7 +25,7 @@ export interface PlacedMember extends NamedMember {
 
 /** A member that the change delays. */
 export interface DelayedMember extends NamedMember {
-  /** Null: not within the simulated time. */
+  /** Null: not within the simulated time, or the forecast. */
   readonly at: Millis | null;
   readonly otherwiseAt: Millis;
 }
@@ -34,6 +34,7 @@ export interface DelayedMember extends NamedMember {
 export interface Outcome {
   /** In the order in which they are placed. */
   readonly placed: readonly PlacedMember[];
+  /** If the change removes, drains or updates a node, this is forecast from run-time limits. */
   readonly delayed: readonly DelayedMember[];
   /**
    * Allocations lost to preemption, a timeout, or the removal of their node or application.
@@ -48,7 +49,10 @@ export interface Outcome {
   )[];
   /** Requests that change nothing. */
   readonly ignored: readonly Ignored[];
-  /** One pending ask, with its reason, for each application that the requests add asks to. */
+  /**
+   * One pending ask, with its reason, for each application that the requests add asks to, or that
+   * a change of nodes delays or makes infeasible.
+   */
   readonly waiting: readonly WaitingAsk[];
   /** The answers to `Proposal.explain`, for subjects that are still pending. */
   readonly explanations: readonly Explanation[];

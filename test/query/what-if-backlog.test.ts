@@ -1,0 +1,58 @@
+import { describe, expect, test } from "vitest";
+import { jobRequests, machineRequest } from "../../src/host/index.js";
+import { advance, createState, type NodeRequest, whatIf } from "../../src/index.js";
+
+const hour = 3_600_000;
+const each = { gpu: 8 };
+const root = { name: "root", submitAcl: "*", queues: [{ name: "default" }] };
+
+/** Two nodes are busy while a gang needs both, a task waits behind it, and `huge` never fits. */
+function backlog(running: { runTimeLimit?: string }) {
+  const start = createState({
+    config: { partitions: [{ name: "default", root }] },
+    profile: "batch",
+  });
+  const requests = [
+    ...["n1", "n2"].map((name) => machineRequest({ name, capacity: each })),
+    ...jobRequests({ id: "a", members: 2, gang: false, each, ...running }),
+    ...jobRequests({ id: "gang", members: 2, each, runTimeLimit: "2h" }),
+    ...jobRequests({ id: "huge", each: { gpu: 9 } }),
+    ...jobRequests({ id: "task", each, runTimeLimit: "10h" }),
+  ];
+  return advance(start, { requests }, 0).state;
+}
+
+describe.each([{}, { advanceBy: 60_000 }])("a dry run with %j", (span) => {
+  const change = (fields: Partial<NodeRequest>, running = {}) =>
+    whatIf(backlog(running), {
+      ...span,
+      requests: [{ kind: "node", nodeID: "n2", action: "UPDATE", ...fields }],
+    });
+
+  test("reports the job that a removal makes infeasible, even behind endless work", () => {
+    expect(change({ action: "DECOMMISSION" }).waiting).toMatchObject([
+      { applicationID: "gang", obstacle: { kind: "never" } },
+    ]);
+  });
+
+  test("reports the job whose nodes expire, even behind endless work", () => {
+    expect(change({ windows: [{ startAt: hour }] }).waiting).toMatchObject([
+      { applicationID: "gang" },
+    ]);
+  });
+
+  test("reports each job that a window delays, also without a reservation", () => {
+    const windows = [{ startAt: 4 * hour, endAt: 6 * hour }];
+    const { delayed, waiting, evicted, placed } = change({ windows }, { runTimeLimit: "3h" });
+    expect(
+      delayed.map((it) => `${it.applicationID} ${it.otherwiseAt / hour} ${Number(it.at) / hour}`),
+    ).toEqual(["gang 3 6", "gang 3 6", "task 5 8"]);
+    expect(waiting.map((it) => it.applicationID)).toEqual(["gang", "task"]);
+    expect([...evicted, ...placed]).toEqual([]);
+  });
+
+  test("reports nothing for a window after the backlog", () => {
+    const outcome = change({ windows: [{ startAt: 99 * hour }] }, { runTimeLimit: "3h" });
+    expect(outcome).toMatchObject({ delayed: [], waiting: [] });
+  });
+});
