@@ -1,12 +1,12 @@
 import type { Millis } from "../core/base/time.js";
 import { type Deferred, deferred } from "../host/deferred.js";
-import { abortReasonOf, type Member, type StopCause } from "../host/pool/member.js";
+import { abortReasonOf, type StopCause } from "../host/pool/member.js";
 import { NonRetryableError, renderError } from "../host/pool/member-errors.js";
 import { encodeResult, maxResultLength } from "../host/pool/member-records.js";
 import { atMost, type Database } from "./database.js";
 import { type Lease, leases, monotonicNow } from "./lease.js";
 import { MemberLog } from "./member-log.js";
-import type { AgentMember, Outcome } from "./messages.js";
+import type { AgentMember, Outcome, SentMember } from "./messages.js";
 
 /** An attempt that a request has named. Its `start`, `stop` and `wait` come in any order. */
 interface Known {
@@ -31,6 +31,7 @@ export class AgentMembers {
     private readonly run: (member: AgentMember<unknown>) => unknown,
     private readonly database: Database,
     private readonly lease: Lease,
+    private readonly onCheckpoint: (key: string) => void,
   ) {}
 
   /** Resolves when the attempt has ended. */
@@ -39,7 +40,7 @@ export class AgentMembers {
   }
 
   /** @param at  the scheduler's time */
-  start(member: Omit<Member<unknown>, "signal">, at: Millis): void {
+  start(member: SentMember, at: Millis): void {
     const { key } = member;
     if (!this.decide(key)) return;
     if (at <= this.forgottenAt) this.end(key, at, { error: "its start arrived too late" });
@@ -72,7 +73,7 @@ export class AgentMembers {
     return isFirst;
   }
 
-  private async execute(member: Omit<Member<unknown>, "signal">): Promise<Outcome> {
+  private async execute(member: SentMember): Promise<Outcome> {
     const controller = new AbortController();
     const { signal } = controller;
     const log = new MemberLog(this.database, member.key);
@@ -80,8 +81,9 @@ export class AgentMembers {
     const peers = member.peers.map((peer) => peer ?? undefined);
     this.running.set(member.key, controller);
     leases.set(signal, this.lease);
+    const checkpointed = (): void => this.onCheckpoint(member.key);
     try {
-      const value = await this.run({ ...member, peers, signal, log: log.append });
+      const value = await this.run({ ...member, peers, signal, checkpointed, log: log.append });
       const { result, error } = encodeResult(value, maxResultLength);
       return { result, dropped: error };
     } catch (error) {

@@ -10,9 +10,11 @@ import { Lease, monotonicNow } from "./lease.js";
 import {
   type AgentMember,
   type AgentRequest,
+  type Checkpoint,
   type Heartbeat,
   newAgentAddress,
   type Registration,
+  schedulerAddress,
 } from "./messages.js";
 
 /** The validated options of an agent. */
@@ -45,7 +47,9 @@ export class AgentSession {
   ) {
     this.address = newAgentAddress(settings.timeoutMs);
     this.lease = new Lease(settings.timeoutMs);
-    this.members = new AgentMembers(settings.run, database, this.lease);
+    this.members = new AgentMembers(settings.run, database, this.lease, (key) =>
+      this.reportCheckpoint(key),
+    );
     this.endpoint = new Endpoint(database, this.address, (request) => this.handle(request));
   }
 
@@ -95,6 +99,13 @@ export class AgentSession {
     const outcome = await this.members.wait(request.key);
     this.checkLease();
     return outcome;
+  }
+
+  /** The scheduler dates it on arrival, so it is not repeated for long. A loss costs no work. */
+  private reportCheckpoint(key: string): void {
+    const request: Checkpoint = { kind: "checkpoint", key };
+    const timeout = { timeoutMs: 10_000, message: "no scheduler answered" };
+    this.endpoint.call(schedulerAddress, request, timeout).catch(() => undefined);
   }
 
   private checkLease(): boolean {

@@ -19,6 +19,8 @@ export async function answerClient<Data>(
       return pool.capacity();
     case "cancel":
       return getJob(pool, request.id).cancel();
+    case "priority":
+      return getJob(pool, request.id).setPriority(request.priority);
     case "ended": {
       const job = getJob(pool, request.id);
       await job.ended;

@@ -33,6 +33,8 @@ export interface PoolClient<Data = unknown, Result = unknown> {
   ended(id: string): Promise<JobStatus<Data, Result>>;
   /** Resolves once the cancellation is persisted. */
   cancel(id: string): Promise<void>;
+  /** Changes a job's priority, and resolves once that is persisted. */
+  setPriority(id: string, priority: number): Promise<void>;
   /**
    * The log of a member's latest attempt so far; empty if there is none.
    *
@@ -102,6 +104,7 @@ function callsOf<Data, Result>(
     },
     ended: (id) => wait({ kind: "ended", id }),
     cancel: async (id) => void (await call({ kind: "cancel", id })),
+    setPriority: (id, priority) => call({ kind: "priority", id, priority }),
     logs: async (id, index = 0) => {
       const { members } = await getJob(id);
       checkOption(index in members, "index", `a rank below ${members.length}`, index);

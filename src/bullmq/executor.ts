@@ -14,6 +14,7 @@ import { Endpoint } from "./endpoint.js";
 import { MachineWatch } from "./machine-watch.js";
 import {
   type AgentRequest,
+  type Checkpoint,
   type ClientRequest,
   type Outcome,
   schedulerAddress,
@@ -55,7 +56,9 @@ export function bullmqExecutor<Data = unknown, Result = unknown>(
 
 /** The leader's side of the connection. */
 class Dispatcher<Data> {
-  private readonly endpoint: Endpoint<ClientRequest>;
+  private readonly endpoint: Endpoint<ClientRequest | Checkpoint>;
+  /** The `checkpointed` of each running member, by key. */
+  private readonly checkpoints = new Map<string, () => void>();
   private readonly watch: MachineWatch;
   private readonly closing = new AbortController();
   /** By the `peers` that the members of a gang share, the check that all its agents answer. */
@@ -65,7 +68,9 @@ class Dispatcher<Data> {
     private readonly pool: Pool<Data>,
     private readonly database: Database,
   ) {
-    this.endpoint = new Endpoint(database, schedulerAddress, (it) => answerClient(pool, it));
+    this.endpoint = new Endpoint(database, schedulerAddress, (it) =>
+      it.kind === "checkpoint" ? this.checkpoints.get(it.key)?.() : answerClient(pool, it),
+    );
     this.watch = new MachineWatch(pool, database);
   }
 
@@ -86,7 +91,7 @@ class Dispatcher<Data> {
     await this.database.close();
   }
 
-  async run<Result>({ signal, ...member }: Member<Data>): Promise<Result> {
+  async run<Result>({ signal, checkpointed, ...member }: Member<Data>): Promise<Result> {
     const { key, machine, peers } = member;
     const agent = this.watch.agentOf(machine);
     if (agent === undefined) throw new Error("the machine has no agent");
@@ -100,7 +105,10 @@ class Dispatcher<Data> {
       if (!signal.aborted) tell({ kind: "start", member, at: this.pool.scheduler.state.now });
     });
     const wait: AgentRequest = { kind: "wait", key };
-    const outcome = await this.endpoint.call<Outcome>(agent, wait);
+    this.checkpoints.set(key, checkpointed);
+    const outcome = await this.endpoint
+      .call<Outcome>(agent, wait)
+      .finally(() => this.checkpoints.delete(key));
     const { result, dropped, error, isRetryable = true } = outcome;
     if (error !== undefined) throw isRetryable ? new Error(error) : new NonRetryableError(error);
     if (dropped !== undefined) return new DroppedResult(dropped) as Result;

@@ -15,12 +15,21 @@ export interface AgentMember<Data> extends Member<Data> {
   readonly log: (text: string) => void;
 }
 
+/** The part of a member that is JSON. */
+export type SentMember = Omit<Member<unknown>, "signal" | "checkpointed">;
+
+/** From an agent to the scheduler: the attempt with this key has saved its work. */
+export interface Checkpoint {
+  readonly kind: "checkpoint";
+  readonly key: string;
+}
+
 /** From the scheduler to an agent. `at` is the scheduler's time. `wait` returns an `Outcome`. */
 export type AgentRequest =
   | { readonly kind: "ping" }
   | {
       readonly kind: "start";
-      readonly member: Omit<Member<unknown>, "signal">;
+      readonly member: SentMember;
       readonly at: Millis;
     }
   | { readonly kind: "stop"; readonly key: string; readonly cause: StopCause }
@@ -42,6 +51,7 @@ export type ClientRequest =
   | { readonly kind: "submit"; readonly job: JobOptions<unknown> | GroupedJobOptions<unknown> }
   | { readonly kind: "job" | "ended" | "cancel"; readonly id: string }
   | { readonly kind: "change"; readonly id: string; readonly known: Omit<JobChange, "why"> }
+  | { readonly kind: "priority"; readonly id: string; readonly priority: number }
   | { readonly kind: "jobs" | "capacity" };
 
 /** An agent's job in the queue of machines. Its id is the agent's address. */

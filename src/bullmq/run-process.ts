@@ -102,6 +102,7 @@ function environmentOf(member: Member<unknown>): NodeJS.ProcessEnv {
     GANGER_KEY: member.key,
     GANGER_ATTEMPT: String(member.attempt),
     GANGER_MACHINE: member.machine,
+    GANGER_FLAVOR: member.flavor,
     GANGER_TASK_GROUP: member.taskGroup,
   };
 }

@@ -16,7 +16,7 @@ export function findIgnoredPriority(
     if (known === undefined || known.priority === request.priority) continue;
     if (findShape(after, request)?.arrival !== known.arrival) continue;
     const message =
-      "ask: the priority of a known ask is ignored; release the ask and send it again";
+      "ask: the priority of a known ask is ignored; use updateApplication, or release it first";
     return [message, ` (application ${describe(request.applicationID)})`];
   }
   return undefined;

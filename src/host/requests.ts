@@ -16,6 +16,7 @@ const optionNames = {
   taskGroups: true,
   gang: true,
   topology: true,
+  flavors: true,
   restart: true,
   runTimeLimit: true,
   priority: true,

@@ -1,5 +1,6 @@
 import type { Conditions } from "../../core/contract/host.js";
 import type { Node } from "../../core/model/node/node.js";
+import { flavorOfNode } from "../../core/model/partition/flavor.js";
 import type { Partition } from "../../core/model/partition/partition.js";
 import { amountOf } from "../../core/model/resources/resources.js";
 import type { JobSpec } from "./job-spec.js";
@@ -61,16 +62,16 @@ export function encodeAvoidance(
  */
 export function prefersFreeMachine(
   avoidance: string | undefined,
-  { each, selector }: JobSpec,
+  spec: JobSpec,
   partition: Partition | undefined,
 ): boolean {
   if (avoidance === undefined || partition === undefined) return false;
   const { machines, required }: Avoidance = JSON.parse(avoidance);
   const isFree = ({ id, schedulable, total, allocated, attributes }: Node): boolean =>
     schedulable &&
-    findMismatch(selector, attributes) === undefined &&
+    accepts(spec, attributes, partition) &&
     id !== machines.at(-1) &&
-    Object.entries(each).every(
+    Object.entries(spec.each).every(
       ([type, amount]) => amountOf(allocated, type) + amount <= amountOf(total, type),
     );
   return !required && [...partition.nodes.rows()].some(isFree);
@@ -95,7 +96,7 @@ export function fitsElsewhere(
     const segmentDomain = domainOf(node, segment?.required, partition);
     if (domain === undefined || segmentDomain === undefined || (home ?? domain) !== domain)
       continue;
-    const isSelected = findMismatch(spec.selector, node.attributes) === undefined;
+    const isSelected = accepts(spec, node.attributes, partition);
     const isUsable = node.schedulable && isSelected && !avoided.has(node.id);
     const own = isUsable ? slotsOn(node, spec) : runningOn.filter((id) => id === node.id).length;
     const slots = own + (leftoverSlots.get(domain + segmentDomain) ?? 0);
@@ -105,6 +106,13 @@ export function fitsElsewhere(
     leftoverSlots.set(domain + segmentDomain, slots % segmentSize);
   }
   return false;
+}
+
+function accepts(spec: JobSpec, labels: Node["attributes"], partition: Partition): boolean {
+  const hasFlavor = (spec.taskGroups ?? [spec]).some(
+    ({ flavors = spec.flavors }) => flavors?.includes(flavorOfNode(partition, labels)) ?? true,
+  );
+  return hasFlavor && findMismatch(spec.selector, labels) === undefined;
 }
 
 function slotsOn({ total }: Node, { each }: JobSpec): number {

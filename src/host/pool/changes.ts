@@ -55,7 +55,8 @@ export class Changes {
 
 function rejectionsIn({ rejectedConfigs, rejectedNodes, ignored }: UpdateResponse): string[] {
   const reasons = [...rejectedConfigs, ...rejectedNodes].map(({ reason }) => reason);
-  for (const { request, code } of ignored) {
+  for (const { request, code, reason = code } of ignored) {
+    if (code === "INVALID_WINDOW") reasons.push(reason);
     if (code !== "UNKNOWN_NODE" || request.kind !== "node") continue;
     reasons.push(`there is no machine ${JSON.stringify(request.nodeID)}`);
   }

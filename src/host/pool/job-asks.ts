@@ -2,13 +2,18 @@ import type { Ask } from "../../core/model/application/ask.js";
 import { avoidTag, encodeAvoidance, fitsElsewhere, type RetryDemand } from "./avoid-machines.js";
 import type { JobController } from "./job-controller.js";
 import { ask, withdraw } from "./job-requests.js";
+import type { JobSpec } from "./job-spec.js";
 
 /** Asks for attempts of members that share their failure history. */
 export function sendAsks(job: JobController, keys: readonly string[]): void {
   const avoidance = avoidanceOf(job, keys[0] ?? "") ?? job.context.quarantine.preference;
   const tags = avoidance === undefined ? undefined : { [avoidTag]: avoidance };
   const { outbox, launcher } = job.context;
-  outbox.send(keys.map((key) => ask(job.spec, key, tags, launcher.gracePeriodMs)));
+  outbox.send(keys.map((key) => ask(currentSpecOf(job), key, tags, launcher.gracePeriodMs)));
+}
+
+function currentSpecOf({ spec, progress: { priority } }: JobController): JobSpec {
+  return priority === undefined ? spec : { ...spec, priority };
 }
 
 /** The value of `avoidTag` for a retry; undefined if the member has failed nowhere. */
@@ -39,7 +44,12 @@ export function reviewAvoidance(job: JobController, asks?: Iterable<Ask>): void 
   for (const { key, shape } of asks ?? job.application?.asks.rows() ?? []) {
     if (avoidance === undefined || !spec.gang) avoidance = avoidanceOf(job, key);
     if (avoidance === undefined || avoidance === shape.tags[avoidTag]) continue;
-    const again = ask(spec, key, { [avoidTag]: avoidance }, context.launcher.gracePeriodMs);
+    const again = ask(
+      currentSpecOf(job),
+      key,
+      { [avoidTag]: avoidance },
+      context.launcher.gracePeriodMs,
+    );
     context.outbox.send([withdraw(spec, key), again]);
   }
 }

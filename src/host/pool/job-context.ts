@@ -10,6 +10,8 @@ import type { Timers } from "./timers.js";
 
 /** What job controllers need from their pool. */
 export interface JobContext {
+  /** Whether the profile has `updateApplication`. */
+  readonly canUpdate: boolean;
   readonly timers: Timers;
   readonly outbox: Outbox;
   readonly launcher: Pick<Launcher<unknown>, "launch" | "abort" | "gracePeriodMs" | "canAttach">;

@@ -2,6 +2,8 @@ import { quote, renderDuration, renderSome } from "../../query/render-amount.js"
 import type { JobControl } from "./job.js";
 import type { JobController } from "./job-controller.js";
 import { indexOf } from "./job-requests.js";
+import type { Attempt } from "./member.js";
+import { checkOption } from "./option-checks.js";
 
 /** Answers the calls of a job's handle. */
 export function controlOf(job: JobController): JobControl {
@@ -12,6 +14,7 @@ export function controlOf(job: JobController): JobControl {
     why: () => renderWhy(job),
     explain: () => explain(job),
     cancel: () => cancel(job),
+    setPriority: (priority) => setPriority(job, priority),
   };
 }
 
@@ -29,6 +32,36 @@ async function cancel(job: JobController): Promise<boolean> {
   );
   if (!isPersisted) warn(`job "${job.spec.id}" was not cancelled, because its pool is closed`);
   return isPersisted;
+}
+
+async function setPriority(job: JobController, priority: number): Promise<void> {
+  const { outbox, canUpdate } = job.context;
+  const isValid = typeof priority === "number" && (priority | 0) === priority;
+  checkOption(isValid, "priority", "a 32-bit integer", priority);
+  if (!canUpdate) throw new Error("setPriority needs the batch profile");
+  if (job.job.isOver) return;
+  let isClosed = false;
+  outbox.whenIdle(() => {
+    isClosed = job.isClosed;
+    if (isClosed || job.outcome !== undefined) return;
+    job.update({ priority });
+    outbox.send([{ kind: "updateApplication", applicationID: job.spec.id, priority }]);
+  });
+  await outbox.settled();
+  if (isClosed) throw new Error("this pool was closed");
+}
+
+/** One member reports for a whole gang. Of independent members, the oldest checkpoint counts. */
+export function reportCheckpoint(
+  { spec, context, attempts }: JobController,
+  attempt: Attempt,
+): void {
+  if (!context.canUpdate || attempts.get(attempt.key) !== attempt) return;
+  attempt.checkpointAt = context.timers.now();
+  let checkpointAt = Infinity;
+  for (const each of spec.gang ? [attempt] : attempts.values())
+    checkpointAt = Math.min(checkpointAt, Math.floor(each.checkpointAt ?? each.placedAt));
+  context.outbox.send([{ kind: "updateApplication", applicationID: spec.id, checkpointAt }]);
 }
 
 /** The reason of the last change, brought up to date. */

@@ -6,7 +6,7 @@ import { prefersFreeMachine } from "./avoid-machines.js";
 import { Job, type JobChange, type JobState } from "./job.js";
 import { avoidanceOf, fitsOutsideQuarantine, reviewAvoidance, sendAsks } from "./job-asks.js";
 import type { JobContext } from "./job-context.js";
-import { controlOf } from "./job-control.js";
+import { controlOf, reportCheckpoint } from "./job-control.js";
 import { jobNote, type StoredJob, specNote } from "./job-notes.js";
 import { type Ending, type JobProgress, noProgress } from "./job-progress.js";
 import {
@@ -22,7 +22,7 @@ import {
 import type { JobSpec } from "./job-spec.js";
 import { type AttemptListener, attachMs } from "./launcher.js";
 import { countLosses, maxEarlyLosses } from "./machine-losses.js";
-import { Attempt, peersOf, type StopCause } from "./member.js";
+import { Attempt, flavorOf, peersOf, type StopCause } from "./member.js";
 import { MemberRecords } from "./member-records.js";
 import { isWorthHolding, Retries, type RetryListener, wholeJob } from "./retries.js";
 import { StatusStream } from "./status-stream.js";
@@ -211,6 +211,10 @@ export class JobController implements AttemptListener, RetryListener {
     this.stop({ state: "failed", kind: "timeout", why });
   }
 
+  onCheckpoint(attempt: Attempt): void {
+    this.context.outbox.whenIdle(() => reportCheckpoint(this, attempt));
+  }
+
   onDeadline(): void {
     this.stop({ state: "failed", kind: "timeout", why: "its deadline has passed" });
   }
@@ -260,6 +264,7 @@ export class JobController implements AttemptListener, RetryListener {
     const { devices = {} } = this.application?.allocations.get(key) ?? {};
     const placedAt = this.context.timers.now() - (recoveredAgeMs ?? 0);
     const attempt = new Attempt(this.spec, key, machine, peers, devices, placedAt, recoveredAgeMs);
+    attempt.flavor = flavorOf(attempt, this.context.partition());
     this.records.recordStart(attempt);
     this.attempts.set(attempt.key, attempt);
     if (this.state !== "running") this.publish("running", "resources were allocated");
@@ -365,7 +370,7 @@ export class JobController implements AttemptListener, RetryListener {
     this.context.onEnded(this.spec.id);
   }
 
-  private update(change: Partial<JobProgress>): void {
+  update(change: Partial<JobProgress>): void {
     this.progress = { ...this.progress, ...change };
     this.context.outbox.persist(jobNote("life", this.spec.id, this.progress));
   }

@@ -29,6 +29,8 @@ export interface JobProgress {
   readonly isBlocked?: boolean;
   /** By scope, how many machines in a row were lost soon after the start. */
   readonly losses?: Readonly<Record<string, number>>;
+  /** From `setPriority`; replaces that of the spec. */
+  readonly priority?: number;
   /** Set when the job ends. Absent in stores of earlier versions. */
   readonly members?: readonly MemberRecord[];
 }

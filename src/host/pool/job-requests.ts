@@ -119,6 +119,7 @@ export function ask(
     ...(spec.gang && { taskGroupName: group.name }),
     ...(needsRank && { rank: indexOf(key) - group.firstRank }),
     ...(tags && { tags }),
+    ...optional("flavors", group.flavors ?? spec.flavors),
   };
 }
 

@@ -10,6 +10,7 @@ import {
   isStringRecord,
 } from "./option-checks.js";
 import {
+  decodeFlavors,
   decodeJobSize,
   decodeTopology,
   type JobSize,
@@ -35,6 +36,8 @@ export interface JobOptions<Data> {
   readonly topology?: TopologyRequest;
   /** Only machines with all of these labels are used: `{ arch: "arm64" }`. */
   readonly selector?: Readonly<Record<string, string>>;
+  /** The flavors of the queue file that it accepts, best first. Default: all. */
+  readonly flavors?: readonly string[];
   /**
    * The ids of known jobs that must succeed first. Until then this job holds no capacity. It fails
    * if one of them fails or is cancelled.
@@ -83,6 +86,7 @@ export interface JobSpec extends JobSize {
   readonly gang: boolean;
   readonly topology?: TopologyRequest | undefined;
   readonly selector?: JobOptions<unknown>["selector"] | undefined;
+  readonly flavors?: readonly string[] | undefined;
   readonly after?: readonly string[] | undefined;
   readonly retries: number;
   readonly retryDelayMs?: Millis | undefined;
@@ -114,6 +118,7 @@ export const jobOptionNames: OptionNames<JobOptions<unknown> & GroupedJobOptions
   gang: true,
   topology: true,
   selector: true,
+  flavors: true,
   after: true,
   retries: true,
   retryDelay: true,
@@ -170,6 +175,7 @@ export function decodeJobSpec(
     gang,
     topology: topology === undefined ? undefined : decodeTopology(topology, warnings),
     selector: Object.keys(selector).length === 0 ? undefined : { ...selector },
+    flavors: decodeFlavors("flavors", options.flavors),
     after: after.length === 0 ? undefined : [...new Set(after)],
     retries,
     retryDelayMs:

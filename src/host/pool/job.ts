@@ -31,6 +31,7 @@ export interface JobControl {
   readonly why: () => string;
   readonly explain: () => string | undefined;
   readonly cancel: () => Promise<boolean>;
+  readonly setPriority: (priority: number) => Promise<void>;
   readonly spec: JobSpec;
   readonly records: MemberRecords;
 }
@@ -97,6 +98,14 @@ export class Job<Data = unknown, Result = unknown> implements AsyncIterable<JobC
    */
   cancel(): Promise<boolean> {
     return this.#control.cancel();
+  }
+
+  /**
+   * Changes the priority of its waiting and running members, and of their retries. Resolves once
+   * that is persisted, or at once if the job has ended. Rejects if the pool is closed.
+   */
+  setPriority(priority: number): Promise<void> {
+    return this.#control.setPriority(priority);
   }
 
   /** The current status. */

@@ -14,6 +14,8 @@ export interface AttemptListener {
   onExit(attempt: Attempt, failure: string | null): void;
   /** The member has exceeded the job's run-time limit. */
   onOverrun(attempt: Attempt, limitMs: Millis): void;
+  /** The member has saved its work. */
+  onCheckpoint(attempt: Attempt): void;
   /** The member was not started, because the job's deadline has passed; `onExit` follows. */
   onDeadline(): void;
   /** The member has ignored its signal for the grace period; `onExit` follows. */
@@ -114,7 +116,7 @@ export class Launcher<Data> {
 
   private async run(launch: Launch): Promise<string | null> {
     const { attempt } = launch;
-    const member = memberFor<Data>(attempt);
+    const member = memberFor<Data>(attempt, () => launch.listener.onCheckpoint(attempt));
     if (this.callsThisTurn >= maxCallsPerTurn) await this.endOfTurn();
     if (this.opening !== undefined) await this.opening;
     if (attempt.recoveredAgeMs !== undefined) {

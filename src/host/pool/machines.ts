@@ -1,6 +1,7 @@
 import { optional } from "../../core/base/optional.js";
 import type { NodeAction, NodeRequest } from "../../core/contract/input.js";
 import { availableOn, type Node } from "../../core/model/node/node.js";
+import { findWindowsError, keepWindows, type NodeWindow } from "../../core/model/node/window.js";
 import type { Partition } from "../../core/model/partition/partition.js";
 import { sumOf } from "../../core/model/resources/amounts.js";
 import {
@@ -23,6 +24,8 @@ export interface Machine {
   readonly capacity: Amounts;
   /** For `selector` and `topology`, such as `{ rack: "r1" }`. Absent: unchanged, or none. */
   readonly labels?: Readonly<Record<string, string>>;
+  /** When it is closed, in ms since 1970. Absent: unchanged, or none. `[]` removes all. */
+  readonly windows?: readonly NodeWindow[];
 }
 
 /** Total and free resources, in cores, bytes or units. */
@@ -41,20 +44,36 @@ export interface MachineSpec {
   readonly name: string;
   readonly total: Resources;
   readonly labels: Machine["labels"];
+  readonly windows: Machine["windows"];
 }
 
 /** Validates a machine. Throws a RangeError that names the field. */
 export function decodeMachine(machine: Machine, warnings: Warnings): MachineSpec {
   checkOption(isRecord(machine), "a machine", "{ name, capacity }", machine);
-  warnings.checkOptions("machine", machine, { name: true, capacity: true, labels: true });
-  const { name, capacity, labels } = machine;
+  warnings.checkOptions("machine", machine, {
+    name: true,
+    capacity: true,
+    labels: true,
+    windows: true,
+  });
+  const { name, capacity, labels, windows } = machine;
   const isName = typeof name === "string" && name !== "";
   checkOption(isName, "a machine's name", "a non-empty string", name);
   const subject = `machine ${JSON.stringify(name)}`;
   const areLabels = labels === undefined || isStringRecord(labels);
   checkOption(areLabels, `${subject}: labels`, "an object of strings", labels);
   const total = decodeAmounts(capacity, `${subject}: capacity`);
-  return { name, total, labels: labels && { ...labels } };
+  const error = windows === undefined ? undefined : findWindowsError(windows);
+  if (error !== undefined) throw new RangeError(`${subject}: ${error}`);
+  for (const window of windows ?? [])
+    warnings.checkOptions("window", window, {
+      startAt: true,
+      endAt: true,
+      queues: true,
+      evict: true,
+    });
+  const copied = windows && (keepWindows(windows, 0) ?? []);
+  return { name, total, labels: labels && { ...labels }, windows: copied };
 }
 
 /** Validates the machines of a pool. */
@@ -70,17 +89,18 @@ export function decodeMachines(machines: readonly Machine[], warnings: Warnings)
 }
 
 /** The request that creates the machine's node. */
-export function createNode({ name, total, labels }: MachineSpec): NodeRequest {
+export function createNode({ name, total, labels, windows }: MachineSpec): NodeRequest {
   const fields = { schedulableResource: total, ...optional("attributes", labels) };
-  return { ...nodeRequest(name, "CREATE"), ...fields };
+  return { ...nodeRequest(name, "CREATE"), ...fields, ...optional("windows", windows) };
 }
 
 /** The request that creates or updates the machine's node; none if it is up to date. */
 export function register(machine: MachineSpec, known: Node | undefined): NodeRequest[] {
   if (known === undefined) return [createNode(machine)];
-  const { total, labels } = machine;
+  const { total, labels, windows } = machine;
   const hasLabels = !labels || canonicalJson(labels) === canonicalJson(known.attributes);
-  if (hasLabels && isSame(known.total, total)) return [];
+  const hasWindows = !windows || canonicalJson(windows) === canonicalJson(known.windows ?? []);
+  if (hasLabels && hasWindows && isSame(known.total, total)) return [];
   return [{ ...createNode(machine), action: "UPDATE" }];
 }
 

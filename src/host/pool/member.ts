@@ -1,5 +1,9 @@
+import { optional } from "../../core/base/optional.js";
 import type { Millis } from "../../core/base/time.js";
 import type { Application } from "../../core/model/application/application.js";
+import { flavorOfNode } from "../../core/model/partition/flavor.js";
+import type { Partition } from "../../core/model/partition/partition.js";
+import { amountOf } from "../../core/model/resources/resources.js";
 import { encodeAmounts } from "./amounts.js";
 import { attemptOf, indexOf } from "./job-requests.js";
 import type { JobSpec } from "./job-spec.js";
@@ -44,6 +48,8 @@ export interface Member<Data> {
   /** Counts from 1. */
   readonly attempt: number;
   readonly machine: string;
+  /** The flavor of its machine. Absent unless it uses one of the `flavorresources`. */
+  readonly flavor?: string;
   /** The name of its task group; `"members"` in a job without `taskGroups`. */
   readonly taskGroup: string;
   /**
@@ -60,6 +66,11 @@ export interface Member<Data> {
   readonly data: Data;
   /** Aborted when the member must stop: cancellation, timeout, preemption or a failed sibling. */
   readonly signal: MemberSignal;
+  /**
+   * Reports that the work so far is saved, which makes the job cheaper to preempt. In a gang, one
+   * member's call counts for all. A copy made with `...` lacks this function.
+   */
+  readonly checkpointed: () => void;
 }
 
 interface MemberSignal extends AbortSignal {
@@ -78,6 +89,8 @@ export class Attempt {
   stopReason: StopCause | undefined;
   /** What `start` or `attach` resolved to. */
   result: unknown;
+  flavor: string | undefined;
+  checkpointAt: Millis | undefined;
   private controller: AbortController | undefined;
 
   /**
@@ -117,10 +130,10 @@ export function dataOf<Data>({ data }: JobSpec): Data {
 }
 
 /** The view of an attempt that the executor gets. */
-export function memberFor<Data>(attempt: Attempt): Member<Data> {
+export function memberFor<Data>(attempt: Attempt, checkpointed: () => void): Member<Data> {
   const { spec, key, machine, peers } = attempt;
   const group = taskGroupOf(spec, indexOf(key));
-  return {
+  const member: Omit<Member<Data>, "checkpointed"> = {
     key: memberKeyOf(spec, key),
     job: spec.id,
     index: indexOf(key),
@@ -135,7 +148,21 @@ export function memberFor<Data>(attempt: Attempt): Member<Data> {
     get signal() {
       return attempt.signal;
     },
+    ...optional("flavor", attempt.flavor),
   };
+  // Not enumerable, so that a member without its signal can be sent to a worker thread.
+  return Object.defineProperty(member, "checkpointed", { value: checkpointed }) as Member<Data>;
+}
+
+/** The `flavor` of a member, also of one that is recovered without an effect. */
+export function flavorOf(
+  { spec, key, machine }: Attempt,
+  partition: Partition | undefined,
+): string | undefined {
+  const isUsed = (type: string): boolean =>
+    amountOf(taskGroupOf(spec, indexOf(key)).each, type) > 0;
+  if (!partition?.flavorResources?.some(isUsed)) return undefined;
+  return flavorOfNode(partition, partition.nodes.get(machine)?.attributes ?? {});
 }
 
 /** Members that start in one call share one list, so that a gang's start takes linear time. */

@@ -97,6 +97,7 @@ export class Pool<Data = unknown, Result = unknown> {
     this.registry = new JobRegistry(
       {
         ...shared,
+        canUpdate: settings.profile.profile === "batch",
         launcher: this.launcher,
         crashGuard: this.crashGuard,
         quarantine: this.quarantine,
@@ -163,7 +164,7 @@ export class Pool<Data = unknown, Result = unknown> {
     return capacityOf(this.partition);
   }
 
-  /** Adds a machine, or changes its capacity or labels. */
+  /** Adds a machine, or changes its capacity, labels or windows. */
   async setMachine(machine: Machine): Promise<void> {
     const spec = decodeMachine(machine, this.settings.warnings);
     await this.change(() => this.outbox.send(register(spec, this.nodes.get(spec.name))));

@@ -3,7 +3,7 @@ import type { TopologyRequest } from "../../core/model/application/gang.js";
 import { amountOf, type Resources, resourcesOf } from "../../core/model/resources/resources.js";
 import type { OptionNames, Warnings } from "../../protocol/warnings.js";
 import { type Amounts, decodeAmounts } from "./amounts.js";
-import { checkCount, checkOption, isRecord } from "./option-checks.js";
+import { checkCount, checkOption, isRecord, isStringArray } from "./option-checks.js";
 
 /** Equal members with one role in their job, such as its launcher or its workers. */
 export interface TaskGroupOptions {
@@ -15,6 +15,8 @@ export interface TaskGroupOptions {
   readonly each: Amounts;
   /** Applies to this group, in addition to the job's `topology`. */
   readonly topology?: TopologyRequest;
+  /** Replaces the job's `flavors`. With exactly one, the group may differ from the rest. */
+  readonly flavors?: readonly string[];
 }
 
 /** A validated task group. Its members have consecutive ranks in the job. Persisted as JSON. */
@@ -24,6 +26,7 @@ export interface TaskGroupSpec {
   readonly members: number;
   readonly each: Resources;
   readonly topology?: TopologyRequest | undefined;
+  readonly flavors?: readonly string[] | undefined;
 }
 
 /** The number and the sizes of a job's members. */
@@ -51,6 +54,7 @@ const optionNames: OptionNames<TaskGroupOptions> = {
   members: true,
   each: true,
   topology: true,
+  flavors: true,
 };
 
 /** Validates `members` and `each`, or `taskGroups`. Throws a RangeError that names the option. */
@@ -76,7 +80,8 @@ export function decodeJobSize(
     const size = decodeMembers(group, `taskGroups[${i}].`);
     const topology =
       group.topology === undefined ? undefined : decodeTopology(group.topology, warnings);
-    taskGroups.push({ name, firstRank: members, ...size, topology });
+    const flavors = decodeFlavors(`taskGroups[${i}].flavors`, group.flavors);
+    taskGroups.push({ name, firstRank: members, ...size, topology, flavors });
     members += size.members;
   }
   checkCount("the sum of members", members, 1);
@@ -103,6 +108,12 @@ function decodeMembers(
   const needsResources = Object.values(each).some((amount) => amount > 0);
   checkOption(needsResources, `${prefix}each`, "above 0 in at least one resource", given);
   return { members, each };
+}
+
+/** Makes a copy; undefined for all flavors. The scheduler checks the names. */
+export function decodeFlavors(name: string, flavors: readonly string[] = []): string[] | undefined {
+  checkOption(isStringArray(flavors), name, "an array of flavor names", flavors);
+  return flavors.length === 0 ? undefined : [...flavors];
 }
 
 /** Checks the types and makes a copy. The scheduler checks that the levels and sizes agree. */

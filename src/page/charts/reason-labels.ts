@@ -26,6 +26,7 @@ export const reasonLabels: Readonly<Record<PageReason, string>> = {
   "search-exhausted": "placement search cut short",
   "no-domain": "no topology domain fits",
   "unknown-level": "topology level missing",
+  window: "nodes closed by a window",
   refused: "placement constraints",
   never: "can never fit",
 };

@@ -89,6 +89,7 @@ function isTried(obstacle: Obstacle): boolean {
     case "search-exhausted":
     case "no-domain":
     case "unknown-level":
+    case "window":
     case "refused":
       return true;
     default:

@@ -36,7 +36,7 @@ export function encodeRemove({ kind: _, ...request }: RemoveApplication): Remove
 /** Writes an ask, which is an allocation without a node, or an allocation. */
 export function encodeMember(request: AllocationAsk | PlacedAllocation): Allocation {
   if (request.kind === "allocation") {
-    const { kind: _, resourcePerAlloc, ...placed } = request;
+    const { kind: _, flavors: _empty, resourcePerAlloc, ...placed } = request;
     return { ...placed, resourcePerAlloc: encodeResource(resourcePerAlloc) };
   }
   const { resourceAsk, tags } = request;

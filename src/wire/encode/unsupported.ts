@@ -15,6 +15,8 @@ export interface Unsupported {
 
 /** The first field that encoding would lose. */
 export function findUnsupported(request: Encodable): Unsupported | undefined {
+  if ("flavors" in request && request.flavors?.length)
+    return { field: "flavors", why: "the wire has no flavors" };
   switch (request.kind) {
     case "addApplication":
       return inexactIn("placeholderAsk", request.placeholderAsk);
@@ -29,6 +31,7 @@ export function findUnsupported(request: Encodable): Unsupported | undefined {
         return { field: "nodeID", why: "without a node it would be an ask" };
       return inexactIn("resourcePerAlloc", request.resourcePerAlloc);
     case "node":
+      if (request.windows) return { field: "windows", why: "the wire has no windows" };
       if ((request.existingAllocations ?? []).length > 0) {
         return {
           field: "existingAllocations",

@@ -37,7 +37,8 @@ const good: readonly string[] = [
   partitionWith("queues: [{name: 1, queues: [{name: b, queues: [{name: c}]}]}]"),
   partitionWith("queues: [{name: a, resources: {max: {vcore: 500m, memory: 5 Gi, gpu: 4}}}]"),
   partitionWith(
-    "flavorresources: [vcore], flavors: [{name: x}], queues: [{name: a, resources: {max: {vcore@x: 5m}}}]",
+    "flavorresources: [vcore], flavors: [{name: x}], " +
+      "queues: [{name: a, resources: {max: {vcore@x: 5m}}}]",
   ),
   partitionWith("queues: [], placementrules: [{name: USER, parent: {name: tag, value: x}}]"),
   partitionWith("queues: [], limits: [{users: [a, b], maxapplications: 3}]"),
