@@ -22,7 +22,7 @@ function churned(rounds, { root = {}, queue = "a", tree = queues } = {}) {
 // A victim costs 15 minutes of the cluster. At 1 %, a leaf holds 45 and regains 29 in 65 hours.
 test.each([
   [{}, 5],
-  [{ "preemption.lostworkbudget": "4%" }, 20],
+  [{ "preemption.lostworkbudget": "4%" }, 19],
   [{ "preemption.lostworkbudget": "100%" }, 60],
 ])("B-18 under %j, 30 bursts evict %i members", (root, evicted) => {
   expect(churned(30, { root }).evicted).toHaveLength(evicted);

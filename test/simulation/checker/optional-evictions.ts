@@ -32,7 +32,7 @@ import { findFullQuota, fits, hasSlot } from "./fit.js";
 import { nodesOpenTo } from "./open-times.js";
 
 /** A budget holds what it regains in this time. */
-const refillMs = 100 * 60 * minute;
+const refillMs = 90 * 60 * minute;
 
 /** The part of the cluster by which the budget of a job's leaf refills. */
 const rateOf = ({ queues }: Job) =>

@@ -2,7 +2,7 @@
 // cluster they would waste more than they gain. So each is charged to token buckets, in ms of the
 // whole cluster: that of the preemptor's leaf and those of its ancestors. A job may evict this way
 // while none of them is overdrawn. That is known before the search, and its victims may overdraw.
-// At 1 %, root holds one hour and regains 36 s an hour. Each level below has 3/4 of that.
+// At 1 %, root holds 54 minutes and regains 36 s an hour. Each level below has 3/4 of that.
 
 import type { Millis } from "../../base/time.js";
 import type { ApplicationEntry, MemberEntry, QueueEntry } from "../../index/entries.js";
@@ -12,8 +12,8 @@ import { shareOf } from "../../policy/node-order/packing.js";
 import { allocationsIn } from "../evictions.js";
 import { markQueueDirty } from "../view.js";
 
-/** A bucket holds what it regains in this time. */
-const refillMs = 100 * 3_600_000;
+/** A bucket holds what it regains in this time. At 1 %, two days then spend less than 3 %. */
+const refillMs = 90 * 3_600_000;
 
 /** A queue has this part of its parent's budget, so that it leaves some to its siblings. */
 const partOfParent = 3 / 4;
