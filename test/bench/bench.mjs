@@ -22,6 +22,7 @@ const options = program
   .option("--runs <count>", "repeat each part; the median counts", positiveInteger, 1)
   .optionsGroup("The case full:")
   .option("--max-attempts <count>", "the work budget of a call", positiveInteger)
+  .option("--flavors", "make each of the four GPU models a flavor")
   .option("--modes <list>", "features, separated by commas", listOf(mode), defaultModes)
   .option(
     "--nodes <list>",

@@ -5,13 +5,13 @@ const count = (value) => value.toLocaleString("en");
 
 /** By name, functions from the options of the command line to parts. */
 export const cases = {
-  full: ({ modes, nodes, jobsPerNode, seed, maxAttempts }) =>
+  full: ({ modes, nodes, jobsPerNode, seed, maxAttempts, flavors }) =>
     modes.flatMap((mode) =>
       nodes.map((nodeCount) => ({
         title: `${mode}, ${count(nodeCount)} nodes, ${count(jobsPerNode * nodeCount)} jobs`,
         file: "full-cluster/full-cluster.mjs",
         run: "fullCluster",
-        args: { mode, nodes: nodeCount, jobsPerNode, seed, maxAttempts },
+        args: { mode, nodes: nodeCount, jobsPerNode, seed, maxAttempts, flavors },
       })),
     ),
   placements: ({ nodes }) =>

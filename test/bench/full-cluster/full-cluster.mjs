@@ -27,10 +27,11 @@ const launcher = {
 const names = { gpu: "gpu", block: "block", rack: "rack" };
 
 /** Fills the cluster, which is not timed, and runs until `jobsPerNode` jobs per node have ended. */
-export function fullCluster({ mode, nodes, jobsPerNode, seed, maxAttempts }) {
+export function fullCluster({ mode, nodes, jobsPerNode, seed, maxAttempts, flavors }) {
+  const features = { ...modes[mode], flavors };
   // Warms up the compiler, which would otherwise weigh most on the small cluster.
-  new Cluster(200, modes[mode], seed).run(600);
-  const cluster = new Cluster(nodes, modes[mode], seed);
+  new Cluster(200, features, seed).run(600);
+  const cluster = new Cluster(nodes, features, seed);
   cluster.budget = maxAttempts && { maxAttempts };
   const wanted = jobsPerNode * nodes;
   startBudget();
@@ -205,6 +206,7 @@ function asksOf(job) {
     resourceAsk: { gpu: job.gpus, vcore: job.cores * 1000, memory: job.gpus * 2 ** 36 },
     preemptionPolicy,
     ...(tags && { tags }),
+    ...(job.flavors && { flavors: job.flavors }),
     ...(job.members > 1 && { taskGroupName: "workers" }),
     ...(i === job.members && launcher),
   }));

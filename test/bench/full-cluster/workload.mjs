@@ -76,8 +76,15 @@ export function domainsOf(nodeIndex) {
  *
  * @param names  of the GPU resource, and of the node attributes for blocks and racks
  */
-export function queueFileOf(nodeCount, { guarantees, weights, newer }, { gpu, block, rack }) {
-  const guaranteed = { [gpu]: 0.8 * nodesPerQueue * gpusPerNode };
+export function queueFileOf(
+  nodeCount,
+  { guarantees, weights, newer, flavors },
+  { gpu, block, rack },
+) {
+  const guaranteed = {};
+  for (const type of models.map((model) => (flavors ? `${gpu}@${model}` : gpu)))
+    guaranteed[type] =
+      (guaranteed[type] ?? 0) + (0.8 * nodesPerQueue * gpusPerNode) / models.length;
   const queues = Array.from({ length: Math.ceil(nodeCount / nodesPerQueue) }, (_, i) => ({
     name: `q${i}`,
     ...(guarantees && { resources: { guaranteed } }),
@@ -89,6 +96,10 @@ export function queueFileOf(nodeCount, { guarantees, weights, newer }, { gpu, bl
   };
   const root = { name: "root", submitacl: "*", properties, queues };
   const partition = { name: "default", topologylevels: [block, rack], queues: [root] };
+  if (flavors) {
+    partition.flavorresources = [gpu];
+    partition.flavors = [...new Set(models)].map((name) => ({ name, nodelabels: { model: name } }));
+  }
   return JSON.stringify({ partitions: [partition] });
 }
 
@@ -96,7 +107,7 @@ export function queueFileOf(nodeCount, { guarantees, weights, newer }, { gpu, bl
  * Endless jobs that run two hours on average. The first queues get far more than their share.
  * `gpus` and `cores` are per member.
  */
-export function* jobsOf(nodeCount, { limitEvery, topology, selectors, podSpecs }, seed) {
+export function* jobsOf(nodeCount, { limitEvery, topology, selectors, podSpecs, flavors }, seed) {
   const random = randomOf(seed);
   const queueCount = Math.ceil(nodeCount / nodesPerQueue);
   for (let i = 0; ; i++) {
@@ -106,6 +117,8 @@ export function* jobsOf(nodeCount, { limitEvery, topology, selectors, podSpecs }
     const runMs = Math.ceil(60_000 - 2 * hourMs * Math.log(random()));
     const queue = Math.floor(random() ** 2 * queueCount);
     const hasLimit = limitEvery !== undefined && i % limitEvery === 0;
+    // A third of the jobs, except the widest, select the model of a random node.
+    const model = selectors && i % 3 === 0 && members < 32 && modelOf(random() * nodeCount);
     yield {
       id: `j${i}`,
       queue: `root.q${queue}`,
@@ -117,8 +130,8 @@ export function* jobsOf(nodeCount, { limitEvery, topology, selectors, podSpecs }
       ...(hasLimit && { limitMs: Math.ceil((1.5 * runMs) / hourMs) * hourMs }),
       ...(topology && members > 1 && { topology: topologyOf(members) }),
       ...(podSpecs && { hasLauncher: members > 1, tolerates: i % 4 === 0 }),
-      // A third of the jobs, except the widest, select the model of a random node.
-      ...(selectors && i % 3 === 0 && members < 32 && { model: modelOf(random() * nodeCount) }),
+      ...(model && { model }),
+      ...(model && flavors && { flavors: [model] }),
     };
   }
 }
