@@ -1,7 +1,7 @@
 import { must } from "../../base/fail.js";
 import type { AskClass } from "../../index/asks/ask-class.js";
 import { isClassWaiting, regroupByFilter, removeFromAskSet } from "../../index/asks/ask-set.js";
-import { demandOfAsk } from "../../index/asks/demand.js";
+import { type Demand, demandOfAsk } from "../../index/asks/demand.js";
 import { demandOf, eligibilityOf } from "../../index/asks/eligibility.js";
 import type { GangState } from "../../index/asks/gang-state.js";
 import { markForReindex, reindexMarked } from "../../index/asks/reindex.js";
@@ -21,6 +21,7 @@ import { SpareSlots } from "./shortcuts/spare-slots.js";
 import { SubgangFailures } from "./shortcuts/subgang-failures.js";
 import { tryAsk } from "./try-ask.js";
 import { tryDemand } from "./try-demand.js";
+import { tryFlavors } from "./try-flavors.js";
 import { blockSubgang } from "./try-subgang.js";
 
 /** An ask set that can be placed now. */
@@ -128,7 +129,10 @@ function tryGang(
   spareSlots: SpareSlots,
 ): Decision | Failure | undefined {
   const { demand } = gang;
-  const outcome = findCountedFailure(view, demand, spareSlots) ?? tryDemand(view, demand);
+  const outcome = tryFlavors(
+    demand,
+    (each) => findCountedFailure(view, each, spareSlots) ?? tryDemand(view, each),
+  );
   if (!isFailure(outcome) || !("requeueHint" in outcome)) return outcome;
   const conditions =
     (!("isByTags" in outcome) && conditionsKeyOf(view, demand)) || `of ${demand.app.submission.id}`;
@@ -155,10 +159,14 @@ function trySingle(
     !isSorted &&
     !isReserving &&
     isClassWaiting(ask, key);
+  const tryCounted = (each: Demand): Decision | Failure =>
+    findCountedFailure(view, each, spareSlots) ??
+    tryAsk(view, each.first, each.base ? undefined : filter);
   const outcome = isKnownRefused
     ? refusedLikeOthers
-    : (key && isReserving && findCountedFailure(view, demandOfAsk(ask), spareSlots)) ||
-      tryAsk(view, ask, filter);
+    : key && isReserving
+      ? tryFlavors(demandOfAsk(ask), tryCounted)
+      : tryAsk(view, ask, filter);
   if (!isFailure(outcome)) return outcome;
   const shouldReserve = ask.mayReserve && ask.claim === null && isAtNodes(outcome);
   const reserved = shouldReserve ? findNodeToReserve(ask, filter) : undefined;

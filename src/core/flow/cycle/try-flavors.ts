@@ -2,7 +2,7 @@ import { must } from "../../base/fail.js";
 import { descending } from "../../base/order.js";
 import type { Demand } from "../../index/asks/demand.js";
 import { usesStartGate } from "../../index/asks/eligibility.js";
-import { variantIn } from "../../index/asks/variants.js";
+import { needsFlavor, variantIn } from "../../index/asks/variants.js";
 import { guaranteedFirst } from "../../ledger/entitlement/guarantees.js";
 import { placesFor } from "../../ledger/held-places.js";
 import { findDemandShortage } from "../../ledger/shortages.js";
@@ -14,6 +14,7 @@ export function tryFlavors(
   demand: Demand,
   attempt: (variant: Demand) => Decision | Failure,
 ): Decision | Failure {
+  if (!needsFlavor(demand)) return attempt(demand);
   const held = placesFor(demand).map(({ size }) => size.flavor);
   const variants = guaranteedFirst(demand).sort(
     descending(({ flavor }) => Number(held.includes(flavor))),

@@ -175,7 +175,8 @@ class ReservationPlanner {
     const rivals = this.rivalsForNodes();
     const ahead = rivals.filter((rival) => this.isBehind(rival, false));
     const aheadOf = ahead.map((rival) => rival.demand);
-    if (!own?.nodes.size && hasNoNodeOfItsOwn(view, demand, aheadOf)) return "nodes-taken";
+    const holdsNodes = Boolean(own?.nodes.size) && own?.row.flavor === demand.flavor;
+    if (!holdsNodes && hasNoNodeOfItsOwn(view, demand, aheadOf)) return "nodes-taken";
     const earliest = this.forecastBeside(ahead);
     if (earliest === undefined) return ahead.length > 0 ? "nodes-taken" : "no-start-time";
     // A later holder that is not second in line loses its nodes only if that gains time.

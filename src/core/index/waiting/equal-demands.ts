@@ -7,8 +7,9 @@ import { leaveWaitLists, neverRequeue, type WaitEntry, type Waiter } from "./wai
 /** A class that waits with equal demands. Its `need` orders it by size within the group. */
 export interface GroupedClass extends WaitEntry<AskClass> {
   readonly leaf: QueueEntry;
-  /** The key of its demand. */
+  /** The key of its demand, and the flavor if that is a variant. */
   readonly key: string;
+  readonly flavor: string | undefined;
 }
 
 /** The group of a demand, and its `need` there. */
@@ -62,7 +63,7 @@ export class EqualDemands implements Waiter {
   }
 
   /** Adds the class of a demand. */
-  add(askClass: AskClass, { app, key }: Demand, need: number): void {
+  add(askClass: AskClass, { app, key, flavor }: Demand, need: number): void {
     const entry: GroupedClass = {
       waitList: this,
       waiter: askClass,
@@ -72,6 +73,7 @@ export class EqualDemands implements Waiter {
       arrival: 0,
       leaf: app.queue,
       key,
+      flavor,
     };
     this.classes.add(entry);
     askClass.waitEntries.push(entry);

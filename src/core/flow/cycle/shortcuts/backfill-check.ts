@@ -1,6 +1,6 @@
 import type { Demand } from "../../../index/asks/demand.js";
 import { demandOf } from "../../../index/asks/eligibility.js";
-import { needsFlavor } from "../../../index/asks/variants.js";
+import { variantIn } from "../../../index/asks/variants.js";
 import type { AskSet } from "../../../index/entries.js";
 import type { ReservationEntry } from "../../../index/reservations/reservation-entry.js";
 import type { GroupedClass } from "../../../index/waiting/equal-demands.js";
@@ -21,10 +21,9 @@ import { likelyRunTime, runTimeAgainst } from "../../reservation/run-time.js";
 import type { Failure } from "../failure.js";
 import { blocksEveryLeaf, findMainFilter, type SlotCount, type SpareSlots } from "./spare-slots.js";
 
-/** Not so with held or nominated capacity, a required node, a fixed domain or variants. */
-export function dependsOnlyOnKey(demand: Demand): boolean {
-  const { app, asks, first, remainder } = demand;
-  if (remainder !== undefined || app.held !== null || needsFlavor(demand)) return false;
+/** Not so with held or nominated capacity, a required node, or a fixed domain or flavor. */
+export function dependsOnlyOnKey({ app, asks, first, remainder }: Demand): boolean {
+  if (remainder !== undefined || app.held !== null || app.gangState?.flavors?.size) return false;
   if (app.nominatedCount > 0 || first.mayReserve || first.shape.requiredNode !== null) return false;
   const { gangState } = app;
   return !gangState?.topologyKey || (gangState.live === 0 && app.pendingCount === asks.length);
@@ -123,9 +122,9 @@ export class BackfillCheck {
     return excess < 0;
   }
 
-  private blocks(askSet: AskSet, { key, waiter: { askSets } }: GroupedClass): boolean {
+  private blocks(askSet: AskSet, { key, flavor, waiter: { askSets } }: GroupedClass): boolean {
     const { view } = this;
-    const demand = demandOf(askSet);
+    const demand = variantIn(demandOf(askSet), flavor);
     if (this.demand === undefined || demand.key !== key || !dependsOnlyOnKey(demand)) return false;
     const blocking = blockingReservations(view, demand);
     const isOrdinary = (entry: ReservationEntry): boolean =>

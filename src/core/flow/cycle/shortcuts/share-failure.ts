@@ -1,6 +1,7 @@
 import type { AskClass } from "../../../index/asks/ask-class.js";
 import type { Demand } from "../../../index/asks/demand.js";
 import { demandOf } from "../../../index/asks/eligibility.js";
+import { originalOf, variantIn } from "../../../index/asks/variants.js";
 import type { PartitionEntry, QueueEntry } from "../../../index/entries.js";
 import { findUp } from "../../../index/queues/find-up.js";
 import {
@@ -30,33 +31,43 @@ import { findMainFilter, SpareSlots } from "./spare-slots.js";
 // Where the host gives cache keys, each node filter has its own group, so that idle nodes of one
 // GPU model do not wake the jobs that select another.
 
-/** Lets a class wait with equal demands. False if its failure is its own. */
+/** Lets a class wait with equal demands, once per flavor. False if its failure is its own. */
 export function shareFailure(
   view: View,
   askClass: AskClass,
   demand: Demand,
   failure: Failure,
 ): boolean {
-  const isShared =
-    failure.at === "reserved"
-      ? failure.scope === null
-      : isAtNodes(failure) || failure.at === "order" || lacksClusterTotal(demand, failure);
-  if (!isShared || !dependsOnlyOnKey(demand)) return false;
+  if (!dependsOnlyOnKey(demand) || !(failure.byFlavor || isShared(demand, failure))) return false;
+  askClass.leave();
+  for (const [flavor, each] of failure.byFlavor ?? [[undefined, failure]]) {
+    const variant = variantIn(demand, flavor);
+    if (isShared(variant, each)) joinGroup(view, askClass, variant, each);
+    else waitAt(demand.app.partition, askClass, each);
+  }
+  return true;
+}
+
+function isShared(demand: Demand, failure: Failure): boolean {
+  return failure.at === "reserved"
+    ? failure.scope === null
+    : isAtNodes(failure) || failure.at === "order" || lacksClusterTotal(demand, failure);
+}
+
+function joinGroup(view: View, askClass: AskClass, demand: Demand, failure: Failure): void {
   const { partition } = demand.app;
   const { key, need } = view.shortcuts.similarDemands
     ? positionBySize(demand)
     : { key: demand.key, need: 0 };
   const group = partition.equalDemands.groupOf(key, findFilterOfClass(view, demand));
-  askClass.leave();
   group.add(askClass, demand, need);
   wait(partition, group, failure, need);
-  return true;
 }
 
 /** A class holds jobs with any filters, until the host refuses a node and they are sorted. */
 function findFilterOfClass(view: View, demand: Demand): string | undefined {
   const { app, first, isGang } = demand;
-  const sortedBy = isGang ? app.gangState?.conditions : first.conditions;
+  const sortedBy = isGang ? app.gangState?.conditions : originalOf(first).conditions;
   if (!sortedBy) return undefined;
   const filter = findMainFilter(view, demand);
   const isCurrent = sortedBy === (isGang ? conditionsKeyOf(view, demand) : filter?.key);
@@ -133,7 +144,7 @@ export class WokenClasses {
     partition.equalDemands.woken.delete(group);
     const { smallest, isUniform } = group.compareSizes();
     const askSet = smallest.waiter.askSets.first;
-    const own = askSet && demandOf(askSet);
+    const own = askSet && variantIn(demandOf(askSet), smallest.flavor);
     const demand = own?.key === smallest.key && dependsOnlyOnKey(own) ? own : undefined;
     const shortage = demand && findFull([partition.root], demand.total);
     if (shortage !== undefined) {
