@@ -1,6 +1,7 @@
 import type { Millis } from "../../core/base/time.js";
 import { type Demand, demandOfAsk } from "../../core/index/asks/demand.js";
 import { findGangDemand } from "../../core/index/asks/eligibility.js";
+import { variantsOf } from "../../core/index/asks/variants.js";
 import type { ApplicationEntry, QueueEntry } from "../../core/index/entries.js";
 import { findUp } from "../../core/index/queues/find-up.js";
 import { findGuarantor } from "../../core/ledger/entitlement/guarantees.js";
@@ -86,7 +87,9 @@ function waitsWithinGuarantee(app: ApplicationEntry): boolean {
 
 /** While its victims stop, a preemptor already counts as usage of its queue. */
 function fitsGuarantee(demand: Demand): boolean {
-  const { types } = demand.total;
-  const total = demand.app.nominatedCount > 0 ? { types, amounts: [] } : demand.total;
-  return findGuarantor({ ...demand, total }) !== undefined;
+  return variantsOf(demand).some((variant) => {
+    const { types } = variant.total;
+    const total = demand.app.nominatedCount > 0 ? { types, amounts: [] } : variant.total;
+    return findGuarantor({ ...variant, total }) !== undefined;
+  });
 }

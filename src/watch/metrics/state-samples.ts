@@ -7,6 +7,7 @@ import {
 import type { Queue } from "../../core/model/queue/queue.js";
 import { amountOf, type Resources, typesOf } from "../../core/model/resources/resources.js";
 import type { SchedulerState } from "../../core/model/state.js";
+import { chargedPartition } from "../../query/charged-partition.js";
 import { ownMax } from "../records/queue.js";
 import type { Sample } from "./metric.js";
 import { Tally } from "./tally.js";
@@ -56,7 +57,7 @@ export function applicationsByQueue({ partitions }: SchedulerState): readonly Sa
 /** The quotas, usage and application limit of each queue. */
 export function queueResources({ partitions }: SchedulerState): readonly Sample[] {
   const tally = new Tally();
-  for (const partition of partitions) {
+  for (const partition of partitions.map(chargedPartition)) {
     for (const queue of partition.queues.rows()) {
       for (const [state, amounts] of amountsOf(partition, queue)) {
         for (const resource of typesOf(amounts)) {

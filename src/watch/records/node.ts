@@ -2,6 +2,7 @@ import { groupBy } from "../../core/base/group-by.js";
 import { ascending, compare } from "../../core/base/order.js";
 import type { Allocation } from "../../core/model/application/allocation.js";
 import { availableOn, type Node } from "../../core/model/node/node.js";
+import type { NodeWindow } from "../../core/model/node/window.js";
 import { findPartition, type Partition } from "../../core/model/partition/partition.js";
 import type { Resources } from "../../core/model/resources/resources.js";
 import type { SchedulerState } from "../../core/model/state.js";
@@ -28,6 +29,8 @@ export interface NodeRecord {
   readonly allocations?: readonly AllocationRecord[];
   readonly foreignAllocations?: readonly ForeignRecord[];
   readonly schedulable: boolean;
+  /** When it is closed, in ms. */
+  readonly windows?: readonly NodeWindow[];
   /** Whether the node has a reservation. */
   readonly isReserved: boolean;
   /** `<application>|<ask>`, or only the application for a gang reservation. */
@@ -68,6 +71,7 @@ function nodeRecord(
       hostName: attributes["si/hostname"] ?? attributes["si.io/hostname"],
       rackName: attributes["si/rackname"] ?? attributes["si.io/rackname"],
       attributes,
+      windows: node.windows,
       capacity: total,
       allocated,
       occupied,

@@ -3,6 +3,7 @@ import type { QueueState } from "../../core/model/queue/queue-state.js";
 import { rootPath } from "../../core/model/queue/tree.js";
 import type { Resources } from "../../core/model/resources/resources.js";
 import type { SchedulerState } from "../../core/model/state.js";
+import { chargedPartition } from "../../query/charged-partition.js";
 import { usedPercent } from "../../query/sparse/percent.js";
 import { countStates } from "./count-states.js";
 import { omitEmpty } from "./omit-empty.js";
@@ -35,7 +36,7 @@ export interface CapacityRecord {
 
 /** The partitions, by name. */
 export function listPartitions({ partitions }: SchedulerState): readonly PartitionRecord[] {
-  return partitions.map(partitionRecord);
+  return partitions.map(chargedPartition).map(partitionRecord);
 }
 
 function partitionRecord(partition: Partition): PartitionRecord {

@@ -8,6 +8,7 @@ import type { QueueTemplate } from "../../core/model/queue/template.js";
 import { rootPath } from "../../core/model/queue/tree.js";
 import type { Resources } from "../../core/model/resources/resources.js";
 import type { SchedulerState } from "../../core/model/state.js";
+import { chargedPartition } from "../../query/charged-partition.js";
 import { propertiesOf } from "../../query/config-in-force.js";
 import { headroom } from "../../query/headroom.js";
 import { usedPercent } from "../../query/sparse/percent.js";
@@ -67,8 +68,9 @@ export interface QueueTemplateRecord {
 
 /** The queues of a partition as a tree, from root; undefined where there is no such partition. */
 export function queueTree(state: SchedulerState, partitionName?: string): QueueRecord | undefined {
-  const partition = findPartition(state, partitionName);
-  if (partition === undefined) return undefined;
+  const row = findPartition(state, partitionName);
+  if (row === undefined) return undefined;
+  const partition = chargedPartition(row);
   const turns = queueStatuses(state, partition.name);
   const below = groupBy(partition.queues.rows(), ({ settings }) => settings.parent);
   const describe = (queue: Queue): QueueRecord => {

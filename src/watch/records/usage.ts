@@ -7,6 +7,7 @@ import { parentPath, pathToRoot, rootPath } from "../../core/model/queue/tree.js
 import type { Usage } from "../../core/model/queue/usage.js";
 import type { Resources } from "../../core/model/resources/resources.js";
 import type { SchedulerState } from "../../core/model/state.js";
+import { chargedPartition } from "../../query/charged-partition.js";
 import { omitEmpty } from "./omit-empty.js";
 
 /** A user's usage per queue. */
@@ -41,7 +42,7 @@ export function listUsers(state: SchedulerState, partitionName?: string): readon
   if (partition === undefined) return [];
   const holders = holdersOf(
     partition,
-    partition.users,
+    chargedPartition(partition).users,
     findUserLimit,
     (app) => app.submission.user,
   );
@@ -55,7 +56,12 @@ export function listUsers(state: SchedulerState, partitionName?: string): readon
 export function listGroups(state: SchedulerState, partitionName?: string): readonly GroupRecord[] {
   const partition = findPartition(state, partitionName);
   if (partition === undefined) return [];
-  const holders = holdersOf(partition, partition.groups, findGroupLimit, (app) => app.group);
+  const holders = holdersOf(
+    partition,
+    chargedPartition(partition).groups,
+    findGroupLimit,
+    (app) => app.group,
+  );
   return holders.map(({ name, apps, queues }) => {
     return { groupName: name, queues, ...omitEmpty({ applications: apps.map(({ id }) => id) }) };
   });

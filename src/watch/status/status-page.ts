@@ -1,4 +1,5 @@
 import type { Millis } from "../../core/base/time.js";
+import { chargedPartition } from "../../query/charged-partition.js";
 import { count, renderDuration, renderResources, renderTime } from "../../query/render-amount.js";
 import { type PreemptionRecord, preemptionCauses } from "../preemptions.js";
 import { presentTimeOf } from "../present-time.js";
@@ -17,9 +18,8 @@ const refreshSeconds = 15;
 export function renderStatusPage(source: StatusSource, query: URLSearchParams): string {
   const { state } = source;
   const now = presentTimeOf(state);
-  const partition = partitionNamed(
-    source,
-    query.get("partition") ?? state.partitions[0]?.name ?? "",
+  const partition = chargedPartition(
+    partitionNamed(source, query.get("partition") ?? state.partitions[0]?.name ?? ""),
   );
   const { name, nodes } = partition;
   const queues = pageOf(listQueues(partition, query.get("queue")), query, queuesPerPage, "queues");
@@ -32,7 +32,7 @@ export function renderStatusPage(source: StatusSource, query: URLSearchParams): 
   );
   const queueLink = (queue: string): string =>
     `?${new URLSearchParams({ partition: name, queue })}`;
-  const others = state.partitions.filter((each) => each !== partition).map((each) => each.name);
+  const others = state.partitions.filter((each) => each.name !== name).map((each) => each.name);
   return html`<!doctype html>
 <html lang="en"><head><meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
