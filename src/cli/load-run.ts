@@ -1,5 +1,7 @@
 import { optional } from "../core/base/optional.js";
+import { findFlavorError } from "../core/model/flavor-error.js";
 import { configuredLevels } from "../report/topology.js";
+import { flavorsOf } from "../sim/flavors.js";
 import { withoutKueue } from "../sim/logs/manifests.js";
 import { describeResize } from "../sim/resize-cluster.js";
 import { defaultSettings, type SimulationSettings } from "../sim/settings.js";
@@ -51,6 +53,10 @@ export function loadRun(spec: RunSpec): RunLoaded {
   const own = loaded.workload;
   const applied = applySettings(own, spec, queues?.source ?? queues?.config);
   if (!applied.ok) return applied;
+  const fallback = needsBatch(applied.workload) ? "batch" : defaultSettings.profile;
+  const profile = requested.profile ?? loaded.settings.profile ?? fallback;
+  const error = findConflict(applied.workload, profile);
+  if (error !== undefined) return { ok: false, message: error };
   const nodeChange =
     own.nodes === applied.workload.nodes ? undefined : describeResize(own, applied.workload);
   const isWhatIf =
@@ -78,11 +84,23 @@ export function loadRun(spec: RunSpec): RunLoaded {
       ...defaultSettings,
       ...loaded.settings,
       ...optional("seed", seed),
-      ...optional("profile", requested.profile),
+      profile,
       ...optional("startGate", requested.startGate),
       ...optional("checkpointIntervalMs", requested.checkpointIntervalMs),
     },
   };
+}
+
+function needsBatch(workload: Workload): boolean {
+  if (workload.faults?.some(({ noticeMs }) => noticeMs)) return true;
+  return flavorsOf(workload).flavors !== undefined && !workload.hasImportedFlavors;
+}
+
+/** Settings can make a valid configuration invalid. */
+function findConflict(workload: Workload, profile: string): string | undefined {
+  if (profile !== "batch" && needsBatch(workload))
+    return `flavors and announced faults need the profile batch, not ${profile}`;
+  return workload.config.partitions.map(findFlavorError).find(Boolean);
 }
 
 /** The files that a run needs, which no output of it may overwrite. */

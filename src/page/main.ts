@@ -23,7 +23,7 @@ import { Selection } from "./selection.js";
 import { fillCalibration } from "./tables/calibration-table.js";
 import { fillJobTable } from "./tables/job-table.js";
 import { fillQueueTable } from "./tables/queue-table.js";
-import { fillCosts, fillPartitions } from "./tables/summary-tables.js";
+import { fillCosts, fillFlavors, fillPartitions } from "./tables/summary-tables.js";
 import { Theme } from "./theme.js";
 import { TimeWindow } from "./time/time-window.js";
 import { fillToolbar } from "./time/toolbar.js";
@@ -67,6 +67,7 @@ function draw(data: PageData): void {
   fillCauses(find("causes"), head.summary);
   fillCalibration(find("calibration"), head.summary);
   fillPartitions(find("cluster"), head.summary);
+  fillFlavors(find("cluster"), head.summary);
   fillCosts(find("costs"), head.summary);
   fillQueueTable(find("queue-table"), data);
   fillJobTable(find("job-table"), data, selection);

@@ -1,5 +1,6 @@
 import type { Queue } from "../core/model/queue/queue.js";
 import { amountOf, type ResourceType } from "../core/model/resources/resources.js";
+import { sumFlavors } from "../sim/flavors.js";
 import { fairShares, type ShareRequest } from "./fair-shares.js";
 import type { QueueSample } from "./sample.js";
 import { sumOf } from "./sums.js";
@@ -75,6 +76,6 @@ function branchOf(
     below,
     weight: settings.fairShareWeight ?? 1,
     demand: Math.min(demand, settings.max?.max[resource] ?? Number.POSITIVE_INFINITY),
-    guaranteed: settings.guaranteed?.max[resource] ?? childGuarantees,
+    guaranteed: sumFlavors(settings.guaranteed?.max)[resource] ?? childGuarantees,
   };
 }

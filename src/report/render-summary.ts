@@ -1,6 +1,7 @@
 import type { Millis } from "../core/base/time.js";
 import { escapeControls } from "../protocol/escape-controls.js";
 import { waitCauses } from "../query/wait-causes.js";
+import { flavorRows } from "./flavor-table.js";
 import { judgedOf, type WaitPair } from "./metrics/calibration.js";
 import { hasCost } from "./metrics/preemption-cost.js";
 import { causeLabels, waitIn } from "./metrics/wait-split.js";
@@ -20,6 +21,7 @@ export function renderSummary(summary: Summary): string {
     ...queueTable(summary),
     ...causeTable(summary),
     ...costTable(summary),
+    ...flavorTable(summary),
     "",
     ...(note === undefined ? [] : [...wrap(note), ""]),
     ...wholeRun(summary),
@@ -160,6 +162,12 @@ function costTable({ queues, total, resource }: Summary): string[] {
     spanCell(each.guaranteeWait?.totalMs),
   ]);
   return ["", ...renderTable([{ title: "queue", align: "left" }, ...columns], rows)];
+}
+
+function flavorTable(summary: Summary): string[] {
+  const [titles, ...rows] = flavorRows(summary, group);
+  const columns = titles?.map((title, i): Column => ({ title, align: i === 0 ? "left" : "right" }));
+  return columns ? ["", ...renderTable(columns, rows)] : [];
 }
 
 function lostLine({ lost, resource }: Summary): string {

@@ -9,7 +9,7 @@ import { type Calibration, calibrationOf, warnOfGap } from "./metrics/calibratio
 import { type PreemptionCost, preemptionCostOf } from "./metrics/preemption-cost.js";
 import { byQueue, waitsOf } from "./metrics/size-classes.js";
 import { totalSplitOf } from "./metrics/wait-split.js";
-import { hoursOf } from "./sums.js";
+import { hoursOf, sumOf } from "./sums.js";
 import { type Utilisation, utilisationOf } from "./utilisation.js";
 import { type Waiting, waitingOf } from "./waiting.js";
 
@@ -58,6 +58,14 @@ export interface Summary {
   /** The first application that was left unfinished, and why; null when none was. */
   readonly firstUnfinished: string | null;
   readonly utilisation: Utilisation;
+  /** The resource hours on each flavor or GPU model, including interrupted work. */
+  readonly flavors?: readonly {
+    readonly name: string;
+    readonly capacity: number;
+    readonly hours: number;
+    /** By path. */
+    readonly queues: Readonly<Record<string, number>>;
+  }[];
   readonly gangs: {
     /** Attempts that ended by placeholder timeout. */
     readonly timedOut: number;
@@ -114,6 +122,7 @@ export function summarize(run: ReportedRun): Summary {
     rejections: rejectionsOf(jobs),
     firstUnfinished: first(jobs, "unfinished"),
     utilisation: utilisationOf(run),
+    ...optional("flavors", flavorHoursOf(run)),
     gangs: {
       timedOut: total(jobs, (job) => job.timeouts),
       submittedAgain: total(jobs, (job) => Math.max(0, job.attempts - 1)),
@@ -136,6 +145,17 @@ export function summarize(run: ReportedRun): Summary {
 export function costOf(run: RunRecord, wallMs: Millis): RunCost {
   const seconds = Math.max(1, wallMs) / 1000;
   return { wallMs, placementsPerSecond: Math.round(run.placements / seconds) };
+}
+
+function flavorHoursOf({ flavors, unit }: ReportedRun): Summary["flavors"] {
+  return flavors?.map(({ name, capacity, used }) => ({
+    name,
+    capacity: capacity / unit,
+    hours: hoursOf(sumOf(Object.values(used)), unit),
+    queues: Object.fromEntries(
+      Object.entries(used).map(([path, work]) => [path, hoursOf(work, unit)]),
+    ),
+  }));
 }
 
 function ofQueue(

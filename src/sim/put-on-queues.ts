@@ -11,7 +11,10 @@ import type { Workload } from "./workload.js";
  * Replaces the queue configuration. Without placement rules, a job whose queue does not exist moves
  * to the only leaf with the same name.
  */
-export function putOnQueues(workload: Workload, queues: SchedulerConfig): Workload {
+export function putOnQueues(
+  { hasImportedFlavors: _, ...workload }: Workload,
+  queues: SchedulerConfig,
+): Workload {
   const config = withTopologyLevels(queues, workload.config.partitions[0]?.topologyLevels);
   const partition = config.partitions.find(({ name }) => name === "default");
   if (partition === undefined || (partition.placementRules ?? []).length > 0) {

@@ -1,6 +1,12 @@
 import type { QueueConfig } from "../core/model/config.js";
+import {
+  type FlavorSettings,
+  flavorOfNode,
+  withFlavorCharge,
+} from "../core/model/partition/flavor.js";
 import { formatTagResources, parseTagResources } from "../core/model/queue/tag-resources.js";
 import { amountOf, type Resources, type ResourceType } from "../core/model/resources/resources.js";
+import { flavorsOf } from "./flavors.js";
 import { once } from "./logs/job-log.js";
 import { guaranteeTag, maxTag, unlimited } from "./share-quotas.js";
 import type { Job, NodePlan, Workload } from "./workload.js";
@@ -18,8 +24,8 @@ export function scaleQuotas(workload: Workload, before: readonly NodePlan[]): Wo
   const totals = new Map<ResourceType, readonly [number, number]>();
   const scale = (type: ResourceType, amount: number, round: Round): number => {
     const [from, to] = once(totals, type, () => [
-      totalOf(before, type),
-      totalOf(workload.nodes, type),
+      totalOf(before, type, flavorsOf(workload)),
+      totalOf(workload.nodes, type, flavorsOf(workload)),
     ]);
     if (amount >= unlimited || from === 0 || to === 0) return amount;
     return Math.min(unlimited, round(from === to ? amount : (amount * to) / from));
@@ -69,6 +75,8 @@ const tagRounding: ReadonlyMap<string, Round> = new Map([
   [guaranteeTag, Math.floor],
 ]);
 
-function totalOf(nodes: readonly NodePlan[], type: ResourceType): number {
-  return nodes.reduce((sum, { capacity }) => sum + amountOf(capacity, type), 0);
+function totalOf(nodes: readonly NodePlan[], type: ResourceType, flavors: FlavorSettings): number {
+  const amountOn = ({ capacity, attributes = {} }: NodePlan): number =>
+    amountOf(withFlavorCharge(flavors, capacity, flavorOfNode(flavors, attributes)), type);
+  return nodes.reduce((sum, node) => sum + amountOn(node), 0);
 }

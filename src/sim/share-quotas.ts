@@ -4,6 +4,7 @@ import { boundOf } from "../core/model/queue/dynamic-queue.js";
 import { formatTagResources, parseTagResources } from "../core/model/queue/tag-resources.js";
 import type { Resources } from "../core/model/resources/resources.js";
 import { renderAmount } from "../query/render-amount.js";
+import { sumFlavors } from "./flavors.js";
 import { withDynamicProperties } from "./template-properties.js";
 import { capacityOf, type Job, type Workload } from "./workload.js";
 
@@ -63,7 +64,7 @@ function shareConfig(config: SchedulerConfig): SchedulerConfig {
 export function warnOfExcessGuarantees(workload: Workload): string[] {
   const { config, resource, autoscaler } = workload;
   const totalOf = ({ guaranteed, queues = [] }: QueueConfig): number =>
-    guaranteed?.[resource] ?? queues.reduce((sum, queue) => sum + totalOf(queue), 0);
+    sumFlavors(guaranteed)[resource] ?? queues.reduce((sum, queue) => sum + totalOf(queue), 0);
   const root = config.partitions.find(({ name }) => name === "default")?.root;
   const check = (
     { queues = [] }: QueueConfig,
@@ -71,7 +72,7 @@ export function warnOfExcessGuarantees(workload: Workload): string[] {
     available: number | undefined,
   ): string[] => {
     const below = queues.flatMap((each) =>
-      check(each, `${path}.${each.name}`, each.guaranteed?.[resource]),
+      check(each, `${path}.${each.name}`, sumFlavors(each.guaranteed)[resource]),
     );
     const total = queues.reduce((sum, queue) => sum + totalOf(queue), 0);
     if (available === undefined || total <= available) return below;
@@ -135,8 +136,11 @@ function convert({
 }: Quota): (Required<Quota> & { guaranteed: Resources }) | undefined {
   const limits = Object.entries(max ?? {});
   const forbidden = limits.filter(([, amount]) => amount === 0);
-  const bounded = limits.filter(([, amount]) => amount > 0 && amount < unlimited);
-  if (bounded.length === 0) return undefined;
+  const positive = limits.filter(([, amount]) => amount > 0 && amount < unlimited);
+  // A resource is guaranteed either by flavor or as a whole. Source: K-03.
+  const types = [...positive.map(([type]) => type), ...Object.keys(guaranteed ?? {})];
+  const bounded = positive.filter(([type]) => !types.some((each) => each.startsWith(`${type}@`)));
+  if (positive.length === 0) return undefined;
   // A maximum of zeros alone counts as unset, so the other types keep the largest possible one.
   const lifted = limits.map(([type, amount]) => [type, amount === 0 ? 0 : unlimited]);
   const reclaims = properties?.[importedFence] && { "preemption.policy": "default" };

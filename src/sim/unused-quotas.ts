@@ -1,17 +1,21 @@
 import type { QueueConfig } from "../core/model/config.js";
+import { splitFlavorType } from "../core/model/partition/flavor.js";
 import { type Resources, type ResourceType, typesOf } from "../core/model/resources/resources.js";
+import { flavorsOf } from "./flavors.js";
 import { findSynonym } from "./main-resource.js";
 import { unlimited } from "./share-quotas.js";
 import type { Workload } from "./workload.js";
 
 /** Warns about each resource that has a maximum, guarantee or limit but that no job requests. */
-export function warnOfUnusedQuotas({ config, jobs }: Workload): string[] {
+export function warnOfUnusedQuotas(workload: Workload): string[] {
+  const { config, jobs } = workload;
   const firstQueue = new Map<ResourceType, string>();
   const visit = (queue: QueueConfig, path: string): void => {
     const { max, guaranteed, template, limits = [] } = queue;
     const quotas = [max, guaranteed, template?.max, template?.guaranteed];
     for (const quota of [...quotas, ...limits.map((limit) => limit.maxResources)]) {
-      for (const [type, amount] of Object.entries(quota ?? {})) {
+      for (const [name, amount] of Object.entries(quota ?? {})) {
+        const type = splitFlavorType(flavorsOf(workload), name)?.resource ?? name;
         if (amount < unlimited && !firstQueue.has(type)) firstQueue.set(type, path);
       }
     }

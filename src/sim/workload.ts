@@ -23,6 +23,9 @@ export interface NodePlan {
   readonly attributes?: Readonly<Record<string, string>>;
 }
 
+/** The node attribute that names the GPU model. */
+export const modelLabel = "gpu-model";
+
 /** Members of one size, as a scheduler sees them. */
 export interface MemberSeen {
   /** The name of the task group. */
@@ -37,6 +40,8 @@ export interface MemberPlan extends MemberSeen {
   readonly runsForMs: Millis;
   /** The topology request of this task group of a gang. */
   readonly topology?: TopologyRequest;
+  /** The flavors that they accept, best first. Absent: all that their constraints allow. */
+  readonly flavors?: readonly string[];
   /** Placement constraints, from `podTags` of `ganger/constraints`. Absent: none. */
   readonly tags?: Readonly<Record<string, string>>;
   /** Absent: the members can preempt, be preempted and be moved. */
@@ -100,6 +105,8 @@ export interface NodeFault {
   readonly at: Millis;
   /** After that it comes back, empty; null: never. */
   readonly backAfterMs: Millis | null;
+  /** Under `batch`, it is announced as a window this long before. Absent: it is not announced. */
+  readonly noticeMs?: Millis;
 }
 
 /** An autoscaler for one node group: adds nodes for pending members and removes idle ones. */
@@ -151,6 +158,8 @@ export interface Workload {
   readonly sharedLeaves?: Readonly<Record<string, string>>;
   /** The GPU models that a log tells apart, but that are simulated as one resource. */
   readonly pooledGpuModels?: readonly string[];
+  /** The flavors come from Kueue. A profile without flavors sums their quotas. */
+  readonly hasImportedFlavors?: boolean;
   /** Absent: no node is ever lost. */
   readonly faults?: readonly NodeFault[];
   /** Absent: the cluster keeps its size. */

@@ -282,3 +282,41 @@ test("a logged queue that falls back to root.default is named", () => {
     expect.stringContaining('the jobs of "root.speech" run in root.default'),
   ]);
 });
+
+describe("Kueue's flavors", () => {
+  const of = (kind: string) => kindOf("kueue.x-k8s.io/v1beta2", kind);
+  const models = ["fast", "slow"];
+  const queue = (name: string, names: readonly string[]): object => {
+    const resources = [gpu, "cpu"].map((name) => ({ name, nominalQuota: 4 }));
+    return of("ClusterQueue")(name, {
+      resourceGroups: [{ flavors: names.map((name) => ({ name, resources })) }],
+    });
+  };
+  const queues = [queue("a", models), queue("b", ["slow"])];
+  const flavors = models.map((name) =>
+    of("ResourceFlavor")(name, { nodeLabels: { "gpu-model": name } }),
+  );
+  const jobs = ["x", "y"].map((name) => aJob(name, inKueue("a")));
+
+  test("are kept, and a queue may not use those that it does not list", () => {
+    const imported = read([...flavors, ...queues]);
+    expect(imported.queues["b"]?.guaranteed).toEqual({ [`${gpu}@slow`]: 4, "vcore@slow": 4000 });
+    expect(imported.queues["b"]?.max).toMatchObject({ [`${gpu}@fast`]: 0, [`${gpu}@other`]: 0 });
+    expect(imported.warnings).toBe("");
+    expect(read(queues).warnings).toContain("summed without ResourceFlavors");
+  });
+
+  test.each([
+    ["as-is", ",model=fast", [0, 2], /^$/],
+    ["quotas=shared", ",model=fast", [0, 0], /guarantees add up to 12/],
+    ["profile=modern", ",model=fast", [0, 0], /^$/],
+    ["as-is", "", [0, 0], /no node has the labels/],
+  ])("with %s on nodes with '%s', jobs wait %j", (settings, model, waits, warning) => {
+    const result = run(
+      { ...manifests([...flavors, ...queues, ...jobs]), nodes: `1x${gpu}=8${model}` },
+      settings,
+    );
+    expect(result.waits).toEqual(waits);
+    expect(result.warnings.filter((text) => !text.includes('"vcore"')).join()).toMatch(warning);
+  });
+});

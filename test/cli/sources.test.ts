@@ -131,7 +131,17 @@ describe("ganger what-if", () => {
     expect(stdout).toMatch(/^"late" would start earlier: .* on n-new-1\.\n$/);
   });
 
+  test("names the waiting job that a window makes infeasible, and the job that it evicts", () => {
+    const { stdout } = ganger("what-if", "--window", "*=1h..,evict", "--for", "2h", ...files);
+    expect(stdout).toContain('"lab/Job/depth" would not start: a window permanently closes');
+    expect(stdout).toContain('"lab/Job/segment" would be evicted');
+  });
+
   test.each([
+    [["--window", "gpu-1"], "--window must be NODES=FROM..TO"],
+    [["--window", "gpu-1=soon"], "--window must be a duration"],
+    [["--window", "gpu-1=2h..1h"], "--window must end after its start"],
+    [["--window", "gpu-1,n=1h"], 'there is no node "n"'],
     [[], "what-if needs one of --job, --new-queues, "],
     [["--add-nodes", "n"], "--add-nodes must be NODE=COUNT, such as n1=3, not 'n'"],
     [["--add-nodes", "n=2"], 'there is no node "n"'],

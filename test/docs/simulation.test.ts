@@ -143,7 +143,7 @@ describe("the simulation guide and scenario reference", () => {
 
   test("its snapshot is written to a file and read again", async () => {
     const { workload } = scenario();
-    const state = ganger.createState({ config: workload.config });
+    const state = ganger.createState({ config: workload.config, profile: "batch" });
     const folder = mkdtempSync(join(tmpdir(), "ganger-"));
     const example = block("ts", 1).replaceAll("state.jsonl", join(folder, "state.jsonl"));
     const modules = { "node:fs": fs, "node:stream/promises": streams, "ganger/protocol": protocol };

@@ -22,7 +22,7 @@ test("the log in docs/reference/workload-formats.md is read", () => {
 test("its columns and nodes are written as the command takes them", () => {
   const columns = [...page.matchAll(/submit=\w+,run=[^\s'`]+/g)].map(([text]) => text);
   const nodes = [...page.matchAll(/\b\d+x[a-z]+=[^\s`]+/g)].map(([text]) => text);
-  expect([columns.length, nodes.length]).toEqual([1, 4]);
+  expect([columns.length, nodes.length]).toEqual([1, 5]);
   for (const text of columns) expect(parseColumns(text)).toBeInstanceOf(Map);
   for (const text of nodes) expect(parseNodes(text)).toBeInstanceOf(Array);
 });

@@ -63,6 +63,27 @@ describe.each(Object.keys(servers))("on %s", (name) => {
     expect([await client.job("typo"), warnings]).toEqual([undefined, []]);
   });
 
+  test("windows, flavors, checkpoints and priorities pass between the processes", async () => {
+    const windows = [{ startAt: 2 ** 50 }];
+    const run = (member) => {
+      member.log(member.flavor);
+      member.checkpointed();
+      return untilAborted(member);
+    };
+    const { client, pool } = await start(run, { machine: { name: "a", capacity: each, windows } });
+    const queues = [{ name: "jobs", submitacl: "*" }];
+    await pool.setQueues({
+      partitions: [{ flavorresources: ["gpu"], flavors: [{ name: "any" }], queues }],
+    });
+    await client.submit({ id: "a", each, flavors: ["any"] });
+    await client.setPriority("a", 7);
+    const app = () => pool.scheduler.state.partitions[0].applications.get("a");
+    await expect.poll(() => app().submission.checkpointAt).toBeGreaterThan(0);
+    await expect.poll(() => client.logs("a")).toBe("any");
+    expect(app().allocations.get("0.1.1").shape.priority).toBe(7);
+    expect(pool.scheduler.state.partitions[0].nodes.get("a").windows).toEqual(windows);
+  });
+
   test("a new leader attaches, and gets a result from while there was none", async () => {
     const finishes: ((result: string) => void)[] = [];
     const { client, pool, lead, options } = await start(

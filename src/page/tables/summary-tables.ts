@@ -1,3 +1,4 @@
+import { flavorRows } from "../../report/flavor-table.js";
 import { hasCost } from "../../report/metrics/preemption-cost.js";
 import type { Summary } from "../../report/summary.js";
 import { renderPeriod } from "../../report/utilisation.js";
@@ -13,6 +14,12 @@ export function fillPartitions(host: HTMLElement, { utilisation: { window } }: S
     `${renderPercent(busy)} of its ${resource}`,
   ]);
   host.append(plainTable(["partition", `utilisation ${renderPeriod(window)}`], rows));
+}
+
+/** Shows the usage of each flavor, if there are any. */
+export function fillFlavors(host: HTMLElement, summary: Summary): void {
+  const [titles, ...rows] = flavorRows(summary, (amount) => renderCount(Math.round(amount)));
+  if (titles !== undefined) host.append(plainTable(titles, rows));
 }
 
 /** Shows what evictions and failures cost each queue, if anything. */

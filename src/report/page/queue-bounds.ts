@@ -1,5 +1,6 @@
 import type { QueueConfig, SchedulerConfig } from "../../core/model/config.js";
 import type { ResourceType } from "../../core/model/resources/resources.js";
+import { sumFlavors } from "../../sim/flavors.js";
 import type { PageQueue } from "./page-data.js";
 
 /** The guarantee and effective maximum of each queue in one resource, by path. */
@@ -14,7 +15,7 @@ export function queueBounds(
     const own = queue.max?.[resource] ?? Number.MAX_SAFE_INTEGER;
     const bounds = {
       path,
-      guaranteed: queue.guaranteed?.[resource] ?? null,
+      guaranteed: sumFlavors(queue.guaranteed)[resource] ?? null,
       max: lesser(own < Number.MAX_SAFE_INTEGER ? own : null, above?.max ?? null),
     };
     found.set(path, bounds);

@@ -2,7 +2,8 @@ import { textIn } from "./cells.js";
 import type { Column } from "./columns.js";
 import type { Row } from "./csv.js";
 import { type LoggedJob, once } from "./job-log.js";
-import type { Partitions } from "./partitions.js";
+import { hasGpus, type Partitions } from "./partitions.js";
+import { findGpuType } from "./slurm/tres.js";
 
 const slurmColumn = /^(?:alloc|req)[tg]res$/i;
 const modelColumn = /^(?:gpu|accelerator)[ _-]?(?:type|model)$/i;
@@ -17,7 +18,7 @@ export function gpuModelReader({ fields }: Row): (row: Row) => string | undefine
     for (const column of columns) {
       const text = textIn(row, column);
       const isSlurm = slurmColumn.test(column.name);
-      const model = isSlurm ? /\bgpu:(\d*[a-z][^=:,(]*)/i.exec(text)?.[1] : text;
+      const model = isSlurm ? findGpuType(text) : text;
       if (model) return once(models, model, () => model.toLowerCase());
     }
     return undefined;
@@ -28,7 +29,7 @@ export function gpuModelReader({ fields }: Row): (row: Row) => string | undefine
 export function pooledModels(jobs: readonly LoggedJob[], partitions: Partitions): string[] {
   const pools = new Map<object, Set<string>>();
   for (const job of jobs) {
-    const usesGpus = job.gpuModel && Object.keys(job.size).some((type) => type.endsWith("gpu"));
+    const usesGpus = job.gpuModel && hasGpus(job.size);
     if (usesGpus) once(pools, partitions.packerFor(job), () => new Set<string>()).add(job.gpuModel);
   }
   return [...new Set([...pools.values()].flatMap((pool) => (pool.size > 1 ? [...pool] : [])))];

@@ -1,8 +1,9 @@
+import { optional } from "../../core/base/optional.js";
 import type { Millis } from "../../core/base/time.js";
 import type { Resources } from "../../core/model/resources/resources.js";
 import { DomainNumbering, findNestingError, levelsOf } from "../domains.js";
 import { someAmounts } from "../scenario/scalars.js";
-import { atMostInAll, type NodePlan } from "../workload.js";
+import { atMostInAll, modelLabel, type NodePlan } from "../workload.js";
 import type { LogFault } from "./input-error.js";
 import { partitionAttributes } from "./partitions.js";
 
@@ -22,6 +23,7 @@ export interface ClusterPlan {
 interface NodeKind {
   readonly count: number;
   readonly capacity: Resources;
+  readonly model?: string | undefined;
   readonly partitions?: readonly string[];
   /** The number of nodes per domain, by topology level. */
   readonly domains?: Readonly<Record<string, number>>;
@@ -38,11 +40,15 @@ export function numberNodes(kinds: readonly NodeKind[]): readonly NodePlan[] {
   const digits = String(total).length;
   const numbering = new DomainNumbering();
   let last = 0;
-  return kinds.flatMap(({ count, capacity, partitions = [], domains = {} }) =>
+  return kinds.flatMap(({ count, capacity, model, partitions = [], domains = {} }) =>
     Array.from({ length: count }, (_, index) => {
       last += 1;
       const node = { id: `node-${String(last).padStart(digits, "0")}`, capacity };
-      const attributes = { ...partitionAttributes(partitions), ...numbering.next(domains, index) };
+      const attributes = {
+        ...partitionAttributes(partitions),
+        ...numbering.next(domains, index),
+        ...optional(modelLabel, model),
+      };
       return Object.keys(attributes).length === 0 ? node : { ...node, attributes };
     }),
   );
@@ -56,7 +62,7 @@ export function namesNodes(text: string): boolean {
 /**
  * Parses nodes such as `64xgpu=8,memory=512Gi`, with more kinds after a `+`. `partition=NAME` puts
  * them in a Slurm partition, and `rack:4` gives every 4 nodes their own value of the attribute
- * `rack`. Never throws.
+ * `rack`. `model=NAME` names their GPU model. Never throws.
  */
 export function parseNodes(text: string): readonly NodePlan[] | LogFault {
   const cluster = parseCluster(text);
@@ -89,15 +95,23 @@ function parseKind(text: string): NodeKind | undefined {
   const amounts: [string, string][] = [];
   const domains: [string, number][] = [];
   const partitions: string[] = [];
+  let model: string | undefined;
   for (const item of items.split(",")) {
     const [key = "", value, extra] = item.split("=").map((word) => word.trim());
     const [, level, size] = /^([a-z][\w./-]*):([1-9]\d{0,5})$/i.exec(key) ?? [];
     if (value === undefined && level !== undefined) domains.push([level, Number(size)]);
     else if (value === undefined || extra !== undefined) return undefined;
     else if (key === "partition" && /\D/.test(value)) partitions.push(value);
+    else if (key === "model" && /\D/.test(value)) model = value;
     else amounts.push([key, value]);
   }
   const { data: capacity } = someAmounts.safeParse(Object.fromEntries(amounts));
   if (capacity === undefined || Number(count) === 0) return undefined;
-  return { count: Number(count), capacity, partitions, domains: Object.fromEntries(domains) };
+  return {
+    count: Number(count),
+    capacity,
+    model,
+    partitions,
+    domains: Object.fromEntries(domains),
+  };
 }

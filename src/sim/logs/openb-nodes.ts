@@ -1,6 +1,6 @@
 import { resourcesOf } from "../../core/model/resources/resources.js";
 import { RowTally } from "../row-account.js";
-import { atMostInAll, type NodePlan } from "../workload.js";
+import { atMostInAll, modelLabel, type NodePlan } from "../workload.js";
 import { Cells, cellError, textIn } from "./cells.js";
 import { findColumn, getColumn } from "./columns.js";
 import { findHeader, hasColumns, openTable, type Row } from "./csv.js";
@@ -9,9 +9,6 @@ import { catchInputError, InputError, type LogFault } from "./input-error.js";
 
 const header = ["sn", "cpu_milli", "memory_mib", "gpu", "model"];
 const mebibyte = 2 ** 20;
-
-/** The node attribute that names the GPU model. */
-export const modelLabel = "gpu-model";
 
 /** A row of a list of Alibaba's GPU trace of 2023. */
 export interface OpenbRow {

@@ -2,13 +2,13 @@ import { podTags } from "../../constraints/index.js";
 import { amountOf, resourcesOf, typesOf } from "../../core/model/resources/resources.js";
 import { clusterCapacityOf, findFitError } from "../fit.js";
 import { plural, RowTally } from "../row-account.js";
-import { type Job, jobSize, type NodePlan, type Workload } from "../workload.js";
+import { type Job, jobSize, modelLabel, type NodePlan, type Workload } from "../workload.js";
 import type { WorkloadRead } from "../workload-read.js";
 import { hasColumns } from "./csv.js";
 import { catchInputError, InputError } from "./input-error.js";
 import { maxJobs, minRunTimeMs, once, tooManyJobs, UniqueNames } from "./job-log.js";
 import { missingNodes } from "./nodes.js";
-import { forEachOpenbRow, modelLabel, type OpenbRow } from "./openb-nodes.js";
+import { forEachOpenbRow, type OpenbRow } from "./openb-nodes.js";
 import { withAccount } from "./workload-of-log.js";
 
 const header = ["name", "cpu_milli", "memory_mib", "num_gpu", "gpu_milli"];

@@ -1,13 +1,14 @@
 import { podTags } from "../../constraints/index.js";
 import { constraintTagIn, readPod } from "../../constraints/tags.js";
-import { amountOf } from "../../core/model/resources/resources.js";
+import { amountOf, type Resources } from "../../core/model/resources/resources.js";
 import { clusterCapacityOf } from "../fit.js";
 import { show } from "../scenario/messages.js";
-import type { MemberPlan, NodePlan, Workload } from "../workload.js";
+import { type MemberPlan, modelLabel, type NodePlan, type Workload } from "../workload.js";
 import { type LoggedJob, once } from "./job-log.js";
 import { Packer } from "./packer.js";
 
 const prefix = "slurm-partition/";
+const modelLabels = [modelLabel, "nvidia.com/gpu.product"];
 
 /** A partition's name as a table's reader spells it. */
 export function foldPartition(name: string): string {
@@ -87,7 +88,7 @@ function requiredPartitions(constraint: string | undefined): string[] {
     .filter(isPartitionAttribute);
 }
 
-/** Restricts each job of a log to the nodes of its Slurm partition. */
+/** Restricts each job of a log to the nodes of its Slurm partition and its GPU model. */
 export class Partitions {
   private readonly members: ReadonlyMap<string, readonly NodePlan[]>;
   private readonly packers = new Map<string, Packer>();
@@ -99,23 +100,41 @@ export class Partitions {
     this.members = nodesByPartition(nodes);
   }
 
-  /** The packer for the nodes that a job may use. */
-  packerFor({ partition, queue }: LoggedJob): Packer {
-    return once(this.packers, partition ?? queue, (list) => {
-      const keys = list.split(",").map((name) => `${prefix}${name}`);
-      const allowed = new Set(list.split(",").flatMap((name) => this.members.get(name) ?? []));
-      if (allowed.size === 0 && (partition !== undefined || this.members.size > 0)) {
+  /** The packer for the nodes that a job may use. It keeps its GPU model if those can hold it. */
+  packerFor(job: LoggedJob): Packer {
+    const { partition, queue, gpuModel, size } = job;
+    const list = partition ?? queue;
+    const whole = once(this.packers, list, () => {
+      const allowed = this.nodesOf(list);
+      if (allowed.length === 0 && (partition !== undefined || this.members.size > 0))
         this.unknown.add(list);
-      }
-      if (allowed.size === 0 || allowed.size === this.nodes.length) return this.anywhere;
-      const nodeSelectorTerms = keys.map((key) => ({
-        matchExpressions: [{ key, operator: "Exists" }],
-      }));
-      const nodeAffinity = {
-        requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms },
-      };
-      return new Packer([...allowed], podTags({ constraints: { affinity: { nodeAffinity } } }));
+      const isAnywhere = allowed.length === 0 || allowed.length === this.nodes.length;
+      return isAnywhere ? this.anywhere : new Packer(allowed, tagsFor(termsOf(list)));
     });
+    if (gpuModel === undefined || !hasGpus(size)) return whole;
+    const narrow = once(
+      this.packers,
+      `${list}\0${gpuModel}`,
+      () => this.narrow(list, gpuModel) ?? whole,
+    );
+    return narrow.pack(job).length > 0 ? narrow : whole;
+  }
+
+  private nodesOf(list: string): NodePlan[] {
+    return [...new Set(list.split(",").flatMap((name) => this.members.get(name) ?? []))];
+  }
+
+  /** Undefined if all GPU nodes have the model, or if that of one of them is unknown. */
+  private narrow(list: string, model: string): Packer | undefined {
+    const own = this.nodesOf(list);
+    const nodes = (own.length > 0 ? own : this.nodes).filter(({ capacity }) => hasGpus(capacity));
+    const key = modelLabels.find((label) => nodes.every(({ attributes }) => attributes?.[label]));
+    const modelOf = ({ attributes }: NodePlan): string => attributes?.[key ?? ""] ?? "";
+    const allowed = nodes.filter((node) => modelOf(node).toLowerCase() === model);
+    if (key === undefined || allowed.length === nodes.length) return undefined;
+    const ofModel = { key, operator: "In", values: [...new Set(allowed.map(modelOf))] };
+    const terms = own.length > 0 ? termsOf(list) : [[]];
+    return new Packer(allowed, tagsFor(terms.map((term) => [...term, ofModel])));
   }
 
   /** Warns about the partitions of jobs that have no nodes of their own. */
@@ -128,4 +147,21 @@ export class Partitions {
     const remedy = "define them in slurm.conf, or as in --nodes 4xvcore=64,partition=NAME";
     return [`jobs may use any node, because these partitions have no nodes: ${names}; ${remedy}`];
   }
+}
+
+/** Whether a request or a capacity includes GPUs of any vendor. */
+export function hasGpus(amounts: Resources): boolean {
+  return Object.keys(amounts).some((type) => type.endsWith("gpu"));
+}
+
+type Term = readonly { readonly key: string; readonly operator: string }[];
+
+function termsOf(partitions: string): Term[] {
+  return partitions.split(",").map((name) => [{ key: `${prefix}${name}`, operator: "Exists" }]);
+}
+
+function tagsFor(terms: readonly Term[]): MemberPlan["tags"] {
+  const nodeSelectorTerms = terms.map((matchExpressions) => ({ matchExpressions }));
+  const nodeAffinity = { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } };
+  return podTags({ constraints: { affinity: { nodeAffinity } } });
 }

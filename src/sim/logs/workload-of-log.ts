@@ -84,7 +84,10 @@ export function workloadOf(
     ...warnings,
     ...partitions.warnings(),
     ...(models.length > 0
-      ? [`the GPU models ${listNames(models)} count as one resource, so waits may be understated`]
+      ? [
+          `the GPU models ${listNames(models)} count as one resource, so waits may be understated` +
+            "; give each node its model, as in --nodes 4xgpu=8,model=NAME",
+        ]
       : []),
     ...(hasUnrequestedGpus(workload)
       ? [`the nodes have GPUs, but no job requests a GPU; ${gpuAdvice}`]

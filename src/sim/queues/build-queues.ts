@@ -1,6 +1,7 @@
 import type { SchedulerConfig } from "../../core/model/config.js";
 import { amountOf, type Resources } from "../../core/model/resources/resources.js";
 import { decodeConfig } from "../../protocol/config/index.js";
+import { withoutFlavor } from "../../query/render-amount.js";
 import { InputError } from "../logs/input-error.js";
 import { once, UniqueNames } from "../logs/job-log.js";
 import { isPath, validPathFor } from "../logs/leaf-queues.js";
@@ -64,7 +65,14 @@ export function buildQueues(source: QueueSource, types: readonly string[] = []):
     { name: "provided", create: true },
   ];
   const root = { name: "root", submitacl: "*", queues };
-  const file = { partitions: [{ name: "default", placementrules, queues: [root] }] };
+  const flavors = compact({
+    flavorresources: source.flavors.flavorResources?.map((type) => nameOnNodes(type, types)),
+    flavors: source.flavors.flavors?.map(({ name, nodeLabels }) => ({
+      name,
+      nodelabels: nodeLabels,
+    })),
+  });
+  const file = { partitions: [{ name: "default", ...flavors, placementrules, queues: [root] }] };
   const decoded = decodeConfig(file);
   if (decoded.ok) return { file, config: decoded.config, leaves: tree.leaves };
   throw new InputError(`the queues cannot be imported: ${decoded.issues[0]?.message}`);
@@ -131,10 +139,16 @@ function encodeLevel(
 function encode(amounts: Resources, types: readonly string[]): object {
   return Object.fromEntries(
     Object.entries(amounts).map(([type, amount]) => [
-      types.includes(type) ? type : (findSynonym(type, types) ?? type),
-      encodeAmount(type, amount),
+      nameOnNodes(type, types),
+      encodeAmount(withoutFlavor(type), amount),
     ]),
   );
+}
+
+function nameOnNodes(type: string, types: readonly string[]): string {
+  const resource = withoutFlavor(type);
+  const synonym = types.includes(resource) ? undefined : findSynonym(resource, types);
+  return (synonym ?? resource) + type.slice(resource.length);
 }
 
 function encodeMax({ max }: Bounds, above: Resources, types: readonly string[]): object {

@@ -1,6 +1,8 @@
+import { flavorOfNode } from "../../core/model/partition/flavor.js";
 import { type KubernetesObject, readObjects } from "../../kubernetes/exports/read-objects.js";
 import { kueueQueueKey } from "../../kubernetes/exports/workloads/pod-groups.js";
 import { withTopologyLevels } from "../domains.js";
+import { withSummedFlavors } from "../flavors.js";
 import { catchInputError, InputError, type LogFault } from "../logs/input-error.js";
 import { nameOf } from "../logs/job-log.js";
 import { typesOn } from "../main-resource.js";
@@ -48,7 +50,10 @@ export function queuesIn(objects: readonly KubernetesObject[]): QueueSource {
       (each) =>
         kinds.includes(each.kind) && group.test("apiVersion" in each ? `${each.apiVersion}` : ""),
     );
-  readKueue(of(/^kueue\.x-k8s\.io\/|^$/, "ClusterQueue", "Cohort", "LocalQueue"), source);
+  const kueue = /^kueue\.x-k8s\.io\/|^$/;
+  // The plain guarantees of other schedulers cannot stand beside those of flavors. Source: K-03.
+  const flavors = of(/^scheduling\./, "Queue").length > 0 ? [] : of(kueue, "ResourceFlavor");
+  readKueue(of(kueue, "ClusterQueue", "Cohort", "LocalQueue"), flavors, source);
   for (const queue of of(/^scheduling\.volcano\.sh\//, "Queue")) readVolcanoQueue(queue, source);
   for (const queue of of(/^scheduling\.run\.ai\//, "Queue")) readKaiQueue(queue, source);
   const hasQueues = source.queues.size > 0;
@@ -97,8 +102,14 @@ export function putOnImportedQueues(
   const jobs = workload.jobs.map(place);
   const levels = workload.config.partitions[0]?.topologyLevels;
   const unplaced = `the jobs of ${listNames(missing)} run without a quota: no queue matches`;
-  return {
-    workload: { ...workload, config: withTopologyLevels(config, levels), jobs },
-    warnings: [...source.warnings(), ...(missing.size > 0 ? [unplaced] : [])],
-  };
+  const placed = { ...workload, config: withTopologyLevels(config, levels), jobs };
+  const warnings = [...source.warnings(), ...(missing.size > 0 ? [unplaced] : [])];
+  if (source.flavors.flavors === undefined) return { workload: placed, warnings };
+  const isLabelled = [...workload.nodes, workload.autoscaler].some(
+    (node) =>
+      flavorOfNode(source.flavors, node?.attributes ?? {}) !== flavorOfNode(source.flavors, {}),
+  );
+  if (isLabelled) return { workload: { ...placed, hasImportedFlavors: true }, warnings };
+  const summed = "the quotas of the flavors are summed, because no node has the labels of one";
+  return { workload: withSummedFlavors(placed), warnings: [...warnings, summed] };
 }

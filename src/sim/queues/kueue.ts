@@ -1,9 +1,13 @@
 import * as z from "zod";
+import { groupBy } from "../../core/base/group-by.js";
+import { flavorNamesOf, flavorType, splitFlavorType } from "../../core/model/partition/flavor.js";
 import { amountOf, type Resources } from "../../core/model/resources/resources.js";
 import type { KubernetesObject } from "../../kubernetes/exports/read-objects.js";
+import { withoutFlavor } from "../../query/render-amount.js";
 import { InputError } from "../logs/input-error.js";
 import { once } from "../logs/job-log.js";
 import { importedFence } from "../share-quotas.js";
+import { chooseFlavors } from "./kueue-flavors.js";
 import { mapAmounts, merge, type QueueSource, quantity, readQuota, readSpec } from "./source.js";
 
 const quota = z.object({
@@ -12,7 +16,7 @@ const quota = z.object({
   borrowingLimit: quantity.optional(),
   lendingLimit: quantity.optional(),
 });
-const flavors = z.array(z.object({ resources: z.array(quota) }));
+const flavors = z.array(z.object({ name: z.string().default(""), resources: z.array(quota) }));
 const preemption = z.object({
   reclaimWithinCohort: z.enum(["Never", "LowerPriority", "Any"]),
   withinClusterQueue: z.enum(["Never", "LowerPriority", "LowerOrNewerEqualPriority"]),
@@ -38,16 +42,24 @@ const withinQueue = {
   LowerOrNewerEqualPriority: "newer",
 } as const;
 
+/** The quota of one resource in one flavor. `type` is its name in queues.yaml. */
+type Quota = z.infer<typeof quota> & { type: string; readonly flavor: string };
+
 /** A ClusterQueue or a cohort. */
 interface Member {
   readonly kind: "queue" | "cohort";
   readonly name: string;
   readonly spec: z.infer<typeof schema>;
   readonly children: Member[];
+  readonly quotas: readonly Quota[];
 }
 
 /** Reads Kueue's ClusterQueues, Cohorts and LocalQueues. Throws `InputError`. */
-export function readKueue(objects: readonly KubernetesObject[], source: QueueSource): void {
+export function readKueue(
+  objects: readonly KubernetesObject[],
+  resourceFlavors: readonly KubernetesObject[],
+  source: QueueSource,
+): void {
   const members: Member[] = [];
   for (const object of objects) {
     if (object.kind === "LocalQueue") {
@@ -61,12 +73,23 @@ export function readKueue(objects: readonly KubernetesObject[], source: QueueSou
     } else {
       const [name, spec] = readSpec(object, schema);
       const kind = object.kind === "Cohort" ? "cohort" : "queue";
-      members.push({ kind, name, spec, children: [] });
+      members.push({ kind, name, spec, children: [], quotas: readQuotas(name, spec) });
     }
   }
+  const quotas = members.flatMap((member) => member.quotas);
+  source.flavors = chooseFlavors(quotas, resourceFlavors);
+  for (const each of quotas)
+    if (source.flavors.flavorResources?.includes(each.type))
+      each.type = flavorType(each.type, each.flavor);
   const cohorts = new Map(members.flatMap((m) => (m.kind === "cohort" ? [[m.name, m]] : [])));
   // A cohort needs no object of its own.
-  const implied = (name: string): Member => ({ kind: "cohort", name, spec: {}, children: [] });
+  const implied = (name: string): Member => ({
+    kind: "cohort",
+    name,
+    spec: {},
+    children: [],
+    quotas: [],
+  });
   for (const member of members) {
     const parent = parentOf(member);
     if (parent) once(cohorts, parent, implied).children.push(member);
@@ -81,19 +104,50 @@ function parentOf({ spec }: Member): string | undefined {
   return spec.cohortName || spec.cohort || spec.parentName || spec.parent || undefined;
 }
 
-function quotasOf({ spec }: Member): z.infer<typeof quota>[] {
-  return (spec.resourceGroups ?? []).flatMap((group) => group.flavors.flatMap((f) => f.resources));
+function readQuotas(name: string, spec: Member["spec"]): Quota[] {
+  return (spec.resourceGroups ?? [])
+    .flatMap((group) => group.flavors)
+    .flatMap(({ name: flavor, resources }) =>
+      resources.map((each) => {
+        const [type = each.name] = Object.keys(readQuota({ [each.name]: 1 }, name));
+        return { ...each, type, flavor };
+      }),
+    );
 }
 
-/** Sums a field over the flavors. A resource is absent if one of its flavors does not set it. */
+function warnOfFlavors({ name, quotas }: Member, source: QueueSource): void {
+  const names = source.flavors.flavors?.map((each) => each.name);
+  for (const [type, own] of groupBy(quotas, (each) => withoutFlavor(each.type))) {
+    const listed = own.map(({ flavor }) => flavor);
+    if (!source.flavors.flavorResources?.includes(type)) {
+      const why = names ? `for ${type}` : "without ResourceFlavors with distinct nodeLabels";
+      if (own.length > 1) source.omit(`separate flavors, whose quotas are summed ${why}`, name);
+    } else if (`${names?.filter((each) => listed.includes(each))}` !== `${listed}`)
+      source.omit(`an order of flavors other than ${names?.join(", ")}`, name);
+  }
+}
+
+/** A member may not use the flavors that it does not list. */
+function forbiddenBy(total: Resources, { flavors }: QueueSource): Resources {
+  const resources = Object.keys(total).flatMap(
+    (type) => splitFlavorType(flavors, type)?.resource ?? [],
+  );
+  return Object.fromEntries(
+    resources.flatMap((type) => flavorNamesOf(flavors).map((name) => [flavorType(type, name), 0])),
+  );
+}
+
+/** Sums a field by type. A type is absent if one of its quotas does not set the field. */
 function sumOf(
-  member: Member,
+  { name, quotas }: Member,
   field: "nominalQuota" | "borrowingLimit" | "lendingLimit",
 ): Resources {
-  const quotas = quotasOf(member);
-  const unset = new Set(quotas.flatMap((each) => (each[field] === undefined ? each.name : [])));
-  const set = quotas.filter(({ name }) => !unset.has(name));
-  return merge(set.map((each) => readQuota({ [each.name]: each[field] ?? 0 }, member.name)));
+  const unset = new Set(quotas.flatMap((each) => (each[field] === undefined ? each.type : [])));
+  const read = (each: Quota): Resources[] =>
+    Object.values(readQuota({ [each.name]: each[field] ?? 0 }, name)).map((amount) => ({
+      [each.type]: amount,
+    }));
+  return merge(quotas.filter(({ type }) => !unset.has(type)).flatMap(read));
 }
 
 function totalOf(member: Member): Resources {
@@ -130,7 +184,7 @@ function addTree(
     kind,
     name,
     parent: parentOf(member),
-    max,
+    max: { ...forbiddenBy(guaranteed, source), ...max },
     guaranteed,
     weight: amountOf(readQuota({ cpu: weight }, name), "vcore") / 1000,
     properties: {
@@ -141,9 +195,8 @@ function addTree(
     },
   });
   source.omitRest(spec, schema.shape, name);
-  if (spec.resourceGroups?.some((group) => group.flavors.length > 1))
-    source.omit("separate flavors, whose quotas are summed", name);
-  if (quotasOf(member).some(({ lendingLimit }) => lendingLimit !== undefined))
+  warnOfFlavors(member, source);
+  if (member.quotas.some(({ lendingLimit }) => lendingLimit !== undefined))
     source.omit("lendingLimit as a joint limit; it caps each borrower alone", name);
   if (reclaim === "LowerPriority")
     source.omit("reclaimWithinCohort: LowerPriority; it may reclaim from other priorities", name);

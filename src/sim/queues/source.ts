@@ -1,4 +1,5 @@
 import * as z from "zod";
+import type { FlavorSettings } from "../../core/model/partition/flavor.js";
 import type { Resources } from "../../core/model/resources/resources.js";
 import type { KubernetesObject } from "../../kubernetes/exports/read-objects.js";
 import { readEach } from "../../kubernetes/objects/parsing/read-amounts.js";
@@ -32,6 +33,8 @@ export class QueueSource {
   readonly queues: Map<string, SourceQueue> = new Map();
   /** The ClusterQueue of each Kueue LocalQueue, by `namespace/name`. */
   readonly localQueues: Map<string, string> = new Map();
+  /** The flavors that the quotas name. */
+  flavors: FlavorSettings = {};
   private readonly omitted = new Map<string, Set<string>>();
 
   add(queue: SourceQueue): void {

@@ -1,5 +1,6 @@
 import { invariant, must } from "../../core/base/fail.js";
 import type { Millis } from "../../core/base/time.js";
+import { endOfWindow, type NodeWindow } from "../../core/model/node/window.js";
 import {
   amountOf,
   type Resources,
@@ -9,6 +10,9 @@ import type { NodePlan } from "../workload.js";
 import { Meter } from "./meter.js";
 import { createNode, removeNode } from "./requests.js";
 import type { World } from "./world.js";
+
+/** The scheduler takes no more for one node. The rest follow when the node comes back. */
+const maxWindows = 16;
 
 /** A node of the cluster. */
 interface Machine {
@@ -23,6 +27,8 @@ interface Machine {
 export class Cluster {
   readonly meter = new Meter();
   private readonly machines = new Map<string, Machine>();
+  /** The announced failures of each node. */
+  private readonly windows = new Map<string, NodeWindow[]>();
   /** Consecutive pods usually share one size, and enumerating a resource record is slow. */
   private lastSize: Resources | undefined;
   private lastEntries: readonly (readonly [ResourceType, number])[] = [];
@@ -42,6 +48,17 @@ export class Cluster {
     });
     this.meter.addCapacity(amountOf(plan.capacity, this.resource), this.world.now);
     this.world.send(createNode(plan));
+    if (this.windows.has(plan.id)) this.announce(plan.id);
+  }
+
+  /** Tells the scheduler when a node will be down, or does so once the node is back. */
+  announce(nodeID: string, ...added: readonly NodeWindow[]): void {
+    const all = [...(this.windows.get(nodeID) ?? []), ...added]
+      .filter((window) => endOfWindow(window) > this.world.now)
+      .sort((a, b) => a.startAt - b.startAt);
+    this.windows.set(nodeID, all);
+    if (all.length === 0 || !this.machines.has(nodeID)) return;
+    this.world.send({ kind: "node", action: "UPDATE", nodeID, windows: all.slice(0, maxWindows) });
   }
 
   /** Removes a node; the caller handles its pods. Returns undefined if it is already gone. */

@@ -5,7 +5,9 @@ import type {
   Release,
   UpdatedApplication,
 } from "../../core/contract/response.js";
+import type { AcceptedFlavors } from "../flavors.js";
 import { type Job, type MemberPlan, memberCount } from "../workload.js";
+import { Checkpoints } from "./checkpoints.js";
 import { JobHistory } from "./job-history.js";
 import { type Pod, type PodContext, type PodKeys, Pods } from "./pods.js";
 import {
@@ -26,6 +28,7 @@ const minResubmitMs = 1000;
 /** What a job needs from the shim. */
 export interface JobContext extends PodContext {
   readonly world: World;
+  readonly acceptedFlavors: AcceptedFlavors;
   readonly podKeys: PodKeys;
   /** The job is done, was rejected, or has used up its attempts. */
   onSettled(run: JobRun): void;
@@ -42,6 +45,7 @@ export interface JobContext extends PodContext {
 export class JobRun {
   readonly history: JobHistory<Job>;
   readonly pods: Pods;
+  private readonly checkpoints: Checkpoints;
   private readonly members: number;
   /** Whether the scheduler has an application for the job. */
   private isAlive = false;
@@ -73,6 +77,7 @@ export class JobRun {
     this.members = memberCount(job);
     this.history = new JobHistory(job);
     this.pods = new Pods(job, context);
+    this.checkpoints = new Checkpoints(job.id, this.pods, context.world);
   }
 
   /** Starts an attempt. */
@@ -217,7 +222,9 @@ export class JobRun {
 
   private askFor(pod: Pod): void {
     const { world } = this.context;
-    world.send(askForPod(this.job, pod, world.settings));
+    const ask = askForPod(this.job, pod, world.settings);
+    const flavors = this.context.acceptedFlavors(pod.group);
+    world.send(flavors ? { ...ask, flavors } : ask);
   }
 
   private beginAll(): void {
@@ -239,6 +246,7 @@ export class JobRun {
       if (remainingMs > 0) world.scheduleFailure(remainingMs, () => this.fail(pod));
     }
     world.schedule(world.now + remainingMs, () => this.end(pods));
+    this.checkpoints.reportAfter(world.now);
   }
 
   private fail(pod: Pod): void {
@@ -290,7 +298,8 @@ export class JobRun {
     if (members.length === 0) return;
     this.history.broken += members.length;
     if (this.restartsWhole()) {
-      for (const pod of members) this.checkpointMs = Math.max(this.checkpointMs, this.savedBy(pod));
+      for (const pod of members)
+        this.checkpointMs = Math.max(this.checkpointMs, this.checkpoints.savedBy(pod));
       this.withdraw();
       return this.backOff();
     }
@@ -309,25 +318,17 @@ export class JobRun {
     this.history.broken += 1;
     if (this.restartsWhole() && this.hasStarted) {
       this.hasStarted = false;
-      this.checkpointMs = this.savedBy(pod);
+      this.checkpointMs = this.checkpoints.savedBy(pod);
     }
     this.replace(pod, pod.moves + 1);
   }
 
   private replace(pod: Pod, moves: number): void {
     const replacement = this.pods.addAgain(pod);
-    replacement.restoredMs = this.savedBy(pod);
+    replacement.restoredMs = this.checkpoints.savedBy(pod);
     replacement.moves = moves;
     this.missing += 1;
     this.askFor(replacement);
-  }
-
-  /** The run time in a pod's latest checkpoint. */
-  private savedBy({ worksSince, restoredMs }: Pod): Millis {
-    const { now, settings } = this.context.world;
-    const { checkpointIntervalMs: intervalMs = 0 } = settings;
-    if (worksSince === null || intervalMs <= 0) return restoredMs;
-    return restoredMs + Math.floor((now - worksSince) / intervalMs) * intervalMs;
   }
 
   private restartsWhole(): boolean {

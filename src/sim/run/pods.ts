@@ -43,7 +43,9 @@ export class Pods<Owner extends JobSeen = Job> implements Iterable<Pod<Owner>> {
   /** Preempted tasks. The members that a gang loses before it runs again count as one. */
   evictions = 0;
   /** Receives each change in the numbers of pending and placed pods of a group. */
-  onChange: ((group: MemberSeen, pending: number, placed: number) => void) | undefined;
+  onChange:
+    | ((group: MemberSeen, pending: number, placed: number, nodeID?: string) => void)
+    | undefined;
   private isGangEvicted = false;
   private readonly byKey = new Map<string, Pod<Owner>>();
 
@@ -106,7 +108,7 @@ export class Pods<Owner extends JobSeen = Job> implements Iterable<Pod<Owner>> {
     pod.nodeID = nodeID;
     pod.since = world.now;
     cluster.take(nodeID, pod.group.size);
-    this.onChange?.(pod.group, -1, 1);
+    this.onChange?.(pod.group, -1, 1, nodeID);
   }
 
   /** Starts running a placed pod. */
@@ -126,7 +128,7 @@ export class Pods<Owner extends JobSeen = Job> implements Iterable<Pod<Owner>> {
       this.onChange?.(pod.group, -1, 0);
       return;
     }
-    this.onChange?.(pod.group, 0, -1);
+    this.onChange?.(pod.group, 0, -1, pod.nodeID);
     const { world, cluster, resource } = this.context;
     const { group, placeholder, nodeID, since: from, worksSince } = pod;
     const to = world.now;

@@ -1,5 +1,6 @@
 import { resolveProfile } from "../../core/model/profile/profiles.js";
 import { type OptionNames, Warnings } from "../../protocol/warnings.js";
+import { withSummedFlavors } from "../flavors.js";
 import { defaultSettings, type SimulationSettings } from "../settings.js";
 import type { Workload } from "../workload.js";
 import type { WorkloadRead } from "../workload-read.js";
@@ -42,9 +43,17 @@ export function resolveInput(
   const given = Object.fromEntries(
     Object.entries({ ...overrides, startGate }).filter(([, value]) => value !== undefined),
   );
-  if (!("ok" in input)) return [input, { ...defaultSettings, ...given }];
+  if (!("ok" in input)) return underProfile(input, { ...defaultSettings, ...given });
   const { seed } = overrides;
   const read = input.ok && input.withSeed && seed !== undefined ? input.withSeed(seed) : input;
   if (!read.ok) throw new Error(`the workload cannot be simulated: ${read.message}`);
-  return [read.workload, { ...defaultSettings, ...read.settings, ...given }];
+  return underProfile(read.workload, { ...defaultSettings, ...read.settings, ...given });
+}
+
+function underProfile(
+  workload: Workload,
+  settings: SimulationSettings,
+): [Workload, SimulationSettings] {
+  const isSummed = workload.hasImportedFlavors && settings.profile !== "batch";
+  return [isSummed ? withSummedFlavors(workload) : workload, settings];
 }

@@ -97,6 +97,15 @@ export interface Usage {
   readonly reserved: number;
 }
 
+/** The use of the nodes of one flavor, in the run's resource. */
+export interface FlavorUsage {
+  readonly name: string;
+  /** Without the nodes of an autoscaler. */
+  readonly capacity: Quantity;
+  /** Amount times ms of running members, including interrupted ones, by queue. */
+  readonly used: Readonly<Record<string, number>>;
+}
+
 /** The result of a simulation. Equal workloads and settings give equal records. */
 export interface RunRecord {
   readonly workload: string;
@@ -117,6 +126,8 @@ export interface RunRecord {
   readonly usageWhileSubmitting: Usage | null;
   /** Present with a period, several partitions, or jobs from before a log's export window. */
   readonly window?: WindowUsage;
+  /** Present if the queues have flavors, or else if the nodes have several GPU models. */
+  readonly flavors?: readonly FlavorUsage[];
   /** The most common capacity among the nodes that have the resource. */
   readonly nodeSize?: Quantity;
   /** By path, for the leaves with a guarantee of their own or of an ancestor. */

@@ -5,6 +5,7 @@ import type { Request } from "../../core/contract/input.js";
 import type { UpdateResponse } from "../../core/contract/response.js";
 import { findPartition } from "../../core/model/partition/partition.js";
 import type { SchedulerState } from "../../core/model/state.js";
+import { acceptedFlavorsIn } from "../flavors.js";
 import { routesOf } from "../logs/shared-leaves.js";
 import type { SimulationSettings } from "../settings.js";
 import type { NodeFault, Workload } from "../workload.js";
@@ -51,8 +52,10 @@ export class Shim {
     this.cluster = new Cluster(this.world, resource);
     this.submissions = new Submissions(jobs);
     this.records = jobs.map(() => undefined);
-    this.guaranteeWaits = new GuaranteeWaits(stateOf);
+    const acceptedFlavors = acceptedFlavorsIn(workload);
+    this.guaranteeWaits = new GuaranteeWaits(stateOf, workload, acceptedFlavors);
     this.context = {
+      acceptedFlavors,
       routes: routesOf(workload),
       world: this.world,
       podKeys: new PodKeys(),
@@ -65,8 +68,7 @@ export class Shim {
     this.autoscaler =
       autoscaler && new Autoscaler(autoscaler, this.world, this.cluster, stateOf, callbacks);
     for (const node of workload.nodes) this.cluster.add(node);
-    for (const fault of workload.faults ?? [])
-      this.world.schedule(fault.at, () => this.failNode(fault));
+    for (const fault of workload.faults ?? []) this.scheduleFault(fault);
   }
 
   /** The time of the next submission or event; null if there is none. */
@@ -167,6 +169,20 @@ export class Shim {
     if (!this.runs.delete(run.job.id)) return;
     this.records[run.index] = run.record();
     this.gone += 1;
+  }
+
+  private scheduleFault(fault: NodeFault): void {
+    const { world, cluster } = this;
+    const { nodeID, at, backAfterMs, noticeMs } = fault;
+    const fail = (): void => world.schedule(at, () => this.failNode(fault));
+    if (!noticeMs || world.settings.profile !== "batch") return fail();
+    const window = {
+      startAt: at,
+      ...(backAfterMs !== null && { endAt: at + Math.max(1, backAfterMs) }),
+    };
+    world.schedule(Math.max(0, at - noticeMs), () => cluster.announce(nodeID, window));
+    // Work may end exactly when the window starts, so the failure is the last event of its time.
+    world.schedule(at, fail);
   }
 
   private failNode({ nodeID, backAfterMs }: NodeFault): void {

@@ -13,6 +13,7 @@ import { findCalibrationNote, findGapCause } from "../wait-gap.js";
 import { capacityOf, nodeSizeOf, unitOf, type Workload } from "../workload.js";
 import type { WorkloadRead } from "../workload-read.js";
 import { callbacksFor, joinCallbacks } from "./callbacks.js";
+import { FlavorMeter } from "./flavor-meter.js";
 import { resolveInput } from "./resolve-input.js";
 import type { RunRecord } from "./run-record.js";
 import { Shim } from "./shim.js";
@@ -109,6 +110,7 @@ class Run {
   private readonly waits = new WaitCounter();
   private readonly shim: Shim;
   private readonly window: WindowMeter | undefined;
+  private readonly flavors: FlavorMeter | undefined;
   private readonly scheduler: Scheduler;
   private readonly host: HostCallbacks;
   private now: Millis = 0;
@@ -135,11 +137,13 @@ class Run {
     });
     this.scheduler.on("response", (response) => this.onResponse(response));
     this.window = WindowMeter.of(workload);
+    this.flavors = FlavorMeter.of(workload);
     this.shim = new Shim(workload, settings, {
       callbacks,
       stateOf: () => this.scheduler.state,
       onStay: (stay) => {
         this.window?.add(stay);
+        this.flavors?.add(stay);
         this.observer.onStay?.(stay);
       },
     });
@@ -183,6 +187,7 @@ class Run {
       capacity: capacityOf(this.workload),
       ...meter.summary(),
       ...window,
+      ...optional("flavors", this.flavors?.result(jobs)),
       ...optional("nodeSize", nodeSizeOf(this.workload)),
       ...optional("guaranteeWaits", this.shim.guaranteeWaits.result()),
       ...optional("gapCause", findGapCause(this.workload, { jobs, ...window })),

@@ -29,6 +29,7 @@ const topology = z
 const perGroup = {
   size: someAmounts.optional().describe("The resources of one member."),
   runTime: drawnRunTime.optional().describe("How long members run."),
+  flavors: z.array(word).min(1).max(65).optional().describe("Acceptable flavors, best first."),
   ...podFields,
 };
 

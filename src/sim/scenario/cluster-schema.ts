@@ -50,6 +50,7 @@ export const fault = z
     node: name.describe("One node, or the name of an entry: all nodes of it at once."),
     at: duration.describe("The time of the first failure."),
     for: positive.optional().describe("The downtime. Default: permanent."),
+    notice: duration.optional().describe("It is announced this long before. Default: not at all."),
     every: positive.optional().describe("The interval between failures."),
     times: countTo(maxNodes).optional().describe("The number of failures. Default: 1."),
   })

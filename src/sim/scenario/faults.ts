@@ -1,3 +1,4 @@
+import { optional } from "../../core/base/optional.js";
 import { ascending, inOrder } from "../../core/base/order.js";
 import { atMostInAll, type NodeFault } from "../workload.js";
 import type { NameIndex } from "./name-index.js";
@@ -11,7 +12,9 @@ export function expandFaults(
   names: NameIndex,
 ): NodeFault[] | ScenarioError {
   const expanded: (NodeFault & { readonly entry: number })[] = [];
-  for (const [entry, { node, at: first, for: away, every = 0, times = 1 }] of faults.entries()) {
+  for (const [entry, fault] of faults.entries()) {
+    const { node, at: first, for: away, every = 0, times = 1, notice } = fault;
+    const shared = { backAfterMs: away ?? null, entry, ...optional("noticeMs", notice) };
     const ids = names.find(node)?.ids;
     if (ids === undefined) {
       return { path: ["faults", entry, "node"], message: `there is no node ${node}` };
@@ -25,7 +28,7 @@ export function expandFaults(
     }
     for (let time = 0; time < times; time += 1) {
       const at = first + time * every;
-      for (const nodeID of ids) expanded.push({ nodeID, at, backAfterMs: away ?? null, entry });
+      for (const nodeID of ids) expanded.push({ nodeID, at, ...shared });
     }
   }
   expanded.sort(inTime);

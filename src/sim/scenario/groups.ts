@@ -12,6 +12,7 @@ interface Group {
   readonly members: Draw;
   readonly size: Resources;
   readonly runTime: Draw;
+  readonly flavors: MemberPlan["flavors"];
   readonly tags: MemberPlan["tags"];
   readonly topology: MemberPlan["topology"];
 }
@@ -26,7 +27,7 @@ export function groupsOf(entry: ScenarioApplication): Group[] | ScenarioError {
   for (const [at, group] of listed.entries()) {
     const path = entry.groups === undefined ? [] : ["groups", at];
     const whole = { ...entry, ...group };
-    const { name, members, size, runTime } = whole;
+    const { name, members, size, runTime, flavors } = whole;
     if (size === undefined) return { path, message: "has no size" };
     if (runTime === undefined) return { path, message: "has no runTime" };
     if (groups.some((other) => other.name === name)) {
@@ -34,7 +35,7 @@ export function groupsOf(entry: ScenarioApplication): Group[] | ScenarioError {
     }
     const isOwn = "constraints" in group || "labels" in group;
     const tags = isOwn ? tagsOf(whole, entry.tags) : shared;
-    groups.push({ name, members, size, runTime, tags, topology: group.topology });
+    groups.push({ name, members, size, runTime, flavors, tags, topology: group.topology });
   }
   return groups;
 }
@@ -72,7 +73,7 @@ export function planner(
 }
 
 function planOf(
-  { name, size, tags, topology }: Group,
+  { name, size, flavors, tags, topology }: Group,
   members: number,
   runsForMs: number,
 ): MemberPlan {
@@ -81,6 +82,7 @@ function planOf(
     members,
     size,
     runsForMs,
+    ...optional("flavors", flavors),
     ...optional("tags", tags),
     ...optional("topology", topology),
   };

@@ -90,8 +90,12 @@ function defaultQueues(jobs: readonly Job[]): SchedulerConfig {
 
 function settingsOf(scenario: Scenario): Partial<SimulationSettings> {
   const { placeholderTimeout, checkpointInterval, ...plain } = scenario.settings ?? {};
+  const needsBatch =
+    scenario.faults?.some(({ notice }) => notice) ||
+    scenario.queues?.partitions.some(({ flavors }) => flavors);
   const given = {
     ...plain,
+    profile: plain.profile ?? (needsBatch ? "batch" : undefined),
     placeholderTimeoutMs: placeholderTimeout,
     checkpointIntervalMs: checkpointInterval,
   };

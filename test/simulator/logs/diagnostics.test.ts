@@ -1,6 +1,6 @@
 import { runInNewContext } from "node:vm";
 import { expect, test } from "vitest";
-import { readSwf, simulate } from "../../../src/sim/index.js";
+import { readSlurmConf, readSwf, simulate } from "../../../src/sim/index.js";
 import { logSettings } from "../../../src/sim/logs/workload-of-log.js";
 import { bundle } from "../../browser/bundle.js";
 import { readLog } from "./read-log.js";
@@ -28,6 +28,23 @@ test("a partition for each GPU model needs no warning, however its accent is enc
   const log = sacctOf(["a", "h100"], ["caf\u00e9", "t4"]);
   const nodes = "1xgpu=4,partition=a+1xgpu=4,partition=cafe\u0301";
   expect(readLog(log, "", nodes).warnings.join()).not.toMatch(/GPU models|no nodes/);
+});
+
+test.each(["batch", "modern"] as const)("jobs keep their GPU model under %s", (profile) => {
+  const log = sacctOf(["a", "h100"], ["a", "h100"], ["a", "t4"], ["a", "retired"]);
+  const workload = readLog(log, "", "1xgpu=4,partition=a,model=H100+3xgpu=4,partition=a,model=t4");
+  const { jobs, flavors } = simulate(workload, { ...logSettings, profile });
+  expect(workload.warnings).toEqual([]);
+  expect(jobs.map((job) => Number(job.startedAt) - job.submittedAt)).toEqual([0, 3_600_000, 0, 0]);
+  expect(flavors?.[0]).toEqual({ name: "H100", capacity: 4, used: { "root.a": 8 * 3_600_000 } });
+});
+
+test("slurm.conf gives each node its GPU model", () => {
+  const nodes = ["h100", "t4"].map((model) => ({ attributes: { "gpu-model": model } }));
+  expect(readSlurmConf("NodeName=a Gres=gpu:H100:4\nNodeName=b Gres=gpu:t4:2(S:0)")).toMatchObject({
+    nodes,
+    warnings: [],
+  });
 });
 
 test("names are shown with composed accents", () => {

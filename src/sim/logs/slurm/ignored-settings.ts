@@ -1,4 +1,5 @@
 import type { ConfEntry } from "./conf-entries.js";
+import { countGpus, findGpuType } from "./tres.js";
 
 /** Matches any value except those that turn a setting off. */
 const enabled = /^(?!(?:|0|-1|no|off|(?:\w+\/)?none|unlimited|infinite|n\/a|\(null\))$)/i;
@@ -89,8 +90,15 @@ function nodeAndPartitionFindings(entries: readonly ConfEntry[]): Finding[] {
   ) {
     findings.push(["Features", "a job's --constraint does not restrict its nodes"]);
   }
-  if (differ((node) => node.get("gres")?.match(/\bgpu:[^:,(]+(?=:\d)/gi) ?? [])) {
-    findings.push(["GPU types in Gres", "a job can use any GPU of its partition"]);
+  const isUntyped = (gres = ""): boolean => countGpus(gres) > 0 && !findGpuType(gres);
+  if (
+    nodes.some((node) => isUntyped(node.get("gres"))) &&
+    differ((node) => node.get("gres")?.match(/\bgpu:[^:,(]+(?=:\d)/gi) ?? [])
+  ) {
+    findings.push([
+      "GPU types in Gres",
+      "a job can use any GPU of a partition with a node of several types or none",
+    ]);
   }
   if (
     entries.some(

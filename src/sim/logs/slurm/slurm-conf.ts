@@ -1,8 +1,9 @@
+import { optional } from "../../../core/base/optional.js";
 import type { Millis } from "../../../core/base/time.js";
 import { type Resources, resourcesOf } from "../../../core/model/resources/resources.js";
 import { plural } from "../../row-account.js";
 import { show } from "../../scenario/messages.js";
-import { atMostInAll, type NodePlan } from "../../workload.js";
+import { atMostInAll, modelLabel, type NodePlan } from "../../workload.js";
 import { catchInputError, InputError, type LogFault } from "../input-error.js";
 import type { ClusterPlan } from "../nodes.js";
 import { parseClock } from "../numbers.js";
@@ -11,10 +12,11 @@ import { type ConfEntry, parseConf, type ReadInclude } from "./conf-entries.js";
 import { expandHostlist } from "./hostlist.js";
 import { warnOfIgnoredSettings } from "./ignored-settings.js";
 import { readTopology } from "./topology-conf.js";
-import { countGpus } from "./tres.js";
+import { countGpus, findGpuType } from "./tres.js";
 
 interface SlurmNode {
   readonly features: readonly string[];
+  readonly model: string | undefined;
   readonly capacity: Resources;
   readonly partitions: Set<string>;
 }
@@ -48,8 +50,12 @@ export function readSlurmConf(
     const nodes: NodePlan[] = [];
     const unused: string[] = [];
     const down = downNodesIn(entries);
-    for (const [id, { capacity, partitions }] of defined) {
-      const attributes = { ...partitionAttributes(partitions), ...topology.attributesOf(id) };
+    for (const [id, { capacity, model, partitions }] of defined) {
+      const attributes = {
+        ...partitionAttributes(partitions),
+        ...topology.attributesOf(id),
+        ...optional(modelLabel, model),
+      };
       if (down.has(id) || (hasPartitions && partitions.size === 0)) unused.push(id);
       else nodes.push({ id, capacity, attributes });
     }
@@ -92,12 +98,13 @@ function nodesIn(entries: readonly ConfEntry[]): Map<string, SlurmNode> {
   const nodes = new Map<string, SlurmNode>();
   for (const entry of lines) {
     const capacity = capacityOf(entry, hasMemory);
+    const model = findGpuType(entry.values.get("gres") ?? "");
     const features =
       (entry.values.get("features") ?? entry.values.get("feature"))?.split(",") ?? [];
     for (const id of expandHostlist(entry.name, entry.where)) {
       if (nodes.has(id)) throw new InputError(`${entry.where}: node ${show(id)} is defined twice`);
       const partitions = new Set(entry.values.get("partitions")?.split(","));
-      nodes.set(id, { features, capacity, partitions });
+      nodes.set(id, { features, model, capacity, partitions });
     }
     if (nodes.size > atMostInAll.nodes) {
       throw new InputError(`${entry.where}: there are more than ${atMostInAll.nodes} nodes`);

@@ -46,3 +46,9 @@ export function countGpus(text: string): number {
   }
   return gpus;
 }
+
+/** The GPU type in a list of generic or trackable resources; undefined unless there is just one. */
+export function findGpuType(text: string): string | undefined {
+  const types = new Set(text.toLowerCase().match(/(?<=\bgpu:)\d*[a-z][^=:,(]*/g));
+  return types.size === 1 ? [...types][0] : undefined;
+}

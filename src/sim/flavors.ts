@@ -1,0 +1,87 @@
+import { refuseLabels } from "../constraints/node-rules.js";
+import { constraintTagIn, readPod } from "../constraints/tags.js";
+import { labelsBy } from "../constraints/topology-counts.js";
+import { groupBy } from "../core/base/group-by.js";
+import type { QueueConfig } from "../core/model/config.js";
+import {
+  type FlavorSettings,
+  flavorNamesOf,
+  flavorOfNode,
+} from "../core/model/partition/flavor.js";
+import { findPartition } from "../core/model/partition/partition.js";
+import type { Resources } from "../core/model/resources/resources.js";
+import { withoutFlavor } from "../query/render-amount.js";
+import { once } from "./logs/job-log.js";
+import type { MemberPlan, Workload } from "./workload.js";
+
+/** The flavors of the partition in which a workload runs. */
+export function flavorsOf({ config }: Workload): FlavorSettings {
+  return findPartition(config, undefined) ?? {};
+}
+
+/** Finds the flavor of a node by its id. One that the workload lacks is from its autoscaler. */
+export function flavorFinder(
+  { nodes, autoscaler }: Workload,
+  settings: FlavorSettings,
+): (nodeID: string) => string {
+  const known = new Map(
+    nodes.map(({ id, attributes = {} }) => [id, flavorOfNode(settings, attributes)]),
+  );
+  return (id) => known.get(id) ?? flavorOfNode(settings, autoscaler?.attributes ?? {});
+}
+
+/** Adds up a quota over flavors: `gpu@fast` and `gpu@slow` become `gpu`. */
+export function sumFlavors(amounts: Resources = {}): Resources {
+  const sums: Record<string, number> = Object.create(null);
+  for (const [type, amount] of Object.entries(amounts)) {
+    const resource = withoutFlavor(type);
+    sums[resource] =
+      amounts[resource] ?? Math.min(Number.MAX_SAFE_INTEGER, (sums[resource] ?? 0) + amount);
+  }
+  return sums;
+}
+
+/** Removes imported flavors, whose maximums name every flavor and so can be summed. */
+export function withSummedFlavors(workload: Workload): Workload {
+  const visit = (queue: QueueConfig): QueueConfig => ({
+    ...queue,
+    ...(queue.max && { max: sumFlavors(queue.max) }),
+    ...(queue.guaranteed && { guaranteed: sumFlavors(queue.guaranteed) }),
+    ...(queue.queues && { queues: queue.queues.map(visit) }),
+  });
+  const partitions = workload.config.partitions.map(
+    ({ flavors: _, flavorResources: _types, root, ...rest }) => ({ ...rest, root: visit(root) }),
+  );
+  return { ...workload, config: { partitions } };
+}
+
+/** The flavors that the members of a group ask for; undefined for all. */
+export type AcceptedFlavors = (
+  group: Pick<MemberPlan, "name" | "flavors" | "tags">,
+) => MemberPlan["flavors"];
+
+/** As on Kubernetes, members accept only the flavors that their node constraints allow. */
+export function acceptedFlavorsIn(workload: Workload): AcceptedFlavors {
+  const { nodes, autoscaler } = workload;
+  const settings = flavorsOf(workload);
+  if (settings.flavors === undefined) return ({ flavors }) => flavors;
+  const all = autoscaler ? [...nodes, { ...autoscaler, id: autoscaler.name }] : nodes;
+  const byFlavor = groupBy(all, ({ attributes = {} }) => flavorOfNode(settings, attributes));
+  const allowedBy = (text: string): string[] => {
+    const constraints = readPod(text).constraints ?? {};
+    return flavorNamesOf(settings).filter((name) =>
+      byFlavor
+        .get(name)
+        ?.some(
+          ({ id, attributes = {} }) =>
+            !refuseLabels(constraints, { id, labels: labelsBy(id, attributes) }),
+        ),
+    );
+  };
+  const known = new Map<string, string[]>();
+  return (group) => {
+    const text = group.flavors ? undefined : constraintTagIn(group.tags ?? {});
+    const flavors = text === undefined ? [] : once(known, text, allowedBy);
+    return flavors.length > 0 && flavors.length < byFlavor.size ? flavors : group.flavors;
+  };
+}

@@ -1,0 +1,42 @@
+import * as z from "zod";
+import { groupBy } from "../../core/base/group-by.js";
+import { findFlavorError } from "../../core/model/flavor-error.js";
+import { type FlavorSettings, flavorOfNode } from "../../core/model/partition/flavor.js";
+import type { KubernetesObject } from "../../kubernetes/exports/read-objects.js";
+import { readSpec } from "./source.js";
+
+const schema = z.object({ nodeLabels: z.record(z.string(), z.string()).default({}) });
+
+/**
+ * The flavors of Kueue's quotas. A node has only one, so they are those of one resource, GPUs if
+ * possible, and of the resources with the same flavors. There are none unless the ResourceFlavors
+ * tell them apart by node labels. Throws `InputError`.
+ */
+export function chooseFlavors(
+  quotas: readonly { readonly type: string; readonly flavor: string }[],
+  resourceFlavors: readonly KubernetesObject[],
+): FlavorSettings {
+  const specs = new Map(resourceFlavors.map((object) => readSpec(object, schema)));
+  const divided = [...groupBy(quotas, ({ type }) => type)]
+    .map(([type, own]) => ({ type, names: [...new Set(own.map(({ flavor }) => flavor))] }))
+    .filter(({ names }) => names.length > 1);
+  const names = (divided.find(({ type }) => type.endsWith("gpu")) ?? divided[0])?.names ?? [];
+  const flavorResources = divided
+    .filter(
+      (each) =>
+        each.names.length === names.length && each.names.every((name) => names.includes(name)),
+    )
+    .map(({ type }) => type);
+  const flavors = names.map((name) => ({ name, nodeLabels: specs.get(name)?.nodeLabels ?? {} }));
+  const areDistinct = (): boolean =>
+    flavors.every(
+      ({ name, nodeLabels }) => specs.has(name) && flavorOfNode({ flavors }, nodeLabels) === name,
+    );
+  // A flavor with fewer labels would take the nodes of a later one.
+  if (!areDistinct())
+    flavors.sort((a, b) => Object.keys(b.nodeLabels).length - Object.keys(a.nodeLabels).length);
+  const error = findFlavorError({ name: "", flavorResources, flavors, root: { name: "root" } });
+  return names.length > 0 && areDistinct() && error === undefined
+    ? { flavorResources, flavors }
+    : {};
+}

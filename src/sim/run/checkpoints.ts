@@ -1,0 +1,50 @@
+import type { Millis } from "../../core/base/time.js";
+import { leastLostMs } from "../../core/ledger/entitlement/lost-work-budget.js";
+import type { Pod, Pods } from "./pods.js";
+import type { World } from "./world.js";
+
+/** The checkpoints of one job. Each pod saves its work at a fixed interval from its start. */
+export class Checkpoints {
+  private readonly intervalMs: Millis;
+  private isScheduled = false;
+
+  constructor(
+    private readonly applicationID: string,
+    private readonly pods: Pods,
+    private readonly world: World,
+  ) {
+    this.intervalMs = world.settings.checkpointIntervalMs ?? 0;
+  }
+
+  /** The run time in a pod's latest checkpoint. */
+  savedBy({ worksSince, restoredMs }: Pod): Millis {
+    if (worksSince === null || this.intervalMs <= 0) return restoredMs;
+    return restoredMs + this.latestAfter(worksSince) - worksSince;
+  }
+
+  /** Reports the checkpoints after a time, for as long as pods run. Source: K-33. */
+  reportAfter(since: Millis): void {
+    const { world, intervalMs } = this;
+    if (this.isScheduled || intervalMs <= 0 || world.settings.profile !== "batch") return;
+    this.isScheduled = true;
+    // More frequent reports would not change the lost work that the scheduler counts.
+    const stepMs = intervalMs * Math.max(1, Math.floor(leastLostMs / intervalMs));
+    world.schedule(Math.max(world.now + 1, Math.ceil(since + stepMs)), () => this.report());
+  }
+
+  /** An application has one checkpoint, so it is the oldest of those of its pods. */
+  private report(): void {
+    this.isScheduled = false;
+    let at = Infinity;
+    for (const { worksSince } of this.pods)
+      if (worksSince !== null) at = Math.min(at, this.latestAfter(worksSince));
+    if (at === Infinity) return;
+    const { applicationID } = this;
+    this.world.send({ kind: "updateApplication", applicationID, checkpointAt: Math.floor(at) });
+    this.reportAfter(at);
+  }
+
+  private latestAfter(startAt: Millis): Millis {
+    return startAt + Math.floor((this.world.now - startAt) / this.intervalMs) * this.intervalMs;
+  }
+}

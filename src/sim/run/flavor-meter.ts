@@ -1,0 +1,51 @@
+import { type FlavorSettings, flavorNamesOf } from "../../core/model/partition/flavor.js";
+import { amountOf } from "../../core/model/resources/resources.js";
+import { flavorFinder, flavorsOf } from "../flavors.js";
+import { once } from "../logs/job-log.js";
+import { capacityOf, modelLabel, type Workload } from "../workload.js";
+import type { FlavorUsage, JobRecord } from "./run-record.js";
+import type { Stay } from "./stay.js";
+
+/** Measures the work on the nodes of each flavor or, without flavors, of each GPU model. */
+export class FlavorMeter {
+  /** Amount times ms, by flavor and job. */
+  private readonly work = new Map<string, Map<string, number>>();
+  private readonly flavorOf: (nodeID: string) => string;
+
+  private constructor(
+    private readonly workload: Workload,
+    private readonly settings: FlavorSettings,
+  ) {
+    this.flavorOf = flavorFinder(workload, settings);
+  }
+
+  /** Undefined if there is nothing to tell apart. */
+  static of(workload: Workload): FlavorMeter | undefined {
+    if (flavorsOf(workload).flavors) return new FlavorMeter(workload, flavorsOf(workload));
+    const models = new Set(workload.nodes.flatMap((node) => node.attributes?.[modelLabel] ?? []));
+    const flavors = [...models]
+      .sort()
+      .map((name) => ({ name, nodeLabels: { [modelLabel]: name } }));
+    return models.size > 1 ? new FlavorMeter(workload, { flavors }) : undefined;
+  }
+
+  add({ job, nodeID, group, worksFrom, to }: Stay): void {
+    const byJob = once(this.work, this.flavorOf(nodeID), () => new Map<string, number>());
+    const work = (to - worksFrom) * amountOf(group.size, this.workload.resource);
+    byJob.set(job.id, (byJob.get(job.id) ?? 0) + work);
+  }
+
+  /** The usage by these jobs, for the flavors that have capacity or usage. */
+  result(jobs: readonly JobRecord[]): FlavorUsage[] {
+    return flavorNamesOf(this.settings).flatMap((name) => {
+      const nodes = this.workload.nodes.filter(({ id }) => this.flavorOf(id) === name);
+      const capacity = capacityOf({ ...this.workload, nodes });
+      const used = new Map<string, number>();
+      for (const { id, queue } of jobs) {
+        const work = this.work.get(name)?.get(id);
+        if (work) used.set(queue, (used.get(queue) ?? 0) + work);
+      }
+      return capacity + used.size > 0 ? { name, capacity, used: Object.fromEntries(used) } : [];
+    });
+  }
+}

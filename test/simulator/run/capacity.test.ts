@@ -1,0 +1,151 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { assert, describe, expect, test } from "vitest";
+import { Scheduler } from "../../../src/host/index.js";
+import { hash } from "../../../src/index.js";
+import { summarize } from "../../../src/report/index.js";
+import { readScenario, simulate, startOf, stateAt } from "../../../src/sim/index.js";
+import { scaleQuotas } from "../../../src/sim/scale-quotas.js";
+import { sqliteStore } from "../../../src/sqlite/index.js";
+import { queueTree } from "../../../src/watch/index.js";
+import { queueResources } from "../../../src/watch/metrics/state-samples.js";
+import { ganger } from "../../support/cli.js";
+import { Folder } from "../../support/folder.js";
+
+const hour = 3_600_000;
+const folder = new Folder();
+const size = { gpu: 8 };
+const job = (name: string, runTime: string, more = {}) => ({
+  name,
+  members: 1,
+  size,
+  runTime,
+  runTimeLimit: runTime,
+  ...more,
+});
+
+describe("an announced fault", () => {
+  const run = (fault: object, ...applications: object[]) => {
+    const nodes = [{ name: "n", count: 2, capacity: size }];
+    const faults = [{ node: "n", at: "4h", for: "2h", ...fault }];
+    const { jobs } = simulate(readScenario({ nodes, faults, applications }));
+    return jobs.map(({ startedAt, broken }) => `start ${Number(startedAt) / hour}, lost ${broken}`);
+  };
+
+  test("spares a job that ends exactly then, and holds back a longer one", () => {
+    expect(run({ notice: "9h" }, job("a", "4h"), job("b", "5h"))).toEqual([
+      "start 0, lost 0",
+      "start 6, lost 0",
+    ]);
+  });
+
+  test("is unknown before its notice", () => {
+    expect(run({ notice: "1h" }, job("b", "5h"))).toEqual(["start 0, lost 1"]);
+  });
+
+  test("may repeat more often than a node has windows", () => {
+    expect(run({ notice: "200h", every: "6h", times: 20 }, job("b", "5h"))).toEqual([
+      "start 120, lost 0",
+    ]);
+  });
+});
+
+const models = ["fast", "slow"];
+const queues = [{ name: "owner", resources: { guaranteed: { "gpu@fast": 8 } } }, { name: "guest" }];
+const partition = {
+  flavorresources: ["gpu"],
+  flavors: models.map((name) => ({ name, nodelabels: { model: name } })),
+  queues: [{ name: "root", submitacl: "*", queues }],
+};
+const scenario = {
+  settings: { checkpointInterval: "1h", confirmDelay: 0 },
+  queues: { partitions: [partition] },
+  nodes: models.map((name) => ({ name, capacity: size, attributes: { model: name } })),
+  faults: [{ node: "slow", at: "20h", notice: "20h" }],
+  defaults: { queue: "root.owner" },
+  applications: [
+    job("a", "4h", { queue: "root.guest", flavors: ["slow", "fast"] }),
+    job("b", "3h", { queue: "root.guest" }),
+    job("c", "1h", { at: "1h", constraints: { nodeSelector: { model: "slow" } } }),
+    job("d", "1h", { at: "2h", count: 2, flavors: ["fast"] }),
+  ],
+};
+const read = readScenario(scenario);
+
+describe("a run with flavors, windows and checkpoints", () => {
+  const file = () => folder.file("scenario.yaml", JSON.stringify(scenario));
+
+  test("counts usage per flavor, and only the wait within a flavor's guarantee", () => {
+    const record = simulate(read);
+    expect(record.guaranteeWaits?.["root.owner"]?.totalMs).toBe(30_000);
+    expect(summarize(record).flavors).toMatchObject([
+      { name: "fast", capacity: 8, queues: { "root.owner": 16 } },
+      { name: "slow", capacity: 8, queues: { "root.owner": 8 } },
+    ]);
+  });
+
+  test("shows its checkpoints to the scheduler, and its charges to monitoring", () => {
+    const state = stateAt(read, {}, 1.5 * hour);
+    expect(state.partitions[0]?.applications.get("a")?.submission.checkpointAt).toBe(hour);
+    expect(queueTree(state)?.allocatedResource).toEqual({ gpu: 16, "gpu@fast": 8, "gpu@slow": 8 });
+    const labels = { queue: "root.guest", state: "allocated", resource: "gpu@fast" };
+    expect(queueResources(state)).toContainEqual({ labels, value: 8 });
+  });
+
+  test("replays from its trace", () => {
+    const trace = join(folder.path, "trace.jsonl");
+    const { stdout, stderr } = ganger("simulate", file(), "--trace", trace);
+    expect(stdout).toMatch(/gpu hours by flavor +fast +slow/);
+    expect(stderr).not.toContain("never applies");
+    for (const field of ["flavorResources", "flavor", "windows", "checkpointAt"])
+      expect(readFileSync(trace, "utf8")).toContain(`"${field}":`);
+    expect(ganger("replay", trace)).toMatchObject({ code: 0, stderr: "" });
+  });
+
+  test("is recovered from a store after every call", () => {
+    let now = 0;
+    const path = join(folder.path, "store.db");
+    const open = () =>
+      new Scheduler(startOf(read, {}), {
+        clock: { now: () => now },
+        store: sqliteStore(path),
+        snapshotEvery: 4,
+      });
+    let scheduler = open();
+    simulate(
+      read,
+      {},
+      {
+        onCall(at, requests) {
+          now = at;
+          scheduler.submit(requests);
+          const before = hash(scheduler.state);
+          scheduler.stop();
+          scheduler = open();
+          expect(hash(scheduler.state)).toBe(before);
+        },
+      },
+    );
+    expect(scheduler.state.partitions[0]?.nodes.get("slow")?.windows).toEqual([
+      { startAt: 20 * hour },
+    ]);
+    scheduler.stop();
+  });
+
+  test("is refused under another profile", () => {
+    expect(ganger("simulate", file(), "--profile", "modern")).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining("need the profile batch"),
+    });
+  });
+
+  test("scales a quota with the nodes of its flavor", () => {
+    assert(read.ok);
+    const { nodes } = read.workload;
+    const { config } = scaleQuotas(
+      { ...read.workload, nodes: [...nodes, ...nodes.slice(0, 1)] },
+      nodes,
+    );
+    expect(config.partitions[0]?.root.queues?.[0]?.guaranteed).toEqual({ "gpu@fast": 16 });
+  });
+});
