@@ -19,7 +19,7 @@ import {
 
 /** Draws the features of a seed, and a small, overloaded cluster that uses them. */
 export function generate(seed: number, on: string[] = [], off: string[] = []) {
-  if (on.includes("long")) return generateLong(seed, 96);
+  if (on.includes("long")) return generateLong(seed, 96, on, off);
   if (on.includes("repairs")) return generateRepairs(seed);
   // One seed in 25 has streams too, for a day, unless features were chosen.
   if (seed % 25 === 7 && on.length + off.length === 0) return generateLong(seed, 24);

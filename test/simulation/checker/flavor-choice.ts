@@ -20,15 +20,19 @@ export function flavorChoice(checker: Checker): Check {
     return hasSlot(cluster, demand.job) && fits(demand, nodes, cluster.placed);
   }
 
-  const isEarlier = (a: Demand, b: Demand) => a.variants.indexOf(a) < a.variants.indexOf(b);
-
+  /** A guarantee of a nearer queue goes first, and then the order of the flavors. */
   function isBetter(other: Demand, chosen: Demand): boolean {
-    const { queues } = chosen.job;
-    if (!queues.at(-1).guaranteesFlavors) return isEarlier(other, chosen);
-    const guarantors = guarantorsOf(other, cluster.placed);
-    const covering = queues.filter((queue) => mayCover(queue, chosen.asks, cluster.placed));
-    if (isEarlier(other, chosen)) return covering.every((queue) => guarantors.includes(queue));
-    return guarantors.length > 0 && covering.length === 0;
+    const {
+      job: { queues },
+      variants,
+    } = chosen;
+    const isEarlier = variants.indexOf(other) < variants.indexOf(chosen);
+    if (!queues.at(-1).guaranteesFlavors) return isEarlier;
+    const [own, rival] = [
+      guarantorsOf(other, cluster.placed)[0],
+      queues.find((queue) => mayCover(queue, chosen.asks, cluster.placed)),
+    ].map((queue) => (queue ? queues.indexOf(queue) : Infinity));
+    return own < rival || (own === rival && isEarlier);
   }
 
   function checkChoice(pods: Pod[]): void {
@@ -74,8 +78,7 @@ export function flavorChoice(checker: Checker): Check {
         cluster.placed.some(({ startedAt }) => startedAt === cluster.now);
       for (const other of preemptor.variants.filter((each) => each !== preemptor)) {
         checker.verify("5-flavor", canStart(other) && `${evicts}, and fits ${other.flavor}`);
-        if (mayBeLimited || other.job.isTree || (reclaims && !isEarlier(other, preemptor)))
-          continue;
+        if (mayBeLimited || other.job.isTree || (reclaims && !isBetter(other, preemptor))) continue;
         for (const queue of guarantorsOf(other, cluster.placed)) {
           const found = findReclaim(cluster, other, queue, cluster.now, (job) => !isSlow(job));
           checker.verify(
@@ -98,7 +101,7 @@ export function flavorChoice(checker: Checker): Check {
           continue;
         const expected = variants
           .map(({ flavor }) => flavor)
-          .filter((name) => cluster.nodes.some(({ flavor }) => flavor === name));
+          .filter((name) => cluster.nodes.some(({ size }) => size[`gpu@${name}`]));
         const listed = reason.flavors?.map(({ flavor }) => flavor) ?? [];
         checker.verify(
           "10-flavors",

@@ -171,7 +171,11 @@ export function trueReasons(checker: Checker): Check {
       return cluster.pending.every(({ job }) => job.id !== applicationID);
     const fitsButForWindows =
       fits(demand, cluster.nodes, cluster.placed) && hasSlot(cluster, demand.job);
-    return kind === "gang-incomplete" || (shortages.includes(kind) && fitsButForWindows);
+    return (
+      kind === "gang-incomplete" ||
+      (shortages.includes(kind) &&
+        (demand.job.isTree ? fitsNow(cluster, demand) : fitsButForWindows))
+    );
   }
 
   return {

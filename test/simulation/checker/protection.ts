@@ -23,6 +23,7 @@ import {
   withoutSurplus,
 } from "./entitlement.js";
 import { conflicts, findFullQuota, freeOn, lacks, withRest } from "./fit.js";
+import { isFlavorType } from "./flavors.js";
 import { minimalSets, withWholeUnits } from "./trees.js";
 
 /** Promise 3: a queue loses work to another only while it borrows what the preemptor lacks. */
@@ -65,7 +66,10 @@ export function protection(checker: Checker): Check {
     if (victims.some((pod) => conflicts(job, pod.job)))
       return ownedTypesOf([...preemptor.asks, ...victims]);
     const asks = [...withRest(preemptor), ...held.charges()];
-    return ownedTypesOf(preemptor.asks).filter(
+    // Every flavor counts towards a quota of `gpu`.
+    const isShared = findFullQuota({ job, asks }, placed, ["gpu"]) && sumOf(preemptor.asks, "gpu");
+    const flavors = isShared ? ownedTypesOf(victims).filter(isFlavorType) : [];
+    return [...ownedTypesOf(preemptor.asks), ...flavors].filter(
       (type) =>
         type === "share" ||
         findFullQuota(

@@ -24,7 +24,11 @@ function noStarvation(jobs: Jobs, verify: Verify) {
     // A job that waits for a service is excused, and so are those of its leaf.
     const stuck = waiting.filter((job) => !fits(job, withServices)).map(({ spec }) => spec.queue);
     for (const job of waiting) {
-      if (stuck.includes(job.spec.queue) || jobs.started.some((other) => outranks(other, job)))
+      if (
+        stuck.includes(job.spec.queue) ||
+        jobs.isShutOut(job) ||
+        jobs.started.some((other) => outranks(other, job))
+      )
         outrankedAt.set(job, jobs.now);
       const waited = jobs.now - Math.max(job.askedAt, outrankedAt.get(job) ?? 0);
       // Of the jobs of a leaf that compete, only the first can be expected to start.
@@ -48,7 +52,7 @@ function noLockedCapacity(jobs: Jobs, verify: Verify) {
     const { waiting, now } = jobs;
     const free = jobs.freeBeside(jobs.running);
     const holders = jobs.started.filter((job) => blockedAt.has(job));
-    const blocked = waiting.filter((job) => !fits(job, free));
+    const blocked = waiting.filter((job) => !fits(job, free) || jobs.isShutOut(job));
     for (const job of blocked) blockedAt.set(job, now);
     const kinds = new Set(blocked.map(kindOf)).size;
     for (const job of waiting) {
@@ -71,14 +75,14 @@ function dueBackfill(jobs: Jobs, verify: Verify) {
   return () => {
     const { waiting, running, now } = jobs;
     const free = jobs.freeBeside(running);
-    const fitting = waiting.filter((job) => fits(job, free));
+    const fitting = waiting.filter((job) => fits(job, free) && !jobs.isShutOut(job));
     if (waiting.length === 0 || now - jobs.lastEvictionAt <= graceCap + minute) return;
     // A service is expected to end after a day, or not at all.
     const endOf = ({ startedAt, spec }: Job) => startedAt + (spec.limit ?? 24 * hour);
     const ends = running.map(endOf).sort((a, b) => a - b);
     const kinds = [...new Map(waiting.map((job) => [kindOf(job), job])).values()];
     // A job that fits may hold other nodes than those which a reservation denies it.
-    const hasPools = kinds.some(({ spec }) => spec.filters);
+    const hasPools = kinds.some(({ spec, pools }) => spec.filters || pools.length > 1);
     const holders = kinds.filter((job) => hasPools || !fits(job, free));
     const firstStart = ends.find((at) => {
       const then = jobs.freeBeside(running.filter((job) => endOf(job) > at));
@@ -100,7 +104,8 @@ function promptGuarantees(jobs: Jobs, verify: Verify) {
     const used = jobs.running
       .filter((each) => jobs.isOwner(each))
       .reduce((sum, { gpu }) => sum + gpu, 0);
-    if (used + job.gpu > guaranteed.gpu) return void entitledSince.delete(job);
+    if (used + job.gpu > guaranteed.gpu || jobs.isShutOut(job))
+      return void entitledSince.delete(job);
     const waited = jobs.now - (entitledSince.get(job) ?? jobs.now);
     entitledSince.set(job, jobs.now - waited);
     verify(
@@ -143,11 +148,18 @@ function weightedShares(jobs: Jobs, verify: Verify) {
   };
 }
 
-/** Promise 1. The ordinary seeds check the rest of what is legal. */
+/** Promise 1 and K-04. The ordinary seeds check the rest of what is legal. */
 function capacity(jobs: Jobs, verify: Verify) {
   return () => {
     const [node] = [...jobs.freeBeside(jobs.running)].find(([, free]) => free < 0) ?? [];
     verify("1-node", node !== undefined && `${node} is overfilled`);
+    for (const job of jobs.started) {
+      const used = job.pools.filter((pool) =>
+        pool.some(({ id }) => [...job.placed.values()].includes(id)),
+      );
+      verify("1-window", jobs.isShutOut(job) && `${job.spec.id} runs into the window`);
+      verify("2-flavor", used.length > 1 && `${job.spec.id} spans two flavors`);
+    }
   };
 }
 

@@ -1,4 +1,5 @@
 import { dice, range } from "../../batch/cluster.js";
+import { capacityFeatureOdds } from "../generate-capacity.js";
 import { hour, type JobSpec, minute, type QueueSpec, type Scenario } from "../scenario.js";
 
 /** The percentage of long seeds that have each feature. */
@@ -24,7 +25,7 @@ export const graceCap = 10 * minute;
  *
  * @param hours  how long the streams last
  */
-export function generateLong(seed: number, hours: number) {
+export function generateLong(seed: number, hours: number, on: string[] = [], off: string[] = []) {
   const { int, pick, oneIn } = dice(seed * 31 + 5);
   const isSaturated = oneIn(4);
   const features = isSaturated
@@ -169,5 +170,38 @@ export function generateLong(seed: number, hours: number) {
     replays: has("restores") ? [{ kind: "restores", every: 50 }] : [],
     streamsUntil: hours * hour,
   };
+  const random = dice(seed + 2 ** 22);
+  for (const [name, add] of Object.entries({ updates, windows, flavors })) {
+    const isOn = random.int(1, 100) <= capacityFeatureOdds[name] || on.includes(name);
+    if (!isOn || off.includes(name)) continue;
+    features.push(name);
+    add(scenario, dice(seed + 2 ** 23));
+  }
   return { features, scenario: JSON.parse(JSON.stringify(scenario)) as Scenario };
+}
+
+type Dice = ReturnType<typeof dice>;
+
+/** Only checkpoints: the bounds of the checks assume that jobs keep their order. */
+function updates({ jobs, events }: Scenario, { int, oneIn }: Dice): void {
+  for (const { id, at, runs } of jobs)
+    if (oneIn(4)) events.push({ kind: "update", at: at + int(1, runs), job: id, savedAgo: 0 });
+}
+
+/** One stop of the whole cluster. It ends on the first day, so that the bounds apply afterwards. */
+function windows({ nodes }: Scenario, { int, oneIn }: Dice): void {
+  const stop = { at: int(8, 16) * hour, lasts: int(1, 4) * hour, evict: oneIn(2) };
+  for (const node of nodes) node.windows = [stop];
+}
+
+/** Each pool is a flavor. Gangs shrink to the larger one, because they cannot span both. */
+function flavors(scenario: Scenario): void {
+  const { nodes, jobs } = scenario;
+  scenario.flavors = ["r1", "r2"];
+  for (const node of nodes) node.model = node.rack;
+  const sizes = scenario.flavors.map((name) => nodes.filter(({ model }) => model === name).length);
+  for (const {
+    groups: [group],
+  } of jobs)
+    group.count = Math.min(group.count, Math.max(...sizes));
 }

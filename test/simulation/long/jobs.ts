@@ -1,4 +1,4 @@
-import type { JobSpec, NodeSpec, Scenario } from "../scenario.js";
+import { hour, type JobSpec, type NodeSpec, type Scenario } from "../scenario.js";
 import type { Call } from "../simulate.js";
 
 /** A job of a long seed. Its members are equal, so counting shows whether it fits. */
@@ -8,6 +8,8 @@ export interface Job {
   gpu: number;
   /** The nodes that its selector allows. */
   nodes: NodeSpec[];
+  /** The same by flavor. */
+  pools: NodeSpec[][];
   asked: number;
   /** By key, the node of each member, including those that are stopping. */
   placed: Map<string, string>;
@@ -40,6 +42,14 @@ export class Jobs {
 
   isOwner({ spec }: Job): boolean {
     return this.scenario.queues.some(({ path, guaranteed }) => path === spec.queue && guaranteed);
+  }
+
+  /** Whether a job that started now would run into the cluster's window. */
+  isShutOut({ spec }: Job): boolean {
+    const end = this.now + (spec.limit ?? 24 * hour);
+    return (this.scenario.nodes[0].windows ?? []).some(
+      (w) => w.at < end && this.now < w.at + w.lasts,
+    );
   }
 
   /** The GPUs that some running jobs leave free, by node. */
@@ -81,11 +91,15 @@ export class Jobs {
   private add(spec: JobSpec): void {
     const [{ count, size }] = spec.groups;
     const rack = spec.filters?.rack;
+    const nodes = this.scenario.nodes.filter((node) => !rack || node.rack === rack);
     this.active.set(spec.id, {
       spec,
       count,
       gpu: size.gpu,
-      nodes: this.scenario.nodes.filter((node) => !rack || node.rack === rack),
+      nodes,
+      pools: this.scenario.flavors?.map((name) => nodes.filter(({ model }) => model === name)) ?? [
+        nodes,
+      ],
       asked: 0,
       placed: new Map(),
       isStopping: false,
@@ -95,8 +109,10 @@ export class Jobs {
   }
 }
 
-export const fits = ({ count, gpu, nodes }: Job, free: Map<string, number>) =>
-  nodes.reduce((slots, { id }) => slots + Math.floor(free.get(id) / gpu), 0) >= count;
+export const fits = ({ count, gpu, pools }: Job, free: Map<string, number>) =>
+  pools.some(
+    (nodes) => nodes.reduce((slots, { id }) => slots + Math.floor(free.get(id) / gpu), 0) >= count,
+  );
 
 export const competes = (a: Job, b: Job) => a.nodes.some((node) => b.nodes.includes(node));
 
