@@ -132,6 +132,14 @@ describe("a run with flavors, windows and checkpoints", () => {
     scheduler.stop();
   });
 
+  test("takes its flavors from --queues too", () => {
+    const { queues: own, faults: _, ...plain } = scenario;
+    const [rest, queueFile] = [plain, own].map((each, i) =>
+      folder.file(`${i}.yaml`, JSON.stringify(each)),
+    );
+    expect(ganger("simulate", `${rest}`, `--queues=${queueFile}`).stdout).toContain("5 done");
+  });
+
   test("is refused under another profile", () => {
     expect(ganger("simulate", file(), "--profile", "modern")).toMatchObject({
       code: 2,
