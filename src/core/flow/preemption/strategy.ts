@@ -8,6 +8,7 @@ import type {
 import { usesGangPreemption } from "../../index/preemption/preemptor-rules.js";
 import { evictableNow } from "../../ledger/evictions.js";
 import { findShortageFor } from "../../ledger/shortages.js";
+import { tentatively } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
 import { nodeFilterOf } from "../member/node-filter.js";
 import type { Eviction, NoEviction, NoVictims, QuotaEviction } from "./eviction.js";
@@ -72,7 +73,13 @@ export function strategyFor(subject: ApplicationEntry | PartitionEntry): Preempt
 export function planRequiredNodeEviction(view: View, ask: MemberEntry): Eviction | NoEviction {
   const node = ask.claim?.node ?? null;
   if (node === null || findShortageFor(ask) !== undefined) return "no-help";
-  if (nodeFilterOf(view, ask).refuse(node) !== undefined) return "no-help";
+  // Earlier preemptors start there first, and may take its host port.
+  const refusal = tentatively(ask.app.partition, (transaction) => {
+    for (const other of usesGangPreemption(ask.app.partition) ? node.claims : [])
+      if (other !== ask && other.claim?.kind === "preemption") transaction.allocate(other, node);
+    return nodeFilterOf(view, ask).refuse(node);
+  });
+  if (refusal !== undefined) return "no-help";
   const victims = strategyFor(ask.app.partition).forRequiredNode(view, ask, node);
   return typeof victims === "string" ? victims : { ask, node, victims };
 }
