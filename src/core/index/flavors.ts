@@ -84,6 +84,11 @@ export class Flavors {
     return this.charges.get(resource) ?? noTypes;
   }
 
+  /** Undefined unless the type is a flavor resource. An unknown flavor counts as `noFlavor`. */
+  findCharge(resource: number, flavor: string): number | undefined {
+    return this.chargesOf(resource).at(this.names.indexOf(flavor));
+  }
+
   /** Whether a sum has a flavor resource. */
   appliesTo({ types }: Sum): boolean {
     return !this.isEmpty && types.some((type) => this.charges.has(type));
@@ -94,7 +99,7 @@ export class Flavors {
     const [types, amounts] = [[...sum.types], [...sum.amounts]];
     for (const flavor of flavors) {
       for (const type of sum.types) {
-        const charge = this.chargesOf(type).at(this.names.indexOf(flavor));
+        const charge = this.findCharge(type, flavor);
         if (charge === undefined) continue;
         types.push(charge);
         amounts.push(amountIn(sum, type));

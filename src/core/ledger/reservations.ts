@@ -1,6 +1,6 @@
 import type { Millis } from "../base/time.js";
 import type { Demand } from "../index/asks/demand.js";
-import { baseOf } from "../index/asks/variants.js";
+import { baseOf, variantsOf } from "../index/asks/variants.js";
 import type {
   ApplicationEntry,
   MemberEntry,
@@ -52,7 +52,20 @@ export function endReservation({ reservation, partition, submission }: Applicati
   if (reservation === null) return;
   partition.reservations.remove(reservation);
   clearTimer(partition, "claim", submission.id);
+  offerFlavor(reservation);
   requeueBlocked(partition);
+}
+
+/** The holders that were second in line for some nodes may now start earlier on them (K-06). */
+export function offerFlavor({ app, nodes, row }: ReservationEntry): void {
+  const { flavors, reservations } = app.partition;
+  if (flavors.isEmpty || nodes.size === 0) return;
+  for (const other of reservations.all) {
+    const isOffered = ({ flavor }: Demand): boolean =>
+      flavor !== other.row.flavor && flavor === (row.flavor ?? flavor);
+    if (other.app !== app && variantsOf(baseOf(other.demand)).some(isOffered))
+      reservations.invalidate(other);
+  }
 }
 
 /** The record of what has postponed a demand. An application has one at most. */

@@ -13,6 +13,7 @@ import {
   findPostponement,
   lapseTimeOf,
   notePostponement,
+  offerFlavor,
   setReservation,
 } from "../../ledger/reservations.js";
 import { findShortScopes } from "../../ledger/shortages.js";
@@ -99,6 +100,8 @@ export function applyReservation(view: View, plan: ReservationPlan): void {
   if (own === undefined || (own.nodes.size === 0 && row.nodes.length > 0)) endReservation(app);
   const entry = setReservation(view, demand, row);
   if (isTracked && own !== undefined) noteNewPlan(view, entry, own.startAt);
+  if (own !== undefined && own.row.flavor !== row.flavor && entry.startAt < own.startAt)
+    offerFlavor(own);
   if (isAged) notePostponement(demand, { isAged });
 }
 

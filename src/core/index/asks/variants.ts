@@ -111,8 +111,8 @@ export function standIn(original: MemberEntry, flavor: string): MemberEntry {
   return ask;
 }
 
-/** Whether the cluster has any nodes in the flavors of a variant. */
-export function hasNodes({ app, total }: Demand): boolean {
+/** Whether the cluster has any nodes in the flavor of a variant. */
+export function hasNodes({ app, total, flavor = noFlavor }: Demand): boolean {
   const { flavors } = app.partition;
-  return total.types.every((type) => !flavors.isCharge(type) || (flavors.capacity[type] ?? 0) > 0);
+  return total.types.some((type) => flavors.capacity[flavors.findCharge(type, flavor) ?? -1]);
 }
