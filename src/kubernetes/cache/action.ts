@@ -6,8 +6,8 @@ import type { VolumeChoice } from "./storage.js";
 
 /** The object that an event is about. */
 export interface Subject {
-  readonly kind: "Pod" | "ConfigMap" | "Namespace" | "PriorityClass";
-  /** Empty for a PriorityClass. */
+  readonly kind: "Pod" | "ConfigMap" | "Namespace" | "PriorityClass" | "Node";
+  /** Empty for a PriorityClass or a Node. */
   readonly namespace: string;
   readonly name: string;
   readonly uid?: string;

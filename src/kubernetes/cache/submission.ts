@@ -16,6 +16,8 @@ export interface Submission {
   /** The user that is charged, as JSON. */
   readonly user: string;
   readonly runTimeLimitMs: Millis | undefined;
+  /** The checkpoint that the core has been sent. */
+  checkpointAt?: Millis;
   /** Why only its bound pods are in the core, for example because its PodGroup is missing. */
   blocker: string | null;
   /** Why no queue accepts it, so that it is in the core only to have its bound pods counted. */
@@ -63,6 +65,8 @@ export interface PlaceholderSlot {
   readonly name: string;
   readonly taskGroupName: string;
   readonly size: Resources;
+  /** The flavors of its ask. Absent: all. */
+  readonly flavors?: readonly string[];
   /** It exists only in the core, and gets no pod. */
   readonly isVirtual?: boolean;
   /** It is placed like this pod. Default: like a member of its task group. */

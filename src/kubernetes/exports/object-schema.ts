@@ -122,7 +122,11 @@ export const podSchema = fields({
 const node = fields({
   ...common,
   spec: fields({ unschedulable: flag, taints }),
-  status: fields({ allocatable: amounts, declaredFeatures: texts }),
+  status: fields({
+    allocatable: amounts,
+    declaredFeatures: texts,
+    conditions: listOf({ lastHeartbeatTime: text }),
+  }),
 });
 
 const schemas: ReadonlyMap<string, z.ZodType> = new Map([

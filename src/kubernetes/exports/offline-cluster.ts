@@ -6,7 +6,10 @@ import type { Action } from "../cache/action.js";
 import type { Change } from "../cache/change.js";
 import { groupKeyOf } from "../cache/cluster-book.js";
 import { servesName } from "../cache/scheduler-names.js";
+import { fieldKeys } from "../objects/parsing/field-keys.js";
+import { findText } from "../objects/parsing/object-meta.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
+import type { NodeObject } from "../objects/read-node.js";
 import { Shim } from "../reconcile/shim.js";
 import { toRequests } from "../reconcile/to-requests.js";
 import { applicationIDIn } from "../reconcile/update-pod.js";
@@ -85,7 +88,10 @@ export class OfflineCluster {
     this.toleratesDevices = objects.some(isManagedNode);
     const changes = this.changesFor(objects);
     const pods = podsIn(changes);
-    this.now = pods.reduce((latest, { createdAt }) => Math.max(latest, createdAt), 0);
+    this.now = pods.reduce(
+      (latest, { createdAt }) => Math.max(latest, createdAt),
+      latestHeartbeat(objects),
+    );
     this.schedulerName = schedulerName ?? mostNamed(pods.map((pod) => pod.schedulerName));
     // Most exports leave out the priority classes, but their pods show the values.
     this.priorities = new Map(
@@ -256,4 +262,12 @@ function mostNamed(names: readonly string[]): string {
   if (counts.has(defaultName)) return defaultName;
   const [first] = [...counts].sort(([a, m], [b, n]) => n - m || compare(a, b));
   return first?.[0] ?? defaultName;
+}
+
+/** A window needs the time of the export, which may be long after the creation of its last pod. */
+function latestHeartbeat(objects: readonly NodeObject[]): Millis {
+  return objects
+    .filter(({ metadata }) => findText(metadata?.annotations, fieldKeys.windows))
+    .flatMap(({ status }) => status?.conditions ?? [])
+    .reduce((latest, each) => Math.max(latest, Date.parse(each.lastHeartbeatTime ?? "") || 0), 0);
 }

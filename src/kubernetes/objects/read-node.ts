@@ -1,8 +1,10 @@
 import type { Taint } from "../../constraints/index.js";
+import type { NodeWindow } from "../../core/model/node/window.js";
 import type { Resources } from "../../core/model/resources/resources.js";
 import type { ObjectMeta, Texts } from "./parsing/object-meta.js";
 import type { Quantities } from "./parsing/pod-object.js";
 import { readAmounts } from "./parsing/read-amounts.js";
+import { readWindows } from "./read-windows.js";
 
 /** A node as raw JSON of the API server: the fields that are read, and no others. */
 export interface NodeObject {
@@ -11,6 +13,10 @@ export interface NodeObject {
   readonly status?: {
     readonly allocatable?: Quantities;
     readonly declaredFeatures?: readonly string[];
+    readonly conditions?: readonly {
+      readonly type?: string;
+      readonly lastHeartbeatTime?: string;
+    }[];
   };
 }
 
@@ -27,6 +33,10 @@ export interface NodeFacts {
   readonly taints: readonly Taint[];
   /** The optional features that its kubelet supports. */
   readonly declaredFeatures?: readonly string[] | undefined;
+  /** When it is closed, from the annotation `ganger/windows`. */
+  readonly windows?: readonly NodeWindow[];
+  /** Why that annotation is ignored. */
+  readonly warning?: string;
 }
 
 /** Reads a node. Invalid quantities count as 0. */
@@ -38,6 +48,7 @@ export function readNode({ metadata = {}, spec = {}, status = {} }: NodeObject):
     labels: metadata.labels ?? {},
     taints: taintsOf(spec),
     declaredFeatures: status.declaredFeatures,
+    ...readWindows(metadata.annotations),
   };
 }
 

@@ -15,6 +15,7 @@ import { firstOf, type Node, type Pod } from "../cache/entries.js";
 import { setOrDelete } from "../cache/storage.js";
 import { groupKey } from "../objects/declarations/pod-group-spec.js";
 import type { PodGroupFacts } from "../objects/declarations/read-pod-group.js";
+import { quote } from "../objects/parsing/quote.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
 import type { JobFacts } from "../objects/read-job.js";
 import type { NamespaceFacts } from "../objects/read-namespace.js";
@@ -26,6 +27,7 @@ import { jobSetKeyOf } from "./gangs/successes.js";
 import { resizeQueues } from "./namespace-quotas.js";
 import { isSameJson } from "./same-json.js";
 import { hasChildren, parentKeyOf } from "./trees/tree-root.js";
+import { followPriorities } from "./update-application.js";
 import { removePod, updatePod } from "./update-pod.js";
 
 /** Updates the book, and marks the objects that must be reconciled as a result. */
@@ -58,7 +60,7 @@ export function applyChange(book: ClusterBook, change: Change, now: Millis): voi
       if (book.privilegedClasses.has(name) !== Boolean(isPrivileged))
         askAgain(book, (pod) => pod.priorityClassName === name);
       book.privilegedClasses[isPrivileged ? "add" : "delete"](name);
-      return setOrDelete(book.priorities, name, value);
+      return updatePriority(book, name, value);
     }
     case "queues":
       return updateQueues(book, change.request);
@@ -87,6 +89,14 @@ export function applyChange(book: ClusterBook, change: Change, now: Millis): voi
       if (change.kind === "claim") noteClaimChange(book, change.key, change.value);
       for (const claim of book.storage.apply(change)) markStale(book, book.podsByClaim.get(claim));
   }
+}
+
+/** A pod has its own priority as a number, but a PodGroup only names its class. */
+function updatePriority(book: ClusterBook, name: string, value: number | null): void {
+  const pods = [...book.podGroups].flatMap(([key, { priorityClassName }]) =>
+    priorityClassName === name ? [...book.podsByGroup.get(key)] : [],
+  );
+  followPriorities(book, pods, () => setOrDelete(book.priorities, name, value));
 }
 
 /** Of several queue files in one batch, only the last is sent. */
@@ -156,6 +166,13 @@ function updateNode(book: ClusterBook, node: Node, facts: NodeFacts | null): voi
   const hasChangedContact = isUnreachable(node.facts) !== isUnreachable(facts);
   const traitsOf = (each: NodeFacts | null): unknown => [each?.labels, each?.declaredFeatures];
   if (!isSameJson(traitsOf(node.facts), traitsOf(facts))) book.nodesVersion += 1;
+  if (facts?.warning && facts.warning !== node.facts?.warning) {
+    const { name, warning: message } = facts;
+    book.actions.push(
+      { kind: "warn", about: { kind: "Node", namespace: "", name, uid: name }, message },
+      { kind: "report", about: "node", reason: `node ${quote(name)}: ${message}` },
+    );
+  }
   node.facts = facts;
   logNodeChange(book, node);
   book.dirty.nodes.add(node);
@@ -166,7 +183,9 @@ function updateNode(book: ClusterBook, node: Node, facts: NodeFacts | null): voi
 
 function updatePodGroup(book: ClusterBook, key: string, facts: PodGroupFacts | null): void {
   const old = book.podGroups.get(key);
-  setOrDelete(book.podGroups, key, facts);
+  const hasOtherClass = old?.priorityClassName !== facts?.priorityClassName;
+  const affected = hasOtherClass ? book.podsByGroup.get(key) : [];
+  followPriorities(book, affected, () => setOrDelete(book.podGroups, key, facts));
   const noStatus = { isScheduled: undefined, pendingOwner: undefined, runningPods: undefined };
   if (isSameJson({ ...old, ...noStatus }, { ...facts, ...noStatus })) return;
   const [oldParent, parent] = [parentKeyOf(old), parentKeyOf(facts)];

@@ -7,17 +7,19 @@ import { grantedNodeOf, grantedPriorityOf } from "../cache/trust.js";
 import { withAdmittedTypes } from "../cache/unknown-types.js";
 import { isAwaitingVictims, wakeWhenVictimsAreOverdue } from "../filters/nominations.js";
 import { hasSucceeded, type PodFacts } from "../objects/pods/read-pod.js";
+import { acceptedFlavors, flavorsOfPod, warnOfUnknownFlavor } from "./flavors.js";
 
 /** Asks the core for a node, or updates a pending ask. */
 export function ask(book: ClusterBook, pod: Pod): Request {
   const { resources: resourceAsk } = pod.facts;
   wakeWhenVictimsAreOverdue(book, pod);
+  if (pod.held.as === "nothing") warnOfUnknownFlavor(book, pod.facts);
   return { kind: "ask", ...member(book, pod), resourceAsk, tags: tagsOf(book, pod.facts) };
 }
 
 /** Asks for a placeholder whose pod does not exist yet. */
 export function placeholderAsk(book: ClusterBook, owner: PodFacts, slot: PlaceholderSlot): Request {
-  const { name: allocationKey, taskGroupName, size: resourceAsk } = slot;
+  const { name: allocationKey, taskGroupName, size: resourceAsk, flavors } = slot;
   const { applicationID, mayPreempt } = owner;
   return {
     kind: "ask",
@@ -26,6 +28,7 @@ export function placeholderAsk(book: ClusterBook, owner: PodFacts, slot: Placeho
     taskGroupName,
     placeholder: true,
     resourceAsk,
+    ...(flavors && { flavors }),
     ...priorityOf(book, owner, mayPreempt, false),
   };
 }
@@ -34,7 +37,8 @@ export function placeholderAsk(book: ClusterBook, owner: PodFacts, slot: Placeho
 export function standInAsk(book: ClusterBook, like: PodFacts): Request {
   const { applicationID, uid: allocationKey, resources: resourceAsk } = like;
   const priority = priorityOf(book, like, false, false);
-  return { kind: "ask", applicationID, allocationKey, resourceAsk, ...priority };
+  const flavors = acceptedFlavors(book, like);
+  return { kind: "ask", applicationID, allocationKey, resourceAsk, ...priority, ...flavors };
 }
 
 /** Reports a bound pod as an allocation of its application. */
@@ -104,6 +108,7 @@ function member(book: ClusterBook, pod: Pod): Member {
     ...priorityOf(book, facts, facts.mayPreempt && !isAwaitingVictims(book, pod), isMovable(facts)),
     ...(taskGroupName !== null && { taskGroupName, placeholder: isPlaceholder }),
     ...(rank !== undefined && { rank }),
+    ...flavorsOfPod(book, pod),
   };
 }
 

@@ -5,6 +5,7 @@ import { type ClusterBook, logNodeChange } from "../cache/cluster-book.js";
 import type { Node } from "../cache/entries.js";
 import { prunePlaced } from "../filters/recheck-node.js";
 import { attributesOf } from "./gangs/topology.js";
+import { isSameJson } from "./same-json.js";
 
 /** The requests that bring the core's view of a node up to date. Its pods are sent separately. */
 export function reconcileNode(book: ClusterBook, node: Node): readonly NodeRequest[] {
@@ -22,16 +23,19 @@ export function reconcileNode(book: ClusterBook, node: Node): readonly NodeReque
   if (node.sent === null)
     return sent === null ? [] : [{ kind: "node", nodeID, action: "DECOMISSION" }];
   const { isSchedulable, allocatable: schedulableResource, labels: attributes } = node.sent;
+  const { windows = [] } = node.sent;
+  const newWindows = isSameJson(sent?.windows ?? [], windows) ? undefined : { windows };
+  const fields = { schedulableResource, attributes, ...newWindows };
   if (sent === null) {
     const action = isSchedulable ? "CREATE" : "CREATE_DRAIN";
-    return [{ kind: "node", nodeID, action, schedulableResource, attributes }];
+    return [{ kind: "node", nodeID, action, ...fields }];
   }
   const requests: NodeRequest[] = [];
   const hasSameLabels =
     attributes === sent.labels ||
     (hasAll(attributes, sent.labels) && hasAll(sent.labels, attributes));
-  if (!hasSameLabels || !isSame(sent.allocatable, schedulableResource)) {
-    requests.push({ kind: "node", nodeID, action: "UPDATE", schedulableResource, attributes });
+  if (newWindows || !hasSameLabels || !isSame(sent.allocatable, schedulableResource)) {
+    requests.push({ kind: "node", nodeID, action: "UPDATE", ...fields });
   }
   if (sent.isSchedulable !== isSchedulable) {
     const action = isSchedulable ? "DRAIN_TO_SCHEDULABLE" : "DRAIN_NODE";

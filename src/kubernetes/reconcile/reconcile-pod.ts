@@ -8,6 +8,7 @@ import { grantedNodeOf } from "../cache/trust.js";
 import { refuseTypes } from "../cache/unknown-types.js";
 import { findNodeRefusal } from "../filters/node-refusal.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
+import { hasStaleFlavors } from "./flavors.js";
 import { allocation, ask, foreign, release, releaseForeign } from "./pod-requests.js";
 
 /** The requests that bring the core's view of a pod up to date. */
@@ -102,6 +103,7 @@ function differenceTo(book: ClusterBook, pod: Pod, due: Held): readonly Request[
       // With a node in the core, the binding is under way.
       if ("nodeName" in held) return [];
       if (held.as === "nothing") return [ask(book, pod)];
+      if (hasStaleFlavors(book, pod)) return [release(pod), ask(book, pod)];
       // The core does not update the preemption policy of an ask (see `isAwaitingVictims`).
       if (pod.isStale && book.nominated.get(facts.nominatedNodeName ?? "").has(pod))
         return [release(pod), ask(book, pod)];

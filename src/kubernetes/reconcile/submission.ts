@@ -15,6 +15,7 @@ import { refuseTypes, withAdmittedTypes } from "../cache/unknown-types.js";
 import { quote } from "../objects/parsing/quote.js";
 import type { Report } from "../objects/parsing/read-amounts.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
+import { slotFlavors } from "./flavors.js";
 import { nextRetryAt } from "./gangs/absent-members.js";
 import { findGang } from "./gangs/find-gang.js";
 import { existingSlots } from "./gangs/placeholders.js";
@@ -82,8 +83,11 @@ export function planSubmission(
       gangSchedulingStyle: plan.gang.style,
     }),
   };
+  const flavorsOf = slotFlavors(book, app, plan);
   const placeholders =
-    slots.length === 0 ? null : new Map(slots.map((slot) => [slot.name, { ...slot }]));
+    slots.length === 0
+      ? null
+      : new Map(slots.map((slot) => [slot.name, { ...slot, ...flavorsOf(slot) }]));
   const blocker = wait?.reason ?? (planned?.isOptional ? null : rejection);
   const isUndeclared = wait !== undefined && book.recovering.has(app);
   const state = { blocker, placeholders, hasBound: false, isDraining: false, isUndeclared };

@@ -8,6 +8,7 @@ import { quote } from "../objects/parsing/quote.js";
 import { retryRefused } from "./apply-change.js";
 import { flushBindings } from "./bindings.js";
 import { reportRecovery } from "./decisions.js";
+import { hasStaleFlavors } from "./flavors.js";
 import { createPendingPlaceholders } from "./gangs/pending-placeholders.js";
 import { createPlaceholder } from "./gangs/placeholders.js";
 import { noteMove } from "./held-places.js";
@@ -54,6 +55,8 @@ function applyEffect(book: ClusterBook, effect: Effect): void {
       book.queuesFault = null;
       book.hasRejectedQueues = false;
       book.devices.changed.mayFit = true;
+      for (const pod of book.pods.values())
+        if (pod.held.as === "ask" && hasStaleFlavors(book, pod)) markDirty(book, pod);
       return retryRefused(book);
     case "rejectedConfig":
       book.hasRejectedQueues = true;

@@ -1,5 +1,6 @@
 import type { Millis } from "../../core/base/time.js";
 import type { Request } from "../../core/contract/input.js";
+import { flavorNamesOf } from "../../core/model/partition/flavor.js";
 import type { Change } from "../cache/change.js";
 import { type ClusterBook, markStale } from "../cache/cluster-book.js";
 import type { Application, Pod } from "../cache/entries.js";
@@ -13,6 +14,7 @@ import { reconcileNode } from "./reconcile-node.js";
 import { reconcilePod } from "./reconcile-pod.js";
 import { awaitsStandIns, restorePlaces } from "./restore-places.js";
 import { regroup } from "./trees/regroup.js";
+import { reportCheckpoint } from "./update-application.js";
 
 /**
  * Applies cluster changes, and returns the requests that bring the core up to date. Alternate
@@ -60,7 +62,7 @@ export function* reconcileInSteps(
     applyChange(book, change, now);
     if ((i + 1) % objectsPerStep === 0) yield;
   }
-  if (!knowsQueues(book)) return book.answers.splice(0);
+  if (!knowsQueues(book) || dropsFlavor(book)) return book.answers.splice(0);
   fireTimers(book);
   regroup(book);
   reconcileDevices(book);
@@ -129,9 +131,18 @@ function knowsQueues(book: ClusterBook): boolean {
   return true;
 }
 
+/** Such a reload is sent alone, because the core would reject the members that name the flavor. */
+function dropsFlavor({ answers, partition }: ClusterBook): boolean {
+  return answers.some((request) => {
+    if (request.kind !== "configure" || !("config" in request)) return false;
+    const kept = flavorNamesOf(request.config?.partitions[0] ?? {});
+    return flavorNamesOf(partition ?? {}).some((name) => !kept.includes(name));
+  });
+}
+
 function reconcileApplications(book: ClusterBook, isDue: (app: Application) => boolean): Steps {
   return collect([...book.dirty.applications].filter(isDue), (app) =>
-    reconcileApplication(book, app),
+    reconcileApplication(book, app).concat(reportCheckpoint(app)),
   );
 }
 

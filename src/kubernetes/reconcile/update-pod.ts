@@ -39,6 +39,8 @@ export function updatePod(book: ClusterBook, given: PodFacts): void {
     if (isOurs && facts.nodeName === null) warnPod(book, facts, facts.warnings);
     return addPod(book, facts, isOurs ? applicationOf(book, applicationID) : null);
   }
+  const isNew = (warning: string): boolean => !known.facts.warnings.includes(warning);
+  if (isOurs) warnPod(book, facts, facts.warnings.filter(isNew));
   if (known.facts.nodeName === null && facts.nodeName !== null) noteBound(book, known);
   const wasNominated = book.nominated.get(facts.nominatedNodeName ?? "").has(known);
   index(book, known, "delete");
@@ -107,6 +109,9 @@ function updateMembership(book: ClusterBook, pod: Pod): void {
   else {
     app.members.add(pod);
     app.hasStarted ||= facts.nodeName !== null;
+    // The clock of its node may be ahead.
+    if (facts.checkpointAt !== undefined && facts.nodeName !== null)
+      app.checkpointAt = Math.max(app.checkpointAt ?? 0, Math.min(facts.checkpointAt, book.now));
     app.isGang ||= facts.gang !== null || facts.podGroup !== null;
   }
 }

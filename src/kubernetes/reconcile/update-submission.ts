@@ -24,11 +24,11 @@ export function canUpdate(app: Application, current: Submission, next: PlannedSu
   if (request === null) return false;
   // Its members are about to replace these placeholders.
   if (hasPlacedSlot(app, current)) return isSameJson(request, next.request);
-  const isResized = [...(next.placeholders?.values() ?? [])].some(({ name, size }) => {
+  const hasOtherAsk = [...(next.placeholders?.values() ?? [])].some(({ name, size, flavors }) => {
     const known = current.placeholders?.get(name);
-    return known !== undefined && !isSameJson(known.size, size);
+    return known !== undefined && !isSameJson([known.size, known.flavors], [size, flavors]);
   });
-  return !isResized && isSameJson(identityOf(request), identityOf(next.request));
+  return !hasOtherAsk && isSameJson(identityOf(request), identityOf(next.request));
 }
 
 function identityOf({ gang, placeholderAsk: _, runTimeLimitMs: __, ...identity }: AddApplication) {

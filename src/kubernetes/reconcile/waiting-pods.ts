@@ -249,6 +249,7 @@ function skipped(kind: WaitingPod["kind"], sentence: string): Cause {
 }
 
 function isAboutNodes(obstacle: Obstacle): boolean {
+  if (obstacle.flavors?.some((each) => isAboutNodes(each.obstacle))) return true;
   switch (obstacle.kind) {
     case "no-capacity":
     case "no-node":
@@ -259,6 +260,8 @@ function isAboutNodes(obstacle: Obstacle): boolean {
     case "refused":
     case "kept-for-others":
       return true;
+    case "window":
+      return obstacle.opensAt === null;
     case "room-kept":
       // Not if victims are already being preempted for it.
       return obstacle.releases === 0;

@@ -73,6 +73,26 @@ test("a pod is preempted to reclaim a guarantee, with an event", async () => {
   );
 });
 
+test("a window evicts a pod and closes its node, and a malformed one gives an event", async () => {
+  const annotate = (name: string, windows: string | null) =>
+    bed.api.patch(`/api/v1/nodes/${name}`, {
+      metadata: { annotations: { "ganger/windows": windows } },
+    });
+  await annotate("node-1", "tonight");
+  await create(inQueue("lab", "a", "4"), inQueue("lab", "b", "4"));
+  await until(async () => expect(await boundPods()).toHaveLength(2));
+  await annotate("node-0", JSON.stringify([{ startAt: new Date(), evict: true }]));
+  await create(inQueue("lab", "c", "4"));
+  await until(async () => {
+    const events = await bed.kubectl("get", "events");
+    expect(events).toMatch(/Preempted.*rule window/);
+    expect(events).toMatch(/pod\/c .*a window permanently closes/);
+    expect(await bed.kubectl("describe", "node", "node-1")).toContain("ganger/windows is ignored");
+  });
+  await annotate("node-0", null);
+  await until(async () => expect(await boundPods()).toContain("c node-0"));
+});
+
 test("a DaemonSet runs on each node, whether it is cordoned or full", async () => {
   await bed.api.patch("/api/v1/nodes/node-1", { spec: { unschedulable: true } });
   await create(inQueue("lab", "full", "4"));

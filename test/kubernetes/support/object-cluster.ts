@@ -226,7 +226,8 @@ export class ObjectCluster {
         this.warnings.push(action.message);
         return;
       case "report":
-        throw new Error(action.reason);
+        if (!this.warnings.some((each) => action.reason.endsWith(each)))
+          throw new Error(action.reason);
     }
   }
 }

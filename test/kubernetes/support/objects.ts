@@ -239,3 +239,19 @@ partitions:
                 resources: { guaranteed: { ${gpu}: 16 } }
                 properties: { preemption.delay: 1s }
 `;
+
+/** The flavors `fast` and `slow`, by the node label `model`, and `root.lab` with a maximum. */
+export const flavoredQueues = (max = `${gpu}: 64`): string => `
+partitions:
+  - name: default
+    flavorresources: [${gpu}]
+    flavors:
+      - { name: fast, nodelabels: { model: H100 } }
+      - { name: slow, nodelabels: { model: A100 } }
+    placementrules: [{ name: provided }, { name: tag, value: namespace, create: true }]
+    queues:
+      - { name: root, submitacl: "*", queues: [{ name: lab, resources: { max: { ${max} } } }] }
+`;
+
+export const withWindows = (...windows: Json[]): Json =>
+  annotated({ "ganger/windows": JSON.stringify(windows) });

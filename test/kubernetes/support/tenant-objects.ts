@@ -48,6 +48,9 @@ function valueFor(key: string, pick: Pick): string {
     [/index|size|count|replicas|seconds|maxApps/, () => pick("0", "1", "2", "3", "100000")],
     [/topology|placement/, () => pick(rack, "kubernetes.io/hostname")],
     [/role|type/, () => pick("driver", "head", "launcher", "worker")],
+    [/flavors/, () => pick("fast", "other,fast", "missing", ",")],
+    [/checkpoint/, () => pick("1970-01-01T00:00:01Z", "2999-01-01T00:00:00Z", "now")],
+    [/windows/, () => '[{"startAt":"1970-01-01T00:00:00Z","evict":true}]'],
     [/disruption/, () => pick("gang", "member")],
     [/operator-name/, () => "mpi-operator"],
   ];
@@ -76,6 +79,7 @@ export function editableMetadata(pick: Pick): Json {
   };
   for (let i = pick(0, 1, 2, 3); i > 0; i--) add(pick(...centralKeys));
   for (let i = pick(0, 0, 1, 3, 8); i > 0; i--) add(pick(...metadataKeys));
+  for (const key of pick([], [], [fieldKeys.flavors], [fieldKeys.checkpointTime])) add(key);
   const declarations = [
     [fieldKeys.taskGroup, fieldKeys.taskGroups],
     ["kueue.x-k8s.io/pod-group-name", "kueue.x-k8s.io/pod-group-total-count"],

@@ -14,6 +14,7 @@ import {
   object,
   pod,
   pods,
+  rack,
   yunikorn,
 } from "./objects.js";
 import { picker } from "./random.js";
@@ -42,6 +43,7 @@ const teams = `${team("vision")}, ${team("speech")}`;
 const fenced = ["vision", "speech"].map((name) => team(name, `submit.namespaces: ${name}`)).join();
 const shipped = new URL("../../../docs/kubernetes/queues.yaml", import.meta.url);
 const guests = `{ name: guests, resources: { max: { ${gpu}: 12 } } }`;
+const guestsByFlavor = guests.replace(": 12", `@fast: 0, ${gpu}@other: 12`);
 const byNamespace = "{ name: tag, value: namespace }";
 const onDemand = "{ name: tag, value: namespace, create: true }";
 
@@ -50,6 +52,12 @@ const setups = {
   "a queue for each namespace": {
     quota: 12,
     queues: queueFile(byNamespace, `${teams}, ${guests}`),
+  },
+  "a quota per flavor": {
+    quota: 12,
+    queues: `${queueFile(byNamespace, `${teams}, ${guestsByFlavor}`)}
+    flavorresources: [${gpu}]
+    flavors: [{ name: fast, nodelabels: { ${rack}: a } }]`,
   },
   "no queue for the tenant": { quota: 0, queues: queueFile(byNamespace, teams) },
   "queues from annotations": { quota: 12, queues: queueFile(onDemand, "") },

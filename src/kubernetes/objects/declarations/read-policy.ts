@@ -3,6 +3,7 @@ import { fieldKeys } from "../parsing/field-keys.js";
 import { findText, type Texts } from "../parsing/object-meta.js";
 import { quote } from "../parsing/quote.js";
 import type { Report } from "../parsing/read-amounts.js";
+import { timestamp } from "../parsing/timestamp.js";
 import type { DisruptionPolicy, Gang } from "./gang.js";
 
 const styleKey = "gangSchedulingStyle";
@@ -51,6 +52,25 @@ export function readRunTimeLimit(
   const deadline = (deadlineSeconds ?? 0) * 1000;
   if (!Number.isSafeInteger(deadline) || deadline <= 0) return annotated;
   return Math.min(deadline, annotated ?? deadline);
+}
+
+/** Reads `ganger/flavors`, a list with commas. */
+export function readFlavorOrder(annotations: Texts): { flavorOrder: string[] } | undefined {
+  const names = findText(annotations, fieldKeys.flavors)?.match(/[^\s,]+/g);
+  return names ? { flavorOrder: [...new Set(names)] } : undefined;
+}
+
+/** Reads `ganger/checkpoint-time`. */
+export function readCheckpoint(
+  annotations: Texts,
+  warn: Report,
+): { checkpointAt: Millis } | undefined {
+  const text = findText(annotations, fieldKeys.checkpointTime);
+  if (text === null) return undefined;
+  const { data, error } = timestamp.safeParse(text);
+  if (error === undefined) return { checkpointAt: data };
+  warn(`${fieldKeys.checkpointTime} is ignored: ${error.issues[0]?.message}, got ${quote(text)}.`);
+  return undefined;
 }
 
 function readSeconds(

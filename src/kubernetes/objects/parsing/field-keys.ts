@@ -22,6 +22,10 @@ export const fieldKeys = Object.freeze({
   disruption: "ganger/disruption",
   gracePeriod: "ganger/grace-period-seconds",
   runTimeLimit: "ganger/run-time-limit-seconds",
+  flavors: "ganger/flavors",
+  checkpointTime: "ganger/checkpoint-time",
+  /** Of a node. */
+  windows: "ganger/windows",
   /** Of a priority class. */
   allowPreemption: `${domain}allow-preemption`,
   /** Of a priority class or a namespace. */

@@ -5,12 +5,13 @@ import type { UserGroupInformation } from "../../../core/contract/input.js";
 import type { Resources } from "../../../core/model/resources/resources.js";
 import { type Membership, readMembership } from "../declarations/membership.js";
 import { isLeader } from "../declarations/operators.js";
-import { readRunTimeLimit } from "../declarations/read-policy.js";
+import { readCheckpoint, readFlavorOrder, readRunTimeLimit } from "../declarations/read-policy.js";
 import { constraintsOf } from "../parsing/constraints-of.js";
 import { fieldKeys } from "../parsing/field-keys.js";
 import { interner } from "../parsing/intern.js";
 import { findController, findText, type ObjectMeta, type Texts } from "../parsing/object-meta.js";
 import type { PodObject, PodSpec, PodStatus } from "../parsing/pod-object.js";
+import type { Report } from "../parsing/read-amounts.js";
 import { readBindingRecord } from "./binding-record.js";
 import { type PodDevices, readPodDevices } from "./pod-devices.js";
 import { isSidecar, readPodResources } from "./pod-resources.js";
@@ -74,6 +75,10 @@ export interface PodFacts extends Membership {
   /** What its node must list in `status.declaredFeatures`. */
   readonly requiredFeatures?: readonly string[] | undefined;
   readonly runTimeLimitMs?: Millis | undefined;
+  /** The flavors to try first. */
+  readonly flavorOrder?: readonly string[] | undefined;
+  /** When its application last saved its work. */
+  readonly checkpointAt?: Millis;
   /** Kept only for task group members, whose placeholder pods inherit them. */
   readonly imagePullSecrets?: PodSpec["imagePullSecrets"];
   /** Requirements that ganger cannot meet, in sentences. Such a pod is never bound. */
@@ -155,14 +160,21 @@ export function readPod(pod: PodObject, isFree: FindFreeClaim = () => false): Po
     unsupported: faults.length === 0 ? null : faults.join(" "),
     warnings,
   };
-  const optional = {
-    ...(devices && { devices }),
-    ...(facts.hasFailed && rejections.test(status.reason ?? "") && { isRejected: true }),
-    ...(isLeader(labels) && { isLeader: true }),
-    ...(facts.isLeaving && hasEvictionCondition(status) && { isEvicted: true }),
-  };
+  const optional = { ...(devices && { devices }), ...readRareFacts(pod, warn) };
   const recorded = spec.nodeName ? readBindingRecord(annotations) : undefined;
   return Object.assign(facts, optional, membership, recorded, boundQueue && { boundQueue });
+}
+
+/** Most pods have none of these fields, and so use no memory for them. */
+function readRareFacts({ metadata = {}, status = {} }: PodObject, warn: Report): Partial<PodFacts> {
+  const { labels = {}, annotations = {}, deletionTimestamp } = metadata;
+  return {
+    ...(status.phase === "Failed" && rejections.test(status.reason ?? "") && { isRejected: true }),
+    ...(isLeader(labels) && { isLeader: true }),
+    ...(deletionTimestamp && hasEvictionCondition(status) && { isEvicted: true }),
+    ...readFlavorOrder(annotations),
+    ...readCheckpoint(annotations, warn),
+  };
 }
 
 /** A pod that exits cleanly because it is being deleted has not completed its work. */

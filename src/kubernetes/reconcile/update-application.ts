@@ -1,0 +1,32 @@
+import type { Request } from "../../core/contract/input.js";
+import type { ClusterBook } from "../cache/cluster-book.js";
+import type { Application, Pod } from "../cache/entries.js";
+import { grantedPriorityOf } from "../cache/trust.js";
+import { askAnew } from "./denials.js";
+
+/**
+ * Applies an edit, and tells the core of the priorities that it changes among these pods. The core
+ * takes one priority for a whole application. That is the lowest, so that no pod exceeds its own.
+ */
+export function followPriorities(book: ClusterBook, pods: Iterable<Pod>, edit: () => void): void {
+  const priorityOf = ({ facts }: Pod): number => grantedPriorityOf(book, facts).priority;
+  const sent = [...pods].filter(({ held }) => held.as !== "nothing");
+  const before = sent.map(priorityOf);
+  edit();
+  const changed = sent.filter((pod, i) => priorityOf(pod) !== before[i]);
+  for (const app of new Set(changed.map(({ application }) => application))) {
+    if (app?.state !== "open" || app.members.size === 0) continue;
+    const priority = [...app.members].map(priorityOf).reduce((a, b) => Math.min(a, b));
+    book.answers.push({ kind: "updateApplication", applicationID: app.id, priority });
+    for (const pod of app.members)
+      if (pod.held.as === "ask" && priorityOf(pod) > priority) askAnew(book, pod);
+  }
+}
+
+/** Reports the latest checkpoint of an application, unless its submission already has. */
+export function reportCheckpoint({ id, submission, checkpointAt }: Application): Request[] {
+  if (!submission || checkpointAt === undefined || submission.checkpointAt === checkpointAt)
+    return [];
+  submission.checkpointAt = checkpointAt;
+  return [{ kind: "updateApplication", applicationID: id, checkpointAt }];
+}
