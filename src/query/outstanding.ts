@@ -94,8 +94,23 @@ export function outstanding(
   });
 }
 
+/**
+ * The same for a shim that requests the nodes itself: the demands, each in the flavor whose quota
+ * it takes. With `isWithdrawn`, those that it names take none, and the others also take
+ * application slots.
+ */
+export function outstandingIn(
+  view: View,
+  partition: PartitionEntry,
+  isWithdrawn?: (demand: Demand) => boolean,
+): Pick<Outstanding, "leftOut"> & { readonly demands: readonly Demand[] } {
+  const pass = new Pass(view, partition, undefined, isWithdrawn);
+  return { leftOut: pass.run().leftOut, demands: pass.demands };
+}
+
 /** One pass over what is pending in a partition. */
 class Pass {
+  readonly demands: Demand[] = [];
   private readonly usage = new PlannedUsage();
   private readonly newNodes: NewNodes | undefined;
   private readonly asks: OutstandingAsk[] = [];
@@ -109,6 +124,7 @@ class Pass {
     private readonly view: View,
     private readonly partition: PartitionEntry,
     shapes: readonly NodeShape[] | undefined,
+    private readonly isWithdrawn?: (demand: Demand) => boolean,
   ) {
     this.newNodes = shapes === undefined ? undefined : new NewNodes(view, partition, shapes);
   }
@@ -204,14 +220,17 @@ class Pass {
 
   private tryVariant(demand: Demand): LeftOutReason | undefined {
     const { first, flavor } = demand;
-    if (flavor === noFlavor) return { kind: "no-shape" };
+    if (flavor === noFlavor || this.isWithdrawn?.(demand)) return { kind: "no-shape" };
     const blocking = blockingReservations(this.view, demand).filter(
       (entry) => !this.served.has(entry),
     );
     const full =
-      this.usage.findFull(first.app, demand.total) ?? findReservedHeadroom(demand, blocking)?.scope;
+      this.usage.findFull(first.app, demand.total) ??
+      findReservedHeadroom(demand, blocking)?.scope ??
+      (this.isWithdrawn && this.usage.takeSlots(first.app));
     if (full) return { kind: "held", at: accountName(full) };
     if (this.newNodes?.place(demand, blocking) === false) return { kind: "no-shape" };
+    this.demands.push(demand);
     this.usage.take(first.app, demand.total);
     if (demand.isGang && flavor !== undefined) this.flavors.set(first.app, flavor);
     this.served.add(findOwnReservation(demand));

@@ -81,6 +81,8 @@ export interface AddApplication {
    * `ganger/sharedApplicationSlot: "true"`, in this spelling, means `sharesApplicationSlot`.
    * `ganger/confined: "true"` is for a submitter that is not trusted: the quota tags then size no
    * queue of another `namespace`, and a requested path must lie below the rule's `parent`.
+   * `ganger/strictRemainder: "true"`, in this spelling, holds the rest of `minResources` only on
+   * nodes that the host accepts for it, even while too few of them exist.
    */
   readonly tags?: Readonly<Record<string, string>>;
   /** Placeholder timeout in ms; 0, negative or too large: `timing.placeholderTimeout`. */

@@ -1,10 +1,13 @@
 import type { ApplicationEntry, QuotaScope } from "../../core/index/entries.js";
 import { headroomAt } from "../../core/index/queues/headroom.js";
+import { freeSlotsFor, needsSlot } from "../../core/ledger/shortages.js";
 import { type Amounts, type Sum, shift } from "../../core/model/resources/amounts.js";
+import { cached } from "../cached.js";
 
 /** The quota that the asks listed so far would use. The cluster capacity is ignored. */
 export class PlannedUsage {
   private readonly taken = new Map<QuotaScope, Amounts>();
+  private readonly starting = new Map<QuotaScope, Set<ApplicationEntry>>();
 
   /** The first quota scope without headroom for a size on top of the planned usage. */
   findFull({ scopes }: ApplicationEntry, { types, amounts }: Sum): QuotaScope | undefined {
@@ -15,6 +18,18 @@ export class PlannedUsage {
         return (taken?.[type] ?? 0) + (amounts[i] ?? 0) > headroomAt(scope, type);
       });
     });
+  }
+
+  /** Takes the application slots for a start, or returns a scope that has none left. */
+  takeSlots(app: ApplicationEntry): QuotaScope | undefined {
+    const startingIn = (scope: QuotaScope): Set<ApplicationEntry> =>
+      cached(this.starting, scope, () => new Set());
+    const scopes = app.scopes.filter(
+      (scope) => scope.maxApplications > 0 && needsSlot(app, scope) && !startingIn(scope).has(app),
+    );
+    const full = scopes.find((scope) => startingIn(scope).size >= freeSlotsFor(app, scope));
+    if (full === undefined) for (const scope of scopes) startingIn(scope).add(app);
+    return full;
   }
 
   /** Adds a size to each bounded quota scope of an application. */

@@ -1,6 +1,6 @@
 import { frozenCopy } from "../../base/frozen-copy.js";
 import type { Demand } from "../../index/asks/demand.js";
-import { demandOfGang } from "../../index/asks/demand.js";
+import { demandOfGang, isRemainderStrict } from "../../index/asks/demand.js";
 import type { MemberEntry, NodeEntry } from "../../index/entries.js";
 import { newMember } from "../../index/new-entries.js";
 import { freeOn } from "../../index/nodes/capacity.js";
@@ -72,7 +72,7 @@ export function expectedAsk({
 
 /**
  * The nodes on which a remainder of unknown shape may be held: those that the host accepts for it,
- * or all open ones of its flavor if these could never hold it.
+ * or all open ones of its flavor if these could never hold it and it is not strict.
  */
 export function remainderFilterOf(view: View, demand: Demand): (node: NodeEntry) => boolean {
   const { app, first, remainder } = demand;
@@ -87,7 +87,7 @@ export function remainderFilterOf(view: View, demand: Demand): (node: NodeEntry)
   );
   // A plan for the empty cluster has copies of the nodes.
   const ids = new Set(accepted.map(({ id }) => id));
-  return holdsInSum(accepted, remainder, capacityOf)
+  return isRemainderStrict(demand) || holdsInSum(accepted, remainder, capacityOf)
     ? ({ id }) => ids.has(id)
     : (node) =>
         isInFlavor(node) && !isClosed(node, app.queue.path, view.span ?? spanOf(app, view.now));

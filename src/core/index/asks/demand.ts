@@ -88,6 +88,14 @@ export function demandOfGang(app: ApplicationEntry, asks: readonly MemberEntry[]
   };
 }
 
+/** With this tag, a remainder waits for nodes that the host accepts, even if too few exist. */
+export const strictRemainderTag = "ganger/strictRemainder";
+
+/** Whether the application of a demand has that tag. */
+export function isRemainderStrict({ app }: Demand): boolean {
+  return app.submission.tags[strictRemainderTag] === "true";
+}
+
 /** Raises the total of a demand to the `minResources` of its gang. */
 export function withRemainder(demand: Demand, minResources: Sum): Demand {
   const missing = (type: number): number =>
@@ -95,11 +103,12 @@ export function withRemainder(demand: Demand, minResources: Sum): Demand {
   const types = minResources.types.filter((type) => missing(type) > 0);
   if (types.length === 0) return demand;
   const remainder = keyedSum(types, types.map(missing));
+  const sign = isRemainderStrict(demand) ? "!" : "+";
   return {
     ...demand,
     remainder,
     total: totalOf([{ size: demand.total }, { size: remainder }]),
-    key: `${demand.key} +${remainder.key}${demand.first.shape.flavors ?? ""}`,
+    key: `${demand.key} ${sign}${remainder.key}${demand.first.shape.flavors ?? ""}`,
   };
 }
 
