@@ -10,9 +10,10 @@ const options = ["--namespace=ganger", "--set=createNamespace=true", "--kube-ver
 
 const policies = ["queue-policy", "tenant-policy", "user-info-policy"];
 
-for (const name of ["access", "deployment", "disruption-budget", ...policies]) {
+for (const name of ["access", "autoscaling", "deployment", "disruption-budget", ...policies]) {
   const file = `${name}.yaml`;
   const args = ["template", "ganger", "chart", ...options, `--show-only=templates/${file}`];
+  if (name === "autoscaling") args.push("--set=autoscaling.enabled=true");
   const documents = execFileSync("helm", args, { encoding: "utf8" })
     .split(/^---\n# Source: .*\n/m)
     .map((document) => document.trim())

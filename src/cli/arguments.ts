@@ -15,6 +15,7 @@ import {
 } from "./options.js";
 import { originOf } from "./origin.js";
 import {
+  durationOption,
   type EntitlementArguments,
   type ExplainArguments,
   entitlementArguments,
@@ -85,6 +86,7 @@ export interface KubernetesArguments extends LogSettings {
   /** The namespace of the queue ConfigMap and the Lease. Default: from the kubeconfig. */
   readonly namespace: string | undefined;
   readonly startGate: "quota" | "fit";
+  readonly autoscaling: { readonly timeoutMs: number | undefined } | undefined;
   readonly placeholderImage: string | undefined;
   readonly sharedApplicationIDs: boolean;
   readonly listen: { readonly address: string; readonly port: number };
@@ -163,6 +165,7 @@ function kubernetesCommand(texts: OptionValues, flags: ReadonlySet<string>): Com
     schedulerName: names.schedulerName ?? "ganger",
     namespace: texts.get("namespace"),
     startGate: choiceOf("--start-gate", ["quota", "fit"], texts.get("start-gate") ?? "fit"),
+    autoscaling: autoscalingOf(flags.has("autoscaling"), texts.get("scale-up-timeout")),
     placeholderImage: texts.get("placeholder-image"),
     sharedApplicationIDs: flags.has("shared-application-ids"),
     listen: listenOf("--listen", texts.get("listen") ?? "127.0.0.1:9180"),
@@ -171,6 +174,17 @@ function kubernetesCommand(texts: OptionValues, flags: ReadonlySet<string>): Com
     logLevel: choiceOf("--log-level", logLevels, texts.get("log-level") ?? "info"),
     logFormat: choiceOf("--log-format", ["text", "json"], texts.get("log-format") ?? "text"),
   };
+}
+
+function autoscalingOf(
+  isOn: boolean,
+  timeout: string | undefined,
+): KubernetesArguments["autoscaling"] {
+  const timeoutMs = durationOption("scale-up-timeout", timeout);
+  if (timeoutMs === undefined) return isOn ? { timeoutMs } : undefined;
+  if (!isOn) throw new UsageError("--scale-up-timeout needs --autoscaling");
+  if (timeoutMs >= 1000) return { timeoutMs };
+  throw new UsageError(`--scale-up-timeout must be at least 1s, not '${timeout}'`);
 }
 
 function recordOf(

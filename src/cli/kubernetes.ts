@@ -43,6 +43,7 @@ export async function runKubernetes(settings: KubernetesArguments, io: Io): Prom
       {
         ...{ schedulerName, startGate, gatherMs, listen, placeholderImage, sharedApplicationIDs },
         additionalSchedulerNames,
+        autoscaling: settings.autoscaling,
         ...optional("record", settings.record),
         ...optional("status", settings.status),
         queues: { namespace, names: ["yunikorn-defaults", "yunikorn-configs"] },

@@ -294,6 +294,8 @@ function addKubernetesCommand(program: Command): void {
       "--namespace <name>",
       "namespace of the yunikorn-configs ConfigMap and the Lease (default: from the kubeconfig)",
     )
+    .option("--autoscaling", "request the nodes of whole gangs, and protect them from scale-down")
+    .option("--scale-up-timeout <duration>", "withdraw such a request after this (default: 15m)")
     .option("--placeholder-image <image>", "image of placeholder pods (default: the pause image)")
     .option(
       "--shared-application-ids",

@@ -15,7 +15,14 @@ schedulerNames: [ganger]
 # namespace, with a priority fence and a cap on grace periods.
 queues: ""
 
-# fit, or quota for a cluster with an autoscaler.
+# For Karpenter or Cluster Autoscaler: requests the nodes of whole gangs with CapacityBuffers, and
+# protects running gangs from scale-down.
+autoscaling:
+  enabled: false
+  # A request is withdrawn if its nodes have not all arrived by then.
+  timeout: 15m
+
+# fit, or quota for an autoscaler without CapacityBuffers.
 startGate: fit
 # error, warn, info or debug; text or json.
 logLevel: info

@@ -34,6 +34,11 @@ export interface MappingSettings {
   readonly placeholderImage?: string | undefined;
   /** Whether equal application IDs in different namespaces are one application. Default: false. */
   readonly sharedApplicationIDs?: boolean | undefined;
+  /**
+   * Annotates gangs against scale-down. `runScheduler` also requests their nodes with
+   * CapacityBuffers, each time for `timeoutMs` (default: 15 minutes). Default: off.
+   */
+  readonly autoscaling?: { readonly timeoutMs?: Millis | undefined } | undefined;
 }
 
 /**
@@ -128,6 +133,8 @@ export class ClusterBook extends CachedObjects {
   partition: Partition | undefined;
   /** Whether the core has the right queues. False from the start while their file is invalid. */
   hasQueues = false;
+  /** Whether autoscaling is on and CapacityBuffers are available. @internal */
+  canScaleUp = false;
   /** Whether placed pods count as bound, because no API server will confirm them. */
   isOffline = false;
   /** Why the queue file was rejected, if no valid one has been seen. */

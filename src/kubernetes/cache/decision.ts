@@ -42,6 +42,14 @@ export type Decision =
       readonly queue: string;
       readonly reason: string;
     }
+  /** The request for a gang's nodes is withdrawn from the autoscaler. */
+  | {
+      readonly event: "scale-up-timed-out";
+      readonly application: string;
+      readonly queue: string;
+      readonly reason: string;
+      readonly retryAt: string;
+    }
   | { readonly event: "rejected"; readonly application: string; readonly reason: string }
   /** Bound pods that no queue accepts are counted in the recovery queue. */
   | { readonly event: "recovery-queue"; readonly application: string; readonly reason: string }

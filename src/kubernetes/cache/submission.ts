@@ -46,6 +46,8 @@ export interface GangPlan {
   readonly isOptional?: boolean;
   /** How the members that only `minResources` stands for are placed. */
   readonly worker?: Pod;
+  /** Nodes can be requested for those members, so no others are held in their place. */
+  readonly isRemainderStrict?: boolean;
   /** What a new leader holds for members that do not exist yet. */
   readonly hold?: UpdateGang["hold"];
   /** That hold covers all the members that its minimum lacks. */

@@ -21,6 +21,8 @@ export interface DispatchOptions {
   readonly onFault: (fault: ApiError, action: Action) => void;
   /** An action is not retried, and the shim must plan again. */
   readonly onDenied: (denial: Denial) => void;
+  /** What must complete before pods of an application take capacity. */
+  readonly beforeBinding?: ((applicationID: string) => Promise<void> | undefined) | undefined;
   readonly signal: AbortSignal;
 }
 
@@ -67,6 +69,10 @@ export class Dispatcher {
   /** A binding cannot be undone, so everything else that could fail for a gang comes first. */
   private async runBatch(batch: readonly Action[]): Promise<void> {
     const plannedAt = performance.now();
+    const [first] = batch;
+    const id = first?.kind === "bind" ? first.pod.applicationID : first && this.gangOf(first);
+    const preparation = id && this.options.beforeBinding?.(id);
+    if (preparation) await preparation;
     const bindings = batch.filter(({ kind }) => kind === "bind");
     const checked = batch.length > 1 && performance.now() < this.dryRunUntil ? bindings : [];
     const outcomes = await Promise.all([

@@ -37,6 +37,7 @@ export class Metrics {
   private readonly bindings = new Histogram([0.1, 0.3, 1, 3, 10, 30, 100, 300, 1000, 3000, 10_000]);
   private readonly reactions = new Histogram([0.001, 0.003, 0.01, 0.03, 0.1, 0.3, 1, 3]);
   private readonly failures = new Tally();
+  private readonly scaleUpTimeouts = new Tally();
   private readonly counted: readonly Metric[] = [
     {
       name: "ganger_binding_seconds",
@@ -58,6 +59,13 @@ export class Metrics {
       type: "counter",
       labels: ["status"],
       read: () => this.failures.read(),
+    },
+    {
+      name: "ganger_scale_up_timeouts_total",
+      help: "Requests for the nodes of a gang that were withdrawn from the autoscaler",
+      type: "counter",
+      labels: ["queue"],
+      read: () => this.scaleUpTimeouts.read(),
     },
   ];
 
@@ -83,6 +91,11 @@ export class Metrics {
   /** A request to the API server failed with this status; null: there was no answer. */
   failed(status: number | null): void {
     this.failures.add({ status: String(status ?? "none") });
+  }
+
+  /** Records that the nodes for a gang did not arrive in time. */
+  scaleUpTimedOut(queue: string): void {
+    this.scaleUpTimeouts.add({ queue });
   }
 
   /** The body of `/metrics`. */

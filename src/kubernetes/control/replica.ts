@@ -4,6 +4,7 @@ import { SchedulerMetrics, type StatusHandler, statusHandler } from "../../watch
 import type { Action } from "../cache/action.js";
 import type { MappingSettings } from "../cache/cluster-book.js";
 import type { Decision } from "../cache/decision.js";
+import type { Buffer } from "../reconcile/scale-up/virtual-pods.js";
 import { Shim } from "../reconcile/shim.js";
 import {
   type Cause,
@@ -16,6 +17,7 @@ import { Recorder } from "../recording/recorder.js";
 import type { RecordSettings } from "../recording/segment-writer.js";
 import type { Api, ApiError } from "./api.js";
 import { ApiFailures } from "./api-failures.js";
+import { Autoscaling } from "./autoscaling.js";
 import { CallFeed } from "./call-feed.js";
 import type { GaugeSource } from "./gauges.js";
 import { HistoryStore } from "./history-store.js";
@@ -66,8 +68,11 @@ export class Replica {
   private role: "standby" | "syncing" | "leader" = "standby";
   private shim: Shim;
   private recorder: Recorder | undefined;
+  private autoscaling: Autoscaling | undefined;
   /** As of the last time that the core was up to date. */
   private waiting: readonly WaitingPod[] = [];
+  /** The buffers for those pods; undefined if none can be written. */
+  private buffers: readonly Buffer[] | undefined;
   private readonly failures = new ApiFailures();
   private readonly feed = new CallFeed(() => this.shim);
   private readonly coreMetrics = new SchedulerMetrics(this.feed);
@@ -121,8 +126,13 @@ export class Replica {
     this.shim.history = await history.load();
     const recorder = record && new Recorder(this.shim, record, onNotice);
     this.recorder = recorder;
+    this.autoscaling =
+      this.settings.autoscaling &&
+      new Autoscaling(this.api, this.shim, { onFault: this.onFault, onNotice });
+    await this.autoscaling?.refresh(Date.now());
     const scheduling = scheduleCluster(this.api, this.shim, {
       ...{ queues, mayAct, signal, onFault: this.onFault },
+      beforeBinding: this.autoscaling?.beforeBinding,
       onReady: () => {
         this.role = "leader";
         this.listener.onReady?.();
@@ -139,7 +149,7 @@ export class Replica {
     });
     await Promise.all([
       scheduling,
-      this.writeStatuses(signal),
+      this.writeStatuses(mayAct, signal),
       this.loadLate(history, signal),
       repeat(historyPeriodMs, signal, async () => {
         // Until the history is in the state, the state would overwrite it with less.
@@ -148,6 +158,7 @@ export class Replica {
       recorder && repeat(flushPeriodMs, signal, () => recorder.flush(Date.now())),
     ]);
     this.recorder = undefined;
+    this.autoscaling = undefined;
     this.role = "standby";
     // A standby must not report stale metrics.
     this.shim = this.newShim();
@@ -169,7 +180,10 @@ export class Replica {
     };
     shim.book.onNode = (node) => this.recorder?.addNode(node);
     shim.book.onNamespace = (namespace) => this.recorder?.addNamespace(namespace);
-    shim.book.onDecision = this.listener.onDecision;
+    shim.book.onDecision = (decision) => {
+      if (decision.event === "scale-up-timed-out") this.metrics.scaleUpTimedOut(decision.queue);
+      this.listener.onDecision?.(decision);
+    };
     return shim;
   }
 
@@ -185,16 +199,25 @@ export class Replica {
 
   private listWaiting(): readonly WaitingPod[] {
     if (!this.shim.isBusy && this.shim.book.pods.size <= maxPodsPerScrape)
-      this.waiting = this.failures.addTo(waitingPods(this.shim, Date.now()), this.shim);
+      this.setWaiting(waitingPods(this.shim, Date.now()));
     return this.waiting;
+  }
+
+  private setWaiting(pods: readonly WaitingPod[]): void {
+    this.waiting = this.failures.addTo(this.autoscaling?.scaleUps.explain(pods) ?? pods, this.shim);
   }
 
   /** Updates `waiting` in slices, between which scheduling goes first. Returns their duration. */
   private async refreshWaiting(signal: AbortSignal): Promise<Millis> {
     const { shim } = this;
+    // Until the core knows the cluster, the buffers of the previous leader would seem unwanted.
+    const scaleUps =
+      shim.book.hasQueues || shim.book.queuesFault !== null
+        ? this.autoscaling?.scaleUps
+        : undefined;
     const causes = new Map<string, Cause>();
     let [tookMs, begunAt] = [0, performance.now()];
-    for (const step of causesInSteps(shim)) {
+    for (const step of causesInSteps(shim, scaleUps?.isWithdrawn)) {
       for (const [name, cause] of step) causes.set(name, cause);
       const sliceMs = performance.now() - begunAt;
       if (sliceMs < reasonsSliceMs) continue;
@@ -206,7 +229,9 @@ export class Replica {
       if (signal.aborted) return tookMs;
       begunAt = performance.now();
     }
-    this.waiting = this.failures.addTo(explainPods(shim, Date.now(), causes), shim);
+    const pods = explainPods(shim, Date.now(), causes);
+    this.buffers = scaleUps?.plan(pods, Date.now());
+    this.setWaiting(pods);
     this.recorder?.addReasons(this.waiting);
     return tookMs + performance.now() - begunAt;
   }
@@ -225,18 +250,20 @@ export class Replica {
     this.listener.onReaction?.(ms);
   }
 
-  private async writeStatuses(signal: AbortSignal): Promise<void> {
+  private async writeStatuses(mayAct: () => boolean, signal: AbortSignal): Promise<void> {
     const writer = new StatusWriter(this.api, this.onFault);
     const groups = new PodGroupStatusWriter(this.api, this.onFault);
     const phases = new PodGroupPhaseWriter(this.api, this.onFault);
     const volcano = new VolcanoEnqueuer(this.api, this.onFault);
     while (!signal.aborted) {
+      await this.autoscaling?.refresh(Date.now());
       while (this.shim.isBusy && !signal.aborted) await pauseFor(0, signal);
       if (signal.aborted) return;
       const tookMs = await this.refreshWaiting(signal);
       if (signal.aborted) return;
-      const { waiting } = this;
+      const { waiting, buffers } = this;
       await Promise.all([
+        buffers && mayAct() && this.autoscaling?.writer.write(buffers, Date.now()),
         writer.update(waiting, Date.now()),
         groups.update(this.shim.book, waiting, Date.now()),
         phases.update(this.shim.book, waiting, Date.now()),

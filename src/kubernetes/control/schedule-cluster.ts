@@ -2,7 +2,7 @@ import type { Millis } from "../../core/base/time.js";
 import type { Action, ReportSubject } from "../cache/action.js";
 import type { Shim } from "../reconcile/shim.js";
 import type { Api, ApiError } from "./api.js";
-import { Dispatcher } from "./dispatcher.js";
+import { Dispatcher, type DispatchOptions } from "./dispatcher.js";
 import { EventQueue, renderOvercommitment } from "./event-queue.js";
 import { Loop } from "./loop.js";
 import { type QueueMaps, watchCluster } from "./watch-cluster.js";
@@ -28,6 +28,8 @@ export interface ScheduleOptions extends ScheduleListener {
   readonly queues: QueueMaps;
   /** Whether this process is still the leader; checked before each action. */
   readonly mayAct: () => boolean;
+  /** @internal */
+  readonly beforeBinding?: DispatchOptions["beforeBinding"];
   /** Stops scheduling. */
   readonly signal: AbortSignal;
 }
@@ -66,6 +68,7 @@ export async function scheduleCluster(
     onDone,
     onFault,
     onDenied: onChange,
+    beforeBinding: options.beforeBinding,
     signal,
   });
   const onReady = (): void => {

@@ -49,13 +49,14 @@ function isTiedToJob({ isExclusive, labels }: PodFacts): boolean {
  * guess would keep the gang pending for ever, and too loose a one would hold nodes that its workers
  * cannot use. So this is the strictest of three under which an empty cluster could hold them: the
  * leader's choice of nodes, only its tolerations, or every taint that an administrator has set.
+ * If nodes can be requested, workers of the leader's size always keep its choice.
  * They share an exclusive domain with their leader in any case.
  *
  * @param size  of each worker, or without `count` of all together
  */
 export function guessWorker(
   book: ClusterBook,
-  { namespace, labels, constraints }: PodFacts,
+  { namespace, labels, constraints, resources }: PodFacts,
   size: Resources,
   count?: number,
 ): ExpectedPod {
@@ -64,8 +65,11 @@ export function guessWorker(
     { nodeSelector, tolerations, affinity: { nodeAffinity: affinity?.nodeAffinity } },
     { tolerations },
   ];
-  const guess: Constraints = guesses.find((each) => couldHold(book, each, size, count)) ?? {
-    tolerations: [...(tolerations ?? []), ...tolerationsOfPools(book)],
+  const isAlike = book.canScaleUp && isMultipleOf(size, resources);
+  const guess: Constraints = guesses.find(
+    (each) => isAlike || couldHold(book, each, size, count),
+  ) ?? {
+    tolerations: [...(tolerations ?? []), ...tolerationsOfPools(book, size)],
   };
   const podAffinity = exclusiveTermsOf(affinity?.podAffinity);
   const podAntiAffinity = exclusiveTermsOf(affinity?.podAntiAffinity);
@@ -75,6 +79,12 @@ export function guessWorker(
     labels: shared,
     constraints: { ...guess, affinity: { ...guess.affinity, podAffinity, podAntiAffinity } },
   };
+}
+
+/** Whether a total is that of a whole number of pods of one size, in the types that it has. */
+export function isMultipleOf(total: Resources, size: Resources): boolean {
+  const ratios = typesOf(total).map((type) => amountOf(total, type) / amountOf(size, type));
+  return ratios.every((ratio) => Number.isInteger(ratio) && ratio === ratios[0]);
 }
 
 function couldHold(
@@ -100,10 +110,15 @@ function couldHold(
 }
 
 /** Not the taints that Kubernetes sets on control plane, cordoned and unhealthy nodes. */
-function tolerationsOfPools({ nodes }: ClusterBook): readonly Toleration[] {
+function tolerationsOfPools(
+  { nodes, canScaleUp }: ClusterBook,
+  size: Resources,
+): readonly Toleration[] {
   const keys = [...nodes.values()]
     .flatMap(({ facts }) => facts?.taints ?? [])
     .map(({ key }) => key);
+  // A pool without nodes shows no taint, but that is usually named after its devices.
+  if (canScaleUp) keys.push(...typesOf(size).filter((type) => type.includes("/")));
   return [...new Set(keys)]
     .filter((key) => !/^node(-role)?\.kubernetes\.io\//.test(key))
     .sort()

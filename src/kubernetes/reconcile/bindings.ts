@@ -16,6 +16,7 @@ import type { Claim } from "../objects/read-storage.js";
 import { avoidNode, unplace } from "./denials.js";
 import { advanceDevices } from "./devices/advance-devices.js";
 import { isSameJson } from "./same-json.js";
+import { protectionOf } from "./scale-up/protect.js";
 import { recordQueue } from "./started-queue.js";
 import { requestedQueueOf } from "./submission.js";
 import { selectFirstBindings } from "./trees/tree-start.js";
@@ -60,7 +61,11 @@ export function flushBindings(book: ClusterBook): void {
           kind: "bind",
           pod: pod.facts,
           nodeName,
-          annotations: { ...recordsOf(book, pod), ...recordUser(book, pod) },
+          annotations: {
+            ...recordsOf(book, pod),
+            ...recordUser(book, pod),
+            ...protectionOf(book, pod),
+          },
         });
     }
   }

@@ -2,6 +2,7 @@ import type { Millis } from "../../core/base/time.js";
 import type { AddApplication } from "../../core/contract/input.js";
 import { applicantOf } from "../../core/flow/request/admit.js";
 import { decideLeaf } from "../../core/flow/request/decide-leaf.js";
+import { strictRemainderTag } from "../../core/index/asks/demand.js";
 import { sumOf } from "../../core/model/resources/amounts.js";
 import type { Resources } from "../../core/model/resources/resources.js";
 import { type ClusterBook, groupKeyOf, jobKeyOf } from "../cache/cluster-book.js";
@@ -71,6 +72,7 @@ export function planSubmission(
   const request: AddApplication = {
     kind: "addApplication",
     ...identity,
+    ...(plan?.isRemainderStrict && { tags: { ...identity.tags, [strictRemainderTag]: "true" } }),
     ...(runTimeLimitMs && { runTimeLimitMs }),
     // The core rejects a total above the queue's maximum. Other schedulers let such a gang wait.
     placeholderAsk:

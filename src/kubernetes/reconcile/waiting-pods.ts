@@ -1,6 +1,7 @@
 import { firstAnswer } from "../../constraints/first-answer.js";
 import { addCount } from "../../constraints/placed-pods.js";
 import type { Millis } from "../../core/base/time.js";
+import type { Demand } from "../../core/index/asks/demand.js";
 import type { View } from "../../core/ledger/view.js";
 import { anonymousLimit } from "../../core/model/anonymous-limits.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
@@ -8,7 +9,7 @@ import type { SchedulerState } from "../../core/model/state.js";
 import { heldPlaceFinder } from "../../query/held-place-finder.js";
 import { lookInto } from "../../query/look-into.js";
 import { obstaclesIn } from "../../query/obstacles.js";
-import { outstanding } from "../../query/outstanding.js";
+import { outstandingIn } from "../../query/outstanding.js";
 import { renderObstacle } from "../../query/render-obstacle.js";
 import type { ClusterBook } from "../cache/cluster-book.js";
 import { type Application, keyOf, type Pod } from "../cache/entries.js";
@@ -40,6 +41,8 @@ export interface WaitingPod {
     | "rejected"
     | "gathering"
     | "api-refusal"
+    | "scale-up"
+    | "scale-up-backoff"
     | "volume"
     | "device";
   /** Begins in lower case and has no full stop. */
@@ -115,16 +118,23 @@ export function findQueue(
 /**
  * The pending reason of each ask, for a few leaves at a time. The shim may react in between.
  * Only asks that fit their quotas together ask for nodes.
+ *
+ * @param isWithdrawn  such a demand takes none of that quota
  */
-export function* causesInSteps(shim: Shim): Generator<readonly (readonly [string, Cause])[]> {
+export function* causesInSteps(
+  shim: Shim,
+  isWithdrawn?: (demand: Demand) => boolean,
+): Generator<readonly (readonly [string, Cause])[]> {
   const { host, book } = shim;
   const asksByLeaf = new Map<string, number>();
   for (const { asks, submission } of book.partition?.applications.rows() ?? [])
     addCount(asksByLeaf, submission.queue, asks.size);
   if (asksByLeaf.size === 0) return;
   const overQuota = new Set(
-    outstanding(shim.state, undefined, host)
-      .leftOut.filter(({ because }) => because.kind === "held")
+    lookInto(shim.state, host, (view) =>
+      view.partitions.flatMap((each) => outstandingIn(view, each, isWithdrawn).leftOut),
+    )
+      .filter(({ because }) => because.kind === "held")
       .map(({ applicationID, allocationKey }) => nameOf(applicationID, allocationKey)),
   );
   yield [];
@@ -213,11 +223,12 @@ function withCordon(book: ClusterBook, { facts }: Pod, cause: Cause): Cause {
 
 /** An autoscaler adds nodes only for pending pods, and this placeholder has none yet. */
 function withGateAdvice(
-  { settings, isOffline }: ClusterBook,
+  { settings, isOffline, canScaleUp }: ClusterBook,
   { isVirtual }: PlaceholderSlot,
   cause: Cause | undefined,
 ): Cause | undefined {
-  if (!cause?.wantsNode || isVirtual || isOffline || settings.startGate !== "fit") return cause;
+  if (!cause?.wantsNode || isVirtual || isOffline || canScaleUp || settings.startGate !== "fit")
+    return cause;
   const advice = "an autoscaler sees the members that have no pod yet only with --start-gate quota";
   return { ...cause, sentence: `${cause.sentence}; ${advice}` };
 }

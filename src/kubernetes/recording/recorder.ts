@@ -114,7 +114,8 @@ export class Recorder {
     if (this.segment === undefined) return;
     const { pods, now: at } = this.shim.book;
     const own = waiting.filter(
-      ({ uid, kind }) => kind === "refused" || isBeyondCore(pods.get(uid)),
+      ({ uid, kind }) =>
+        kind === "refused" || kind.startsWith("scale-up") || isBeyondCore(pods.get(uid)),
     );
     const before = this.reasons;
     const reasons: ReasonNote[] = [];

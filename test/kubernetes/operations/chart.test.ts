@@ -35,6 +35,13 @@ test("the scheduler names and the namespace reach every manifest", async () => {
   expect(text).not.toMatch(/"namespaces?":\[?"ganger"/);
 });
 
+test("one value turns on autoscaling and its permissions", async () => {
+  expect(JSON.stringify(await render())).not.toMatch(/autoscaling/);
+  const text = JSON.stringify(await render("autoscaling.enabled=true"));
+  expect(text).toContain('"--autoscaling","--scale-up-timeout=15m"');
+  expect(text).toContain("capacitybuffers");
+});
+
 test("the ServiceMonitor selects a Service with the port of the metrics", async () => {
   const objects = await render(
     "serviceMonitor.enabled=true",

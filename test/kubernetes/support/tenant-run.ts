@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { load, loadAll } from "js-yaml";
 import { checkInvariants } from "../../../src/core/model/invariants.js";
 import type { Action } from "../../../src/kubernetes/cache/action.js";
+import { ScaleUps } from "../../../src/kubernetes/reconcile/scale-up/scale-ups.js";
 import type { Json } from "../bed/api.js";
 import { ObjectCluster } from "./object-cluster.js";
 import {
@@ -18,6 +19,7 @@ import {
   yunikorn,
 } from "./objects.js";
 import { picker } from "./random.js";
+import { planScaleUps } from "./scale-ups.js";
 import {
   editableMetadata,
   priorities,
@@ -161,6 +163,24 @@ function settingsOf({ shim }: ObjectCluster): string {
   );
 }
 
+/** The GPUs that an autoscaler would see requested for the tenant, by buffers and by pods. */
+function requestedGpus({ shim, objects }: ObjectCluster): number {
+  shim.book.canScaleUp = true;
+  const { buffers, unschedulable } = planScaleUps(shim, new ScaleUps(shim, 60_000));
+  const pending = unschedulable.map((each) => ({
+    ...each,
+    template: objects.get(`Pod/${each.name}`),
+  }));
+  // No new node would suit a pod that names its node.
+  return [...buffers, ...pending.filter(({ template }) => !template.spec.affinity)]
+    .filter(({ namespace }) => namespace === "guests")
+    .map(
+      ({ template, replicas = 1 }) =>
+        replicas * (template.spec.containers[0].resources.requests[gpu] ?? 0),
+    )
+    .reduce((sum, gpus) => sum + gpus, 0);
+}
+
 const isLive = ({ kind, status }) => kind === "Pod" && !/Succeeded|Failed/.test(status?.phase);
 
 /** What the role `edit` allows in the namespace `guests`, and what then happens to its pods. */
@@ -231,6 +251,10 @@ export function runTenant(seed: number, among: Json = setups, steps = 30): numbe
   const startGate = pick("fit", "fit", "quota");
   const options = { startGate, additionalSchedulerNames: schedulerNames.slice(1) };
   const cluster = new WatchedCluster(otherTeams(), options, queues).wait(3000);
+  // At most one node is free, so that the tenant has to request some.
+  const isGrowing = seed % 3 === 2;
+  const free = nodeNames.filter((name) => !cluster.nodesOf("").includes(name)).slice(seed % 2);
+  if (isGrowing) cluster.delete(...free.map((name) => `Node/${name}`));
   const history: string[] = [];
   const problems: string[] = [];
   // A pod that is created with a `nodeName` passes no scheduler, so only these count.
@@ -272,6 +296,9 @@ export function runTenant(seed: number, among: Json = setups, steps = 30): numbe
     history.splice(at, 0, `${event.name} ${JSON.stringify(event()) ?? ""}, then ${waitMs} ms`);
     cluster.wait(waitMs);
     if (settingsOf(cluster) !== settings) problems.push(`settings are ${settingsOf(cluster)}`);
+    const requested = isGrowing && setup !== "open queues" ? requestedGpus(cluster) : 0;
+    if (requested > 0 && requested + usage() > quota)
+      problems.push(`${requested} more GPUs are requested`);
     const recovered = isGuarded ? [...placed].filter(isInRecovery) : [];
     if (recovered.length > 0) problems.push(`${recovered} moved to the recovery queue`);
     problems.push(...checkInvariants(cluster.shim.state).map((each) => JSON.stringify(each)));

@@ -31,6 +31,12 @@ groups:
         labels: { severity: info }
         annotations:
           summary: "Pods of {{ $labels.queue }} cannot run as configured ({{ $labels.obstacle }})."
+      - alert: GangerScaleUpTimedOut
+        expr: sum by (queue) (max_over_time(ganger_pods_pending{obstacle="scale-up-backoff"}[30m])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "The autoscaler did not add all the nodes for a gang of {{ $labels.queue }} in time."
+          description: Check the limits of its node pools and the capacity of the cloud.
       - alert: GangerApiRequestsFail
         expr: sum by (status) (rate(ganger_api_errors_total[5m])) > 0.1
         for: 15m

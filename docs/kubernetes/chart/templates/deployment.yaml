@@ -47,6 +47,10 @@ spec:
             - --record=/var/lib/ganger
             - --record-max-size={{ .Values.record.maxSize }}
             {{- end }}
+            {{- if (.Values.autoscaling).enabled }}
+            - --autoscaling
+            - --scale-up-timeout={{ .Values.autoscaling.timeout | default "15m" }}
+            {{- end }}
             {{- range .Values.extraArgs }}
             - {{ quote . }}
             {{- end }}

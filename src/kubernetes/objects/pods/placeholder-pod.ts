@@ -6,7 +6,7 @@ import type { Texts } from "../parsing/object-meta.js";
 import type { PodFacts } from "./read-pod.js";
 
 /** Does nothing but sleep. */
-const defaultImage = "registry.k8s.io/pause:3.10";
+export const pauseImage = "registry.k8s.io/pause:3.10";
 
 /**
  * The manifest of a placeholder pod. It repeats the gang declaration for recovery.
@@ -21,7 +21,7 @@ export function placeholderPod(
   group: TaskGroup,
   name: string,
   nodeName: string | null,
-  image = defaultImage,
+  image = pauseImage,
 ) {
   const amounts = writeAmounts(group.minResource);
   return {

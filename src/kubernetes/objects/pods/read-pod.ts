@@ -15,6 +15,7 @@ import type { Report } from "../parsing/read-amounts.js";
 import { readBindingRecord } from "./binding-record.js";
 import { type PodDevices, readPodDevices } from "./pod-devices.js";
 import { isSidecar, readPodResources } from "./pod-resources.js";
+import { declinesProtection } from "./protection.js";
 import { readUser } from "./read-user.js";
 import { reportUnsupported } from "./report-unsupported.js";
 import { requiredFeaturesOf } from "./required-features.js";
@@ -79,6 +80,8 @@ export interface PodFacts extends Membership {
   readonly flavorOrder?: readonly string[] | undefined;
   /** When its application last saved its work. */
   readonly checkpointAt?: Millis;
+  /** It has its own rule for evictions by an autoscaler. @internal */
+  readonly declinesProtection?: boolean;
   /** Kept only for task group members, whose placeholder pods inherit them. */
   readonly imagePullSecrets?: PodSpec["imagePullSecrets"];
   /** Requirements that ganger cannot meet, in sentences. Such a pod is never bound. */
@@ -172,6 +175,7 @@ function readRareFacts({ metadata = {}, status = {} }: PodObject, warn: Report):
     ...(status.phase === "Failed" && rejections.test(status.reason ?? "") && { isRejected: true }),
     ...(isLeader(labels) && { isLeader: true }),
     ...(deletionTimestamp && hasEvictionCondition(status) && { isEvicted: true }),
+    ...(declinesProtection(annotations) && { declinesProtection: true }),
     ...readFlavorOrder(annotations),
     ...readCheckpoint(annotations, warn),
   };

@@ -7,14 +7,17 @@ import {
 import type { ClusterBook } from "../../cache/cluster-book.js";
 import { type Application, findFirst, firstOf } from "../../cache/entries.js";
 import type { GangPlan } from "../../cache/submission.js";
-import { guessWorker } from "../../filters/expected-pods.js";
+import { guessWorker, isMultipleOf } from "../../filters/expected-pods.js";
 import type { Gang } from "../../objects/declarations/gang.js";
 import { findRoot } from "../trees/tree-root.js";
 import { admitAbsentMembers, countAssumed } from "./absent-members.js";
 import { findLostHold, type KnownSize } from "./lost-holds.js";
 
 /** The part of a plan that concerns members without a pod or a placeholder. */
-export type Remainder = Pick<GangPlan, "worker" | "hold" | "awaitsLaterMembers"> & {
+export type Remainder = Pick<
+  GangPlan,
+  "worker" | "isRemainderStrict" | "hold" | "awaitsLaterMembers"
+> & {
   readonly minResources?: Resources;
 };
 
@@ -39,11 +42,11 @@ export function planRemainder(
   const hold = isRecovered ? findLostHold(book, app, gang, stated, known) : undefined;
   if (!hasRemainder && hold === undefined) return {};
   const leader = findFirst(app, (pod) => pod.isLeader === true) ?? firstOf(app);
-  const worker =
-    known.later?.slots[0]?.template ??
-    guessWorker(book, leader, hold?.resources ?? excessOf(stated, known.total));
+  const rest = hold?.resources ?? excessOf(stated, known.total);
+  const worker = known.later?.slots[0]?.template ?? guessWorker(book, leader, rest);
   return {
     worker,
+    ...(book.canScaleUp && isMultipleOf(rest, leader.resources) && { isRemainderStrict: true }),
     ...(hasRemainder && { minResources: stated }),
     ...(hold && { hold, awaitsLaterMembers: known.later !== undefined }),
   };

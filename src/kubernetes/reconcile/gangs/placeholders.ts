@@ -9,6 +9,7 @@ import type { PlaceholderSlot } from "../../cache/submission.js";
 import type { TaskGroup } from "../../objects/declarations/gang.js";
 import type { Report } from "../../objects/parsing/read-amounts.js";
 import { placeholderName } from "../../objects/pods/placeholder-pod.js";
+import { withProtectedPlaceholders } from "../scale-up/protect.js";
 import { withClaimsOf } from "./claimed-devices.js";
 import { findFollowers } from "./deferred-members.js";
 import type { Minimum } from "./minimum.js";
@@ -87,7 +88,7 @@ export function createPlaceholder(
   book.actions.push({
     kind: "createPlaceholder",
     owner: firstOf(app),
-    gang,
+    gang: withProtectedPlaceholders(book, gang),
     seat: seatOf(slot),
     nodeName,
     image: book.settings.placeholderImage,

@@ -1,0 +1,77 @@
+import type { Millis } from "../../core/base/time.js";
+import { applicationOfBuffer, readAttempt } from "../objects/read-buffer.js";
+import { ScaleUps } from "../reconcile/scale-up/scale-ups.js";
+import type { Shim } from "../reconcile/shim.js";
+import { type Api, ApiError } from "./api.js";
+import { BufferWriter } from "./buffer-writer.js";
+import { isUnavailable } from "./list.js";
+
+/** How often the buffers, or a missing API or permission, are checked again. */
+const relistMs = 15_000;
+const defaultTimeoutMs = 15 * 60_000;
+
+/** Where failures are reported. */
+interface Listener {
+  readonly onFault: (fault: ApiError) => void;
+  readonly onNotice: (message: string) => void;
+}
+
+/** Connects the scale-ups of one leader to the API server, which need not serve CapacityBuffers. */
+export class Autoscaling {
+  readonly scaleUps: ScaleUps;
+  readonly writer: BufferWriter;
+  private readonly timeoutMs: Millis;
+  private readonly warnedOf = new Set<number | null>();
+  private relistAt: Millis = 0;
+
+  constructor(
+    api: Api,
+    private readonly shim: Shim,
+    private readonly listener: Listener,
+  ) {
+    const { schedulerName, autoscaling } = shim.book.settings;
+    this.timeoutMs = autoscaling?.timeoutMs ?? defaultTimeoutMs;
+    this.scaleUps = new ScaleUps(shim, this.timeoutMs);
+    this.writer = new BufferWriter(api, schedulerName, (fault, id) => this.onWriteFault(fault, id));
+  }
+
+  /** Lists the buffers if that is due. The first list adopts those of the previous leader. */
+  async refresh(now: Millis): Promise<void> {
+    const { book } = this.shim;
+    if (now < this.relistAt && !(book.canScaleUp && this.writer.isCleaningUp)) return;
+    try {
+      const buffers = await this.writer.list();
+      for (const buffer of book.canScaleUp ? [] : buffers) {
+        const attempt = readAttempt(buffer);
+        if (attempt !== undefined) this.scaleUps.attempts.set(applicationOfBuffer(buffer), attempt);
+      }
+      book.canScaleUp = true;
+    } catch (fault) {
+      if (!(fault instanceof ApiError)) throw fault;
+      if (!isUnavailable(fault)) return this.listener.onFault(fault);
+      book.canScaleUp = false;
+      this.warnOnce(
+        "cannot list CapacityBuffers, so an autoscaler sees only Unschedulable pods",
+        fault,
+      );
+    }
+    this.relistAt = now + relistMs;
+  }
+
+  /** An autoscaler refills a buffer whose capacity pods have taken, so it must be emptied first. */
+  readonly beforeBinding = (applicationID: string): Promise<void> | undefined =>
+    this.shim.book.canScaleUp ? this.writer.withdraw(applicationID) : undefined;
+
+  private onWriteFault(fault: ApiError, applicationID: string): void {
+    this.relistAt = 0;
+    if (fault.status === 404 || fault.status === 409) return;
+    if (![400, 403, 413, 422].includes(fault.status ?? 0)) return this.listener.onFault(fault);
+    this.scaleUps.refusedUntil.set(applicationID, Date.now() + this.timeoutMs);
+    this.warnOnce("a CapacityBuffer is refused, so its gang has Unschedulable pods instead", fault);
+  }
+
+  private warnOnce(problem: string, { status, message }: ApiError): void {
+    if (!this.warnedOf.has(status)) this.listener.onNotice(`${problem}: ${message.trim()}`);
+    this.warnedOf.add(status);
+  }
+}

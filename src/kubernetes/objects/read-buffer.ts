@@ -1,0 +1,54 @@
+import * as z from "zod";
+import { findText, type ObjectMeta } from "./parsing/object-meta.js";
+import { parseJson } from "./parsing/parse-json.js";
+
+/** The label and the annotations of the CapacityBuffers that ganger writes. */
+export const bufferKeys = Object.freeze({
+  scheduler: "ganger/scheduler",
+  application: "ganger/application",
+  attempt: "ganger/scale-up",
+});
+
+/** A CapacityBuffer as raw JSON of the API server: the fields that are read, and no others. */
+export interface BufferObject {
+  readonly metadata: ObjectMeta;
+  readonly spec: {
+    readonly replicas?: number;
+    readonly podTemplateRef?: { readonly name: string };
+  };
+  readonly status?: {
+    readonly replicas?: number;
+    readonly conditions?: readonly { readonly reason?: string }[];
+  };
+}
+
+const domain = z.record(z.string(), z.string());
+
+const attemptSchema = z.object({
+  /** The members that were allocated when it began. With another number, the demand is new. */
+  allocated: z.int(),
+  /** How often it has timed out. */
+  failures: z.int(),
+  /** Set while nodes are requested. */
+  withdrawAt: z.int().optional(),
+  /** Set during the backoff. */
+  retryAt: z.int().optional(),
+  /** The node labels that were chosen for each part of the gang that requires a topology level. */
+  domains: z.record(z.string(), domain),
+  failedDomains: z.array(domain),
+  failedFlavors: z.array(z.string()),
+});
+
+/** The progress of a gang's scale-up. Its buffers carry it, so that a new leader continues. */
+export type Attempt = z.infer<typeof attemptSchema>;
+
+/** The application of a buffer. */
+export function applicationOfBuffer({ metadata }: BufferObject): string {
+  return findText(metadata.annotations, bufferKeys.application) ?? "";
+}
+
+/** The attempt that a buffer records; undefined if it has no valid one. */
+export function readAttempt({ metadata }: BufferObject): Attempt | undefined {
+  const text = findText(metadata.annotations, bufferKeys.attempt) ?? "";
+  return attemptSchema.safeParse(parseJson(text)).data;
+}

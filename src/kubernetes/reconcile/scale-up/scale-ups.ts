@@ -1,0 +1,229 @@
+import { addCount } from "../../../constraints/placed-pods.js";
+import { groupBy } from "../../../core/base/group-by.js";
+import { hashOf } from "../../../core/base/hash.js";
+import type { Millis } from "../../../core/base/time.js";
+import type { Demand } from "../../../core/index/asks/demand.js";
+import type { ApplicationEntry } from "../../../core/index/entries.js";
+import type { View } from "../../../core/ledger/view.js";
+import { lookInto } from "../../../query/look-into.js";
+import { outstandingIn } from "../../../query/outstanding.js";
+import { renderDuration, renderTime } from "../../../query/render-amount.js";
+import { type Application, findFirst, firstOf } from "../../cache/entries.js";
+import type { Attempt } from "../../objects/read-buffer.js";
+import type { Shim } from "../shim.js";
+import type { Cause, WaitingPod } from "../waiting-pods.js";
+import { DomainChoice } from "./domains.js";
+import { podsOfHeldPlaces } from "./members.js";
+import { type Buffer, toBuffers } from "./virtual-pods.js";
+
+/** Beyond this, the gangs of a namespace are left to their Unschedulable pods. */
+const maxBuffersPerNamespace = 200;
+/** The groups or surplus members of one gang that are requested at a time. */
+const maxDemands = 100;
+/** The backoff grows by one timeout with each failure, up to so many. */
+const maxBackoffSteps = 4;
+const maxFailedDomains = 8;
+
+/** Decides which capacity an autoscaler is asked for, and for how long. It has no I/O. */
+export class ScaleUps {
+  /** By application ID. A new leader fills it from the buffers that it finds. */
+  readonly attempts = new Map<string, Attempt>();
+  /** By application ID: until when it gets no buffers, because the API server has refused one. */
+  readonly refusedUntil = new Map<string, Millis>();
+  private readonly causes = new Map<string, Cause>();
+  private now: Millis = 0;
+
+  constructor(
+    private readonly shim: Shim,
+    private readonly timeoutMs: Millis,
+  ) {}
+
+  /** Whether a demand has been withdrawn, and so leaves its quota to the work behind it. */
+  readonly isWithdrawn = ({ app, flavor }: Demand): boolean => {
+    const { retryAt, failedFlavors = [] } = this.attempts.get(app.submission.id) ?? {};
+    return retryAt !== undefined || failedFlavors.includes(flavor ?? "");
+  };
+
+  /**
+   * The buffers that should exist now; undefined without their API. The shim must not be busy.
+   *
+   * @param waiting  computed with `isWithdrawn`
+   */
+  plan(waiting: readonly WaitingPod[], now: Millis): readonly Buffer[] | undefined {
+    const { book, state, host } = this.shim;
+    this.now = now;
+    this.causes.clear();
+    for (const [id, until] of this.refusedUntil) if (until <= now) this.refusedUntil.delete(id);
+    for (const id of this.attempts.keys()) if (this.isOver(id)) this.attempts.delete(id);
+    if (!book.canScaleUp) return undefined;
+    const wanting = new Set(
+      waiting.map(({ uid, wantsNode }) => wantsNode && book.pods.get(uid)?.application),
+    );
+    const counts = new Map<string, number>();
+    return lookInto(state, host, (view) => {
+      const [partition] = view.partitions;
+      if (partition === undefined) return [];
+      const admitted = groupBy(
+        outstandingIn(view, partition, this.isWithdrawn).demands,
+        ({ app }) => app,
+      );
+      return [...book.applications.values()].flatMap((app) => {
+        const entry = partition.applications.get(app.id);
+        const demands = entry && wanting.has(app) ? selectDemands(admitted.get(entry) ?? []) : [];
+        const buffers = this.buffersOf(view, app, entry, demands);
+        const { namespace = "" } = buffers[0] ?? {};
+        const isAllowed = (counts.get(namespace) ?? 0) + buffers.length <= maxBuffersPerNamespace;
+        if (isAllowed) addCount(counts, namespace, buffers.length);
+        else for (const map of [this.attempts, this.causes]) map.delete(app.id);
+        return isAllowed ? buffers : [];
+      });
+    });
+  }
+
+  /** The pods of a gang with a buffer are not Unschedulable, or they would get nodes twice. */
+  explain(waiting: readonly WaitingPod[]): readonly WaitingPod[] {
+    return waiting.map((each) => {
+      const pod = this.shim.book.pods.get(each.uid);
+      const cause = pod?.held.as === "ask" && this.causes.get(pod.facts.applicationID);
+      if (!cause) return each;
+      const detail = each.kind === "never" ? "" : `; ${each.sentence}`;
+      return { ...each, ...cause, sentence: cause.sentence + detail };
+    });
+  }
+
+  private isOver(id: string): boolean {
+    const { applications, partition, canScaleUp } = this.shim.book;
+    const app = applications.get(id);
+    if (!canScaleUp || app === undefined || this.refusedUntil.has(id)) return true;
+    const allocated = partition?.applications.get(id)?.allocations.size ?? 0;
+    const isPending = findFirst(app, ({ nodeName }) => nodeName === null) !== undefined;
+    return !isPending || allocated !== this.attempts.get(id)?.allocated;
+  }
+
+  private buffersOf(
+    view: View,
+    app: Application,
+    entry: ApplicationEntry | undefined,
+    demands: readonly Demand[],
+  ): readonly Buffer[] {
+    const { book } = this.shim;
+    const isConcerned = demands.length > 0 || entry?.held || app.submission?.placeholders?.size;
+    if (!isConcerned && !this.attempts.has(app.id)) return [];
+    if (this.refusedUntil.has(app.id) || usesClaims(app)) return [];
+    const attempt = this.updateAttempt(app, demands[0]);
+    const requested = attempt?.withdrawAt === undefined ? [] : demands;
+    const held = entry ? podsOfHeldPlaces(book, entry, requested) : [];
+    if (attempt === undefined) return toBuffers(app.id, held);
+    const pods = requested.flatMap((each) =>
+      new DomainChoice(book, view, each, attempt).listPods(),
+    );
+    const cause = causeOf(attempt);
+    if (cause !== undefined) this.causes.set(app.id, cause);
+    // The next plan sees its demand again.
+    if (this.now >= (attempt.retryAt ?? Infinity)) attempt.retryAt = undefined;
+    const buffers = toBuffers(app.id, [...pods, ...held]);
+    return (buffers.length > 0 ? buffers : emptyBufferOf(app)).map((each) => ({
+      ...each,
+      attempt,
+    }));
+  }
+
+  private updateAttempt(
+    { id, state }: Application,
+    demand: Demand | undefined,
+  ): Attempt | undefined {
+    const known = this.attempts.get(id);
+    // A new leader submits a gang with missing members only after `gatherMs`.
+    if (known?.retryAt !== undefined || state !== "open") return known;
+    if (demand === undefined) {
+      // Once every flavor has failed, the next plan begins with the first again.
+      const retryAt = known?.failedFlavors.length ? this.now : undefined;
+      if (known?.failures)
+        Object.assign(known, { retryAt, withdrawAt: undefined, failedFlavors: [] });
+      else this.attempts.delete(id);
+      return this.attempts.get(id);
+    }
+    const allocated = this.shim.book.partition?.applications.get(id)?.allocations.size ?? 0;
+    const attempt = known ?? {
+      allocated,
+      failures: 0,
+      domains: {},
+      failedDomains: [],
+      failedFlavors: [],
+    };
+    this.attempts.set(id, attempt);
+    attempt.withdrawAt ??= this.now + this.timeoutMs;
+    if (this.now >= attempt.withdrawAt) this.timeOut(attempt, demand);
+    return attempt;
+  }
+
+  /** The next attempt avoids the domains of this one or, if none was left, its flavor. */
+  private timeOut(attempt: Attempt, { app, flavor }: Demand): void {
+    const { id: application, queue } = app.submission;
+    const timeout = renderDuration(this.timeoutMs);
+    const reason = `its nodes${renderDomains(attempt)} did not all arrive within ${timeout}`;
+    const tried = Object.values(attempt.domains);
+    attempt.failedDomains =
+      tried.length === 0 ? [] : [...attempt.failedDomains, ...tried].slice(-maxFailedDomains);
+    if (tried.length === 0 && flavor !== undefined) attempt.failedFlavors.push(flavor);
+    // Gangs that have split the last nodes of a pool between them must not return together.
+    const jitter = (hashOf(`${application} ${attempt.failures}`) >>> 0) / 2 ** 33;
+    const steps = Math.min(++attempt.failures, maxBackoffSteps) + jitter;
+    const retryAt = this.now + Math.floor(steps * this.timeoutMs);
+    Object.assign(attempt, { retryAt, withdrawAt: undefined, domains: {} });
+    this.shim.book.onDecision?.({
+      event: "scale-up-timed-out",
+      application,
+      queue,
+      reason,
+      retryAt: renderTime(retryAt),
+    });
+  }
+}
+
+/**
+ * A gang first gets the nodes for its minimum, whose start fixes the domains. Single pods need a
+ * buffer only to stay in those.
+ */
+function selectDemands(demands: readonly Demand[]): readonly Demand[] {
+  const { live = 0, topologyKey } = demands[0]?.app.gangState ?? {};
+  const whole = demands.filter(({ isGang }) => isGang);
+  if (whole.length > 0) return whole.slice(0, live > 0 ? maxDemands : 1);
+  return topologyKey ? demands.slice(0, maxDemands) : [];
+}
+
+/** A virtual pod cannot have a ResourceClaim. */
+function usesClaims(app: Application): boolean {
+  return (
+    findFirst(app, (pod) => Boolean(pod.devices?.claims ?? pod.resourcesWithoutDevices)) !==
+    undefined
+  );
+}
+
+/** It only carries the attempt while nothing is requested. */
+function emptyBufferOf(app: Application): readonly Buffer[] {
+  const pod = { namespace: firstOf(app).namespace, labels: {}, constraints: null, resources: {} };
+  return toBuffers(app.id, [pod]).map((buffer) => ({ ...buffer, replicas: 0 }));
+}
+
+function causeOf(attempt: Attempt): Cause | undefined {
+  const { withdrawAt, retryAt } = attempt;
+  if (retryAt !== undefined) {
+    const sentence =
+      "the nodes for its gang did not all arrive, " +
+      `so the request to the autoscaler is withdrawn until ${renderTime(retryAt)}`;
+    return { kind: "scale-up-backoff", sentence, wantsNode: false };
+  }
+  if (withdrawAt === undefined) return undefined;
+  const sentence =
+    `its gang waits until ${renderTime(withdrawAt)} ` +
+    `for the autoscaler to add nodes${renderDomains(attempt)}`;
+  return { kind: "scale-up", sentence, wantsNode: false };
+}
+
+function renderDomains({ domains }: Attempt): string {
+  const labels = Object.values(domains).flatMap((each) => Object.entries(each));
+  return labels.length === 0
+    ? ""
+    : ` in ${[...new Set(labels.map((label) => label.join("=")))].join(", ")}`;
+}

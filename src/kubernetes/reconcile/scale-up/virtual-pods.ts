@@ -1,0 +1,115 @@
+import type { NodeSelectorTerm } from "../../../constraints/constraints.js";
+import type { Constraints, Pod } from "../../../constraints/index.js";
+import { addCount } from "../../../constraints/placed-pods.js";
+import { hashOf } from "../../../core/base/hash.js";
+import type { Resources } from "../../../core/model/resources/resources.js";
+import { writeAmounts } from "../../objects/declarations/write-gang.js";
+import type { Texts } from "../../objects/parsing/object-meta.js";
+import { pauseImage } from "../../objects/pods/placeholder-pod.js";
+import type { Attempt } from "../../objects/read-buffer.js";
+
+/** A pod that exists only in an autoscaler's simulation, which keeps capacity free for it. */
+export interface VirtualPod extends Pod {
+  readonly resources: Resources;
+}
+
+/** Equal virtual pods of one application: a CapacityBuffer and its PodTemplate. */
+export interface Buffer {
+  readonly applicationID: string;
+  readonly namespace: string;
+  /** Changes with the template, and is the same under every leader. */
+  readonly name: string;
+  readonly template: object;
+  readonly replicas: number;
+  readonly attempt?: Attempt;
+}
+
+/** The label that names a node. */
+export const hostnameKey = "kubernetes.io/hostname";
+
+/** Alternatives multiply. Dropping some only narrows the choice of nodes. */
+const maxTerms = 16;
+
+/** A pod whose node must also match one of these terms, if there are any. */
+export function requiring(pod: VirtualPod, terms: readonly NodeSelectorTerm[] = []): VirtualPod {
+  if (terms.length === 0) return pod;
+  const { affinity } = pod.constraints ?? {};
+  const own = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
+  const nodeSelectorTerms = (own?.nodeSelectorTerms ?? [{}])
+    .flatMap((a) =>
+      terms.map((b) => ({
+        ...a,
+        matchExpressions: [...(a.matchExpressions ?? []), ...(b.matchExpressions ?? [])],
+      })),
+    )
+    .slice(0, maxTerms);
+  const nodeAffinity = {
+    ...affinity?.nodeAffinity,
+    requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms },
+  };
+  return { ...pod, constraints: { ...pod.constraints, affinity: { ...affinity, nodeAffinity } } };
+}
+
+/** A pod whose node must also have these labels. */
+export function selecting(pod: VirtualPod, labels: Texts): VirtualPod {
+  const nodeSelector = { ...pod.constraints?.nodeSelector, ...labels };
+  return { ...pod, constraints: { ...pod.constraints, nodeSelector } };
+}
+
+/** A pod whose node must lack at least one of these labels. */
+export function avoiding(pod: VirtualPod, labels: Texts): VirtualPod {
+  return requiring(
+    pod,
+    Object.entries(labels).map(([key, value]) => termOf(key, "NotIn", [value])),
+  );
+}
+
+/** A term of one expression. */
+export function termOf(
+  key: string,
+  operator: string,
+  values?: readonly string[],
+): NodeSelectorTerm {
+  return { matchExpressions: [{ key, operator, values }] };
+}
+
+/** One buffer for each kind of pod. */
+export function toBuffers(applicationID: string, pods: readonly VirtualPod[]): Buffer[] {
+  const counts = new Map<string, number>();
+  for (const pod of pods)
+    addCount(counts, JSON.stringify([pod.namespace, templateOf(pod)], withoutLabelKeys), 1);
+  const hex = (text: string): string => (hashOf(text) >>> 0).toString(16).padStart(8, "0");
+  return [...counts].map(([text, replicas]) => {
+    const [namespace, template]: [string, object] = JSON.parse(text);
+    const name = `ganger-${hex(applicationID)}-${hex(applicationID + text)}`;
+    return { applicationID, namespace, name, template, replicas };
+  });
+}
+
+/** The API server has merged these into a pod's selectors, and refuses a template with both. */
+function withoutLabelKeys(key: string, value: unknown): unknown {
+  return key === "matchLabelKeys" || key === "mismatchLabelKeys" ? undefined : value;
+}
+
+function templateOf({ labels, constraints, hostPorts, resources }: VirtualPod): object {
+  const amounts = writeAmounts(resources);
+  const container = {
+    name: "member",
+    image: pauseImage,
+    resources: { requests: amounts, limits: amounts },
+    ports: hostPorts?.map((port) => ({ ...port, containerPort: port.hostPort })),
+  };
+  return {
+    metadata: { labels: selectedLabels(labels ?? {}, constraints ?? {}) },
+    spec: { ...constraints, containers: [container] },
+  };
+}
+
+/** Other labels, such as an index, would give each member a buffer of its own. */
+function selectedLabels(
+  labels: Texts,
+  { affinity, topologySpreadConstraints }: Constraints,
+): Texts {
+  const rules = JSON.stringify([affinity, topologySpreadConstraints]);
+  return Object.fromEntries(Object.entries(labels).filter(([key]) => rules.includes(`"${key}"`)));
+}

@@ -1,0 +1,219 @@
+import { describe, expect, test } from "vitest";
+import { ScaleUps } from "../../../src/kubernetes/reconcile/scale-up/scale-ups.js";
+import type { Json } from "../bed/api.js";
+import { ObjectCluster } from "../support/object-cluster.js";
+import {
+  annotated,
+  boundTo,
+  claim,
+  composite,
+  container,
+  driver,
+  flavoredQueues,
+  gpu,
+  inQueue,
+  labelled,
+  mounting,
+  node,
+  nodes,
+  pod,
+  pods,
+  queueFile,
+  runningOn,
+  volume,
+  withWindows,
+  zone,
+} from "../support/objects.js";
+import { group, inGroup, inPhase, job, ownedBy } from "../support/operator-pods.js";
+import { planScaleUps } from "../support/scale-ups.js";
+
+const timeoutMs = 600_000;
+const within = (level: string) => annotated({ "kueue.x-k8s.io/podset-required-topology": level });
+const gang = (name: string, size: number, ...more: Json[]) => [
+  group(name, size),
+  ...pods(name, size, inGroup(name), ...more),
+];
+const leader = labelled({ "ganger/leader": "true" });
+
+/** A cluster, and a function that lets time pass and returns what an autoscaler is then shown. */
+function setUp(objects: Json[], queues = queueFile, startGate = "fit") {
+  const cluster = new ObjectCluster([], { autoscaling: {}, startGate }, queues);
+  const { shim } = cluster;
+  shim.book.canScaleUp = true;
+  cluster.add(...objects).wait(3000);
+  const scaleUps = new ScaleUps(shim, timeoutMs);
+  const plan = () => {
+    const { buffers, unschedulable } = planScaleUps(shim, scaleUps);
+    return [...buffers.map(render), ...unschedulable.map(({ name }) => name)].sort();
+  };
+  const planIn = (ms: number) => cluster.wait(ms) && [plan(), plan(), plan(), plan()].at(-1);
+  return { cluster, planIn, scaleUps };
+}
+
+/** Such as "4x8 b !a": four pods of 8 GPUs that select the value b and avoid a. */
+function render({ replicas, template: { spec } }: Json): string {
+  const required = spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
+  const rules = (required?.nodeSelectorTerms[0].matchExpressions ?? []).flatMap(
+    ({ operator, values }) => (values ? `${operator === "NotIn" ? "!" : ""}${values}` : []),
+  );
+  const gpus = spec.containers[0].resources.requests[gpu] ?? 0;
+  return [`${replicas}x${gpus}`, ...Object.values(spec.nodeSelector ?? {}), ...rules].join(" ");
+}
+
+describe("a request", () => {
+  const led = (gpus: number, minResources: Json) => [
+    { ...group("g", 1), spec: { minMember: 1, minResources } },
+    pod("g", inGroup("g"), leader, container(gpus)),
+  ];
+  const zonalClaim = [volume("v", "", "b"), claim("v", "", boundTo("v"))];
+
+  test.each([
+    ["a gang and a single pod", [...gang("g", 4), pod("single")], ["4x8", "single"]],
+    ["an incomplete gang", gang("g", 4).slice(0, -1), []],
+    ["the minimum first", [...gang("g", 2), pod("extra", inGroup("g"))], ["2x8"]],
+    ["then the surplus", [...nodes("a1 a2"), ...gang("g", 2), pod("g-9", inGroup("g"))], ["g-9"]],
+    ["the smallest tree", composite(1, ["x", "y"]), ["2x8"]],
+    ["a multiple of a leader", led(8, { [gpu]: "24", cpu: "3" }), ["1x8", "2x8"]],
+    ["stated pods", led(0, { [gpu]: "15", pods: "3" }), ["1x0", "1x7", "1x8"]],
+    ["workers of unknown size", led(0, { [gpu]: "16" }), ["16x1", "1x0"]],
+    ["the freest zone", [...nodes("a1 b1 b2"), ...gang("g", 4, within(zone))], ["4x8 b"]],
+    ["one host", gang("g", 4, container(2), within("kubernetes.io/hostname")), ["1x8"]],
+    ["the zone of a volume", [...zonalClaim, ...gang("g", 2, mounting("v"))], ["2x8 b"]],
+    [
+      "open nodes",
+      [node("a1", withWindows({ startAt: new Date(9000) })), ...gang("g", 2)],
+      ["2x8 !a1"],
+    ],
+  ])("is made for %s", (_, objects, expected) => {
+    expect(setUp(objects).planIn(0)).toEqual(expected);
+  });
+
+  test.each(["fit", "quota"])("counts a driver's placeholders once under %s", (startGate) => {
+    const { cluster, planIn } = setUp([driver("job", 2)], queueFile, startGate);
+    expect(planIn(0)).toEqual(["1x0", "2x8"]);
+    cluster.add(...nodes("a1 a2"));
+    expect(planIn(0)).toEqual([]);
+  });
+
+  test.each([{ cpu: "3", pods: "3" }, { cpu: "3" }, {}])(
+    "keeps a leader's pool with %j",
+    (more) => {
+      const [declaration, head] = led(8, { [gpu]: "24", ...more });
+      head.spec.nodeSelector = { [zone]: "a" };
+      const { cluster, planIn } = setUp([...nodes("a1 b1 b2 b3"), declaration, head]);
+      expect([cluster.nodesOf("g"), planIn(0)]).toEqual(["", ["1x8 a", "2x8 a"]]);
+      expect([cluster.add(...nodes("a2 a3")).nodesOf("g"), planIn(0)]).toEqual(["a1", ["2x8 a"]]);
+    },
+  );
+
+  test("learns its zone from one node, and tries another after a timeout", () => {
+    const { cluster, planIn } = setUp(gang("g", 3, within(zone)));
+    expect(planIn(0)).toEqual(["1x8"]);
+    cluster.add(node("a1"));
+    expect(planIn(0)).toEqual(["3x8 a"]);
+    cluster.add(...nodes("b1 b2"));
+    expect([planIn(timeoutMs - 1), planIn(1), planIn(timeoutMs - 1)]).toEqual([["3x8 a"], [], []]);
+    expect(cluster.decisions.at(-1).reason).toBe(
+      `its nodes in ${zone}=a did not all arrive within 10m`,
+    );
+    const retry = () => [planIn(timeoutMs), planIn(5 * timeoutMs)].flat();
+    expect([planIn(timeoutMs), retry(), retry()]).toEqual([["3x8 b"], ["1x8 !a !b"], ["3x8 b"]]);
+  });
+
+  test("shows a held place, and a repair stays in its zone", () => {
+    const parts = [ownedBy("Job", "g"), within(zone)];
+    const { cluster, planIn } = setUp([
+      ...nodes("a1 a2 b1"),
+      job("g", 2),
+      ...gang("g", 2, ...parts),
+    ]);
+    cluster.patch("Pod/g-0", inPhase("Failed"));
+    expect(planIn(0)).toEqual(["1x8 a"]);
+    cluster.delete(`Node/${cluster.nodesOf("g-0")}`).add(pod("g-2", inGroup("g"), ...parts));
+    expect(planIn(0)).toEqual(["1x8 a"]);
+    cluster.patch("Pod/g-1", inPhase("Failed")).add(pod("g-3", inGroup("g"), ...parts));
+    expect(planIn(0)).toEqual(["2x8 a"]);
+  });
+
+  test("falls back to the pods where it is refused, or a namespace has too many", () => {
+    const { planIn, scaleUps } = setUp(
+      Array.from({ length: 201 }, (_, i) => gang(`g${i}`, 2)).flat(),
+    );
+    expect(planIn(0).slice(199)).toEqual(["2x8", "g200-0", "g200-1"]);
+    scaleUps.refusedUntil.set([...scaleUps.attempts.keys()][0], timeoutMs);
+    expect(planIn(0).slice(199)).toEqual(["2x8", "g0-0", "g0-1"]);
+  });
+});
+
+describe("quotas", () => {
+  const small = (name: string, gpus: number) => gang(name, 2, container(gpus), inQueue("small"));
+
+  test("buffers and single pods share one, which a withdrawn gang leaves to the next", () => {
+    const { planIn } = setUp([
+      ...small("a", 8),
+      ...small("b", 4),
+      ...small("c", 3),
+      ...pods("p", 2, container(2), inQueue("small")),
+    ]);
+    expect([planIn(0), planIn(timeoutMs)]).toEqual([["2x4"], ["2x3", "p-0"]]);
+  });
+
+  test("the place of a pod that was created bound beyond one is not requested", () => {
+    const members = ["a1", "a2"].map((name) =>
+      pod(name, inGroup("g"), ownedBy("Job", "g"), inQueue("small"), runningOn(name)),
+    );
+    const { cluster, planIn } = setUp([...nodes("a1 a2"), group("g", 2), job("g", 2), ...members]);
+    expect(cluster.patch("Pod/a1", inPhase("Failed")).shim.book.holding.size).toBe(1);
+    expect(planIn(0)).toEqual([]);
+  });
+
+  test("only as many gangs are requested as may run", () => {
+    const queues = flavoredQueues().replace("name: lab,", "$& maxapplications: 2,");
+    const gangs = ["a", "b", "c"].flatMap((name) => gang(name, 2, inQueue("lab")));
+    expect(setUp(gangs, queues).planIn(0)).toHaveLength(2);
+  });
+
+  test("each gang is confined to a flavor with quota", () => {
+    const gangs = ["a", "b"].flatMap((name) => gang(name, 2, inQueue("lab")));
+    expect(setUp(gangs, flavoredQueues(`${gpu}@fast: 24`)).planIn(0)).toEqual([
+      "2x8 A100",
+      "2x8 H100",
+    ]);
+    const onlyOther = flavoredQueues(`${gpu}@fast: 0, ${gpu}@slow: 0, ${gpu}: 16`);
+    expect(setUp([node("a1"), ...gangs], onlyOther).planIn(0)).toEqual(["2x8 !H100 !A100"]);
+  });
+
+  test("the flavors take turns after timeouts", () => {
+    const { planIn } = setUp(gang("g", 2), flavoredQueues());
+    const retry = () => [planIn(timeoutMs), planIn(5 * timeoutMs)].flat();
+    expect([planIn(0), retry(), retry()].flat()).toEqual(["2x8 H100", "2x8 A100", "2x8 H100"]);
+  });
+});
+
+describe("protection from scale-down", () => {
+  const keys = ["karpenter.sh/do-not-disrupt", "cluster-autoscaler.kubernetes.io/safe-to-evict"];
+  const mode = (value: string) => annotated({ "ganger/disruption": value });
+  const elastic = (...more: Json[]) => [group("g", 2), ...pods("g", 3, inGroup("g"), ...more)];
+  const countProtected = (objects: Json[], settings: Json) =>
+    [
+      ...new ObjectCluster([...nodes("a1 a2 a3"), ...objects], settings)
+        .wait(3000)
+        .objects.values(),
+    ].filter(
+      ({ metadata }) => keys.map((key) => metadata.annotations?.[key]).join() === "true,false",
+    ).length;
+
+  test.each([
+    ["a gang at its minimum", gang("g", 2), 2],
+    ["a gang that may lose members", gang("g", 2, mode("member")), 0],
+    ["an elastic gang", elastic(), 0],
+    ["an elastic gang that is disrupted whole", elastic(mode("gang")), 3],
+    ["a leader beside a plain pod", [pod("head", leader), pod("plain")], 1],
+    ["a driver with placeholders", [driver("job", 2)], 3],
+    ["pods with a rule of their own", gang("g", 2, annotated({ [keys[0]]: "30m" })), 0],
+    ["pods with one of the annotations", gang("g", 2, annotated({ [keys[1]]: "false" })), 2],
+  ])("of %s", (_, objects, count) => {
+    expect(countProtected(objects, { autoscaling: {} })).toBe(count);
+    expect(countProtected(objects, {})).toBe(0);
+  });
+});
