@@ -30,7 +30,7 @@ export default defineConfig(({ mode }) => ({
     include: mode === "long" ? longSuites : ["test/**/*.test.ts"],
     exclude: [
       "test/browser/**",
-      "test/kubernetes/{live,operations}/**",
+      "test/kubernetes/{autoscaling,live,operations}/**",
       "test/{machines,package}/**",
       ...(mode === "quick" ? longSuites : []),
     ],

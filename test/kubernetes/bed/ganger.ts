@@ -16,7 +16,8 @@ export function startGanger(
   name = "ganger",
   ...args: string[]
 ): ChildProcess {
-  const all = [program, "kubernetes", "--kubeconfig", bed.kubeconfig, "--listen", "127.0.0.1:0"];
+  const all = [program, "kubernetes", "--kubeconfig", bed.kubeconfig];
+  if (!args.includes("--listen")) all.push("--listen", "127.0.0.1:0");
   return bed.start(name, "/usr/bin/env", [`POD_NAME=${name}`, process.execPath, ...all, ...args]);
 }
 

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { copyFile } from "node:fs/promises";
 import { parseArgs } from "node:util";
 import { installOperators, startKubeRay } from "./operators.js";
-import { getProgram } from "./programs.js";
+import { buildPrograms, getProgram } from "./programs.js";
 import { startBed } from "./start-bed.js";
 
 const usage = `Starts a Kubernetes cluster with simulated nodes on this machine, until Ctrl-C.
@@ -14,6 +14,7 @@ npm run bed:kubernetes -- [options]
   --scheduler         with the default scheduler of Kubernetes too
   --operators MODE    with JobSet, LeaderWorkerSet, and KubeRay with --batch-scheduler=MODE
   --kubeconfig FILE   write the file for clients there
+  --build             only build all programs
   --check             build all programs, check that it starts, and say in one line why not
 `;
 
@@ -28,11 +29,13 @@ export async function main(args: string[]): Promise<void> {
       scheduler: { type: "boolean", default: false },
       operators: { type: "string" },
       kubeconfig: { type: "string" },
+      build: { type: "boolean", default: false },
       check: { type: "boolean", default: false },
       help: { type: "boolean", default: false },
     },
   });
   if (values.help) return console.log(usage);
+  if (values.build) return buildPrograms();
   if (values.check) return check();
   const bed = await startBed({
     hasScheduler: values.scheduler,
@@ -60,9 +63,9 @@ Logs of its programs: ${bed.folder}`);
 
 async function check(): Promise<void> {
   try {
+    await buildPrograms();
     const bed = await startBed({ hasControllers: true, hasScheduler: true });
     await bed.kubectl("version").finally(bed.stop);
-    for (const operator of ["lws", "jobset", "kuberay"] as const) await getProgram(operator);
   } catch (error) {
     console.log(String(error).trim().split("\n").at(-1));
     process.exitCode = 1;

@@ -18,6 +18,7 @@ const programs = {
   kubectl: ofKubernetes("kubectl"),
   kuberay: { module: "operators", source: "github.com/ray-project/kuberay/ray-operator" },
   jobset: { module: "operators", source: "sigs.k8s.io/jobset" },
+  karpenter: { module: "karpenter", source: "sigs.k8s.io/karpenter/kwok" },
   lws: { module: "operators", source: "sigs.k8s.io/lws/cmd" },
 };
 
@@ -57,6 +58,11 @@ export async function getProgram(name: Program): Promise<string> {
   );
   await rename(unfinished, file);
   return file;
+}
+
+/** Builds the programs that are not in the cache. */
+export async function buildPrograms(): Promise<void> {
+  for (const name of Object.keys(programs)) await getProgram(name as Program);
 }
 
 /** The version of Kubernetes, which its programs learn only when they are linked. */
