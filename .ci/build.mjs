@@ -1,9 +1,10 @@
 // Builds the package into dist: code, report page, bundled workloads and JSON schemas.
 import { execFileSync } from "node:child_process";
-import { chmodSync, cpSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
 import { build } from "vite";
+import { withoutRuleIds } from "./rule-ids.mjs";
 
 process.chdir(fileURLToPath(new URL("..", import.meta.url)));
 const { resolve } = createRequire(import.meta.url);
@@ -12,6 +13,10 @@ rmSync("dist", { recursive: true, force: true });
 execFileSync(process.execPath, [resolve("typescript/bin/tsc"), "-p", "src/tsconfig.json"], {
   stdio: "inherit",
 });
+for (const name of readdirSync("dist", { recursive: true })) {
+  const file = `dist/${name}`;
+  if (name.endsWith(".d.ts")) writeFileSync(file, withoutRuleIds(readFileSync(file, "utf8")));
+}
 await build({ configFile: ".ci/vite.config.mjs" });
 cpSync("src/sim/data", "dist/sim/data", { recursive: true });
 

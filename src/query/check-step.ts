@@ -19,8 +19,8 @@ const rules: readonly StepRule[] = [
 ];
 
 /**
- * Checks the invariants that span one call of `advance`. Returns one message per violation, such as
- * `I-24 g went from New to Running`, followed by the partition unless it is `default`. Both states
+ * Checks the invariants that span one call of `advance`. Returns one message per violation: the
+ * id of the invariant, what is wrong, and then the partition unless it is `default`. Both states
  * should pass `checkInvariants`. Source: I-01 to I-26.
  *
  * It does not see the requests, so it accepts whatever a request could have caused:

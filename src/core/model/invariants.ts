@@ -25,9 +25,9 @@ const rules: readonly Rule[] = [
 ];
 
 /**
- * Recomputes every total and checks all invariants. Returns one entry per violation, such as `I-05
- * root.a allocated memory=4, sum memory=2`, followed by the partition unless it is `default`. Slow:
- * meant for tests and diagnostics. `checkStep` covers the rules about transitions, such as I-08.
+ * Recomputes every total and checks all invariants. Returns one entry per violation: the id of
+ * the invariant, what is wrong, and then the partition unless it is `default`. Slow:
+ * meant for tests and diagnostics. `checkStep` covers the rules about transitions.
  * Source: I-01 to I-27.
  */
 export function checkInvariants(state: SchedulerState): readonly string[] {

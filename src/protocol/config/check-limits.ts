@@ -36,7 +36,7 @@ const group: Kind = {
   twice: "CFG_LIMIT_DUP_GROUP",
 };
 
-/** Validates the limits of one queue, in the order of Q-62. Source. */
+/** Validates the limits of one queue, in a fixed order. Source. */
 export function checkLimits(queue: QueueDraft, isRoot: boolean, report: Report): void {
   if (queue.limits.length === 0) return;
   const max = isRoot ? noBounds : (queue.max?.bounds ?? noBounds);

@@ -14,7 +14,7 @@ import { checkNodeSort } from "./node-sort.js";
 import { noProperties } from "./properties.js";
 import { visitAll } from "./warnings/visit.js";
 
-/** Validates all partitions, reporting errors in the order of Q-65. */
+/** Validates all partitions, reporting errors in a fixed order. */
 export function checkPartitions(partitions: readonly PartitionDraft[], report: Report): void {
   const taken = new Set<string>();
   const entries = singleEntries();

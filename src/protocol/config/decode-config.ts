@@ -19,7 +19,7 @@ import { excessOf, type Tree } from "./tree.js";
 import { findWarnings } from "./warnings/find-warnings.js";
 import { readYaml } from "./yaml.js";
 
-/** A configuration, or all its errors in the order of Q-65. */
+/** A configuration, or all its errors in a fixed order. */
 export type DecodedConfig =
   | {
       readonly ok: true;

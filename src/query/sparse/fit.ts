@@ -2,14 +2,14 @@ import { fitsQuota } from "../../core/model/resources/quota.js";
 import { amountOf, fits, type Quantity, typesOf } from "../../core/model/resources/resources.js";
 import { commonTypes, orNone, type Sparse } from "../../core/model/resources/sparse/sparse.js";
 
-/** True when each type of `wanted` fits; one that `limit` lacks is 0 there. Source: Q-12 fitIn. */
+/** True when each type of `wanted` fits; one that `limit` lacks is 0 there. Source: Q-12. */
 export function fitsAbsentAsZero(limit: Sparse, wanted: Sparse): boolean {
   return fits(orNone(limit), orNone(wanted));
 }
 
 /**
  * True when each type of `wanted` fits; one that `limit` lacks is unlimited.
- * Source: Q-12 fitInMaxUndef.
+ * Source: Q-12.
  */
 export function fitsAbsentAsUnlimited(limit: Sparse, wanted: Sparse): boolean {
   return fitsQuota({ max: orNone(limit) }, orNone(wanted));
@@ -17,7 +17,7 @@ export function fitsAbsentAsUnlimited(limit: Sparse, wanted: Sparse): boolean {
 
 /**
  * True when each type that both name fits, below 0 as it stands: 0 does not fit into -5.
- * Source: Q-12 fitInActual.
+ * Source: Q-12.
  */
 export function fitsActual(limit: Sparse, wanted: Sparse): boolean {
   return commonTypes(limit, wanted).every(

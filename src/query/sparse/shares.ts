@@ -20,7 +20,7 @@ export function ascendingShares(resources: Sparse, total: Sparse): number[] {
 
 /**
  * Compares two ascending lists of shares from their largest down; negative when `a` uses less. Of
- * a longer list the first share that is not 0 decides by its sign. Source: Q-25 compareShares.
+ * a longer list the first share that is not 0 decides by its sign. Source: Q-25.
  */
 export function compareAscendingShares(a: readonly number[], b: readonly number[]): number {
   return compareShares([...a].reverse(), [...b].reverse());

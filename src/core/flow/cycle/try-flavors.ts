@@ -9,7 +9,7 @@ import { findDemandShortage } from "../../ledger/shortages.js";
 import type { Decision } from "./decision.js";
 import { type Failure, isAtNodes, isFailure } from "./failure.js";
 
-/** Starts a demand in the first flavor that works: that of a held place, or else by K-05. */
+/** Starts a demand in the first flavor that works, that of a held place first. Source: K-05. */
 export function tryFlavors(
   demand: Demand,
   attempt: (variant: Demand) => Decision | Failure,

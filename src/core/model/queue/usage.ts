@@ -2,7 +2,7 @@ import type { Resources } from "../resources/resources.js";
 
 /**
  * A user's or group's usage in a queue's subtree. There is no record without usage or counted
- * applications. Invariant I-16. Source: Q-187, Q-203.
+ * applications. Source: I-16. Source: Q-187, Q-203.
  */
 export interface Usage {
   readonly name: string;
