@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { matchesReason } from "../../src/cli/query/match-reason.js";
 import { type Obstacle, renderObstacle } from "../../src/index.js";
 
-/** Every form of pending reason, with the text that version 0.1.0 printed for it. */
+/** Every form of pending reason, with the text that an early release printed for it. */
 const earlier: readonly [string, Obstacle][] = JSON.parse(
   readFileSync(new URL("earlier-reasons.json", import.meta.url), "utf8"),
 );

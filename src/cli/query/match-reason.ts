@@ -1,6 +1,6 @@
 /**
  * Whether the `because:` text of an expectation occurs in a pending reason, in its current wording
- * or in that of version 0.1.0, which existing expectation files contain. Quotes are ignored.
+ * or in that of an early release, which existing expectation files contain. Quotes are ignored.
  */
 export function matchesReason(reason: string, because: string): boolean {
   const current = withoutQuotes(reason);
@@ -12,7 +12,7 @@ function withoutQuotes(text: string): string {
   return text.replaceAll('"', "");
 }
 
-/** Replacements that turn an unquoted current message into that of 0.1.0, applied in order. */
+/** Replacements that turn an unquoted current message into the early one, applied in order. */
 const earlierWording: readonly (readonly [current: string | RegExp, earlier: string])[] = [
   ["cannot create root", "cannot make root"],
   [" dynamic queues:", " queues made at run time:"],
