@@ -321,7 +321,14 @@ class ReservationPlanner {
       ...optional("flavor", demand.flavor),
     });
     // A younger holder that it does not outrank keeps its nodes, and respects this headroom.
-    const displaced = byNode.size > 0 ? rivals : rivals.filter((rival) => this.mayTake(rival));
+    // So does one that was admitted beside this same plan.
+    const isSame =
+      own?.nodes.size === 0 &&
+      own.startAt === row.startAt &&
+      scopes.every((scope) => own.scopes.includes(scope));
+    const stays = (rival: ReservationEntry): boolean =>
+      !this.mayTake(rival) || (isSame && rival.nodes.size > 0 && own.seniority < rival.seniority);
+    const displaced = byNode.size > 0 ? rivals : rivals.filter((rival) => !stays(rival));
     return { demand, row, displaced, isAged: this.isAged };
   }
 }
