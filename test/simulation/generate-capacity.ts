@@ -12,7 +12,7 @@ import {
 type Dice = ReturnType<typeof dice>;
 
 /** The percentage of seeds that have each feature. */
-export const capacityFeatureOdds = { updates: 0, windows: 0, flavors: 0 };
+export const capacityFeatureOdds = { updates: 20, windows: 20, flavors: 20 };
 
 /** Each feature has dice of its own, so `--without` one leaves the draws of the others alone. */
 export function addCapacityFeatures(scenario: Scenario, seed: number, features: string[]): void {
@@ -137,6 +137,17 @@ function addFlavors(scenario: Scenario, random: Dice): void {
     } as const;
     const reload = { kind: "reload", swapsModels: true } as const;
     events.push({ at: busyTime(scenario, random), ...pick(relabel, relabel, reload) });
+  }
+  if (!scenario.large && oneIn(3)) addKnownEnds(scenario, random);
+}
+
+/** Tasks with limits fill the empty cluster, so the last one has a choice of start times. */
+function addKnownEnds(scenario: Scenario, { int, pick }: Dice): void {
+  const { path: queue } = pick(...leavesOf(scenario));
+  for (const i of range(scenario.nodes.filter(({ size }) => size.gpu === 8).length + 1)) {
+    const [at, runs] = [28 * hour + i, int(10, 30) * minute];
+    const groups = [{ count: 1, size: { gpu: 8 } }];
+    scenario.jobs.push({ id: `timed${i}`, queue, at, groups, runs, limit: runs });
   }
 }
 

@@ -44,6 +44,12 @@ test.each(seeds(20))(`the promises hold: --seed %i --with ${treeFeatures}`, (see
   expect(simulate(generate(seed, treeFeatures).scenario).violations).toEqual([]);
 });
 
+const capacityFeatures = Object.keys(capacityFeatureOdds);
+
+test.each(seeds(12))(`the promises hold: --seed %i --with ${capacityFeatures}`, (seed) => {
+  expect(simulate(generate(seed, capacityFeatures).scenario).violations).toEqual([]);
+});
+
 test.each(seeds(60))("the promises hold: npm run test:simulation -- --seed %i", (seed) => {
   expect(simulate(generate(seed).scenario).violations).toEqual([]);
 });

@@ -54,6 +54,7 @@ export function simulate(scenario: Scenario): Outcome {
       reference.compare(call, { state, wakeAt, effects: call.effects });
       if (call.requests.length + call.effects.length === 0) continue;
       checker.observe(call);
+      checker.offerReasons(() => obstacles(state, host));
       if (has("queries")) checker.observeReasons(obstacles(state, host));
       for (const effect of call.effects) shim.receive(effect);
       if (triggers) triggers.check(state, Math.min(shim.nextAtMs, wakeAt));

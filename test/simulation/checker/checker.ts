@@ -43,6 +43,8 @@ export interface Check {
   /** `more` is false, and nothing will be requested or decided before `until`. */
   rest?(until: number): void;
   reasons?(waiting): void;
+  /** Like `reasons`, in every seed. The query is expensive, so it is for rare situations. */
+  forecast?(query): void;
   finish?(): void;
 }
 
@@ -113,6 +115,10 @@ export class Checker {
 
   observeReasons(waiting): void {
     this.notify("reasons", waiting);
+  }
+
+  offerReasons(query): void {
+    this.notify("forecast", query);
   }
 
   finish(at: number): void {

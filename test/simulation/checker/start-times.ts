@@ -19,7 +19,7 @@ export function startTimes(checker: Checker): Check {
   }
 
   return {
-    reasons(waiting) {
+    forecast(query) {
       if (cluster.flavors.length + windowEdges(cluster).length === 0) return;
       if (cluster.hasReleases || held.pods().length > 0) return;
       if (!cluster.placed.every((pod) => endOf(pod) > cluster.now && !pod.isPlaceholder)) return;
@@ -28,7 +28,7 @@ export function startTimes(checker: Checker): Check {
       const [{ job, asks }] = demands;
       if (job.isTree || job.requiredNode || job.hasStarted || scopesOf(job).length > 0) return;
       const latest = findStart(demands, fits);
-      const reason = waiting.find(({ allocationKey }) => allocationKey === asks[0].key)?.obstacle;
+      const reason = query().find(({ allocationKey }) => allocationKey === asks[0].key)?.obstacle;
       if (latest === undefined || !reason) return;
       const startAt = reason.reservation?.startAt;
       const isRight = startAt >= findStart(demands, mayFit) && startAt <= latest;
