@@ -4,7 +4,7 @@ import type { AskSet, QueueEntry } from "../../index/entries.js";
 import { WaitList } from "../../index/waiting/wait-list.js";
 import type { View } from "../../ledger/view.js";
 import { shareOf } from "../../policy/node-order/packing.js";
-import { reservationsAhead } from "../reservation/precedence.js";
+import { findOwnReservation, reservationsAhead } from "../reservation/precedence.js";
 import { likelyRunTime } from "../reservation/run-time.js";
 import type { Decision } from "./decision.js";
 import { type Placeable, type SharedAttempts, tryAskClass } from "./try-ask-class.js";
@@ -39,7 +39,11 @@ export class BackfillChoice {
 
   consider(askClass: AskClass, first: AskSet): void {
     const isByArea = this.isDue && reservationsAhead(demandOf(first)).length > 0;
-    const shortest = isByArea ? (askClass.askSets.findLeast(likelyRunTime) ?? first) : first;
+    // A holder whose start time has come would block a shorter job, and with it its own class.
+    const own = isByArea ? findOwnReservation(demandOf(first)) : undefined;
+    const isReady = own !== undefined && own.nodes.size > 0 && own.startAt <= this.view.now;
+    const shortest =
+      isByArea && !isReady ? (askClass.askSets.findLeast(likelyRunTime) ?? first) : first;
     const askSet = this.priorityOf(shortest) === this.priorityOf(first) ? shortest : first;
     const areaOf = (each: AskSet): number =>
       isByArea ? likelyRunTime(each) * shareOf(demandOf(each).total, each.app.partition.total) : 0;
