@@ -56,6 +56,16 @@ describe("K-10 to K-13 starts", () => {
     expect(startsOf(cluster)).toEqual([6, 11]);
   });
 
+  test("a closed node lets only a few more jobs reserve, and the team that has booked it", () => {
+    const cluster = new SharedCluster(nodesOf(12, 8), tenants({ a: 0, b: 0 }));
+    cluster.tasks("runs", "a", 12, 8, lasting(hour));
+    announce(cluster, { startAt: hour, queues: ["root.b"] }, 1);
+    for (const i of range(10)) cluster.tasks(`waits${i}`, "a", 1, 8, lasting(hour));
+    cluster.tasks("booked", "b", 1, 8, lasting(hour));
+    expect(range(10).filter((i) => cluster.reservationOf(`waits${i}`))).toEqual([0, 1, 2, 3]);
+    expect(cluster.reservationOf("booked")).toMatchObject({ startAt: hour });
+  });
+
   test("it skips the gaps between windows that are too short", () => {
     const cluster = new SharedCluster(nodesOf(1, 8));
     const windows = [1, 3, 5, 9].map((at) => ({ startAt: at * hour, endAt: (at + 1) * hour }));

@@ -24,7 +24,7 @@ import {
 import { during, noSpan, spanOf } from "../member/open-nodes.js";
 import { Packing } from "./packing.js";
 import { conditionsKeyOf, isPlan, planPlacement } from "./plan.js";
-import { maxRememberedDemands } from "./tuning.js";
+import { maxHoldersAroundWindows, maxRememberedDemands } from "./tuning.js";
 
 /** Whether it is proven that a demand could not start even on the empty cluster. Source: L-16. */
 export function isInfeasible(view: View, demand: Demand): boolean {
@@ -211,11 +211,20 @@ export function contestedNodes(view: View, demand: Demand): NodeSet<NodeEntry> {
   );
 }
 
-/** Whether other demands could use every node that a demand could. */
+/**
+ * Whether other demands could use every node that a demand could. A single node that is closed to
+ * all holders would let the whole backlog reserve, so behind a few of them only a booking counts.
+ */
 export function hasNoNodeOfItsOwn(view: View, demand: Demand, others: readonly Demand[]): boolean {
   if (others.length === 0) return false;
-  const taken = others.map((other) => contestedNodes(view, other));
-  const { size } = demand.app.partition.nodes;
+  const { partition, queue } = demand.app;
+  const countsWindows = ({ app }: Demand): boolean =>
+    others.length < maxHoldersAroundWindows ||
+    (app.queue !== queue && partition.windows.isBookedFor(queue.path));
+  const taken = others.map((other) =>
+    countsWindows(other) ? contestedNodes(view, other) : eligibleNodes(view, other),
+  );
+  const { size } = partition.nodes;
   return (
     taken.some((nodes) => nodes.size === size) || eligibleNodes(view, demand).isCoveredBy(taken)
   );

@@ -35,3 +35,6 @@ export const maxCostlyTrials = 64;
 
 /** Under pod affinity, so many whole choices are tried after the search has failed. */
 export const maxAffinityChoices = 32;
+
+/** So many jobs may reserve the same kind of node because windows close some to those ahead. */
+export const maxHoldersAroundWindows = 4;

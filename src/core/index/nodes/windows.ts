@@ -34,7 +34,11 @@ const exactTimes = 16;
 /** The nodes of a partition that have windows, and the times at which these start and end. */
 export class NodeWindows<N extends WindowedNode> {
   readonly nodes = new Set<N>();
-  private known: { readonly starts: Millis[]; readonly ends: Millis[] } | null = null;
+  private known: {
+    readonly starts: Millis[];
+    readonly ends: Millis[];
+    readonly queues: string[];
+  } | null = null;
 
   get isEmpty(): boolean {
     return this.nodes.size === 0;
@@ -48,7 +52,12 @@ export class NodeWindows<N extends WindowedNode> {
 
   /** Whether any window starts before a time, or has started. */
   startsBefore(time: Millis): boolean {
-    return !this.isEmpty && (this.times.starts[0] ?? time) < time;
+    return !this.isEmpty && (this.summary.starts[0] ?? time) < time;
+  }
+
+  /** Whether any window admits the work of a leaf. */
+  isBookedFor(leaf: string): boolean {
+    return this.summary.queues.some((path) => isBelow(leaf, path));
   }
 
   /**
@@ -56,17 +65,19 @@ export class NodeWindows<N extends WindowedNode> {
    * plan, so the distant ones are only sampled. The last is always included.
    */
   listAfter(time: Millis, kind: "starts" | "ends"): Millis[] {
-    const later = this.times[kind].filter((at) => at > time && Number.isFinite(at));
+    const later = this.summary[kind].filter((at) => at > time && Number.isFinite(at));
     const isPowerOfTwo = (i: number): boolean => (i & (i - 1)) === 0;
     return later.filter((_, i) => i < exactTimes || isPowerOfTwo(i) || i === later.length - 1);
   }
 
-  private get times(): NonNullable<NodeWindows<N>["known"]> {
-    const sorted = (timeOf: (window: NodeWindow) => Millis): Millis[] =>
-      [...new Set([...this.nodes].flatMap(({ windows = [] }) => windows.map(timeOf)))].sort(
-        compare,
-      );
-    this.known ??= { starts: sorted(({ startAt }) => startAt), ends: sorted(endOfWindow) };
+  private get summary(): NonNullable<NodeWindows<N>["known"]> {
+    if (this.known !== null) return this.known;
+    const all = [...this.nodes].flatMap(({ windows = [] }) => windows);
+    this.known = {
+      starts: [...new Set(all.map(({ startAt }) => startAt))].sort(compare),
+      ends: [...new Set(all.map(endOfWindow))].sort(compare),
+      queues: [...new Set(all.flatMap(({ queues = [] }) => queues))],
+    };
     return this.known;
   }
 }
