@@ -69,7 +69,9 @@ test("a pod is nominated while it waits for its volume, and not bound to a full 
   const read = (): Promise<Json> => cluster.bed.api.get(`${podsPath}/p`);
   await until(async () => expect((await read()).status.nominatedNodeName).toBe("a1"));
   await cluster.add(pod("intruder", foreign, runningOn("a1")));
-  await until(async () => expect((await cluster.pods("intruder"))[0].status.phase).toBe("Running"));
+  // Only the events of one watch are ordered, so a later pod shows that ganger knows the intruder.
+  await cluster.add(pod("later"));
+  await cluster.untilPending("later", /^Unschedulable/);
   await cluster.add(volume("slow", "disk", "a"));
   await cluster.bed.api.patch(pathOf(data), boundTo("slow"));
   await cluster.untilPending("p", /^Unschedulable/);
