@@ -26,7 +26,7 @@ import { noteServed } from "./aging.js";
 import { planInBestFlavor, reservableVariants } from "./choose-flavor.js";
 import { countRefused, type ReservationPlan, waitsFor } from "./plan-reservation.js";
 import { noteDelayedHolders, noteNewPlan, notePassing } from "./postponement.js";
-import { findOwnReservation } from "./precedence.js";
+import { findOwnReservation, passesTo } from "./precedence.js";
 import { isStarving } from "./run-time.js";
 
 /** Finds the reservations that time, requests or the host have outdated since the last cycle. */
@@ -97,12 +97,23 @@ export function applyReservation(view: View, plan: ReservationPlan): void {
   }
   const own = findOwnReservation(demand);
   // A holder of headroom that gains nodes is the youngest among the holders of nodes.
-  if (own === undefined || (own.nodes.size === 0 && row.nodes.length > 0)) endReservation(app);
+  const isNew = own === undefined || (own.nodes.size === 0 && row.nodes.length > 0);
+  if (isNew) endReservation(app);
   const entry = setReservation(view, demand, row);
+  if (isTracked && isNew && entry.nodes.size > 0) invalidateOutranked(entry);
   if (isTracked && own !== undefined) noteNewPlan(view, entry, own.startAt);
   if (own !== undefined && own.row.flavor !== row.flavor && entry.startAt < own.startAt)
     offerFlavor(own);
   if (isAged) notePostponement(demand, { isAged });
+}
+
+/** A holder of nodes also holds its quotas, which a holder that it outranks may have to give up. */
+function invalidateOutranked({ app, demand, scopes }: ReservationEntry): void {
+  const { reservations } = app.partition;
+  for (const other of reservations.all) {
+    const isRival = other.nodes.size === 0 && other.scopes.some((scope) => scopes.includes(scope));
+    if (isRival && passesTo(other, demand)) reservations.invalidate(other);
+  }
 }
 
 /** Before a demand is placed: records what its start means for holders and for its leaf. */
