@@ -1,5 +1,11 @@
 import { describe, expect, test } from "vitest";
-import { advance, createState, outstanding, renderExplanation } from "../../src/index.js";
+import {
+  advance,
+  createState,
+  obstacles,
+  outstanding,
+  renderExplanation,
+} from "../../src/index.js";
 import { day, hour, minute, nodesOf, range, stopMs } from "./cluster.js";
 import { configOf, SharedCluster, tenants } from "./shared-cluster.js";
 
@@ -64,6 +70,18 @@ describe("K-10 to K-13 starts", () => {
     cluster.tasks("booked", "b", 1, 8, lasting(hour));
     expect(range(10).filter((i) => cluster.reservationOf(`waits${i}`))).toEqual([0, 1, 2, 3]);
     expect(cluster.reservationOf("booked")).toMatchObject({ startAt: hour });
+  });
+
+  test("the times are exact among many staggered windows", () => {
+    const cluster = new SharedCluster(nodesOf(50, 8));
+    const windowOf = (i) => ({ startAt: i * minute, endAt: i * hour });
+    cluster.send(range(50).map((i) => update(i + 1, [windowOf(i + 1)])));
+    cluster.gang("wide", "a", [[22, 8]], lasting(5 * hour));
+    expect(obstacles(cluster.state)[0].obstacle).toMatchObject({
+      opensAt: 22 * hour,
+      backfillUntil: 29 * minute,
+      reservation: { startAt: 22 * hour },
+    });
   });
 
   test("it skips the gaps between windows that are too short", () => {

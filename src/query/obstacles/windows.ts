@@ -18,19 +18,19 @@ export function describeWindows(view: View, demand: Demand): Obstacle | undefine
   const fits = (span: Span, blocking: readonly ReservationEntry[] = []): boolean =>
     !isFailure(during(view, span, () => tryDemand(view, demand, blocking)));
   if (!windows.startsBefore(until) || !fits(noSpan)) return undefined;
-  const opensAt = windows.listAfter(from, "ends").find((at) => fits(spanOf(app, at))) ?? null;
+  const opensAt = windows.findEnd({ from, until }, (span) => fits(span)) ?? null;
   const holders = blockingReservations(view, demand);
-  const backfillUntil = [
-    ...windows.listAfter(from, "starts"),
-    ...holders.map(({ startAt }) => startAt),
-  ]
+  const times = [...windows.listAfter(from, "starts"), ...holders.map(({ startAt }) => startAt)]
     .filter((at) => at > from && at < until)
-    .sort((a, b) => b - a)
-    .find((at) =>
-      fits(
-        { from, until: at },
-        holders.filter((entry) => entry.startAt < at || distrusts(entry, app)),
-      ),
-    );
-  return { kind: "window", opensAt, ...optional("backfillUntil", backfillUntil) };
+    .sort((a, b) => a - b);
+  // Whatever fits until one time also fits until an earlier one.
+  let [fitting, failing] = [-1, times.length];
+  while (failing - fitting > 1) {
+    const middle = (fitting + failing) >> 1;
+    const at = times[middle] ?? until;
+    const blocking = holders.filter((entry) => entry.startAt < at || distrusts(entry, app));
+    if (fits({ from, until: at }, blocking)) fitting = middle;
+    else failing = middle;
+  }
+  return { kind: "window", opensAt, ...optional("backfillUntil", times[fitting]) };
 }

@@ -1,6 +1,7 @@
 import type { Millis } from "../../base/time.js";
 import type { Demand } from "../../index/asks/demand.js";
 import { holdsWhenEmpty } from "../../index/nodes/node-pool.js";
+import type { Span } from "../../index/nodes/windows.js";
 import type { NodeTest } from "../../index/reservations/slot-forecast.js";
 import type { View } from "../../ledger/view.js";
 import type { Horizon } from "../../model/partition/reservation.js";
@@ -14,7 +15,7 @@ import { maxWindowForecasts } from "./tuning.js";
 // cannot start before a window from 4:00 to 6:00. Between two ends of windows, nodes only close. So
 // a forecast on the nodes that are open at one time is a lower bound until the next end. If its own
 // nodes are still open at its start, it is the answer. Otherwise the search goes on from that start
-// or from the next end, whichever comes first. Source: K-13.
+// or from the next end that may help, whichever comes first. Source: K-13.
 
 /** The earliest start on nodes that stay open for the whole run-time limit of a demand. */
 export function forecastAroundWindows(
@@ -28,12 +29,13 @@ export function forecastAroundWindows(
     placements.map(({ node }) => node).every(openAt(at));
   const earliest = forecastOn(() => true);
   if (earliest === undefined || isOpenAt(earliest, earliest.startAt)) return earliest;
-  const ends = app.partition.windows.listAfter(earliest.startAt, "ends");
   let from = earliest.startAt;
   for (let round = 0; round < maxWindowForecasts && Number.isFinite(from); round++) {
     const found = forecastOn(openAt(from));
     const startAt = Math.max(from, found?.startAt ?? Number.POSITIVE_INFINITY);
-    from = Math.min(startAt, ends.find((at) => at > from) ?? startAt);
+    const mayStart = (span: Span, nextEnd: Millis): boolean =>
+      nextEnd > startAt || (forecastOn(openNodes(demand, span))?.startAt ?? nextEnd) < nextEnd;
+    from = Math.min(startAt, app.partition.windows.findEnd(spanOf(app, from), mayStart) ?? startAt);
     if (found === undefined || from < startAt || !isOpenAt(found, startAt)) continue;
     return startAt === found.startAt
       ? found
@@ -47,8 +49,9 @@ export function findOpening(view: View, demand: Demand, from: Millis): Millis | 
   const { app, bounds } = demand;
   if (!app.partition.windows.startsBefore(spanOf(app, from).until)) return from;
   const eligible = [...eligibleNodes(view, demand)];
-  return [from, ...app.partition.windows.listAfter(from, "ends")].find((at) => {
-    const open = eligible.filter(openNodes(demand, spanOf(app, at)));
+  const fits = (span: Span): boolean => {
+    const open = eligible.filter(openNodes(demand, span));
     return bounds.every((bound) => holdsWhenEmpty(open, bound));
-  });
+  };
+  return fits(spanOf(app, from)) ? from : app.partition.windows.findEnd(spanOf(app, from), fits);
 }

@@ -28,8 +28,8 @@ export function isClosed({ windows }: WindowedNode, leaf: string, span: Span): b
   return windows?.some((window) => excludes(window, leaf, span)) ?? false;
 }
 
-/** A search tries so many times in a row, and then skips ever more. */
-const exactTimes = 16;
+/** A search for an opening makes so many trials, and then settles for the last end. */
+const maxTrials = 64;
 
 /** The nodes of a partition that have windows, and the times at which these start and end. */
 export class NodeWindows<N extends WindowedNode> {
@@ -60,14 +60,33 @@ export class NodeWindows<N extends WindowedNode> {
     return this.summary.queues.some((path) => isBelow(leaf, path));
   }
 
-  /**
-   * The later starts or ends, in order. A rolling upgrade can have thousands, and each costs a
-   * plan, so the distant ones are only sampled. The last is always included.
-   */
+  /** The later starts or ends, in order. */
   listAfter(time: Millis, kind: "starts" | "ends"): Millis[] {
-    const later = this.summary[kind].filter((at) => at > time && Number.isFinite(at));
-    const isPowerOfTwo = (i: number): boolean => (i & (i - 1)) === 0;
-    return later.filter((_, i) => i < exactTimes || isPowerOfTwo(i) || i === later.length - 1);
+    return this.summary[kind].filter((at) => at > time && Number.isFinite(at));
+  }
+
+  /**
+   * The first end of a window to which a span can be postponed. A rolling upgrade has thousands,
+   * so one trial rules out a whole run: the span from its last start to its first finish, even if
+   * negative, overlaps only the windows that are in the way throughout.
+   *
+   * @param fits  also gets the end that follows the run
+   */
+  findEnd(
+    { from, until }: Span,
+    fits: (span: Span, nextEnd: Millis) => boolean,
+  ): Millis | undefined {
+    const ends = this.listAfter(from, "ends");
+    const endAt = (i: number): Millis => ends[i] ?? Number.POSITIVE_INFINITY;
+    for (let first = 0, length = 1, trials = 0; first < ends.length; trials++) {
+      if (trials === maxTrials) first = ends.length - 1;
+      const next = Math.min(first + length, ends.length);
+      const span = { from: endAt(next - 1), until: endAt(first) + until - from };
+      if (!fits(span, endAt(next))) [first, length] = [next, length * 2];
+      else if (next === first + 1) return span.from;
+      else length = Math.ceil((next - first) / 4);
+    }
+    return undefined;
   }
 
   private get summary(): NonNullable<NodeWindows<N>["known"]> {
