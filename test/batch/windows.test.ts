@@ -84,6 +84,22 @@ describe("K-10 to K-13 starts", () => {
     });
   });
 
+  test("a gang that waits for closed nodes starts on new ones", () => {
+    const cluster = closing(2);
+    cluster.gang("wide", "a", [[2, 8]], lasting(5 * hour));
+    cluster.wait(hour);
+    const { total: schedulableResource } = cluster.partition.nodes.get("n1");
+    cluster.send(
+      ["n3", "n4"].map((nodeID) => ({
+        kind: "node",
+        action: "CREATE",
+        nodeID,
+        schedulableResource,
+      })),
+    );
+    expect(startsOf(cluster)).toEqual([1]);
+  });
+
   test("it skips the gaps between windows that are too short", () => {
     const cluster = new SharedCluster(nodesOf(1, 8));
     const windows = [1, 3, 5, 9].map((at) => ({ startAt: at * hour, endAt: (at + 1) * hour }));

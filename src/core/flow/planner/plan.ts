@@ -7,12 +7,13 @@
 
 import type { Demand } from "../../index/asks/demand.js";
 import type { NodeEntry } from "../../index/entries.js";
-import type { NodePool } from "../../index/nodes/node-pool.js";
-import type { RequeueHint } from "../../index/waiting/wait-list.js";
+import { type NodePool, slotsOn } from "../../index/nodes/node-pool.js";
+import { neverRequeue, type RequeueHint } from "../../index/waiting/wait-list.js";
 import type { Transaction } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
 import type { Sum } from "../../model/resources/amounts.js";
 import { anyOf, hasHostFilter, nodeFilterOf } from "../member/node-filter.js";
+import { spanOf } from "../member/open-nodes.js";
 import { remainderFits, withAssumedMembers } from "./assumed-members.js";
 import { cohortOf } from "./cohort.js";
 import { pack, packMixed, packOnePerNode } from "./pack.js";
@@ -47,6 +48,8 @@ export function planPlacement(
   }
   const short = findShortBound(transaction.nodes, demand);
   if (short !== undefined) return short;
+  if (!options.isHypothetical && lacksOpenNodes(view, transaction.nodes, demand))
+    return { at: "host", requeueHint: neverRequeue, isExhausted: false };
   const { gangState } = demand.app;
   const packing = new Packing(view, transaction, options);
   const direct =
@@ -71,6 +74,28 @@ export function planPlacement(
   const isAnchored = Boolean(gangState?.topologyKey && gangState.live > 0);
   if (demand.bounds.length > 1 || isExhausted || isAnchored) return { at: "order", isExhausted };
   return { at: "nodes", size: demand.first.size };
+}
+
+/**
+ * A proof by counting that windows leave too few slots. Nodes stand idle before a window, and the
+ * search would visit each of them for every waiting job. It pays only where many nodes have one.
+ */
+function lacksOpenNodes(view: View, nodes: NodePool<NodeEntry>, demand: Demand): boolean {
+  const { app, asks, bounds } = demand;
+  const { windows, nodes: all } = app.partition;
+  if (windows.nodes.size * 4 <= all.size || app.held !== null) return false;
+  const { from, until } = view.span ?? spanOf(app, view.now);
+  if (from !== view.now || !windows.startsBefore(until)) return false;
+  if (asks.some(({ shape }) => shape.requiredNode !== null)) return false;
+  const closings = windows.listClosings(nodes.everywhere.nodes, app.queue.path, from);
+  return bounds.some(({ size, count }) => {
+    let slots = 0;
+    for (const { node, closesAt } of closings) {
+      if (closesAt < until || slots >= count) break;
+      slots += slotsOn(node, size);
+    }
+    return slots < count;
+  });
 }
 
 /** Whether the asks of a demand are equal, and only capacity and the node order matter. */

@@ -25,7 +25,18 @@ export function excludes(window: NodeWindow, leaf: string, { from, until }: Span
 
 /** Whether any window of a node does. */
 export function isClosed({ windows }: WindowedNode, leaf: string, span: Span): boolean {
-  return windows?.some((window) => excludes(window, leaf, span)) ?? false;
+  // This runs for every node of every plan, and `some` is slow on a frozen array.
+  for (let i = 0; i < (windows?.length ?? 0); i++) {
+    const window = windows?.[i];
+    if (window !== undefined && excludes(window, leaf, span)) return true;
+  }
+  return false;
+}
+
+/** A node, and the start of its next window that excludes some work; infinite without one. */
+interface Closing<N> {
+  readonly node: N;
+  readonly closesAt: Millis;
 }
 
 /** A search for an opening makes so many trials, and then settles for the last end. */
@@ -39,6 +50,11 @@ export class NodeWindows<N extends WindowedNode> {
     readonly ends: Millis[];
     readonly queues: string[];
   } | null = null;
+  private closings: {
+    readonly nodes: readonly N[];
+    readonly expiresAt: Millis;
+    readonly byBookings: Map<string, Closing<N>[]>;
+  } | null = null;
 
   get isEmpty(): boolean {
     return this.nodes.size === 0;
@@ -48,6 +64,7 @@ export class NodeWindows<N extends WindowedNode> {
   track(node: N): void {
     this.nodes[node.windows === undefined ? "delete" : "add"](node);
     this.known = null;
+    this.closings = null;
   }
 
   /** Whether any window starts before a time, or has started. */
@@ -58,6 +75,27 @@ export class NodeWindows<N extends WindowedNode> {
   /** Whether any window admits the work of a leaf. */
   isBookedFor(leaf: string): boolean {
     return this.summary.queues.some((path) => isBelow(leaf, path));
+  }
+
+  /** Some nodes by the time at which they close to a leaf, the latest first. */
+  listClosings(nodes: readonly N[], leaf: string, now: Millis): readonly Closing<N>[] {
+    if (this.closings?.nodes !== nodes || now >= this.closings.expiresAt) {
+      const [expiresAt = Number.POSITIVE_INFINITY] = this.listAfter(now, "ends");
+      this.closings = { nodes, expiresAt, byBookings: new Map() };
+    }
+    const key = this.summary.queues.filter((path) => isBelow(leaf, path)).join();
+    const future = { from: now, until: Number.POSITIVE_INFINITY };
+    const closingOf = (node: N): Closing<N> => {
+      let closesAt = future.until;
+      for (const window of node.windows ?? [])
+        if (excludes(window, leaf, future)) closesAt = Math.min(closesAt, window.startAt);
+      return { node, closesAt };
+    };
+    const closings =
+      this.closings.byBookings.get(key) ??
+      nodes.map(closingOf).sort((a, b) => compare(b.closesAt, a.closesAt));
+    this.closings.byBookings.set(key, closings);
+    return closings;
   }
 
   /** The later starts or ends, in order. */
