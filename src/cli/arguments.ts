@@ -5,15 +5,9 @@ import { type CompareArguments, compareArguments } from "./compare/arguments.js"
 import { findInfoRequest, type InfoRequest } from "./info.js";
 import { type LogSettings, logLevels } from "./kubernetes-log.js";
 import type { RunSpec } from "./load-run.js";
-import {
-  choiceOf,
-  findCommand,
-  type Options,
-  type OptionValues,
-  parseOptions,
-  UsageError,
-} from "./options.js";
+import { choiceOf, type Options, type OptionValues, UsageError } from "./options.js";
 import { originOf } from "./origin.js";
+import { findCommand, parseOptions } from "./parse-options.js";
 import {
   durationOption,
   type EntitlementArguments,

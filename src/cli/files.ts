@@ -3,11 +3,14 @@ import { closeSync, fstatSync, openSync, readSync, statSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gunzipSync } from "node:zlib";
-
-/** A file's text, or a one-line error. */
-export type FileRead =
-  | { readonly ok: true; readonly text: string }
-  | { readonly ok: false; readonly message: string };
+import {
+  encodingOf,
+  type FileRead,
+  mebibyte,
+  sizeLimits,
+  type TextOptions,
+  tooLarge,
+} from "./file-text.js";
 
 const reasons: ReadonlyMap<string, string> = new Map([
   ["ENOENT", "there is no such file"],
@@ -25,27 +28,6 @@ const reasons: ReadonlyMap<string, string> = new Map([
   ["Z_BUF_ERROR", "the gzip data is truncated"],
   ["Z_DATA_ERROR", "the gzip data is damaged"],
 ]);
-
-const mebibyte = 2 ** 20;
-
-/** Size limits in bytes, after decompression. A log's is about the longest string of Node.js. */
-export const sizeLimits = Object.freeze({
-  document: 128 * mebibyte,
-  log: 500 * mebibyte,
-  stream: 4096 * mebibyte,
-});
-
-interface TextOptions {
-  /** Default: `sizeLimits.document`. */
-  readonly limit?: number;
-  /** Whether a text that is not valid UTF-8 may be read as Latin-1, as spreadsheets save it. */
-  readonly mayBeLatin1?: (text: string) => boolean;
-}
-
-/** The reason given for a file beyond its limit. */
-export function tooLarge(limit: number): string {
-  return `it is too large: the limit is ${limit / mebibyte} MiB`;
-}
 
 /** Reads a whole file, gzipped or not, as UTF-8, or as UTF-16 if it has that byte order mark. */
 export function readText(path: string | URL, options: TextOptions = {}): FileRead {
@@ -112,12 +94,6 @@ function gunzip(bytes: Buffer, limit: number): Buffer {
   } catch (error) {
     throw error instanceof RangeError ? new Error(`${tooLarge(limit)} for gzipped data`) : error;
   }
-}
-
-/** Windows PowerShell redirects output as UTF-16. */
-function encodingOf([first, second]: Buffer): string {
-  if (first === 0xff && second === 0xfe) return "utf-16le";
-  return first === 0xfe && second === 0xff ? "utf-16be" : "utf-8";
 }
 
 const databaseMark = "SQLite format 3\0";

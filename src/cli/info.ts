@@ -1,6 +1,6 @@
 import { readText } from "./files.js";
 import { exitCodes, type Io } from "./io.js";
-import { findCommand } from "./options.js";
+import { findCommand } from "./parse-options.js";
 import { renderHelp } from "./program.js";
 
 /** A request for help or the version, which needs no command's code. */

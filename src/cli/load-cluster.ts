@@ -9,7 +9,8 @@ import { streamObjects } from "../kubernetes/exports/stream-objects.js";
 import type { SchedulerConfig } from "../protocol/config/index.js";
 import { plural } from "../sim/row-account.js";
 import { show } from "../sim/scenario/messages.js";
-import { reasonOf, sizeLimits, streamText, tooLarge } from "./files.js";
+import { sizeLimits, tooLarge } from "./file-text.js";
+import { reasonOf, streamText } from "./files.js";
 import { type LoadError, loadQueues, warnOfImport } from "./load-queues.js";
 import type { ClusterFiles } from "./query/arguments.js";
 

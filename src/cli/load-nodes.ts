@@ -1,11 +1,10 @@
-import { basename, dirname, join, resolve } from "node:path";
 import type { LogFault } from "../sim/logs/input-error.js";
 import { readNodes } from "../sim/logs/manifest-nodes.js";
 import { isManifest } from "../sim/logs/manifests.js";
 import { type ClusterPlan, namesNodes, parseCluster } from "../sim/logs/nodes.js";
 import { isOpenbNodes, readOpenbNodes } from "../sim/logs/openb-nodes.js";
 import { isSlurmConf, readSlurmConf } from "../sim/logs/slurm/slurm-conf.js";
-import { readText } from "./files.js";
+import { readInclude, readText } from "./input-files.js";
 
 /** The nodes of a simulated cluster, or an error in one line. */
 export type NodesLoaded =
@@ -35,16 +34,6 @@ export function loadNodes(given: string): NodesLoaded {
 const forms =
   "--nodes accepts a slurm.conf, the output of scontrol show nodes or of kubectl get nodes " +
   "-o yaml, the node list of Alibaba's GPU trace, or node types such as 4xgpu=8+2xvcore=64";
-
-/** A configuration that was copied off its cluster has its included files next to it. */
-function readInclude(conf: string, path: string): string | undefined {
-  const [asWritten, copy] = [resolve(dirname(conf), path), join(dirname(conf), basename(path))];
-  for (const candidate of path.startsWith("/") ? [copy, asWritten] : [asWritten, copy]) {
-    const read = readText(candidate, { mayBeLatin1: () => true });
-    if (read.ok) return read.text;
-  }
-  return undefined;
-}
 
 function loaded(source: string, cluster: ClusterPlan | LogFault): NodesLoaded {
   if ("message" in cluster) return { ok: false, message: `${source}: ${cluster.message}` };

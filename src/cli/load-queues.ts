@@ -1,5 +1,4 @@
-import { findQueueFile } from "../kubernetes/control/queue-file.js";
-import { type KubernetesObject, readObjects } from "../kubernetes/exports/read-objects.js";
+import { readObjects } from "../kubernetes/exports/read-objects.js";
 import {
   type ConfigIssue,
   decodeConfigFile,
@@ -7,7 +6,7 @@ import {
 } from "../protocol/config/index.js";
 import { importQueues } from "../sim/queues/import-queues.js";
 import type { QueueSource } from "../sim/queues/source.js";
-import { type FileRead, readText } from "./files.js";
+import { readQueueFile } from "./input-files.js";
 import { exitCodes, type Io, printError } from "./io.js";
 import { renderIssues } from "./render-issues.js";
 
@@ -55,16 +54,4 @@ export function printLoadError(error: LoadError, io: Io): number {
   if ("message" in error) return printError(io, error.message);
   io.stderr.write(renderIssues(error.file, error.issues));
   return exitCodes.usage;
-}
-
-/** Reads a queue file. A ConfigMap with a compressed queues.yaml is replaced by its content. */
-export function readQueueFile(file: string): FileRead {
-  const read = readText(file);
-  if (!read.ok || !read.text.includes("queues.yaml.gz")) return read;
-  const parsed = readObjects(read.text);
-  if (!parsed.ok) return read;
-  const maps: readonly KubernetesObject[] = parsed.objects.filter((map) => "binaryData" in map);
-  const [text] = maps.flatMap((map) => findQueueFile(map) ?? []);
-  if (text instanceof Error) return { ok: false, message: `${file}: ${text.message}` };
-  return typeof text === "string" ? { ok: true, text } : read;
 }

@@ -9,8 +9,9 @@ import { warnOfExcessGuarantees } from "../sim/share-quotas.js";
 import { warnOfUnusedQuotas } from "../sim/unused-quotas.js";
 import type { Workload } from "../sim/workload.js";
 import { applySettings } from "./apply-settings.js";
+import { sourceOf } from "./input-files.js";
 import { type LoadError, loadQueues } from "./load-queues.js";
-import { loadWorkload, sourceOf } from "./load-workload.js";
+import { defaultWorkload, loadWorkload } from "./load-workload.js";
 import type { Sources } from "./output-file.js";
 import { selectPeriod } from "./period.js";
 import type { RunSettings } from "./run-settings.js";
@@ -106,7 +107,7 @@ function findConflict(workload: Workload, profile: string): string | undefined {
 /** The files that a run needs, which no output of it may overwrite. */
 export function sourcesOf({ workload, settings }: Omit<RunSpec, "seed">): Sources {
   return [
-    ["the scenario", sourceOf(workload.file)],
+    ["the scenario", sourceOf(workload.file ?? defaultWorkload)],
     ["the nodes", workload.nodes],
     ["the nodes", settings.nodes],
     ["the queues", settings.queues],

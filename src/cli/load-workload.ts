@@ -13,19 +13,13 @@ import { isSwf, readSwf } from "../sim/logs/swf.js";
 import { readScenario } from "../sim/scenario/read-scenario.js";
 import type { NodePlan } from "../sim/workload.js";
 import type { WorkloadRead } from "../sim/workload-read.js";
-import { readText, sizeLimits, tooLarge } from "./files.js";
+import { sizeLimits, tooLarge } from "./file-text.js";
+import { isRecording, loadRecordedWorkload, readText, sourceOf } from "./input-files.js";
 import { loadNodes } from "./load-nodes.js";
-import { loadRecordedWorkload } from "./load-recorded-workload.js";
-import { isRecording } from "./recording-folder.js";
 import type { WorkloadArguments } from "./workload-arguments.js";
 
-/** The built-in workloads by name. */
-const builtIn: ReadonlyMap<string, string> = new Map([
-  ["philly", "philly-2017-11-30.csv"],
-  ["knavigator", "knavigator-gang.yaml"],
-]);
-
-const standard = "philly";
+/** The built-in workload of a command that names none. */
+export const defaultWorkload = "philly";
 
 /** The options that accompany a workload file. */
 interface Options extends Omit<ClusterPlan, "nodes"> {
@@ -80,12 +74,6 @@ const optionOf = {
 
 const optionKeys = ["nodes", "columns", "resource", "runTime"] as const;
 
-/** Resolves a built-in name or a path. */
-export function sourceOf(file = standard): string | URL {
-  const own = builtIn.get(file);
-  return own === undefined ? file : new URL(`../sim/data/${own}`, import.meta.url);
-}
-
 /**
  * Reads a built-in workload or a file.
  *
@@ -97,7 +85,7 @@ export function loadWorkload(
   seed: number | undefined,
   levels: readonly string[] = [],
 ): WorkloadRead {
-  const { file = standard } = given;
+  const { file = defaultWorkload } = given;
   const options = readOptions(given, seed);
   if ("message" in options) return { ok: false, ...options };
   if (isRecording(sourceOf(file))) {

@@ -1,7 +1,7 @@
 import { basename } from "node:path";
 import { optional } from "../core/base/optional.js";
 import type { Origin } from "../report/page/page-data.js";
-import type { Options } from "./options.js";
+import { type Options, quote } from "./options.js";
 
 /** These options do not change a page. */
 const ignored: readonly string[] = ["report", "out", "trace", "csv", "json", "force", "threads"];
@@ -24,9 +24,4 @@ export function originOf(name: string, { positionals, flags, texts }: Options): 
     ...optional("input", input && basename(input)),
     command: ["npx", "ganger", name, ...words].map(quote).join(" "),
   };
-}
-
-/** Quotes a word for a POSIX shell. */
-function quote(word: string): string {
-  return /^[\w./][\w+=:,./-]*$|^--[\w-]*$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }

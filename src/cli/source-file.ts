@@ -1,8 +1,9 @@
 import { isManifest } from "../sim/logs/manifests.js";
 import { isTable } from "../sim/logs/read-table.js";
 import { isSacct } from "../sim/logs/slurm/sacct.js";
-import { isDatabase, readText, sizeLimits } from "./files.js";
-import { sourceOf } from "./load-workload.js";
+import { sizeLimits } from "./file-text.js";
+import { isDatabase, readText } from "./files.js";
+import { sourceOf } from "./input-files.js";
 import { isRecording } from "./recording-folder.js";
 
 /** A store, the folder of a Kubernetes recording, or a trace with its text. */

@@ -8,8 +8,9 @@ import { renderDocument } from "../protocol/documents.js";
 import type { LogFault } from "../sim/logs/input-error.js";
 import { type ImportedQueues, importQueues } from "../sim/queues/import-queues.js";
 import type { ValidateArguments } from "./arguments.js";
+import { readQueueFile } from "./input-files.js";
 import { exitCodes, type Io, printError } from "./io.js";
-import { readQueueFile, warnOfImport } from "./load-queues.js";
+import { warnOfImport } from "./load-queues.js";
 import { renderIssues } from "./render-issues.js";
 
 /** The issues of one file. */

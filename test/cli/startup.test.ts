@@ -21,11 +21,13 @@ function staticImports(entry: string): string[] {
 
 test("the entry point loads only what --help and --version need", () => {
   expect(staticImports("cli/main.ts")).toEqual([
+    "cli/file-text.ts",
     "cli/files.ts",
     "cli/info.ts",
     "cli/io.ts",
     "cli/main.ts",
     "cli/options.ts",
+    "cli/parse-options.ts",
     "cli/program.ts",
     "commander",
     "protocol/escape-controls.ts",

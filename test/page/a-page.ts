@@ -1,5 +1,5 @@
 import { kindOf, type PageData } from "../../src/report/page/page-data.js";
-import { pageData } from "../../src/report/page/write-report.js";
+import { pageData } from "../../src/report/page/run-page.js";
 import type { StayEnd } from "../../src/sim/run/stay.js";
 import { aLab } from "../report/a-lab.js";
 

@@ -3,7 +3,7 @@ import { alignSteps } from "../../src/page/charts/steps.js";
 import { usageOf } from "../../src/page/charts/usage.js";
 import type { PageData } from "../../src/report/page/page-data.js";
 import { Recorder } from "../../src/report/page/recorder.js";
-import { pageData } from "../../src/report/page/write-report.js";
+import { pageData } from "../../src/report/page/run-page.js";
 import { simulate } from "../../src/sim/run/simulate.js";
 import type { Job, Workload } from "../../src/sim/workload.js";
 import { aJob, aWorkload, minutes, promptly } from "../simulator/run/a-workload.js";

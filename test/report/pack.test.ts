@@ -3,7 +3,8 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { decodeNumbers, encodeNumbers } from "../../src/report/page/numbers.js";
 import { packPage, unpackPage } from "../../src/report/page/pack.js";
-import { pageData, writeReport } from "../../src/report/page/write-report.js";
+import { pageData } from "../../src/report/page/run-page.js";
+import { writeReport } from "../../src/report/page/write-report.js";
 import { aLab } from "./a-lab.js";
 
 describe("numbers", () => {

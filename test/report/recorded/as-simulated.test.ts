@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { advance } from "../../../src/core/advance.js";
 import type { PageData } from "../../../src/report/page/page-data.js";
 import { Recorder } from "../../../src/report/page/recorder.js";
-import { pageData } from "../../../src/report/page/write-report.js";
+import { pageData } from "../../../src/report/page/run-page.js";
 import { Follower } from "../../../src/report/recorded/follower.js";
 import type { ReportedRun } from "../../../src/report/summary.js";
 import type { JobRecord } from "../../../src/sim/run/run-record.js";

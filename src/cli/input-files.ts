@@ -1,0 +1,45 @@
+// All that `loadRun` needs from Node.js. The playground's build replaces this module.
+
+import { basename, dirname, join, resolve } from "node:path";
+import { findQueueFile } from "../kubernetes/control/queue-file.js";
+import { type KubernetesObject, readObjects } from "../kubernetes/exports/read-objects.js";
+import type { FileRead } from "./file-text.js";
+import { readText } from "./files.js";
+
+export { loadRecordedWorkload } from "./load-recorded-workload.js";
+export { isRecording } from "./recording-folder.js";
+export { readText };
+
+/** The built-in workloads by name. */
+const builtIn: ReadonlyMap<string, string> = new Map([
+  ["philly", "philly-2017-11-30.csv"],
+  ["knavigator", "knavigator-gang.yaml"],
+]);
+
+/** Resolves a built-in name or a path. */
+export function sourceOf(file: string): string | URL {
+  const own = builtIn.get(file);
+  return own === undefined ? file : new URL(`../sim/data/${own}`, import.meta.url);
+}
+
+/** A configuration that was copied off its cluster has its included files next to it. */
+export function readInclude(conf: string, path: string): string | undefined {
+  const [asWritten, copy] = [resolve(dirname(conf), path), join(dirname(conf), basename(path))];
+  for (const candidate of path.startsWith("/") ? [copy, asWritten] : [asWritten, copy]) {
+    const read = readText(candidate, { mayBeLatin1: () => true });
+    if (read.ok) return read.text;
+  }
+  return undefined;
+}
+
+/** Reads a queue file. A ConfigMap with a compressed queues.yaml is replaced by its content. */
+export function readQueueFile(file: string): FileRead {
+  const read = readText(file);
+  if (!read.ok || !read.text.includes("queues.yaml.gz")) return read;
+  const parsed = readObjects(read.text);
+  if (!parsed.ok) return read;
+  const maps: readonly KubernetesObject[] = parsed.objects.filter((map) => "binaryData" in map);
+  const [text] = maps.flatMap((map) => findQueueFile(map) ?? []);
+  if (text instanceof Error) return { ok: false, message: `${file}: ${text.message}` };
+  return typeof text === "string" ? { ok: true, text } : read;
+}

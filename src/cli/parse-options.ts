@@ -1,0 +1,61 @@
+import { type Command, CommanderError, type Option } from "commander";
+import { type Options, UsageError } from "./options.js";
+import { createProgram } from "./program.js";
+
+/** A command line, split into the command and its unparsed arguments. */
+interface CommandLine {
+  /** The first positional argument. */
+  readonly name: string | undefined;
+  /** Undefined if there is no command of that name. */
+  readonly command: Command | undefined;
+  readonly rest: readonly string[];
+}
+
+/** Finds the command. Its options may precede its name, which commander alone does not allow. */
+export function findCommand(args: readonly string[]): CommandLine {
+  const { commands } = createProgram();
+  const withValue = commands.flatMap(({ options }) => options.filter(({ required }) => required));
+  const index = args.findIndex(
+    (arg, at) => !arg.startsWith("-") && !withValue.some(({ long }) => long === args[at - 1]),
+  );
+  const name = args[index];
+  const command = commands.find((each) => each.name() === name);
+  return { name, command, rest: args.filter((_, at) => at !== index) };
+}
+
+/** These may be repeated. Their values are joined with commas. */
+const listOptions: ReadonlySet<string> = new Set(["scheduler-name"]);
+
+/** Parses a command's arguments. Throws if any is unknown, repeated, missing or empty. */
+export function parseOptions(command: Command, args: readonly string[]): Options {
+  const flags = new Set<string>();
+  const texts = new Map<string, string>();
+  for (const option of command.options) {
+    const name = option.name();
+    command.on(`option:${name}`, (value?: string) => {
+      if ((flags.has(name) || texts.has(name)) && !listOptions.has(name)) {
+        throw new UsageError(`--${name} is given twice`);
+      }
+      const before = texts.has(name) ? `${texts.get(name)},` : "";
+      if (value === undefined) flags.add(name);
+      else texts.set(name, before + checkValue(option, value, args));
+    });
+  }
+  try {
+    command.parse(args, { from: "user" });
+  } catch (error) {
+    if (!(error instanceof CommanderError)) throw error;
+    throw new UsageError(error.message.replace(/^error: |\.$/g, "").replace("\n(Did", " (did"));
+  }
+  if (command.args.includes("")) {
+    throw new UsageError(`argument '${command.registeredArguments[0]?.name()}' is empty`);
+  }
+  return { flags, texts, positionals: command.args };
+}
+
+/** Keeps `--trace --json` from writing a file named "--json". `--trace=--json` is allowed. */
+function checkValue(option: Option, value: string, args: readonly string[]): string {
+  const isOption = /^-+[^0-9]/.test(value) && !args.includes(`${option.long}=${value}`);
+  if (value === "" || isOption) throw new UsageError(`option '${option.flags}' argument missing`);
+  return value;
+}
