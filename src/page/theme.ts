@@ -3,7 +3,7 @@ import { make } from "./dom.js";
 /** The light or dark theme. It follows the system until the user toggles it. */
 export class Theme {
   private readonly system = matchMedia("(prefers-color-scheme: dark)");
-  private readonly listeners: (() => void)[] = [];
+  private readonly changes = new EventTarget();
   private chosen: "light" | "dark" | undefined;
   private known = new Map<string, string>();
 
@@ -12,9 +12,9 @@ export class Theme {
     this.apply();
   }
 
-  /** Subscribes to theme changes. */
-  onChange(listener: () => void): void {
-    this.listeners.push(listener);
+  /** Subscribes to theme changes, until the signal is aborted. */
+  onChange(listener: () => void, signal?: AbortSignal): void {
+    this.changes.addEventListener("change", () => listener(), signal && { signal });
   }
 
   /** A colour of the style sheets, such as `--ink`, as `#rrggbb`. */
@@ -47,7 +47,7 @@ export class Theme {
   private apply(): void {
     document.documentElement.dataset["theme"] = this.isDark ? "dark" : "light";
     this.known = new Map();
-    for (const listener of this.listeners) listener();
+    this.changes.dispatchEvent(new Event("change"));
   }
 }
 

@@ -46,6 +46,20 @@ export class NodeChart {
     this.chart.redraw(false);
   }
 
+  /** Lays an element over the plot, and reports the time of each click. */
+  addCursor(cursor: HTMLElement, onSeek: (at: number) => void): void {
+    const { over } = this.chart;
+    over.append(cursor);
+    over.addEventListener("click", (event) => {
+      const x = event.clientX - over.getBoundingClientRect().left;
+      if (!this.endsDrag(event)) onSeek(this.chart.posToVal(x, "x"));
+    });
+  }
+
+  private endsDrag({ clientX, clientY }: MouseEvent): boolean {
+    return Math.abs(clientX + clientY - this.pressedAt) >= 5;
+  }
+
   private plan(): ChartPlan {
     const { theme, window } = this.charts;
     const { head } = this.data;
@@ -116,8 +130,7 @@ export class NodeChart {
     over.addEventListener("pointerleave", () => this.reach(undefined));
     over.addEventListener("click", (event) => {
       this.point(event);
-      // The end of a drag is not a click.
-      if (Math.abs(event.clientX + event.clientY - this.pressedAt) < 5) this.choose();
+      if (!this.endsDrag(event)) this.choose();
     });
     this.host.addEventListener("focusout", () => this.reach(undefined));
     this.selection.onChange((where) => {

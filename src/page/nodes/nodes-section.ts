@@ -67,7 +67,7 @@ function chip(hue: string, name: string): HTMLElement {
 }
 
 /** The legend of the marks that occur in this run. */
-function markLegend({ kind, away }: NodeBars): HTMLElement {
+export function markLegend({ kind, away }: NodeBars): HTMLElement {
   const held = make("i", { class: "swatch striped", "aria-hidden": "true" });
   const gone = make("i", { class: "swatch away", "aria-hidden": "true" });
   const present = new Set([...new Set(kind)].map(markOf));

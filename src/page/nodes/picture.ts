@@ -29,12 +29,13 @@ export class Picture {
     private readonly bars: NodeBars,
     private readonly theme: Theme,
     private paint: Uint8Array,
+    signal?: AbortSignal,
   ) {
     this.palette = paletteOf(theme);
     theme.onChange(() => {
       this.palette = paletteOf(theme);
       this.painted = "";
-    });
+    }, signal);
   }
 
   /** Changes the colours of the jobs. */

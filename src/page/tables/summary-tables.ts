@@ -19,7 +19,8 @@ export function fillPartitions(host: HTMLElement, { utilisation: { window } }: S
 /** Shows the usage of each flavor, if there are any. */
 export function fillFlavors(host: HTMLElement, summary: Summary): void {
   const [titles, ...rows] = flavorRows(summary, (amount) => renderCount(Math.round(amount)));
-  if (titles !== undefined) host.append(plainTable(titles, rows));
+  const named = rows.map(([queue = "", ...hours]) => [renderQueue(queue), ...hours]);
+  if (titles !== undefined) host.append(plainTable(titles, named));
 }
 
 /** Shows what evictions and failures cost each queue, if anything. */

@@ -15,9 +15,9 @@ let scrolledAt = Number.NEGATIVE_INFINITY;
 addEventListener("scroll", () => (scrolledAt = performance.now()), { passive: true });
 
 /** Binds wheel, mouse and touch gestures to a chart. */
-export function bindGestures(element: HTMLElement, chart: PanZoom): void {
+export function bindGestures(element: HTMLElement, chart: PanZoom, signal?: AbortSignal): void {
   bindWheel(element, chart);
-  bindPointer(element, chart);
+  bindPointer(element, chart, signal);
   element.addEventListener("dblclick", () => chart.showAll());
 }
 
@@ -73,7 +73,7 @@ interface Point {
 }
 
 /** One pointer drags, two pinch. */
-function bindPointer(element: HTMLElement, chart: PanZoom): void {
+function bindPointer(element: HTMLElement, chart: PanZoom, signal?: AbortSignal): void {
   const down = new Map<number, Point>();
   element.addEventListener("pointerdown", (event) => {
     if (event.button === 0) down.set(event.pointerId, { x: event.clientX, y: event.clientY });
@@ -93,9 +93,9 @@ function bindPointer(element: HTMLElement, chart: PanZoom): void {
     down.set(event.pointerId, now);
   };
   const end = (event: PointerEvent) => down.delete(event.pointerId);
-  addEventListener("pointermove", move);
-  addEventListener("pointerup", end);
-  addEventListener("pointercancel", end);
+  addEventListener("pointermove", move, signal && { signal });
+  addEventListener("pointerup", end, signal && { signal });
+  addEventListener("pointercancel", end, signal && { signal });
 }
 
 function distance(a: Point, b: Point): number {

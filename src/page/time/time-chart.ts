@@ -9,6 +9,8 @@ import type { TimeWindow } from "./time-window.js";
 export interface ChartContext {
   readonly window: TimeWindow;
   readonly theme: Theme;
+  /** Destroys the charts when it is aborted. */
+  readonly signal?: AbortSignal;
 }
 
 /** The content of a chart over time. */
@@ -34,7 +36,7 @@ export interface ChartPlan {
 export function timeChart(
   host: HTMLElement,
   plan: ChartPlan,
-  { window, theme }: ChartContext,
+  { window, theme, signal }: ChartContext,
 ): uPlot {
   const box = make("div", {
     class: "chart",
@@ -46,7 +48,7 @@ export function timeChart(
   const data = (): uPlot.AlignedData => plan.dataIn(window.from, window.to);
   const chart = new uPlot(optionsOf(plan, { window, theme }, box.clientWidth), data(), box);
   const panZoom = plan.panZoom ?? panZoomOf(window);
-  bindGestures(chart.over, panZoom);
+  bindGestures(chart.over, panZoom, signal);
   box.addEventListener("keydown", (event) => {
     if (plan.onKey?.(event.key, event.shiftKey) === true) event.preventDefault();
     else handleKey(event, panZoom);
@@ -59,12 +61,17 @@ export function timeChart(
     });
   });
   window.onChange(draw);
-  theme.onChange(() => chart.redraw(false, true));
-  new ResizeObserver(() => {
+  theme.onChange(() => chart.redraw(false, true), signal);
+  const resize = new ResizeObserver(() => {
     if (box.clientWidth > 0 && box.clientWidth !== chart.width) {
       chart.setSize({ width: box.clientWidth, height: plan.height });
     }
-  }).observe(box);
+  });
+  resize.observe(box);
+  signal?.addEventListener("abort", () => {
+    resize.disconnect();
+    chart.destroy();
+  });
   return chart;
 }
 
