@@ -1,4 +1,4 @@
-// Builds the package into dist: code, report page, bundled workloads and JSON schemas.
+// Builds the package into dist: code, report page, playground, bundled workloads and JSON schemas.
 import { execFileSync } from "node:child_process";
 import { chmodSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -17,7 +17,8 @@ for (const name of readdirSync("dist", { recursive: true })) {
   const file = `dist/${name}`;
   if (name.endsWith(".d.ts")) writeFileSync(file, withoutRuleIds(readFileSync(file, "utf8")));
 }
-await build({ configFile: ".ci/vite.config.mjs" });
+for (const mode of ["report", "playground"])
+  await build({ configFile: ".ci/vite.config.mjs", mode });
 cpSync("src/sim/data", "dist/sim/data", { recursive: true });
 
 const { queuesSchema } = await import("../dist/protocol/config/json-schema.js");

@@ -11,7 +11,7 @@ export function load(app) {
 function check({ logger }, site) {
   const pages = new Map(
     readdirSync(site, { recursive: true })
-      .filter((name) => name.endsWith(".html"))
+      .filter((name) => name.endsWith(".html") && name !== "playground.html")
       .map((name) => [join(site, name), readFileSync(join(site, name), "utf8")]),
   );
   for (const [path, html] of pages) {

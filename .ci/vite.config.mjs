@@ -1,10 +1,23 @@
 import { fileURLToPath } from "node:url";
 import { viteSingleFile } from "vite-plugin-singlefile";
 
-/** Builds the page of a report: one file, into which a run's data is put later. */
-export default {
-  root: fileURLToPath(new URL("../src/page", import.meta.url)),
-  logLevel: "warn",
-  plugins: [viteSingleFile({ removeViteModuleLoader: true })],
-  build: { outDir: "../../dist/page", emptyOutDir: true, target: "es2022" },
+const source = (path) => fileURLToPath(new URL(`../src/${path}`, import.meta.url));
+
+/** Builds one HTML file: the playground in that mode, otherwise a report without its data. */
+export default ({ mode }) => {
+  const folder = mode === "playground" ? mode : "page";
+  return {
+    root: source(folder),
+    logLevel: "warn",
+    plugins: [viteSingleFile()],
+    // The command line's loaders read from memory instead of the disk.
+    resolve: { alias: { "./input-files.js": source("playground/worker/input-files.ts") } },
+    build: {
+      outDir: `../../dist/${folder}`,
+      emptyOutDir: true,
+      target: "es2022",
+      modulePreload: false,
+      rolldownOptions: { checks: { pluginTimings: false } },
+    },
+  };
 };

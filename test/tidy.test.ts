@@ -41,6 +41,7 @@ const layers: readonly (readonly string[])[] = [
   ["testing", "report"],
   ["page"],
   ["cli"],
+  ["playground"],
 ];
 
 const packages: readonly (readonly [folder: string, name: RegExp])[] = [
@@ -69,6 +70,7 @@ const packages: readonly (readonly [folder: string, name: RegExp])[] = [
   ["report", /^$/],
   // Bundled into the page, so that no user has to install it.
   ["page", /^uplot(\/.*)?$/],
+  ["playground", /^(@codemirror\/.*|@lezer\/highlight|uplot\/.*|yaml)$/],
   ["cli", /^(commander|csv-stringify\/sync|tinypool|zod|node:.*)$/],
   ["", /^$/],
 ];
@@ -251,7 +253,7 @@ function valueImportsOf(file: string): string[] {
     const bindings = clause?.namedBindings;
     const named = bindings !== undefined && ts.isNamedImports(bindings) ? bindings.elements : [];
     if (named.length > 0 && named.every((each) => each.isTypeOnly)) return [];
-    if (!ts.isStringLiteral(target) || !target.text.startsWith(".")) return [];
+    if (!ts.isStringLiteral(target) || !/^\..*\.js$/.test(target.text)) return [];
     return [resolve(dirname(file), target.text.replace(/\.js$/, ".ts"))];
   });
 }

@@ -8,6 +8,7 @@ import type { RunSpec } from "./load-run.js";
 import { choiceOf, type Options, type OptionValues, UsageError } from "./options.js";
 import { originOf } from "./origin.js";
 import { findCommand, parseOptions } from "./parse-options.js";
+import type { PlaygroundArguments } from "./playground.js";
 import {
   durationOption,
   type EntitlementArguments,
@@ -34,6 +35,7 @@ export type Command =
   | ({ readonly kind: "compare" } & CompareArguments)
   | ({ readonly kind: "size" } & SizeArguments)
   | ({ readonly kind: "report" } & ReportArguments)
+  | ({ readonly kind: "playground" } & PlaygroundArguments)
   | ({ readonly kind: "replay" } & ReplayArguments)
   | ({ readonly kind: "validate" } & ValidateArguments)
   | ({ readonly kind: "kubernetes" } & KubernetesArguments)
@@ -125,6 +127,8 @@ function commandOf(name: string, { flags, texts, positionals: rest }: Options): 
       return { kind: "size", ...sizeArguments(rest, flags, texts) };
     case "report":
       return reportCommand(rest, flags, texts);
+    case "playground":
+      return { kind: name, out: texts.get("out") ?? "playground.html", force: flags.has("force") };
     case "replay":
       return replayCommand(rest, flags, texts);
     case "validate":

@@ -18,6 +18,7 @@ const lazyRunners: Runners = {
   compare: async (args, io) => (await import("./compare.js")).runComparison(args, io),
   size: async (args, io) => (await import("./size.js")).runSizing(args, io),
   report: async (args, io) => (await import("./report.js")).runReport(args, io),
+  playground: async (args, io) => (await import("./playground.js")).runPlayground(args, io),
   replay: async (args, io) => (await import("./replay.js")).runReplay(args, io),
   validate: async (args, io) => (await import("./validate.js")).runValidation(args, io),
   kubernetes: async (args, io) => (await import("./kubernetes.js")).runKubernetes(args, io),

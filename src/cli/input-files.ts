@@ -3,11 +3,12 @@
 import { basename, dirname, join, resolve } from "node:path";
 import { findQueueFile } from "../kubernetes/control/queue-file.js";
 import { type KubernetesObject, readObjects } from "../kubernetes/exports/read-objects.js";
+import type { WorkloadRead } from "../sim/workload-read.js";
 import type { FileRead } from "./file-text.js";
 import { readText } from "./files.js";
+import { loadRecordedWorkload } from "./load-recorded-workload.js";
+import { isRecording } from "./recording-folder.js";
 
-export { loadRecordedWorkload } from "./load-recorded-workload.js";
-export { isRecording } from "./recording-folder.js";
 export { readText };
 
 /** The built-in workloads by name. */
@@ -42,4 +43,9 @@ export function readQueueFile(file: string): FileRead {
   const [text] = maps.flatMap((map) => findQueueFile(map) ?? []);
   if (text instanceof Error) return { ok: false, message: `${file}: ${text.message}` };
   return typeof text === "string" ? { ok: true, text } : read;
+}
+
+/** The reader of a Kubernetes recording; undefined if the path is not the folder of one. */
+export function findRecording(file: string): (() => WorkloadRead) | undefined {
+  return isRecording(sourceOf(file)) ? () => loadRecordedWorkload(file) : undefined;
 }

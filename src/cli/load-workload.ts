@@ -14,7 +14,7 @@ import { readScenario } from "../sim/scenario/read-scenario.js";
 import type { NodePlan } from "../sim/workload.js";
 import type { WorkloadRead } from "../sim/workload-read.js";
 import { sizeLimits, tooLarge } from "./file-text.js";
-import { isRecording, loadRecordedWorkload, readText, sourceOf } from "./input-files.js";
+import { findRecording, readText, sourceOf } from "./input-files.js";
 import { loadNodes } from "./load-nodes.js";
 import type { WorkloadArguments } from "./workload-arguments.js";
 
@@ -88,9 +88,10 @@ export function loadWorkload(
   const { file = defaultWorkload } = given;
   const options = readOptions(given, seed);
   if ("message" in options) return { ok: false, ...options };
-  if (isRecording(sourceOf(file))) {
+  const readRecording = findRecording(file);
+  if (readRecording !== undefined) {
     const unused = optionKeys.find((key) => options[key] !== undefined);
-    if (unused === undefined) return loadRecordedWorkload(file);
+    if (unused === undefined) return readRecording();
     const message = `${file} is a recording, for which ${optionOf[unused]} means nothing`;
     return { ok: false, message };
   }

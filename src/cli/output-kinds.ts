@@ -9,7 +9,14 @@ interface OutputFormat {
 }
 
 /** The name of a kind of output. */
-export type OutputKind = "report" | "trace" | "result" | "csv" | "junit" | "snapshot";
+export type OutputKind =
+  | "report"
+  | "playground"
+  | "trace"
+  | "result"
+  | "csv"
+  | "junit"
+  | "snapshot";
 
 const simulateHint = "to read a workload, use ganger simulate FILE";
 
@@ -19,6 +26,10 @@ export const outputFormats: Readonly<Record<OutputKind, OutputFormat>> = {
     name: "report",
     start: /^<!doctype html>.{0,2000}<title>ganger report<\/title>/s,
     hint: simulateHint,
+  },
+  playground: {
+    name: "playground",
+    start: /^<!doctype html>.{0,2000}<title>ganger playground<\/title>/s,
   },
   trace: {
     name: "trace",

@@ -85,6 +85,11 @@ export function createProgram(): Command {
   addCheckCommands(program);
   addSimulationCommands(program);
   addSizeCommand(program);
+  program
+    .command("playground")
+    .description("write an offline HTML page in which you edit a scenario and see why jobs wait")
+    .option("--out <file>", "where to write the page (default: playground.html)")
+    .option("--force", force);
   addRecordingCommands(program);
   addKubernetesCommand(program);
   return program;

@@ -129,7 +129,8 @@ function renderRemedies({ remedies, obstacle, now }: Explanation): string {
   return `Check why ${quote(obstacle.applicationID)} is pending.`;
 }
 
-function renderChange(change: Change, now: Millis | undefined): string {
+/** One action of a remedy, as an instruction. */
+export function renderChange(change: Change, now: Millis | undefined): string {
   switch (change.kind) {
     case "raise-max": {
       const { at, resource, by, to } = change;

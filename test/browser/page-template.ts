@@ -3,10 +3,11 @@ import { build } from "vite";
 
 const root = resolve(import.meta.dirname, "..", "..");
 
-/** The page of a report without data, as `npm run build` makes it. */
-export async function pageTemplate(): Promise<string> {
+/** A report without data, or the playground, as `npm run build` makes it. */
+export async function pageTemplate(mode: "report" | "playground" = "report"): Promise<string> {
   const built = await build({
     configFile: join(root, ".ci/vite.config.mjs"),
+    mode,
     build: { write: false },
   });
   const files = [built].flat().flatMap((each) => ("output" in each ? each.output : []));

@@ -2,6 +2,7 @@ import { runComparison } from "../../src/cli/compare.js";
 import { main as lazyMain, type Runners } from "../../src/cli/ganger.js";
 import type { Io } from "../../src/cli/io.js";
 import { runKubernetes } from "../../src/cli/kubernetes.js";
+import { runPlayground } from "../../src/cli/playground.js";
 import { runEntitlement } from "../../src/cli/query/entitlement.js";
 import { runExplain } from "../../src/cli/query/explain.js";
 import { runTests } from "../../src/cli/query/test.js";
@@ -17,6 +18,7 @@ const runners: Runners = {
   compare: runComparison,
   size: runSizing,
   report: runReport,
+  playground: runPlayground,
   replay: runReplay,
   validate: runValidation,
   kubernetes: runKubernetes,

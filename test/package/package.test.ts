@@ -88,6 +88,12 @@ test("the example of docs/guides/reports.md writes a page", () => {
   expect(readFileSync(join(installed.folder, "run.html"), "utf8")).toContain("<!doctype html>");
 });
 
+test("the installed command writes the playground with its script", () => {
+  const command = join(installed.folder, "node_modules/.bin/ganger");
+  expect(spawnSync(command, ["playground"], { cwd: installed.folder }).status).toBe(0);
+  expect(readFileSync(join(installed.folder, "playground.html"), "utf8")).toContain("new Worker(");
+});
+
 test("the shim of docs/guides/embedding.md compiles, runs its gangs and exits by itself", () => {
   const page = readFileSync("docs/guides/embedding.md", "utf8");
   const [, example = ""] = /```ts\n(.*?)```/s.exec(page) ?? [];

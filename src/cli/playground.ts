@@ -1,0 +1,26 @@
+import { escapeControls } from "../protocol/escape-controls.js";
+import { readText } from "./files.js";
+import { exitCodes, type Io, printError } from "./io.js";
+import { OutputError, openOutput } from "./output-file.js";
+
+/** The arguments of `playground`. */
+export interface PlaygroundArguments {
+  readonly out: string;
+  readonly force: boolean;
+}
+
+/** Writes the playground's page and returns the exit code. */
+export function runPlayground({ out, force }: PlaygroundArguments, io: Io): number {
+  const page = readText(new URL("../playground/index.html", import.meta.url));
+  if (!page.ok) return printError(io, page.message);
+  try {
+    const file = openOutput({ option: "out", path: out, kind: "playground", force }, []);
+    file.write(page.text);
+    file.close();
+  } catch (error) {
+    if (!(error instanceof OutputError)) throw error;
+    return printError(io, error.message);
+  }
+  io.stdout.write(`wrote ${escapeControls(out)} (open it in a browser)\n`);
+  return exitCodes.ok;
+}

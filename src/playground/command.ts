@@ -1,0 +1,32 @@
+import { type OptionValues, quote } from "../cli/options.js";
+import type { Input } from "./messages.js";
+
+/** The name of the edited text in commands, errors and downloads. */
+export function textNameOf({ log }: Input): string {
+  if (log === undefined) return "scenario.yaml";
+  const isTaken = [log.file, ...log.attachments].some(({ name }) => name === "queues.yaml");
+  return isTaken ? "edited-queues.yaml" : "queues.yaml";
+}
+
+/** The file and the options with which `ganger simulate` runs an input. */
+export function argumentsOf(input: Input): [file: string, options: OptionValues] {
+  const { text, log } = input;
+  if (log === undefined) return [textNameOf(input), new Map()];
+  const options = {
+    nodes: "",
+    columns: "",
+    ...log.options,
+    queues: /^ *[^#\s]/m.test(text) ? textNameOf(input) : "",
+  };
+  return [log.file.name, new Map(Object.entries(options).filter(([, value]) => value !== ""))];
+}
+
+/** The shell command that gives the same results. */
+export function renderCommand(input: Input): string {
+  const [file, options] = argumentsOf(input);
+  const words = [
+    file.replace(/^-/, "./-"),
+    ...[...options].flatMap(([name, value]) => [`--${name}`, value]),
+  ];
+  return `npx ganger simulate ${words.map(quote).join(" ")} --report report.html`;
+}

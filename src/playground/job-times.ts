@@ -1,0 +1,55 @@
+import type { Millis } from "../core/base/time.js";
+import { renderInstant, renderTime } from "../page/format.js";
+import type { PageData } from "../report/page/page-data.js";
+
+/** The course of a job. What never happens is at infinity. */
+interface JobTimes {
+  readonly submittedAt: Millis;
+  readonly startedAt: Millis;
+  readonly endedAt: Millis;
+  /** Why it is not done, if so. */
+  readonly reason: string | undefined;
+}
+
+/** Looks up a job in a run. */
+export function findJob({ head, columns }: PageData, id: string | undefined): JobTimes | undefined {
+  const job = id === undefined ? -1 : head.jobs.indexOf(id);
+  const submittedAt = columns.jobSubmitted[job];
+  if (submittedAt === undefined) return undefined;
+  const after = (ms = -1): Millis => (ms < 0 ? Infinity : submittedAt + ms);
+  return {
+    submittedAt,
+    startedAt: after(columns.jobWait[job]),
+    endedAt: after(columns.jobLasts[job]),
+    reason: head.reasons[columns.jobReason[job] ?? -1],
+  };
+}
+
+/** The job that waits longest, or the first that never starts. */
+export function findLongestWaiting({ head, columns }: PageData): string | undefined {
+  const waits = columns.jobWait.map((wait) => (wait < 0 ? Infinity : wait));
+  return head.jobs[waits.indexOf(waits.reduce((most, wait) => Math.max(most, wait), 0))];
+}
+
+/** Says when a job starts and ends. */
+export function renderCourse(page: PageData, id: string): string {
+  const job = findJob(page, id);
+  if (job === undefined) return "";
+  const time = (at: Millis): string => renderInstant(page.head.beginsAt, at);
+  const parts = [
+    `Submitted at ${time(job.submittedAt)}`,
+    job.startedAt < Infinity ? `starts at ${time(job.startedAt)}` : "never starts",
+    job.startedAt < Infinity && job.endedAt < Infinity && `ends at ${time(job.endedAt)}`,
+    job.reason,
+  ];
+  return parts.filter(Boolean).join(" · ");
+}
+
+/** Compares the wait of a job in two runs. */
+export function renderOutcome(before: PageData, after: PageData, id: string | undefined): string {
+  const [old, wait] = [before, after].map((page) => {
+    const { submittedAt = 0, startedAt = Infinity } = findJob(page, id) ?? {};
+    return startedAt < Infinity ? renderTime(startedAt - submittedAt) : "for ever";
+  });
+  return `“${id}” ${wait === old ? `still waits ${wait}` : `now waits ${wait} instead of ${old}`}.`;
+}

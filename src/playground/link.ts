@@ -1,0 +1,44 @@
+import type { Millis } from "../core/base/time.js";
+import { type Preset, presets } from "./presets.js";
+
+/** What the fragment of a link holds. */
+export interface Link {
+  /** The preset from which the text derives. */
+  readonly preset: Preset | undefined;
+  readonly text: string;
+  readonly job?: string | undefined;
+  readonly at?: Millis | undefined;
+}
+
+/** Chromium refuses addresses above 2 MiB, and encoding can triple a text. */
+const maxLength = 500_000;
+
+/** Tells a scenario from a log, also if it has errors. */
+export function isScenario(text: string): boolean {
+  return /(^|[{,]) {0,8}"?applications"?:/m.test(text) && !/^ {0,8}"?apiVersion"?:/m.test(text);
+}
+
+/** Reads a fragment. Without a scenario or a known preset, it stands for the first preset. */
+export function decodeLink(fragment: string): Link {
+  const fields = new URLSearchParams(fragment.slice(1));
+  const named = presets.find(({ title }) => title.toLowerCase() === fields.get("preset"));
+  const preset = fields.has("scenario") ? named : (named ?? presets[0]);
+  const at = fields.get("at") ?? "";
+  return {
+    preset,
+    text: fields.get("scenario") ?? preset?.text ?? "",
+    job: fields.get("job") ?? preset?.job,
+    at: /^\d+$/.test(at) ? Number(at) : undefined,
+  };
+}
+
+/** Writes a fragment; undefined if the text is too long, or may be a pasted log. */
+export function encodeLink({ preset, text, job, at }: Link): string | undefined {
+  if (text.length > maxLength || !isScenario(text)) return undefined;
+  const fields = new URLSearchParams();
+  if (preset !== undefined) fields.set("preset", preset.title.toLowerCase());
+  if (text !== preset?.text) fields.set("scenario", text);
+  if (job !== undefined) fields.set("job", job);
+  if (at !== undefined) fields.set("at", String(at));
+  return `#${fields}`;
+}

@@ -1,0 +1,131 @@
+import "uplot/dist/uPlot.min.css";
+import "../page/styles/theme.css";
+import "../page/styles/page.css";
+import "../page/styles/charts.css";
+import "../page/styles/tables.css";
+import "./playground.css";
+import "./editor/editor.css";
+import { mebibyte } from "../cli/file-text.js";
+import { find, make } from "../page/dom.js";
+import { Theme } from "../page/theme.js";
+import { textNameOf } from "./command.js";
+import { decodeLink, encodeLink, isScenario } from "./link.js";
+import { Playground } from "./playground.js";
+import { presets } from "./presets.js";
+import { optionFields } from "./views/input-view.js";
+
+const licences = import.meta.glob<string>(
+  [
+    "../../node_modules/{@codemirror,@lezer,@marijn,@noble,@streamparser}/*/LICENSE",
+    "../../node_modules/{crelt,csv-parse,immer,js-yaml,mitt,style-mod}/LICENSE",
+    "../../node_modules/{uplot,w3c-keyname,yaml,zod}/LICENSE",
+  ],
+  { query: "?raw", import: "default", eager: true, exhaustive: true },
+);
+
+const theme = new Theme();
+const playground = new Playground(theme);
+
+find("tools").append(theme.switch());
+for (const preset of presets) {
+  const href = encodeLink({ preset, text: preset.text }) ?? "";
+  const link = make("a", { href }, preset.title);
+  // A link to the current address causes no hashchange.
+  link.addEventListener("click", () => location.hash === href && openLink());
+  find("presets").append(link);
+}
+for (const [path, text] of Object.entries(licences))
+  find("licences").append(make("pre", {}, `${path.split("node_modules/").at(-1)}\n\n${text}`));
+
+const clicks: Readonly<Record<string, () => void>> = {
+  earlier: () => playground.step(-1),
+  later: () => playground.step(1),
+  pin: () => playground.togglePin(),
+  cancel: () => playground.cancel(),
+  again: () => playground.edit({}, 0),
+  open: chooser("log-file", openFile),
+  attach: chooser("node-files", attachNodes),
+  edit: () => find("input").scrollIntoView(),
+  share: copyLink,
+  save: saveText,
+};
+for (const [id, action] of Object.entries(clicks)) find(id).addEventListener("click", action);
+find("slider").addEventListener("input", () => playground.step(0));
+for (const field of optionFields)
+  field.addEventListener("input", () => setOption(field.name, field.value.trim()));
+
+addEventListener("dragover", (event) => event.preventDefault());
+// In the capture phase, because the editor would insert the file into the scenario.
+addEventListener("drop", onDrop, true);
+addEventListener("hashchange", openLink);
+openLink();
+
+function openLink(): void {
+  playground.open(decodeLink(location.hash));
+}
+
+function onDrop(event: DragEvent): void {
+  const files = [...(event.dataTransfer?.files ?? [])];
+  if (files.length === 0) return;
+  event.preventDefault();
+  event.stopPropagation();
+  if (playground.input.log && files.every(({ name }) => name.endsWith(".conf"))) attachNodes(files);
+  else openFile(files);
+}
+
+/** Returns the action that opens a file field's dialog. */
+function chooser(id: string, use: (files: readonly File[]) => void): () => void {
+  const field = find(id) as HTMLInputElement;
+  field.addEventListener("change", () => {
+    use([...(field.files ?? [])]);
+    field.value = "";
+  });
+  return () => field.click();
+}
+
+/** A scenario goes to the editor. The worker reads any other file, and reports its errors. */
+async function openFile([file]: readonly File[]): Promise<void> {
+  if (file === undefined) return;
+  const text = file.size > mebibyte ? "" : await file.text().catch(() => "");
+  const link = { preset: undefined, text };
+  history.pushState(null, "", encodeLink(link) ?? "#file");
+  if (isScenario(text)) return playground.open(link);
+  const queues = "# Optional: queues that replace those of the log.\n";
+  playground.open({ ...link, text: queues }, { file, attachments: [], options: {} });
+}
+
+/** A slurm.conf may come with the files that it includes. */
+function attachNodes(files: readonly File[]): void {
+  const main = files.find(({ name }) => name === "slurm.conf") ?? files[0];
+  if (main !== undefined) setOption("nodes", main.name, files);
+}
+
+function setOption(name: string, value: string, files?: readonly File[]): void {
+  const { log } = playground.input;
+  if (log === undefined) return;
+  const options = { ...log.options, [name]: value };
+  playground.edit({ log: { ...log, options, attachments: files ?? log.attachments } });
+}
+
+async function copyLink(): Promise<void> {
+  const { fragment } = playground;
+  if (fragment === undefined) return notify("Only a scenario of up to 500 kB fits in a link.");
+  history.replaceState(null, "", fragment);
+  try {
+    await navigator.clipboard.writeText(location.href);
+    notify("Link copied.");
+  } catch {
+    notify("Copy the link from the address bar.");
+  }
+}
+
+function notify(text: string): void {
+  find("notice").textContent = text;
+  setTimeout(() => find("notice").replaceChildren(), 5000);
+}
+
+function saveText(): void {
+  const href = URL.createObjectURL(new Blob([playground.input.text]));
+  make("a", { href, download: textNameOf(playground.input) }).click();
+  URL.revokeObjectURL(href);
+}

@@ -1,0 +1,80 @@
+import type { Millis } from "../core/base/time.js";
+import type { PageData } from "../report/page/page-data.js";
+
+/** What is simulated. */
+export interface Input {
+  /** The edited YAML: a scenario, or the queues of a log. */
+  readonly text: string;
+  readonly log?: Log;
+}
+
+/** A job log, with the options of `ganger simulate` and the files that they name. */
+export interface Log {
+  readonly file: File;
+  readonly attachments: readonly File[];
+  readonly options: Readonly<Record<string, string>>;
+}
+
+/** A finished simulation. */
+export interface Run {
+  readonly page: PageData;
+  /** The time of each step, ascending. */
+  readonly times: readonly Millis[];
+}
+
+/** The first items of a list that may be too long to show. */
+export interface Excerpt<Item> {
+  readonly items: readonly Item[];
+  readonly total: number;
+}
+
+/** A node and the jobs on it. A share is a part of the node's capacity. */
+export interface NodeView {
+  readonly name: string;
+  readonly notes: readonly string[];
+  readonly jobs: readonly {
+    readonly id: string;
+    readonly share: number;
+    readonly isPlaceholder: boolean;
+  }[];
+}
+
+/** A remedy. Without `input` and `until`, the playground cannot apply it. */
+export interface Offer {
+  readonly label: string;
+  readonly input?: Input | undefined;
+  readonly until?: Millis | undefined;
+}
+
+/** A request or an effect. */
+export interface Message {
+  readonly from: "shim" | "core";
+  readonly summary: string;
+  readonly json: string;
+}
+
+/** The cluster after one step. */
+export interface Inspection {
+  readonly nodes: Excerpt<NodeView>;
+  /** The path, then what is allocated, pending, guaranteed and allowed. */
+  readonly queues: Excerpt<readonly string[]>;
+  readonly pending: Excerpt<string>;
+  readonly messages: Excerpt<Message>;
+  /** The selected job. */
+  readonly job: string | undefined;
+  /** Undefined if that job is not pending. */
+  readonly explanation: string | undefined;
+  readonly offers: readonly Offer[];
+}
+
+/** From the page to the worker. An inspection refers to the last run. */
+export type Task =
+  | { readonly kind: "run"; readonly input: Input }
+  | { readonly kind: "inspect"; readonly step: number; readonly job: string | undefined };
+
+/** From the worker to the page. Any reply but `progress` ends the task. */
+export type Reply =
+  | { readonly kind: "progress"; readonly settled: number; readonly jobs: number }
+  | { readonly kind: "run"; readonly run: Run }
+  | { readonly kind: "inspection"; readonly step: number; readonly inspection: Inspection }
+  | { readonly kind: "error"; readonly message: string };

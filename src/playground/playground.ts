@@ -1,0 +1,201 @@
+import type { Millis } from "../core/base/time.js";
+import { button, find } from "../page/dom.js";
+import { renderCount, renderInstant } from "../page/format.js";
+import type { Theme } from "../page/theme.js";
+import type { Summary } from "../report/summary.js";
+import { textNameOf } from "./command.js";
+import { Editor } from "./editor/editor.js";
+import { findJob, findLongestWaiting, renderOutcome } from "./job-times.js";
+import { encodeLink, type Link } from "./link.js";
+import type { Input, Inspection, Log, Offer, Reply, Run } from "./messages.js";
+import { listOffers, type Preset } from "./presets.js";
+import { Simulator } from "./simulator.js";
+import { showHeading, showInput, showStatus } from "./views/input-view.js";
+import { showResults } from "./views/results.js";
+import { showStep } from "./views/step-view.js";
+import { Timeline } from "./views/timeline.js";
+
+/** The pause in typing after which an edit is simulated. */
+const typingMs = 300;
+
+/** The state of the page, and the actions that change it. */
+export class Playground {
+  input: Input = { text: "" };
+  private readonly simulator = new Simulator((reply) => this.onReply(reply));
+  private readonly editor = new Editor(find("editor"), (text) => this.edit({ text }));
+  private readonly slider = find("slider") as HTMLInputElement;
+  private preset: Preset | undefined;
+  /** Undefined while the results on the page are not those of `input`. */
+  private run: Run | undefined;
+  private pinned: Summary | undefined;
+  private timeline: Timeline | undefined;
+  private job: string | undefined;
+  /** The time of the cursor. Undefined: the submission of `job`. */
+  private at: Millis | undefined;
+  private afterRun: ((run: Run) => void) | undefined;
+  private timer: ReturnType<typeof setTimeout> | undefined;
+
+  constructor(private readonly theme: Theme) {}
+
+  /** The fragment that restores this view; undefined for a log. */
+  get fragment(): string | undefined {
+    const { preset, job, at, input } = this;
+    return input.log ? undefined : encodeLink({ preset, text: input.text, job, at });
+  }
+
+  /** Opens a scenario, or a log with the text as its queues. */
+  open({ preset, text, job, at }: Link, log?: Log): void {
+    [this.preset, this.job, this.at, this.pinned] = [preset, job, at, undefined];
+    this.input = { text, ...(log && { log }) };
+    this.editor.open(text, log ? "queues" : "scenario");
+    this.showTitle(preset?.title ?? "Scenario");
+    find("run").hidden = true;
+    this.edit({}, 0);
+  }
+
+  /** Changes the input and simulates it. */
+  edit(change: Partial<Input>, delayMs = typingMs): void {
+    this.cancel();
+    this.input = { ...this.input, ...change };
+    showInput(this.input);
+    showStatus("busy", "Simulating…");
+    this.timer = setTimeout(() => {
+      this.simulator.send({ kind: "run", input: this.input });
+      // Reloading the page, or returning from another preset, then keeps the edits.
+      const { fragment } = this;
+      if (fragment && change.text !== undefined) history.replaceState(null, "", fragment);
+    }, delayMs);
+  }
+
+  /** Stops the worker. */
+  cancel(): void {
+    clearTimeout(this.timer);
+    this.simulator.cancel();
+    this.setRun(undefined);
+    this.afterRun = undefined;
+    find("outcome").replaceChildren();
+    showStatus("cancelled", "Cancelled.");
+  }
+
+  /** Moves the cursor to the last step at or before a time. */
+  seek(at: Millis): void {
+    if (this.run === undefined) return;
+    const { times, page } = this.run;
+    const next = times.findIndex((time) => time > at);
+    const step = Math.max(0, (next < 0 ? times.length : next) - 1);
+    this.at = times[step] ?? 0;
+    const time = renderInstant(page.head.beginsAt, this.at);
+    this.slider.max = String(times.length - 1);
+    this.slider.value = String(step);
+    this.slider.setAttribute("aria-valuetext", time);
+    find("time").textContent = time;
+    this.timeline?.moveCursor(this.at);
+    showStatus("busy", "Explaining…");
+    this.simulator.send({ kind: "inspect", step, job: this.job });
+  }
+
+  /** Moves the cursor some steps from the slider's position. */
+  step(by: number): void {
+    const at = this.run?.times[this.slider.valueAsNumber + by];
+    if (at !== undefined) this.seek(at);
+  }
+
+  /** Explains a job at the cursor. */
+  select(job: string | undefined): void {
+    this.job = job;
+    this.step(0);
+  }
+
+  /** Applies a remedy, and says what it did for the selected job. */
+  accept({ input, until }: Offer): void {
+    if (until !== undefined) return this.seek(this.run?.times.find((at) => at >= until) ?? until);
+    const { run: before, input: previous, pinned, job, at } = this;
+    if (before === undefined || input === undefined) return;
+    const undo = (): void => {
+      [this.pinned, this.job, this.at] = [pinned, job, at];
+      this.replace(previous, () => find("job").focus());
+    };
+    this.pinned ??= before.page.head.summary;
+    this.replace(input, ({ page }) => {
+      const startOf = (run: Run["page"]): Millis => findJob(run, job)?.startedAt ?? Infinity;
+      if (startOf(page) < startOf(before.page)) this.at = startOf(page);
+      find("outcome").append(renderOutcome(before.page, page, job), button("Undo", undo));
+      find("outcome").focus();
+    });
+  }
+
+  /** Pins the current run for comparison, or drops the pinned one. */
+  togglePin(): void {
+    if (this.run === undefined) return;
+    this.pinned = this.pinned ? undefined : this.run.page.head.summary;
+    showResults(this.run.page.head, this.pinned);
+  }
+
+  private replace(input: Input, afterRun: (run: Run) => void): void {
+    this.editor.replace(input.text);
+    this.edit(input, 0);
+    this.afterRun = afterRun;
+  }
+
+  private setRun(run: Run | undefined): void {
+    this.run = run;
+    find("run").inert = run === undefined;
+  }
+
+  private onReply(reply: Reply): void {
+    switch (reply.kind) {
+      case "progress": {
+        const done = `${renderCount(reply.settled)} of ${renderCount(reply.jobs)}`;
+        return showStatus("busy", `Simulating: ${done} jobs`);
+      }
+      case "run":
+        return this.showRun(reply.run);
+      case "inspection":
+        return this.showInspection(reply.step, reply.inspection);
+      case "error":
+        return this.showError(reply.message);
+    }
+  }
+
+  private showTitle(title: string): void {
+    const { log } = this.input;
+    const lesson = log
+      ? "This log is read in your browser. It is not uploaded, and no link contains it."
+      : "Move through time, and select a job to see why it waits.";
+    showHeading(log?.file.name ?? title, this.preset?.lesson ?? lesson, this.preset?.title);
+  }
+
+  private showRun(run: Run): void {
+    const { page } = run;
+    this.setRun(run);
+    find("run").hidden = false;
+    this.editor.markError(0, "");
+    this.showTitle(page.head.summary.workload);
+    showResults(page.head, this.pinned);
+    this.timeline?.destroy();
+    this.timeline = new Timeline(run, this.theme, this);
+    this.afterRun?.(run);
+    if (!findJob(page, this.job)) [this.job, this.at] = [findLongestWaiting(page), undefined];
+    this.seek(this.at ?? findJob(page, this.job)?.submittedAt ?? 0);
+  }
+
+  private showInspection(step: number, inspection: Inspection): void {
+    const { run, preset, input } = this;
+    if (run === undefined) return;
+    const offers = preset ? listOffers(preset, input.text, inspection) : inspection.offers;
+    showStep(run.page, run.times[step] ?? 0, { ...inspection, offers }, this);
+    if (!this.simulator.isBusy) showStatus("ready");
+  }
+
+  private showError(message: string): void {
+    const { log } = this.input;
+    // The reader proposes a mapping for a table that has none.
+    const [, columns] = /map it with --columns ([\w=,]*\w)/.exec(message) ?? [];
+    if (log && columns && log.options["columns"] === undefined)
+      return this.edit({ log: { ...log, options: { ...log.options, columns } } }, 0);
+    const [, file, line] = /^([^:]*):(?: line )?(\d+)/.exec(message) ?? [];
+    this.editor.markError(file === textNameOf(this.input) ? Number(line) : 0, message);
+    this.setRun(undefined);
+    showStatus("error", message);
+  }
+}

@@ -1,0 +1,51 @@
+import type { Reply, Task } from "./messages.js";
+import SimulationWorker from "./worker/main.ts?worker&inline";
+
+/** Runs one task at a time in a worker. */
+export class Simulator {
+  private worker: Worker | undefined;
+  private isWorking = false;
+  private queued: Task | undefined;
+
+  constructor(private readonly onReply: (reply: Reply) => void) {}
+
+  /** Whether a reply is outstanding. */
+  get isBusy(): boolean {
+    return this.isWorking;
+  }
+
+  /** A run cancels the current task. An inspection waits for it, and replaces one that waits. */
+  send(task: Task): void {
+    if (task.kind === "run") this.cancel();
+    this.queued = this.isWorking ? task : undefined;
+    if (this.isWorking) return;
+    this.isWorking = true;
+    this.worker ??= this.start();
+    this.worker.postMessage(task);
+  }
+
+  /** Stops the current task, if any. The last run is lost with it. */
+  cancel(): void {
+    if (!this.isWorking) return;
+    this.worker?.terminate();
+    this.worker = undefined;
+    this.queued = undefined;
+    this.isWorking = false;
+  }
+
+  private start(): Worker {
+    const worker = new SimulationWorker();
+    worker.addEventListener("message", ({ data }: MessageEvent<Reply>) => {
+      if (worker !== this.worker) return;
+      this.isWorking = data.kind === "progress";
+      if (data.kind === "inspection" && this.queued !== undefined) this.send(this.queued);
+      this.onReply(data);
+    });
+    worker.addEventListener("error", ({ message = "it could not start" }) => {
+      if (worker !== this.worker) return;
+      this.cancel();
+      this.onReply({ kind: "error", message: `The simulation failed: ${message}` });
+    });
+    return worker;
+  }
+}

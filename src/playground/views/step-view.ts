@@ -1,0 +1,111 @@
+import type { Millis } from "../../core/base/time.js";
+import { hueName, hues } from "../../page/colours.js";
+import { button, find, make } from "../../page/dom.js";
+import { renderCount } from "../../page/format.js";
+import { plainTable } from "../../page/tables/plain-table.js";
+import type { PageData } from "../../report/page/page-data.js";
+import { findJob, renderCourse } from "../job-times.js";
+import type { Excerpt, Inspection, Message, NodeView, Offer } from "../messages.js";
+
+/** What the user can do at a step. */
+interface Actions {
+  select(job: string): void;
+  accept(offer: Offer): void;
+}
+
+/** Shows the pending jobs, nodes, queues and messages at the cursor. */
+export function showStep(page: PageData, at: Millis, step: Inspection, actions: Actions): void {
+  const { pending, nodes, queues, messages, job } = step;
+  const focused = document.activeElement;
+  const indexes = new Map(page.head.jobs.map((id, index) => [id, index]));
+  const jobButton = (id: string): HTMLElement =>
+    button(id, () => actions.select(id), {
+      title: id,
+      "aria-pressed": String(id === job),
+      style: `--own: var(${hueName((indexes.get(id) ?? 0) % hues)})`,
+    });
+  fillList("pending", pending, jobButton, "None at this time.");
+  fillList("nodes", nodes, (node) => nodeTile(node, jobButton), "None at this time.");
+  fillList("messages", messages, messageRow, "None: only a timer fired.");
+  const titles = [`in ${page.head.summary.resource}`, "used", "pending", "guaranteed", "max"];
+  find("queues").replaceChildren(plainTable(titles, queues.items), omitted(queues));
+  find("job").replaceChildren(...describeJob(page, at, step, actions));
+  // The pressed button has been replaced, and the keyboard continues at its result.
+  if (focused?.isConnected === false) find("job").focus();
+}
+
+function fillList<Item>(
+  id: string,
+  list: Excerpt<Item>,
+  render: (item: Item) => HTMLElement,
+  empty: string,
+): void {
+  const note = list.total === 0 ? make("p", { class: "hint" }, empty) : omitted(list);
+  find(id).replaceChildren(...list.items.map(render), note);
+}
+
+function omitted({ items, total }: Excerpt<unknown>): HTMLElement | string {
+  const rest = total - items.length;
+  return rest === 0 ? "" : make("p", { class: "hint" }, `and ${renderCount(rest)} more`);
+}
+
+function nodeTile(
+  { name, notes, jobs }: NodeView,
+  jobButton: (id: string) => HTMLElement,
+): HTMLElement {
+  const parts = jobs.map(({ id, share, isPlaceholder }) => {
+    const part = jobButton(id);
+    part.style.width = `${100 * share}%`;
+    part.classList.toggle("placeholder", isPlaceholder);
+    part.classList.toggle("narrow", share < 0.3);
+    // These would be hundreds of tab stops. The keyboard reaches the same jobs in the chart.
+    part.tabIndex = -1;
+    return part;
+  });
+  const placeholder = jobs.some(({ isPlaceholder }) => isPlaceholder) ? ["placeholder"] : [];
+  return make(
+    "div",
+    { role: "group", "aria-label": name },
+    name,
+    make("div", { class: "capacity" }, ...(parts.length > 0 ? parts : [make("span", {}, "free")])),
+    make("small", {}, [...notes, ...placeholder].join(" · ")),
+  );
+}
+
+function messageRow({ from, summary, json }: Message): HTMLElement {
+  const direction = make("b", { class: from }, from === "shim" ? "shim → core" : "core → shim");
+  return make("details", {}, make("summary", {}, direction, " ", summary), make("pre", {}, json));
+}
+
+function describeJob(
+  page: PageData,
+  at: Millis,
+  { job, explanation, offers }: Inspection,
+  actions: Actions,
+): (HTMLElement | string)[] {
+  const times = findJob(page, job);
+  if (job === undefined || times === undefined) return [];
+  const { submittedAt, startedAt, endedAt } = times;
+  let state = at < startedAt ? "has no pending ask" : "has started";
+  if (at < submittedAt) state = "is not submitted yet";
+  if (at >= endedAt) state = "has ended";
+  const jump = (label: string, until: Millis): HTMLElement | string =>
+    until === at || until === Infinity
+      ? ""
+      : button(label, () => actions.accept({ label, until }), { class: "link" });
+  const remedies = offers
+    .filter(({ input, until }) => (input ?? until) !== undefined)
+    .map((offer) => button(offer.label, () => actions.accept(offer)));
+  return [
+    make("h3", {}, explanation ? `Why “${job}” waits` : `“${job}” ${state}`),
+    explanation ? make("p", { id: "explanation" }, explanation) : "",
+    remedies.length > 0 ? make("div", { id: "remedies", class: "bar" }, "Try:", ...remedies) : "",
+    make(
+      "p",
+      { class: "hint bar" },
+      renderCourse(page, job),
+      jump("Go to its submission", submittedAt),
+      jump("Go to its start", startedAt),
+    ),
+  ];
+}

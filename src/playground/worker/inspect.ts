@@ -1,0 +1,110 @@
+import { must } from "../../core/base/fail.js";
+import { groupBy } from "../../core/base/group-by.js";
+import { ascending } from "../../core/base/order.js";
+import type { Request } from "../../core/contract/input.js";
+import { findPartition, type Partition } from "../../core/model/partition/partition.js";
+import type { Queue } from "../../core/model/queue/queue.js";
+import { amountOf } from "../../core/model/resources/resources.js";
+import { renderQuantity } from "../../page/format.js";
+import { explain } from "../../query/explain.js";
+import { renderChange, renderExplanation } from "../../query/render-explanation.js";
+import type { PageHead } from "../../report/page/page-data.js";
+import { renderMessage } from "../../report/render-message.js";
+import { callbacksFor } from "../../sim/run/callbacks.js";
+import { type NodeRecord, nodeRecords } from "../../watch/records/node.js";
+import { ownMax } from "../../watch/records/queue.js";
+import { listWaitingJobs } from "../../watch/status/waiting-jobs.js";
+import type { Excerpt, Inspection, Message, NodeView } from "../messages.js";
+import { applyRemedy } from "./apply-remedy.js";
+import type { RecordedRun, Step } from "./record-run.js";
+
+/** The length of a list on the page. */
+const maxItems = 200;
+
+/** Describes the cluster after a step, and explains a job. */
+export function inspect(run: RecordedRun, step: number, job: string | undefined): Inspection {
+  const { state, calls } = must(run.steps[step], "the cursor is on a step");
+  const partition = findPartition(state, undefined);
+  if (partition === undefined) throw new Error('The queues need a partition named "default".');
+  const { head } = run.page;
+  const pending = listWaitingJobs(state, partition.name).map((each) => each.applicationID);
+  const host = callbacksFor(run.workload);
+  const explanation = job === undefined ? undefined : explain(state, { applicationID: job }, host);
+  const nodeIDs = head.nodes.filter((id) => partition.nodes.has(id));
+  const nodes = nodeRecords(partition, nodeIDs.slice(0, maxItems));
+  const queues = [...partition.queues.rows()].sort(ascending(({ path }) => path));
+  return {
+    nodes: {
+      items: nodes.map((node) => describeNode(node, partition, run.workload.resource)),
+      total: nodeIDs.length,
+    },
+    queues: excerpt(queues, (queue) => describeQueue(queue, partition, head)),
+    pending: excerpt(pending, (id) => id),
+    messages: listMessages(calls),
+    job,
+    explanation: explanation && renderExplanation(explanation),
+    offers: (explanation?.remedies ?? []).map(({ changes }) => {
+      const label = changes.map((change) => renderChange(change, state.now)).join(" and ");
+      const [first] = changes;
+      if (changes.length === 1 && first?.kind === "wait") return { label, until: first.until };
+      return { label, input: applyRemedy(run, changes, state.now) };
+    }),
+  };
+}
+
+function excerpt<Row, Item>(rows: readonly Row[], describe: (row: Row) => Item): Excerpt<Item> {
+  return { items: rows.slice(0, maxItems).map(describe), total: rows.length };
+}
+
+function describeNode(node: NodeRecord, partition: Partition, type: string): NodeView {
+  const { allocations = [], reservations = [], capacity = {} } = node;
+  const holders = new Set(reservations.map((key) => key.replace(/\|[^|]*$/, "")));
+  const byJob = [...groupBy(allocations, ({ applicationId }) => applicationId)];
+  return {
+    name: node.nodeID,
+    notes: [
+      ...(partition.topologyLevels ?? []).flatMap((level) => node.attributes?.[level] ?? []),
+      ...(holders.size > 0 ? [`reserved for ${[...holders].join(", ")}`] : []),
+      ...(allocations.some(({ preempted }) => preempted) ? ["preempting"] : []),
+    ],
+    jobs: byJob.slice(0, 32).map(([id, members]) => {
+      const used = members.reduce((sum, { resource = {} }) => sum + amountOf(resource, type), 0);
+      const isPlaceholder = members.every(({ placeholder }) => placeholder);
+      return { id, share: used / (amountOf(capacity, type) || 1), isPlaceholder };
+    }),
+  };
+}
+
+function describeQueue(queue: Queue, partition: Partition, head: PageHead): string[] {
+  const { resource } = head.summary;
+  const amounts = [
+    amountOf(queue.allocated, resource),
+    amountOf(queue.pending, resource),
+    queue.settings.guaranteed?.max[resource],
+    ownMax(partition, queue)?.[resource],
+  ];
+  return [queue.path, ...amounts.map((n) => (n === undefined ? "–" : renderQuantity(head, n)))];
+}
+
+function listMessages(calls: Step["calls"]): Excerpt<Message> {
+  const all = calls.flatMap(([requests, effects]) => [
+    ...requests.map((body) => ({ from: "shim" as const, body })),
+    ...effects.map((body) => ({ from: "core" as const, body })),
+  ]);
+  return excerpt(all, ({ from, body }) => ({
+    from,
+    summary: (from === "shim" ? renderRequest(body) : renderMessage(body)).slice(0, 500),
+    json: JSON.stringify(body, null, 2),
+  }));
+}
+
+function renderRequest(request: Request): string {
+  const words = [
+    request.kind,
+    request.kind === "node" && `${request.nodeID} (${request.action})`,
+    "allocationKey" in request && `${request.allocationKey} of`,
+    "applicationID" in request && request.applicationID,
+    "terminationType" in request && `(${request.terminationType})`,
+  ];
+  return words.filter(Boolean).join(" ");
+}
