@@ -1,7 +1,7 @@
 import { optional } from "../core/base/optional.js";
 import { findFlavorError } from "../core/model/flavor-error.js";
 import { configuredLevels } from "../report/topology.js";
-import { flavorsOf } from "../sim/flavors.js";
+import { flavorsOf, warnOfUnusedFlavors } from "../sim/flavors.js";
 import { withoutKueue } from "../sim/logs/manifests.js";
 import { describeResize } from "../sim/resize-cluster.js";
 import { defaultSettings, type SimulationSettings } from "../sim/settings.js";
@@ -79,6 +79,7 @@ export function loadRun(spec: RunSpec): RunLoaded {
         ),
         ...(requested.quotas === "shared" ? warnOfExcessGuarantees(applied.workload) : []),
       ].map((warning) => `${requested.text}: ${warning}`),
+      ...warnOfUnusedFlavors(applied.workload),
       ...warnOfUnusedQuotas(applied.workload),
     ],
     settings: {

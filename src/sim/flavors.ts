@@ -7,6 +7,7 @@ import {
   type FlavorSettings,
   flavorNamesOf,
   flavorOfNode,
+  otherFlavor,
 } from "../core/model/partition/flavor.js";
 import { findPartition } from "../core/model/partition/partition.js";
 import type { Resources } from "../core/model/resources/resources.js";
@@ -28,6 +29,21 @@ export function flavorFinder(
     nodes.map(({ id, attributes = {} }) => [id, flavorOfNode(settings, attributes)]),
   );
   return (id) => known.get(id) ?? flavorOfNode(settings, autoscaler?.attributes ?? {});
+}
+
+/** Warns about flavors and flavor resources that no node has, which are usually misspelled. */
+export function warnOfUnusedFlavors(workload: Workload): string[] {
+  const { flavors = [], flavorResources = [] } = flavorsOf(workload);
+  const nodes = [...workload.nodes, ...(workload.autoscaler ? [workload.autoscaler] : [])];
+  const used = new Set(nodes.map(({ attributes = {} }) => flavorOfNode({ flavors }, attributes)));
+  return [
+    ...flavorResources
+      .filter((type) => !nodes.some(({ capacity }) => capacity[type]))
+      .map((type) => `no node has the flavor resource "${type}"`),
+    ...flavors
+      .filter(({ name }) => used.has(otherFlavor) && !used.has(name))
+      .map(({ name }) => `no node has the flavor "${name}", and some match none; check its labels`),
+  ];
 }
 
 /** Adds up a quota over flavors: `gpu@fast` and `gpu@slow` become `gpu`. */

@@ -140,6 +140,17 @@ describe("a run with flavors, windows and checkpoints", () => {
     expect(ganger("simulate", `${rest}`, `--queues=${queueFile}`).stdout).toContain("5 done");
   });
 
+  test("warns of a flavor or flavor resource that no node has", () => {
+    const queues = { partitions: [{ ...partition, flavorresources: ["gpu", "tpu"] }] };
+    const nodes = [{ name: "unlabelled", capacity: size }, ...scenario.nodes.slice(1)];
+    const text = JSON.stringify({ ...scenario, queues, nodes });
+    const { stdout, stderr } = ganger("simulate", folder.file("unused.yaml", text));
+    expect((stdout + stderr).match(/no node has the flavor[^"]*"\w+"/g)).toEqual([
+      'no node has the flavor resource "tpu"',
+      'no node has the flavor "fast"',
+    ]);
+  });
+
   test("is refused under another profile", () => {
     expect(ganger("simulate", file(), "--profile", "modern")).toMatchObject({
       code: 2,
