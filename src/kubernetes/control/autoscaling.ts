@@ -5,10 +5,12 @@ import type { Shim } from "../reconcile/shim.js";
 import { type Api, ApiError } from "./api.js";
 import { BufferWriter } from "./buffer-writer.js";
 import { isUnavailable } from "./list.js";
+import { pauseFor } from "./pause.js";
 
 /** How often the buffers, or a missing API or permission, are checked again. */
 const relistMs = 15_000;
 const defaultTimeoutMs = 15 * 60_000;
+const adoptionDelaysMs = [0, 200, 1000, 3000];
 
 /** Where failures are reported. */
 interface Listener {
@@ -33,6 +35,15 @@ export class Autoscaling {
     this.timeoutMs = autoscaling?.timeoutMs ?? defaultTimeoutMs;
     this.scaleUps = new ScaleUps(shim, this.timeoutMs);
     this.writer = new BufferWriter(api, schedulerName, (fault, id) => this.onWriteFault(fault, id));
+  }
+
+  /** Retries the first list briefly. Without it, gangs that have buffers would be Unschedulable. */
+  async adopt(signal: AbortSignal): Promise<void> {
+    for (const ms of adoptionDelaysMs) {
+      if (this.relistAt > 0 || signal.aborted) return;
+      await pauseFor(ms, signal);
+      await this.refresh(Date.now());
+    }
   }
 
   /** Lists the buffers if that is due. The first list adopts those of the previous leader. */
@@ -65,6 +76,8 @@ export class Autoscaling {
   private onWriteFault(fault: ApiError, applicationID: string): void {
     this.relistAt = 0;
     if (fault.status === 404 || fault.status === 409) return;
+    // The gang is about to be deleted with its namespace.
+    if (fault.message.includes("because it is being terminated")) return;
     if (![400, 403, 413, 422].includes(fault.status ?? 0)) return this.listener.onFault(fault);
     this.scaleUps.refusedUntil.set(applicationID, Date.now() + this.timeoutMs);
     this.warnOnce("a CapacityBuffer is refused, so its gang has Unschedulable pods instead", fault);

@@ -4,7 +4,7 @@ import { findText, type ObjectMeta } from "../objects/parsing/object-meta.js";
 import { applicationOfBuffer, type BufferObject, bufferKeys } from "../objects/read-buffer.js";
 import type { Buffer } from "../reconcile/scale-up/virtual-pods.js";
 import { type Api, ApiError, mergePatch, orElse } from "./api.js";
-import type { Page } from "./list.js";
+import { isUnavailable, type Page } from "./list.js";
 import { pauseFor } from "./pause.js";
 import { Semaphore } from "./semaphore.js";
 
@@ -40,6 +40,8 @@ export class BufferWriter {
   /** Both by `namespace/name`. */
   private stored = new Map<string, Stored>();
   private wanted = new Map<string, Buffer>();
+  /** The keys to write, in order. One that has failed joins at the end, and so blocks no other. */
+  private readonly due = new Set<string>();
   private readonly mutex = new Semaphore(1);
 
   constructor(
@@ -65,6 +67,8 @@ export class BufferWriter {
           { ...this.stored.get(keyOf(object.metadata)), object },
         ]),
       );
+      for (const each of this.stored.values())
+        if (hasReason(each.object, "PodTemplateNotFound")) each.hasTemplate = false;
       return items;
     });
   }
@@ -75,8 +79,7 @@ export class BufferWriter {
     return this.mutex.take(async () => {
       await this.shrink([...this.stored.values()]);
       this.deferGrowth();
-      const due = [...this.wanted.values()].filter((each) => !this.isWritten(each));
-      await this.runAll(due.slice(0, maxWritesPerCall), (buffer) => this.put(buffer));
+      await this.runAll(this.takeDue(), (buffer) => this.put(buffer));
       const spent = [...this.stored.values()].filter((each) => this.isSpent(each, now));
       await this.runAll(spent.slice(0, maxWritesPerCall), async ({ object: { metadata } }) => {
         await this.api.request("DELETE", pathOf(metadata));
@@ -105,6 +108,17 @@ export class BufferWriter {
         latest = await this.api.request("GET", pathOf(object.metadata));
       }
     });
+  }
+
+  private takeDue(): readonly Buffer[] {
+    for (const [key, buffer] of this.wanted) if (!this.isWritten(buffer)) this.due.add(key);
+    const taken: Buffer[] = [];
+    for (const key of this.due) {
+      this.due.delete(key);
+      const buffer = this.wanted.get(key);
+      if (buffer && taken.push(buffer) === maxWritesPerCall) break;
+    }
+    return taken;
   }
 
   private storedOf(id: string): readonly Stored[] {
@@ -147,8 +161,8 @@ export class BufferWriter {
       ? undefined
       : (stored.unwantedSince ?? now);
     if (stored.unwantedSince === undefined) return false;
-    const isConfirmed = status?.conditions?.some(({ reason }) => reason === "BufferEmpty");
-    return isConfirmed || !stored.object.status || now >= stored.unwantedSince + lingerMs;
+    const isConfirmed = hasReason(stored.object, "BufferEmpty");
+    return isConfirmed || !status || now >= stored.unwantedSince + lingerMs;
   }
 
   private async patch(stored: Stored): Promise<void> {
@@ -190,7 +204,10 @@ export class BufferWriter {
         "GET",
         `/apis/${role.apiVersion}/clusterroles/${role.name}`,
       )
-      .catch(() => undefined);
+      .catch((fault) => {
+        if (isUnavailable(fault)) return undefined;
+        throw fault;
+      });
     const metadata = {
       name,
       labels: { [bufferKeys.scheduler]: this.schedulerName },
@@ -217,6 +234,10 @@ export class BufferWriter {
     };
     await Promise.all(items.map((item) => write(item).catch((fault) => report(item, fault))));
   }
+}
+
+function hasReason({ status }: BufferObject, reason: string): boolean {
+  return status?.conditions?.some((each) => each.reason === reason) ?? false;
 }
 
 function isShrinking({ spec, status }: BufferObject): boolean {

@@ -129,7 +129,7 @@ export class Replica {
     this.autoscaling =
       this.settings.autoscaling &&
       new Autoscaling(this.api, this.shim, { onFault: this.onFault, onNotice });
-    await this.autoscaling?.refresh(Date.now());
+    await this.autoscaling?.adopt(signal);
     const scheduling = scheduleCluster(this.api, this.shim, {
       ...{ queues, mayAct, signal, onFault: this.onFault },
       beforeBinding: this.autoscaling?.beforeBinding,

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { ApiError } from "../../../src/kubernetes/control/api.js";
 import { Autoscaling } from "../../../src/kubernetes/control/autoscaling.js";
+import { BufferWriter } from "../../../src/kubernetes/control/buffer-writer.js";
 import { Dispatcher } from "../../../src/kubernetes/control/dispatcher.js";
 import { readAttempt } from "../../../src/kubernetes/objects/read-buffer.js";
 import { waitingPods } from "../../../src/kubernetes/reconcile/waiting-pods.js";
@@ -15,9 +16,10 @@ class Setup {
   readonly cluster = new ObjectCluster(pods("g", 2, inGang("g", 2)), { autoscaling: {} });
   readonly log: string[] = [];
   buffer: Json;
-  failure: readonly [RegExp, number] | undefined;
+  failure: readonly [RegExp, number, string?] | undefined;
   readonly api = fakeApi(({ method, path, body }) => {
-    if (this.failure?.[0].test(`${method} ${path}`)) throw new ApiError(this.failure[1], "no");
+    if (this.failure?.[0].test(`${method} ${path}`))
+      throw new ApiError(this.failure[1], this.failure[2] ?? "no");
     if (!path.includes("capacitybuffers")) return { metadata: { uid: "role" } };
     // The autoscaler has caught up by the time that a single buffer is read.
     if (method === "GET" && !path.includes("?"))
@@ -71,6 +73,49 @@ test("an API that appears later is used, and a server error is retried", async (
     [2, "scale-up"],
     ["warning", "error"],
   ]);
+});
+
+test("a server error creates no buffer that would outlast the role", async () => {
+  const setup = Object.assign(new Setup().lead(), { failure: [/clusterroles/, 503] });
+  await setup.step();
+  setup.failure = undefined;
+  await setup.step();
+  expect(setup.buffer.metadata.ownerReferences).toMatchObject([{ uid: "role" }]);
+});
+
+test("a terminating namespace gets neither a warning nor Unschedulable pods", async () => {
+  const message = "unable to create new content in namespace x because it is being terminated";
+  const setup = Object.assign(new Setup().lead(), { failure: [/POST/, 403, message] });
+  await setup.step();
+  expect([await setup.step(), setup.log]).toEqual([[undefined, "scale-up"], []]);
+});
+
+test("a deleted template is created again", async () => {
+  const setup = new Setup().lead();
+  await setup.step();
+  setup.buffer.status.conditions = [{ reason: "PodTemplateNotFound" }];
+  await setup.step(15_000);
+  expect(setup.api.asked.filter(({ path }) => path.endsWith("podtemplates"))).toHaveLength(2);
+});
+
+test("writes that keep failing do not block the others", async () => {
+  const { api } = Object.assign(new Setup(), { failure: [/POST/, 500] });
+  const tried = new Set<string>();
+  const writer = new BufferWriter(api, "ganger", (_, id) => tried.add(id));
+  const buffers = Array.from({ length: 30 }, (_, i) => ({ name: `b${i}`, applicationID: `g${i}` }));
+  for (const now of [0, 1000]) await writer.write(buffers, now);
+  expect(tried.size).toBe(30);
+});
+
+test("a new leader retries its first list", async () => {
+  const { shim } = new Setup().cluster;
+  const faults = [new ApiError(429, "storage is (re)initializing")];
+  const api = fakeApi(() => {
+    if (faults.length > 0) throw faults.pop();
+    return { items: [] };
+  });
+  await new Autoscaling(api, shim, { onFault: () => {} }).adopt(new AbortController().signal);
+  expect([shim.book.canScaleUp, api.asked.length]).toEqual([true, 2]);
 });
 
 test("a new leader keeps the deadline, and empties a buffer before deleting it", async () => {
