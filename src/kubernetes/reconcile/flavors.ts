@@ -78,7 +78,7 @@ export function warnOfUnknownFlavor(book: ClusterBook, pod: PodFacts): void {
 }
 
 /** A node must meet all the expressions of one of these lists. */
-function requiredTermsOf({ nodeSelector, affinity }: Constraints): Expression[][] {
+export function requiredTermsOf({ nodeSelector, affinity }: Constraints): Expression[][] {
   const selected = Object.entries(nodeSelector ?? {}).map(
     ([key, value]): Expression => ({ key, operator: "In", values: [value] }),
   );

@@ -13,6 +13,7 @@ import {
   gpu,
   inQueue,
   labelled,
+  merge,
   mounting,
   node,
   nodes,
@@ -118,6 +119,37 @@ describe("a request", () => {
     );
     const retry = () => [planIn(timeoutMs), planIn(5 * timeoutMs)].flat();
     expect([planIn(timeoutMs), retry(), retry()]).toEqual([["3x8 b"], ["1x8 !a !b"], ["3x8 b"]]);
+  });
+
+  test.each([mounting("v"), { spec: { nodeSelector: { [zone]: "b" } } }])(
+    "goes to the zone that a small member needs by %j",
+    (rule) => {
+      const members = [pod("g-0", container(0), rule), pod("g-1"), pod("g-2")];
+      const { cluster, planIn } = setUp([
+        ...[node("a1"), ...zonalClaim, group("g", 3)],
+        ...members.map((each) => merge(each, inGroup("g"), within(zone))),
+      ]);
+      expect(planIn(0)).toEqual(["1x8 b"]);
+      cluster.add(node("b1"));
+      expect(planIn(0)).toContain("2x8 b");
+    },
+  );
+
+  test("stays, and is retried, if the present nodes would suffice after a window", () => {
+    const closed = withWindows({ startAt: new Date(1000), endAt: new Date(100 * timeoutMs) });
+    const { cluster, planIn } = setUp([node("a1", closed), ...gang("g", 2)]);
+    expect(planIn(0)).toEqual(["2x8 !a1"]);
+    cluster.add(node("a2"));
+    expect([0, timeoutMs, 2 * timeoutMs].map(planIn)).toEqual([["2x8 !a1"], [], ["2x8 !a1"]]);
+  });
+
+  test("does not time out while its gang is incomplete", () => {
+    const { cluster, planIn } = setUp(gang("g", 2));
+    planIn(0);
+    cluster.delete("Pod/g-0");
+    expect(planIn(2 * timeoutMs)).toEqual([]);
+    cluster.add(pod("g-2", inGroup("g")));
+    expect(planIn(0)).toEqual(["2x8"]);
   });
 
   test("shows a held place, and a repair stays in its zone", () => {

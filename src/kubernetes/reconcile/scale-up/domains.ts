@@ -26,6 +26,7 @@ import {
   avoiding,
   hostnameKey,
   requiring,
+  requiringLike,
   selecting,
   termOf,
   type VirtualPod,
@@ -75,9 +76,10 @@ export class DomainChoice {
       : [];
     let domain = domainOf(this.findAnchor(cohort) ?? largest.constraints?.nodeSelector ?? {}, keys);
     if (domain === undefined) {
-      if (keys.includes(hostnameKey))
-        return [{ ...largest, resources: sumOf(pods.map(({ resources }) => resources)) }];
-      const labelled = keys.map((key) => [termOf(key, "Exists")]).reduce(requiring, largest);
+      const isOneNode = keys.includes(hostnameKey);
+      const common = requiringLike(largest, pods, (key) => isOneNode || keys.includes(key));
+      if (isOneNode) return [{ ...common, resources: sumOf(pods.map((pod) => pod.resources)) }];
+      const labelled = keys.map((key) => [termOf(key, "Exists")]).reduce(requiring, common);
       const probe = attempt.failedDomains.reduce(avoiding, labelled);
       domain = attempt.domains[path] ?? this.findDomain(probe, keys);
       if (domain === undefined) return [probe];

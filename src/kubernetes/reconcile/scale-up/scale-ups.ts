@@ -23,6 +23,8 @@ const maxDemands = 100;
 /** The backoff grows by one timeout with each failure, up to so many. */
 const maxBackoffSteps = 4;
 const maxFailedDomains = 8;
+/** A gang that is incomplete this long after its deadline gets a new one, and has not timed out. */
+const takeoverMs = 60_000;
 
 /** Decides which capacity an autoscaler is asked for, and for how long. It has no I/O. */
 export class ScaleUps {
@@ -56,9 +58,9 @@ export class ScaleUps {
     for (const [id, until] of this.refusedUntil) if (until <= now) this.refusedUntil.delete(id);
     for (const id of this.attempts.keys()) if (this.isOver(id)) this.attempts.delete(id);
     if (!book.canScaleUp) return undefined;
-    const wanting = new Set(
-      waiting.map(({ uid, wantsNode }) => wantsNode && book.pods.get(uid)?.application),
-    );
+    // Unlike a pod, a buffer can avoid the nodes that a window closes.
+    const lacking = waiting.filter(({ kind, wantsNode }) => wantsNode || kind === "window");
+    const wanting = new Set(lacking.map(({ uid }) => book.pods.get(uid)?.application));
     const counts = new Map<string, number>();
     return lookInto(state, host, (view) => {
       const [partition] = view.partitions;
@@ -69,7 +71,9 @@ export class ScaleUps {
       );
       return [...book.applications.values()].flatMap((app) => {
         const entry = partition.applications.get(app.id);
-        const demands = entry && wanting.has(app) ? selectDemands(admitted.get(entry) ?? []) : [];
+        // The first new nodes may change the pending reason, which must not end the request.
+        const isWanted = wanting.has(app) || this.attempts.get(app.id)?.withdrawAt !== undefined;
+        const demands = entry && isWanted ? selectDemands(admitted.get(entry) ?? []) : [];
         const buffers = this.buffersOf(view, app, entry, demands);
         const { namespace = "" } = buffers[0] ?? {};
         const isAllowed = (counts.get(namespace) ?? 0) + buffers.length <= maxBuffersPerNamespace;
@@ -95,6 +99,8 @@ export class ScaleUps {
     const { applications, partition, canScaleUp } = this.shim.book;
     const app = applications.get(id);
     if (!canScaleUp || app === undefined || this.refusedUntil.has(id)) return true;
+    const { withdrawAt = Infinity } = this.attempts.get(id) ?? {};
+    if (app.state !== "open" && this.now >= withdrawAt + takeoverMs) return true;
     const allocated = partition?.applications.get(id)?.allocations.size ?? 0;
     const isPending = findFirst(app, ({ nodeName }) => nodeName === null) !== undefined;
     return !isPending || allocated !== this.attempts.get(id)?.allocated;

@@ -7,6 +7,7 @@ import { writeAmounts } from "../../objects/declarations/write-gang.js";
 import type { Texts } from "../../objects/parsing/object-meta.js";
 import { pauseImage } from "../../objects/pods/placeholder-pod.js";
 import type { Attempt } from "../../objects/read-buffer.js";
+import { requiredTermsOf } from "../flavors.js";
 
 /** A pod that exists only in an autoscaler's simulation, which keeps capacity free for it. */
 export interface VirtualPod extends Pod {
@@ -48,6 +49,23 @@ export function requiring(pod: VirtualPod, terms: readonly NodeSelectorTerm[] = 
     requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms },
   };
   return { ...pod, constraints: { ...pod.constraints, affinity: { ...affinity, nodeAffinity } } };
+}
+
+/** A pod whose node must also meet what its peers require of the labels that they all share. */
+export function requiringLike(
+  pod: VirtualPod,
+  peers: readonly VirtualPod[],
+  isShared: (key: string) => boolean,
+): VirtualPod {
+  const termsOf = ({ constraints }: VirtualPod): readonly NodeSelectorTerm[] => {
+    const terms = requiredTermsOf(constraints ?? {}).map((term) => ({
+      matchExpressions: term.filter(({ key }) => isShared(key)),
+    }));
+    return terms.every(({ matchExpressions }) => matchExpressions.length > 0) ? terms : [];
+  };
+  const distinct = new Map(peers.map(termsOf).map((terms) => [JSON.stringify(terms), terms]));
+  distinct.delete(JSON.stringify(termsOf(pod)));
+  return [...distinct.values()].reduce(requiring, pod);
 }
 
 /** A pod whose node must also have these labels. */
