@@ -8,6 +8,8 @@ export interface Link {
   readonly text: string;
   readonly job?: string | undefined;
   readonly at?: Millis | undefined;
+  /** Whether the end of the text was lost. The rest may still be a valid scenario. */
+  readonly isTruncated?: true;
 }
 
 /** Chromium refuses addresses above 2 MiB, and encoding can triple a text. */
@@ -24,9 +26,12 @@ export function decodeLink(fragment: string): Link {
   const named = presets.find(({ title }) => title.toLowerCase() === fields.get("preset"));
   const preset = fields.has("scenario") ? named : (named ?? presets[0]);
   const at = fields.get("at") ?? "";
+  const scenario = fields.get("scenario");
+  if ((scenario ?? "").length < Number(fields.get("length")))
+    return { preset: undefined, text: scenario ?? "", isTruncated: true };
   return {
     preset,
-    text: fields.get("scenario") ?? preset?.text ?? "",
+    text: scenario ?? preset?.text ?? "",
     job: fields.get("job") ?? preset?.job,
     at: /^\d+$/.test(at) ? Number(at) : undefined,
   };
@@ -36,6 +41,7 @@ export function decodeLink(fragment: string): Link {
 export function encodeLink({ preset, text, job, at }: Link): string | undefined {
   if (text.length > maxLength || !isScenario(text)) return undefined;
   const fields = new URLSearchParams();
+  if (text !== preset?.text) fields.set("length", String(text.length));
   if (preset !== undefined) fields.set("preset", preset.title.toLowerCase());
   if (text !== preset?.text) fields.set("scenario", text);
   if (job !== undefined) fields.set("job", job);

@@ -109,7 +109,8 @@ function setOption(name: string, value: string, files?: readonly File[]): void {
 
 async function copyLink(): Promise<void> {
   const { fragment } = playground;
-  if (fragment === undefined) return notify("Only a scenario of up to 500 kB fits in a link.");
+  if (fragment === undefined)
+    return notify("A link needs a scenario with applications, of up to 500 kB.");
   history.replaceState(null, "", fragment);
   try {
     await navigator.clipboard.writeText(location.href);

@@ -44,13 +44,16 @@ export class Playground {
   }
 
   /** Opens a scenario, or a log with the text as its queues. */
-  open({ preset, text, job, at }: Link, log?: Log): void {
+  open({ preset, text, job, at, isTruncated }: Link, log?: Log): void {
     [this.preset, this.job, this.at, this.pinned] = [preset, job, at, undefined];
     this.input = { text, ...(log && { log }) };
     this.editor.open(text, log ? "queues" : "scenario");
     this.showTitle(preset?.title ?? "Scenario");
     find("run").hidden = true;
     this.edit({}, 0);
+    if (!isTruncated) return;
+    this.cancel();
+    showStatus("error", "This link is truncated. Ask for the whole link, or complete the YAML.");
   }
 
   /** Changes the input and simulates it. */

@@ -4,7 +4,7 @@ import { gzipSync } from "node:zlib";
 import type { Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { renderTime } from "../../src/page/format.js";
-import { decodeLink } from "../../src/playground/link.js";
+import { decodeLink, encodeLink } from "../../src/playground/link.js";
 import { presets } from "../../src/playground/presets.js";
 import { renderExplanation } from "../../src/query/render-explanation.js";
 import { ganger } from "../support/cli.js";
@@ -210,6 +210,14 @@ test("a log takes its nodes from a file and its queues from the editor", async (
   await press("#pending button");
   await press("#remedies >> text=raise the maximum");
   expect(await textOf("#outcome")).toContain("now waits 0 s instead of 59m");
+});
+
+test("a truncated link is not simulated, although its YAML is valid", async () => {
+  const link = encodeLink({ preset: undefined, text: presets[0].text }) ?? "";
+  await open(link.slice(0, link.lastIndexOf("%0A++-")));
+  expect(await textOf("#error")).toContain("This link is truncated");
+  await press(".cm-content");
+  expect(await row("jobs done")).toEqual(["1"]);
 });
 
 test("damaged and oversized inputs get an error, and the page recovers", async () => {
