@@ -31,6 +31,7 @@ export interface Excerpt<Item> {
 /** A node and the jobs on it. A share is a part of the node's capacity. */
 export interface NodeView {
   readonly name: string;
+  readonly isDown?: boolean;
   readonly notes: readonly string[];
   readonly jobs: readonly {
     readonly id: string;
@@ -62,6 +63,8 @@ export interface Inspection {
   readonly messages: Excerpt<Message>;
   /** The selected job. */
   readonly job: string | undefined;
+  /** Whether that job is between two attempts. */
+  readonly isBackingOff: boolean;
   /** Undefined if that job is not pending. */
   readonly explanation: string | undefined;
   readonly offers: readonly Offer[];

@@ -128,6 +128,7 @@ test("stepping shows placeholders that time out and are replaced", async () => {
   await press("#slider", "ArrowRight");
   await press("#later");
   expect(await textOf("#messages")).toContain("of train (TIMEOUT)");
+  expect(await textOf("h3")).toBe("“train” backs off before it is submitted again");
   await press("text=Go to its start");
   expect(await textOf("#messages")).toMatch(/shim → core.*PLACEHOLDER_REPLACED.*newAllocation/s);
   await page.click("#timeline .u-over", { position: { x: 10, y: 10 } });
@@ -218,6 +219,24 @@ test("a truncated link is not simulated, although its YAML is valid", async () =
   expect(await textOf("#error")).toContain("This link is truncated");
   await press(".cm-content");
   expect(await row("jobs done")).toEqual(["1"]);
+});
+
+test("nodes and queues show flavors, windows and failures", async () => {
+  const scenario = `
+nodes: [{ name: n, count: 2, capacity: { gpu: 8 }, attributes: { model: t4 } }]
+faults: [{ node: n-2, at: 1h, for: 30m, notice: 55m }]
+applications: [{ name: a, queue: root.lab, members: 1, size: { gpu: 8 }, runTime: 2h }]
+queues:
+  partitions:
+    - name: default
+      flavorresources: [gpu]
+      flavors: [{ name: t4, nodelabels: { model: t4 } }]
+      queues: [{ name: lab, submitacl: "*", resources: { max: { gpu@t4: 12 } } }]`;
+  await open(`#${new URLSearchParams({ scenario, at: "3599000" })}`);
+  expect(await row("root.lab (gpu@t4)")).toEqual(["8", "–", "–", "12"]);
+  expect(await textOf("[aria-label=n-2] small")).toBe("t4 · closed from 1h to 1h 30m");
+  await press("#later");
+  expect(await textOf("[aria-label=n-2] .capacity")).toBe("down");
 });
 
 test("damaged and oversized inputs get an error, and the page recovers", async () => {

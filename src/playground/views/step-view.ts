@@ -50,7 +50,7 @@ function omitted({ items, total }: Excerpt<unknown>): HTMLElement | string {
 }
 
 function nodeTile(
-  { name, notes, jobs }: NodeView,
+  { name, isDown, notes, jobs }: NodeView,
   jobButton: (id: string) => HTMLElement,
 ): HTMLElement {
   const parts = jobs.map(({ id, share, isPlaceholder }) => {
@@ -62,12 +62,13 @@ function nodeTile(
     part.tabIndex = -1;
     return part;
   });
+  const empty = make("span", {}, isDown ? "down" : "free");
   const placeholder = jobs.some(({ isPlaceholder }) => isPlaceholder) ? ["placeholder"] : [];
   return make(
     "div",
     { role: "group", "aria-label": name },
     name,
-    make("div", { class: "capacity" }, ...(parts.length > 0 ? parts : [make("span", {}, "free")])),
+    make("div", { class: "capacity" }, ...(parts.length > 0 ? parts : [empty])),
     make("small", {}, [...notes, ...placeholder].join(" · ")),
   );
 }
@@ -80,13 +81,14 @@ function messageRow({ from, summary, json }: Message): HTMLElement {
 function describeJob(
   page: PageData,
   at: Millis,
-  { job, explanation, offers }: Inspection,
+  { job, isBackingOff, explanation, offers }: Inspection,
   actions: Actions,
 ): (HTMLElement | string)[] {
   const times = findJob(page, job);
   if (job === undefined || times === undefined) return [];
   const { submittedAt, startedAt, endedAt } = times;
-  let state = at < startedAt ? "has no pending ask" : "has started";
+  let state = at < startedAt ? "has not started" : "has started";
+  if (isBackingOff) state = "backs off before it is submitted again";
   if (at < submittedAt) state = "is not submitted yet";
   if (at >= endedAt) state = "has ended";
   const jump = (label: string, until: Millis): HTMLElement | string =>

@@ -2,10 +2,11 @@ import { must } from "../../core/base/fail.js";
 import { groupBy } from "../../core/base/group-by.js";
 import { ascending } from "../../core/base/order.js";
 import type { Request } from "../../core/contract/input.js";
+import { flavorNamesOf, flavorOfNode, flavorType } from "../../core/model/partition/flavor.js";
 import { findPartition, type Partition } from "../../core/model/partition/partition.js";
 import type { Queue } from "../../core/model/queue/queue.js";
 import { amountOf } from "../../core/model/resources/resources.js";
-import { renderQuantity } from "../../page/format.js";
+import { renderInstant, renderQuantity } from "../../page/format.js";
 import { explain } from "../../query/explain.js";
 import { renderChange, renderExplanation } from "../../query/render-explanation.js";
 import type { PageHead } from "../../report/page/page-data.js";
@@ -30,18 +31,23 @@ export function inspect(run: RecordedRun, step: number, job: string | undefined)
   const pending = listWaitingJobs(state, partition.name).map((each) => each.applicationID);
   const host = callbacksFor(run.workload);
   const explanation = job === undefined ? undefined : explain(state, { applicationID: job }, host);
-  const nodeIDs = head.nodes.filter((id) => partition.nodes.has(id));
-  const nodes = nodeRecords(partition, nodeIDs.slice(0, maxItems));
+  const failing = new Set(run.workload.faults?.map(({ nodeID }) => nodeID));
+  const nodeIDs = head.nodes.filter((id) => partition.nodes.has(id) || failing.has(id));
+  const present = nodeIDs.slice(0, maxItems).filter((id) => partition.nodes.has(id));
+  const nodes = new Map(nodeRecords(partition, present).map((node) => [node.nodeID, node]));
   const queues = [...partition.queues.rows()].sort(ascending(({ path }) => path));
+  const queueRows = queues.flatMap((queue) => describeQueue(queue, partition, head));
   return {
-    nodes: {
-      items: nodes.map((node) => describeNode(node, partition, run.workload.resource)),
-      total: nodeIDs.length,
-    },
-    queues: excerpt(queues, (queue) => describeQueue(queue, partition, head)),
+    nodes: excerpt(nodeIDs, (name) => {
+      const node = nodes.get(name);
+      if (node === undefined) return { name, isDown: true, notes: [], jobs: [] };
+      return describeNode(node, partition, run);
+    }),
+    queues: excerpt(queueRows, (row) => row),
     pending: excerpt(pending, (id) => id),
     messages: listMessages(calls),
     job,
+    isBackingOff: job !== undefined && isBackingOff(run, step, partition, job),
     explanation: explanation && renderExplanation(explanation),
     offers: (explanation?.remedies ?? []).map(({ changes }) => {
       const label = changes.map((change) => renderChange(change, state.now)).join(" and ");
@@ -52,18 +58,44 @@ export function inspect(run: RecordedRun, step: number, job: string | undefined)
   };
 }
 
+function isBackingOff(run: RecordedRun, step: number, partition: Partition, job: string): boolean {
+  const submits = ({ calls }: Step): boolean =>
+    calls.some(([requests]) =>
+      requests.some((each) => each.kind === "addApplication" && each.applicationID === job),
+    );
+  const state = partition.applications.get(job)?.state;
+  return (
+    state !== "Accepted" &&
+    state !== "Running" &&
+    run.steps.slice(0, step + 1).some(submits) &&
+    run.steps.slice(step + 1).some(submits)
+  );
+}
+
 function excerpt<Row, Item>(rows: readonly Row[], describe: (row: Row) => Item): Excerpt<Item> {
   return { items: rows.slice(0, maxItems).map(describe), total: rows.length };
 }
 
-function describeNode(node: NodeRecord, partition: Partition, type: string): NodeView {
-  const { allocations = [], reservations = [], capacity = {} } = node;
+function describeNode(node: NodeRecord, partition: Partition, run: RecordedRun): NodeView {
+  const type = run.workload.resource;
+  const time = (at: number): string => renderInstant(run.page.head.beginsAt, at);
+  const {
+    allocations = [],
+    reservations = [],
+    capacity = {},
+    attributes = {},
+    windows = [],
+  } = node;
   const holders = new Set(reservations.map((key) => key.replace(/\|[^|]*$/, "")));
   const byJob = [...groupBy(allocations, ({ applicationId }) => applicationId)];
   return {
     name: node.nodeID,
     notes: [
-      ...(partition.topologyLevels ?? []).flatMap((level) => node.attributes?.[level] ?? []),
+      ...(partition.topologyLevels ?? []).flatMap((level) => attributes[level] ?? []),
+      ...(partition.flavors ? [flavorOfNode(partition, attributes)] : []),
+      ...windows.map(
+        ({ startAt, endAt }) => `closed from ${time(startAt)}${endAt ? ` to ${time(endAt)}` : ""}`,
+      ),
       ...(holders.size > 0 ? [`reserved for ${[...holders].join(", ")}`] : []),
       ...(allocations.some(({ preempted }) => preempted) ? ["preempting"] : []),
     ],
@@ -75,15 +107,25 @@ function describeNode(node: NodeRecord, partition: Partition, type: string): Nod
   };
 }
 
-function describeQueue(queue: Queue, partition: Partition, head: PageHead): string[] {
+/** The row of a queue, and one for each flavor in which it has a quota. */
+function describeQueue(queue: Queue, partition: Partition, head: PageHead): string[][] {
   const { resource } = head.summary;
-  const amounts = [
-    amountOf(queue.allocated, resource),
-    amountOf(queue.pending, resource),
-    queue.settings.guaranteed?.max[resource],
-    ownMax(partition, queue)?.[resource],
+  const quotas = [queue.settings.guaranteed?.max, ownMax(partition, queue)];
+  const row = (title: string, type: string, pending?: number): string[] => {
+    const amounts = [
+      amountOf(queue.allocated, type),
+      pending,
+      ...quotas.map((quota) => quota?.[type]),
+    ];
+    return [title, ...amounts.map((n) => (n === undefined ? "–" : renderQuantity(head, n)))];
+  };
+  const limited = flavorNamesOf(partition)
+    .map((flavor) => flavorType(resource, flavor))
+    .filter((type) => quotas.some((quota) => quota?.[type] !== undefined));
+  return [
+    row(queue.path, resource, amountOf(queue.pending, resource)),
+    ...limited.map((type) => row(`${queue.path} (${type})`, type)),
   ];
-  return [queue.path, ...amounts.map((n) => (n === undefined ? "–" : renderQuantity(head, n)))];
 }
 
 function listMessages(calls: Step["calls"]): Excerpt<Message> {
