@@ -43,7 +43,7 @@ const clicks: Readonly<Record<string, () => void>> = {
   pin: () => playground.togglePin(),
   cancel: () => playground.cancel(),
   again: () => playground.edit({}, 0),
-  open: chooser("log-file", openFile),
+  open: chooser("log-file", openFiles),
   attach: chooser("node-files", attachNodes),
   edit: () => find("input").scrollIntoView(),
   share: copyLink,
@@ -69,8 +69,7 @@ function onDrop(event: DragEvent): void {
   if (files.length === 0) return;
   event.preventDefault();
   event.stopPropagation();
-  if (playground.input.log && files.every(({ name }) => name.endsWith(".conf"))) attachNodes(files);
-  else openFile(files);
+  openFiles(files);
 }
 
 /** Returns the action that opens a file field's dialog. */
@@ -83,10 +82,28 @@ function chooser(id: string, use: (files: readonly File[]) => void): () => void 
   return () => field.click();
 }
 
+/** Opens a workload. Nodes and queues belong to the log that comes with them, or to the open one. */
+async function openFiles(files: readonly File[]): Promise<void> {
+  const read = await Promise.all(
+    files.map(async (file) => ({
+      file,
+      text: file.size > mebibyte ? "" : await file.text().catch(() => ""),
+    })),
+  );
+  const nodes = files.filter(({ name }) => name.endsWith(".conf"));
+  const queues = read.find(({ text }) => /^partitions:/m.test(text));
+  const workloads = read.filter((each) => each !== queues && !nodes.includes(each.file));
+  const [workload] = workloads;
+  if (workloads.length > 1) return notify("Open one log or scenario at a time.");
+  if (workload) openWorkload(workload.file, workload.text);
+  if (workloads.length === files.length) return;
+  if (!playground.input.log) return notify("Files of nodes or queues need a log. Open one first.");
+  attachNodes(nodes);
+  if (queues) playground.replace({ ...playground.input, text: queues.text });
+}
+
 /** A scenario goes to the editor. The worker reads any other file, and reports its errors. */
-async function openFile([file]: readonly File[]): Promise<void> {
-  if (file === undefined) return;
-  const text = file.size > mebibyte ? "" : await file.text().catch(() => "");
+function openWorkload(file: File, text: string): void {
   const link = { preset: undefined, text };
   history.pushState(null, "", encodeLink(link) ?? "#file");
   if (isScenario(text)) return playground.open(link);
@@ -122,6 +139,7 @@ async function copyLink(): Promise<void> {
 
 function notify(text: string): void {
   find("notice").textContent = text;
+  find("notice").scrollIntoView({ block: "nearest" });
   setTimeout(() => find("notice").replaceChildren(), 5000);
 }
 

@@ -134,7 +134,8 @@ export class Playground {
     showResults(this.run.page.head, this.pinned);
   }
 
-  private replace(input: Input, afterRun: (run: Run) => void): void {
+  /** Replaces the input, in the editor too, and simulates it. */
+  replace(input: Input, afterRun?: (run: Run) => void): void {
     this.editor.replace(input.text);
     this.edit(input, 0);
     this.afterRun = afterRun;

@@ -239,6 +239,17 @@ queues:
   expect(await textOf("[aria-label=n-2] .capacity")).toBe("down");
 });
 
+test("a log, its nodes and its queues can be opened together", async () => {
+  const jobs = log.replace("café", "lab").replace(markup, "lab");
+  const lab = '{ name: lab, submitacl: "*", maxapplications: 1 }';
+  const queues = folder.file("lab.yaml", `partitions: [{ name: default, queues: [${lab}] }]`);
+  const nodes = folder.file("slurm.conf", "NodeName=n[1-2] CPUs=8 Gres=gpu:8\n");
+  await open("");
+  await page.setInputFiles("#log-file", [queues, nodes, folder.file("jobs.csv", jobs)]);
+  await page.waitForSelector("body.log[data-state=ready]");
+  await expectResultsOf(jobs, "--columns", columns, "--nodes", nodes, "--queues", queues);
+});
+
 test("damaged and oversized inputs get an error, and the page recovers", async () => {
   await open("");
   await replaceText(presets[0].text.replace("count: 4", "count: 20001"));
