@@ -41,8 +41,14 @@ const clicks: Readonly<Record<string, () => void>> = {
   earlier: () => playground.step(-1),
   later: () => playground.step(1),
   pin: () => playground.togglePin(),
-  cancel: () => playground.cancel(),
-  again: () => playground.edit({}, 0),
+  cancel: () => {
+    playground.cancel();
+    find("again").focus();
+  },
+  again: () => {
+    playground.edit({}, 0);
+    find("cancel").focus();
+  },
   open: chooser("log-file", openFiles),
   attach: chooser("node-files", attachNodes),
   edit: () => find("input").scrollIntoView(),

@@ -28,6 +28,8 @@ export class Playground {
   /** Undefined while the results on the page are not those of `input`. */
   private run: Run | undefined;
   private pinned: Summary | undefined;
+  /** A pin that a remedy has set ends with its workload; the user's does not. */
+  private isPinnedByUser = false;
   private timeline: Timeline | undefined;
   private job: string | undefined;
   /** The time of the cursor. Undefined: the submission of `job`. */
@@ -45,7 +47,8 @@ export class Playground {
 
   /** Opens a scenario, or a log with the text as its queues. */
   open({ preset, text, job, at, isTruncated }: Link, log?: Log): void {
-    [this.preset, this.job, this.at, this.pinned] = [preset, job, at, undefined];
+    [this.preset, this.job, this.at] = [preset, job, at];
+    if (!this.isPinnedByUser) this.pinned = undefined;
     this.input = { text, ...(log && { log }) };
     this.editor.open(text, log ? "queues" : "scenario");
     this.showTitle(preset?.title ?? "Scenario");
@@ -115,7 +118,8 @@ export class Playground {
     const { run: before, input: previous, pinned, job, at } = this;
     if (before === undefined || input === undefined) return;
     const undo = (): void => {
-      [this.pinned, this.job, this.at] = [pinned, job, at];
+      [this.job, this.at] = [job, at];
+      if (!this.isPinnedByUser) this.pinned = pinned;
       this.replace(previous, () => find("job").focus());
     };
     this.pinned ??= before.page.head.summary;
@@ -131,6 +135,7 @@ export class Playground {
   togglePin(): void {
     if (this.run === undefined) return;
     this.pinned = this.pinned ? undefined : this.run.page.head.summary;
+    this.isPinnedByUser = this.pinned !== undefined;
     showResults(this.run.page.head, this.pinned);
   }
 
@@ -161,12 +166,14 @@ export class Playground {
     }
   }
 
-  private showTitle(title: string): void {
+  private showTitle(title: string, page?: Run["page"]): void {
     const { log } = this.input;
     const lesson = log
       ? "This log is read in your browser. It is not uploaded, and no link contains it."
       : "Move through time, and select a job to see why it waits.";
-    showHeading(log?.file.name ?? title, this.preset?.lesson ?? lesson, this.preset?.title);
+    // Without the job that it is about, a preset has been edited into another scenario.
+    const preset = page && !findJob(page, this.preset?.job) ? undefined : this.preset;
+    showHeading(log?.file.name ?? title, preset?.lesson ?? lesson, preset?.title);
   }
 
   private showRun(run: Run): void {
@@ -174,7 +181,7 @@ export class Playground {
     this.setRun(run);
     find("run").hidden = false;
     this.editor.markError(0, "");
-    this.showTitle(page.head.summary.workload);
+    this.showTitle(page.head.summary.workload, page);
     showResults(page.head, this.pinned);
     this.timeline?.destroy();
     this.timeline = new Timeline(run, this.theme, this);

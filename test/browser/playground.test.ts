@@ -144,6 +144,10 @@ test("a pinned run is compared with the next", async () => {
   await press("#pin");
   await replaceText(decodeLink("#preset=reclaim").text.replace("count: 4", "count: 6"));
   expect(await row("evictions")).toEqual(["1", "0", "−1"]);
+  await replaceText(presets[0].text);
+  expect(await textOf("#lesson")).toContain("Move through time");
+  await drop("mine.yaml", Buffer.from(decodeLink("#preset=quotas").text), "A quota");
+  expect(await row("evictions")).toEqual(["1", "0", "−1"]);
 });
 
 test("a link restores the scenario, the time and the job, and its markup stays text", async () => {
@@ -274,6 +278,15 @@ test("a run can be cancelled while the worker simulates", async () => {
   });
   await replaceText(presets[0].text.replace("members: 3", "members: 3, count: 5000"));
   expect(await textOf("#status")).toBe("Cancelled.");
+  await page.waitForSelector("#again");
+  // In one task, so that the run cannot end in between.
+  const focused = await page.evaluate(() =>
+    ["again", "cancel"].map((id) => {
+      document.getElementById(id)?.click();
+      return document.activeElement?.id;
+    }),
+  );
+  expect(focused).toEqual(["cancel", "again"]);
   await replaceText(presets[0].text);
   expect(await textOf("#status")).toBe("");
   await expectResultsOf(presets[0].text);
