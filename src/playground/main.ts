@@ -88,7 +88,7 @@ function chooser(id: string, use: (files: readonly File[]) => void): () => void 
   return () => field.click();
 }
 
-/** Opens a workload. Nodes and queues belong to the log that comes with them, or to the open one. */
+/** Opens a workload. Nodes and queues belong to the log among the files, or to the open one. */
 async function openFiles(files: readonly File[]): Promise<void> {
   const read = await Promise.all(
     files.map(async (file) => ({

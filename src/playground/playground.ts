@@ -186,7 +186,8 @@ export class Playground {
     this.timeline?.destroy();
     this.timeline = new Timeline(run, this.theme, this);
     this.afterRun?.(run);
-    if (!findJob(page, this.job)) [this.job, this.at] = [findLongestWaiting(page), undefined];
+    if (this.job && !findJob(page, this.job)) [this.job, this.at] = [undefined, undefined];
+    this.job ??= findLongestWaiting(page);
     this.seek(this.at ?? findJob(page, this.job)?.submittedAt ?? 0);
   }
 

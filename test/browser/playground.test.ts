@@ -128,6 +128,8 @@ test("stepping shows placeholders that time out and are replaced", async () => {
   await press("#slider", "ArrowRight");
   await press("#later");
   expect(await textOf("#messages")).toContain("of train (TIMEOUT)");
+  // The shim confirms the release of each of the three placeholders.
+  for (let i = 0; i < 3; i++) await press("#later");
   expect(await textOf("h3")).toBe("“train” backs off before it is submitted again");
   await press("text=Go to its start");
   expect(await textOf("#messages")).toMatch(/shim → core.*PLACEHOLDER_REPLACED.*newAllocation/s);

@@ -7,6 +7,7 @@ import { findPartition, type Partition } from "../../core/model/partition/partit
 import type { Queue } from "../../core/model/queue/queue.js";
 import { amountOf } from "../../core/model/resources/resources.js";
 import { renderInstant, renderQuantity } from "../../page/format.js";
+import { chargedPartition } from "../../query/charged-partition.js";
 import { explain } from "../../query/explain.js";
 import { renderChange, renderExplanation } from "../../query/render-explanation.js";
 import type { PageHead } from "../../report/page/page-data.js";
@@ -35,7 +36,7 @@ export function inspect(run: RecordedRun, step: number, job: string | undefined)
   const nodeIDs = head.nodes.filter((id) => partition.nodes.has(id) || failing.has(id));
   const present = nodeIDs.slice(0, maxItems).filter((id) => partition.nodes.has(id));
   const nodes = new Map(nodeRecords(partition, present).map((node) => [node.nodeID, node]));
-  const queues = [...partition.queues.rows()].sort(ascending(({ path }) => path));
+  const queues = [...chargedPartition(partition).queues.rows()].sort(ascending(({ path }) => path));
   const queueRows = queues.flatMap((queue) => describeQueue(queue, partition, head));
   return {
     nodes: excerpt(nodeIDs, (name) => {
