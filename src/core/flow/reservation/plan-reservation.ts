@@ -14,6 +14,7 @@ import { encodeChoice } from "../../index/asks/tree/subgang-demand.js";
 import type { NodeEntry, QuotaScope } from "../../index/entries.js";
 import { accountName } from "../../index/queues/usage.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
+import { hasBetterGuarantee } from "../../ledger/entitlement/guarantees.js";
 import { findShortScopes, type ShortScopes } from "../../ledger/shortages.js";
 import type { View } from "../../ledger/view.js";
 import type { Horizon, Reservation } from "../../model/partition/reservation.js";
@@ -228,7 +229,9 @@ class ReservationPlanner {
     const { own, demand } = this;
     if (bySeniority && own !== undefined && own.seniority < rival.seniority)
       return passesTo(own, rival.demand);
-    return demand.app.partition.reservations.displaced.has(demand.app) || !this.mayTake(rival);
+    // Leaf order, urgency and guarantees can form a circle. It ends with the owner in every call.
+    const hasLost = demand.app.partition.reservations.displaced.has(demand.app);
+    return (hasLost && !hasBetterGuarantee(demand, rival.demand)) || !this.mayTake(rival);
   }
 
   private mayTake(rival: ReservationEntry): boolean {
