@@ -40,7 +40,8 @@ export function windowKeyOf({ partition, queue, submission, held }: ApplicationE
 
 /**
  * The nodes that no window closes to a demand during a span. A gang should not die early of one
- * failure, so a replacement may take its place until the window starts. Source: K-10, K-11.
+ * failure, nor a leader run alone, so a replacement or a later worker may take its place until the
+ * window starts. Source: K-10, K-11.
  *
  * @param replaced  a placeholder whose place it takes
  */
@@ -50,9 +51,7 @@ export function openNodes(
   replaced: MemberEntry | null = null,
 ): NodeTest {
   const { app, asks } = demand;
-  const places = placesFor(demand).filter(
-    (place) => app.held?.get(place)?.purpose === "replacement",
-  );
+  const places = placesFor(demand).filter((place) => app.held?.get(place)?.purpose !== "move");
   const own = new Set([...places, replaced].map((place) => place?.node));
   const required = new Set(asks.map(({ shape }) => shape.requiredNode));
   return (node) =>
