@@ -3,7 +3,7 @@ import type { AllocationAsk, Member, PlacedAllocation } from "../../contract/inp
 import { regroupByFilter } from "../../index/asks/ask-set.js";
 import { markForReindex } from "../../index/asks/reindex.js";
 import type { ApplicationEntry, MemberEntry, NodeEntry } from "../../index/entries.js";
-import { retryUnitSearches } from "../../index/preemption/preemptor-rules.js";
+import { reclaimsFairShare, retryUnitSearches } from "../../index/preemption/preemptor-rules.js";
 import { markStopping, pending } from "../../ledger/bookkeeping.js";
 import { ignore, type View } from "../../ledger/view.js";
 import { typesIn } from "../../model/resources/resources.js";
@@ -37,6 +37,8 @@ export function applyAsk(view: View, request: AllocationAsk): void {
     // Its preemptor set may have searched in vain with a different node filter.
     if (app.members.get(request.allocationKey)?.preemptorSet?.soughtAt != null)
       retryUnitSearches(app);
+    // A guarantee on a flavor covers pending asks, so this may be the first that wants to borrow.
+    else if (!app.partition.flavors.isEmpty && reclaimsFairShare(app.queue)) retryUnitSearches(app);
     return;
   }
   addNewAsk(known);
