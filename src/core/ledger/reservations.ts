@@ -52,17 +52,17 @@ export function endReservation({ reservation, partition, submission }: Applicati
   if (reservation === null) return;
   partition.reservations.remove(reservation);
   clearTimer(partition, "claim", submission.id);
-  offerFlavor(reservation);
+  offerNodes(reservation);
   requeueBlocked(partition);
 }
 
-/** The holders that were second in line for some nodes may now start earlier on them (K-06). */
-export function offerFlavor({ app, nodes, row }: ReservationEntry): void {
-  const { flavors, reservations } = app.partition;
-  if (flavors.isEmpty || nodes.size === 0) return;
+/** The holders that were second in line for some nodes may now start earlier (K-06, K-13). */
+export function offerNodes({ app, nodes, row }: ReservationEntry): void {
+  const { flavors, windows, reservations } = app.partition;
+  if ((flavors.isEmpty && windows.isEmpty) || nodes.size === 0) return;
   for (const other of reservations.all) {
     const isOffered = ({ flavor }: Demand): boolean =>
-      flavor !== other.row.flavor && flavor === (row.flavor ?? flavor);
+      (flavor !== other.row.flavor || !windows.isEmpty) && flavor === (row.flavor ?? flavor);
     if (other.app !== app && variantsOf(baseOf(other.demand)).some(isOffered))
       reservations.invalidate(other);
   }

@@ -13,7 +13,7 @@ import {
   findPostponement,
   lapseTimeOf,
   notePostponement,
-  offerFlavor,
+  offerNodes,
   setReservation,
 } from "../../ledger/reservations.js";
 import { findShortScopes } from "../../ledger/shortages.js";
@@ -103,7 +103,7 @@ export function applyReservation(view: View, plan: ReservationPlan): void {
   if (isTracked && isNew && entry.nodes.size > 0) invalidateOutranked(entry);
   if (isTracked && own !== undefined) noteNewPlan(view, entry, own.startAt);
   if (own !== undefined && own.row.flavor !== row.flavor && entry.startAt < own.startAt)
-    offerFlavor(own);
+    offerNodes(own);
   if (isAged) notePostponement(demand, { isAged });
 }
 
