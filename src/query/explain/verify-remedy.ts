@@ -49,7 +49,7 @@ export function verifyRemedy(
   return [remedyOf(first, false)];
 }
 
-/** Names break ties between nodes, so new nodes are tried both first and last in that order. */
+/** Names break ties between nodes, so new nodes are tried first, last and in reverse. */
 function findStillPending(
   view: View,
   ask: MemberEntry,
@@ -57,8 +57,13 @@ function findStillPending(
 ): { state: SchedulerState; pending: MemberEntry } | undefined {
   const { app, asks, subgang } = demandFor(view, ask);
   const { name } = app.partition;
-  for (const prefix of changes.some(({ kind }) => kind === "add-nodes") ? ["~", "!"] : [""]) {
-    const state = applyChanges(view, name, changes, prefix);
+  const kinds = changes.filter(({ kind }) => kind === "add-nodes").length;
+  const orders = kinds > 1 ? [changes, [...changes].reverse()] : [changes];
+  const prefixes = kinds > 0 ? ["~", "!"] : [""];
+  for (const [prefix, order] of prefixes.flatMap((one) =>
+    orders.map((each) => [one, each] as const),
+  )) {
+    const state = applyChanges(view, name, order, prefix);
     const after = findPartition(state, name)?.applications.get(app.submission.id);
     // A subgang may have started with other groups.
     if (subgang?.listPending().some(({ shape }) => after?.allocations.has(shape.key))) continue;

@@ -2,6 +2,7 @@ import { must } from "../../core/base/fail.js";
 import { eligibleNodes, isInfeasible } from "../../core/flow/planner/feasibility.js";
 import { findOwnReservation } from "../../core/flow/reservation/precedence.js";
 import type { Demand } from "../../core/index/asks/demand.js";
+import { hasAlternatives } from "../../core/index/asks/tree/subgang-demand.js";
 import {
   baseOf,
   hasNodes,
@@ -40,12 +41,18 @@ export function describeFlavors(
   describe: (variant: Demand) => Obstacle,
 ): Obstacle {
   const main = describe(likeliest);
+  // One choice of groups proves nothing about what the others could do in a flavor.
+  const isOneChoice = main.kind !== "never" && hasAlternatives(likeliest);
+  const describeOther = (variant: Demand): Obstacle => {
+    const obstacle = describe(variant);
+    return isOneChoice && obstacle.kind === "never" ? obstacle.because : obstacle;
+  };
   const flavors = variantsOf(baseOf(likeliest))
     .filter(hasNodes)
     .map((each) =>
       Object.freeze({
         flavor: each.flavor ?? "",
-        obstacle: Object.freeze(each === likeliest ? main : describe(each)),
+        obstacle: Object.freeze(each === likeliest ? main : describeOther(each)),
       }),
     );
   return { ...main, flavors: Object.freeze(flavors) };
