@@ -9,7 +9,7 @@ import type { ReservationEntry } from "../../index/reservations/reservation-entr
 import type { NodeTest } from "../../index/reservations/slot-forecast.js";
 import { neverRequeue, type RequeueHint } from "../../index/waiting/wait-list.js";
 import { takesLastSlot } from "../../ledger/shortages.js";
-import { Transaction } from "../../ledger/transaction.js";
+import { Transaction, tentatively } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
 import { amountIn, type Sum } from "../../model/resources/amounts.js";
 import { eligibleNodes } from "../planner/feasibility.js";
@@ -109,9 +109,7 @@ export function planAround(
   const excluded = new Set<NodeEntry>();
   let plan = planInSpareCapacity(view, demand, blocking, excluded);
   if (!isPlan(plan) || blocking.length === 0) return plan;
-  const sensitive = blocking.filter(
-    (entry) => entry.nodes.size > 0 && dependsOnNeighbours(view, entry.demand),
-  );
+  const sensitive = findSensitive(view, demand, plan, blocking);
   for (let round = 1; ; round++) {
     const placements: readonly Placement[] = plan;
     const reservation = sensitive.find(
@@ -127,6 +125,23 @@ export function planAround(
     if (!isPlan(plan) || round > maxBackfillRounds)
       return { at: "reserved", reservation, scope: null, requeueHint: () => true, isByTags: true };
   }
+}
+
+/** The holders that depend on their neighbours, or would by the anti-affinity of a demand. */
+function findSensitive(
+  view: View,
+  demand: Demand,
+  plan: readonly Placement[],
+  blocking: readonly ReservationEntry[],
+): ReservationEntry[] {
+  const holders = blocking.filter(({ nodes }) => nodes.size > 0);
+  const isSensitive = (entry: ReservationEntry): boolean => dependsOnNeighbours(view, entry.demand);
+  const sensitive = holders.filter(isSensitive);
+  if (sensitive.length === holders.length || !dependsOnNeighbours(view, demand)) return sensitive;
+  return tentatively(demand.app.partition, (transaction) => {
+    for (const { ask, node } of plan) transaction.allocate(ask, node);
+    return holders.filter(isSensitive);
+  });
 }
 
 function planInSpareCapacity(
