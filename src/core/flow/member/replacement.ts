@@ -85,7 +85,10 @@ export function confirmReplacement(view: View, placeholder: MemberEntry): void {
 /** Whether an ask accepts the flavor of a placeholder, and is no larger. Source: G-34, G-35. */
 export function fitsPlaceholder(ask: MemberEntry, placeholder: MemberEntry): boolean {
   const { types, amounts } = placeholder.size;
-  if (ask.size.requested && !acceptsFlavor(ask.shape, placeholder.size.flavor)) return false;
+  // A gang that has started keeps its nodes if they are relabelled, also those of placeholders.
+  const accepts = ({ shape }: MemberEntry): boolean =>
+    acceptsFlavor(shape, placeholder.size.flavor);
+  if (ask.size.requested && !accepts(ask) && accepts(placeholder)) return false;
   return requestedOf(ask.size).types.every((type, i) => {
     const available = types.indexOf(type);
     return available >= 0 && (ask.size.amounts[i] ?? 0) <= (amounts[available] ?? 0);
