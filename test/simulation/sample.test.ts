@@ -65,3 +65,7 @@ test.each(seeds(12))("gangs that lose nodes are repaired: --seed %i --with repai
 test("wakeAt does not depend on the victims that a search has read: --seed 111", () => {
   expect(simulate(generate(111, [], afterTrees).scenario).violations).toEqual([]);
 });
+
+test.each([921, 1054, 1363])("holders in several flavors: --seed %i --with dense", (seed) => {
+  expect(simulate(generate(seed, ["dense"]).scenario).violations).toEqual([]);
+});

@@ -9,7 +9,7 @@ import { enforceWindows } from "../preemption/enforce-windows.js";
 import { makeDue } from "../preemption/start-preemption.js";
 import { listSuccessors } from "../preemption/units/retries.js";
 import { mayLosePrecedence } from "../reservation/precedence.js";
-import { reviewAfterStep, reviewReservations } from "../reservation/renew.js";
+import { reviewAfterStep, reviewPrecedence, reviewReservations } from "../reservation/renew.js";
 import { applyDecision } from "./apply-decision.js";
 import { decide } from "./decide.js";
 import { type Decision, isStep, membersOf, placedBy } from "./decision.js";
@@ -54,6 +54,7 @@ function applyAndWake(view: View, partition: PartitionEntry, decision: Decision)
   if (served !== undefined) makeDue(listSuccessors(view, baseOf(served)));
   applyDecision(view, decision);
   if (weakensHolder) waiting.notify("holder-weakened");
+  if (weakensHolder && !partition.flavors.isEmpty) reviewPrecedence(partition);
   // Backfill asks a holder to spare the nodes that the node order prefers, which a start changes.
   if (started !== undefined && reservations.all.some(({ row }) => row.spare > 0))
     waiting.notify("backfill-nodes-changed");

@@ -43,10 +43,32 @@ export interface Reserved {
 
 /** The reservations ahead of a demand that start before it is expected to end. Source: B-31. */
 export function blockingReservations(view: View, demand: Demand): readonly ReservationEntry[] {
-  const ahead = reservationsAhead(demand);
+  const ahead = withSpared(view, demand, reservationsAhead(demand));
   return ahead.length === 0
     ? ahead
     : ahead.filter((entry) => view.now + runTimeAgainst(view, entry)(demand) > entry.startAt);
+}
+
+/**
+ * Flavors and windows let a later holder reserve nodes that an earlier one may come to prefer. Once
+ * its own nodes are free, the earlier one would gain no time there, so it spares them.
+ */
+function withSpared(
+  view: View,
+  demand: Demand,
+  ahead: readonly ReservationEntry[],
+): readonly ReservationEntry[] {
+  const { flavors, windows, reservations } = demand.app.partition;
+  const own = flavors.isEmpty && windows.isEmpty ? undefined : findOwnReservation(demand);
+  if (!own?.nodes.size || own.startAt > view.now || own.row.refused > 0) return ahead;
+  if ([...own.nodes].some(([node, held]) => slotsOn(node, held) === 0)) return ahead;
+  const later = reservations.all.filter(
+    (entry) =>
+      entry.nodes.size > 0 &&
+      entry.seniority > own.seniority &&
+      ![demand, entry.demand].some((each) => dependsOnNeighbours(view, each)),
+  );
+  return [...new Set([...ahead, ...later])].sort((a, b) => compare(b.startAt, a.startAt));
 }
 
 /** Those that block a demand in any flavor, the latest start first. */

@@ -17,7 +17,8 @@ export function reservableVariants(view: View, demand: Demand): Demand[] {
 
 /**
  * Plans a reservation in the flavor with the earliest start. A holder changes its flavor only for
- * nodes, and does not give up a firm start time for an estimate. Source: K-06.
+ * nodes that it need not take from another holder, and does not give up a firm start time for an
+ * estimate. Source: K-06.
  */
 export function planInBestFlavor(
   view: View,
@@ -29,8 +30,8 @@ export function planInBestFlavor(
   if (plans.length < 2)
     return plans[0] ?? outcomes.find((each) => each !== "no-start-time") ?? "no-start-time";
   const kept = plans.find(({ demand }) => findOwnReservation(demand)?.row.flavor === demand.flavor);
-  const isSafe = ({ row }: ReservationPlan): boolean =>
-    row.nodes.length > 0 && (row.isFirm || !kept?.row.isFirm);
+  const isSafe = ({ row, displaced }: ReservationPlan): boolean =>
+    row.nodes.length > 0 && displaced.length === 0 && (row.isFirm || !kept?.row.isFirm);
   return (kept === undefined ? plans : [kept, ...plans.filter(isSafe)])
     .map((plan) => ({ plan, at: expectedStartOf(view, plan) }))
     .reduce((best, next) => (next.at < best.at ? next : best)).plan;

@@ -110,8 +110,13 @@ class ReservationPlanner {
       const holdsNodes = own !== undefined && own.nodes.size > 0;
       const plan = this.planQuota([...new Set([...short.scopes, ...(holdsNodes ? [] : held)])]);
       // Backfilled work may fill the quota for a while without costing the holder its nodes.
-      if (typeof plan === "string" || !holdsNodes || (plan.row.startAt ?? 0) > own.startAt)
-        return plan;
+      if (!holdsNodes) return plan;
+      const quota =
+        plan === "quota-taken" && needsNodesAtOnce(demand)
+          ? forecastQuota(demand, short.scopes, this.horizon)
+          : undefined;
+      const freedAt = typeof plan === "string" ? quota?.startAt : (plan.row.startAt ?? 0);
+      if (freedAt === undefined || freedAt > own.startAt) return plan;
     }
     const plan = this.planNodes();
     if (plan !== "nodes-taken" || own === undefined || own.nodes.size > 0) return plan;
@@ -188,11 +193,19 @@ class ReservationPlanner {
       ? this.forecastBeside(staying)
       : undefined;
     const forecast = other !== undefined && other.startAt <= earliest.startAt ? other : earliest;
+    // The older of two holders gets the headroom that both count on, so one that is outranked goes.
+    const takesHeadroom = (rival: ReservationEntry): boolean =>
+      own === undefined &&
+      demand.flavor !== undefined &&
+      !ahead.includes(rival) &&
+      findReservedHeadroom(demand, [rival]) !== undefined;
     const bounded = demand.app.scopes.filter(({ max, isCluster }) => max !== null && !isCluster);
     return this.finish(
       forecast,
       bounded,
-      rivals.filter((rival) => !staying.includes(rival) || overlaps(forecast, rival)),
+      rivals.filter(
+        (rival) => !staying.includes(rival) || overlaps(forecast, rival) || takesHeadroom(rival),
+      ),
     );
   }
 

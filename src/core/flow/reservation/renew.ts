@@ -116,6 +116,15 @@ function invalidateOutranked({ app, demand, scopes }: ReservationEntry): void {
   }
 }
 
+/** After a start has weakened a holder: one that now outranks it may start sooner on its nodes. */
+export function reviewPrecedence({ reservations }: PartitionEntry): void {
+  for (const entry of reservations.all) {
+    const isOffered = (other: ReservationEntry): boolean =>
+      other.nodes.size > 0 && other.startAt < entry.startAt && passesTo(other, entry.demand);
+    if (reservations.all.some(isOffered)) reservations.invalidate(entry);
+  }
+}
+
 /** Before a demand is placed: records what its start means for holders and for its leaf. */
 export function noteStart(view: View, demand: Demand, placements: readonly Placement[]): void {
   const { choices, reservations } = demand.app.partition;
