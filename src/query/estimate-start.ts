@@ -8,6 +8,7 @@ import { FastForward } from "./estimate-start/fast-forward.js";
 import type { Case, RunTimes } from "./estimate-start/run-times.js";
 import type { Question } from "./explain.js";
 import { lookInto } from "./look-into.js";
+import type { NamedMember } from "./what-if/outcome.js";
 
 /** The start time of a job, given the assumed run times. */
 export interface StartEstimate {
@@ -60,12 +61,8 @@ export function estimateStart(
     allocationKeys: keys,
     needsAny: minimum?.needsAny === true,
   };
-  const startIn = (which: Case) => {
-    const run = new FastForward(state, runtimes, which, target, host);
-    return { at: run.findStart(), run };
-  };
-  const { at: likely, run } = startIn("likely");
-  const { isRange, endless, overdue } = run;
+  const startIn = (which: Case): Start => findStart(state, runtimes, which, target, host);
+  const { at: likely, isRange, endless, overdue } = startIn("likely");
   return Object.freeze({
     best: isRange ? startIn("best").at : likely,
     likely,
@@ -73,6 +70,58 @@ export function estimateStart(
     endless: Object.freeze([...endless].sort()),
     overdue: Object.freeze([...overdue].sort()),
   });
+}
+
+/** What is to be placed. */
+interface Target extends Omit<NamedMember, "allocationKey"> {
+  readonly allocationKeys: readonly string[];
+  /** They belong to a subgang, which has started once any of them is placed. */
+  readonly needsAny: boolean;
+}
+
+interface Start {
+  at: Millis | null;
+  /** Whether some member may run for a shorter or a longer time. */
+  isRange: boolean;
+  readonly endless: Set<string>;
+  readonly overdue: Set<string>;
+}
+
+function findStart(
+  state: SchedulerState,
+  runtimes: RunTimes,
+  which: Case,
+  { partitionName, applicationID, allocationKeys, needsAny }: Target,
+  host: HostCallbacks,
+): Start {
+  const start: Start = { at: null, isRange: false, endless: new Set(), overdue: new Set() };
+  const missing = new Set(allocationKeys);
+  const isOwn = (member: NamedMember): boolean =>
+    member.partitionName === partitionName && member.applicationID === applicationID;
+  const run = new FastForward(state, host, {
+    endOf(member, placedAt, limitMs) {
+      const runtime = runtimes(member) ?? limitMs;
+      if (runtime === undefined) {
+        if (!isOwn(member)) start.endless.add(member.applicationID);
+        return undefined;
+      }
+      start.isRange ||= typeof runtime !== "number";
+      const guess = typeof runtime === "number" ? runtime : runtime[which];
+      const at = placedAt + Math.min(guess, limitMs ?? guess);
+      if (at < state.now) start.overdue.add(member.applicationID);
+      return at;
+    },
+    onResponse({ newAllocations }) {
+      for (const placed of newAllocations)
+        if (isOwn(placed) && missing.delete(placed.allocationKey) && needsAny) missing.clear();
+    },
+  });
+  while (missing.size > 0) {
+    const [next = ""] = missing;
+    const app = findPartition(run.state, partitionName)?.applications.get(applicationID);
+    if (!app?.asks.has(next) || !run.step()) return start;
+  }
+  return { ...start, at: run.state.now };
 }
 
 function keysOf({ asks }: Application, wanted: string | undefined): readonly string[] {

@@ -22,6 +22,18 @@ function backlog(running: { runTimeLimit?: string }) {
   return advance(start, { requests }, 0).state;
 }
 
+test("a large backlog is forecast to its end, in steps", () => {
+  const requests = Array.from({ length: 60 }, (_, i) =>
+    jobRequests({ id: `j${i}`, each, runTimeLimit: 9 * hour + i }),
+  ).flat();
+  const { state } = advance(backlog({ runTimeLimit: "3h" }), { requests }, 0);
+  const { delayed } = whatIf(state, {
+    requests: [{ kind: "node", nodeID: "n2", action: "DRAIN_NODE" }],
+  });
+  expect(delayed.length).toBeGreaterThanOrEqual(60);
+  expect(delayed.filter(({ otherwiseAt }) => otherwiseAt % hour > 0)).toEqual([]);
+});
+
 describe.each([{}, { advanceBy: 60_000 }])("a dry run with %j", (span) => {
   const change = (fields: Partial<NodeRequest>, running = {}) =>
     whatIf(backlog(running), {
@@ -36,9 +48,18 @@ describe.each([{}, { advanceBy: 60_000 }])("a dry run with %j", (span) => {
   });
 
   test("reports the job whose nodes expire, even behind endless work", () => {
-    expect(change({ windows: [{ startAt: hour }] }).waiting).toMatchObject([
-      { applicationID: "gang" },
-    ]);
+    const [gang] = change({ windows: [{ startAt: hour }] }).waiting;
+    expect(gang?.applicationID).toBe("gang");
+    expect(gang?.obstacle).toEqual({ kind: "window", opensAt: null });
+  });
+
+  test("counts work without a limit as a day", () => {
+    const { delayed } = change({ windows: [{ startAt: 20 * hour, endAt: 30 * hour }] });
+    expect(delayed[0]).toMatchObject({
+      applicationID: "gang",
+      otherwiseAt: 24 * hour,
+      at: 30 * hour,
+    });
   });
 
   test("reports each job that a window delays, also without a reservation", () => {

@@ -10,15 +10,14 @@ import type { SchedulerState } from "../../core/model/state.js";
 import { Branch, missingConfirmations } from "../branch.js";
 import type { NamedMember } from "../what-if/outcome.js";
 import { missingMembers } from "./missing-members.js";
-import type { Case, RunTimes } from "./run-times.js";
 
-/** What is to be placed. */
-interface Target {
-  readonly partitionName: string;
-  readonly applicationID: string;
-  readonly allocationKeys: readonly string[];
-  /** They belong to a subgang, which has started once any of them is placed. */
-  readonly needsAny: boolean;
+/** What a simulation assumes, and its observer. */
+interface Assumptions {
+  /** When a member ends; undefined: never. */
+  endOf(member: NamedMember, placedAt: Millis, limitMs: Millis | undefined): Millis | undefined;
+  onResponse(response: UpdateResponse, at: Millis): void;
+  /** Events are postponed to a multiple of this from the start, so that many share one call. */
+  readonly resolutionMs?: Millis;
 }
 
 interface End {
@@ -32,12 +31,6 @@ const maxIdleCalls = 1000;
 
 /** A simulation in which members end after their run times. */
 export class FastForward {
-  /** Whether some member may run for a shorter or a longer time. */
-  isRange = false;
-  /** Other applications with unknown run times. */
-  readonly endless = new Set<string>();
-  readonly overdue = new Set<string>();
-  private readonly missing: Set<string>;
   private readonly branch: Branch;
   private readonly ends = new OrderedList<End>(
     inOrder(
@@ -50,43 +43,24 @@ export class FastForward {
 
   constructor(
     start: SchedulerState,
-    private readonly runtimes: RunTimes,
-    private readonly which: Case,
-    private readonly target: Target,
     host: HostCallbacks,
+    private readonly assumptions: Assumptions,
   ) {
-    this.missing = new Set(target.allocationKeys);
     this.branch = new Branch(start, host, (response, state) => this.onResponse(response, state));
+    this.branch.settle([...missingConfirmations(start), ...this.planRunning()], start.now);
   }
 
-  /** When the last of the target is placed; null: never. */
-  findStart(): Millis | null {
-    this.branch.settle(
-      [...missingConfirmations(this.branch.state), ...this.planRunning()],
-      this.now,
-    );
-    while (this.missing.size > 0) if (this.isTargetDropped() || !this.step()) return null;
-    return this.now;
-  }
-
-  /** Whether a target ask was dropped without being placed. */
-  private isTargetDropped(): boolean {
-    const { partitionName, applicationID } = this.target;
-    const [next = ""] = this.missing;
-    return (
-      findApplication(this.branch.state, partitionName, applicationID)?.asks.has(next) !== true
-    );
-  }
-
-  private get now(): Millis {
-    return this.branch.state.now;
+  get state(): SchedulerState {
+    return this.branch.state;
   }
 
   /** Advances to the next event; false: there is none. */
-  private step(): boolean {
+  step(): boolean {
     const { first } = this.ends;
     const wakeAt = this.branch.wakeAt ?? Number.POSITIVE_INFINITY;
-    const at = Math.min(first?.at ?? Number.POSITIVE_INFINITY, wakeAt);
+    const [{ now }, { resolutionMs = 1 }] = [this.state, this.assumptions];
+    const dueAt = Math.min(first?.at ?? Number.POSITIVE_INFINITY, wakeAt);
+    const at = now + Math.ceil((dueAt - now) / resolutionMs) * resolutionMs;
     this.idleCalls = first === undefined ? this.idleCalls + 1 : 0;
     if (at === Number.POSITIVE_INFINITY || this.idleCalls > maxIdleCalls) return false;
     const due: Request[] = [];
@@ -111,19 +85,15 @@ export class FastForward {
     );
   }
 
-  private onResponse(
-    { newAllocations, effects }: UpdateResponse,
-    state: SchedulerState,
-  ): Request[] {
-    if (effects.length > 0) this.idleCalls = 0;
+  private onResponse(response: UpdateResponse, state: SchedulerState): Request[] {
+    this.assumptions.onResponse(response, state.now);
+    if (response.effects.length > 0) this.idleCalls = 0;
     const gangs = new Set<Application>();
-    for (const placed of newAllocations) {
-      const { partitionName, applicationID, allocationKey } = placed;
+    for (const placed of response.newAllocations) {
+      const { partitionName, applicationID } = placed;
       if (!placed.placeholder) this.planEnd(placed, state.now);
       const app = findApplication(state, partitionName, applicationID);
       if (placed.placeholder && app !== undefined) gangs.add(app);
-      if (this.isOfTarget(placed) && this.missing.delete(allocationKey) && this.target.needsAny)
-        this.missing.clear();
     }
     return state.partitions.flatMap(({ name, applications }) =>
       [...gangs].flatMap((app) =>
@@ -132,28 +102,15 @@ export class FastForward {
     );
   }
 
-  private isOfTarget({ partitionName, applicationID }: NamedMember): boolean {
-    const { target } = this;
-    return partitionName === target.partitionName && applicationID === target.applicationID;
-  }
-
   private planEnd(member: NamedMember, placedAt: Millis): void {
     const { partitionName, applicationID, allocationKey } = member;
     const app = findApplication(this.branch.state, partitionName, applicationID);
-    const limit = app?.submission.runTimeLimitMs;
-    const runtime = this.runtimes({ partitionName, applicationID, allocationKey }) ?? limit;
-    if (runtime === undefined) {
-      if (!this.isOfTarget(member)) this.endless.add(applicationID);
-      return;
-    }
-    this.isRange ||= typeof runtime !== "number";
-    const guess = typeof runtime === "number" ? runtime : runtime[this.which];
-    const at = placedAt + Math.min(guess, limit ?? guess);
-    if (at < this.now) this.overdue.add(applicationID);
     const named = { partitionName, applicationID, allocationKey };
+    const at = this.assumptions.endOf(named, placedAt, app?.submission.runTimeLimitMs);
+    if (at === undefined) return;
     this.planned += 1;
     this.ends.insert({
-      at: Math.max(at, this.now),
+      at: Math.max(at, this.state.now),
       order: this.planned,
       release: {
         kind: "releaseAllocation",

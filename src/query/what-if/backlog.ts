@@ -1,16 +1,16 @@
-import { advance } from "../../core/advance.js";
-import { ascending, inOrder } from "../../core/base/order.js";
 import type { Millis } from "../../core/base/time.js";
 import type { HostCallbacks } from "../../core/contract/host.js";
 import type { Request } from "../../core/contract/input.js";
-import { OrderedList } from "../../core/index/collections/ordered.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
-import { findPartition } from "../../core/model/partition/partition.js";
+import type { Partition } from "../../core/model/partition/partition.js";
+import { defaultRunTimeMs } from "../../core/model/profile/reservation-times.js";
+import { rootPath } from "../../core/model/queue/tree.js";
+import { isAllZero } from "../../core/model/resources/sparse/equality.js";
 import type { SchedulerState } from "../../core/model/state.js";
-import { Branch, missingConfirmations } from "../branch.js";
+import { FastForward } from "../estimate-start/fast-forward.js";
 import { obstacles, type WaitingAsk } from "../obstacles.js";
 import { type Journal, keyOf } from "./journal.js";
-import type { NamedMember, Outcome } from "./outcome.js";
+import type { Outcome } from "./outcome.js";
 
 /** One side of a dry run: what has happened, and the state at its end. */
 export interface Side {
@@ -38,15 +38,19 @@ export function withBacklog(
 ): Outcome {
   const pending = obstacles(withIt.end, host);
   if (pending.length === 0) return outcome;
-  for (const side of [withIt, without]) forecast(side, host);
+  const resolutionMs = resolutionFor(without.end);
+  const known = new Set(forecast(without, resolutionMs, host).infeasible.map(keyOf));
+  const { infeasible, assumedFrom } = forecast(withIt, resolutionMs, host);
   const affected = new Set([...pending, ...outcome.delayed].map(keyOf));
+  // Where the dry run itself saw a delay, only declared limits supply its length.
+  const seen = new Map(outcome.delayed.map((member) => [keyOf(member), member]));
   const delayed = withIt.journal
     .comparedWith(without.journal)
-    .delayed.filter((member) => affected.has(keyOf(member)));
+    .delayed.filter((member) => affected.has(keyOf(member)))
+    .map((member) => ((member.at ?? 0) >= assumedFrom && seen.get(keyOf(member))) || member);
   const later = new Set(delayed.map(keyOf));
-  const known = new Set(listInfeasible(without.end, host).map(keyOf));
   const worse = [
-    ...listInfeasible(withIt.end, host).filter((ask) => !known.has(keyOf(ask))),
+    ...infeasible.filter((ask) => !known.has(keyOf(ask))),
     ...pending.filter((ask) => later.has(keyOf(ask))),
   ];
   const jobs = new Set<string>();
@@ -56,61 +60,41 @@ export function withBacklog(
   return { ...outcome, delayed: Object.freeze(delayed), waiting: Object.freeze(waiting) };
 }
 
-/** Timers can fire for ever once no member is left to end. */
-const maxIdleCalls = 1000;
+/** Up to this many waiting jobs, the forecast makes a call for every event. */
+const maxExactJobs = 50;
+const resolutionsMs = [3_600_000, 1_800_000, 600_000, 60_000];
 
-const release = {
-  kind: "releaseAllocation",
-  terminationType: "STOPPED_BY_RM",
-  succeeded: true,
-} as const;
-
-function* runningIn({ partitions }: SchedulerState): Generator<[NamedMember, placedAt: Millis]> {
-  for (const { name: partitionName, applications } of partitions)
-    for (const { id: applicationID, allocations } of applications.rows())
-      for (const { key: allocationKey, placedAt } of allocations.rows())
-        yield [{ partitionName, applicationID, allocationKey }, placedAt];
+/** At most an eighth of the median run time. */
+function resolutionFor({ partitions, profile }: SchedulerState): Millis {
+  const apps = partitions.flatMap(({ applications }) => [...applications.rows()]);
+  if (apps.filter(({ asks }) => asks.size > 0).length <= maxExactJobs) return 1;
+  const runTimes = apps
+    .map(({ submission }) => submission.runTimeLimitMs ?? defaultRunTimeMs(profile.timing))
+    .sort((a, b) => a - b);
+  return resolutionsMs.find((each) => each * 8 <= (runTimes[runTimes.length >> 1] ?? 0)) ?? 1;
 }
 
-/** Empties the cluster first, because a full one is the pending reason even if nodes expire. */
-function listInfeasible(state: SchedulerState, host: HostCallbacks): WaitingAsk[] {
-  const requests = [...runningIn(state)].map(([member]) => ({ ...release, ...member }));
-  const empty = advance(Object.freeze({ ...state }), { requests, maxSteps: 0 }, state.now, host);
-  return obstacles(empty.state, host).filter(({ obstacle }) => isInfeasible(obstacle));
-}
-
-/** Continues a side while each member ends at its run-time limit, and none ends without one. */
-function forecast({ journal, end }: Side, host: HostCallbacks): void {
-  const ends = new OrderedList<NamedMember & { at: Millis }>(
-    inOrder(
-      ascending(({ at }) => at),
-      ascending(keyOf),
-    ),
-  );
-  const plan = (
-    { partitionName, applicationID, allocationKey }: NamedMember,
-    from: Millis,
-  ): void => {
-    const app = findPartition(end, partitionName)?.applications.get(applicationID);
-    const at = Math.max(end.now, from + (app?.submission.runTimeLimitMs ?? Infinity));
-    if (at < Infinity) ends.insert({ partitionName, applicationID, allocationKey, at });
-  };
-  for (const [member, placedAt] of runningIn(end)) plan(member, placedAt);
-  const branch = new Branch(end, host, (response, { now }) => {
-    journal.note(response, now);
-    for (const placed of response.newAllocations) plan(placed, now);
-    return [];
+/** Continues a side until nothing more can start. `assumedFrom`: the first end without a limit. */
+function forecast(
+  { journal, end }: Side,
+  resolutionMs: Millis,
+  host: HostCallbacks,
+): { infeasible: WaitingAsk[]; assumedFrom: Millis } {
+  let assumedFrom = Infinity;
+  const assumedMs = defaultRunTimeMs(end.profile.timing);
+  const run = new FastForward(end, host, {
+    resolutionMs,
+    endOf(_, placedAt, limitMs) {
+      if (limitMs !== undefined) return placedAt + limitMs;
+      const at = (placedAt + assumedMs > end.now ? placedAt : end.now) + assumedMs;
+      assumedFrom = Math.min(assumedFrom, at);
+      return at;
+    },
+    onResponse: (response, at) => journal.note(response, at),
   });
-  branch.settle(missingConfirmations(end), end.now);
-  for (let idleCalls = 0; idleCalls < maxIdleCalls; idleCalls += ends.first ? 0 : 1) {
-    const now = Math.min(ends.first?.at ?? Infinity, branch.wakeAt ?? Infinity);
-    if (now === Infinity) return;
-    const due: Request[] = [];
-    for (let first = ends.first; first?.at === now; first = ends.first) {
-      const { at: _, ...member } = first;
-      ends.remove(first);
-      due.push({ ...release, ...member });
-    }
-    branch.settle(due, now);
-  }
+  const hasPending = ({ queues }: Partition): boolean =>
+    !isAllZero(queues.get(rootPath)?.pending ?? {});
+  while (run.state.partitions.some(hasPending) && run.step());
+  const infeasible = obstacles(run.state, host).filter(({ obstacle }) => isInfeasible(obstacle));
+  return { infeasible, assumedFrom };
 }
