@@ -23,5 +23,7 @@ export function argumentError(caller: string, name: string, rule: string, value:
 export function describe(value: unknown): string {
   if (typeof value === "string") return JSON.stringify(value.slice(0, 100));
   if (typeof value !== "object" || value === null) return String(value);
+  const type = Object.prototype.toString.call(value).slice(8, -1);
+  if (type !== "Object" && type !== "Array") return `an instance of ${type}`;
   return Array.isArray(value) ? "an array" : `{ ${Object.keys(value).slice(0, 5).join(", ")} }`;
 }
