@@ -1,6 +1,7 @@
 import { unreachable } from "../core/base/fail.js";
 import type { Millis } from "../core/base/time.js";
 import type { HoldPurpose } from "../core/model/application/held-place.js";
+import type { Obstacle } from "../core/model/obstacle.js";
 import type { AccountName } from "../core/model/queue/account-name.js";
 import type { Change, Explanation } from "./explain/explanation.js";
 import {
@@ -15,6 +16,7 @@ import {
   boundOf,
   queue,
   renderDomain,
+  renderLabel,
   renderMissing,
   renderObstacleAt,
   renderOwners,
@@ -122,7 +124,7 @@ function renderCaveat({ remedies, turn: { ahead } }: Explanation): string {
 
 function renderRemedies({ remedies, obstacle, now }: Explanation): string {
   const alternatives = remedies.map(({ changes }) =>
-    changes.map((change) => renderChange(change, now)).join(" and "),
+    changes.map((change) => renderChange(change, now, obstacle)).join(" and "),
   );
   if (alternatives.length > 0) return `To unblock it, ${alternatives.join(", or ")}.`;
   if (obstacle?.kind !== "earlier-gang") return "";
@@ -130,7 +132,7 @@ function renderRemedies({ remedies, obstacle, now }: Explanation): string {
 }
 
 /** One action of a remedy, as an instruction. */
-export function renderChange(change: Change, now: Millis | undefined): string {
+export function renderChange(change: Change, now?: Millis, obstacle?: Obstacle | null): string {
   switch (change.kind) {
     case "raise-max": {
       const { at, resource, by, to } = change;
@@ -140,7 +142,7 @@ export function renderChange(change: Change, now: Millis | undefined): string {
     case "raise-max-applications":
       return `allow ${count(change.to, "application")} ${under(change.at)}`;
     case "add-nodes":
-      return `add ${renderNodes(change)}`;
+      return `add ${renderNodes(change, obstacle?.flavors !== undefined)}`;
     case "provide-node":
       return `register node ${quote(change.nodeID)} with at least ${renderResources(change.shape)}`;
     case "end-application":
@@ -168,9 +170,12 @@ export function renderChange(change: Change, now: Millis | undefined): string {
   }
 }
 
-function renderNodes(change: Extract<Change, { kind: "add-nodes" }>): string {
-  const domain = change.attributes === undefined ? "" : ` in ${renderDomain(change.attributes)}`;
-  return `${count(change.count, "node")} with ${renderResources(change.shape)}${domain}`;
+function renderNodes(change: Extract<Change, { kind: "add-nodes" }>, hasFlavor: boolean): string {
+  const { shape, attributes = {} } = change;
+  const nodes = `${count(change.count, "node")} with ${renderResources(shape)}`;
+  const labels = Object.entries(attributes).map((label) => label.map(renderLabel).join("="));
+  if (labels.length === 0) return nodes;
+  return hasFlavor ? `${nodes} labelled ${labels}` : `${nodes} in ${renderDomain(attributes)}`;
 }
 
 function renderKeys(allocationKeys: readonly string[]): string {

@@ -113,7 +113,8 @@ export function renderDomain(domain: Readonly<Record<string, string>>): string {
     .join(" of ");
 }
 
-function renderLabel(text: string): string {
+/** The key or value of a label, quoted unless it is plain. */
+export function renderLabel(text: string): string {
   return /^[\w./-]+$/.test(text) ? text : quote(text);
 }
 

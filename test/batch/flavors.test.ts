@@ -37,6 +37,14 @@ class Mixed extends Cluster {
 }
 const owning = (guaranteed, options?) => new Mixed({ a: { guaranteed }, b: {} }, options);
 
+test.each([1, 2])("an explanation keeps to the ask's flavor, beside %i other nodes", (fast) => {
+  const cluster = new Mixed({ a: {}, b: {} }, { fast }).fill("fast", "slow");
+  cluster.tasks("x", "a", 1, 8, only("slow"));
+  const explanation = cluster.explain("x");
+  expect(explanation.holders).toMatchObject([{ applicationID: "slow" }]);
+  expect(renderExplanation(explanation)).toContain("add 1 node with 8 gpu labelled model=slow");
+});
+
 describe("K-01 to K-03 quotas", () => {
   const limit = (maxResources) => ({ limits: [{ users: ["ada"], maxResources }] });
   test.each([

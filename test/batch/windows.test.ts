@@ -195,6 +195,14 @@ describe("K-14 running work", () => {
   });
 });
 
+test("the error for a Date in a window names its type", () => {
+  const requests = [update(1, [{ startAt: new Date(0) }])];
+  const { state } = closing(1);
+  expect(JSON.stringify(advance(state, { requests }, state.now).response)).toContain(
+    "got an instance of Date",
+  );
+});
+
 describe("K-16 the pending reason", () => {
   test("says when the nodes open, and which limit would do", () => {
     const cluster = closing(1);
@@ -207,6 +215,21 @@ describe("K-16 the pending reason", () => {
     });
     expect(renderExplanation(explanation)).toContain("they open in 6");
   });
+
+  test.each([
+    [8, [6]],
+    [4, [6, 6]],
+  ])(
+    "of jobs of %i GPUs, only those that start then are told to wait for the opening",
+    (gpus, hours) => {
+      const cluster = closing(1);
+      for (const id of "xy") cluster.tasks(id, "a", 1, gpus, lasting(5 * hour));
+      const changes = [..."xy"].flatMap((id) =>
+        cluster.explain(id).remedies.flatMap((it) => it.changes),
+      );
+      expect(changes.flatMap(({ until }) => (until ? until / hour : []))).toEqual(hours);
+    },
+  );
 
   test("nodes that never open are not reserved, and new ones are asked for", () => {
     const cluster = closing(1, { startAt: hour });

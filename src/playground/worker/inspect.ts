@@ -51,7 +51,9 @@ export function inspect(run: RecordedRun, step: number, job: string | undefined)
     isBackingOff: job !== undefined && isBackingOff(run, step, partition, job),
     explanation: explanation && renderExplanation(explanation),
     offers: (explanation?.remedies ?? []).map(({ changes }) => {
-      const label = changes.map((change) => renderChange(change, state.now)).join(" and ");
+      const label = changes
+        .map((change) => renderChange(change, state.now, explanation?.obstacle))
+        .join(" and ");
       const [first] = changes;
       if (changes.length === 1 && first?.kind === "wait") return { label, until: first.until };
       return { label, input: applyRemedy(run, changes, state.now) };

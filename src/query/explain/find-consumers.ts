@@ -48,9 +48,16 @@ export function findConsumers(
 ): readonly Holder[] {
   const level = levelOf(obstacle);
   const scope = level === null ? app.partition.root : accountAt(app, level);
-  const scarce = wantedOf(app.partition.flavors, size, obstacle);
+  const { flavors } = app.partition;
+  // A quota may count every flavor, but only the nodes of its own flavor can take the ask.
+  const flavor = scope === app.partition.root ? size.flavor : undefined;
+  const { types, amounts } = wantedOf(flavors, size, obstacle);
+  const inFlavor = (type: number): number => (flavor && flavors.findCharge(type, flavor)) || type;
+  const scarce = { types: types.map(inFlavor), amounts };
   const isThere = (other: ApplicationEntry) =>
-    other.scopes.includes(scope) && timesHeld(other, scarce) > 0;
+    other.scopes.includes(scope) &&
+    timesHeld(other, scarce) > 0 &&
+    (!flavor || [...other.members.values()].some(({ node }) => node?.flavor === flavor));
   const mostFirst = inOrder<ApplicationEntry>(
     descending((other) => timesHeld(other, scarce)),
     ascending(({ submission }) => submission.id),

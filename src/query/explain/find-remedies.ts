@@ -7,6 +7,7 @@ import type { MemberName } from "../../core/model/application/claim.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
 import { timerKey } from "../../core/model/timer/timer.js";
 import { demandFor } from "../obstacles/describe-failure.js";
+import { fitsBesideHolders } from "../obstacles/windows.js";
 import { enlarge } from "./enlarge.js";
 import type { Change, Remedy } from "./explanation.js";
 import { findAhead, findApplicationToStop } from "./find-blockers.js";
@@ -57,7 +58,7 @@ export function findRemedies(view: View, ask: MemberEntry, obstacle: Obstacle): 
     case "paused":
       return afterBackoff(view, ask, obstacle.until);
     case "window":
-      return [...waitingUntil(obstacle.opensAt), ...checked(view, ask, enlarge)];
+      return [...afterWindow(view, ask, obstacle), ...checked(view, ask, enlarge)];
     case "earlier-gang":
       return stopping(
         view,
@@ -93,6 +94,17 @@ function afterBackoff(view: View, ask: MemberEntry, until: Millis): Remedy[] {
   return changes === undefined
     ? []
     : verifyRemedy(view, ask, [...changes, { kind: "wait", until }], enlarge);
+}
+
+/** Holders ahead may take the nodes when they open, so a reserved start takes precedence. */
+function afterWindow(
+  view: View,
+  ask: MemberEntry,
+  { opensAt, reservation }: Extract<Obstacle, { kind: "window" }>,
+): Remedy[] {
+  if (reservation !== undefined) return waitingUntil(reservation.startAt);
+  const fits = opensAt !== null && fitsBesideHolders(view, demandFor(view, ask), opensAt);
+  return fits ? waitingUntil(opensAt) : [];
 }
 
 function stopOne(view: View, ask: MemberEntry): Change[] | undefined {

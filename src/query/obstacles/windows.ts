@@ -1,4 +1,5 @@
 import { optional } from "../../core/base/optional.js";
+import type { Millis } from "../../core/base/time.js";
 import { isFailure } from "../../core/flow/cycle/failure.js";
 import { tryDemand } from "../../core/flow/cycle/try-demand.js";
 import { during, noSpan, spanOf } from "../../core/flow/member/open-nodes.js";
@@ -9,6 +10,15 @@ import type { Span } from "../../core/index/nodes/windows.js";
 import type { ReservationEntry } from "../../core/index/reservations/reservation-entry.js";
 import type { View } from "../../core/ledger/view.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
+
+/** Whether a demand fits from a later time on, beside the holders that are to run then. */
+export function fitsBesideHolders(view: View, demand: Demand, from: Millis): boolean {
+  const span = spanOf(demand.app, from);
+  const holders = demand.app.partition.reservations.all.filter(
+    ({ app, startAt }) => startAt < span.until && spanOf(app, startAt).until > from,
+  );
+  return !isFailure(during(view, span, () => tryDemand(view, demand, holders)));
+}
 
 /** The pending reason of a demand that would fit but for windows. Source: K-16. */
 export function describeWindows(view: View, demand: Demand): Obstacle | undefined {
