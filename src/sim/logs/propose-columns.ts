@@ -9,11 +9,18 @@ const commonNames = Object.entries({
   start: "start start_time started started_at",
   end: "end end_time ended_at finished finished_at",
   run: "run run_time runtime duration elapsed seconds",
+  limit: "wallclock_req walltime_req time_limit timelimit",
   gpu: "gpu gpus gpu_num num_gpu num_gpus gpu_count",
-  vcore: "cpu cpus cores cpu_num num_cpus",
+  vcore: "cpu cpus cores processors cpu_num num_cpus",
   queue: "queue team project account vc",
   user: "user username",
-}).map(([field, names]) => [field, names.split(" ")] as const);
+}).map(([field, names]) => [field, withVariants(field, names.split(" "))] as const);
+
+/** Resources also appear as in `gpus_req` or `alloc_cpus`. */
+function withVariants(field: string, names: readonly string[]): string[] {
+  const words = ["gpu", "vcore"].includes(field) ? ["req", "requested", "alloc", "allocated"] : [];
+  return names.concat(...words.flatMap((w) => names.map((it) => [`${it}_${w}`, `${w}_${it}`])));
+}
 
 /** The error for a table without a mapping: it lists the columns and proposes one. */
 export function unmappedTableError(text: string): InputError {
