@@ -7,7 +7,7 @@ import type { SchedulerState } from "../core/model/state.js";
 import { tallyWaiting } from "../query/tally-waiting.js";
 import { partitionCapacities } from "../sim/logs/partitions.js";
 import { arrivalsOf } from "../sim/vary-jobs.js";
-import type { Workload } from "../sim/workload.js";
+import { downLabel, type Workload } from "../sim/workload.js";
 import { sampleQueues } from "./queue-samples.js";
 import type { Sample } from "./sample.js";
 
@@ -78,13 +78,15 @@ function sampleOf(
   partitions: ReadonlyMap<string, number>,
 ): Sample {
   const partition = findPartition(state, undefined);
-  const capacity = amountOf(partition?.total ?? {}, resource);
+  let capacity = amountOf(partition?.total ?? {}, resource);
+  for (const { attributes, total } of partition?.nodes.rows() ?? [])
+    if (attributes[downLabel]) capacity -= amountOf(total, resource);
   const { byObstacle, clusterFull, stranded } = tallyWaiting(state, partition?.name, host);
   return {
     at,
     capacity,
     used: amountOf(partition?.queues.get(rootPath)?.allocated ?? {}, resource),
-    stranded: amountOf(stranded, resource),
+    stranded: Math.min(capacity, amountOf(stranded, resource)),
     queues: sampleQueues(partition?.queues.rows() ?? [], resource, capacity, partitions),
     waiting: byObstacle,
     ...(clusterFull.size > 0 && { clusterFull }),

@@ -36,6 +36,11 @@ export class Topology {
     this.labels.set(nodeID, new Map(Object.entries(attributes)));
   }
 
+  /** The last known labels of a node. */
+  labelsOf(nodeID: string): Record<string, string> {
+    return Object.fromEntries(this.labels.get(nodeID) ?? []);
+  }
+
   /** The configured levels, or else those that gangs requested; widest first. */
   levels(config: SchedulerConfig): readonly string[] {
     const configured = configuredLevels(config);

@@ -16,13 +16,13 @@ import { once } from "./logs/job-log.js";
 import type { MemberPlan, Workload } from "./workload.js";
 
 /** The flavors of the partition in which a workload runs. */
-export function flavorsOf({ config }: Workload): FlavorSettings {
+export function flavorsOf({ config }: Pick<Workload, "config">): FlavorSettings {
   return findPartition(config, undefined) ?? {};
 }
 
 /** Finds the flavor of a node by its id. One that the workload lacks is from its autoscaler. */
 export function flavorFinder(
-  { nodes, autoscaler }: Workload,
+  { nodes, autoscaler }: Pick<Workload, "nodes" | "autoscaler">,
   settings: FlavorSettings,
 ): (nodeID: string) => string {
   const known = new Map(

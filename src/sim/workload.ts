@@ -26,6 +26,9 @@ export interface NodePlan {
 /** The node attribute that names the GPU model. */
 export const modelLabel = "gpu-model";
 
+/** Marks a node that stays registered during an announced outage. Reports count it as absent. */
+export const downLabel = "ganger/simulated-outage";
+
 /** Members of one size, as a scheduler sees them. */
 export interface MemberSeen {
   /** The name of the task group. */
@@ -194,7 +197,7 @@ export function sizeOf(groups: readonly MemberSeen[]): Resources {
 }
 
 /** The capacity of all nodes in one resource. */
-export function capacityOf(workload: Workload): Quantity {
+export function capacityOf(workload: Pick<Workload, "nodes" | "resource">): Quantity {
   return workload.nodes.reduce((sum, node) => sum + amountOf(node.capacity, workload.resource), 0);
 }
 

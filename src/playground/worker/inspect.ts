@@ -13,6 +13,7 @@ import { renderChange, renderExplanation } from "../../query/render-explanation.
 import type { PageHead } from "../../report/page/page-data.js";
 import { renderMessage } from "../../report/render-message.js";
 import { callbacksFor } from "../../sim/run/callbacks.js";
+import { downLabel } from "../../sim/workload.js";
 import { type NodeRecord, nodeRecords } from "../../watch/records/node.js";
 import { ownMax } from "../../watch/records/queue.js";
 import { listWaitingJobs } from "../../watch/status/waiting-jobs.js";
@@ -41,7 +42,8 @@ export function inspect(run: RecordedRun, step: number, job: string | undefined)
   return {
     nodes: excerpt(nodeIDs, (name) => {
       const node = nodes.get(name);
-      if (node === undefined) return { name, isDown: true, notes: [], jobs: [] };
+      if (node === undefined || node.attributes?.[downLabel])
+        return { name, isDown: true, notes: [], jobs: [] };
       return describeNode(node, partition, run);
     }),
     queues: excerpt(queueRows, (row) => row),

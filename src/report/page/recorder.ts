@@ -2,7 +2,7 @@ import type { Millis } from "../../core/base/time.js";
 import type { Request } from "../../core/contract/input.js";
 import { amountOf } from "../../core/model/resources/resources.js";
 import type { StayOf } from "../../sim/run/stay.js";
-import type { JobSeen, Workload } from "../../sim/workload.js";
+import { downLabel, type JobSeen, type Workload } from "../../sim/workload.js";
 import { Topology } from "../topology.js";
 import { GrowingColumn } from "./growing-column.js";
 import { NodeTimes } from "./node-times.js";
@@ -53,7 +53,7 @@ export class Recorder {
   readonly onCall = (at: Millis, requests: readonly Request[]): void => {
     this.topology.observe(requests);
     for (const request of requests) {
-      if (request.kind !== "node") continue;
+      if (request.kind !== "node" || request.attributes?.[downLabel]) continue;
       const { nodeID, action, schedulableResource: capacity = {} } = request;
       if (action === "CREATE") this.nodes.come(nodeID, amountOf(capacity, this.scene.resource), at);
       if (action === "DECOMISSION" || action === "DECOMMISSION") this.nodes.go(nodeID, at);

@@ -1,4 +1,5 @@
 import type { Advance } from "../../core/advance.js";
+import { optional } from "../../core/base/optional.js";
 import type { Millis } from "../../core/base/time.js";
 import type { NodeEvent } from "../../core/contract/event.js";
 import type { Input } from "../../core/contract/input.js";
@@ -8,9 +9,10 @@ import { defaultPartition, findPartition } from "../../core/model/partition/part
 import type { ResourceType } from "../../core/model/resources/resources.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import { configInForce } from "../../query/config-in-force.js";
+import { FlavorMeter } from "../../sim/run/flavor-meter.js";
 import type { JobRecord } from "../../sim/run/run-record.js";
 import { WaitCounter } from "../../sim/run/wait-split.js";
-import { unitOf } from "../../sim/workload.js";
+import { downLabel, unitOf } from "../../sim/workload.js";
 import { Recorder, type Scene } from "../page/recorder.js";
 import type { Sample } from "../sample.js";
 import { Sampler } from "../sampler.js";
@@ -102,7 +104,7 @@ export class Follower implements Scene {
 
   private setNodes(partition: Partition | undefined): void {
     for (const { id, total, attributes } of partition?.nodes.rows() ?? []) {
-      this.cluster.set(id, total);
+      if (!attributes[downLabel]) this.cluster.set(id, total);
       this.recorder.topology.setLabels(id, attributes);
     }
   }
@@ -129,11 +131,29 @@ export class Follower implements Scene {
       unit: unitOf(this),
       capacity,
       ...meter.summary(),
+      ...optional("flavors", this.measureFlavors()?.result(jobs)),
       jobs,
       placements,
       requests,
       calls,
     };
+  }
+
+  /** By the last flavors and labels. Only the nodes that remain count as capacity. */
+  private measureFlavors(): FlavorMeter | undefined {
+    const { recorder, config, resource } = this;
+    const nodes = recorder.nodes.names.map((id) => ({
+      id,
+      capacity: findPartition(this.state, undefined)?.nodes.get(id)?.total ?? {},
+      attributes: recorder.topology.labelsOf(id),
+    }));
+    const meter = FlavorMeter.of({ config, nodes, resource });
+    const { barJob, barNode, barLasts, barIdle, barAmount } = recorder.bars();
+    barJob.forEach((job, i) => {
+      const work = ((barLasts[i] ?? 0) - (barIdle[i] ?? 0)) * (barAmount[i] ?? 0);
+      meter?.add(this.jobs[job]?.id ?? "", nodes[barNode[i] ?? 0]?.id ?? "", work);
+    });
+    return meter;
   }
 
   /** Samples the state after the last call of a timestamp. */
@@ -156,6 +176,7 @@ export class Follower implements Scene {
   }: NodeEvent): void {
     if (partitionName !== defaultPartition) return;
     if (detail === "NODE_DECOMISSION") this.cluster.remove(id);
+    if (findPartition(this.state, undefined)?.nodes.get(id)?.attributes[downLabel]) return;
     const isNew = change === "add" && detail === "DETAILS_NONE";
     if (isNew || detail === "NODE_CAPACITY") this.cluster.set(id, resources);
   }

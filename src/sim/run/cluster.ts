@@ -6,7 +6,7 @@ import {
   type Resources,
   type ResourceType,
 } from "../../core/model/resources/resources.js";
-import type { NodePlan } from "../workload.js";
+import { downLabel, type NodePlan } from "../workload.js";
 import { Meter } from "./meter.js";
 import { createNode, removeNode } from "./requests.js";
 import type { World } from "./world.js";
@@ -29,6 +29,8 @@ export class Cluster {
   private readonly machines = new Map<string, Machine>();
   /** The announced failures of each node. */
   private readonly windows = new Map<string, NodeWindow[]>();
+  /** The nodes that are down, but registered. */
+  private readonly closed = new Set<string>();
   /** Consecutive pods usually share one size, and enumerating a resource record is slow. */
   private lastSize: Resources | undefined;
   private lastEntries: readonly (readonly [ResourceType, number])[] = [];
@@ -47,8 +49,16 @@ export class Cluster {
       emptySince: this.world.now,
     });
     this.meter.addCapacity(amountOf(plan.capacity, this.resource), this.world.now);
+    if (this.closed.delete(plan.id)) this.world.send(removeNode(plan.id));
     this.world.send(createNode(plan));
     if (this.windows.has(plan.id)) this.announce(plan.id);
+  }
+
+  /** Registers a removed node again while its window closes it, so that jobs can reserve it. */
+  registerClosed(plan: NodePlan): void {
+    this.closed.add(plan.id);
+    this.world.send(createNode({ ...plan, attributes: { ...plan.attributes, [downLabel]: "1" } }));
+    this.announce(plan.id);
   }
 
   /** Tells the scheduler when a node will be down, or does so once the node is back. */
@@ -57,7 +67,7 @@ export class Cluster {
       .filter((window) => endOfWindow(window) > this.world.now)
       .sort((a, b) => a.startAt - b.startAt);
     this.windows.set(nodeID, all);
-    if (all.length === 0 || !this.machines.has(nodeID)) return;
+    if (all.length === 0 || !(this.machines.has(nodeID) || this.closed.has(nodeID))) return;
     this.world.send({ kind: "node", action: "UPDATE", nodeID, windows: all.slice(0, maxWindows) });
   }
 

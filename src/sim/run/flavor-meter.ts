@@ -1,10 +1,10 @@
 import { type FlavorSettings, flavorNamesOf } from "../../core/model/partition/flavor.js";
-import { amountOf } from "../../core/model/resources/resources.js";
 import { flavorFinder, flavorsOf } from "../flavors.js";
 import { once } from "../logs/job-log.js";
 import { capacityOf, modelLabel, type Workload } from "../workload.js";
 import type { FlavorUsage, JobRecord } from "./run-record.js";
-import type { Stay } from "./stay.js";
+
+type Measured = Pick<Workload, "config" | "nodes" | "resource" | "autoscaler">;
 
 /** Measures the work on the nodes of each flavor or, without flavors, of each GPU model. */
 export class FlavorMeter {
@@ -13,14 +13,14 @@ export class FlavorMeter {
   private readonly flavorOf: (nodeID: string) => string;
 
   private constructor(
-    private readonly workload: Workload,
+    private readonly workload: Measured,
     private readonly settings: FlavorSettings,
   ) {
     this.flavorOf = flavorFinder(workload, settings);
   }
 
   /** Undefined if there is nothing to tell apart. */
-  static of(workload: Workload): FlavorMeter | undefined {
+  static of(workload: Measured): FlavorMeter | undefined {
     if (flavorsOf(workload).flavors) return new FlavorMeter(workload, flavorsOf(workload));
     const models = new Set(workload.nodes.flatMap((node) => node.attributes?.[modelLabel] ?? []));
     const flavors = [...models]
@@ -29,10 +29,9 @@ export class FlavorMeter {
     return models.size > 1 ? new FlavorMeter(workload, { flavors }) : undefined;
   }
 
-  add({ job, nodeID, group, worksFrom, to }: Stay): void {
+  add(jobID: string, nodeID: string, work: number): void {
     const byJob = once(this.work, this.flavorOf(nodeID), () => new Map<string, number>());
-    const work = (to - worksFrom) * amountOf(group.size, this.workload.resource);
-    byJob.set(job.id, (byJob.get(job.id) ?? 0) + work);
+    byJob.set(jobID, (byJob.get(jobID) ?? 0) + work);
   }
 
   /** The usage by these jobs, for the flavors that have capacity or usage. */

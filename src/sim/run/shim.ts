@@ -171,25 +171,20 @@ export class Shim {
     this.gone += 1;
   }
 
-  private scheduleFault(fault: NodeFault): void {
+  private scheduleFault({ nodeID, at, backAfterMs, noticeMs = 0 }: NodeFault): void {
     const { world, cluster } = this;
-    const { nodeID, at, backAfterMs, noticeMs } = fault;
-    const fail = (): void => world.schedule(at, () => this.failNode(fault));
-    if (!noticeMs || world.settings.profile !== "batch") return fail();
-    const window = {
-      startAt: at,
-      ...(backAfterMs !== null && { endAt: at + Math.max(1, backAfterMs) }),
+    const isAnnounced = noticeMs > 0 && world.settings.profile === "batch";
+    const fail = (): void => {
+      const node = cluster.remove(nodeID);
+      if (node === undefined) return;
+      for (const run of [...this.runs.values()]) run.onNodeLost(nodeID);
+      if (isAnnounced && backAfterMs) cluster.registerClosed(node);
+      if (backAfterMs !== null) world.schedule(world.now + backAfterMs, () => cluster.add(node));
     };
+    if (!isAnnounced) return world.schedule(at, fail);
+    const window = { startAt: at, ...(backAfterMs !== null && { endAt: at + (backAfterMs || 1) }) };
     world.schedule(Math.max(0, at - noticeMs), () => cluster.announce(nodeID, window));
     // Work may end exactly when the window starts, so the failure is the last event of its time.
-    world.schedule(at, fail);
-  }
-
-  private failNode({ nodeID, backAfterMs }: NodeFault): void {
-    const node = this.cluster.remove(nodeID);
-    if (node === undefined) return;
-    for (const run of [...this.runs.values()]) run.onNodeLost(nodeID);
-    if (backAfterMs === null) return;
-    this.world.schedule(this.world.now + backAfterMs, () => this.cluster.add(node));
+    world.schedule(at, () => world.schedule(at, fail));
   }
 }

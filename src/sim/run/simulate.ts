@@ -6,6 +6,7 @@ import type { UpdateResponse } from "../../core/contract/response.js";
 import { createState } from "../../core/create-state.js";
 import { withAnonymousLimits } from "../../core/model/anonymous-limits.js";
 import type { Choices } from "../../core/model/profile/profile.js";
+import { amountOf } from "../../core/model/resources/resources.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import { Scheduler } from "../../host/scheduler.js";
 import type { SimulationSettings } from "../settings.js";
@@ -143,7 +144,8 @@ class Run {
       stateOf: () => this.scheduler.state,
       onStay: (stay) => {
         this.window?.add(stay);
-        this.flavors?.add(stay);
+        const work = (stay.to - stay.worksFrom) * amountOf(stay.group.size, workload.resource);
+        this.flavors?.add(stay.job.id, stay.nodeID, work);
         this.observer.onStay?.(stay);
       },
     });

@@ -2,8 +2,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { assert, describe, expect, test } from "vitest";
 import { Scheduler } from "../../../src/host/index.js";
-import { hash } from "../../../src/index.js";
-import { summarize } from "../../../src/report/index.js";
+import { advance, explain, hash } from "../../../src/index.js";
+import { Recorder, summarize } from "../../../src/report/index.js";
+import { Follower } from "../../../src/report/recorded/follower.js";
 import { readScenario, simulate, startOf, stateAt } from "../../../src/sim/index.js";
 import { scaleQuotas } from "../../../src/sim/scale-quotas.js";
 import { sqliteStore } from "../../../src/sqlite/index.js";
@@ -37,6 +38,34 @@ describe("an announced fault", () => {
       "start 0, lost 0",
       "start 6, lost 0",
     ]);
+  });
+
+  test("keeps a gang's reservation while its node is down, but adds no capacity to reports", () => {
+    const outage = readScenario({
+      nodes: [
+        { name: "up", capacity: size },
+        { name: "down", capacity: size },
+      ],
+      faults: [{ node: "down", at: "4h", for: "2h", notice: "4h" }],
+      applications: [job("gang", "5h", { members: 2 }), job("late", "9h", { at: "5h" })],
+    });
+    assert(outage.ok);
+    expect(
+      explain(stateAt(outage, {}, 5 * hour), { applicationID: "gang" })?.obstacle,
+    ).toMatchObject({ kind: "window", opensAt: 6 * hour });
+    let state = startOf(outage, {});
+    const [recorder, follower] = [new Recorder(outage.workload), new Follower(state, "gpu", 0)];
+    const onCall = (at, requests) => {
+      const next = advance(state, { requests, events: true }, at);
+      recorder.onCall(at, requests);
+      follower.hear({ requests }, next);
+      state = next.state;
+    };
+    const { jobs } = simulate(outage, {}, { onCall });
+    expect(jobs.map(({ startedAt }) => Number(startedAt) / hour)).toEqual([6, 11]);
+    for (const { nodes } of [recorder, follower.recorder])
+      expect([...nodes.columns().awayLasts]).toEqual([2 * hour]);
+    expect(follower.samples.find(({ at }) => at === 5 * hour)?.capacity).toBe(8);
   });
 
   test("is unknown before its notice", () => {
@@ -100,6 +129,18 @@ describe("a run with flavors, windows and checkpoints", () => {
     for (const field of ["flavorResources", "flavor", "windows", "checkpointAt"])
       expect(readFileSync(trace, "utf8")).toContain(`"${field}":`);
     expect(ganger("replay", trace)).toMatchObject({ code: 0, stderr: "" });
+  });
+
+  test("has the same usage per flavor in the report of its calls", () => {
+    let state = startOf(read, {});
+    const follower = new Follower(state, "gpu", 0);
+    const onCall = (at, requests) => {
+      const next = advance(state, { requests, events: true }, at);
+      follower.hear({ requests }, next);
+      state = next.state;
+    };
+    const { flavors } = simulate(read, {}, { onCall });
+    expect(follower.record("", null).flavors).toEqual(flavors);
   });
 
   test("is recovered from a store after every call", () => {
