@@ -9,7 +9,7 @@ const commonNames = Object.entries({
   start: "start start_time started started_at",
   end: "end end_time ended_at finished finished_at",
   run: "run run_time runtime duration elapsed seconds",
-  limit: "wallclock_req walltime_req time_limit timelimit",
+  limit: "wallclock_req",
   gpu: "gpu gpus gpu_num num_gpu num_gpus gpu_count",
   vcore: "cpu cpus cores processors cpu_num num_cpus",
   queue: "queue team project account vc",
