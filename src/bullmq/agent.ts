@@ -39,21 +39,14 @@ export async function runAgent<Data = unknown>(options: AgentOptions<Data>): Pro
   const more = { machine: true, run: true, heartbeatTimeout: true } as const;
   const connection = decodeConnection("runAgent", options, more);
   const { run = runProcess, heartbeatTimeout = "1m" } = options;
-  const {
-    name,
-    labels = {},
-    windows,
-  } = decodeMachine(options.machine, new Warnings(connection.warn));
+  const warnings = new Warnings(connection.warn);
+  const { name, labels = {}, windows } = decodeMachine(options.machine, warnings);
   checkOption(typeof run === "function", "run", "a function", run);
   const timeoutMs = decodeDuration("heartbeatTimeout", heartbeatTimeout);
   const isInRange = timeoutMs >= 2000 && timeoutMs <= 86_400_000;
   checkOption(isInRange, "heartbeatTimeout", 'from "2s" to "24h"', heartbeatTimeout);
-  const machine = {
-    name,
-    labels,
-    capacity: { ...options.machine.capacity },
-    ...(windows && { windows }),
-  };
+  const capacity = { ...options.machine.capacity };
+  const machine = { name, labels, capacity, ...(windows && { windows }) };
   const settings = { ...connection, machine, timeoutMs, run: run as AgentSettings["run"] };
 
   let session = await AgentSession.open(settings);

@@ -44,12 +44,8 @@ export function reviewAvoidance(job: JobController, asks?: Iterable<Ask>): void 
   for (const { key, shape } of asks ?? job.application?.asks.rows() ?? []) {
     if (avoidance === undefined || !spec.gang) avoidance = avoidanceOf(job, key);
     if (avoidance === undefined || avoidance === shape.tags[avoidTag]) continue;
-    const again = ask(
-      currentSpecOf(job),
-      key,
-      { [avoidTag]: avoidance },
-      context.launcher.gracePeriodMs,
-    );
+    const tags = { [avoidTag]: avoidance };
+    const again = ask(currentSpecOf(job), key, tags, context.launcher.gracePeriodMs);
     context.outbox.send([withdraw(spec, key), again]);
   }
 }

@@ -47,15 +47,13 @@ export interface MachineSpec {
   readonly windows: Machine["windows"];
 }
 
+const machineKeys = { name: true, capacity: true, labels: true, windows: true } as const;
+const windowKeys = { startAt: true, endAt: true, queues: true, evict: true } as const;
+
 /** Validates a machine. Throws a RangeError that names the field. */
 export function decodeMachine(machine: Machine, warnings: Warnings): MachineSpec {
   checkOption(isRecord(machine), "a machine", "{ name, capacity }", machine);
-  warnings.checkOptions("machine", machine, {
-    name: true,
-    capacity: true,
-    labels: true,
-    windows: true,
-  });
+  warnings.checkOptions("machine", machine, machineKeys);
   const { name, capacity, labels, windows } = machine;
   const isName = typeof name === "string" && name !== "";
   checkOption(isName, "a machine's name", "a non-empty string", name);
@@ -65,13 +63,7 @@ export function decodeMachine(machine: Machine, warnings: Warnings): MachineSpec
   const total = decodeAmounts(capacity, `${subject}: capacity`);
   const error = windows === undefined ? undefined : findWindowsError(windows);
   if (error !== undefined) throw new RangeError(`${subject}: ${error}`);
-  for (const window of windows ?? [])
-    warnings.checkOptions("window", window, {
-      startAt: true,
-      endAt: true,
-      queues: true,
-      evict: true,
-    });
+  for (const window of windows ?? []) warnings.checkOptions("window", window, windowKeys);
   const copied = windows && (keepWindows(windows, 0) ?? []);
   return { name, total, labels: labels && { ...labels }, windows: copied };
 }

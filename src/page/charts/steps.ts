@@ -1,3 +1,5 @@
+import { bisect } from "../../query/bisect.js";
+
 /** A value that changes at discrete times and is constant between them; 0 before the first. */
 export class Steps {
   /** The area under the steps up to each change. */
@@ -46,13 +48,7 @@ export class Steps {
 
   /** The last change at or before a time; -1 if there is none. */
   private indexAt(time: number): number {
-    let [low, high] = [0, this.at.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.at[middle] ?? 0) <= time) low = middle + 1;
-      else high = middle;
-    }
-    return low - 1;
+    return bisect(0, this.at.length, (i) => (this.at[i] ?? 0) <= time) - 1;
   }
 }
 

@@ -1,3 +1,4 @@
+import { bisect } from "../../query/bisect.js";
 import { sizeOf, sizesOn } from "../../report/metrics/size-classes.js";
 import type { PageData } from "../../report/page/page-data.js";
 import { outcomes } from "../../report/page/page-data.js";
@@ -52,14 +53,7 @@ export function bySource(data: PageData): WaitClass[] {
 
 /** The fraction of a class that started within `wait`. */
 export function startedWithin({ waits, jobs }: WaitClass, wait: number): number {
-  let low = 0;
-  let high = waits.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((waits[middle] ?? 0) <= wait) low = middle + 1;
-    else high = middle;
-  }
-  return jobs === 0 ? 0 : low / jobs;
+  return jobs === 0 ? 0 : bisect(0, waits.length, (i) => (waits[i] ?? 0) <= wait) / jobs;
 }
 
 function classify(

@@ -1,3 +1,4 @@
+import { bisect } from "../../query/bisect.js";
 import type { Columns } from "../../report/page/page-data.js";
 import { assignLanes, countLanes } from "./lanes.js";
 import { rareBars } from "./marks.js";
@@ -76,26 +77,12 @@ function absences({ awayNode, awayFrom, awayLasts }: Columns): NodeBars["away"] 
 
 /** The first bar of a node that may extend to a given time. */
 export function firstAt({ starts, reach }: NodeBars, node: number, instant: number): number {
-  let low = starts[node] ?? 0;
-  let high = starts[node + 1] ?? 0;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((reach[middle] ?? 0) < instant) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return bisect(starts[node] ?? 0, starts[node + 1] ?? 0, (i) => (reach[i] ?? 0) < instant);
 }
 
 /** The node of a bar. */
 export function nodeOf({ starts }: NodeBars, bar: number): number {
-  let low = 0;
-  let high = starts.length - 1;
-  while (high - low > 1) {
-    const middle = (low + high) >>> 1;
-    if ((starts[middle] ?? 0) <= bar) low = middle;
-    else high = middle;
-  }
-  return low;
+  return bisect(1, starts.length - 1, (i) => (starts[i] ?? 0) <= bar) - 1;
 }
 
 /** Copies a column into `target` in the given order. */

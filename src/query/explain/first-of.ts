@@ -1,4 +1,5 @@
 import type { Order } from "../../core/base/order.js";
+import { bisect } from "../bisect.js";
 
 /**
  * The first `count` items in order, without a full sort.
@@ -16,20 +17,9 @@ export function firstOf<Item>(
     const last = first.at(-1);
     if (first.length === count && last !== undefined && order(item, last) > 0) continue;
     if (!matches(item)) continue;
-    first.splice(placeOf(item, first, order), 0, item);
+    const index = bisect(0, first.length, (i) => order(first[i] ?? item, item) < 0);
+    first.splice(index, 0, item);
     if (first.length > count) first.pop();
   }
   return first;
-}
-
-function placeOf<Item>(item: Item, sorted: readonly Item[], order: Order<Item>): number {
-  let low = 0;
-  let high = sorted.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    const other = sorted[middle];
-    if (other !== undefined && order(other, item) < 0) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

@@ -10,6 +10,7 @@ import type { Span } from "../../core/index/nodes/windows.js";
 import type { ReservationEntry } from "../../core/index/reservations/reservation-entry.js";
 import type { View } from "../../core/ledger/view.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
+import { bisect } from "../bisect.js";
 
 /** Whether a demand fits from a later time on, beside the holders that are to run then. */
 export function fitsBesideHolders(view: View, demand: Demand, from: Millis): boolean {
@@ -34,13 +35,10 @@ export function describeWindows(view: View, demand: Demand): Obstacle | undefine
     .filter((at) => at > from && at < until)
     .sort((a, b) => a - b);
   // Whatever fits until one time also fits until an earlier one.
-  let [fitting, failing] = [-1, times.length];
-  while (failing - fitting > 1) {
-    const middle = (fitting + failing) >> 1;
-    const at = times[middle] ?? until;
+  const fitting = bisect(0, times.length, (i) => {
+    const at = times[i] ?? until;
     const blocking = holders.filter((entry) => entry.startAt < at || distrusts(entry, app));
-    if (fits({ from, until: at }, blocking)) fitting = middle;
-    else failing = middle;
-  }
-  return { kind: "window", opensAt, ...optional("backfillUntil", times[fitting]) };
+    return fits({ from, until: at }, blocking);
+  });
+  return { kind: "window", opensAt, ...optional("backfillUntil", times[fitting - 1]) };
 }

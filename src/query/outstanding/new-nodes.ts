@@ -52,12 +52,10 @@ export class NewNodes {
     private readonly partition: PartitionEntry,
     shapes: readonly NodeShape[],
   ) {
-    this.shapes = shapes.map((shape) => {
-      return {
-        shape,
-        total: partition.flavors.describeNode(shape.resources, shape.attributes ?? {}).total,
-      };
-    });
+    this.shapes = shapes.map((shape) => ({
+      shape,
+      total: partition.flavors.describeNode(shape.resources, shape.attributes ?? {}).total,
+    }));
     this.transaction = new Transaction(partition);
   }
 

@@ -73,7 +73,7 @@ export function readKueue(
     } else {
       const [name, spec] = readSpec(object, schema);
       const kind = object.kind === "Cohort" ? "cohort" : "queue";
-      members.push({ kind, name, spec, children: [], quotas: readQuotas(name, spec) });
+      members.push(memberOf(kind, name, spec));
     }
   }
   const quotas = members.flatMap((member) => member.quotas);
@@ -83,13 +83,7 @@ export function readKueue(
       each.type = flavorType(each.type, each.flavor);
   const cohorts = new Map(members.flatMap((m) => (m.kind === "cohort" ? [[m.name, m]] : [])));
   // A cohort needs no object of its own.
-  const implied = (name: string): Member => ({
-    kind: "cohort",
-    name,
-    spec: {},
-    children: [],
-    quotas: [],
-  });
+  const implied = (name: string): Member => memberOf("cohort", name, {});
   for (const member of members) {
     const parent = parentOf(member);
     if (parent) once(cohorts, parent, implied).children.push(member);
@@ -104,8 +98,8 @@ function parentOf({ spec }: Member): string | undefined {
   return spec.cohortName || spec.cohort || spec.parentName || spec.parent || undefined;
 }
 
-function readQuotas(name: string, spec: Member["spec"]): Quota[] {
-  return (spec.resourceGroups ?? [])
+function memberOf(kind: Member["kind"], name: string, spec: Member["spec"]): Member {
+  const quotas = (spec.resourceGroups ?? [])
     .flatMap((group) => group.flavors)
     .flatMap(({ name: flavor, resources }) =>
       resources.map((each) => {
@@ -113,6 +107,7 @@ function readQuotas(name: string, spec: Member["spec"]): Quota[] {
         return { ...each, type, flavor };
       }),
     );
+  return { kind, name, spec, children: [], quotas };
 }
 
 function warnOfFlavors({ name, quotas }: Member, source: QueueSource): void {

@@ -40,12 +40,7 @@ export interface UsageRecord {
 export function listUsers(state: SchedulerState, partitionName?: string): readonly UserRecord[] {
   const partition = findPartition(state, partitionName);
   if (partition === undefined) return [];
-  const holders = holdersOf(
-    partition,
-    chargedPartition(partition).users,
-    findUserLimit,
-    (app) => app.submission.user,
-  );
+  const holders = holdersOf(partition, "users", findUserLimit, (app) => app.submission.user);
   return holders.map(({ name, apps, queues }) => {
     const charged = apps.flatMap(({ id, group }) => (group === null ? [] : [[id, group]]));
     return { userName: name, queues, ...omitEmpty({ groups: Object.fromEntries(charged) }) };
@@ -56,12 +51,7 @@ export function listUsers(state: SchedulerState, partitionName?: string): readon
 export function listGroups(state: SchedulerState, partitionName?: string): readonly GroupRecord[] {
   const partition = findPartition(state, partitionName);
   if (partition === undefined) return [];
-  const holders = holdersOf(
-    partition,
-    chargedPartition(partition).groups,
-    findGroupLimit,
-    (app) => app.group,
-  );
+  const holders = holdersOf(partition, "groups", findGroupLimit, (app) => app.group);
   return holders.map(({ name, apps, queues }) => {
     return { groupName: name, queues, ...omitEmpty({ applications: apps.map(({ id }) => id) }) };
   });
@@ -74,11 +64,12 @@ interface Holder {
 }
 
 function holdersOf(
-  { queues, applications }: Partition,
-  usages: Partition["users"],
+  partition: Partition,
+  kind: "users" | "groups",
   findLimit: FindLimit,
   holderOf: (app: Application) => string | null,
 ): readonly Holder[] {
+  const { queues, applications, [kind]: usages } = chargedPartition(partition);
   const appsOf = groupBy([...applications.rows()].sort(ascending(({ id }) => id)), holderOf);
   const known = groupBy([...usages.rows()].sort(ascending(({ path }) => path)), ({ name }) => name);
   return [...known].sort(ascending(([name]) => name)).map(([name, levels]) => {
