@@ -179,13 +179,10 @@ export class BufferWriter {
     this.stored.set(keyOf(buffer), stored);
     await this.patch(stored);
     if (stored.hasTemplate) return;
-    const {
-      metadata: { name, uid, labels },
-      spec,
-    } = stored.object;
+    const { name, uid, labels } = stored.object.metadata;
     const ownerReferences = [{ apiVersion, kind: "CapacityBuffer", name, uid }];
     const body = {
-      metadata: { ...spec.podTemplateRef, labels, ownerReferences },
+      metadata: { ...stored.object.spec.podTemplateRef, labels, ownerReferences },
       template: buffer.template,
     };
     const path = `/api/v1/namespaces/${buffer.namespace}/podtemplates`;
@@ -199,15 +196,10 @@ export class BufferWriter {
   }
 
   private async create({ namespace, name, applicationID }: Buffer): Promise<BufferObject> {
-    const owner = await this.api
-      .request<{ metadata: ObjectMeta }>(
-        "GET",
-        `/apis/${role.apiVersion}/clusterroles/${role.name}`,
-      )
-      .catch((fault) => {
-        if (isUnavailable(fault)) return undefined;
-        throw fault;
-      });
+    const path = `/apis/${role.apiVersion}/clusterroles/${role.name}`;
+    const owner = await this.api.request<{ metadata: ObjectMeta }>("GET", path).catch((fault) => {
+      if (!isUnavailable(fault)) throw fault;
+    });
     const metadata = {
       name,
       labels: { [bufferKeys.scheduler]: this.schedulerName },
@@ -216,12 +208,8 @@ export class BufferWriter {
     };
     // The template of an earlier buffer of this name may not have been collected yet.
     const spec = { replicas: 0, podTemplateRef: { name: `${name}-${randomUUID().slice(0, 8)}` } };
-    return this.api.request("POST", collectionOf(namespace), {
-      apiVersion,
-      kind: "CapacityBuffer",
-      metadata,
-      spec,
-    });
+    const body = { apiVersion, kind: "CapacityBuffer", metadata, spec };
+    return this.api.request("POST", collectionOf(namespace), body);
   }
 
   private async runAll<Item extends Stored | Buffer>(
