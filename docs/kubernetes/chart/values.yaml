@@ -19,7 +19,8 @@ queues: ""
 # protects running gangs from scale-down.
 autoscaling:
   enabled: false
-  # A request is withdrawn if its nodes have not all arrived by then.
+  # A request is withdrawn if its nodes have not all arrived by then, or within half of this after the
+  # first. That leaves the autoscaler time to remove them before they have idled for so long.
   timeout: 15m
 
 # fit, or quota for an autoscaler without CapacityBuffers.

@@ -36,7 +36,7 @@ export interface MappingSettings {
   readonly sharedApplicationIDs?: boolean | undefined;
   /**
    * Annotates gangs against scale-down. `runScheduler` also requests their nodes with
-   * CapacityBuffers, each time for `timeoutMs` (default: 15 minutes). Default: off.
+   * CapacityBuffers, each time for at most `timeoutMs` (default: 15 minutes). Default: off.
    */
   readonly autoscaling?: { readonly timeoutMs?: Millis | undefined } | undefined;
 }

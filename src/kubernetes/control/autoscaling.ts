@@ -54,7 +54,7 @@ export class Autoscaling {
       const buffers = await this.writer.list();
       for (const buffer of book.canScaleUp ? [] : buffers) {
         const attempt = readAttempt(buffer);
-        if (attempt !== undefined) this.scaleUps.attempts.set(applicationOfBuffer(buffer), attempt);
+        if (attempt !== undefined) this.scaleUps.adopt(applicationOfBuffer(buffer), attempt);
       }
       book.canScaleUp = true;
     } catch (fault) {

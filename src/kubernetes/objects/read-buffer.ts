@@ -37,6 +37,8 @@ const attemptSchema = z.object({
   domains: z.record(z.string(), domain),
   failedDomains: z.array(domain),
   failedFlavors: z.array(z.string()),
+  /** The empty nodes that suit it, and since when requests have kept each. */
+  keptSince: z.array(z.tuple([z.string(), z.int()])),
 });
 
 /** The progress of a gang's scale-up. Its buffers carry it, so that a new leader continues. */

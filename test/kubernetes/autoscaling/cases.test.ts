@@ -3,13 +3,16 @@ import { endPod } from "../bed/apply.js";
 import { nodePool } from "../bed/karpenter.js";
 import {
   annotated,
+  claim,
   container,
   gpu,
   inTaskGroups,
   labelled,
+  mounting,
   node,
   pod,
   pods,
+  storageClass,
   zone,
 } from "../support/objects.js";
 import {
@@ -124,6 +127,23 @@ test.concurrent("a held node is kept, and a pod that waits behind it gets anothe
   await cluster.add(pod("held-2", ...parts));
   await cluster.untilRunning("held", 2);
   expect([launchedIn("held"), cluster.domainsOf("held", hostname).sort()]).toEqual([3, nodes]);
+});
+
+test.concurrent("a placed gang keeps its nodes while it waits for a volume", async () => {
+  await cluster.add(
+    nodePool("slow", 4),
+    storageClass("slow"),
+    claim("slow", "slow"),
+    groupOf("slow", 2),
+  );
+  const stop = await cluster.add(
+    pod("slow-0", mounting("slow"), ...inOwnPool("slow")),
+    pod("slow-1", ...inOwnPool("slow")),
+  );
+  await eventually(() => expect(cluster.reasonOf("slow-0")).toContain("to be bound"));
+  await untilScaleDown("after-slow");
+  expect([launchedIn("slow"), cluster.nodesIn("slow").length]).toEqual([2, 2]);
+  await stop();
 });
 
 test.concurrent("consolidation evicts only the members that opt out of protection", async () => {

@@ -12,9 +12,6 @@ import { freeAddress } from "../operations/chart.js";
 import { manifests, podsPath, scheduledCondition } from "../support/installed-cluster.js";
 import { annotated, merge, object, zone } from "../support/objects.js";
 
-/** Longer than Karpenter takes to remove an empty node, because the backoff is as long. */
-export const timeoutMs = 60_000;
-
 export const inOneZone: Json = annotated({ "kueue.x-k8s.io/podset-required-topology": zone });
 export const inPool = (pool: string): Json => ({ spec: { nodeSelector: { pool } } });
 export const memberOf = (name: string): Json => annotated({ "scheduling.k8s.io/group-name": name });
@@ -44,7 +41,7 @@ export function jobOf(name: string, size: number, ...parts: Json[]): Json {
 
 /** Waits for a check, for long enough that Karpenter can consolidate several times. */
 export const eventually = <T>(check: () => T | Promise<T>): Promise<T> =>
-  until(async () => check(), 420_000);
+  until(async () => check(), 600_000);
 
 const collections = {
   pods: podsPath,
@@ -66,7 +63,8 @@ export class GrowingCluster {
   private readonly objects = new Map<string, Map<string, Json>>();
   private scheduler: ChildProcess | undefined;
 
-  constructor() {
+  /** @param timeoutMs  half of it must exceed the time that Karpenter takes to remove a node */
+  constructor(readonly timeoutMs = 120_000) {
     beforeAll(async () => {
       const bed = await startBed({ hasControllers: true, hasJobPodGroups: false });
       this.bed = bed;
@@ -96,7 +94,7 @@ export class GrowingCluster {
       { ...this.bed, kubeconfig },
       "ganger",
       ...["--namespace=ganger", "--status-listen=off", "--listen", this.address],
-      ...["--autoscaling", `--scale-up-timeout=${timeoutMs}ms`],
+      ...["--autoscaling", `--scale-up-timeout=${this.timeoutMs}ms`],
     );
   }
 

@@ -12,14 +12,11 @@ import {
   inPool,
   jobOf,
   memberOf,
-  timeoutMs,
 } from "./growing-cluster.js";
 
-const cluster = new GrowingCluster();
+// This leaves Karpenter 100 s for a removal. It polls every 10 s and validates each step for 15 s.
+const cluster = new GrowingCluster(200_000);
 const seed = process.env.SEED ?? "1";
-
-/** Karpenter polls every 10 s and validates each step for 15 s, one after the other. */
-const scaleDownMs = 180_000;
 
 /** Follows the longest time for which a node has had no pod. */
 function watchIdleNodes(): { longestMs: number } {
@@ -72,13 +69,24 @@ test(`gangs start from zero nodes despite kills, and nothing is left (seed ${see
       await sleep(pick(5000, 12_000, 20_000));
       await cluster.restart();
     }
-    await eventually(() => expect(cluster.nodesIn("stuck")).toEqual([]));
     await stopStuck();
   };
-  await Promise.all([disrupt(), ...["a", "b", "c", "d"].map((name) => runGang(`gang-${name}`))]);
+  // Another gang that is too large asks for the same idle nodes just before they are given up.
+  const follow = async (): Promise<void> => {
+    const names = () => cluster.nodesIn("stuck").map(({ metadata }) => metadata.name);
+    await eventually(() => expect(names()).toHaveLength(2));
+    const first = names();
+    await sleep(0.45 * cluster.timeoutMs);
+    const job = jobOf("next", 3, container(8), memberOf("next"), inPool("stuck"));
+    const stop = await cluster.add(groupOf("next", 3), job);
+    await eventually(() => expect(names().filter((name) => !first.includes(name))).toHaveLength(2));
+    await stop();
+  };
+  const gangs = ["a", "b", "c", "d"].map((name) => runGang(`gang-${name}`));
+  await Promise.all([disrupt(), follow(), ...gangs]);
   for (const kind of ["nodes", "claims", "buffers", "templates"] as const)
     await eventually(() => expect(cluster.list(kind)).toEqual([]));
   console.log(`${cluster.launched.length} nodes; the longest idled for ${idle.longestMs} ms`);
   expect([...cluster.evicted]).toEqual([]);
-  expect(idle.longestMs).toBeLessThan(timeoutMs + scaleDownMs);
+  expect(idle.longestMs).toBeLessThan(cluster.timeoutMs);
 });

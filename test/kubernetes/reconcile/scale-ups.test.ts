@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { ScaleUps } from "../../../src/kubernetes/reconcile/scale-up/scale-ups.js";
 import type { Json } from "../bed/api.js";
+import { claimingPods, gpuClass, gpus } from "../support/devices.js";
 import { ObjectCluster } from "../support/object-cluster.js";
 import {
   annotated,
@@ -10,7 +11,9 @@ import {
   container,
   driver,
   flavoredQueues,
+  foreign,
   gpu,
+  inGang,
   inQueue,
   labelled,
   merge,
@@ -21,6 +24,7 @@ import {
   pods,
   queueFile,
   runningOn,
+  storageClass,
   volume,
   withWindows,
   zone,
@@ -29,6 +33,7 @@ import { group, inGroup, inPhase, job, ownedBy } from "../support/operator-pods.
 import { planScaleUps } from "../support/scale-ups.js";
 
 const timeoutMs = 600_000;
+const halfMs = timeoutMs / 2;
 const within = (level: string) => annotated({ "kueue.x-k8s.io/podset-required-topology": level });
 const gang = (name: string, size: number, ...more: Json[]) => [
   group(name, size),
@@ -113,9 +118,9 @@ describe("a request", () => {
     cluster.add(node("a1"));
     expect(planIn(0)).toEqual(["3x8 a"]);
     cluster.add(...nodes("b1 b2"));
-    expect([planIn(timeoutMs - 1), planIn(1), planIn(timeoutMs - 1)]).toEqual([["3x8 a"], [], []]);
+    expect([halfMs - 1, 1, halfMs - 1].map(planIn)).toEqual([["3x8 a"], [], []]);
     expect(cluster.decisions.at(-1).reason).toBe(
-      `its nodes in ${zone}=a did not all arrive within 10m`,
+      `its nodes in ${zone}=a did not all arrive in time`,
     );
     const retry = () => [planIn(timeoutMs), planIn(5 * timeoutMs)].flat();
     expect([planIn(timeoutMs), retry(), retry()]).toEqual([["3x8 b"], ["1x8 !a !b"], ["3x8 b"]]);
@@ -167,6 +172,41 @@ describe("a request", () => {
     expect(planIn(0)).toEqual(["2x8 a"]);
   });
 
+  test("keeps the nodes of a placed gang until its volume is bound", () => {
+    const { cluster, planIn } = setUp([
+      ...[...nodes("a1 a2"), storageClass("disk"), claim("v", "disk"), group("g", 2)],
+      ...[pod("g-0", inGroup("g"), mounting("v")), pod("g-1", inGroup("g"))],
+    ]);
+    expect(planIn(0)).toEqual(["2x8 a1,a2"]);
+    cluster.add(volume("v", "disk", "a")).patch("PersistentVolumeClaim/v", boundTo("v"));
+    expect([planIn(0), cluster.nodesOf("g")]).toEqual([[], "a1 a2"]);
+  });
+
+  const placeholdersIn = ({ objects }: ObjectCluster) =>
+    [...objects.keys()].filter((key) => key.includes("-workers-"));
+
+  test("outlasts the eviction of a pending placeholder, which is recreated", () => {
+    const { cluster, planIn } = setUp([driver("job", 2)], queueFile, "quota");
+    cluster.delete(placeholdersIn(cluster)[0]);
+    expect([planIn(3000), placeholdersIn(cluster).length]).toEqual([["1x0", "2x8"], 2]);
+  });
+
+  test.each(["fit", "quota"])("is left to the member of a drained placeholder under %s", (gate) => {
+    const { cluster, planIn } = setUp([...nodes("a1 a2"), driver("job", 2)], queueFile, gate);
+    cluster.delete(placeholdersIn(cluster)[1], "Node/a2").add(...pods("e", 2, inGang("job", 2)));
+    expect(planIn(3000)).toEqual(["e-1"]);
+    expect(cluster.add(node("a3")).nodesOf("e")).toBe("a1 a3");
+  });
+
+  test("is left to the pods of a gang with ResourceClaims, whose reason says so", () => {
+    const members = claimingPods("g", 2, gpus(8), inGroup("g"));
+    const { cluster, planIn, scaleUps } = setUp([gpuClass, group("g", 2), ...members]);
+    expect(planIn(0)).toEqual(["g-0", "g-1"]);
+    expect(planScaleUps(cluster.shim, scaleUps).unschedulable[0].sentence).toContain(
+      "its gang gets no CapacityBuffer, because it uses ResourceClaims",
+    );
+  });
+
   test("falls back to the pods where it is refused, or a namespace has too many", () => {
     const { planIn, scaleUps } = setUp(
       Array.from({ length: 201 }, (_, i) => gang(`g${i}`, 2)).flat(),
@@ -174,6 +214,57 @@ describe("a request", () => {
     expect(planIn(0).slice(199)).toEqual(["2x8", "g200-0", "g200-1"]);
     scaleUps.refusedUntil.set([...scaleUps.attempts.keys()][0], timeoutMs);
     expect(planIn(0).slice(199)).toEqual(["2x8", "g0-0", "g0-1"]);
+  });
+});
+
+describe("an empty node", () => {
+  const daemon = pod(
+    "agent",
+    container(0),
+    foreign,
+    ownedBy("DaemonSet", "agent"),
+    runningOn("a1"),
+  );
+
+  test("is kept for half the timeout from its arrival, even with a DaemonSet's pod", () => {
+    const { cluster, planIn } = setUp(gang("g", 3));
+    expect([0, halfMs - 1000].map(planIn)).toEqual([["3x8"], ["3x8"]]);
+    cluster.add(node("a1"), daemon);
+    expect([0, halfMs - 1].map(planIn)).toEqual([["3x8"], ["3x8"]]);
+    cluster.add(node("a2"));
+    expect(planIn(1)).toEqual([]);
+  });
+
+  test.each([
+    ["is in use", [node("a1"), pod("other", container(0), foreign, runningOn("a1"))]],
+    ["is too small", [node("a1", { status: { allocatable: { [gpu]: "4" } } })]],
+    ["is not selected", [node("b1")]],
+  ])("does not shorten a request if it %s", (_, objects) => {
+    const { planIn } = setUp([
+      ...objects,
+      ...gang("g", 2, { spec: { nodeSelector: { [zone]: "a" } } }),
+    ]);
+    expect([0, timeoutMs - 1, 1].map(planIn)).toEqual([["2x8 a"], ["2x8 a"], []]);
+  });
+
+  test("is not kept longer for the next gang, also under a new leader", () => {
+    const { cluster, planIn, scaleUps } = setUp([node("a1"), ...gang("g", 2)]);
+    planIn(0);
+    cluster
+      .wait(halfMs - 1)
+      .delete("Pod/g-0", "Pod/g-1")
+      .add(...gang("h", 3));
+    expect([0, 1].map(planIn)).toEqual([["3x8"], ["3x8 !a1"]]);
+    const next = new ScaleUps(cluster.shim, timeoutMs);
+    for (const [id, attempt] of scaleUps.attempts) next.adopt(id, structuredClone(attempt));
+    expect(planScaleUps(cluster.shim, next).buffers.map(render)).toEqual(["3x8 !a1"]);
+    expect(cluster.add(...nodes("a2 a3")).nodesOf("h")).toBe("a1 a2 a3");
+  });
+
+  test("that is never removed counts for the retry, which gets the whole timeout", () => {
+    const { planIn } = setUp([node("a1"), ...gang("g", 2)]);
+    const steps = [0, halfMs, timeoutMs, timeoutMs - 1];
+    expect(steps.map(planIn)).toEqual([["2x8"], [], ["2x8"], ["2x8"]]);
   });
 });
 

@@ -25,6 +25,7 @@ import { podsOfAsk } from "./members.js";
 import {
   avoiding,
   hostnameKey,
+  hostTerms,
   requiring,
   requiringLike,
   selecting,
@@ -53,8 +54,8 @@ export class DomainChoice {
     const { refuse } = nodeFilterOf(view, demand.first);
     const closed = [...demand.app.partition.nodes.values()]
       .filter((node) => node.windows && refuse(node))
-      .flatMap(({ attributes }) => attributes[hostnameKey] ?? []);
-    this.openNodes = closed.length === 0 ? [] : [termOf(hostnameKey, "NotIn", closed.sort())];
+      .map(({ attributes }) => attributes);
+    this.openNodes = hostTerms("NotIn", closed);
   }
 
   /** The pods to request now. */

@@ -1,3 +1,4 @@
+import type { NodeSelectorTerm } from "../../../constraints/constraints.js";
 import type { Demand } from "../../../core/index/asks/demand.js";
 import type { ApplicationEntry, MemberEntry } from "../../../core/index/entries.js";
 import { headroomAt } from "../../../core/index/queues/headroom.js";
@@ -12,14 +13,15 @@ import {
   typesOf,
 } from "../../../core/model/resources/resources.js";
 import { type ClusterBook, findMember } from "../../cache/cluster-book.js";
+import { keyOf, type Pod } from "../../cache/entries.js";
 import { podFinder } from "../../filters/expected-pods.js";
 import {
   avoiding,
-  hostnameKey,
+  hostTerms,
   requiring,
   selecting,
-  termOf,
   type VirtualPod,
+  withAffinity,
 } from "./virtual-pods.js";
 
 /** A node with the same values of these labels can stand in for another. */
@@ -64,23 +66,29 @@ export function podsOfHeldPlaces(
   const places = [...heldPlacesOf(app), ...virtual].filter(
     (each) => each.node && !taken.has(each) && isWithinQuota(each),
   );
-  const hosts = new Set(places.flatMap(({ node }) => node?.attributes[hostnameKey] ?? []));
-  const preference = termOf(hostnameKey, "In", [...hosts].sort());
-  const preferred = hosts.size > 0 ? [{ weight: 100, preference }] : [];
-  return places.flatMap((place) =>
-    podOf(book, place).map((pod) => {
-      const labels = Object.entries(place.node?.attributes ?? {}).filter(([key]) =>
-        nodeTypeKeys.includes(key),
-      );
-      const { affinity } = pod.constraints ?? {};
-      const nodeAffinity = {
-        ...affinity?.nodeAffinity,
-        preferredDuringSchedulingIgnoredDuringExecution: preferred,
-      };
-      const constraints = { ...pod.constraints, affinity: { ...affinity, nodeAffinity } };
-      return selecting({ ...pod, constraints }, Object.fromEntries(labels));
-    }),
-  );
+  const preferred = termsOfNodes(places).map((preference) => ({ weight: 100, preference }));
+  const affinity = { preferredDuringSchedulingIgnoredDuringExecution: preferred };
+  return places.flatMap((place) => {
+    const labels = Object.entries(place.node?.attributes ?? {});
+    const type = Object.fromEntries(labels.filter(([key]) => nodeTypeKeys.includes(key)));
+    return podOf(book, place).map((pod) => selecting(withAffinity(pod, affinity), type));
+  });
+}
+
+/** The pods that keep the nodes of placed pods until their volumes are ready. They add no node. */
+export function podsOfBindings(
+  book: ClusterBook,
+  app: ApplicationEntry,
+  placed: readonly Pod[],
+): VirtualPod[] {
+  const members = placed.flatMap((pod) => app.members.get(keyOf(pod)) ?? []);
+  const terms = termsOfNodes(members);
+  return members.flatMap((each) => podOf(book, each)).map((pod) => requiring(pod, terms));
+}
+
+function termsOfNodes(members: readonly MemberEntry[]): readonly NodeSelectorTerm[] {
+  const nodes = members.map(({ node }) => node?.attributes ?? {});
+  return hostTerms("In", nodes);
 }
 
 /** A pod that was created bound has passed no quota, and may still leave a held place. */

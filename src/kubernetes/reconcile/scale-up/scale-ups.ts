@@ -7,20 +7,21 @@ import type { ApplicationEntry } from "../../../core/index/entries.js";
 import type { View } from "../../../core/ledger/view.js";
 import { lookInto } from "../../../query/look-into.js";
 import { outstandingIn } from "../../../query/outstanding.js";
-import { renderDuration, renderTime } from "../../../query/render-amount.js";
-import { type Application, findFirst, firstOf } from "../../cache/entries.js";
+import { renderTime } from "../../../query/render-amount.js";
+import { type Application, findFirst, firstOf, type Pod } from "../../cache/entries.js";
 import type { Attempt } from "../../objects/read-buffer.js";
 import type { Shim } from "../shim.js";
 import type { Cause, WaitingPod } from "../waiting-pods.js";
 import { DomainChoice } from "./domains.js";
-import { podsOfHeldPlaces } from "./members.js";
+import { IdleNodes } from "./idle-nodes.js";
+import { podsOfBindings, podsOfHeldPlaces } from "./members.js";
 import { type Buffer, toBuffers } from "./virtual-pods.js";
 
 /** Beyond this, the gangs of a namespace are left to their Unschedulable pods. */
 const maxBuffersPerNamespace = 200;
 /** The groups or surplus members of one gang that are requested at a time. */
 const maxDemands = 100;
-/** The backoff grows by one timeout with each failure, up to so many. */
+/** The backoff grows by half a timeout with each failure, up to so many. */
 const maxBackoffSteps = 4;
 const maxFailedDomains = 8;
 /** A gang that is incomplete this long after its deadline gets a new one, and has not timed out. */
@@ -28,17 +29,28 @@ const takeoverMs = 60_000;
 
 /** Decides which capacity an autoscaler is asked for, and for how long. It has no I/O. */
 export class ScaleUps {
-  /** By application ID. A new leader fills it from the buffers that it finds. */
+  /** By application ID. */
   readonly attempts = new Map<string, Attempt>();
   /** By application ID: until when it gets no buffers, because the API server has refused one. */
   readonly refusedUntil = new Map<string, Millis>();
   private readonly causes = new Map<string, Cause>();
+  /** By application ID: why its request cannot have buffers. */
+  private readonly fallbacks = new Map<string, string>();
+  private readonly idleNodes: IdleNodes;
   private now: Millis = 0;
 
   constructor(
     private readonly shim: Shim,
     private readonly timeoutMs: Millis,
-  ) {}
+  ) {
+    this.idleNodes = new IdleNodes(Math.floor(timeoutMs / 2));
+  }
+
+  /** Continues an attempt of the previous leader. */
+  adopt(id: string, attempt: Attempt): void {
+    this.attempts.set(id, attempt);
+    for (const [name, since] of attempt.keptSince) this.idleNodes.keptSince.set(name, since);
+  }
 
   /** Whether a demand has been withdrawn, and so leaves its quota to the work behind it. */
   readonly isWithdrawn = ({ app, flavor }: Demand): boolean => {
@@ -55,9 +67,12 @@ export class ScaleUps {
     const { book, state, host } = this.shim;
     this.now = now;
     this.causes.clear();
+    this.fallbacks.clear();
     for (const [id, until] of this.refusedUntil) if (until <= now) this.refusedUntil.delete(id);
     for (const id of this.attempts.keys()) if (this.isOver(id)) this.attempts.delete(id);
     if (!book.canScaleUp) return undefined;
+    this.idleNodes.update(book);
+    const placed = groupBy([...book.bindings.keys()], ({ application }) => application);
     // Unlike a pod, a buffer can avoid the nodes that a window closes.
     const lacking = waiting.filter(({ kind, wantsNode }) => wantsNode || kind === "window");
     const wanting = new Set(lacking.map(({ uid }) => book.pods.get(uid)?.application));
@@ -74,12 +89,12 @@ export class ScaleUps {
         // The first new nodes may change the pending reason, which must not end the request.
         const isWanted = wanting.has(app) || this.attempts.get(app.id)?.withdrawAt !== undefined;
         const demands = entry && isWanted ? selectDemands(admitted.get(entry) ?? []) : [];
-        const buffers = this.buffersOf(view, app, entry, demands);
+        const buffers = this.buffersOf(view, app, entry, demands, placed.get(app));
         const { namespace = "" } = buffers[0] ?? {};
-        const isAllowed = (counts.get(namespace) ?? 0) + buffers.length <= maxBuffersPerNamespace;
-        if (isAllowed) addCount(counts, namespace, buffers.length);
-        else for (const map of [this.attempts, this.causes]) map.delete(app.id);
-        return isAllowed ? buffers : [];
+        if ((counts.get(namespace) ?? 0) + buffers.length > maxBuffersPerNamespace)
+          return this.fallBack(app, "its namespace has too many");
+        addCount(counts, namespace, buffers.length);
+        return buffers;
       });
     });
   }
@@ -89,16 +104,23 @@ export class ScaleUps {
     return waiting.map((each) => {
       const pod = this.shim.book.pods.get(each.uid);
       const cause = pod?.held.as === "ask" && this.causes.get(pod.facts.applicationID);
-      if (!cause) return each;
+      const note = pod && each.wantsNode && this.fallbacks.get(pod.facts.applicationID);
+      if (!cause) return note ? { ...each, sentence: `${each.sentence}; ${note}` } : each;
       const detail = each.kind === "never" ? "" : `; ${each.sentence}`;
       return { ...each, ...cause, sentence: cause.sentence + detail };
     });
   }
 
+  private fallBack({ id }: Application, reason: string): readonly Buffer[] {
+    for (const map of [this.attempts, this.causes]) map.delete(id);
+    this.fallbacks.set(id, `its gang gets no CapacityBuffer, because ${reason}`);
+    return [];
+  }
+
   private isOver(id: string): boolean {
     const { applications, partition, canScaleUp } = this.shim.book;
     const app = applications.get(id);
-    if (!canScaleUp || app === undefined || this.refusedUntil.has(id)) return true;
+    if (!canScaleUp || app === undefined) return true;
     const { withdrawAt = Infinity } = this.attempts.get(id) ?? {};
     if (app.state !== "open" && this.now >= withdrawAt + takeoverMs) return true;
     const allocated = partition?.applications.get(id)?.allocations.size ?? 0;
@@ -111,27 +133,28 @@ export class ScaleUps {
     app: Application,
     entry: ApplicationEntry | undefined,
     demands: readonly Demand[],
+    placed: readonly Pod[] = [],
   ): readonly Buffer[] {
     const { book } = this.shim;
     const isConcerned = demands.length > 0 || entry?.held || app.submission?.placeholders?.size;
-    if (!isConcerned && !this.attempts.has(app.id)) return [];
-    if (this.refusedUntil.has(app.id) || usesClaims(app)) return [];
+    if (!isConcerned && placed.length === 0 && !this.attempts.has(app.id)) return [];
+    if (this.refusedUntil.has(app.id)) return this.fallBack(app, "the API server refused one");
+    if (findFirst(app, usesClaims)) return this.fallBack(app, "it uses ResourceClaims");
     const attempt = this.updateAttempt(app, demands[0]);
     const requested = attempt?.withdrawAt === undefined ? [] : demands;
-    const held = entry ? podsOfHeldPlaces(book, entry, requested) : [];
+    const held = entry
+      ? [...podsOfHeldPlaces(book, entry, requested), ...podsOfBindings(book, entry, placed)]
+      : [];
     if (attempt === undefined) return toBuffers(app.id, held);
-    const pods = requested.flatMap((each) =>
-      new DomainChoice(book, view, each, attempt).listPods(),
-    );
+    const all = requested.flatMap((each) => new DomainChoice(book, view, each, attempt).listPods());
+    const pods = this.idleNodes.restrict(all, attempt, this.now);
     const cause = causeOf(attempt);
     if (cause !== undefined) this.causes.set(app.id, cause);
     // The next plan sees its demand again.
     if (this.now >= (attempt.retryAt ?? Infinity)) attempt.retryAt = undefined;
     const buffers = toBuffers(app.id, [...pods, ...held]);
-    return (buffers.length > 0 ? buffers : emptyBufferOf(app)).map((each) => ({
-      ...each,
-      attempt,
-    }));
+    if (buffers.length === 0) buffers.push(...emptyBufferOf(app));
+    return buffers.map((each) => ({ ...each, attempt }));
   }
 
   private updateAttempt(
@@ -156,6 +179,7 @@ export class ScaleUps {
       domains: {},
       failedDomains: [],
       failedFlavors: [],
+      keptSince: [],
     };
     this.attempts.set(id, attempt);
     attempt.withdrawAt ??= this.now + this.timeoutMs;
@@ -166,8 +190,7 @@ export class ScaleUps {
   /** The next attempt avoids the domains of this one or, if none was left, its flavor. */
   private timeOut(attempt: Attempt, { app, flavor }: Demand): void {
     const { id: application, queue } = app.submission;
-    const timeout = renderDuration(this.timeoutMs);
-    const reason = `its nodes${renderDomains(attempt)} did not all arrive within ${timeout}`;
+    const reason = `its nodes${renderDomains(attempt)} did not all arrive in time`;
     const tried = Object.values(attempt.domains);
     attempt.failedDomains =
       tried.length === 0 ? [] : [...attempt.failedDomains, ...tried].slice(-maxFailedDomains);
@@ -175,7 +198,7 @@ export class ScaleUps {
     // Gangs that have split the last nodes of a pool between them must not return together.
     const jitter = (hashOf(`${application} ${attempt.failures}`) >>> 0) / 2 ** 33;
     const steps = Math.min(++attempt.failures, maxBackoffSteps) + jitter;
-    const retryAt = this.now + Math.floor(steps * this.timeoutMs);
+    const retryAt = this.now + Math.floor((steps * this.timeoutMs) / 2);
     Object.assign(attempt, { retryAt, withdrawAt: undefined, domains: {} });
     this.shim.book.onDecision?.({
       event: "scale-up-timed-out",
@@ -199,11 +222,8 @@ function selectDemands(demands: readonly Demand[]): readonly Demand[] {
 }
 
 /** A virtual pod cannot have a ResourceClaim. */
-function usesClaims(app: Application): boolean {
-  return (
-    findFirst(app, (pod) => Boolean(pod.devices?.claims ?? pod.resourcesWithoutDevices)) !==
-    undefined
-  );
+function usesClaims({ devices, resourcesWithoutDevices }: Pod["facts"]): boolean {
+  return Boolean(devices?.claims ?? resourcesWithoutDevices);
 }
 
 /** It only carries the attempt while nothing is requested. */

@@ -1,4 +1,4 @@
-import type { NodeSelectorTerm } from "../../../constraints/constraints.js";
+import type { NodeAffinity, NodeSelectorTerm } from "../../../constraints/constraints.js";
 import type { Constraints, Pod } from "../../../constraints/index.js";
 import { addCount } from "../../../constraints/placed-pods.js";
 import { hashOf } from "../../../core/base/hash.js";
@@ -34,8 +34,8 @@ const maxTerms = 16;
 /** A pod whose node must also match one of these terms, if there are any. */
 export function requiring(pod: VirtualPod, terms: readonly NodeSelectorTerm[] = []): VirtualPod {
   if (terms.length === 0) return pod;
-  const { affinity } = pod.constraints ?? {};
-  const own = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
+  const { nodeAffinity } = pod.constraints?.affinity ?? {};
+  const own = nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
   const nodeSelectorTerms = (own?.nodeSelectorTerms ?? [{}])
     .flatMap((a) =>
       terms.map((b) => ({
@@ -44,10 +44,15 @@ export function requiring(pod: VirtualPod, terms: readonly NodeSelectorTerm[] = 
       })),
     )
     .slice(0, maxTerms);
-  const nodeAffinity = {
-    ...affinity?.nodeAffinity,
+  return withAffinity(pod, {
     requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms },
-  };
+  });
+}
+
+/** A pod with a part of its node affinity replaced. */
+export function withAffinity(pod: VirtualPod, part: NodeAffinity): VirtualPod {
+  const { affinity } = pod.constraints ?? {};
+  const nodeAffinity = { ...affinity?.nodeAffinity, ...part };
   return { ...pod, constraints: { ...pod.constraints, affinity: { ...affinity, nodeAffinity } } };
 }
 
@@ -89,6 +94,12 @@ export function termOf(
   values?: readonly string[],
 ): NodeSelectorTerm {
   return { matchExpressions: [{ key, operator, values }] };
+}
+
+/** The term that names the nodes with these labels; none without nodes. */
+export function hostTerms(operator: "In" | "NotIn", nodes: readonly Texts[]): NodeSelectorTerm[] {
+  const hosts = new Set(nodes.flatMap((labels) => labels[hostnameKey] ?? []));
+  return hosts.size === 0 ? [] : [termOf(hostnameKey, operator, [...hosts].sort())];
 }
 
 /** One buffer for each kind of pod. */
