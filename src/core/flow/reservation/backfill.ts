@@ -8,6 +8,7 @@ import { slotsIn, slotsOn } from "../../index/nodes/node-pool.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
 import type { NodeTest } from "../../index/reservations/slot-forecast.js";
 import { neverRequeue, type RequeueHint } from "../../index/waiting/wait-list.js";
+import { hasBetterGuarantee } from "../../ledger/entitlement/guarantees.js";
 import { takesLastSlot } from "../../ledger/shortages.js";
 import { Transaction, tentatively } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
@@ -51,7 +52,8 @@ export function blockingReservations(view: View, demand: Demand): readonly Reser
 
 /**
  * Flavors and windows let a later holder reserve nodes that an earlier one may come to prefer. Once
- * its own nodes are free, the earlier one would gain no time there, so it spares them.
+ * its own nodes are free, the earlier one would gain no time there, so it spares them, unless their
+ * holder borrows what it is guaranteed.
  */
 function withSpared(
   view: View,
@@ -62,11 +64,13 @@ function withSpared(
   const own = flavors.isEmpty && windows.isEmpty ? undefined : findOwnReservation(demand);
   if (!own?.nodes.size || own.startAt > view.now || own.row.refused > 0) return ahead;
   if ([...own.nodes].some(([node, held]) => slotsOn(node, held) === 0)) return ahead;
+  if (dependsOnNeighbours(view, demand)) return ahead;
   const later = reservations.all.filter(
     (entry) =>
       entry.nodes.size > 0 &&
       entry.seniority > own.seniority &&
-      ![demand, entry.demand].some((each) => dependsOnNeighbours(view, each)),
+      !hasBetterGuarantee(demand, entry.demand) &&
+      !dependsOnNeighbours(view, entry.demand),
   );
   return [...new Set([...ahead, ...later])].sort((a, b) => compare(b.startAt, a.startAt));
 }
