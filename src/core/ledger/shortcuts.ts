@@ -25,6 +25,8 @@ export const allShortcuts = Object.freeze({
   /** Equal sibling subgangs are tried once. Repeats `tryAnyChoice`. */
   equalSubgangs: true,
 
+  /** The slots on nodes that no window closes are counted first. Repeats `openNodes`. */
+  openSlots: true,
   /** Equal members that each fill a node are placed in one pass. Repeats `pack`. */
   onePerNode: true,
   /** Bin packing finds all its nodes in one pass. Repeats `Packing.pick`. */

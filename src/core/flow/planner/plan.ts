@@ -84,6 +84,7 @@ function lacksOpenNodes(view: View, nodes: NodePool<NodeEntry>, demand: Demand):
   const { app, asks, bounds } = demand;
   const { windows, nodes: all } = app.partition;
   if (windows.nodes.size * 4 <= all.size || app.held !== null) return false;
+  if (!view.shortcuts.openSlots) return false;
   const { from, until } = view.span ?? spanOf(app, view.now);
   if (from !== view.now || !windows.startsBefore(until)) return false;
   if (asks.some(({ shape }) => shape.requiredNode !== null)) return false;
