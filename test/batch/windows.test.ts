@@ -187,6 +187,47 @@ describe("K-14 running work", () => {
     expect(cluster.lost("x")).toBe(lost);
   });
 
+  test.each([
+    ["a long limit", lasting(50 * hour)],
+    ["no limit", {}],
+  ])("a holder expects the eviction of work with %s", (_, options) => {
+    const cluster = new SharedCluster(nodesOf(2, 8));
+    cluster.tasks("long", "a", 1, 8, { ...options, priority: -1 });
+    announce(cluster, { ...stop, evict: true }, 1);
+    cluster.gang("wide", "a", [[2, 8]], lasting(hour));
+    cluster.restart();
+    cluster.tasks("fills", "a", 1, 8, lasting(20 * hour));
+    expect(cluster.reservationOf("wide")).toMatchObject({ startAt: 6 * hour, isFirm: true });
+    cluster.wait(day);
+    expect(cluster.waitOf("wide")).toBe(6 * hour);
+  });
+
+  test.each([
+    ["a whole gang", whole, 4],
+    ["one member", { spec: { disruption: "member" } }, 6],
+    ["nothing that is never preemptible", { policy: { neverPreempt: true } }, 50],
+  ])("it expects that of %s, until the window is cancelled", (_, options, at) => {
+    const cluster = new SharedCluster(nodesOf(2, 8), tenants({ a: 16 }));
+    cluster.gang("long", "a", [[2, 8]], lasting(50 * hour, options));
+    cluster.tasks("next", "a", 1, 8, lasting(hour));
+    announce(cluster, { ...stop, evict: true }, 1);
+    expect(cluster.reservationOf("next").startAt).toBe(at * hour);
+    cluster.send([update(1, [])]);
+    expect(cluster.reservationOf("next").startAt).toBe(50 * hour);
+  });
+
+  test("it expects that of work without a limit only a day ahead", () => {
+    const cluster = new SharedCluster(nodesOf(1, 8));
+    cluster.tasks("service", "a", 1, 8);
+    cluster.wait(100 * day);
+    announce(cluster, { startAt: 103 * day, endAt: 104 * day, evict: true });
+    cluster.tasks("next", "a", 1, 8, lasting(hour));
+    cluster.wait(2 * day - 1);
+    expect(cluster.partition.reservations).toBeUndefined();
+    cluster.wait(1);
+    expect(cluster.reservationOf("next").startAt).toBe(104 * day);
+  });
+
   test("a required-node ask starts and stays on a closed node", () => {
     const cluster = closing(1, { startAt: 0, evict: true });
     cluster.tasks("daemon", "a", 1, 1, { tags: { "yunikorn.apache.org/requiredNode": "n1" } });

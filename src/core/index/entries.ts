@@ -68,6 +68,8 @@ export interface MemberEntry extends Entry, HostMember, MemberLifecycle, Preempt
   claim: ClaimEntry | null;
   /** When its last reservation expired. */
   gaveUpAt: Millis | null;
+  /** When a window is expected to evict it. */
+  evictsAt: Millis | undefined;
   /** Whether it is old enough to reserve a node. */
   mayReserve: boolean;
   /** When it last preempted; null: never. */

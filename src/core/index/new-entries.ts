@@ -230,6 +230,7 @@ export function newMember(app: ApplicationEntry, shape: MemberShape, size: Size)
     node: null,
     claim: null,
     gaveUpAt: null,
+    evictsAt: undefined,
     preemptedAt: null,
     soughtAt: null,
     demand: null,

@@ -231,8 +231,9 @@ function countedOn({ node, claim }: MemberEntry): NodeEntry | null {
 /** Counts a member for its gang and, once it is allocated, among the expected ends. */
 function track(member: MemberEntry, one: 1 | -1): void {
   member.app.gangState?.count(member, one);
-  if (member.status !== "allocated") return;
   const { app, node, released } = member;
+  if (!app.partition.windows.isEmpty) app.partition.ends.unchecked.add(member);
+  if (member.status !== "allocated") return;
   app.partition.ends.count(member, one);
   if (released !== null && node !== null) noteReleaseOn(app.partition, node);
 }

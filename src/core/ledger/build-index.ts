@@ -57,12 +57,13 @@ import { loadUsageHistories } from "./past-usage.js";
 import { countQueue } from "./queues.js";
 import { refreshGangReserved } from "./shortages.js";
 import { clearTimer } from "./timers.js";
+import { forecastEvictions } from "./window-evictions.js";
 
 /** Builds the index from a state, linking every entry and recomputing every total. */
 export function buildIndex(state: SchedulerState): Index {
   const names = new TypeNames();
   const partitions = state.partitions.map((row) => {
-    const partition = buildPartition(names, state.profile, row);
+    const partition = buildPartition(names, state, row);
     loadUsageHistories(partition, row, state.now);
     return partition;
   });
@@ -72,12 +73,17 @@ export function buildIndex(state: SchedulerState): Index {
   return { names, partitions, conditionsOf, blockTrackers, initialTypeCount, initialSequence };
 }
 
-function buildPartition(names: TypeNames, profile: Profile, row: Partition): PartitionEntry {
+function buildPartition(
+  names: TypeNames,
+  { profile, now }: SchedulerState,
+  row: Partition,
+): PartitionEntry {
   const partition = emptyPartition(names, profile, row);
   for (const queue of partition.queues.values()) countQueue(partition, queue, 1);
   for (const node of row.nodes.rows()) {
     const entry = newNode(names, partition.flavors, node);
     partition.nodes.set(node.id, entry);
+    partition.windows.track(entry);
     for (const key of node.foreign.keys()) partition.foreign.set(key, entry);
     // Recompute the total: above 2^53 the row holds only an approximation.
     addTo(partition.total, names.sizeOf(node.total));
@@ -90,9 +96,9 @@ function buildPartition(names: TypeNames, profile: Profile, row: Partition): Par
   sortTurns(partition);
   for (const node of partition.nodes.values()) {
     partition.nodeIndex.insert(node);
-    partition.windows.track(node);
     trackOvercommit(partition, node);
   }
+  forecastEvictions(partition, now);
   for (const timer of row.timers.rows()) partition.due.insert(timer);
   refreshFairBase(partition);
   for (const app of partition.applications.values()) markForReindex(app);

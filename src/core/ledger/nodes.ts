@@ -8,6 +8,7 @@ import {
   trackOvercommit,
 } from "../index/waiting/mark-freed.js";
 import { endOfWindow, keepWindows, type NodeWindow } from "../model/node/window.js";
+import { defaultRunTimeMs } from "../model/profile/reservation-times.js";
 import { addTo, listOf, takeFrom } from "../model/resources/amounts.js";
 import { isSame, noResources, type Resources } from "../model/resources/resources.js";
 import { forgetTurns } from "./entitlement/contention.js";
@@ -105,7 +106,11 @@ export function setWindows(
 ): void {
   node.windows = keepWindows(windows, now);
   partition.windows.track(node);
+  for (const member of node.members) partition.ends.unchecked.add(member);
   const times = windows.flatMap((window) => [window.startAt, endOfWindow(window)]);
+  // From then on, work without a limit is expected to be evicted.
+  const noticeMs = defaultRunTimeMs(partition.profile.timing);
+  for (const { startAt, evict } of windows) if (evict) times.push(startAt - noticeMs);
   const dueAt = Math.min(...times.filter((at) => at > now));
   if (Number.isFinite(dueAt))
     setTimer(partition, { kind: "window", subject: node.id, dueAt, sequence: 0 });

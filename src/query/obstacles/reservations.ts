@@ -17,7 +17,7 @@ import { isLive } from "../../core/index/asks/member-status.js";
 import type { MemberEntry } from "../../core/index/entries.js";
 import { fitsOn } from "../../core/index/nodes/capacity.js";
 import { accountName } from "../../core/index/queues/usage.js";
-import { expectedEndOf } from "../../core/index/reservations/expected-ends.js";
+import { expectedEndOf, limitOf } from "../../core/index/reservations/expected-ends.js";
 import type { ReservationEntry } from "../../core/index/reservations/reservation-entry.js";
 import { findShortScopes } from "../../core/ledger/shortages.js";
 import type { View } from "../../core/ledger/view.js";
@@ -39,7 +39,7 @@ export function describeReservation(
   }
   const isKnown = startAt > now;
   const keepsLimit = (member: MemberEntry): boolean =>
-    !isLive(member) || member.placedAt + (member.app.submission.runTimeLimitMs ?? 0) >= now;
+    !isLive(member) || member.placedAt + (limitOf(member) ?? 0) >= now;
   return Object.freeze({
     startAt: isKnown ? startAt : null,
     isFirm: isKnown && row.isFirm && !row.isStale && nodes.size > 0 && awaited.every(keepsLimit),

@@ -1,19 +1,33 @@
 import type { Check, Checker } from "./checker.js";
 import type { Demand, Pod } from "./cluster.js";
 import { fits, mayFit, scopesOf } from "./fit.js";
-import { nodesOpenTo, windowEdges } from "./open-times.js";
+import { nodesOpenTo, windowEdges, windowsAgainst } from "./open-times.js";
 
 /** K-06 and K-13: a job that waits alone reserves the earliest start, in any flavor or opening. */
 export function startTimes(checker: Checker): Check {
   const { cluster, held } = checker;
   const endOf = ({ startedAt, job }: Pod) => startedAt + job.limitMs;
 
-  function findStart(variants: Demand[], test: typeof fits): number | undefined {
+  /** K-14: a window may end a pod earlier. */
+  function evictedAt(pod: Pod): number {
+    const evicts = (at: number) =>
+      at < endOf(pod) &&
+      !pod.job.policy.neverPreempt &&
+      windowsAgainst(pod.job, pod.node, at).some(({ evict }) => evict);
+    return Math.min(...windowEdges(cluster).filter(evicts));
+  }
+
+  /** @param isLowerBound  an eviction takes the whole job, and not only the pod */
+  function findStart(variants: Demand[], isLowerBound: boolean): number | undefined {
     const { placed, now } = cluster;
-    return [now, ...placed.map(endOf), ...windowEdges(cluster)]
+    const test = isLowerBound ? mayFit : fits;
+    const unitOf = (pod: Pod) =>
+      isLowerBound ? placed.filter(({ job }) => job === pod.job) : [pod];
+    const ends = placed.map((pod) => Math.min(endOf(pod), ...unitOf(pod).map(evictedAt)));
+    return [now, ...ends, ...windowEdges(cluster)]
       .sort((a, b) => a - b)
       .find((at) => {
-        const left = placed.filter((pod) => endOf(pod) > at);
+        const left = placed.filter((_, i) => ends[i] > at);
         return variants.some((each) => test(each, nodesOpenTo(cluster, each.job, at), left));
       });
   }
@@ -27,11 +41,11 @@ export function startTimes(checker: Checker): Check {
       if (demands.length !== (demands[0]?.variants?.length ?? 1)) return;
       const [{ job, asks }] = demands;
       if (job.isTree || job.requiredNode || job.hasStarted || scopesOf(job).length > 0) return;
-      const latest = findStart(demands, fits);
+      const latest = findStart(demands, false);
       const reason = query().find(({ allocationKey }) => allocationKey === asks[0].key)?.obstacle;
       if (latest === undefined || !reason) return;
       const startAt = reason.reservation?.startAt;
-      const isRight = startAt >= findStart(demands, mayFit) && startAt <= latest;
+      const isRight = startAt >= findStart(demands, true) && startAt <= latest;
       checker.verify(
         "8-earliest",
         !isRight && `${job.id} can start at ${latest}: ${JSON.stringify(reason)}`,

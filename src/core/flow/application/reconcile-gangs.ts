@@ -11,13 +11,16 @@ import { dropHeldPlace, heldPlacesOf } from "../../ledger/held-places.js";
 import { endReservation } from "../../ledger/reservations.js";
 import { clearTimer, setTimer } from "../../ledger/timers.js";
 import { markApplicationDirty, type View } from "../../ledger/view.js";
+import { forecastEvictions } from "../../ledger/window-evictions.js";
 import { defaultGracePeriodMs, type GangLoss } from "../../model/application/gang.js";
 import { graceCapOf } from "../../model/queue/safeguards.js";
 import { awaitStarvation, endStarvation } from "./await-start.js";
 import { noteGroupLoss, reconcileGroups, reconcileSubgangs } from "./reconcile-trees.js";
 
-/** Brings timers, reservations and nominations in line with the members of each changed gang. */
-export function reconcileGangs(view: View, { gangs: { changed } }: PartitionEntry): void {
+/** Brings forecasts, timers, reservations and nominations in line with the changed members. */
+export function reconcileGangs(view: View, partition: PartitionEntry): void {
+  forecastEvictions(partition, view.now);
+  const { changed } = partition.gangs;
   if (changed.length === 0) return;
   for (const app of changed) {
     const { gangState: gang } = app;

@@ -1,12 +1,11 @@
-import { isLive } from "../../index/asks/member-status.js";
-import { TreeLosses } from "../../index/asks/tree/tree-losses.js";
 import type { MemberEntry, PartitionEntry } from "../../index/entries.js";
 import { excludes } from "../../index/nodes/windows.js";
 import { mayBeEvicted } from "../../ledger/evictions.js";
 import type { View } from "../../ledger/view.js";
+import { unitAround } from "../../ledger/window-evictions.js";
 import { instantAt } from "../member/open-nodes.js";
 import { preempt } from "../member/request-release.js";
-import { oldestFirst, surplusAround } from "./units/victim-cost.js";
+import { oldestFirst } from "./units/victim-cost.js";
 
 /**
  * Preempts the work that a window with `evict` excludes, in whole units. Unlike a timer it runs
@@ -27,20 +26,10 @@ export function enforceWindows(view: View, { windows }: PartitionEntry): void {
   const spared = new Set<MemberEntry>();
   for (const member of excluded.sort(oldestFirst)) {
     if (!mayBeEvicted(member) || spared.has(member)) continue;
-    const unit = unitAround(member);
+    const unit = unitAround(member).sort(oldestFirst);
     const cause = { rule: "window", queue: member.app.queue.path, ask: null } as const;
     const message = `preempting allocations for a window of node ${member.node?.id}`;
     if (unit.every(mayBeEvicted)) preempt(view, unit, cause, message);
     else for (const each of unit) spared.add(each);
   }
-}
-
-/** A member, or the gang or group that cannot run without it. */
-function unitAround(member: MemberEntry): MemberEntry[] {
-  const { gangState: gang, members } = member.app;
-  const group = gang?.tree?.find(member.shape.taskGroupName);
-  const loss = gang?.tree && group && new TreeLosses(gang.tree).findLoss(group);
-  if (loss?.unit?.parent) return loss.unit.listLive();
-  const isWhole = loss ? loss.unit : gang?.disruption === "gang" && surplusAround(member) <= 0;
-  return isWhole ? [...members.values()].filter(isLive).sort(oldestFirst) : [member];
 }

@@ -42,7 +42,8 @@ export function slotFreedAt(
   for (const { at, member } of ends.inOrder(horizon)) {
     if (at > until) break;
     const { app } = member;
-    if (!app.scopes.includes(scope)) continue;
+    // An evicted member asks again, so its application keeps the slot.
+    if (!app.scopes.includes(scope) || member.evictsAt !== undefined) continue;
     const count = (ended.get(app) ?? 0) + 1;
     const surplus = app.gangState?.wantsOnlySurplus ? app.pendingCount : 0;
     if (count === app.members.size - surplus && ++freed === slots) return at;

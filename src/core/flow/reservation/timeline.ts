@@ -3,7 +3,7 @@ import { isLive } from "../../index/asks/member-status.js";
 import { Cursor } from "../../index/collections/cursor.js";
 import { merged } from "../../index/collections/merged.js";
 import type { MemberEntry, NodeEntry, PartitionEntry } from "../../index/entries.js";
-import { byTime, type ExpectedEnd } from "../../index/reservations/expected-ends.js";
+import { byTime, type ExpectedEnd, limitOf } from "../../index/reservations/expected-ends.js";
 import { plannedEndOf } from "../../index/reservations/free-capacity-forecast.js";
 import { heldPlacesOf, isCharged } from "../../ledger/held-places.js";
 import type { Transaction } from "../../ledger/transaction.js";
@@ -108,8 +108,5 @@ function nodeOf({ node, claim }: MemberEntry): NodeEntry | null | undefined {
 
 /** Whether the expected end of a member is more than a prediction. */
 export function hasFirmEnd(member: MemberEntry): boolean {
-  return (
-    member.app.submission.runTimeLimitMs !== undefined ||
-    (!isLive(member) && member.status === "allocated")
-  );
+  return limitOf(member) !== undefined || (!isLive(member) && member.status === "allocated");
 }

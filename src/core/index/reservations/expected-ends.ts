@@ -20,6 +20,7 @@ interface TimedMember extends MemberLifecycle {
     readonly queue: QueueLineage;
   };
   readonly shape: MemberShape;
+  readonly evictsAt: Millis | undefined;
 }
 
 /** An allocation and the time at which it is expected to end. */
@@ -59,6 +60,14 @@ export function isAwaited(member: TimedMember, now: Millis): boolean {
   return member.status === "allocated" && !isLive(member) && !isOverdue(member, now);
 }
 
+/** How long an allocation may run: to its declared limit, or until a window evicts it. */
+export function limitOf({ app, placedAt, evictsAt }: TimedMember): Millis | undefined {
+  const { runTimeLimitMs } = app.submission;
+  return evictsAt === undefined
+    ? runTimeLimitMs
+    : Math.min(runTimeLimitMs ?? never, evictsAt - placedAt);
+}
+
 /**
  * When an allocation is expected to end, never in the past; infinite: it is not waited for. One
  * that is past its limit is expected to overrun by 1, 2, 4, ... minutes, whichever has not passed
@@ -71,7 +80,7 @@ export function expectedEndOf(
   const { placedAt, released } = member;
   if (released !== null && released !== "PLACEHOLDER_REPLACED")
     return isOverdue(member, plannedAt) ? never : plannedAt;
-  const { runTimeLimitMs, predictedRunTimeMs } = member.app.submission;
+  const runTimeLimitMs = limitOf(member);
   if (runTimeLimitMs !== undefined) {
     const overrunMs = plannedAt - placedAt - runTimeLimitMs;
     if (overrunMs <= 0) return placedAt + runTimeLimitMs;
@@ -81,6 +90,7 @@ export function expectedEndOf(
     return placedAt + runTimeLimitMs + Math.min(stepMs, timeoutMs);
   }
   if (limitsOnly) return never;
+  const { predictedRunTimeMs } = member.app.submission;
   if (predictedRunTimeMs !== undefined && placedAt + predictedRunTimeMs >= plannedAt)
     return placedAt + predictedRunTimeMs;
   return placedAt + timeoutMs > plannedAt ? placedAt + timeoutMs : never;
@@ -95,7 +105,10 @@ export function hasFixedEnd({ released }: TimedMember): boolean {
 export class ExpectedEnds<M extends TimedMember> {
   /** Allocations whose release was requested and is not confirmed yet. */
   readonly releasing = new Set<M>();
-  /** How many live allocations have a declared limit. */
+  /** The members whose change may alter what windows evict, and the applications that they hit. */
+  readonly unchecked = new Set<M>();
+  readonly exposed = new WeakSet<M["app"]>();
+  /** How many live allocations have a limit. */
   limitedCount = 0;
   private isSorted = false;
   /** Allocations that were already stopping when the shim reported them. */
@@ -119,7 +132,7 @@ export class ExpectedEnds<M extends TimedMember> {
       countIn(this.byOverdue, end, one);
       return;
     }
-    if (member.app.submission.runTimeLimitMs !== undefined) this.limitedCount += one;
+    if (limitOf(member) !== undefined) this.limitedCount += one;
     if (this.isSorted) this.list(member, one);
   }
 
@@ -240,7 +253,8 @@ export class ExpectedEnds<M extends TimedMember> {
 
   private list(member: M, one: 1 | -1): void {
     const { placedAt, order } = member;
-    const { runTimeLimitMs, predictedRunTimeMs } = member.app.submission;
+    const { predictedRunTimeMs } = member.app.submission;
+    const runTimeLimitMs = limitOf(member);
     if (runTimeLimitMs !== undefined)
       return countIn(this.byLimit, { at: placedAt + runTimeLimitMs, order, member }, one);
     countIn(this.byStart, { at: placedAt, order, member }, one);
