@@ -231,7 +231,10 @@ function addRunOptions(command: Command): void {
     )
     .option("--profile <profile>", "batch, classic or modern")
     .option("--seed <n>", "random seed; the same seed gives the same result")
-    .option("--queues <file>", "replace the workload's queues with a queues.yaml or its ConfigMap")
+    .option(
+      "--queues <file>",
+      "replace the queues with a queues.yaml, its ConfigMap or those of another scheduler",
+    )
     .option("--set <settings>", "settings as for ganger compare, such as sort=small-first");
   addWorkloadOptions(command);
 }
@@ -300,7 +303,10 @@ function addKubernetesCommand(program: Command): void {
       "namespace of the yunikorn-configs ConfigMap and the Lease (default: from the kubeconfig)",
     )
     .option("--autoscaling", "request the nodes of whole gangs, and protect them from scale-down")
-    .option("--scale-up-timeout <duration>", "withdraw such a request after this (default: 15m)")
+    .option(
+      "--scale-up-timeout <duration>",
+      "the longest that such a request lasts, and that the requested nodes idle (default: 15m)",
+    )
     .option("--placeholder-image <image>", "image of placeholder pods (default: the pause image)")
     .option(
       "--shared-application-ids",
