@@ -35,12 +35,16 @@ export function renderObstacleAt(obstacle: Obstacle, now: Millis | undefined): s
       : at > now
         ? `in ${renderDuration(at - now)}`
         : "shortly";
-  const clauses = renderFlavors(obstacle);
-  if (obstacle.kind === "never" && obstacle.isDueToForeign) {
-    clauses.push("this counts the work of other schedulers as permanent, and it fits if that ends");
-  }
-  if (obstacle.kind === "window" && obstacle.opensAt !== null)
-    clauses.push(`they open ${when(obstacle.opensAt)}`);
+  const clauses = renderFlavors(obstacle, (each) => {
+    const reason = renderReason(each);
+    if (each.kind === "never" && each.isDueToForeign)
+      return (
+        `${reason}; this counts the work of other schedulers as permanent, ` +
+        "and it fits if that ends"
+      );
+    if (each.kind !== "window" || each.opensAt === null) return reason;
+    return `${reason}; they open ${when(each.opensAt)}`;
+  });
   if (reservation !== undefined) {
     const { startAt, isFirm, waitsFor } = reservation;
     const start =
@@ -64,13 +68,13 @@ export function renderObstacleAt(obstacle: Obstacle, now: Millis | undefined): s
 }
 
 /** One clause for each flavor. */
-function renderFlavors(obstacle: Obstacle): string[] {
+function renderFlavors(obstacle: Obstacle, render: (reason: Obstacle) => string): string[] {
   const { flavors, kind } = obstacle;
   if (flavors?.length === 0 && kind === "never")
     return ["it can never start as configured: no node has a flavor that it and its gang accept"];
-  const texts = (flavors ?? []).map((each) => renderReason(each.obstacle));
+  const texts = (flavors ?? []).map((each) => render(each.obstacle));
   if (!flavors?.length || (texts.length > 1 && new Set(texts).size === 1))
-    return [renderReason(obstacle)];
+    return [render(obstacle)];
   return flavors.map(({ flavor }, i) => `in flavor ${flavor}, ${texts[i]}`);
 }
 

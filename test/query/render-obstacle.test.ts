@@ -286,3 +286,14 @@ test("a refusal without reasons has no empty parentheses", () => {
     "no node with free capacity meets its constraints",
   );
 });
+
+test("an opening time follows the flavor that it belongs to", () => {
+  const fast = { kind: "window", opensAt: 1000 } as const;
+  const flavors = [
+    { flavor: "fast", obstacle: fast },
+    { flavor: "slow", obstacle: { ...fast, opensAt: null } },
+  ];
+  expect(renderObstacle({ ...fast, flavors })).toMatch(
+    /^in flavor fast, [^;]+; they open at [^;]+; in flavor slow, [^;]+$/,
+  );
+});
