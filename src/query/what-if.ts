@@ -1,4 +1,5 @@
 import { type Draft, edit } from "../core/base/edit.js";
+import { argumentError } from "../core/base/fail.js";
 import type { Millis } from "../core/base/time.js";
 import type { HostCallbacks } from "../core/contract/host.js";
 import type { Request } from "../core/contract/input.js";
@@ -47,6 +48,8 @@ export function whatIf(
   { requests = [], config, advanceBy, explain: questions = [] }: Proposal,
   host: HostCallbacks = {},
 ): Outcome {
+  if (advanceBy != null && !(Number.isSafeInteger(advanceBy) && advanceBy >= 0))
+    throw argumentError("whatIf", "advanceBy", "a non-negative integer (ms)", advanceBy);
   const all = config === undefined ? requests : [configureTo(state, config), ...requests];
   const run = <Answer>(sent: readonly Request[], read: (side: Side) => Answer): Answer => {
     const journal = new Journal();

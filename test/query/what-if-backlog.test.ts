@@ -34,6 +34,21 @@ test("a large backlog is forecast to its end, in steps", () => {
   expect(delayed.filter(({ otherwiseAt }) => otherwiseAt % hour > 0)).toEqual([]);
 });
 
+test("only a new window's evictions are reported, also when nothing waits", () => {
+  const close = (nodeID: string, startAt: number) =>
+    ({ kind: "node", nodeID, action: "UPDATE", windows: [{ startAt, evict: true }] }) as const;
+  const removals = ["gang", "huge", "task"].map(
+    (applicationID) => ({ kind: "removeApplication", applicationID }) as const,
+  );
+  const { state } = advance(backlog({}), { requests: [...removals, close("n1", hour)] }, 0);
+  const { evicted } = whatIf(state, { requests: [close("n2", 2 * hour)] });
+  expect(evicted).toMatchObject([{ message: expect.stringContaining("node n2") }]);
+});
+
+test.each([-1, 0.5, Infinity])("advanceBy: %d is named in the error", (advanceBy) => {
+  expect(() => whatIf(backlog({}), { advanceBy })).toThrow("whatIf: `advanceBy` must be");
+});
+
 describe.each([{}, { advanceBy: 60_000 }])("a dry run with %j", (span) => {
   const change = (fields: Partial<NodeRequest>, running = {}) =>
     whatIf(backlog(running), {
@@ -70,6 +85,15 @@ describe.each([{}, { advanceBy: 60_000 }])("a dry run with %j", (span) => {
     ).toEqual(["gang 3 6", "gang 3 6", "task 5 8"]);
     expect(waiting.map((it) => it.applicationID)).toEqual(["gang", "task"]);
     expect([...evicted, ...placed]).toEqual([]);
+  });
+
+  test.each([
+    ["4h", []],
+    ["5h", ["a"]],
+  ])("forecasts what a window at 4h evicts of work with a limit of %s", (runTimeLimit, ids) => {
+    const windows = [{ startAt: 4 * hour, endAt: 6 * hour, evict: true }];
+    const { evicted } = change({ windows }, { runTimeLimit });
+    expect(evicted.map((it) => it.applicationID)).toEqual(ids);
   });
 
   test("reports nothing for a window after the backlog", () => {

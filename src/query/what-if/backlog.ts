@@ -29,7 +29,7 @@ export function isInfeasible(obstacle: Obstacle): boolean {
   return ["never", "no-capacity", "unknown-node", "unknown-level"].includes(obstacle.kind);
 }
 
-/** Adds the asks that still wait at the end, and that the change delays or makes infeasible. */
+/** Adds the waiting asks that the change delays or makes infeasible, and what its windows evict. */
 export function withBacklog(
   outcome: Outcome,
   withIt: Side,
@@ -37,16 +37,18 @@ export function withBacklog(
   host: HostCallbacks,
 ): Outcome {
   const pending = obstacles(withIt.end, host);
-  if (pending.length === 0) return outcome;
+  const until = lastEvictionAt(withIt.end);
+  if (pending.length === 0 && until <= withIt.end.now) return outcome;
   const resolutionMs = resolutionFor(without.end);
-  const known = new Set(forecast(without, resolutionMs, host).infeasible.map(keyOf));
-  const { infeasible, assumedFrom } = forecast(withIt, resolutionMs, host);
+  const known = new Set(forecast(without, until, resolutionMs, host).infeasible.map(keyOf));
+  const { infeasible, assumedFrom } = forecast(withIt, until, resolutionMs, host);
   const affected = new Set([...pending, ...outcome.delayed].map(keyOf));
   // Where the dry run itself saw a delay, only declared limits supply its length.
   const seen = new Map(outcome.delayed.map((member) => [keyOf(member), member]));
-  const delayed = withIt.journal
-    .comparedWith(without.journal)
-    .delayed.filter((member) => affected.has(keyOf(member)))
+  const difference = withIt.journal.comparedWith(without.journal);
+  const evicted = Object.freeze([...new Set([...outcome.evicted, ...difference.evicted])]);
+  const delayed = difference.delayed
+    .filter((member) => affected.has(keyOf(member)))
     .map((member) => ((member.at ?? 0) >= assumedFrom && seen.get(keyOf(member))) || member);
   const later = new Set(delayed.map(keyOf));
   const worse = [
@@ -57,7 +59,14 @@ export function withBacklog(
   const waiting = [...outcome.waiting, ...worse].filter(
     (ask) => jobs.size < jobs.add(keyOf({ ...ask, allocationKey: "" })).size,
   );
-  return { ...outcome, delayed: Object.freeze(delayed), waiting: Object.freeze(waiting) };
+  return { ...outcome, evicted, delayed: Object.freeze(delayed), waiting: Object.freeze(waiting) };
+}
+
+/** The start of the last window that evicts. */
+function lastEvictionAt({ partitions, now }: SchedulerState): Millis {
+  return partitions
+    .flatMap(({ nodes }) => [...nodes.rows()].flatMap(({ windows = [] }) => windows))
+    .reduce((last, { evict, startAt }) => (evict ? Math.max(last, startAt) : last), now);
 }
 
 /** Up to this many waiting jobs, the forecast makes a call for every event. */
@@ -74,9 +83,10 @@ function resolutionFor({ partitions, profile }: SchedulerState): Millis {
   return resolutionsMs.find((each) => each * 8 <= (runTimes[runTimes.length >> 1] ?? 0)) ?? 1;
 }
 
-/** Continues a side until nothing more can start. `assumedFrom`: the first end without a limit. */
+/** Runs a side past `until` and its last start. `assumedFrom`: the first end without a limit. */
 function forecast(
   { journal, end }: Side,
+  until: Millis,
   resolutionMs: Millis,
   host: HostCallbacks,
 ): { infeasible: WaitingAsk[]; assumedFrom: Millis } {
@@ -90,11 +100,14 @@ function forecast(
       assumedFrom = Math.min(assumedFrom, at);
       return at;
     },
-    onResponse: (response, at) => journal.note(response, at),
+    onResponse(response, at) {
+      const closed = response.releasedAllocations.filter((it) => it.preemption?.rule === "window");
+      journal.note({ ...response, releasedAllocations: closed }, at);
+    },
   });
   const hasPending = ({ queues }: Partition): boolean =>
     !isAllZero(queues.get(rootPath)?.pending ?? {});
-  while (run.state.partitions.some(hasPending) && run.step());
+  while ((run.state.now < until || run.state.partitions.some(hasPending)) && run.step());
   const infeasible = obstacles(run.state, host).filter(({ obstacle }) => isInfeasible(obstacle));
   return { infeasible, assumedFrom };
 }

@@ -38,7 +38,7 @@ export interface Outcome {
   readonly delayed: readonly DelayedMember[];
   /**
    * Allocations lost to preemption, a timeout, or the removal of their node or application.
-   * Replaced placeholders are not listed.
+   * Replaced placeholders are not listed. The evictions of a later window are forecast.
    */
   readonly evicted: readonly Release[];
   readonly refused: readonly (
