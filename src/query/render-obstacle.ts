@@ -37,11 +37,8 @@ export function renderObstacleAt(obstacle: Obstacle, now: Millis | undefined): s
         : "shortly";
   const clauses = renderFlavors(obstacle, (each) => {
     const reason = renderReason(each);
-    if (each.kind === "never" && each.isDueToForeign)
-      return (
-        `${reason}; this counts the work of other schedulers as permanent, ` +
-        "and it fits if that ends"
-      );
+    const note = "this counts the work of other schedulers as permanent, and it fits if that ends";
+    if (each.kind === "never" && each.isDueToForeign) return `${reason}; ${note}`;
     if (each.kind !== "window" || each.opensAt === null) return reason;
     return `${reason}; they open ${when(each.opensAt)}`;
   });
