@@ -216,6 +216,27 @@ describe("K-14 running work", () => {
     expect(cluster.reservationOf("next").startAt).toBe(50 * hour);
   });
 
+  test.each([
+    [1, 50],
+    [2, 6],
+  ])("an elastic gang with one spare member loses %i: a holder expects %ih", (count, at) => {
+    const cluster = new SharedCluster(nodesOf(3, 8));
+    cluster.gang("elastic", "a", [[2, 8]], lasting(50 * hour, whole));
+    const job = cluster.jobs.get("elastic");
+    cluster.send([cluster.ask(job, { size: { gpu: 8 }, group: "g0" })]);
+    announce(cluster, { ...stop, evict: true }, count);
+    cluster.gang("wide", "a", [[3, 8]], lasting(hour));
+    expect(cluster.reservationOf("wide").startAt).toBe(at * hour);
+  });
+
+  test("a running leader keeps the capacity for its workers when a window is announced", () => {
+    const cluster = new SharedCluster(nodesOf(1, 8));
+    const spec = { minResources: { gpu: 8 } };
+    cluster.gang("leader", "a", [[1, 1]], lasting(5 * hour, { spec }));
+    announce(cluster, stop).send([cluster.ask(cluster.jobs.get("leader"), { size: { gpu: 7 } })]);
+    expect(cluster.running("leader")).toBe(2);
+  });
+
   test("it expects that of work without a limit only a day ahead", () => {
     const cluster = new SharedCluster(nodesOf(1, 8));
     cluster.tasks("service", "a", 1, 8);

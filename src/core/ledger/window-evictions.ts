@@ -3,6 +3,7 @@
 // would fill its other nodes until then. The times follow from the members and the windows, and are
 // not stored. Source: K-13, K-14.
 
+import { groupBy } from "../base/group-by.js";
 import type { Millis } from "../base/time.js";
 import { isLive } from "../index/asks/member-status.js";
 import { TreeLosses } from "../index/asks/tree/tree-losses.js";
@@ -11,17 +12,34 @@ import { excludes } from "../index/nodes/windows.js";
 import { defaultRunTimeMs } from "../model/profile/reservation-times.js";
 import { mayBeEvicted } from "./evictions.js";
 
-/** A member, or the gang or group that cannot run without it. */
-export function unitAround(member: MemberEntry): MemberEntry[] {
-  const { gangState: gang, members } = member.app;
-  const { taskGroupName } = member.shape;
-  const group = gang?.tree?.find(taskGroupName);
-  const loss = gang?.tree && group && new TreeLosses(gang.tree).findLoss(group);
-  if (loss?.unit?.parent) return loss.unit.listLive();
-  const isWhole = loss
-    ? loss.unit
-    : gang?.disruption === "gang" && gang.keepsMinimum && gang.surplusOf(taskGroupName) <= 0;
-  return isWhole ? [...members.values()].filter(isLive) : [member];
+/** The units that an application loses at one time. Each loss leaves less surplus for the next. */
+export class UnitLosses {
+  private readonly tree: TreeLosses | undefined;
+  private readonly lost = new Map<string | null, number>();
+
+  constructor({ gangState }: ApplicationEntry) {
+    this.tree = gangState?.tree && new TreeLosses(gangState.tree);
+  }
+
+  /** A member, or the gang or group that cannot run without it. */
+  unitAround(member: MemberEntry): MemberEntry[] {
+    const { gangState: gang, members } = member.app;
+    const { taskGroupName: name } = member.shape;
+    const group = gang?.tree?.find(name);
+    const loss = group && this.tree?.findLoss(group);
+    if (loss?.unit?.parent) return loss.unit.listLive();
+    const lost = this.lost.get(name) ?? 0;
+    const isWhole = loss
+      ? loss.unit
+      : gang?.disruption === "gang" && gang.keepsMinimum && gang.surplusOf(name) <= lost;
+    return isWhole ? [...members.values()].filter(isLive) : [member];
+  }
+
+  add(member: MemberEntry): void {
+    const { taskGroupName: name } = member.shape;
+    this.lost.set(name, (this.lost.get(name) ?? 0) + 1);
+    this.tree?.count(member, 1);
+  }
 }
 
 /** Updates `evictsAt` in the applications whose members or windows have changed. */
@@ -43,10 +61,17 @@ function forecastApplication(app: ApplicationEntry, now: Millis): void {
     .filter(({ at }) => Number.isFinite(at))
     .sort((a, b) => a.at - b.at || a.member.order - b.member.order);
   ends.exposed[exposed.length > 0 ? "add" : "delete"](app);
-  for (const { member, at } of exposed) {
-    const unit = times.has(member) ? [] : unitAround(member);
-    const evictsAt = unit.every(mayBeEvicted) ? at : undefined;
-    for (const each of unit) times.set(each, times.get(each) ?? evictsAt);
+  // Losses do not add up over time, because a gang may regain its surplus between two windows.
+  for (const [at, together] of groupBy(exposed, ({ at }) => at)) {
+    const losses = new UnitLosses(app);
+    for (const { member } of together) {
+      const unit = times.has(member) ? [] : losses.unitAround(member);
+      const evictsAt = unit.every(mayBeEvicted) ? at : undefined;
+      for (const each of unit.filter((each) => times.get(each) === undefined)) {
+        times.set(each, evictsAt);
+        if (evictsAt !== undefined) losses.add(each);
+      }
+    }
   }
   for (const member of app.members.values()) {
     if (member.evictsAt === times.get(member)) continue;

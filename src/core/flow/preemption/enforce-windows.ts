@@ -2,7 +2,7 @@ import type { MemberEntry, PartitionEntry } from "../../index/entries.js";
 import { excludes } from "../../index/nodes/windows.js";
 import { mayBeEvicted } from "../../ledger/evictions.js";
 import type { View } from "../../ledger/view.js";
-import { unitAround } from "../../ledger/window-evictions.js";
+import { UnitLosses } from "../../ledger/window-evictions.js";
 import { instantAt } from "../member/open-nodes.js";
 import { preempt } from "../member/request-release.js";
 import { oldestFirst } from "./units/victim-cost.js";
@@ -26,7 +26,7 @@ export function enforceWindows(view: View, { windows }: PartitionEntry): void {
   const spared = new Set<MemberEntry>();
   for (const member of excluded.sort(oldestFirst)) {
     if (!mayBeEvicted(member) || spared.has(member)) continue;
-    const unit = unitAround(member).sort(oldestFirst);
+    const unit = new UnitLosses(member.app).unitAround(member).sort(oldestFirst);
     const cause = { rule: "window", queue: member.app.queue.path, ask: null } as const;
     const message = `preempting allocations for a window of node ${member.node?.id}`;
     if (unit.every(mayBeEvicted)) preempt(view, unit, cause, message);

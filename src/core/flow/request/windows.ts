@@ -34,8 +34,11 @@ export function applyWindows(
   setWindows(view, partition, node, windows);
   const excluded = [...node.members].filter((member) => {
     const { app, shape } = member;
-    const isReplacement = app.held?.get(member)?.purpose === "replacement";
-    const span = isReplacement ? instantAt(view.now) : spanOf(app, view.now);
+    const purpose = app.held?.get(member)?.purpose;
+    const isUnderway =
+      purpose === "replacement" ||
+      (purpose === "remainder" && app.realCount + app.placeholderCount > 0);
+    const span = isUnderway ? instantAt(view.now) : spanOf(app, view.now);
     return shape.requiredNode === null && isClosed(node, app.queue.path, span);
   });
   endPlacesAndNominations(view, new Set(excluded));
