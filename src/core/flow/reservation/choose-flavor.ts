@@ -30,6 +30,8 @@ export function planInBestFlavor(
   if (plans.length < 2)
     return plans[0] ?? outcomes.find((each) => each !== "no-start-time") ?? "no-start-time";
   const kept = plans.find(({ demand }) => findOwnReservation(demand)?.row.flavor === demand.flavor);
+  // Otherwise two owners would keep moving to the flavor that they borrow, and be displaced there.
+  if (kept?.demand.app.partition.reservations.displaced.has(kept.demand.app)) return kept;
   const isSafe = ({ row, displaced }: ReservationPlan): boolean =>
     row.nodes.length > 0 && displaced.length === 0 && (row.isFirm || !kept?.row.isFirm);
   return (kept === undefined ? plans : [kept, ...plans.filter(isSafe)])

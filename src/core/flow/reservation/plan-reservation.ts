@@ -38,7 +38,7 @@ import {
   reservationsAhead,
 } from "./precedence.js";
 import { horizonFor } from "./run-time.js";
-import { maxUnplannable } from "./tuning.js";
+import { maxDisplacements, maxUnplannable } from "./tuning.js";
 
 /** A new or renewed reservation, and those that pass to its holder. */
 export interface ReservationPlan {
@@ -104,6 +104,8 @@ class ReservationPlanner {
     const { own, short, demand } = this;
     if (own === undefined && findSuspension(this.view, demand) !== undefined)
       return "no-start-time";
+    if (demand.app.partition.reservations.displaced.get(demand.app) === maxDisplacements)
+      return "nodes-taken";
     if (short.slotScopes.length > 0) return this.keepNodes() ?? this.planSlot();
     const held = (own?.scopes ?? []).filter(({ isCluster }) => !isCluster);
     if (short.scopes.length > 0 || !needsNodesAtOnce(demand)) {

@@ -92,7 +92,8 @@ export function applyReservation(view: View, plan: ReservationPlan): void {
   for (const entry of displaced) {
     if (isTracked && entry.app !== app)
       notePassing(view, entry, demand, Math.max(view.now, row.startAt ?? 0));
-    app.partition.reservations.displaced.add(entry.app);
+    const { displaced: losses } = app.partition.reservations;
+    losses.set(entry.app, (losses.get(entry.app) ?? 0) + 1);
     endReservation(entry.app);
   }
   const own = findOwnReservation(demand);

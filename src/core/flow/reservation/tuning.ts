@@ -19,6 +19,9 @@ export const otherSizeCost = 1 / 8;
  */
 export const maxLeaves = 32;
 
+/** A job that is displaced so often waits for the next step, so holders cannot take turns forever. */
+export const maxDisplacements = 16;
+
 /** So many of the emptiest domains are tried where the ends of running work are unknown. */
 export const maxGuessedDomains = 3;
 

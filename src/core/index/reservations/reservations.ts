@@ -24,8 +24,8 @@ export class Reservations {
   unplannableAt: Millis = 0;
   /** By horizon, the least recently used first. */
   readonly forecasts = new Map<string, Forecasts>();
-  /** Those that lost theirs since the last step. They displace no other, so passing it on ends. */
-  readonly displaced = new Set<ApplicationEntry>();
+  /** How often an application has lost its reservation to another since the last step. */
+  readonly displaced = new Map<ApplicationEntry, number>();
   private knownRows: Pick<Partition, "gangClaim" | "reservations"> | null = null;
 
   /** The fields of the partition's row. */
