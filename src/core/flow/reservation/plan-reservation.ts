@@ -14,7 +14,6 @@ import { encodeChoice } from "../../index/asks/tree/subgang-demand.js";
 import type { NodeEntry, QuotaScope } from "../../index/entries.js";
 import { accountName } from "../../index/queues/usage.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
-import { hasBetterGuarantee } from "../../ledger/entitlement/guarantees.js";
 import { findShortScopes, type ShortScopes } from "../../ledger/shortages.js";
 import type { View } from "../../ledger/view.js";
 import type { Horizon, Reservation } from "../../model/partition/reservation.js";
@@ -31,6 +30,8 @@ import { findReservedHeadroom } from "./backfill.js";
 import { type Forecast, forecastNodes, forecastQuota, outside } from "./forecast.js";
 import { findSuspension } from "./postponement.js";
 import {
+  closesCycle,
+  countLosses,
   findOwnReservation,
   findPassersNodes,
   passesTo,
@@ -104,8 +105,7 @@ class ReservationPlanner {
     const { own, short, demand } = this;
     if (own === undefined && findSuspension(this.view, demand) !== undefined)
       return "no-start-time";
-    if (demand.app.partition.reservations.displaced.get(demand.app) === maxDisplacements)
-      return "nodes-taken";
+    if (countLosses(demand) >= maxDisplacements) return "nodes-taken";
     if (short.slotScopes.length > 0) return this.keepNodes() ?? this.planSlot();
     const held = (own?.scopes ?? []).filter(({ isCluster }) => !isCluster);
     if (short.scopes.length > 0 || !needsNodesAtOnce(demand)) {
@@ -244,9 +244,7 @@ class ReservationPlanner {
     const { own, demand } = this;
     if (bySeniority && own !== undefined && own.seniority < rival.seniority)
       return passesTo(own, rival.demand);
-    // Leaf order, urgency and guarantees can form a circle. It ends with the owner in every call.
-    const hasLost = demand.app.partition.reservations.displaced.has(demand.app);
-    return (hasLost && !hasBetterGuarantee(demand, rival.demand)) || !this.mayTake(rival);
+    return !this.mayTake(rival) || closesCycle(demand, rival.demand);
   }
 
   private mayTake(rival: ReservationEntry): boolean {

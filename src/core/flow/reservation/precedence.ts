@@ -19,6 +19,7 @@ import { comparePriority, hasHigherPriority } from "../../ledger/entitlement/pri
 import { findPostponement } from "../../ledger/reservations.js";
 import type { Sum } from "../../model/resources/amounts.js";
 import { agedAt, hasAged } from "./aging.js";
+import { maxComebacks } from "./tuning.js";
 
 /** Whether a demand replaces lost members, and so comes before new work. Source: B-05. */
 export function isRepair({ app: { gangState }, first, subgang }: Demand): boolean {
@@ -104,6 +105,27 @@ export function replacesSibling(sibling: ReservationEntry, demand: Demand): bool
 /** Whether a reservation passes to a demand. Against priority, a guarantee wins. */
 export function passesTo(reservation: ReservationEntry, demand: Demand): boolean {
   return yieldsTo(reservation, demand) && !hasBetterGuarantee(reservation.demand, demand);
+}
+
+/** How often a demand's application has been displaced since the last step. */
+export function countLosses({ app }: Demand): number {
+  return app.partition.reservations.displaced.get(app)?.length ?? 0;
+}
+
+/**
+ * Precedence can form a cycle: an owner displaces an urgent borrower, an earlier job of its leaf
+ * that would borrow displaces the owner, and the urgent job displaces that one. It ends with the
+ * owner in every call. Any other cycle ends with a job that has been displaced too often.
+ */
+export function closesCycle(demand: Demand, holder: Demand): boolean {
+  if (hasBetterGuarantee(demand, holder)) return false;
+  const wouldRetake = ({ demand: loser }: ReservationEntry): boolean =>
+    hasBetterGuarantee(holder, loser) &&
+    (countLosses(holder) > 0 || outranks(loser, demand)) &&
+    !hasBetterGuarantee(demand, loser);
+  for (const lost of demand.app.partition.reservations.displaced.values())
+    if (lost.some(wouldRetake)) return true;
+  return countLosses(demand) > maxComebacks;
 }
 
 /**

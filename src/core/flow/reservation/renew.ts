@@ -93,7 +93,7 @@ export function applyReservation(view: View, plan: ReservationPlan): void {
     if (isTracked && entry.app !== app)
       notePassing(view, entry, demand, Math.max(view.now, row.startAt ?? 0));
     const { displaced: losses } = app.partition.reservations;
-    losses.set(entry.app, (losses.get(entry.app) ?? 0) + 1);
+    losses.set(entry.app, [...(losses.get(entry.app) ?? []), entry]);
     endReservation(entry.app);
   }
   const own = findOwnReservation(demand);
@@ -105,6 +105,7 @@ export function applyReservation(view: View, plan: ReservationPlan): void {
   if (isTracked && own !== undefined) noteNewPlan(view, entry, own.startAt);
   if (own !== undefined && own.row.flavor !== row.flavor && entry.startAt < own.startAt)
     offerNodes(own);
+  if (displaced.length > 0 && !app.partition.flavors.isEmpty) reviewPrecedence(app.partition);
   if (isAged) notePostponement(demand, { isAged });
 }
 
@@ -117,7 +118,7 @@ function invalidateOutranked({ app, demand, scopes }: ReservationEntry): void {
   }
 }
 
-/** After a start has weakened a holder: one that now outranks it may start sooner on its nodes. */
+/** After a holder was weakened or replaced: one that outranks it may start sooner on its nodes. */
 export function reviewPrecedence({ reservations }: PartitionEntry): void {
   for (const entry of reservations.all) {
     const isOffered = (other: ReservationEntry): boolean =>

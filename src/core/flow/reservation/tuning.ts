@@ -19,7 +19,10 @@ export const otherSizeCost = 1 / 8;
  */
 export const maxLeaves = 32;
 
-/** A job that is displaced so often waits for the next step, so holders cannot take turns forever. */
+/** Between two steps, a displaced job may so often take the reservation of one that it outranks. */
+export const maxComebacks = 3;
+
+/** A job that is displaced so often waits for the next step, so that every call ends. */
 export const maxDisplacements = 16;
 
 /** So many of the emptiest domains are tried where the ends of running work are unknown. */

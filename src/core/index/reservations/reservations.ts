@@ -24,8 +24,8 @@ export class Reservations {
   unplannableAt: Millis = 0;
   /** By horizon, the least recently used first. */
   readonly forecasts = new Map<string, Forecasts>();
-  /** How often an application has lost its reservation to another since the last step. */
-  readonly displaced = new Map<ApplicationEntry, number>();
+  /** The reservations that each application has lost to others since the last step. */
+  readonly displaced = new Map<ApplicationEntry, ReservationEntry[]>();
   private knownRows: Pick<Partition, "gangClaim" | "reservations"> | null = null;
 
   /** The fields of the partition's row. */
