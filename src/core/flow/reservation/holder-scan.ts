@@ -5,7 +5,7 @@ import type { View } from "../../ledger/view.js";
 import { during, noSpan, windowKeyOf } from "../member/open-nodes.js";
 import { conditionsKeyOf } from "../planner/plan.js";
 import type { ReservationPlan } from "./plan-reservation.js";
-import { isRepair } from "./precedence.js";
+import { countLosses, isRepair } from "./precedence.js";
 import { isStarving } from "./run-time.js";
 import { denialCosts, leafBudget, otherSizeCost } from "./tuning.js";
 
@@ -52,8 +52,8 @@ export class HolderScan {
   ): ReservationPlan | number {
     const { app, key, priority, isGang, total, asks } = demand;
     const starves = isStarving(view, demand);
-    const { displaced, postponed } = app.partition.reservations;
-    const hasHistory = app.reservation !== null || displaced.has(app) || postponed.has(app);
+    const { postponed } = app.partition.reservations;
+    const hasHistory = app.reservation !== null || countLosses(demand) > 0 || postponed.has(app);
     const isAlone = hasHistory || app.gangState?.live || isRepair(demand);
     const conditions =
       (isAlone ? undefined : during(view, noSpan, () => conditionsKeyOf(view, demand))) ??
