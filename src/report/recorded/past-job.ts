@@ -88,7 +88,6 @@ export class PastJob implements JobSeen {
     if (end === "ended") this.ended += 1;
     if (end === "failed") this.failed += 1;
     else if (end !== "evicted" && end !== "lost") return;
-    this.history.broken += 1;
     this.taskGroups.lose(pod.group);
   }
 

@@ -22,6 +22,8 @@ const endOf: Partial<Record<ApplicationEvent["detail"], StayEnd>> = {
   ALLOC_NODEREMOVED: "lost",
 };
 
+const preempted = "PREEMPTED_BY_SCHEDULER";
+
 /** The jobs of a recording, found in the calls of its scheduler. */
 export class PastJobs {
   /** In order of submission. */
@@ -50,6 +52,7 @@ export class PastJobs {
       job.ask(key, shape.taskGroupName ?? "", resources, shape.placeholder);
     }
     for (const { key, nodeID } of placed) job.place(key, nodeID);
+    for (const { key, released } of placed) if (released === preempted) job.pods.markPreempted(key);
     job.settle();
     if (job.history.startedAt === null) return;
     job.history.startedAt = Math.max(...placed.map(({ placedAt }) => placedAt)) - beginsAt;
@@ -77,6 +80,11 @@ export class PastJobs {
     }
     for (const { applicationID, submission, reason } of response.rejectedAllocations) {
       if (submission !== null) this.byId.get(applicationID)?.refuse(reason);
+    }
+    for (const release of response.releasedAllocations) {
+      const { partitionName, applicationID, allocationKey, terminationType } = release;
+      if (partitionName === defaultPartition && terminationType === preempted)
+        this.byId.get(applicationID)?.pods.markPreempted(allocationKey);
     }
     for (const job of touched) job.settle();
   }
@@ -148,12 +156,14 @@ export class PastJobs {
 function applyChanges(job: PastJob, old: Application, app: Application | undefined): void {
   const isIn = (each: Application | undefined, key: string) =>
     (each?.allocations.get(key) ?? each?.asks.get(key)) !== undefined;
-  for (const key of old.allocations.keys()) if (!app?.allocations.get(key)) job.leave(key, "ended");
+  for (const { key, released } of old.allocations.rows())
+    if (!app?.allocations.get(key)) job.leave(key, released === preempted ? "evicted" : "ended");
   for (const key of old.asks.keys()) if (!isIn(app, key)) job.leave(key, "dropped");
   const placed = [...(app?.allocations.rows() ?? [])];
   for (const { key, shape, resources } of [...placed, ...(app?.asks.rows() ?? [])])
     if (!isIn(old, key)) job.ask(key, shape.taskGroupName ?? "", resources, shape.placeholder);
   for (const { key, nodeID } of placed) if (!old.allocations.get(key)) job.place(key, nodeID);
+  for (const { key, released } of placed) if (released === preempted) job.pods.markPreempted(key);
   job.settle();
   if (app === undefined) job.end();
 }

@@ -18,7 +18,6 @@ export class JobHistory<Owner extends JobSeen> {
   endedAt: Millis | null = null;
   attempts = 0;
   timeouts = 0;
-  broken = 0;
   private readonly clock = new WaitClock();
   private partlyPlaced = 0;
   private partlyPlacedIn = 0;
@@ -43,7 +42,7 @@ export class JobHistory<Owner extends JobSeen> {
   /** The job's result. Ends the allocation intervals of its remaining pods. */
   record(pods: Pods<Owner>, resource: ResourceType): JobRecord {
     const { job, queue, outcome, submittedAt, startedAt, endedAt } = this;
-    const { attempts, timeouts, partlyPlaced, broken } = this;
+    const { attempts, timeouts, partlyPlaced } = this;
     const reason = this.reasonWhyNot(pods);
     for (const pod of pods) pods.remove(pod, "standing");
     return {
@@ -65,7 +64,7 @@ export class JobHistory<Owner extends JobSeen> {
       attempts,
       timeouts,
       partlyPlaced,
-      broken,
+      broken: pods.interrupted,
       worked: pods.worked,
       lost: pods.lost,
       evictions: pods.evictions,

@@ -153,6 +153,7 @@ export class JobRun {
       if (pod !== undefined) this.pods.remove(pod, "dropped");
       return this.checkGone();
     }
+    if (type === "PREEMPTED_BY_SCHEDULER") this.pods.markPreempted(key);
     const { world } = this.context;
     const isMove = release.preemption?.rule === "consolidation";
     world.scheduleConfirmation(() => this.confirm({ of, key, type }, isMove));
@@ -296,7 +297,6 @@ export class JobRun {
     for (const pod of lost) this.pods.remove(pod, end);
     const members = lost.filter((pod) => !pod.placeholder);
     if (members.length === 0) return;
-    this.history.broken += members.length;
     if (this.restartsWhole()) {
       for (const pod of members)
         this.checkpointMs = Math.max(this.checkpointMs, this.checkpoints.savedBy(pod));
@@ -315,7 +315,6 @@ export class JobRun {
   /** A moved pod asks again at once in the same application, which holds its new place. */
   private move(pod: Pod): void {
     this.pods.remove(pod, "evicted");
-    this.history.broken += 1;
     if (this.restartsWhole() && this.hasStarted) {
       this.hasStarted = false;
       this.checkpointMs = this.checkpoints.savedBy(pod);

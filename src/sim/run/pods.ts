@@ -31,6 +31,8 @@ export interface Pod<Owner extends JobSeen = Job> {
   worksSince: Millis | null;
   /** The run time that it takes over from the checkpoint of an earlier pod. */
   restoredMs: Millis;
+  /** Whether the scheduler has chosen it as a victim. */
+  isPreempted: boolean;
 }
 
 /** The pending and placed pods of one job, and the work done by its earlier pods. */
@@ -42,6 +44,8 @@ export class Pods<Owner extends JobSeen = Job> implements Iterable<Pod<Owner>> {
   runTimeMs: Millis = 0;
   /** Preempted tasks. The members that a gang loses before it runs again count as one. */
   evictions = 0;
+  /** Placed members that were preempted, were lost with their node, or failed. */
+  interrupted = 0;
   /** Receives each change in the numbers of pending and placed pods of a group. */
   onChange:
     | ((group: MemberSeen, pending: number, placed: number, nodeID?: string) => void)
@@ -90,6 +94,7 @@ export class Pods<Owner extends JobSeen = Job> implements Iterable<Pod<Owner>> {
       since: 0,
       worksSince: null,
       restoredMs: 0,
+      isPreempted: false,
     };
     this.onChange?.(group, 1, 0);
     this.byKey.set(key, pod);
@@ -121,8 +126,15 @@ export class Pods<Owner extends JobSeen = Job> implements Iterable<Pod<Owner>> {
     cluster.meter.work(amountOf(pod.group.size, resource), world.now);
   }
 
+  /** Marks a victim, which counts as preempted even if its job is removed before it has stopped. */
+  markPreempted(key: string): void {
+    const pod = this.byKey.get(key);
+    if (pod !== undefined) pod.isPreempted = true;
+  }
+
   /** Removes a pending or placed pod. */
-  remove(pod: Pod<Owner>, end: StayEnd): void {
+  remove(pod: Pod<Owner>, cause: StayEnd): void {
+    const end = cause === "dropped" && pod.isPreempted ? "evicted" : cause;
     this.byKey.delete(pod.key);
     if (pod.nodeID === null) {
       this.onChange?.(pod.group, -1, 0);
@@ -141,6 +153,8 @@ export class Pods<Owner extends JobSeen = Job> implements Iterable<Pod<Owner>> {
       this.worked += amount * progressMs;
       this.runTimeMs = Math.max(this.runTimeMs, progressMs);
     } else this.lost += amount * progressMs;
+    if (!placeholder && (end === "evicted" || end === "lost" || end === "failed"))
+      this.interrupted += 1;
     if (end === "evicted" && !placeholder && !this.isGangEvicted) {
       this.evictions += 1;
       this.isGangEvicted = this.job.gang;

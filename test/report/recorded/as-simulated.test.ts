@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { advance } from "../../../src/core/advance.js";
-import type { PageData } from "../../../src/report/page/page-data.js";
+import { kindOf, type PageData } from "../../../src/report/page/page-data.js";
 import { Recorder } from "../../../src/report/page/recorder.js";
 import { pageData } from "../../../src/report/page/run-page.js";
 import { Follower } from "../../../src/report/recorded/follower.js";
@@ -114,6 +114,24 @@ describe("in hard times", () => {
     const { simulated, followed } = playBoth(aWorkload(jobs, { config }), slowly);
     expect(followed.run.jobs.map(({ broken }) => broken)).toEqual([1, 0]);
     expectSame(simulated, followed);
+  });
+
+  test.each([
+    ["batch", 4],
+    ["modern", 2],
+  ] as const)("every victim of a gang counts as preempted: %s", (profile, victims) => {
+    const jobs = [
+      aJob("greedy", { queue: "root.a", members: 4, runsForMs: minutes(60) }),
+      aJob("owed", { queue: "root.b", members: 2, gang: false, submitAt: minutes(20) }),
+    ];
+    const { simulated, followed } = playBoth(aWorkload(jobs, { config }), { ...slowly, profile });
+    const marked = simulated.stays.filter((stay) =>
+      stay.includes(`kind ${kindOf("evicted", false)} `),
+    );
+    expect(marked.reduce((sum, stay) => sum + Number(stay.split(" ")[1]), 0)).toBe(victims);
+    expect(simulated.run.jobs[0]).toMatchObject({ broken: victims, evictions: 1 });
+    expect(followed.run.jobs[0]).toMatchObject({ broken: victims, evictions: 1 });
+    expect(followed.stays).toEqual(simulated.stays);
   });
 
   test("nodes that come and go are away in between, with all that stood there", () => {
