@@ -42,12 +42,21 @@ export interface Proposal {
  * Runs `advance` with and without a change and returns the difference. The state is not modified.
  *
  * @param host  the same callbacks as for `advance`
+ * @throws RangeError if an argument is malformed
  */
 export function whatIf(
   state: SchedulerState,
-  { requests = [], config, advanceBy, explain: questions = [] }: Proposal,
+  proposal: Proposal,
   host: HostCallbacks = {},
 ): Outcome {
+  if (!Array.isArray(state?.partitions))
+    throw argumentError("whatIf", "state", "a scheduler state", state);
+  // A bare list of requests would otherwise be dropped silently.
+  if (typeof proposal !== "object" || proposal === null || 0 in proposal)
+    throw argumentError("whatIf", "proposal", "an object such as { requests: [...] }", proposal);
+  const { config, advanceBy } = proposal;
+  const requests = readObjects("requests", proposal.requests);
+  const questions = readObjects("explain", proposal.explain);
   if (advanceBy != null && !(Number.isSafeInteger(advanceBy) && advanceBy >= 0))
     throw argumentError("whatIf", "advanceBy", "a non-negative integer (ms)", advanceBy);
   const all = config === undefined ? requests : [configureTo(state, config), ...requests];
@@ -70,6 +79,16 @@ export function whatIf(
   return Object.freeze(
     requests.some(reducesNodes) ? withBacklog(outcome, withIt, without, host) : outcome,
   );
+}
+
+/** Checks a list argument. Like `advance`, it accepts any iterable. */
+function readObjects<Item>(name: string, list: readonly Item[] = []): Item[] {
+  if (typeof list === "string" || typeof list?.[Symbol.iterator] !== "function")
+    throw argumentError("whatIf", name, "an array", list);
+  return Array.from(list, (item, i) => {
+    if (typeof item === "object" && item !== null) return item;
+    throw argumentError("whatIf", `${name}[${i}]`, "an object", item);
+  });
 }
 
 function configureTo(state: SchedulerState, config: SchedulerConfig | ConfigRecipe): Request {

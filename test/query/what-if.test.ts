@@ -122,3 +122,19 @@ test("L-03 a dry run of a gang costs at most three submissions, whatever is pend
   expect(question.nodes).toBeLessThanOrEqual(3 * submission.nodes);
   expect(question.vain).toBeLessThanOrEqual(3 * submission.vain + 3);
 });
+
+test.each([
+  [{ requests: [null] }, "`requests[0]` must be an object, got null"],
+  [{ requests: aNode("n3", "m=4") }, "`requests` must be an array"],
+  [{ requests: null, advanceBy: 1 }, "`requests` must be an array"],
+  [{ requests: "ask" }, "`requests` must be an array"],
+  [{ requests: [{ kind: "addApplication" }] }, "must be a request with applicationID"],
+  [{ explain: { applicationID: "old" } }, "`explain` must be an array"],
+  [{ explain: ["old"] }, "`explain[0]` must be an object"],
+  [[aNode("n3", "m=4")], "`proposal` must be an object"],
+  [null, "`proposal` must be an object"],
+])("a malformed proposal gets a clear error: %j", (proposal, message) => {
+  const call = () => whatIf(cluster(), proposal as never);
+  expect(call).toThrow(RangeError);
+  expect(call).toThrow(message);
+});

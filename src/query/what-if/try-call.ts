@@ -52,6 +52,8 @@ function newApplications(
   for (const request of requests) {
     if (request.kind !== "addApplication" && request.kind !== "ask") return undefined;
     const { applicationID } = request;
+    // `advance` reports a malformed request.
+    if (typeof applicationID !== "string") return undefined;
     const partitionName = request.partitionName || defaultPartition;
     if (findPartition(state, partitionName)?.applications.has(applicationID)) return undefined;
     added.set(JSON.stringify([partitionName, applicationID]), { partitionName, applicationID });
