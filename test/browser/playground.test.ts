@@ -90,6 +90,8 @@ async function expectResultsOf(text: string, ...options: string[]): Promise<void
   const rows = await Promise.all(["mean wait", "p95 wait", "makespan", "jobs done"].map(row));
   const times = [total.wait.mean, total.wait.p95, utilisation.makespan].map((ms) => renderTime(ms));
   expect(rows.map(([only, current = only]) => current)).toEqual([...times, String(done)]);
+  const [only, current = only] = await row("utilisation in %");
+  expect(Number(current)).toBe(Math.round(100 * (utilisation.window ?? utilisation).busy));
 }
 
 test.each(presets)("$title agrees with the command line, and its remedies help", async (preset) => {

@@ -6,7 +6,6 @@ import { plainTable } from "../../page/tables/plain-table.js";
 import { fillFlavors } from "../../page/tables/summary-tables.js";
 import type { PageHead } from "../../report/page/page-data.js";
 import type { Summary } from "../../report/summary.js";
-import { headlineOf } from "../../report/utilisation.js";
 
 type Measure = readonly [
   name: string,
@@ -18,7 +17,11 @@ const measures: readonly Measure[] = [
   ["mean wait", ({ total }) => total.wait?.mean, renderTime],
   ["p95 wait", ({ total }) => total.wait?.p95, renderTime],
   ["makespan", ({ utilisation }) => utilisation.makespan, renderTime],
-  ["utilisation in %", ({ utilisation }) => Math.round(100 * headlineOf(utilisation)), renderCount],
+  [
+    "utilisation in %",
+    ({ utilisation: { window, busy } }) => Math.round(100 * (window?.busy ?? busy)),
+    renderCount,
+  ],
   ["jobs done", ({ done }) => done, renderCount],
   ["evictions", ({ total }) => total.evictions ?? 0, renderCount],
   ["gangs timed out", ({ gangs }) => gangs.timedOut, renderCount],
