@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { Cluster, hour, nodesOf, range } from "./cluster.js";
+import { SharedCluster } from "./shared-cluster.js";
 
 test.each([1, 2, 5])("an owner keeps its reservation behind %i borrowers of its leaf", (count) => {
   const cluster = new Cluster(nodesOf(2, 8), { a: { guaranteed: { gpu: 8 } }, b: {} });
@@ -12,6 +13,54 @@ test.each([1, 2, 5])("an owner keeps its reservation behind %i borrowers of its 
     expect(cluster.partition.reservations).toMatchObject([{ applicationID: "owner" }]);
     cluster.send([]);
   }
+});
+
+/** Waiting jobs as [id, leaf, GPUs, priority], behind one that fills both nodes. */
+function backlog(queues, jobs) {
+  const cluster = new SharedCluster(nodesOf(2, 8), { ...queues, other: {} });
+  cluster.gang("running", "other", [[2, 8]], { limit: hour, priority: 9 });
+  for (const [id, leaf, gpus, priority] of jobs)
+    cluster.gang(id, leaf, [[2, gpus / 2]], { limit: hour, priority });
+  return cluster;
+}
+
+const half = { guaranteed: { gpu: 8 } };
+const cycle = [
+  ["earlier", "a", 16, 1],
+  ["urgent", "other", 16, 2],
+  ["owner", "a", 8, 1],
+];
+
+test.each([
+  ["one leaf", { a: half }, cycle],
+  ["two leaves", { a: half, b: half }, [["wide", "b", 16, 1], ["small", "b", 8, 0], ...cycle]],
+  [
+    "a department",
+    { d: { ...half, queues: { a: {}, b: {} } } },
+    [
+      ["sibling", "d.b", 16, 1],
+      ["urgent", "other", 16, 2],
+      ["owner", "d.a", 8, 0],
+    ],
+  ],
+])(
+  "after a cycle through %s, later calls and restarts change no reservation",
+  (_, queues, jobs) => {
+    const cluster = backlog(queues, jobs);
+    const { reservations } = cluster.partition;
+    expect(reservations).toMatchObject([{ applicationID: "owner" }]);
+    for (const _ of range(3)) {
+      cluster.restart();
+      cluster.wait(1000);
+      cluster.send([]);
+      expect(cluster.partition.reservations).toEqual(reservations);
+    }
+  },
+);
+
+test("after a cycle, the owner still hands over to a job that can keep the nodes", () => {
+  const cluster = backlog({ a: half }, [...cycle, ["most-urgent", "a", 16, 3]]);
+  expect(cluster.partition.reservations).toMatchObject([{ applicationID: "most-urgent" }]);
 });
 
 test("a displaced holder at once takes the reservation of a later job", () => {

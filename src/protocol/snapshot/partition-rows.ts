@@ -79,6 +79,7 @@ const reservation = frozen({
     members: z.array(frozen({ name: z.string(), minMember: count })).readonly(),
   }).exactOptional(),
   flavor: z.string().exactOptional(),
+  keptAgainstPriority: whole.exactOptional(),
 } satisfies Fields<Reservation>);
 
 const flavor = frozen({ name: z.string(), nodeLabels: tags } satisfies Fields<Flavor>);

@@ -11,5 +11,5 @@ export const costOfRecordedFailure = 1 / 16;
 
 /** Whether the call should end. No row says which holders were displaced since the last step. */
 export function isOutOfBudget(view: View, { reservations }: PartitionEntry): boolean {
-  return view.attemptsLeft <= 0 && reservations.displaced.size === 0;
+  return view.attemptsLeft <= 0 && reservations.displacedBy.size === 0;
 }

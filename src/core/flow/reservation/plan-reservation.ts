@@ -30,8 +30,8 @@ import { findReservedHeadroom } from "./backfill.js";
 import { type Forecast, forecastNodes, forecastQuota, outside } from "./forecast.js";
 import { findSuspension } from "./postponement.js";
 import {
-  closesCycle,
   countLosses,
+  findKeptPriority,
   findOwnReservation,
   findPassersNodes,
   passesTo,
@@ -241,10 +241,10 @@ class ReservationPlanner {
 
   /** @param bySeniority  whether a holder goes before younger ones that do not outrank it */
   private isBehind(rival: ReservationEntry, bySeniority = true): boolean {
-    const { own, demand } = this;
+    const { own } = this;
     if (bySeniority && own !== undefined && own.seniority < rival.seniority)
       return passesTo(own, rival.demand);
-    return !this.mayTake(rival) || closesCycle(demand, rival.demand);
+    return !this.mayTake(rival);
   }
 
   private mayTake(rival: ReservationEntry): boolean {
@@ -335,6 +335,7 @@ class ReservationPlanner {
       isStale: false,
       ...optional("choice", encodeChoice(demand)),
       ...optional("flavor", demand.flavor),
+      ...optional("keptAgainstPriority", findKeptPriority(demand)),
     });
     // A younger holder that it does not outrank keeps its nodes, and respects this headroom.
     // So does one that was admitted beside this same plan.

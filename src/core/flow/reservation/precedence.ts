@@ -4,13 +4,14 @@ import type { Demand } from "../../index/asks/demand.js";
 import { isBuilding, needsNodesAtOnce } from "../../index/asks/eligibility.js";
 import { originalOf } from "../../index/asks/variants.js";
 import type { NodeEntry, QueueEntry } from "../../index/entries.js";
-import { contains, findUp } from "../../index/queues/find-up.js";
+import { contains, findUp, queuesUp } from "../../index/queues/find-up.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
 import { noReservations } from "../../index/reservations/reservations.js";
 import { couldReclaimFrom, isBehindUnderReclaim } from "../../ledger/entitlement/fair-share.js";
 import {
   covers,
   findCovering,
+  findGuarantor,
   hasBetterGuarantee,
   isBelowGuarantee,
   isGuaranteedAgainst,
@@ -19,7 +20,6 @@ import { comparePriority, hasHigherPriority } from "../../ledger/entitlement/pri
 import { findPostponement } from "../../ledger/reservations.js";
 import type { Sum } from "../../model/resources/amounts.js";
 import { agedAt, hasAged } from "./aging.js";
-import { maxComebacks } from "./tuning.js";
 
 /** Whether a demand replaces lost members, and so comes before new work. Source: B-05. */
 export function isRepair({ app: { gangState }, first, subgang }: Demand): boolean {
@@ -104,28 +104,39 @@ export function replacesSibling(sibling: ReservationEntry, demand: Demand): bool
 
 /** Whether a reservation passes to a demand. Against priority, a guarantee wins. */
 export function passesTo(reservation: ReservationEntry, demand: Demand): boolean {
-  return yieldsTo(reservation, demand) && !hasBetterGuarantee(reservation.demand, demand);
+  const { demand: holder, row } = reservation;
+  if (!yieldsTo(reservation, demand) || hasBetterGuarantee(holder, demand)) return false;
+  const mayBeKept =
+    row.keptAgainstPriority !== undefined && demand.priority <= row.keptAgainstPriority;
+  return !(mayBeKept && guaranteeDepth(demand) < guaranteeDepth(holder));
+}
+
+/** How deep in the queue tree the guarantee is that covers a demand; 0: it borrows. */
+function guaranteeDepth(demand: Demand): number {
+  const guarantor = findGuarantor(demand);
+  return guarantor === undefined ? 0 : queuesUp(guarantor).length;
 }
 
 /** How often a demand's application has been displaced since the last step. */
 export function countLosses({ app }: Demand): number {
-  return app.partition.reservations.displaced.get(app)?.length ?? 0;
+  return app.partition.reservations.displacedBy.get(app)?.length ?? 0;
 }
 
 /**
  * Precedence can form a cycle: an owner displaces an urgent borrower, an earlier job of its leaf
- * that would borrow displaces the owner, and the urgent job displaces that one. It ends with the
- * owner in every call. Any other cycle ends with a job that has been displaced too often.
+ * that would borrow displaces the owner, and the urgent job displaces that one. A better guarantee
+ * is always a deeper one, so in such a cycle some job takes from one with a deeper guarantee.
+ * If that job is displaced in turn, the owner does not hand over to its like again. The owner's row
+ * stores its priority, or every call would go round the cycle once more.
  */
-export function closesCycle(demand: Demand, holder: Demand): boolean {
-  if (hasBetterGuarantee(demand, holder)) return false;
-  const wouldRetake = ({ demand: loser }: ReservationEntry): boolean =>
-    hasBetterGuarantee(holder, loser) &&
-    (countLosses(holder) > 0 || outranks(loser, demand)) &&
-    !hasBetterGuarantee(demand, loser);
-  for (const lost of demand.app.partition.reservations.displaced.values())
-    if (lost.some(wouldRetake)) return true;
-  return countLosses(demand) > maxComebacks;
+export function findKeptPriority(owner: Demand): number | undefined {
+  const own = findOwnReservation(owner);
+  if (own !== undefined) return own.row.keptAgainstPriority;
+  const takers = owner.app.partition.reservations.displacedBy.get(owner.app) ?? [];
+  const failed = takers.filter(
+    (taker) => countLosses(taker) > 0 && guaranteeDepth(taker) < guaranteeDepth(owner),
+  );
+  return failed.length > 0 ? Math.max(...failed.map(({ priority }) => priority)) : undefined;
 }
 
 /**

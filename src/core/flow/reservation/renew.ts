@@ -31,7 +31,7 @@ import { isStarving } from "./run-time.js";
 
 /** Finds the reservations that time, requests or the host have outdated since the last cycle. */
 export function reviewReservations(view: View, { reservations, root }: PartitionEntry): void {
-  if (reservations.displaced.size > 0) reservations.displaced.clear();
+  if (reservations.displacedBy.size > 0) reservations.displacedBy.clear();
   if (root.pendingCount === 0) reservations.oldestAskAt = Number.POSITIVE_INFINITY;
   for (const entry of reservations.all)
     if (!entry.row.isStale && isOutdated(view, entry)) reservations.invalidate(entry);
@@ -92,8 +92,8 @@ export function applyReservation(view: View, plan: ReservationPlan): void {
   for (const entry of displaced) {
     if (isTracked && entry.app !== app)
       notePassing(view, entry, demand, Math.max(view.now, row.startAt ?? 0));
-    const { displaced: losses } = app.partition.reservations;
-    losses.set(entry.app, [...(losses.get(entry.app) ?? []), entry]);
+    const { displacedBy } = app.partition.reservations;
+    displacedBy.set(entry.app, [...(displacedBy.get(entry.app) ?? []), demand]);
     endReservation(entry.app);
   }
   const own = findOwnReservation(demand);
@@ -154,7 +154,7 @@ export function expireReservation(view: View, app: ApplicationEntry): void {
  * changes nothing.
  */
 export function reviewAfterStep(view: View, { reservations }: PartitionEntry): void {
-  if (reservations.displaced.size > 0) reservations.displaced.clear();
+  if (reservations.displacedBy.size > 0) reservations.displacedBy.clear();
   for (const entry of reservations.all) {
     if (entry.row.isStale) continue;
     const mayDiffer =

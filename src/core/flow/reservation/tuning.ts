@@ -19,9 +19,6 @@ export const otherSizeCost = 1 / 8;
  */
 export const maxLeaves = 32;
 
-/** Between two steps, a displaced job may so often take the reservation of one that it outranks. */
-export const maxComebacks = 3;
-
 /** A job that is displaced so often waits for the next step, so that every call ends. */
 export const maxDisplacements = 16;
 

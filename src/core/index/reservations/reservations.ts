@@ -2,6 +2,7 @@ import type { Millis } from "../../base/time.js";
 import type { Postponement } from "../../model/application/postponement.js";
 import type { Partition } from "../../model/partition/partition.js";
 import type { Reservation } from "../../model/partition/reservation.js";
+import type { Demand } from "../asks/demand.js";
 import type { ApplicationEntry } from "../entries.js";
 import type { ReservationEntry } from "./reservation-entry.js";
 import type { Forecasts } from "./slot-forecast.js";
@@ -24,8 +25,8 @@ export class Reservations {
   unplannableAt: Millis = 0;
   /** By horizon, the least recently used first. */
   readonly forecasts = new Map<string, Forecasts>();
-  /** The reservations that each application has lost to others since the last step. */
-  readonly displaced = new Map<ApplicationEntry, ReservationEntry[]>();
+  /** The demands to which each application has lost a reservation since the last step. */
+  readonly displacedBy = new Map<ApplicationEntry, Demand[]>();
   private knownRows: Pick<Partition, "gangClaim" | "reservations"> | null = null;
 
   /** The fields of the partition's row. */

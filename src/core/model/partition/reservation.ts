@@ -38,6 +38,8 @@ export interface Reservation extends GangClaim, Horizon {
   readonly choice?: GroupChoice;
   /** The flavor in which it is planned. The holder still starts in any that fits first. */
   readonly flavor?: string;
+  /** Jobs up to this priority do not displace it unless their guarantee is as deep as its own. */
+  readonly keptAgainstPriority?: number;
 }
 
 /** The members with which one part of a group tree is to start. */
