@@ -47,7 +47,7 @@ export class ReclaimOracle {
     const guarantor = this.findGuarantor(job);
     if (guarantor === undefined) return false;
     const fence = pathOf(job.queue).findLast(
-      (path) => this.settingsOf(path).preemptionPolicy === "fence",
+      (path) => this.settingsOf(path).properties?.["preemption.policy"] === "fence",
     );
     const candidates = (fence ? within(this.running, fence) : this.running).filter(
       ({ job: { queue, options } }) =>

@@ -20,7 +20,7 @@ function randomRun(seed) {
   const queues = {
     p: {
       ...pick({}, guaranteed(20)),
-      ...pick({}, {}, { max: { gpu: 24 } }, { preemptionPolicy: "fence" }),
+      ...pick({}, {}, { max: { gpu: 24 } }, { properties: { "preemption.policy": "fence" } }),
       queues: { a: guaranteed(pick(8, 12)), b: pick({}, guaranteed(8)) },
     },
     c: guaranteed(pick(8, 16)),
