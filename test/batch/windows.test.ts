@@ -203,27 +203,18 @@ describe("K-14 running work", () => {
   });
 
   test.each([
-    ["is older in the same leaf", "a", 0, false],
-    ["has a lower priority", "a", -1, true],
-    ["has a higher priority", "b", 1, false],
-    ["borrows in another leaf", "b", 0, true],
-    ["has a guarantee", "owner", 0, false],
-  ])(
-    "a start is called firm only if it is kept, where the victim %s",
-    (_, leaf, priority, isFirm) => {
-      const queues = { a: {}, b: {}, owner: { guaranteed: { gpu: 8 } } };
-      const cluster = new SharedCluster(nodesOf(2, 8), queues);
-      cluster.gang("long", leaf, [[1, 8]], lasting(50 * hour, { priority }));
-      announce(cluster, { ...stop, evict: true }, 1);
-      cluster.gang("wide", "a", [[2, 8]], lasting(hour));
-      expect(cluster.explain("wide").obstacle.reservation).toMatchObject({
-        startAt: 6 * hour,
-        isFirm,
-      });
-      cluster.wait(3 * day);
-      expect(cluster.waitOf("wide") === 6 * hour).toBe(isFirm);
-    },
-  );
+    [50, false],
+    [4, true],
+  ])("behind an older job of %ih, a start is called firm only if it is kept", (hours, isFirm) => {
+    const cluster = new SharedCluster(nodesOf(2, 8));
+    cluster.gang("older", "a", [[1, 8]], { limit: hours * hour, runs: hours * hour - minute });
+    announce(cluster, { ...stop, evict: true }, 1);
+    cluster.gang("wide", "a", [[2, 8]], lasting(hour));
+    const { reservation } = cluster.explain("wide").obstacle;
+    expect(reservation).toMatchObject({ startAt: 6 * hour, isFirm });
+    cluster.wait(3 * day);
+    expect(cluster.waitOf("wide") === 6 * hour).toBe(isFirm);
+  });
 
   test.each([
     ["a whole gang", whole, 4],

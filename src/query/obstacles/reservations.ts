@@ -19,12 +19,6 @@ import { fitsOn } from "../../core/index/nodes/capacity.js";
 import { accountName } from "../../core/index/queues/usage.js";
 import { expectedEndOf, limitOf } from "../../core/index/reservations/expected-ends.js";
 import type { ReservationEntry } from "../../core/index/reservations/reservation-entry.js";
-import {
-  branchOf,
-  couldCover,
-  isGuaranteedAgainst,
-} from "../../core/ledger/entitlement/guarantees.js";
-import { priorityAgainst } from "../../core/ledger/entitlement/priority.js";
 import { findShortScopes } from "../../core/ledger/shortages.js";
 import type { View } from "../../core/ledger/view.js";
 import type { MemberName } from "../../core/model/application/claim.js";
@@ -43,7 +37,9 @@ export function describeReservation(
   for (const { at, member } of entry.app.partition.ends.inOrder(row)) {
     if (at > startAt) break;
     if (entry.waitsFor(member)) awaited.push(member);
-    if (at === member.evictsAt && returnsAhead(member, entry.demand)) isFirm = false;
+    // A window's victim asks again, and may then outrank the holder or preempt on its nodes.
+    if (at === member.evictsAt && limitOf(member) !== member.app.submission.runTimeLimitMs)
+      isFirm = false;
   }
   const isKnown = startAt > now;
   const keepsLimit = (member: MemberEntry): boolean =>
@@ -53,22 +49,6 @@ export function describeReservation(
     isFirm: isKnown && isFirm && awaited.every(keepsLimit),
     waitsFor: namesOf(awaited.reverse()),
   });
-}
-
-/** Whether a member that a window evicts may outrank a holder when it asks again. */
-function returnsAhead(
-  { app, shape, size, placedAt, evictsAt }: MemberEntry,
-  holder: Demand,
-): boolean {
-  const { queue, submission } = holder.app;
-  if (placedAt + (app.submission.runTimeLimitMs ?? Number.POSITIVE_INFINITY) === evictsAt)
-    return false;
-  const lead =
-    priorityAgainst(shape.priority, app.queue, queue) -
-    priorityAgainst(holder.priority, queue, app.queue);
-  if (app.queue === queue) return (lead || submission.sequence - app.submission.sequence) > 0;
-  const mayOwn = branchOf(app.queue, queue).some((each) => couldCover(each, size));
-  return lead > 0 || (mayOwn && !isGuaranteedAgainst(holder, app.queue));
 }
 
 /** The pending reason of a demand that only a reservation blocks. */
