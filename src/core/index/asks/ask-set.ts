@@ -193,7 +193,9 @@ function withConditions(conditions: string, key: string): string {
 
 /** Whether the class of equivalent asks with this node filter is on a wait list. */
 export function isClassWaiting(ask: MemberEntry, conditions: string): boolean {
-  const askClass = ask.app.queue.askClasses.get(placementKey(ask, conditions));
+  const askClass = ask.app.queue.askClasses.get(
+    priorityKey(ask.app, ask.shape.priority) + placementKey(ask, conditions),
+  );
   return askClass !== undefined && askClass.waitEntries.length > 0;
 }
 
@@ -234,9 +236,12 @@ function classKey(askSet: AskSet, eligibility: Stage | "gang"): string {
   if (eligibility === "replacement") return `takeover ${app.submission.id}`;
   if (eligibility === "placement") {
     if (app.queue.settings.backoff > 0) return applicationClassKey(app.submission.id);
+    const { first } = askSet.asks;
     return hasOwnClass(askSet)
       ? `alone ${app.submission.id} ${app.eligibilityFlags} ${askSet.key}`
-      : confinedKey(askSet.asks.first) + keyFor(askSet, askSet.conditions);
+      : priorityKey(app, first?.shape.priority) +
+          confinedKey(first) +
+          keyFor(askSet, askSet.conditions);
   }
   const subgang = app.gangState?.tree?.findSubgang(askSet.group);
   if (subgang !== undefined) return `subgang ${app.submission.sequence} ${subgang.name}`;
@@ -246,10 +251,8 @@ function classKey(askSet: AskSet, eligibility: Stage | "gang"): string {
   if (app.gangState !== null && !usesStartGate(app)) {
     const { live, conditions, demand } = app.gangState;
     if (live + app.nominatedCount > 0) return `members of ${app.submission.id}`;
-    return withConditions(
-      conditions,
-      `members ${demand.key} ${app.eligibilityFlags} ${app.limitKey}`,
-    );
+    const key = `members ${demand.key} ${app.eligibilityFlags} ${app.limitKey}`;
+    return priorityKey(app, demand.priority) + withConditions(conditions, key);
   }
   const { wholeGang, pendingPlaceholders, eligibilityFlags, limitKey } = app;
   const kind = `${wholeGang.key} ${size.key} ${eligibilityFlags} ${limitKey}`;
@@ -258,6 +261,15 @@ function classKey(askSet: AskSet, eligibility: Stage | "gang"): string {
   if (app.nominatedCount > 0 || hasOtherPlaceholders(app, size))
     return `gang of ${app.submission.id}`;
   return `gang ${pendingPlaceholders} x ${kind}`;
+}
+
+/**
+ * Whether an owner goes before a borrower depends on its priority, and only the first of a class is
+ * asked. So a priority by which the leaf does not order an ask separates it from the others.
+ */
+function priorityKey({ queue, rank, partition }: ApplicationEntry, priority?: number): string {
+  const isOrdered = queue.settings.prioritySort && priority === rank?.priority;
+  return isOrdered || !partition.options.ownersFirst ? "" : `priority ${priority} `;
 }
 
 /** The key shared by a leaf's asks that succeed or fail for the same reasons. */
