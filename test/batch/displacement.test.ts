@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { Cluster, hour, nodesOf, range } from "./cluster.js";
-import { SharedCluster } from "./shared-cluster.js";
+import { fence, SharedCluster } from "./shared-cluster.js";
 
 test.each([1, 2, 5])("an owner keeps its reservation behind %i borrowers of its leaf", (count) => {
   const cluster = new Cluster(nodesOf(2, 8), { a: { guaranteed: { gpu: 8 } }, b: {} });
@@ -25,6 +25,7 @@ function backlog(queues, jobs) {
 }
 
 const half = { guaranteed: { gpu: 8 } };
+const unsorted = { properties: { "application.sort.priority": "disabled" } };
 const cycle = [
   ["earlier", "a", 16, 1],
   ["urgent", "other", 16, 2],
@@ -33,6 +34,15 @@ const cycle = [
 
 test.each([
   ["one leaf", { a: half }, cycle],
+  [
+    "a leaf that ignores priorities",
+    { a: unsorted },
+    [
+      ["first", "a", 8, 0],
+      ["between", "other", 8, 1],
+      ["owner", "a", 8, 2],
+    ],
+  ],
   ["two leaves", { a: half, b: half }, [["wide", "b", 16, 1], ["small", "b", 8, 0], ...cycle]],
   [
     "a department",
@@ -61,6 +71,37 @@ test.each([
 test("after a cycle, the owner still hands over to a job that can keep the nodes", () => {
   const cluster = backlog({ a: half }, [...cycle, ["most-urgent", "a", 16, 3]]);
   expect(cluster.partition.reservations).toMatchObject([{ applicationID: "most-urgent" }]);
+});
+
+test.each([
+  { kind: "removeApplication", applicationID: "urgent" },
+  { kind: "updateApplication", applicationID: "urgent", priority: -5 },
+  { kind: "updateApplication", applicationID: "earlier", priority: 3 },
+])("the owner hands over once $kind of $applicationID ends the cycle", (request) => {
+  const cluster = backlog({ a: half }, cycle);
+  cluster.send([request]);
+  expect(cluster.partition.reservations).toMatchObject([{ applicationID: "earlier" }]);
+});
+
+test("a cycle behind a fence keeps no reservation from another tenant", () => {
+  const fenced = (offset) => ({ ...half, properties: { ...fence, "priority.offset": offset } });
+  const cluster = backlog({ d: { ...half, queues: { a: fenced("0") } }, prod: fenced("5") }, [
+    ["earlier", "d.a", 16, 1000],
+    ["urgent", "other", 16, 1],
+    ["owner", "d.a", 8, 0],
+    ["prod", "prod", 8, 0],
+  ]);
+  expect(cluster.partition.reservations).toMatchObject([{ applicationID: "prod" }]);
+});
+
+test("an equal job of lower priority does not hide an owner from a borrower", () => {
+  const cluster = backlog({ a: { ...half, ...unsorted } }, [
+    ["borrower", "other", 16, 2],
+    ["first", "a", 4, 0],
+    ["second", "a", 4, 2],
+  ]);
+  cluster.send([{ kind: "removeApplication", applicationID: "running" }]);
+  expect(cluster.waitOf("second")).toBe(0);
 });
 
 test("a displaced holder at once takes the reservation of a later job", () => {

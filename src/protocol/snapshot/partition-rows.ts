@@ -61,6 +61,12 @@ const holder = {
   nodes: names,
 } satisfies Fields<GangClaim>;
 
+const contender = frozen({
+  applicationID: z.string(),
+  allocationKey: z.string(),
+  flavor: z.string().exactOptional(),
+});
+
 const reservation = frozen({
   ...holder,
   plannedAt: whole,
@@ -79,7 +85,7 @@ const reservation = frozen({
     members: z.array(frozen({ name: z.string(), minMember: count })).readonly(),
   }).exactOptional(),
   flavor: z.string().exactOptional(),
-  keptAgainstPriority: whole.exactOptional(),
+  contenders: z.array(contender).readonly().exactOptional(),
 } satisfies Fields<Reservation>);
 
 const flavor = frozen({ name: z.string(), nodeLabels: tags } satisfies Fields<Flavor>);

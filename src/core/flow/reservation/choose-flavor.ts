@@ -6,7 +6,8 @@ import type { View } from "../../ledger/view.js";
 import { isInfeasible } from "../planner/feasibility.js";
 import { forecastNodes } from "./forecast.js";
 import { type NoReservation, planReservation, type ReservationPlan } from "./plan-reservation.js";
-import { countLosses, findOwnReservation } from "./precedence.js";
+import { findOwnReservation } from "./precedence.js";
+import { displacersOf } from "./precedence-cycles.js";
 
 /** The variants of a demand that could start once running work has ended. */
 export function reservableVariants(view: View, demand: Demand): Demand[] {
@@ -31,7 +32,7 @@ export function planInBestFlavor(
     return plans[0] ?? outcomes.find((each) => each !== "no-start-time") ?? "no-start-time";
   const kept = plans.find(({ demand }) => findOwnReservation(demand)?.row.flavor === demand.flavor);
   // Otherwise two owners would keep moving to the flavor that they borrow, and be displaced there.
-  if (kept !== undefined && countLosses(kept.demand) > 0) return kept;
+  if (kept !== undefined && displacersOf(kept.demand).length > 0) return kept;
   const isSafe = ({ row, displaced }: ReservationPlan): boolean =>
     row.nodes.length > 0 && displaced.length === 0 && (row.isFirm || !kept?.row.isFirm);
   return (kept === undefined ? plans : [kept, ...plans.filter(isSafe)])

@@ -5,7 +5,8 @@ import type { View } from "../../ledger/view.js";
 import { during, noSpan, windowKeyOf } from "../member/open-nodes.js";
 import { conditionsKeyOf } from "../planner/plan.js";
 import type { ReservationPlan } from "./plan-reservation.js";
-import { countLosses, isRepair } from "./precedence.js";
+import { isRepair } from "./precedence.js";
+import { displacersOf } from "./precedence-cycles.js";
 import { isStarving } from "./run-time.js";
 import { denialCosts, leafBudget, otherSizeCost } from "./tuning.js";
 
@@ -53,7 +54,8 @@ export class HolderScan {
     const { app, key, priority, isGang, total, asks } = demand;
     const starves = isStarving(view, demand);
     const { postponed } = app.partition.reservations;
-    const hasHistory = app.reservation !== null || countLosses(demand) > 0 || postponed.has(app);
+    const hasHistory =
+      app.reservation !== null || displacersOf(demand).length > 0 || postponed.has(app);
     const isAlone = hasHistory || app.gangState?.live || isRepair(demand);
     const conditions =
       (isAlone ? undefined : during(view, noSpan, () => conditionsKeyOf(view, demand))) ??

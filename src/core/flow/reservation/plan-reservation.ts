@@ -30,14 +30,13 @@ import { findReservedHeadroom } from "./backfill.js";
 import { type Forecast, forecastNodes, forecastQuota, outside } from "./forecast.js";
 import { findSuspension } from "./postponement.js";
 import {
-  countLosses,
-  findKeptPriority,
   findOwnReservation,
   findPassersNodes,
   passesTo,
   passesToAged,
   reservationsAhead,
 } from "./precedence.js";
+import { displacersOf, findContenders } from "./precedence-cycles.js";
 import { horizonFor } from "./run-time.js";
 import { maxDisplacements, maxUnplannable } from "./tuning.js";
 
@@ -105,7 +104,7 @@ class ReservationPlanner {
     const { own, short, demand } = this;
     if (own === undefined && findSuspension(this.view, demand) !== undefined)
       return "no-start-time";
-    if (countLosses(demand) >= maxDisplacements) return "nodes-taken";
+    if (displacersOf(demand).length >= maxDisplacements) return "nodes-taken";
     if (short.slotScopes.length > 0) return this.keepNodes() ?? this.planSlot();
     const held = (own?.scopes ?? []).filter(({ isCluster }) => !isCluster);
     if (short.scopes.length > 0 || !needsNodesAtOnce(demand)) {
@@ -335,7 +334,7 @@ class ReservationPlanner {
       isStale: false,
       ...optional("choice", encodeChoice(demand)),
       ...optional("flavor", demand.flavor),
-      ...optional("keptAgainstPriority", findKeptPriority(demand)),
+      ...optional("contenders", own === undefined ? findContenders(demand) : own.row.contenders),
     });
     // A younger holder that it does not outrank keeps its nodes, and respects this headroom.
     // So does one that was admitted beside this same plan.

@@ -4,14 +4,13 @@ import type { Demand } from "../../index/asks/demand.js";
 import { isBuilding, needsNodesAtOnce } from "../../index/asks/eligibility.js";
 import { originalOf } from "../../index/asks/variants.js";
 import type { NodeEntry, QueueEntry } from "../../index/entries.js";
-import { contains, findUp, queuesUp } from "../../index/queues/find-up.js";
+import { contains, findUp } from "../../index/queues/find-up.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
 import { noReservations } from "../../index/reservations/reservations.js";
 import { couldReclaimFrom, isBehindUnderReclaim } from "../../ledger/entitlement/fair-share.js";
 import {
   covers,
   findCovering,
-  findGuarantor,
   hasBetterGuarantee,
   isBelowGuarantee,
   isGuaranteedAgainst,
@@ -20,6 +19,7 @@ import { comparePriority, hasHigherPriority } from "../../ledger/entitlement/pri
 import { findPostponement } from "../../ledger/reservations.js";
 import type { Sum } from "../../model/resources/amounts.js";
 import { agedAt, hasAged } from "./aging.js";
+import { hasWeakerClaim, listContenders } from "./precedence-cycles.js";
 
 /** Whether a demand replaces lost members, and so comes before new work. Source: B-05. */
 export function isRepair({ app: { gangState }, first, subgang }: Demand): boolean {
@@ -54,7 +54,10 @@ function isDecidedByShares(a: Demand, b: Demand): boolean {
  * Whether a reservation yields to a demand. Shares count only under reclaim, and only until the
  * holder has aged. Source: B-23.
  */
-export function yieldsTo({ demand: holder }: ReservationEntry, demand: Demand): boolean {
+export function yieldsTo(
+  { demand: holder }: Pick<ReservationEntry, "demand">,
+  demand: Demand,
+): boolean {
   return (
     outranks(demand, holder) ||
     (couldReclaimFrom(holder, demand.app.queue, demand.total) &&
@@ -102,41 +105,21 @@ export function replacesSibling(sibling: ReservationEntry, demand: Demand): bool
   return isRepair(demand) && !isRepair(sibling.demand);
 }
 
-/** Whether a reservation passes to a demand. Against priority, a guarantee wins. */
-export function passesTo(reservation: ReservationEntry, demand: Demand): boolean {
-  const { demand: holder, row } = reservation;
-  if (!yieldsTo(reservation, demand) || hasBetterGuarantee(holder, demand)) return false;
-  const mayBeKept =
-    row.keptAgainstPriority !== undefined && demand.priority <= row.keptAgainstPriority;
-  return !(mayBeKept && guaranteeDepth(demand) < guaranteeDepth(holder));
-}
-
-/** How deep in the queue tree the guarantee is that covers a demand; 0: it borrows. */
-function guaranteeDepth(demand: Demand): number {
-  const guarantor = findGuarantor(demand);
-  return guarantor === undefined ? 0 : queuesUp(guarantor).length;
-}
-
-/** How often a demand's application has been displaced since the last step. */
-export function countLosses({ app }: Demand): number {
-  return app.partition.reservations.displacedBy.get(app)?.length ?? 0;
-}
-
-/**
- * Precedence can form a cycle: an owner displaces an urgent borrower, an earlier job of its leaf
- * that would borrow displaces the owner, and the urgent job displaces that one. A better guarantee
- * is always a deeper one, so in such a cycle some job takes from one with a deeper guarantee.
- * If that job is displaced in turn, the owner does not hand over to its like again. The owner's row
- * stores its priority, or every call would go round the cycle once more.
- */
-export function findKeptPriority(owner: Demand): number | undefined {
-  const own = findOwnReservation(owner);
-  if (own !== undefined) return own.row.keptAgainstPriority;
-  const takers = owner.app.partition.reservations.displacedBy.get(owner.app) ?? [];
-  const failed = takers.filter(
-    (taker) => countLosses(taker) > 0 && guaranteeDepth(taker) < guaranteeDepth(owner),
+/** Whether a reservation passes to a demand. It does not if that would close a known cycle. */
+export function passesTo({ demand: holder, row }: ReservationEntry, demand: Demand): boolean {
+  if (!takesFrom(demand, holder)) return false;
+  if (row.contenders === undefined || !hasWeakerClaim(demand, holder)) return true;
+  return !listContenders(holder, row.contenders).some(
+    (other) =>
+      other.app !== demand.app &&
+      (takesFrom(other, demand) ||
+        (hasAged(other) && !hasAged(demand) && isDecidedByShares(other, demand))),
   );
-  return failed.length > 0 ? Math.max(...failed.map(({ priority }) => priority)) : undefined;
+}
+
+/** Against priority, a guarantee wins. */
+function takesFrom(demand: Demand, holder: Demand): boolean {
+  return yieldsTo({ demand: holder }, demand) && !hasBetterGuarantee(holder, demand);
 }
 
 /**

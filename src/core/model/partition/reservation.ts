@@ -38,8 +38,15 @@ export interface Reservation extends GangClaim, Horizon {
   readonly choice?: GroupChoice;
   /** The flavor in which it is planned. The holder still starts in any that fits first. */
   readonly flavor?: string;
-  /** Jobs up to this priority do not displace it unless their guarantee is as deep as its own. */
-  readonly keptAgainstPriority?: number;
+  /** It does not pass to a job with a weaker claim that would lose it to one of these. */
+  readonly contenders?: readonly Contender[];
+}
+
+/** An ask of a job that competes for a reservation, and the flavor in which it does. */
+export interface Contender {
+  readonly applicationID: string;
+  readonly allocationKey: string;
+  readonly flavor?: string;
 }
 
 /** The members with which one part of a group tree is to start. */
