@@ -83,6 +83,20 @@ test.each([
   expect(cluster.partition.reservations).toMatchObject([{ applicationID: "earlier" }]);
 });
 
+test("a cycle through an aged job also ends with the owner", () => {
+  const queues = { d: { ...half, queues: { a: {}, b: {} } }, other: {} };
+  const cluster = new SharedCluster(nodesOf(2, 8), queues);
+  cluster.gang("running", "other", [[2, 8]], { limit: 50 * hour, priority: 9 });
+  cluster.gang("urgent", "other", [[2, 8]], { limit: hour, priority: 1 });
+  cluster.gang("aged", "d.b", [[2, 8]], { limit: hour });
+  cluster.wait(30 * hour);
+  cluster.gang("owner", "d.a", [[1, 8]], { limit: hour });
+  for (const _ of range(3)) {
+    expect(cluster.partition.reservations).toMatchObject([{ applicationID: "owner" }]);
+    cluster.send([]);
+  }
+});
+
 test("a cycle behind a fence keeps no reservation from another tenant", () => {
   const fenced = (offset) => ({ ...half, properties: { ...fence, "priority.offset": offset } });
   const cluster = backlog({ d: { ...half, queues: { a: fenced("0") } }, prod: fenced("5") }, [

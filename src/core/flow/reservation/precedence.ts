@@ -105,11 +105,15 @@ export function replacesSibling(sibling: ReservationEntry, demand: Demand): bool
   return isRepair(demand) && !isRepair(sibling.demand);
 }
 
-/** Whether a reservation passes to a demand. It does not if that would close a known cycle. */
-export function passesTo({ demand: holder, row }: ReservationEntry, demand: Demand): boolean {
-  if (!takesFrom(demand, holder)) return false;
-  if (row.contenders === undefined || !hasWeakerClaim(demand, holder)) return true;
-  return !listContenders(holder, row.contenders).some(
+/** Whether a reservation passes to a demand. */
+export function passesTo(reservation: ReservationEntry, demand: Demand): boolean {
+  return takesFrom(demand, reservation.demand) && !closesCycle(reservation, demand);
+}
+
+/** Whether a demand would only lose a reservation to one of its contenders. */
+function closesCycle({ demand: holder, row }: ReservationEntry, demand: Demand): boolean {
+  if (row.contenders === undefined || !hasWeakerClaim(demand, holder)) return false;
+  return listContenders(holder, row.contenders).some(
     (other) =>
       other.app !== demand.app &&
       (takesFrom(other, demand) ||
@@ -126,8 +130,10 @@ function takesFrom(demand: Demand, holder: Demand): boolean {
  * An aged demand also gets the reservations that were made since it has aged. Otherwise the holders
  * of two node pools, which never start together, would starve a gang that needs both.
  */
-export function passesToAged({ demand: holder, row }: ReservationEntry, aged: Demand): boolean {
-  return row.madeAt >= agedAt(aged) && isDecidedByShares(aged, holder) && !hasAged(holder);
+export function passesToAged(reservation: ReservationEntry, aged: Demand): boolean {
+  const { demand: holder, row } = reservation;
+  if (row.madeAt < agedAt(aged) || hasAged(holder)) return false;
+  return isDecidedByShares(aged, holder) && !closesCycle(reservation, aged);
 }
 
 /**
