@@ -109,11 +109,12 @@ test("a cycle behind a fence keeps no reservation from another tenant", () => {
 });
 
 test("an equal job of lower priority does not hide an owner from a borrower", () => {
-  const cluster = backlog({ a: { ...half, ...unsorted } }, [
-    ["borrower", "other", 16, 2],
-    ["first", "a", 4, 0],
-    ["second", "a", 4, 2],
-  ]);
+  const cluster = new SharedCluster(nodesOf(1, 8), { a: { ...half, ...unsorted }, other: {} });
+  cluster.gang("running", "other", [[2, 4]], { priority: 9 });
+  cluster.gang("borrower", "other", [[2, 4]], { priority: 2 });
+  cluster.gang("too-wide", "other", [[2, 8]], { priority: 3 });
+  cluster.gang("first", "a", [[2, 2]]);
+  cluster.gang("second", "a", [[2, 2]], { priority: 2 });
   cluster.send([{ kind: "removeApplication", applicationID: "running" }]);
   expect(cluster.waitOf("second")).toBe(0);
 });

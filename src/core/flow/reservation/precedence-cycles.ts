@@ -12,15 +12,26 @@ import { queuesUp } from "../../index/queues/find-up.js";
 import { findGuarantor } from "../../ledger/entitlement/guarantees.js";
 import { comparePriority } from "../../ledger/entitlement/priority.js";
 import type { Contender } from "../../model/partition/reservation.js";
+import { hasAged } from "./aging.js";
 
 /** The demands that have displaced a demand's application since the last step. */
 export function displacersOf({ app }: Demand): readonly Demand[] {
   return app.partition.reservations.displacedBy.get(app) ?? [];
 }
 
-/** Compares the depth of the guarantee that covers each demand, and then the priority. */
+/** Records that a holder has to make way for a demand. */
+export function noteDisplaced(holder: Demand, by: Demand): void {
+  holder.app.partition.reservations.displacedBy.set(holder.app, [...displacersOf(holder), by]);
+}
+
+/**
+ * Compares the depth of the guarantee that covers each demand, and then the priority. Among equals,
+ * a demand is weaker if only its queue's share speaks for it.
+ */
 export function hasWeakerClaim(demand: Demand, other: Demand): boolean {
-  return (guaranteeDepth(demand) - guaranteeDepth(other) || comparePriority(demand, other)) < 0;
+  const lead = guaranteeDepth(demand) - guaranteeDepth(other) || comparePriority(demand, other);
+  if (lead !== 0 || demand.app.queue === other.app.queue) return lead < 0;
+  return !hasAged(demand) && demand.app.gangState?.isUnderRepair !== true;
 }
 
 function guaranteeDepth(demand: Demand): number {

@@ -27,6 +27,7 @@ import { planInBestFlavor, reservableVariants } from "./choose-flavor.js";
 import { countRefused, type ReservationPlan, waitsFor } from "./plan-reservation.js";
 import { noteDelayedHolders, noteNewPlan, notePassing } from "./postponement.js";
 import { findOwnReservation, passesTo } from "./precedence.js";
+import { noteDisplaced } from "./precedence-cycles.js";
 import { isStarving } from "./run-time.js";
 
 /** Finds the reservations that time, requests or the host have outdated since the last cycle. */
@@ -92,8 +93,7 @@ export function applyReservation(view: View, plan: ReservationPlan): void {
   for (const entry of displaced) {
     if (isTracked && entry.app !== app)
       notePassing(view, entry, demand, Math.max(view.now, row.startAt ?? 0));
-    const { displacedBy } = app.partition.reservations;
-    displacedBy.set(entry.app, [...(displacedBy.get(entry.app) ?? []), demand]);
+    noteDisplaced(entry.demand, demand);
     endReservation(entry.app);
   }
   const own = findOwnReservation(demand);
@@ -114,7 +114,9 @@ function invalidateOutranked({ app, demand, scopes }: ReservationEntry): void {
   const { reservations } = app.partition;
   for (const other of reservations.all) {
     const isRival = other.nodes.size === 0 && other.scopes.some((scope) => scopes.includes(scope));
-    if (isRival && passesTo(other, demand)) reservations.invalidate(other);
+    if (!isRival || !passesTo(other, demand)) continue;
+    noteDisplaced(other.demand, demand);
+    reservations.invalidate(other);
   }
 }
 
