@@ -13,7 +13,7 @@ import { needsNodesAtOnce } from "../../index/asks/eligibility.js";
 import { encodeChoice } from "../../index/asks/tree/subgang-demand.js";
 import type { NodeEntry, QuotaScope } from "../../index/entries.js";
 import { accountName } from "../../index/queues/usage.js";
-import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
+import { ReservationEntry } from "../../index/reservations/reservation-entry.js";
 import { findShortScopes, type ShortScopes } from "../../ledger/shortages.js";
 import type { View } from "../../ledger/view.js";
 import type { Horizon, Reservation } from "../../model/partition/reservation.js";
@@ -336,16 +336,24 @@ class ReservationPlanner {
       ...optional("flavor", demand.flavor),
       ...optional("contenders", own === undefined ? findContenders(demand) : own.row.contenders),
     });
-    // A younger holder that it does not outrank keeps its nodes, and respects this headroom.
-    // So does one that was admitted beside this same plan.
-    const isSame =
-      own?.nodes.size === 0 &&
-      own.startAt === row.startAt &&
-      scopes.every((scope) => own.scopes.includes(scope));
-    const stays = (rival: ReservationEntry): boolean =>
-      !this.mayTake(rival) || (isSame && rival.nodes.size > 0 && own.seniority < rival.seniority);
-    const displaced = byNode.size > 0 ? rivals : rivals.filter((rival) => !stays(rival));
+    const displaced =
+      byNode.size > 0 ? rivals : rivals.filter((rival) => !this.mayStay(rival, row));
     return { demand, row, displaced, isAged: this.isAged };
+  }
+
+  /**
+   * Beside a plan without nodes, a younger holder that is not outranked stays and respects
+   * the headroom. So does one that was admitted beside the same plan, or would be again at once.
+   */
+  private mayStay(rival: ReservationEntry, row: Reservation): boolean {
+    const { view, demand, own } = this;
+    if (!this.mayTake(rival)) return true;
+    if (own?.nodes.size !== 0 || rival.nodes.size === 0 || rival.seniority < own.seniority)
+      return false;
+    const renewed = new ReservationEntry(view.names, demand, row);
+    if (renewed.scopes.some((scope) => !own.scopes.includes(scope))) return false;
+    if (own.startAt === row.startAt) return true;
+    return row.startAt !== null && !findReservedHeadroom(rival.demand, [renewed])?.scope;
   }
 }
 
