@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { Cluster, hour, nodesOf, range } from "./cluster.js";
+import { Cluster, hour, minute, nodesOf, range, selecting } from "./cluster.js";
 import { fence, SharedCluster } from "./shared-cluster.js";
 
 test.each([1, 2, 5])("an owner keeps its reservation behind %i borrowers of its leaf", (count) => {
@@ -108,15 +108,102 @@ test("a cycle behind a fence keeps no reservation from another tenant", () => {
   expect(cluster.partition.reservations).toMatchObject([{ applicationID: "prod" }]);
 });
 
-test("an equal job of lower priority does not hide an owner from a borrower", () => {
-  const cluster = new SharedCluster(nodesOf(1, 8), { a: { ...half, ...unsorted }, other: {} });
-  cluster.gang("running", "other", [[2, 4]], { priority: 9 });
-  cluster.gang("borrower", "other", [[2, 4]], { priority: 2 });
-  cluster.gang("too-wide", "other", [[2, 8]], { priority: 3 });
-  cluster.gang("first", "a", [[2, 2]]);
-  cluster.gang("second", "a", [[2, 2]], { priority: 2 });
-  cluster.send([{ kind: "removeApplication", applicationID: "running" }]);
-  expect(cluster.waitOf("second")).toBe(0);
+/** Submits jobs as [leaf, members, GPUs, priority, minutes, model]. */
+function submitAll(cluster, jobs) {
+  for (const [leaf, count, gpu, priority = 0, minutes = 60, model] of jobs) {
+    const group = [count, gpu, model && selecting({ model })];
+    const limit = minutes * minute;
+    cluster.gang(`job-${cluster.jobs.size}`, leaf, [group], {
+      limit,
+      runs: limit,
+      priority,
+      retry: true,
+      stopsAfter: 0,
+    });
+  }
+}
+
+function expectStableFor(cluster, minutes) {
+  for (const _ of range(minutes)) {
+    cluster.wait(minute);
+    const { reservations } = cluster.partition;
+    cluster.send([]);
+    expect(cluster.partition.reservations).toEqual(reservations);
+  }
+}
+
+function close(cluster, nodeID, from) {
+  const windows = [{ startAt: from * minute, endAt: (from + 120) * minute, evict: true }];
+  cluster.send([{ kind: "node", action: "UPDATE", nodeID, windows }]);
+}
+
+test("after a restart, an equal job of lower priority does not hide an owner", () => {
+  const a = { ...unsorted, guaranteed: { gpu: 4 } };
+  const cluster = new SharedCluster(nodesOf(2, 8), { a, o: {} });
+  submitAll(cluster, [
+    ["o", 1, 8, 9, 120],
+    ["o", 1, 8, 9, 200],
+    ["a", 2, 2, 0, 30],
+    ["o", 1, 8, 2],
+  ]);
+  close(cluster, "n1", 295);
+  close(cluster, "n2", 108);
+  cluster.wait(23 * minute);
+  submitAll(cluster, [["a", 2, 2, 2]]);
+  cluster.wait(97 * minute - 1);
+  cluster.restart();
+  cluster.wait(minute);
+  expect(cluster.evicted).toEqual(["job-1"]);
+  expect(cluster.waitOf("job-4")).toBe(97 * minute);
+});
+
+const pairsOf = (count) => range(2 * count).flatMap((i) => nodesOf(1, 8, { model: "xy"[i % 2] }));
+
+test("a cycle through a department's quota ends", () => {
+  const queues = { a: { guaranteed: { gpu: 12 } }, b: {} };
+  const d = { guaranteed: { gpu: 24 }, max: { gpu: 24 }, queues };
+  const urgent = { priorityOffset: 1 };
+  const cluster = new Cluster(pairsOf(3), { d, c: urgent, o: urgent }, { constraints: true });
+  submitAll(cluster, [
+    ...[0, 0, 0, 9, 9, 9].map((priority) => ["o", 1, 8, priority]),
+    ["d.a", 2, 8],
+    ["d.b", 6, 2, 1],
+    ["d.b", 1, 8, 1, 60, "y"],
+    ["d.a", 1, 8],
+    ["c", 1, 8],
+  ]);
+  expectStableFor(cluster, 5);
+});
+
+test("a holder of quota does not keep displacing one that fits beside it", () => {
+  const flavors = ["x", "y"].map((name) => ({ name, nodeLabels: { model: name } }));
+  const d = { queues: { a: { priorityOffset: 2 }, b: {} } };
+  const cluster = new Cluster(
+    pairsOf(2),
+    { d, c: { guaranteed: { "gpu@y": 8 }, max: { gpu: 24 } }, o: {} },
+    { constraints: true, partition: { flavorResources: ["gpu"], flavors } },
+  );
+  submitAll(cluster, [
+    ...[0, 0, 9].map((priority) => ["o", 1, 8, priority]),
+    ["d.b", 2, 8],
+    ["d.a", 1, 8, 0, 120],
+    ["d.a", 2, 4, 0, 120],
+  ]);
+  close(cluster, "n1", 109);
+  submitAll(cluster, [
+    ["d.a", 2, 8, 0, 120],
+    ["d.b", 1, 8, 2, 60, "x"],
+    ["c", 2, 8, 0, 120],
+    ["c", 2, 4, 0, 30],
+  ]);
+  close(cluster, "n4", 189);
+  submitAll(cluster, [
+    ["c", 1, 2],
+    ["c", 2, 4, 0, 120, "y"],
+  ]);
+  cluster.wait(114 * minute);
+  submitAll(cluster, [["d.a", 1, 2]]);
+  expectStableFor(cluster, 20);
 });
 
 test("a displaced holder at once takes the reservation of a later job", () => {
