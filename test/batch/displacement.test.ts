@@ -222,3 +222,23 @@ test("a displaced holder at once takes the reservation of a later job", () => {
   submit("urgent", hour, { priority: 1 });
   expect(cluster.reservationOf("first")).toMatchObject({ flavor: "slow", startAt: 2 * hour });
 });
+
+test("a start that uses up a holder's guarantee gives its node to an urgent holder", () => {
+  const flavors = ["x", "y"].map((name) => ({ name, nodeLabels: { model: name } }));
+  const nodes = ["p", "q", "r"].flatMap((rack) =>
+    nodesOf(1, rack === "r" ? 4 : 8, { model: "x", rack }),
+  );
+  const cluster = new Cluster(
+    nodes,
+    { a: half, o: {} },
+    { constraints: true, partition: { flavorResources: ["gpu"], flavors } },
+  );
+  const inRack = (rack) => [[1, 8, selecting({ rack })]];
+  cluster.gang("short", "o", inRack("p"), { limit: hour, priority: 9 });
+  cluster.gang("long", "o", inRack("q"), { limit: 5 * hour, priority: 9 });
+  cluster.gang("owner", "a", inRack("p"), { limit: hour });
+  cluster.gang("urgent", "o", [[1, 8]], { limit: hour, priority: 1 });
+  expect(cluster.reservationOf("urgent").startAt).toBe(5 * hour);
+  cluster.gang("small", "a", [[1, 4]], { limit: 2 * hour });
+  expect(cluster.reservationOf("urgent").startAt).toBe(hour);
+});
