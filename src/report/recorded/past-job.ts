@@ -38,7 +38,7 @@ export class PastJob implements JobSeen {
     this.user = user;
     this.gang = gang;
     this.history = new JobHistory<PastJob>(this);
-    this.pods = new Pods<PastJob>(this, context);
+    this.pods = new Pods<PastJob>(this, context, this.history);
   }
 
   get groups(): readonly MemberSeen[] {

@@ -18,6 +18,8 @@ export class JobHistory<Owner extends JobSeen> {
   endedAt: Millis | null = null;
   attempts = 0;
   timeouts = 0;
+  /** Placed members that were preempted, were lost with their node, or failed. */
+  broken = 0;
   private readonly clock = new WaitClock();
   private partlyPlaced = 0;
   private partlyPlacedIn = 0;
@@ -42,7 +44,7 @@ export class JobHistory<Owner extends JobSeen> {
   /** The job's result. Ends the allocation intervals of its remaining pods. */
   record(pods: Pods<Owner>, resource: ResourceType): JobRecord {
     const { job, queue, outcome, submittedAt, startedAt, endedAt } = this;
-    const { attempts, timeouts, partlyPlaced } = this;
+    const { attempts, timeouts, partlyPlaced, broken } = this;
     const reason = this.reasonWhyNot(pods);
     for (const pod of pods) pods.remove(pod, "standing");
     return {
@@ -64,7 +66,7 @@ export class JobHistory<Owner extends JobSeen> {
       attempts,
       timeouts,
       partlyPlaced,
-      broken: pods.interrupted,
+      broken,
       worked: pods.worked,
       lost: pods.lost,
       evictions: pods.evictions,

@@ -44,8 +44,6 @@ export class Pods<Owner extends JobSeen = Job> implements Iterable<Pod<Owner>> {
   runTimeMs: Millis = 0;
   /** Preempted tasks. The members that a gang loses before it runs again count as one. */
   evictions = 0;
-  /** Placed members that were preempted, were lost with their node, or failed. */
-  interrupted = 0;
   /** Receives each change in the numbers of pending and placed pods of a group. */
   onChange:
     | ((group: MemberSeen, pending: number, placed: number, nodeID?: string) => void)
@@ -56,6 +54,7 @@ export class Pods<Owner extends JobSeen = Job> implements Iterable<Pod<Owner>> {
   constructor(
     private readonly job: Owner,
     private readonly context: PodContext<Owner>,
+    private readonly history: { broken: number } = { broken: 0 },
   ) {}
 
   get size(): number {
@@ -154,7 +153,7 @@ export class Pods<Owner extends JobSeen = Job> implements Iterable<Pod<Owner>> {
       this.runTimeMs = Math.max(this.runTimeMs, progressMs);
     } else this.lost += amount * progressMs;
     if (!placeholder && (end === "evicted" || end === "lost" || end === "failed"))
-      this.interrupted += 1;
+      this.history.broken += 1;
     if (end === "evicted" && !placeholder && !this.isGangEvicted) {
       this.evictions += 1;
       this.isGangEvicted = this.job.gang;
