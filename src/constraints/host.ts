@@ -81,9 +81,7 @@ function conditionsOf(
   };
   const hasOnlyRules = banned.length + ports.length === 0;
   const conditions: Conditions = {
-    key: hasOnlyRules
-      ? rules.text
-      : JSON.stringify([rules.text, banned.map(({ text }) => text), ...ports]),
+    key: keyOf(rules, banned, ports),
     heeds: requeueHintOf([...together, ...spread], book),
     ignoresMembers,
     refuse: ({ id }) => {
@@ -99,6 +97,16 @@ function conditionsOf(
   if (topology.sharedConditions.size >= maxShared) topology.sharedConditions.clear();
   if (ignoresMembers) topology.sharedConditions.set(rules.text, cacheable);
   return cacheable;
+}
+
+/** The parts are JSON, which has no line breaks. Quoting them again for each member is slow. */
+function keyOf(
+  rules: PodRules,
+  banned: readonly AffinityTerm[],
+  ports: NonNullable<Pod["hostPorts"]>,
+): string {
+  const key = banned.reduce((all, { text }) => `${all}\n${text}`, rules.text);
+  return ports.length === 0 ? key : `${key}\nports ${JSON.stringify(ports)}`;
 }
 
 /** Undefined without preferences, so that the core can stop at the first feasible node. */
