@@ -71,6 +71,7 @@ export function newQueue(
 ): QueueEntry {
   const rankOrder = applicationOrder(settings, choices);
   const order = askSetOrder(rankOrder);
+  const { guaranteed, summedGuarantee } = flavors.guaranteeOf(settings.guaranteed);
   const queue: QueueEntry = {
     kind: "queue",
     settings,
@@ -88,7 +89,8 @@ export function newQueue(
     isRemoved: false,
     flavors,
     max: flavors.quotaOf(settings.max),
-    ...flavors.guaranteeOf(settings.guaranteed),
+    guaranteed,
+    summedGuarantee,
     fairMax: null,
     allocated: newAmounts(),
     pending: newAmounts(),
@@ -103,7 +105,6 @@ export function newQueue(
     starting: 0,
     pendingCount: 0,
     applications: new Set(),
-    ...newSortKeys(),
     sharesByWeight: false,
     usageHistory: null,
     pendingJobs: 0,
@@ -111,13 +112,14 @@ export function newQueue(
     waitLists: new Map(),
     order,
     askClasses: new Map(),
-    ...newStages(order, (stage) => markActive(queue, stage)),
     leafVictims: null,
     victims: null,
     candidates: null,
     surplusGangs: new Set(),
     rankOrder,
     isDirty: false,
+    ...newSortKeys(),
+    ...newStages(order, (stage) => markActive(queue, stage)),
   };
   if (parent !== null) insertChild(parent.children, queue);
   return queue;

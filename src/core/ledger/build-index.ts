@@ -204,6 +204,7 @@ function emptyPartition(names: TypeNames, profile: Profile, row: Partition): Par
     options: deriveOptions(profile.choices),
     preemptionQueue: new PreemptionQueue(row, preemptionRetry, preemptorRules, preemptorClasses),
     preemptorClasses,
+    duePreemptors: undefined,
     waiting: new WaitingAsks(),
     reservations: new Reservations(),
     ends: new ExpectedEnds(nodes),

@@ -47,6 +47,13 @@ export function openView(
     ignored: [],
     events: wantsEvents ? [] : null,
     tracker: null,
+    // Fields added later, in varying order, would give views many hidden classes and slow all reads.
+    eligibleNodes: undefined,
+    eligibleUntil: undefined,
+    shared: undefined,
+    span: undefined,
+    assignsDevices: false,
+    searchAgainAt: undefined,
   };
   listen(view);
   return view;

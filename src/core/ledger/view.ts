@@ -51,9 +51,9 @@ export interface View {
   /** What remains of the work budget of this call. */
   attemptsLeft: number;
   /** By gang, ask or kind, the nodes that could take it. The host is asked once per call. */
-  eligibleNodes?: Map<Demand | MemberEntry | string, NodeSet<NodeEntry>>;
+  eligibleNodes?: Map<Demand | MemberEntry | string, NodeSet<NodeEntry>> | undefined;
   /** For those sets of `eligibleNodes` that depend on affinity, the starts that outdate them. */
-  eligibleUntil?: Map<NodeSet<NodeEntry>, RequeueHint>;
+  eligibleUntil?: Map<NodeSet<NodeEntry>, RequeueHint> | undefined;
   /** What the searches for victims share while they fail one after the other. */
   shared?: SharedSearches | undefined;
   /** The time for which members need open nodes. Default: from now, for their run-time limits. */
