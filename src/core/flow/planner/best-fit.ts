@@ -140,16 +140,22 @@ export class BestFit {
       item.labels.get(key) === undefined ? "unlabelled" : used.has(item) ? "used" : "new",
     );
     let left = need;
-    return (["used", "new", "unlabelled"] as const).flatMap((tier) => {
+    const ordered: Bin<Domain>[] = [];
+    for (const tier of ["used", "new", "unlabelled"] as const) {
+      const inTier = tiers.get(tier);
+      if (inTier === undefined) continue;
       const sorted = sortForFilling(
-        tiers.get(tier) ?? [],
+        inTier,
         left,
         (part, share) => this.costOf(part, narrower, share),
         (part, share) => this.scoreOf(part, share),
       );
-      for (const { capacity } of sorted) left -= capacity;
-      return sorted;
-    });
+      for (const bin of sorted) {
+        left -= bin.capacity;
+        ordered.push(bin);
+      }
+    }
+    return ordered;
   }
 
   private countUnits(domain: Domain): number {

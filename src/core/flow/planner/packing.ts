@@ -35,6 +35,8 @@ export interface Shape {
   readonly hasAffinity: boolean;
 }
 
+type GrowingShape = Shape & { readonly asks: MemberEntry[]; readonly conditions: string };
+
 /** One run of the planner: the placements so far, the steps spent, and what was in the way. */
 export class Packing {
   /** They follow the rollbacks of the transaction. */
@@ -108,7 +110,8 @@ export class Packing {
    */
   shapesOf(asks: readonly MemberEntry[], keepsOrder = false): Shape[] {
     const all: Shape[] = [];
-    const shapes = new Map<string, Shape & { asks: MemberEntry[]; conditions: string }>();
+    const shapes = new Map<string, GrowingShape>();
+    let last: GrowingShape | undefined;
     for (const ask of asks) {
       const { key, hasAffinity } = this.filterFor(ask);
       const { requiredNode, taskGroupName, tags } = ask.shape;
@@ -117,14 +120,16 @@ export class Packing {
         (asks.length > maxDistinctAsks ? JSON.stringify([taskGroupName, tags]) : ask.shape.key);
       const conditions = requiredNode === null ? own : `${own} on ${requiredNode}`;
       const name = keepsOrder || conditions === "" ? ask.size.key : `${ask.size.key} ${conditions}`;
-      const known = shapes.get(name);
-      if (known?.conditions === conditions) {
-        known.asks.push(ask);
+      // Most asks are like the one before, which saves hashing a long name.
+      if (last?.conditions !== conditions || last.first.size.key !== ask.size.key)
+        last = shapes.get(name);
+      if (last?.conditions === conditions) {
+        last.asks.push(ask);
         continue;
       }
-      const shape = { asks: [ask], first: ask, hasAffinity, conditions };
-      shapes.set(name, shape);
-      all.push(shape);
+      last = { asks: [ask], first: ask, hasAffinity, conditions };
+      shapes.set(name, last);
+      all.push(last);
     }
     const { total } = this.transaction.partition;
     return all.sort(

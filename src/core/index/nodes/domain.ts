@@ -77,5 +77,11 @@ export function keysDownTo(
   levels: readonly string[] | undefined,
   level: string,
 ): readonly string[] {
-  return levels?.includes(level) ? levels.slice(0, levels.indexOf(level) + 1) : [level];
+  // `slice` is slow on a frozen array.
+  const keys: string[] = [];
+  for (const key of levels ?? []) {
+    keys.push(key);
+    if (key === level) return keys;
+  }
+  return [level];
 }

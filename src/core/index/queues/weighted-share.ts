@@ -130,9 +130,10 @@ export function usableGuarantee(
 ): number | undefined {
   const { guaranteed, flavors } = queue;
   if (!isGuaranteedByFlavor(queue, type)) return guaranteed?.[type];
-  return flavors
-    .chargesOf(type)
-    .reduce((sum, charge) => sum + Math.min(held[charge] ?? 0, guaranteed?.[charge] ?? 0), 0);
+  let sum = 0;
+  for (const charge of flavors.chargesOf(type))
+    sum += Math.min(held[charge] ?? 0, guaranteed?.[charge] ?? 0);
+  return sum;
 }
 
 /** An unused GPU guarantee gives no precedence to a queue that only waits for CPUs. */
