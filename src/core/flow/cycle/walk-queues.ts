@@ -12,20 +12,17 @@ export function walkQueues<Result>(
 ): Result | undefined {
   if (queue.state === "Stopped") return undefined;
   if (queue.settings.kind === "leaf") return tryLeaf(queue);
-  for (const child of activeChildren(queue, stage)) {
-    const result = walkQueues(child, stage, tryLeaf);
+  const { below } = queue[stage];
+  if (below.size === 0) return undefined;
+  // Blocked siblings affect the order of the others. A single active child needs no order.
+  if (below.size === 1) {
+    const [only] = below;
+    return only && walkQueues(only, stage, tryLeaf);
+  }
+  const { waiting } = queue;
+  for (let i = 0, child = waiting.at(0); child !== undefined; child = waiting.at(++i)) {
+    const result = below.has(child) ? walkQueues(child, stage, tryLeaf) : undefined;
     if (result !== undefined) return result;
   }
   return undefined;
-}
-
-/** Blocked siblings affect the order of the others. A single active child needs no order. */
-function* activeChildren(queue: QueueEntry, stage: Stage): Generator<QueueEntry> {
-  const { below } = queue[stage];
-  if (below.size <= 1) {
-    // A copy, because the visit may remove the child and add it again.
-    yield* [...below];
-    return;
-  }
-  for (const child of queue.waiting) if (below.has(child)) yield child;
 }

@@ -85,7 +85,10 @@ function rankOf(app: ApplicationEntry): ApplicationRank | null {
   const { settings, summedGuarantee, flavors } = app.queue;
   const shares =
     settings.applicationSortPolicy === "fair"
-      ? sharesOf(flavors.withoutCharges(app.allocated, 0), summedGuarantee)
+      ? sharesOf(
+          flavors.isEmpty ? app.allocated : flavors.withoutCharges(app.allocated, 0),
+          summedGuarantee,
+        )
       : [];
   const { rank, submission, gangState } = app;
   const since = app.life.submittedAt;

@@ -67,8 +67,8 @@ export class WaitingQueues<Q extends WaitingQueue> {
     for (let i = 0, queue = this.at(0); queue !== undefined; queue = this.at(++i)) yield queue;
   }
 
-  /** The child at a position. Ties are resolved only as far as anyone has asked. */
-  private at(position: number): Q | undefined {
+  /** The child at a position; start at 0. Ties are resolved only as far as anyone has asked. */
+  at(position: number): Q | undefined {
     if (position === 0 && this.moved.size > 0) this.reindexMarked();
     while (this.resolved.length <= position) {
       this.unresolved ??= this.resolve();

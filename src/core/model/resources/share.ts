@@ -31,9 +31,13 @@ export function sharesOf(held: Amounts, total: QuotaAmounts | null): number[] {
     const amount = held[type] ?? 0;
     if (amount === 0) continue;
     const base = total?.[type] ?? 0;
-    shares.push(base === 0 ? amount : amount / base);
+    const share = base === 0 ? amount : amount / base;
+    // Insertion sort: there are few types, and this runs for each placement.
+    let at = shares.length;
+    for (; at > 0 && (shares[at - 1] ?? 0) < share; at--) shares[at] = shares[at - 1] ?? 0;
+    shares[at] = share;
   }
-  return shares.sort((x, y) => y - x);
+  return shares;
 }
 
 /**
