@@ -71,7 +71,6 @@ export function newQueue(
 ): QueueEntry {
   const rankOrder = applicationOrder(settings, choices);
   const order = askSetOrder(rankOrder);
-  const { guaranteed, summedGuarantee } = flavors.guaranteeOf(settings.guaranteed);
   const queue: QueueEntry = {
     kind: "queue",
     settings,
@@ -89,8 +88,6 @@ export function newQueue(
     isRemoved: false,
     flavors,
     max: flavors.quotaOf(settings.max),
-    guaranteed,
-    summedGuarantee,
     fairMax: null,
     allocated: newAmounts(),
     pending: newAmounts(),
@@ -118,6 +115,7 @@ export function newQueue(
     surplusGangs: new Set(),
     rankOrder,
     isDirty: false,
+    ...flavors.guaranteeOf(settings.guaranteed),
     ...newSortKeys(),
     ...newStages(order, (stage) => markActive(queue, stage)),
   };

@@ -162,7 +162,6 @@ function emptyPartition(names: TypeNames, profile: Profile, row: Partition): Par
   const { types, score } = nodeScoringOf(names, profile, row);
   const { queues, root, total } = buildQueues(names, profile.choices, row);
   const nodes = new Map<string, NodeEntry>();
-  const { preemptionRetry } = profile.timing;
   const preemptorClasses = new PreemptorClasses();
   return {
     name: row.name,
@@ -202,7 +201,7 @@ function emptyPartition(names: TypeNames, profile: Profile, row: Partition): Par
     profile,
     choices: profile.choices,
     options: deriveOptions(profile.choices),
-    preemptionQueue: new PreemptionQueue(row, preemptionRetry, preemptorRules, preemptorClasses),
+    preemptionQueue: newPreemptionQueue(profile, row, preemptorClasses),
     preemptorClasses,
     duePreemptors: undefined,
     waiting: new WaitingAsks(),
@@ -218,6 +217,14 @@ function emptyPartition(names: TypeNames, profile: Profile, row: Partition): Par
     isDirty: false,
     dirty: { queues: [], timers: new Set(), nodes: [], applications: [], users: [], groups: [] },
   };
+}
+
+function newPreemptionQueue(
+  { timing }: Profile,
+  row: Partition,
+  classes: PreemptorClasses,
+): PartitionEntry["preemptionQueue"] {
+  return new PreemptionQueue(row, timing.preemptionRetry, preemptorRules, classes);
 }
 
 function buildQueues(

@@ -47,7 +47,7 @@ export function openView(
     ignored: [],
     events: wantsEvents ? [] : null,
     tracker: null,
-    // Fields added later, in varying order, would give views many hidden classes and slow all reads.
+    // Fields added later, in varying order, would give views many hidden classes, which is slow.
     eligibleNodes: undefined,
     eligibleUntil: undefined,
     shared: undefined,
