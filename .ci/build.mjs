@@ -4,6 +4,7 @@ import { chmodSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync } f
 import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
 import { build } from "vite";
+import { mergeCore } from "./merge-core.mjs";
 import { withoutRuleIds } from "./rule-ids.mjs";
 
 process.chdir(fileURLToPath(new URL("..", import.meta.url)));
@@ -17,6 +18,7 @@ for (const name of readdirSync("dist", { recursive: true })) {
   const file = `dist/${name}`;
   if (name.endsWith(".d.ts")) writeFileSync(file, withoutRuleIds(readFileSync(file, "utf8")));
 }
+await mergeCore(fileURLToPath(new URL("../dist", import.meta.url)));
 for (const mode of ["report", "playground"])
   await build({ configFile: ".ci/vite.config.mjs", mode });
 cpSync("src/sim/data", "dist/sim/data", { recursive: true });
