@@ -37,7 +37,7 @@ export function listAttempts(view: View, demand: Demand): Attempt[] {
     );
   const isOld = view.now >= preemptsNewerAt(demand) && mayContend(app);
   const byAge = inLeaf(isOld ? owners : []).map(
-    ([rules, queue]): Attempt => [withNewerJobs(rules, demand), queue],
+    ([rules, queue]): Attempt => [withNewerJobs(rules, demand, view.now), queue],
   );
   return [
     ...attempt(plain, null),

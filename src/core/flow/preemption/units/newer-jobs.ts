@@ -1,3 +1,4 @@
+import type { Millis } from "../../../base/time.js";
 import type { Demand } from "../../../index/asks/demand.js";
 import { totalOf } from "../../../index/asks/demand.js";
 import type { ApplicationEntry, MemberEntry } from "../../../index/entries.js";
@@ -6,6 +7,7 @@ import {
   isWithinGuaranteeAfter,
 } from "../../../ledger/entitlement/guarantees.js";
 import { mayBeEvicted } from "../../../ledger/evictions.js";
+import { victimsIn } from "./list-victims.js";
 import type { VictimRules } from "./victim-rules.js";
 import { lowestPriorityOf } from "./victim-rules.js";
 import type { Candidate } from "./victim-unit.js";
@@ -14,7 +16,7 @@ import type { Candidate } from "./victim-unit.js";
  * Adds `preemption.withinqueue: newer` to the rules of a demand: it may evict jobs of its leaf and
  * priority that were submitted after it. It spares a job that could answer in the same way.
  */
-export function withNewerJobs(rules: VictimRules, demand: Demand): VictimRules {
+export function withNewerJobs(rules: VictimRules, demand: Demand, now: Millis): VictimRules {
   const { app } = demand;
   if (!rules.leaves.has(app.queue)) return rules;
   return {
@@ -24,7 +26,7 @@ export function withNewerJobs(rules: VictimRules, demand: Demand): VictimRules {
     ruleFor: (unit) => {
       const rule = rules.ruleFor(unit);
       if (unit.app.queue === app.queue) return isNewer(unit.app, app) ? "priority" : rule;
-      return rule && couldAnswer(unit) ? undefined : rule;
+      return rule && couldAnswer(unit, now) ? undefined : rule;
     },
   };
 }
@@ -37,15 +39,15 @@ function isNewer(app: ApplicationEntry, other: ApplicationEntry): boolean {
 }
 
 /** Whether a unit would be within its guarantee without the jobs that it may evict in its leaf. */
-function couldAnswer({ app, size, cost }: Candidate): boolean {
+function couldAnswer({ app, size, cost }: Candidate, now: Millis): boolean {
   const guarantor = findNearestGuarantee({ app, total: size });
   if (guarantor === undefined || !app.queue.settings.preemptsNewer || cost.isSurplus) return false;
   const yields = (member: MemberEntry): boolean =>
     mayBeEvicted(member) &&
     member.node?.members.has(member) === true &&
     member.shape.priority < cost.priority + Number(isNewer(member.app, app));
-  const later = totalOf(
-    [...app.queue.applications].flatMap(({ members }) => [...members.values()].filter(yields)),
-  );
+  // This runs for every candidate, so it must not read the leaf's backlog.
+  const { victims } = victimsIn(app.partition, app.queue, now);
+  const later = totalOf(victims.map(({ member }) => member).filter(yields));
   return isWithinGuaranteeAfter(guarantor, later, size.types);
 }
