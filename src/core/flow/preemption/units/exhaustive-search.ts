@@ -46,7 +46,8 @@ export class ExhaustiveSearch {
     const members = victims.isAnyProtected ? listFew(victims, maxCountedCandidates) : undefined;
     const useful = members && findUseful(victims, this.demand, members);
     if (useful === undefined || useful.length > maxExhaustiveCandidates) return false;
-    if (needsOnlySpace(victims, this.demand)) this.maxNodes = this.demand.asks.length;
+    if (!victims.rules.evictsForGuarantee && needsOnlySpace(victims, this.demand))
+      this.maxNodes = this.demand.asks.length;
     // Only the last victim may take a queue below its guarantee, so the largest come last.
     const { types } = victims.rules;
     const shares = new Map(
@@ -143,11 +144,10 @@ function isByCapacity({ view, rules }: VictimSet, demand: Demand): boolean {
   );
 }
 
-/** Whether no victim is needed for a quota or a guarantee, or to make another one legal. */
-function needsOnlySpace(victims: VictimSet, demand: Demand): boolean {
+/** Whether no victim is needed for a quota, or to make another one legal. */
+export function needsOnlySpace(victims: VictimSet, demand: Demand): boolean {
   const { rules, transaction } = victims;
-  if (!isByCapacity(victims, demand) || rules.evictsForGuarantee || rules.fairShares?.isNested)
-    return false;
+  if (!isByCapacity(victims, demand) || rules.fairShares?.isNested) return false;
   const lacksQuota = demand.app.scopes.some(
     (scope) => !scope.isCluster && findFull([scope], demand.total) !== undefined,
   );

@@ -20,6 +20,7 @@ import type { Transaction } from "../../../ledger/transaction.js";
 import { costClassOrder, costOrder, totalCost } from "../../../policy/victim-order/unit-order.js";
 import { expectedAsk, withAssumedMembers } from "../../planner/assumed-members.js";
 import { cohortOf, innermostCohort } from "../../planner/cohort.js";
+import { eligibleNodes } from "../../planner/feasibility.js";
 import { placeAsPlanned } from "../../planner/pack.js";
 import { Packing, type Placement } from "../../planner/packing.js";
 import {
@@ -33,7 +34,7 @@ import { spreadRemainder } from "../../planner/remainder.js";
 import type { NoVictims } from "../eviction.js";
 import { isRuledOutBySurvey, isWorthSurveying } from "../shortcuts/survey.js";
 import { clearCohort, clearForMoved } from "./clear-cohort.js";
-import { ExhaustiveSearch, isHopeless } from "./exhaustive-search.js";
+import { ExhaustiveSearch, isHopeless, needsOnlySpace } from "./exhaustive-search.js";
 import { chooseBehindFences } from "./fences.js";
 import { hostApprovesAll } from "./host-approval.js";
 import { holdForMove, mayFitElsewhere, relocate } from "./relocation.js";
@@ -282,13 +283,21 @@ export class VictimSearch {
     if (this.victims.rules.moves && allocationCount > maxExhaustiveCandidates) return false;
     if (allocationCount > maxSmallCluster && this.isGreedySearchEnough()) return false;
     let nextTry = 1;
-    for (const member of this.victims.candidates()) {
+    for (const member of this.victims.candidates(this.flavorFilter())) {
       this.evict(member);
       if (this.victims.position < nextTry) continue;
       if (this.fits()) return true;
       nextTry *= 2;
     }
     return this.fits();
+  }
+
+  /** Victims in other flavors free no space for the demand, and may be most of a large cluster. */
+  private flavorFilter(): ((member: MemberEntry) => boolean) | undefined {
+    const { victims, demand } = this;
+    if (demand.flavor === undefined || !needsOnlySpace(victims, demand)) return undefined;
+    const eligible = eligibleNodes(victims.view, demand);
+    return ({ node }) => node === null || eligible.has(node);
   }
 
   /**
