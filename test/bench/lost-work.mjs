@@ -1,6 +1,6 @@
 // What optional evictions cost and gain on a busy cluster. Run it after `npm run build` with
 // `node test/bench/lost-work.mjs [SEED...] [--dist DIR]`. A seed always gives the same figures.
-import { exit, stderr } from "node:process";
+import { argv, exit, stderr } from "node:process";
 import { caseNames, dist, ofBuild } from "./built.mjs";
 
 const { simulate } = await ofBuild(dist, "sim/index.js");
@@ -39,7 +39,7 @@ const policies = {
     "preemption.consolidation": "always",
   },
 };
-policies["the same without a budget"] = {
+policies["the same with a budget of 100%"] = {
   ...policies["also optional evictions"],
   "preemption.lostworkbudget": "100%",
 };
@@ -136,7 +136,8 @@ function meanOf(runs) {
 }
 
 const seeds = caseNames.length > 0 ? caseNames.map(Number) : [1, 2, 3, 4, 5, 6, 7, 8];
-if (!seeds.every(Number.isInteger)) {
+const hasOtherOption = argv.some((word) => word.startsWith("--") && word !== "--dist");
+if (hasOtherOption || !seeds.every(Number.isInteger)) {
   stderr.write("usage: node test/bench/lost-work.mjs [SEED...] [--dist DIR]\n");
   exit(2);
 }
