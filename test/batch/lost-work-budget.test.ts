@@ -19,17 +19,28 @@ function churned(rounds, { root = {}, queue = "a", tree = queues } = {}) {
   return cluster;
 }
 
-// A victim costs 15 minutes of the cluster. At 1 %, a leaf holds 45 and regains 29 in 65 hours.
+// A victim costs 15 minutes of the cluster. At 1 %, a leaf holds 29 and regains 30 in 63 hours.
 test.each([
-  [{}, 5],
-  [{ "preemption.lostworkbudget": "4%" }, 19],
+  [{}, 4],
+  [{ "preemption.lostworkbudget": "4%" }, 16],
   [{ "preemption.lostworkbudget": "100%" }, 60],
 ])("B-18 under %j, 30 bursts evict %i members", (root, evicted) => {
   expect(churned(30, { root }).evicted).toHaveLength(evicted);
 });
 
+test("B-18 a queue takes almost half of the cluster at once, and the rest within three hours", () => {
+  const cluster = new SharedCluster(nodesOf(25, 8), { a: {}, b: {} }, { root: fairShare });
+  cluster.tasks("service", "b", 200, 1);
+  cluster.wait(day);
+  cluster.tasks("x", "a", 200, 1);
+  cluster.wait(minute);
+  expect(cluster.running("x")).toBe(97);
+  cluster.wait(3 * hour);
+  expect(cluster.running("x")).toBe(100);
+});
+
 function exhausted() {
-  const cluster = churned(2);
+  const cluster = churned(3);
   cluster.wait(2 * hour);
   cluster.tasks("x", "a", 1, 8);
   cluster.wait(minute);

@@ -32,12 +32,12 @@ import { findFullQuota, fits, hasSlot } from "./fit.js";
 import { nodesOpenTo } from "./open-times.js";
 
 /** A budget holds what it regains in this time. */
-const refillMs = 90 * 60 * minute;
+const refillMs = 60 * 60 * minute;
 
 /** The part of the cluster by which the budget of a job's leaf refills. */
 const rateOf = ({ queues }: Job) =>
   (Number.parseFloat(queues[0].properties["preemption.lostworkbudget"] ?? "1") / 100) *
-  0.75 ** (queues.length - 1);
+  0.8 ** (queues.length - 1);
 
 /** Promise 4: they keep to the budget of lost work, and within it, those that are due happen. */
 export function optionalEvictions(checker: Checker): Check {

@@ -2,7 +2,7 @@
 // cluster they would waste more than they gain. So each is charged to token buckets, in ms of the
 // whole cluster: that of the preemptor's leaf and those of its ancestors. A job may evict this way
 // while none of them is overdrawn. That is known before the search, and its victims may overdraw.
-// At 1 %, root holds 54 minutes and regains 36 s an hour. Each level below has 3/4 of that.
+// At 1 %, root holds 36 minutes and regains 36 s an hour. Each level below has 4/5 of that.
 
 import type { Millis } from "../../base/time.js";
 import type { ApplicationEntry, MemberEntry, QueueEntry } from "../../index/entries.js";
@@ -12,11 +12,14 @@ import { shareOf } from "../../policy/node-order/packing.js";
 import { allocationsIn } from "../evictions.js";
 import { markQueueDirty } from "../view.js";
 
-/** A bucket holds what it regains in this time. At 1 %, two days then spend less than 3 %. */
-const refillMs = 90 * 3_600_000;
+/**
+ * A bucket holds what it regains in this time. At 1 %, a child of root can then take almost half of
+ * the cluster at once, and two days spend about 2.25 %.
+ */
+const refillMs = 60 * 3_600_000;
 
 /** A queue has this part of its parent's budget, so that it leaves some to its siblings. */
-const partOfParent = 3 / 4;
+const partOfParent = 4 / 5;
 
 /** One eviction takes at most this part from an ancestor, or an overdraft would take the rest. */
 const largestSharedCharge = 1 / 5;
