@@ -83,13 +83,17 @@ export class Borrowing {
 
 /** The lacking types of a loss as its queue is guaranteed them: by flavor, or as one resource. */
 function asGuaranteed(queue: QueueEntry, { size }: Loss, lacking: readonly number[]): number[] {
-  return lacking.flatMap((type) => {
+  // This runs for every candidate victim, where `flatMap` is several times slower than a loop.
+  const types: number[] = [];
+  for (const type of lacking) {
     const resource = queue.flavors.resourceOf(type);
-    if (!isGuaranteedByFlavor(queue, resource)) return resource;
-    const held = queue.flavors.chargesOf(resource).filter((each) => size.types.includes(each));
-    const short = held.filter((each) => lacking.includes(each));
-    return short.length > 0 ? short : held;
-  });
+    if (isGuaranteedByFlavor(queue, resource)) {
+      const held = queue.flavors.chargesOf(resource).filter((each) => size.types.includes(each));
+      const short = held.filter((each) => lacking.includes(each));
+      types.push(...(short.length > 0 ? short : held));
+    } else types.push(resource);
+  }
+  return types;
 }
 
 function excessFor(queue: QueueEntry, type: number, { surplusIn }: Loss): number {
