@@ -21,8 +21,11 @@ const refillMs = 60 * 3_600_000;
 /** A queue has this part of its parent's budget, so that it leaves some to its siblings. */
 const partOfParent = 4 / 5;
 
-/** One eviction takes at most this part from an ancestor, or an overdraft would take the rest. */
+/** One eviction takes at most this part from an ancestor. */
 const largestSharedCharge = 1 / 5;
+
+/** A child's overdraft takes at most this part from its parent, so its siblings keep a tenth. */
+const largestSharedOverdraft = 1 / 10;
 
 /** A restart is never free, so younger victims count as having run this long. */
 export const leastLostMs = 600_000;
@@ -62,12 +65,20 @@ export function chargeLostWork(
     const runMs = Math.min(mostLostMs, Math.max(leastLostMs, now - unsavedSince(victim)));
     lost += Math.floor(Math.min(1, shareOf(victim.size, partition.total)) * runMs);
   }
+  let childBalance = 0;
   for (const queue of queuesUp(leaf)) {
     const rate = rateOf(queue);
+    const size = refillMs * rate;
     const { at = now, clusterMs = 0 } = queue.lostWork ?? {};
     const left = Math.max(0, clusterMs - (now - at) * rate);
     // No queue pays more than the one below it, or it would be overdrawn first.
-    if (queue !== leaf) lost = Math.min(lost, largestSharedCharge * refillMs * rate);
+    if (queue !== leaf)
+      lost = Math.min(
+        lost,
+        largestSharedCharge * size,
+        childBalance + largestSharedOverdraft * size,
+      );
+    childBalance = Math.max(0, size - left);
     queue.lostWork = Object.freeze({ at: now, clusterMs: Math.floor(left + lost) });
     markQueueDirty(partition, queue);
   }
