@@ -94,6 +94,7 @@ const preemptionStarts: Readonly<Record<NonNullable<Explanation["preemptsBy"]> |
     newer: "it has waited long enough to evict newer jobs",
     "eviction-limit": "the eviction limit of its victims' queue allows more",
     "lost-work-budget": "the budget of lost work (preemption.lostworkbudget) has refilled",
+    window: "a window on its nodes ends",
   };
 
 function renderNoPreemption(explanation: Explanation): string {

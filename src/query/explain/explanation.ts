@@ -42,7 +42,8 @@ export interface Explanation {
     | "consolidation"
     | "newer"
     | "eviction-limit"
-    | "lost-work-budget";
+    | "lost-work-budget"
+    | "window";
   /** Capacity that it could use, and that is held for expected members; ten places at most. */
   readonly held?: readonly (Pick<HeldPlace, "nodeID" | "resources" | "purpose" | "expiresAt"> & {
     readonly applicationID: string;

@@ -15,6 +15,9 @@ import type { Explanation } from "./explanation.js";
 
 type PreemptionTime = Required<Pick<Explanation, "preemptsAt">> & Pick<Explanation, "preemptsBy">;
 
+/** Each costs a search for victims. */
+const maxTimesTriedInOrder = 16;
+
 /**
  * The first time at which an ask would find victims if nothing but the clock changed. Undefined if
  * it finds some now, or never.
@@ -33,8 +36,12 @@ export function findPreemptionTime(
   const later = listRuleTimes(view, ask, others).filter(({ preemptsAt }) => preemptsAt > dueAt);
   if (dueAt === view.now && later.length === 0) return undefined;
   if (findsVictims(dueAt)) return dueAt > view.now ? { preemptsAt: dueAt } : undefined;
-  // Victims only become legal as time passes, so the times can be bisected.
-  let [low, high] = [0, later.length];
+  // Victims only become legal as time passes, so the times can be bisected. But a window closes
+  // nodes again, and then the nearest times are tried one by one.
+  const nearest = ask.app.partition.windows.isEmpty ? [] : later.slice(0, maxTimesTriedInOrder);
+  const first = nearest.find(({ preemptsAt }) => findsVictims(preemptsAt));
+  if (first !== undefined) return first;
+  let [low, high] = [nearest.length, later.length];
   while (low < high) {
     const middle = high === later.length ? high - 1 : (low + high) >>> 1;
     if (findsVictims(later[middle]?.preemptsAt ?? dueAt)) high = middle;
@@ -43,13 +50,14 @@ export function findPreemptionTime(
   return later[low];
 }
 
-/** The times at which a queue property or an eviction limit lets an ask preempt more, in order. */
+/** The times at which a property, an eviction limit or a window lets an ask preempt more, in order. */
 function listRuleTimes(
   view: View,
   ask: MemberEntry,
   others: readonly ApplicationEntry[],
 ): PreemptionTime[] {
   const times = new Map<Millis, NonNullable<Explanation["preemptsBy"]>>();
+  for (const at of ask.app.partition.windows.listAfter(view.now, "ends")) times.set(at, "window");
   for (const app of others) {
     times.set(evictionWindowEndOf(app.queue), "eviction-limit");
     for (const member of minimumRunOf(app) > 0 ? app.members.values() : [])
