@@ -100,6 +100,55 @@ test.each([
   expect(cluster.running("x")).toBe(1);
 });
 
+test("B-18 a tenant that ends with a large victim leaves a tenth of the budget", () => {
+  const cluster = new SharedCluster(nodesOf(25, 8), queues, { root: fairShare });
+  cluster.gang("wide", "hog", [[5, 8]]);
+  cluster.tasks("service", "hog", 160, 1);
+  cluster.wait(day);
+  cluster.tasks("small", "a", 96, 1);
+  cluster.wait(minute);
+  expect(cluster.lost("service")).toBe(96);
+  cluster.end("small");
+  cluster.send([{ kind: "updateApplication", applicationID: "service", priority: 9 }]);
+  cluster.tasks("large", "a", 1, 8);
+  cluster.wait(minute);
+  expect(cluster.lost("wide")).toBe(5);
+  cluster.end("wide");
+  cluster.tasks("filler", "a", 4, 8);
+  cluster.send([{ kind: "updateApplication", applicationID: "service", priority: 0 }]);
+  // Its victims have run for over an hour, so each costs 0.3 of the 3.6 minutes that are left.
+  cluster.tasks("x", "b", 12, 1);
+  cluster.wait(minute);
+  expect(cluster.running("x")).toBe(12);
+});
+
+test.each([
+  ["the end of a window that covers the refill", [4, 8], "0s", "window"],
+  ["that end, and not an unrelated minimum run time", [4, 8], "30h", "window"],
+  ["the refill, if a window closes the nodes later", [9, 12], "10h", "lost-work-budget"],
+])("B-18 explain names %s", (_, [from, to], minimumRun, preemptsBy) => {
+  const idle = { properties: { "preemption.minruntime": minimumRun } };
+  const cluster = new SharedCluster(nodesOf(4, 8), { ...queues, idle }, { root: fairShare });
+  const schedulableResource = { vcore: 1000 };
+  cluster.send([{ kind: "node", action: "CREATE", nodeID: "cpu", schedulableResource }]);
+  cluster.tasks("unrelated", "idle", 1, { vcore: 1 });
+  cluster.tasks("service", "hog", 4, 8);
+  cluster.wait(2 * hour);
+  cluster.tasks("burst", "a", 2, 8);
+  cluster.wait(minute);
+  cluster.end("burst");
+  const windows = [{ startAt: from * hour, endAt: to * hour }];
+  cluster.send(
+    range(4).map((i) => ({ kind: "node", action: "UPDATE", nodeID: `n${i + 1}`, windows })),
+  );
+  cluster.tasks("x", "a", 1, 8, { app: { runTimeLimitMs: hour } });
+  cluster.wait(minute);
+  const explanation = cluster.explain("x");
+  expect(explanation.preemptsBy).toBe(preemptsBy);
+  cluster.wait(2 * day);
+  expect(cluster.jobs.get("x").startedAt).toBe(explanation.preemptsAt + 5 * second);
+});
+
 test("B-18 a guarantee is reclaimed without a budget", () => {
   const cluster = churned(4, { queue: "owner" });
   const before = cluster.evicted.length;
