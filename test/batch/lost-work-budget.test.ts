@@ -28,7 +28,7 @@ test.each([
   expect(churned(30, { root }).evicted).toHaveLength(evicted);
 });
 
-test("B-18 a queue takes almost half of the cluster at once, and the rest within three hours", () => {
+test("B-18 a queue takes almost half of the cluster at once, and the rest in three hours", () => {
   const cluster = new SharedCluster(nodesOf(25, 8), { a: {}, b: {} }, { root: fairShare });
   cluster.tasks("service", "b", 200, 1);
   cluster.wait(day);

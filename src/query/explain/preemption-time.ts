@@ -50,7 +50,7 @@ export function findPreemptionTime(
   return later[low];
 }
 
-/** The times at which a property, an eviction limit or a window lets an ask preempt more, in order. */
+/** When a queue property, an eviction limit or a window lets an ask preempt more, in order. */
 function listRuleTimes(
   view: View,
   ask: MemberEntry,

@@ -83,7 +83,7 @@ export class Borrowing {
 
 /** The lacking types of a loss as its queue is guaranteed them: by flavor, or as one resource. */
 function asGuaranteed(queue: QueueEntry, { size }: Loss, lacking: readonly number[]): number[] {
-  // This runs for every candidate victim, where `flatMap` is several times slower than a loop.
+  // This runs for every candidate victim, and `flatMap` is slow.
   const types: number[] = [];
   for (const type of lacking) {
     const resource = queue.flavors.resourceOf(type);
