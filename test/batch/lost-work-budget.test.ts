@@ -7,8 +7,9 @@ import { configOf, consolidation, fairShare, SharedCluster, tenants } from "./sh
 const queues = { hog: {}, a: {}, b: {}, owner: guaranteed(8) };
 
 /** Every two hours, short jobs of a queue take half of the cluster from a service. */
-function churned(rounds, { root = {}, queue = "a", tree = queues } = {}) {
-  const cluster = new SharedCluster(nodesOf(4, 8), tree, { root: { ...fairShare, ...root } });
+function churned(rounds, { root = {}, queue = "a", tree = queues, partition = {} } = {}) {
+  const options = { root: { ...fairShare, ...root }, partition };
+  const cluster = new SharedCluster(nodesOf(4, 8), tree, options);
   cluster.tasks("service", "hog", 4, 8);
   for (const i of range(rounds)) {
     cluster.wait(2 * hour);
@@ -83,8 +84,42 @@ test("B-18 further calls and a reload leave the budget as it is", () => {
   expect(polled).toBe(plain);
 });
 
+const partition = { placementrules: [{ name: "provided", create: true }] };
+const queueOf = (cluster, path) => cluster.partition.queues.get(path);
+
+test.each(["new", "new.nested"])("B-18 a pause does not reset the budget of root.%s", (queue) => {
+  const tree = { ...queues, new: queue === "new" ? {} : { queues: { nested: {} } } };
+  const declared = churned(12, { queue, tree });
+  expect(churned(12, { queue, partition }).evicted).toHaveLength(declared.evicted.length);
+});
+
+test("Q-103 an empty dynamic queue is deleted when its budget is full, and others at once", () => {
+  const cluster = churned(1, { queue: "new", partition });
+  cluster.restart();
+  cluster.tasks("modest", "other", 1, 1);
+  cluster.end("modest");
+  cluster.wait(minute);
+  expect(queueOf(cluster, "root.other")).toBeUndefined();
+  // Two victims cost 30 minutes, which 0.8 % make up for in 62.5 hours.
+  cluster.wait(62 * hour);
+  expect(queueOf(cluster, "root.new")).toBeDefined();
+  cluster.wait(30 * minute);
+  expect(queueOf(cluster, "root.new")).toBeUndefined();
+});
+
+test("Q-103 a spent budget does not keep a queue that a reload removes", () => {
+  const tree = { ...queues, team: { parent: true } };
+  const cluster = churned(1, { queue: "team.new", tree, partition });
+  cluster.wait(hour);
+  expect(queueOf(cluster, "root.team.new")).toBeDefined();
+  cluster.send([{ kind: "configure", config: configOf(queues, fairShare, partition) }]);
+  cluster.wait(minute);
+  expect(queueOf(cluster, "root.team")).toBeUndefined();
+});
+
 test.each([
   ["one leaf", {}],
+  ["a dynamic queue", { queue: "new", partition }],
   [
     "many leaves",
     {

@@ -27,10 +27,10 @@ const queueList = (queues) =>
   }));
 
 /** Reads the queues as a queue file, so that properties are validated and inherited. */
-export function configOf(queues, properties = {}) {
+export function configOf(queues, properties = {}, partition = {}) {
   const root = { name: "root", submitacl: "*", properties, queues: queueList(queues) };
   const decoded = decodeConfig(
-    JSON.stringify({ partitions: [{ name: "default", queues: [root] }] }),
+    JSON.stringify({ partitions: [{ name: "default", queues: [root], ...partition }] }),
   );
   if (!decoded.ok) throw new Error(decoded.issues[0].message);
   return decoded.config;
@@ -38,8 +38,8 @@ export function configOf(queues, properties = {}) {
 
 /** A cluster whose victims all ask again. Its invariants are checked when the test ends. */
 export class SharedCluster extends Cluster {
-  constructor(nodes, queues = { a: {} }, { root, ...options } = {}) {
-    super(nodes, queues, { ...options, config: configOf(queues, root) });
+  constructor(nodes, queues = { a: {} }, { root, partition, ...options } = {}) {
+    super(nodes, queues, { ...options, config: configOf(queues, root, partition) });
     onTestFinished(() => expect(this.faults).toEqual([]));
   }
 

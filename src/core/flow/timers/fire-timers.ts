@@ -123,7 +123,7 @@ function fire(view: View, partition: PartitionEntry, timer: Timer): void {
       partition.rejected = partition.rejected.delete(timer.subject);
       return;
     case "cleanup":
-      cleanQueues(partition);
+      cleanQueues(partition, view.now);
       return;
     case "quota":
       enforceQuota(view, partition, timer.subject);

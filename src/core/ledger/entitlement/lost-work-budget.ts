@@ -43,9 +43,18 @@ export function budgetRefilledAt(leaf: QueueEntry): Millis {
 
 /** When the budget of one queue stops being overdrawn; 0: it never was. */
 export function overdrawnUntil(queue: QueueEntry): Millis {
+  return beforeFullBy(queue, refillMs);
+}
+
+/** When the budget of one queue is full again; 0: nothing was spent. */
+export function budgetFullAt(queue: QueueEntry): Millis {
+  return beforeFullBy(queue, 0);
+}
+
+function beforeFullBy(queue: QueueEntry, earlierMs: number): Millis {
   if (queue.lostWork === undefined) return 0;
   const { at, clusterMs } = queue.lostWork;
-  const waitMs = Math.ceil(clusterMs / rateOf(queue)) - refillMs;
+  const waitMs = Math.ceil(clusterMs / rateOf(queue)) - earlierMs;
   return waitMs > 0 ? Math.min(at + waitMs, Number.MAX_SAFE_INTEGER) : 0;
 }
 
