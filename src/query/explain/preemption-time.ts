@@ -1,5 +1,6 @@
 import type { Millis } from "../../core/base/time.js";
 import { findVictims } from "../../core/flow/cycle/try-preemption.js";
+import { spanOf } from "../../core/flow/member/open-nodes.js";
 import type { ApplicationEntry, MemberEntry } from "../../core/index/entries.js";
 import {
   entitledAt,
@@ -15,12 +16,12 @@ import type { Explanation } from "./explanation.js";
 
 type PreemptionTime = Required<Pick<Explanation, "preemptsAt">> & Pick<Explanation, "preemptsBy">;
 
-/** Each costs a search for victims. */
-const maxTimesTriedInOrder = 16;
+/** Later closings of nodes are ignored, as each costs a search for victims. */
+const maxClosings = 16;
 
 /**
  * The first time at which an ask would find victims if nothing but the clock changed. Undefined if
- * it finds some now, or never.
+ * it finds some now or never, or fits without victims before that.
  *
  * @param others  the other applications with allocations
  */
@@ -30,24 +31,46 @@ export function findPreemptionTime(
   others: readonly ApplicationEntry[],
 ): PreemptionTime | undefined {
   if (ask.preemptorSet === null || !usesGangPreemption(ask.app)) return undefined;
-  const findsVictims = (now: Millis): boolean =>
-    typeof findVictims({ ...view, now }, ask) !== "string";
+  const searchAt = (now: Millis): "preempts" | "fits" | "waits" => {
+    const found = findVictims({ ...view, now }, ask);
+    return typeof found !== "string" ? "preempts" : found === "fits" ? found : "waits";
+  };
   const dueAt = Math.max(view.now, entitledAt(ask));
   const later = listRuleTimes(view, ask, others).filter(({ preemptsAt }) => preemptsAt > dueAt);
   if (dueAt === view.now && later.length === 0) return undefined;
-  if (findsVictims(dueAt)) return dueAt > view.now ? { preemptsAt: dueAt } : undefined;
-  // Victims only become legal as time passes, so the times can be bisected. But a window closes
-  // nodes again, and then the nearest times are tried one by one.
-  const nearest = ask.app.partition.windows.isEmpty ? [] : later.slice(0, maxTimesTriedInOrder);
-  const first = nearest.find(({ preemptsAt }) => findsVictims(preemptsAt));
-  if (first !== undefined) return first;
-  let [low, high] = [nearest.length, later.length];
-  while (low < high) {
-    const middle = high === later.length ? high - 1 : (low + high) >>> 1;
-    if (findsVictims(later[middle]?.preemptsAt ?? dueAt)) high = middle;
-    else low = middle + 1;
+  const whenDue = searchAt(dueAt);
+  if (whenDue !== "waits")
+    return whenDue === "preempts" && dueAt > view.now ? { preemptsAt: dueAt } : undefined;
+  // Until a node closes, victims only become legal and nodes only open, so times can be bisected.
+  for (const times of splitAtClosings(view, ask.app, later)) {
+    let [low, high, outcome] = [0, times.length, "waits"];
+    while (low < high) {
+      const middle = high === times.length ? high - 1 : (low + high) >>> 1;
+      const found = searchAt(times[middle]?.preemptsAt ?? dueAt);
+      if (found === "waits") low = middle + 1;
+      else [high, outcome] = [middle, found];
+    }
+    if (outcome !== "waits") return outcome === "preempts" ? times[low] : undefined;
   }
-  return later[low];
+  return undefined;
+}
+
+/** Splits ordered times wherever an application could no longer end before a further window. */
+function splitAtClosings(
+  view: View,
+  app: ApplicationEntry,
+  times: readonly PreemptionTime[],
+): PreemptionTime[][] {
+  const starts = app.partition.windows.listAfter(view.now, "starts");
+  const parts: PreemptionTime[][] = [[]];
+  let closed = 0;
+  for (const time of times) {
+    const [before, { until }] = [closed, spanOf(app, time.preemptsAt)];
+    while ((starts[closed] ?? until) < until) closed += 1;
+    if (closed > before && parts.length <= maxClosings) parts.push([]);
+    parts.at(-1)?.push(time);
+  }
+  return parts;
 }
 
 /** When a queue property, an eviction limit or a window lets an ask preempt more, in order. */
