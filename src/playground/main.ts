@@ -51,7 +51,10 @@ const clicks: Readonly<Record<string, () => void>> = {
   },
   open: chooser("log-file", openFiles),
   attach: chooser("node-files", attachNodes),
-  edit: () => find("input").scrollIntoView(),
+  edit: () => {
+    find("input").scrollIntoView();
+    find("editor").querySelector<HTMLElement>("[role=textbox]")?.focus({ preventScroll: true });
+  },
   share: copyLink,
   save: saveText,
 };

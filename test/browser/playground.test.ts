@@ -296,6 +296,17 @@ test("a run can be cancelled while the worker simulates", async () => {
   await expectResultsOf(presets[0].text);
 });
 
+test("at 1280 px the causes fit their box, and the keyboard has a shortcut to the editor", async () => {
+  await open("#preset=deadlock");
+  await page.setViewportSize({ width: 1280, height: 900 });
+  const [table, box] = await Promise.all(
+    ["#causes table", "#causes h2"].map((selector) => page.locator(selector).boundingBox()),
+  );
+  expect(table.width).toBeLessThanOrEqual(box.width);
+  await page.press("#edit", "Enter");
+  expect(await page.locator(".cm-content:focus").count()).toBe(1);
+});
+
 test("it fits 390 px and follows the colour scheme", async () => {
   await open("#preset=topology");
   await page.setViewportSize({ width: 390, height: 800 });
