@@ -344,20 +344,34 @@ test.each([
 
 describe("the time of a preemption", () => {
   const protectedFor = (time) => ({ properties: { "preemption.minruntime": time } });
+  const twice = [
+    { startAt: 0, endAt: hour },
+    { startAt: 4 * hour, endAt: 9 * hour },
+  ];
 
   test("is absent if the job starts on an idle node first", () => {
     const cluster = new SharedCluster(nodesOf(2, 8), tenants({ hog: 0, a: 16 }));
     cluster.tasks("service", "hog", 1, 8, { on: [1] });
-    const twice = [
-      { startAt: 0, endAt: hour },
-      { startAt: 4 * hour, endAt: 9 * hour },
-    ];
     cluster.send([update(1, [{ startAt: 0, endAt: 5 * hour }]), update(2, twice)]);
     cluster.tasks("x", "a", 1, 8, lasting(2 * hour));
     cluster.wait(minute);
     expect(cluster.explain("x").preemptsAt).toBeUndefined();
     cluster.wait(day);
     expect([cluster.jobs.get("x").startedAt, cluster.evicted]).toEqual([hour, []]);
+  });
+
+  test("is given if the node that opens first is reserved for another job", () => {
+    const queues = { ...tenants({ a: 16 }), hog: protectedFor("3h") };
+    const cluster = new SharedCluster(nodesOf(2, 8), queues);
+    cluster.tasks("service", "hog", 1, 8, { on: [1] });
+    cluster.send([update(2, twice)]);
+    cluster.tasks("first", "a", 1, 8, lasting(2.5 * hour));
+    cluster.wait(1000);
+    cluster.tasks("x", "a", 1, 8, lasting(2 * hour));
+    cluster.wait(minute);
+    expect(cluster.explain("x").preemptsAt).toBe(3 * hour);
+    cluster.wait(day);
+    expect(cluster.jobs.get("x").startedAt).toBe(3 * hour + stopMs);
   });
 
   test.each([

@@ -1,6 +1,7 @@
 import type { Millis } from "../../core/base/time.js";
 import { findVictims } from "../../core/flow/cycle/try-preemption.js";
 import { spanOf } from "../../core/flow/member/open-nodes.js";
+import { findOwnReservation } from "../../core/flow/reservation/precedence.js";
 import type { ApplicationEntry, MemberEntry } from "../../core/index/entries.js";
 import {
   entitledAt,
@@ -21,7 +22,7 @@ const maxClosings = 16;
 
 /**
  * The first time at which an ask would find victims if nothing but the clock changed. Undefined if
- * it finds some now or never, or fits without victims before that.
+ * it finds some now or never, or its reservation starts without victims before that.
  *
  * @param others  the other applications with allocations
  */
@@ -31,28 +32,43 @@ export function findPreemptionTime(
   others: readonly ApplicationEntry[],
 ): PreemptionTime | undefined {
   if (ask.preemptorSet === null || !usesGangPreemption(ask.app)) return undefined;
-  const searchAt = (now: Millis): "preempts" | "fits" | "waits" => {
-    const found = findVictims({ ...view, now }, ask);
-    return typeof found !== "string" ? "preempts" : found === "fits" ? found : "waits";
-  };
   const dueAt = Math.max(view.now, entitledAt(ask));
   const later = listRuleTimes(view, ask, others).filter(({ preemptsAt }) => preemptsAt > dueAt);
   if (dueAt === view.now && later.length === 0) return undefined;
-  const whenDue = searchAt(dueAt);
-  if (whenDue !== "waits")
-    return whenDue === "preempts" && dueAt > view.now ? { preemptsAt: dueAt } : undefined;
+  const searches = new Map<Millis, ReturnType<typeof findVictims>>();
+  const searchAt = (now: Millis): ReturnType<typeof findVictims> => {
+    const found = searches.get(now) ?? findVictims({ ...view, now }, ask);
+    searches.set(now, found);
+    return found;
+  };
+  const preempts = (now: Millis): boolean => typeof searchAt(now) !== "string";
+  if (preempts(dueAt)) return dueAt > view.now ? { preemptsAt: dueAt } : undefined;
+  const reservedFrom = findOwnReservation(demandFor(view, ask))?.startAt;
   // Until a node closes, victims only become legal and nodes only open, so times can be bisected.
   for (const times of splitAtClosings(view, ask.app, later)) {
-    let [low, high, outcome] = [0, times.length, "waits"];
-    while (low < high) {
-      const middle = high === times.length ? high - 1 : (low + high) >>> 1;
-      const found = searchAt(times[middle]?.preemptsAt ?? dueAt);
-      if (found === "waits") low = middle + 1;
-      else [high, outcome] = [middle, found];
-    }
-    if (outcome !== "waits") return outcome === "preempts" ? times[low] : undefined;
+    const first = findFirst(times, (now) => preempts(now) || searchAt(now) === "fits");
+    if (first === undefined) continue;
+    if (preempts(first.preemptsAt)) return first;
+    if (reservedFrom !== undefined && reservedFrom <= first.preemptsAt) return undefined;
+    // It has not reserved the nodes on which it fits, so another job may take them.
+    const next = findFirst(times, preempts);
+    if (next !== undefined) return next;
   }
   return undefined;
+}
+
+/** Bisects ordered times. It tries the last one first, as often none passes. */
+function findFirst(
+  times: readonly PreemptionTime[],
+  passes: (now: Millis) => boolean,
+): PreemptionTime | undefined {
+  let [low, high] = [0, times.length];
+  while (low < high) {
+    const middle = high === times.length ? high - 1 : (low + high) >>> 1;
+    if (passes(times[middle]?.preemptsAt ?? 0)) high = middle;
+    else low = middle + 1;
+  }
+  return times[low];
 }
 
 /** Splits ordered times wherever an application could no longer end before a further window. */
