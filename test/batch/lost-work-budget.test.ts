@@ -93,28 +93,26 @@ test.each(["new", "new.nested"])("B-18 a pause does not reset the budget of root
   expect(churned(12, { queue, partition }).evicted).toHaveLength(declared.evicted.length);
 });
 
-test("Q-103 an empty dynamic queue is deleted when its budget is full, and others at once", () => {
+test("B-18 an empty dynamic queue is deleted, and its balance is kept until it has refilled", () => {
   const cluster = churned(1, { queue: "new", partition });
-  cluster.restart();
-  cluster.tasks("modest", "other", 1, 1);
-  cluster.end("modest");
+  const saved = () => queueOf(cluster, "root").lostWork.deleted.map(({ path }) => path);
+  const burst = (queue) => {
+    cluster.tasks(queue, queue, 1, 8);
+    cluster.wait(minute);
+    const running = cluster.running(queue);
+    cluster.end(queue);
+    cluster.wait(minute);
+    return running;
+  };
   cluster.wait(minute);
-  expect(queueOf(cluster, "root.other")).toBeUndefined();
-  // Two victims cost 30 minutes, which 0.8 % make up for in 62.5 hours.
-  cluster.wait(62 * hour);
-  expect(queueOf(cluster, "root.new")).toBeDefined();
-  cluster.wait(30 * minute);
   expect(queueOf(cluster, "root.new")).toBeUndefined();
-});
-
-test("Q-103 a spent budget does not keep a queue that a reload removes", () => {
-  const tree = { ...queues, team: { parent: true } };
-  const cluster = churned(1, { queue: "team.new", tree, partition });
-  cluster.wait(hour);
-  expect(queueOf(cluster, "root.team.new")).toBeDefined();
-  cluster.send([{ kind: "configure", config: configOf(queues, fairShare, partition) }]);
-  cluster.wait(minute);
-  expect(queueOf(cluster, "root.team")).toBeUndefined();
+  cluster.restart();
+  expect([burst("new"), burst("second")]).toEqual([0, 1]);
+  expect(saved()).toEqual(["root.new", "root.second"]);
+  // Two victims cost 30 minutes, which 0.8 % make up for in 62.5 hours.
+  cluster.wait(63 * hour);
+  expect(burst("third")).toBe(1);
+  expect(saved()).toEqual(["root.third"]);
 });
 
 test.each([

@@ -4,6 +4,7 @@ import type { PartitionEntry, QueueEntry } from "../index/entries.js";
 import { newQueue, setSettings } from "../index/new-entries.js";
 import { refreshQueueBase, refreshWeighting } from "../index/queues/fair-base.js";
 import type { QueueSettings } from "../model/queue/queue.js";
+import { inheritBalance } from "./entitlement/lost-work-budget.js";
 import { noteQueue, noteSettings } from "./queue-notes.js";
 import { clearTimer } from "./timers.js";
 import { markQueueDirty } from "./view.js";
@@ -13,6 +14,7 @@ export function addQueue(partition: PartitionEntry, settings: QueueSettings): Qu
   const parent = must(partition.queues.get(settings.parent ?? ""), "a new queue has a parent");
   const queue = newQueue(partition.flavors, partition.choices, settings, parent);
   partition.queues.set(settings.path, queue);
+  if (!settings.managed) inheritBalance(partition, queue);
   countQueue(partition, queue, 1);
   refreshQueueBase(queue);
   refreshWeighting(queue);

@@ -170,7 +170,14 @@ export const queue = z.strictObject({
   pending: amounts,
   preempting: amounts,
   evictions: frozen({ since: whole, count }).nullable(),
-  lostWork: frozen({ at: whole, clusterMs: count }).exactOptional(),
+  lostWork: frozen({
+    at: whole,
+    clusterMs: count,
+    deleted: z
+      .array(frozen({ path: z.string(), at: whole, clusterMs: count, until: whole }))
+      .readonly()
+      .exactOptional(),
+  }).exactOptional(),
   running: count,
   pastUsage: z.array(pastUsage).readonly().exactOptional(),
   served: frozen({ at: whole, agedApplication: z.string().exactOptional() }).exactOptional(),

@@ -5,7 +5,12 @@
 // At 1 %, root holds 36 minutes and regains 36 s an hour. Each level below has 4/5 of that.
 
 import type { Millis } from "../../base/time.js";
-import type { ApplicationEntry, MemberEntry, QueueEntry } from "../../index/entries.js";
+import type {
+  ApplicationEntry,
+  MemberEntry,
+  PartitionEntry,
+  QueueEntry,
+} from "../../index/entries.js";
 import { queuesUp } from "../../index/queues/find-up.js";
 import { lostWorkPercentOf } from "../../model/queue/safeguards.js";
 import { shareOf } from "../../policy/node-order/packing.js";
@@ -43,18 +48,9 @@ export function budgetRefilledAt(leaf: QueueEntry): Millis {
 
 /** When the budget of one queue stops being overdrawn; 0: it never was. */
 export function overdrawnUntil(queue: QueueEntry): Millis {
-  return beforeFullBy(queue, refillMs);
-}
-
-/** When the budget of one queue is full again; 0: nothing was spent. */
-export function budgetFullAt(queue: QueueEntry): Millis {
-  return beforeFullBy(queue, 0);
-}
-
-function beforeFullBy(queue: QueueEntry, earlierMs: number): Millis {
   if (queue.lostWork === undefined) return 0;
   const { at, clusterMs } = queue.lostWork;
-  const waitMs = Math.ceil(clusterMs / rateOf(queue)) - earlierMs;
+  const waitMs = Math.ceil(clusterMs / rateOf(queue)) - refillMs;
   return waitMs > 0 ? Math.min(at + waitMs, Number.MAX_SAFE_INTEGER) : 0;
 }
 
@@ -88,9 +84,32 @@ export function chargeLostWork(
         childBalance + largestSharedOverdraft * size,
       );
     childBalance = Math.max(0, size - left);
-    queue.lostWork = Object.freeze({ at: now, clusterMs: Math.floor(left + lost) });
+    queue.lostWork = Object.freeze({
+      ...queue.lostWork,
+      at: now,
+      clusterMs: Math.floor(left + lost),
+    });
     markQueueDirty(partition, queue);
   }
+}
+
+/** Saves the balance of a dynamic queue that is deleted, or each pause would refill its budget. */
+export function saveBalance(partition: PartitionEntry, queue: QueueEntry, now: Millis): void {
+  const { path, settings, lostWork } = queue;
+  if (settings.managed || lostWork === undefined) return;
+  const { at, clusterMs } = lostWork;
+  const until = Math.min(at + Math.ceil(clusterMs / rateOf(queue)), Number.MAX_SAFE_INTEGER);
+  const others = partition.root.lostWork?.deleted?.filter((each) => each.path !== path) ?? [];
+  const all = [...others, Object.freeze({ path, at, clusterMs, until })];
+  const deleted = Object.freeze(all.filter((each) => each.until > now));
+  partition.root.lostWork = Object.freeze({ at, clusterMs, ...partition.root.lostWork, deleted });
+  markQueueDirty(partition, partition.root);
+}
+
+/** Gives a new dynamic queue the balance of its deleted predecessor. */
+export function inheritBalance({ root }: PartitionEntry, queue: QueueEntry): void {
+  const saved = root.lostWork?.deleted?.find(({ path }) => path === queue.path);
+  if (saved) queue.lostWork = Object.freeze({ at: saved.at, clusterMs: saved.clusterMs });
 }
 
 /** The part of the cluster by which the budget of a queue refills. */

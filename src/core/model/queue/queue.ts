@@ -103,7 +103,17 @@ export interface Queue {
    * The work that its jobs have wasted by optional evictions and that its budget had not made up
    * for at a time, in ms of the whole cluster. Absent: none.
    */
-  readonly lostWork?: { readonly at: Millis; readonly clusterMs: number };
+  readonly lostWork?: {
+    readonly at: Millis;
+    readonly clusterMs: number;
+    /** On root: the balances of deleted dynamic queues, and when each is made up for. */
+    readonly deleted?: readonly {
+      readonly path: string;
+      readonly at: Millis;
+      readonly clusterMs: number;
+      readonly until: Millis;
+    }[];
+  };
   /** Invariant I-25: how many applications below are running. */
   readonly running: number;
   /** The history of its weighted children, least recently changed first. */
