@@ -93,7 +93,7 @@ test.each(["new", "new.nested"])("B-18 a pause does not reset the budget of root
   expect(churned(12, { queue, partition }).evicted).toHaveLength(declared.evicted.length);
 });
 
-test("B-18 an empty dynamic queue is deleted, and its balance is kept until it has refilled", () => {
+test("B-18 the balance of a deleted dynamic queue is kept until it has refilled", () => {
   const cluster = churned(1, { queue: "new", partition });
   const saved = () => queueOf(cluster, "root").lostWork.deleted.map(({ path }) => path);
   const burst = (queue) => {

@@ -296,7 +296,7 @@ test("a run can be cancelled while the worker simulates", async () => {
   await expectResultsOf(presets[0].text);
 });
 
-test("at 1280 px the causes fit their box, and the keyboard has a shortcut to the editor", async () => {
+test("at 1280 px the causes fit their box, and a key jumps to the editor", async () => {
   await open("#preset=deadlock");
   await page.setViewportSize({ width: 1280, height: 900 });
   const [table, box] = await Promise.all(
