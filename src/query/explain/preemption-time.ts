@@ -12,6 +12,8 @@ import {
 import { budgetRefilledAt } from "../../core/ledger/entitlement/lost-work-budget.js";
 import { evictionWindowEndOf, minimumRunOf, protectedUntil } from "../../core/ledger/evictions.js";
 import type { View } from "../../core/ledger/view.js";
+import { bisect } from "../bisect.js";
+import { cached } from "../cached.js";
 import { demandFor } from "../obstacles/describe-failure.js";
 import type { Explanation } from "./explanation.js";
 
@@ -36,11 +38,8 @@ export function findPreemptionTime(
   const later = listRuleTimes(view, ask, others).filter(({ preemptsAt }) => preemptsAt > dueAt);
   if (dueAt === view.now && later.length === 0) return undefined;
   const searches = new Map<Millis, ReturnType<typeof findVictims>>();
-  const searchAt = (now: Millis): ReturnType<typeof findVictims> => {
-    const found = searches.get(now) ?? findVictims({ ...view, now }, ask);
-    searches.set(now, found);
-    return found;
-  };
+  const searchAt = (now: Millis): ReturnType<typeof findVictims> =>
+    cached(searches, now, () => findVictims({ ...view, now }, ask));
   const preempts = (now: Millis): boolean => typeof searchAt(now) !== "string";
   if (preempts(dueAt)) return dueAt > view.now ? { preemptsAt: dueAt } : undefined;
   const reservedFrom = findOwnReservation(demandFor(view, ask))?.startAt;
@@ -62,13 +61,9 @@ function findFirst(
   times: readonly PreemptionTime[],
   passes: (now: Millis) => boolean,
 ): PreemptionTime | undefined {
-  let [low, high] = [0, times.length];
-  while (low < high) {
-    const middle = high === times.length ? high - 1 : (low + high) >>> 1;
-    if (passes(times[middle]?.preemptsAt ?? 0)) high = middle;
-    else low = middle + 1;
-  }
-  return times[low];
+  const fails = (i: number): boolean => !passes(times[i]?.preemptsAt ?? 0);
+  const last = times.length - 1;
+  return last < 0 || fails(last) ? undefined : times[bisect(0, last, fails)];
 }
 
 /** Splits ordered times wherever an application could no longer end before a further window. */
