@@ -1,33 +1,39 @@
-// Builds the package into dist: code, report page, playground, bundled workloads and JSON schemas.
-import { execFileSync } from "node:child_process";
-import { chmodSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { createRequire } from "node:module";
+// Builds the package, unless dist is what the present sources were last compiled to. Every script
+// that needs dist can therefore start with `npm run build`. Contents are compared and not
+// modification times, which a restored or copied file does not advance.
+import { createHash } from "node:crypto";
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { build } from "vite";
-import { mergeCore } from "./merge-core.mjs";
-import { withoutRuleIds } from "./rule-ids.mjs";
 
 process.chdir(fileURLToPath(new URL("..", import.meta.url)));
-const { resolve } = createRequire(import.meta.url);
 
-rmSync("dist", { recursive: true, force: true });
-execFileSync(process.execPath, [resolve("typescript/bin/tsc"), "-p", "src/tsconfig.json"], {
-  stdio: "inherit",
-});
-for (const name of readdirSync("dist", { recursive: true })) {
-  const file = `dist/${name}`;
-  if (name.endsWith(".d.ts")) writeFileSync(file, withoutRuleIds(readFileSync(file, "utf8")));
-}
-await mergeCore(fileURLToPath(new URL("../dist", import.meta.url)));
-for (const mode of ["report", "playground"])
-  await build({ configFile: ".ci/vite.config.mjs", mode });
-cpSync("src/sim/data", "dist/sim/data", { recursive: true });
+// npm lists the installed versions in the last one.
+const inputs = ["src", ".ci", "package.json", "tsconfig.json", "node_modules/.package-lock.json"];
+const stampFile = "node_modules/.cache/ganger/build";
 
-const { queuesSchema } = await import("../dist/protocol/config/json-schema.js");
-const { scenarioJsonSchema } = await import("../dist/sim/scenario/json-schema.js");
-const schemas = { queues: queuesSchema(), scenario: scenarioJsonSchema() };
-for (const [name, schema] of Object.entries(schemas)) {
-  writeFileSync(`dist/${name}.schema.json`, `${JSON.stringify(schema, null, 2)}\n`);
+/** @returns {string[]} the files at or below a path; none if it is missing or a broken link */
+function listFiles(/** @type {string} */ path) {
+  const stats = statSync(path, { throwIfNoEntry: false });
+  if (stats?.isDirectory()) return readdirSync(path).flatMap((name) => listFiles(join(path, name)));
+  return stats?.isFile() ? [path] : [];
 }
 
-chmodSync("dist/cli/main.js", 0o755);
+/** @returns {string} a hash of the names and contents of all files below these paths */
+function hashFiles(/** @type {string[]} */ paths) {
+  const hash = createHash("sha256");
+  for (const file of paths.flatMap(listFiles).sort()) {
+    const content = readFileSync(file);
+    hash.update(`${file}\0${content.length}\0`).update(content);
+  }
+  return hash.digest("hex");
+}
+
+// Hashed before compiling, so that an edit during the build causes another one.
+const inputHash = hashFiles(inputs);
+const stamp = () => `${inputHash} ${hashFiles(["dist"])}\n`;
+if (!existsSync(stampFile) || readFileSync(stampFile, "utf8") !== stamp()) {
+  await import("./compile.mjs");
+  mkdirSync(dirname(stampFile), { recursive: true });
+  writeFileSync(stampFile, stamp());
+}

@@ -2,9 +2,6 @@
 // `npm ci --omit=dev` installs no compiler, so it leaves dist as it is.
 import { existsSync } from "node:fs";
 
-const hasCompiler = existsSync(new URL("../node_modules/typescript", import.meta.url));
+const hasCompiler = existsSync(new URL("../node_modules/typescript-7", import.meta.url));
 const isPacking = ["pack", "publish"].includes(process.env.npm_command);
-// The first `npx ganger` in a checkout links it, and would build it once more.
-const isBuilt =
-  process.env.npm_command === "exec" && existsSync(new URL("../dist", import.meta.url));
-if ((hasCompiler && !isBuilt) || isPacking) await import("./build.mjs");
+if (hasCompiler || isPacking) await import("./build.mjs");

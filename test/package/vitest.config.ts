@@ -4,7 +4,7 @@ import { defineConfig } from "vitest/config";
 export default defineConfig({
   test: {
     include: ["test/package/**/*.test.ts"],
-    // Each file builds the package.
+    // Each file installs or compiles, and CI gives the other core to another step.
     fileParallelism: false,
     testTimeout: 300_000,
     hookTimeout: 300_000,

@@ -1,0 +1,30 @@
+// Writes dist: code, report page, playground, bundled workloads and JSON schemas. build.mjs runs it.
+import { execFileSync } from "node:child_process";
+import { chmodSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { fileURLToPath } from "node:url";
+import { build } from "vite";
+import { mergeCore } from "./merge-core.mjs";
+import { withoutRuleIds } from "./rule-ids.mjs";
+
+// `typescript` is version 6, whose API TypeDoc and some tests import. Version 7 compiles faster.
+const tsc = fileURLToPath(new URL("bin/tsc", import.meta.resolve("typescript-7/package.json")));
+
+rmSync("dist", { recursive: true, force: true });
+execFileSync(process.execPath, [tsc, "-p", "src/tsconfig.json"], { stdio: "inherit" });
+for (const name of readdirSync("dist", { recursive: true })) {
+  const file = `dist/${name}`;
+  if (name.endsWith(".d.ts")) writeFileSync(file, withoutRuleIds(readFileSync(file, "utf8")));
+}
+await mergeCore(fileURLToPath(new URL("../dist", import.meta.url)));
+for (const mode of ["report", "playground"])
+  await build({ configFile: ".ci/vite.config.mjs", mode });
+cpSync("src/sim/data", "dist/sim/data", { recursive: true });
+
+const { queuesSchema } = await import("../dist/protocol/config/json-schema.js");
+const { scenarioJsonSchema } = await import("../dist/sim/scenario/json-schema.js");
+const schemas = { queues: queuesSchema(), scenario: scenarioJsonSchema() };
+for (const [name, schema] of Object.entries(schemas)) {
+  writeFileSync(`dist/${name}.schema.json`, `${JSON.stringify(schema, null, 2)}\n`);
+}
+
+chmodSync("dist/cli/main.js", 0o755);
