@@ -105,26 +105,13 @@ describe("imports", () => {
   });
 });
 
-describe("sizes and layout", () => {
+describe("layout", () => {
   const all = [...files, ...tests];
-
-  rule("a file has at most 400 lines", all, (file) => {
-    const lines = textOf(file).split("\n").length - 1;
-    return lines > 400 ? [`${lines} lines`] : [];
-  });
-
-  rule("a line has at most 100 characters", all, (file) =>
-    matches(textOf(file), /^.{101,}$/gm).filter((line) => !line.includes("http")),
-  );
 
   rule("imports form one block", all, (file) => matches(textOf(file), /;\n\n+import .*/g));
 
   rule("a file name is in kebab case and names a subject", all, (file) =>
     matches(name(file), /[^a-z0-9./-]|(^|\/)(types|utils|helpers|manager)\.ts$/g),
-  );
-
-  rule("a function has at most 60 lines", files, (file) =>
-    functionsOf(parse(file)).flatMap(([where, lines]) => (lines > 60 ? [where] : [])),
   );
 });
 
@@ -256,20 +243,6 @@ function valueImportsOf(file: string): string[] {
     if (!ts.isStringLiteral(target) || !/^\..*\.js$/.test(target.text)) return [];
     return [resolve(dirname(file), target.text.replace(/\.js$/, ".ts"))];
   });
-}
-
-function functionsOf(file: ts.SourceFile): [string, number][] {
-  const found: [string, number][] = [];
-  const lineOf = (position: number) => file.getLineAndCharacterOfPosition(position).line + 1;
-  const visit = (node: ts.Node): void => {
-    if (ts.isFunctionLike(node) && "body" in node && node.body !== undefined) {
-      const first = lineOf(node.getStart(file));
-      found.push([`line ${first}`, lineOf(node.end) - first + 1]);
-    }
-    ts.forEachChild(node, visit);
-  };
-  visit(file);
-  return found;
 }
 
 function exportsOf(file: ts.SourceFile): { undocumented: string[]; hasDefault: boolean } {

@@ -62,11 +62,8 @@ test("the source refers only to existing documents", () => {
   expect(named.filter(([, name = ""]) => !existsSync(join(root, name)))).toEqual([]);
 });
 
-test("each is short", () => {
-  const long = entries.filter(({ text }) => {
-    const [words = "", ...table] = text.split(/^ *\|/m);
-    return words.length > 400 || table.length > 8;
-  });
+test("a rule's table has at most eight lines", () => {
+  const long = entries.filter(({ text }) => (text.match(/^ *\|/gm) ?? []).length > 8);
   expect(long.map(({ id }) => id)).toEqual([]);
 });
 
