@@ -14,8 +14,9 @@ npm run bed:kubernetes -- [options]
   --scheduler         with the default scheduler of Kubernetes too
   --operators MODE    with JobSet, LeaderWorkerSet, and KubeRay with --batch-scheduler=MODE
   --kubeconfig FILE   write the file for clients there
-  --build             only build all programs
-  --check             build all programs, check that it starts, and say in one line why not
+  --build             only build the cluster's programs
+  --add-ons           with --build: also the operators and Karpenter
+  --check             build them, check that the cluster starts, and say in one line why not
 `;
 
 /** Runs `npm run bed:kubernetes`. */
@@ -30,12 +31,13 @@ export async function main(args: string[]): Promise<void> {
       operators: { type: "string" },
       kubeconfig: { type: "string" },
       build: { type: "boolean", default: false },
+      "add-ons": { type: "boolean", default: false },
       check: { type: "boolean", default: false },
       help: { type: "boolean", default: false },
     },
   });
   if (values.help) return console.log(usage);
-  if (values.build) return buildPrograms();
+  if (values.build) return buildPrograms(values["add-ons"]);
   if (values.check) return check();
   const bed = await startBed({
     hasScheduler: values.scheduler,
@@ -63,7 +65,7 @@ Logs of its programs: ${bed.folder}`);
 
 async function check(): Promise<void> {
   try {
-    await buildPrograms();
+    await buildPrograms(false);
     const bed = await startBed({ hasControllers: true, hasScheduler: true });
     await bed.kubectl("version").finally(bed.stop);
   } catch (error) {

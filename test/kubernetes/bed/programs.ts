@@ -10,7 +10,7 @@ const run = promisify(execFile);
 
 /** What is built from what: each module has a folder in `programs/` that pins its versions. */
 const programs = {
-  etcd: { module: "etcd", source: "go.etcd.io/etcd/server/v3" },
+  etcd: { module: "kubernetes", source: "go.etcd.io/etcd/server/v3" },
   kwok: { module: "kwok", source: "sigs.k8s.io/kwok/cmd/kwok" },
   "kube-apiserver": ofKubernetes("kube-apiserver"),
   "kube-scheduler": ofKubernetes("kube-scheduler"),
@@ -60,9 +60,11 @@ export async function getProgram(name: Program): Promise<string> {
   return file;
 }
 
-/** Builds the programs that are not in the cache. */
-export async function buildPrograms(): Promise<void> {
-  for (const name of Object.keys(programs)) await getProgram(name as Program);
+/** Builds the programs that are not in the cache. The add-ons are the operators and Karpenter. */
+export async function buildPrograms(withAddOns: boolean): Promise<void> {
+  for (const [name, { module }] of Object.entries(programs)) {
+    if (withAddOns || ["kubernetes", "kwok"].includes(module)) await getProgram(name as Program);
+  }
 }
 
 /** The version of Kubernetes, which its programs learn only when they are linked. */
