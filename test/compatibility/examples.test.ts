@@ -1,11 +1,15 @@
-import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { runExample } from "../support/run-example.js";
+import { readFixture, releasesWith } from "./fixtures.js";
 
-const examples = ["2f7e9ef", "bf6449f"].flatMap((release) =>
-  JSON.parse(
-    readFileSync(new URL(`releases/${release}/examples.json`, import.meta.url), "utf8"),
-  ).map((example: Record<"page" | "code" | "output", string>) => ({ ...example, release })),
+type Example = Record<"release" | "page" | "code" | "output", string>;
+
+const all: Example[] = releasesWith("examples.json").flatMap((release) =>
+  JSON.parse(readFixture(release, "examples.json")).map((each: Example) => ({ ...each, release })),
+);
+/** An example that several releases share runs once. */
+const examples = all.filter(
+  (each) => each === all.find(({ code, output }) => code === each.code && output === each.output),
 );
 
 test.each(examples)(

@@ -1,9 +1,9 @@
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { readFixture, releasesWith } from "./fixtures.js";
 
 const root = join(import.meta.dirname, "../..");
-const releases = join(import.meta.dirname, "releases");
 const manifest: { exports: Record<string, { default?: string }> } = JSON.parse(
   readFileSync(join(root, "package.json"), "utf8"),
 );
@@ -16,10 +16,10 @@ async function findExport(entry: string, name: string): Promise<unknown> {
   return name.split(".").reduce((value, key) => value?.[key], module);
 }
 
-const listed = readdirSync(releases).filter((name) => existsSync(join(releases, name, "api.txt")));
+const listed = releasesWith("api.txt");
 
 test.each(listed)("every runtime export of release %s still exists", async (release) => {
-  const api = readFileSync(join(releases, release, "api.txt"), "utf8");
+  const api = readFixture(release, "api.txt");
   const values = [...api.matchAll(/^value (\S+) (\S+)$/gm)];
   const lost: string[] = [];
   for (const [line, entry = "", name = ""] of values) {

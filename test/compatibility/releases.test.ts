@@ -11,9 +11,10 @@ import { sqliteStore } from "../../src/sqlite/index.js";
 import { aConfig, ManualClock } from "../../src/testing/index.js";
 import { ganger, gangerLater } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
+import { readFixture, releases, releasesWith } from "./fixtures.js";
+import { expectPoolToResume } from "./resume-pool.js";
 
 const folder = new Folder();
-const releases = join(import.meta.dirname, "releases");
 
 /** The path of a file in a fresh, decompressed copy of a release's folder. */
 function unpack(release: string, name: string): string {
@@ -37,7 +38,15 @@ function allocationsOf({ partitions }: SchedulerState): string[] {
 
 const noNode = { predicate: (): string => "not here" };
 
-describe.each(["6d7fc43", "e8eb393", "2f7e9ef", "bf6449f"])("release %s", (release) => {
+/** The state in a store. Every node is refused, so that only the records can restore it. */
+function recover(release: string, name: string): SchedulerState {
+  const store = sqliteStore(unpack(release, name));
+  const scheduler = new Scheduler({ config: aConfig("root.a") }, { store, callbacks: noNode });
+  scheduler.stop();
+  return scheduler.state;
+}
+
+describe.each(releasesWith("trace.jsonl.gz"))("release %s", (release) => {
   test("its scenario runs, and its trace is replayed and reported", () => {
     expect(ganger("simulate", unpack(release, "scenario.yaml")).code).toBe(0);
     const trace = unpack(release, "trace.jsonl");
@@ -56,8 +65,8 @@ describe.each(["6d7fc43", "e8eb393", "2f7e9ef", "bf6449f"])("release %s", (relea
     for (const [i, line] of trace.lines.entries()) {
       if ("effects" in line) replayer.apply({ ...trace.lines[i - 1], ...line });
     }
-    // A declared gang is reported as Running just before its allocations.
-    const firstDecision = ["2f7e9ef", "bf6449f"].includes(release) ? "Running" : "newAllocation";
+    // Since 0.3, a declared gang is reported as Running just before its allocations.
+    const firstDecision = ["6d7fc43", "e8eb393"].includes(release) ? "newAllocation" : "Running";
     expect(replayer.difference?.recorded).toContain(firstDecision);
     expect([...replayer.unapplied, ...checkInvariants(replayer.state)]).toEqual([]);
     expect(allocationsOf(replayer.state)).toEqual([]);
@@ -68,8 +77,9 @@ describe.each([
   ["e8eb393", 5],
   ["2f7e9ef", 4],
   ["bf6449f", 3],
+  ["1f489e0", 4],
 ])("release %s", (release, waitingJobs) => {
-  const expected = JSON.parse(readFileSync(join(releases, release, "expected.json"), "utf8"));
+  const expected = JSON.parse(readFixture(release, "expected.json"));
 
   test.each(["killed.db", "closed.db"])("the pool in %s resumes and finishes", async (name) => {
     const { at, machines, queues, jobs, running, ends, toStart } = expected;
@@ -120,16 +130,19 @@ describe.each([
   });
 
   test("the killed store has its allocations under a predicate that rejects every node", () => {
-    const store = sqliteStore(unpack(release, "killed.db"));
-    const scheduler = new Scheduler({ config: aConfig("root.a") }, { store, callbacks: noNode });
-    scheduler.stop();
-    expect(allocationsOf(scheduler.state)).toEqual(expected.placed);
+    expect(allocationsOf(recover(release, "killed.db"))).toEqual(expected.placed);
   });
 
   test("explain names the waiting jobs of the killed store", () => {
     const { stdout } = ganger("explain", "--state", unpack(release, "killed.db"));
     const waiting = Object.keys(expected.jobs).filter((id) => expected.jobs[id] === "waiting");
     expect(waiting.filter((id) => stdout.includes(id))).toHaveLength(waitingJobs);
+  });
+
+  test("its trace has all its lines", () => {
+    expect(decodeTrace(readFixture(release, "trace.jsonl")).lines).toHaveLength(
+      expected.traceLines,
+    );
   });
 
   test("explain refuses its trace if an allocation names an unknown node", () => {
@@ -140,7 +153,7 @@ describe.each([
   });
 
   test("its snapshot is restored and can be advanced", () => {
-    const restored = restore(readFileSync(join(releases, release, "snapshot.jsonl"), "utf8"));
+    const restored = restore(readFixture(release, "snapshot.jsonl"));
     if (!restored.ok) throw new Error(JSON.stringify(restored.issues));
     expect(allocationsOf(restored.state)).toEqual(expected.placed);
     expect(checkInvariants(advance(restored.state, {}, expected.at + 86_400_000).state)).toEqual(
@@ -154,7 +167,7 @@ describe.each([
   });
 
   test("its commands keep their flags", () => {
-    const api = readFileSync(join(releases, release, "api.txt"), "utf8");
+    const api = readFixture(release, "api.txt");
     const flags = [...api.matchAll(/^flag (\S+) (\S+)$/gm)];
     const lost = flags.filter(
       ([, command = "", flag = ""]) => !ganger(command, "--help").stdout.includes(flag),
@@ -164,7 +177,7 @@ describe.each([
 });
 
 describe("what is new in release bf6449f", () => {
-  const read = (name: string): string => readFileSync(join(releases, "bf6449f", name), "utf8");
+  const read = (name: string): string => readFixture("bf6449f", name);
   const [expected, trees] = ["expected.json", "trees.json"].map((name) => JSON.parse(read(name)));
   const heldIn = ({ partitions }: SchedulerState): string[] =>
     [...partitions[0].applications.rows()]
@@ -173,20 +186,13 @@ describe("what is new in release bf6449f", () => {
       )
       .sort();
 
-  function recover(name: string): SchedulerState {
-    const store = sqliteStore(unpack("bf6449f", name));
-    const scheduler = new Scheduler({ config: aConfig("root.a") }, { store, callbacks: noNode });
-    scheduler.stop();
-    return scheduler.state;
-  }
-
   test("the killed store has its held places", () => {
-    expect(heldIn(recover("killed.db"))).toEqual(expected.held);
+    expect(heldIn(recover("bf6449f", "killed.db"))).toEqual(expected.held);
   });
 
   test.each([
     ["a snapshot", () => restore(read("trees.jsonl")).state],
-    ["a killed store", () => recover("trees.db")],
+    ["a killed store", () => recover("bf6449f", "trees.db")],
   ])("group trees and expected members continue from %s", (_, open) => {
     let state = open();
     expect([allocationsOf(state), heldIn(state)]).toEqual([trees.placed, trees.held]);
@@ -209,5 +215,72 @@ describe("what is new in release bf6449f", () => {
     const { stdout: explained } = ganger("explain", "--state", recording, "--json");
     for (const pod of expected.recording.pending) expect(explained).toContain(pod);
     expect(JSON.parse(ganger("simulate", recording, "--json").stdout).done).toBeGreaterThan(0);
+  });
+});
+
+// Its PostgreSQL store needs a server: see test/machines/released-stores.test.ts.
+describe("what is new in release 1f489e0", () => {
+  const read = (name: string): string => readFixture("1f489e0", name);
+  const [expected, core] = ["expected.json", "core.json"].map((name) => JSON.parse(read(name)));
+
+  test.each(["killed.db", "closed.db"])(
+    "the pool in %s keeps the state of its jobs and machines",
+    (name) => expectPoolToResume(sqliteStore(unpack("1f489e0", name)), expected),
+  );
+
+  test("the scenario with flavors and maintenance finishes its jobs", () => {
+    const { stdout } = ganger("simulate", unpack("1f489e0", "scenario.yaml"), "--json");
+    expect(JSON.parse(stdout).done).toBe(6);
+  });
+
+  describe.each([
+    ["a snapshot", () => restore(read("core.jsonl")).state],
+    ["a killed store", () => recover("1f489e0", "core.db")],
+  ])("the core in %s", (_, open: () => SchedulerState) => {
+    const partition = (wanted: string) => open().partitions.find(({ name }) => name === wanted);
+
+    test("has its allocations", () => {
+      const placed = open()
+        .partitions.flatMap(({ applications }) => [...applications.rows()])
+        .flatMap(({ id, allocations }) =>
+          [...allocations.rows()].map(({ key, nodeID }) => `${id} ${key} ${nodeID}`),
+        );
+      expect(placed.sort()).toEqual(core.placed);
+    });
+
+    test("has a reservation in each flavor", () => {
+      const { reservations } = partition("default");
+      expect(
+        reservations.map(({ applicationID, nodes, startAt }) => [applicationID, nodes, startAt]),
+      ).toEqual(core.reserved);
+    });
+
+    test("has its checkpoint, held quota, booking and queue properties", () => {
+      const { applications, nodes, queues } = partition("updates");
+      expect(applications.get("saved").submission.checkpointAt).toBe(core.checkpointAt);
+      expect(applications.get("repair").held).toMatchObject([{ quotaOnly: true }]);
+      expect(nodes.get("booked0").windows).toMatchObject([{ queues: ["root.a"], evict: true }]);
+      expect(queues.get("root.a").settings).toMatchObject({
+        maxGracePeriodMs: 600_000,
+        submitNamespaces: ["team-a"],
+      });
+      expect(partition("budget").queues.get("root.a").settings.lostWorkPercent).toBe(0.1);
+    });
+
+    test("decides by its reservations, lost-work balance and updated priority", () => {
+      let state = open();
+      for (const { name, at, requests, starts, evicts } of core.later) {
+        const { state: next, response } = advance(state, { requests }, at);
+        const started = response.newAllocations.map(
+          ({ applicationID, flavor }) => `${applicationID} ${flavor ?? "-"}`,
+        );
+        const victims = response.effects
+          .flatMap((effect) => ("releases" in effect ? effect.releases : []))
+          .filter(({ preemption }) => preemption);
+        expect([started.sort(), victims.length], name).toEqual([starts, evicts]);
+        state = next;
+      }
+      expect(checkInvariants(state)).toEqual([]);
+    });
   });
 });
