@@ -50,10 +50,11 @@ test.each(names)("the public signatures of %s still hold", (release) => {
     folder.file(join(release, name), text);
   }
   const manifest = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
-  const modules = Object.entries(entries).map(([subpath, file]) => {
-    const source = manifest.exports[subpath].types.replace(/dist(.*)\.d\.ts/, "src$1.ts");
-    return [join(folder.path, release, file), join(root, source)] as const;
-  });
+  // Only the built declarations lack what is tagged as internal.
+  const modules = Object.entries(entries).map(
+    ([subpath, file]) =>
+      [join(folder.path, release, file), join(root, manifest.exports[subpath].types)] as const,
+  );
   expect(breakingChanges(modules)).toEqual(superseded[release] ?? []);
 });
 

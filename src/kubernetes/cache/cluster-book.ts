@@ -12,6 +12,7 @@ import { Cordons } from "./cordons.js";
 import type { Decision } from "./decision.js";
 import type { Assignment } from "./deprecated-fields.js";
 import { DeprecatedApplicationFields, DeprecatedNodeFields } from "./deprecated-fields.js";
+import { ShortageCache } from "./devices/shortage-cache.js";
 import type { Application, DeniedNodes, Node, PendingBinding, Pod } from "./entries.js";
 import { MultiMap } from "./multi-map.js";
 import { OvercommittedNodes } from "./overcommitted-nodes.js";
@@ -46,6 +47,8 @@ export interface MappingSettings {
  * changes and returns the difference for the core; `toActions` applies the core's effects.
  */
 export class ClusterBook extends CachedObjects {
+  /** All new state goes here, with a type for each mechanism: other fields are public. @internal */
+  readonly internal = { deviceShortages: new ShortageCache() };
   /** By UID. Finished pods are dropped, except gang members that succeeded. */
   readonly pods = new Map<string, Pod>();
   readonly nodes = new Map<string, Node>();
@@ -78,25 +81,25 @@ export class ClusterBook extends CachedObjects {
     Application,
     { readonly declaration: string; readonly reason: string }
   >();
-  /** By namespace: the gangs that may have placeholders or stand-ins. @internal */
+  /** By namespace: the gangs that may have placeholders or stand-ins. @deprecated Internal, kept for compatibility. @hidden */
   readonly gangsWithAbsentMembers = new MultiMap<string, Application>();
-  /** Gangs that exceed a maximum, and so get no pending placeholder pods. @internal */
+  /** Gangs that exceed a maximum, and so get no pending placeholder pods. @deprecated Internal, kept for compatibility. @hidden */
   readonly oversizedGangs = new WeakSet<Application>();
-  /** Whether the core has rejected a resource type that a node may yet bring. @internal */
+  /** Whether the core has rejected a resource type that a node may yet bring. @deprecated Internal, kept for compatibility. @hidden */
   hasRejectedTypes = false;
-  /** The resource types that any node has had. @internal */
+  /** The resource types that any node has had. @deprecated Internal, kept for compatibility. @hidden */
   readonly nodeTypes = new Set<string>();
-  /** By namespace: the other types that it has requested. @internal */
+  /** By namespace: the other types that it has requested. @deprecated Internal, kept for compatibility. @hidden */
   readonly unknownTypes = new MultiMap<string, string>();
-  /** By namespace: the dynamic queues that it has created. @internal */
+  /** By namespace: the dynamic queues that it has created. @deprecated Internal, kept for compatibility. @hidden */
   readonly createdQueues = new Map<string, { paths: Set<string>; countedAt?: Millis }>();
-  /** By namespace and node: until when a node that has rejected a pod is avoided. @internal */
+  /** By namespace and node: until when a node that has rejected a pod is avoided. @deprecated Internal, kept for compatibility. @hidden */
   readonly rejectingNodes = new Map<string, Map<string, Millis>>();
   /** The applications that have `expected` pods. */
   readonly holding = new Set<Application>();
   /** Gangs whose held places a new leader restores, with their stand-ins by key once asked for. */
   readonly recovering = new Map<Application, ReadonlyMap<string, PodFacts> | null>();
-  /** Whether the latest round of requests is for the members of started gangs. @internal */
+  /** Whether the latest round of requests is for the members of started gangs. @deprecated Internal, kept for compatibility. @hidden */
   hasLateMembers = false;
   /** Workloads whose pods declare no gang although they usually do, by their description. */
   readonly workloads = {
@@ -108,9 +111,9 @@ export class ClusterBook extends CachedObjects {
   /** When applications must be reconciled even if nothing changes. */
   readonly timers = new MultiMap<Application, Millis>();
 
-  /** The nodes that have changed, or whose bound pods have. Replaced when it is full. @internal */
+  /** The nodes that have changed, or whose bound pods have. Replaced when it is full. @deprecated Internal, kept for compatibility. @hidden */
   changedNodes: string[] = [];
-  /** Changes with the labels or declared features of any node. @internal */
+  /** Changes with the labels or declared features of any node. @deprecated Internal, kept for compatibility. @hidden */
   nodesVersion = 0;
 
   /** Objects to reconcile. */
@@ -133,7 +136,7 @@ export class ClusterBook extends CachedObjects {
   partition: Partition | undefined;
   /** Whether the core has the right queues. False from the start while their file is invalid. */
   hasQueues = false;
-  /** Whether autoscaling is on and CapacityBuffers are available. @internal */
+  /** Whether autoscaling is on and CapacityBuffers are available. @deprecated Internal, kept for compatibility. @hidden */
   canScaleUp = false;
   /** Whether placed pods count as bound, because no API server will confirm them. */
   isOffline = false;

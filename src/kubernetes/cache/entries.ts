@@ -69,7 +69,7 @@ export interface Application extends DeprecatedApplicationFields<Pod> {
   isLate?: boolean;
   /** Whether a member declares a gang or names a PodGroup. */
   isGang: boolean;
-  /** A cache, which any change of a member clears. @internal */
+  /** A cache, which any change of a member clears. @deprecated Internal, kept for compatibility. @hidden */
   staying?: StayingMembers | undefined;
 }
 
@@ -107,7 +107,7 @@ export interface Node extends DeprecatedNodeFields {
   foreignPods: readonly PodFacts[];
   /** What was last sent to the core, with the attributes as `labels`; null: not registered. */
   sent: NodeFacts | null;
-  /** The placeholder pods that are being created on it, by application and name. @internal */
+  /** The placeholder pods that are being created on it, by application and name. @deprecated Internal, kept for compatibility. @hidden */
   sentPlaceholders?: Map<string, { applicationID: string; name: string; until: Millis }>;
 }
 

@@ -32,11 +32,11 @@ export interface JobFacts {
   readonly topology: TopologyRequest | undefined;
   /** How many pods it runs at once. */
   readonly size?: number | undefined;
-  /** How many more of its pods must succeed. Set once that is fewer than `size`. @internal */
+  /** How many more of its pods must succeed. Set once that is fewer than `size`. @deprecated Internal, kept for compatibility. @hidden */
   readonly completionsLeft?: number | undefined;
-  /** Its pod template, if it is in a JobSet and has `completionsLeft`. @internal */
+  /** Its pod template, if it is in a JobSet and has `completionsLeft`. @deprecated Internal, kept for compatibility. @hidden */
   readonly template?: PodFacts | undefined;
-  /** It tolerates no failed or evicted pod. @internal */
+  /** It tolerates no failed or evicted pod. @deprecated Internal, kept for compatibility. @hidden */
   readonly failsWithOnePod?: true;
   /** Why it creates no further pods; undefined: it does. */
   readonly stoppedBy?: "suspension" | "end" | undefined;

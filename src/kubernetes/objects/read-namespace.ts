@@ -26,7 +26,7 @@ export interface NamespaceFacts {
   readonly isPrivileged?: boolean;
   /** The user of all its pods, whichever they name. */
   readonly ugi?: UserGroupInformation;
-  /** Replaces the default limit on gang members without a pod. @internal */
+  /** Replaces the default limit on gang members without a pod. @deprecated Internal, kept for compatibility. @hidden */
   readonly maxPlaceholders?: number;
   /** Invalid annotations that are ignored, in sentences. */
   readonly warnings: readonly string[];

@@ -42,11 +42,9 @@ export class Shim {
   readonly book: ClusterBook;
   /** The callbacks that the core is run with; pass them to queries about `state`. */
   readonly host: ReturnType<typeof clusterHost>;
-  /** Receives each call of the core with its events, before its effects are applied. @internal */
+  /** Receives each call of the core with its events, before its effects are applied. @deprecated Internal, kept for compatibility. @hidden */
   onCall: ((call: CoreCall) => void) | undefined;
-  /**
-   * The history of the previous leader. It is applied as soon as the queues are known. @internal
-   */
+  /** The history of the previous leader, applied once the queues are known. @deprecated Internal, kept for compatibility. @hidden */
   history: SchedulingHistory | undefined;
   private readonly gateTimeouts: GateTimeouts;
   private readonly reclaimedHolds: ReclaimedHolds;

@@ -2,13 +2,7 @@ import type { Millis } from "../../../core/base/time.js";
 import type { ClusterBook } from "../../cache/cluster-book.js";
 import type { Pod } from "../../cache/entries.js";
 import { findQueueRefusal } from "../../filters/devices/queue-rules.js";
-import {
-  findGangShortage,
-  findShortage,
-  isNoMatch,
-  type Shortage,
-  shortageKeyOf,
-} from "./shortages.js";
+import { findGangShortage, findShortage, isNoMatch, shortageKeyOf } from "./shortages.js";
 
 /** Writes that take less than this are not reported, which would cost two more for each pod. */
 const briefWriteMs = 5000;
@@ -29,41 +23,6 @@ export function findDeviceDelay(book: ClusterBook, pod: Pod): string | undefined
   return plan.delay ?? "waiting for its devices, or those of its gang, to be allocated and ready";
 }
 
-interface Finding {
-  readonly shortage: Shortage | undefined;
-  readonly at: Millis;
-}
-
-/** Pending reasons are listed every second, so a large cluster is searched a part at a time. */
-const maxNodesPerListing = 10_000;
-/** How long a finding is reused for each node that it took to make. */
-const reuseMsPerNode = 10;
-/** Up to this size, a cluster is searched each time. */
-const smallCluster = 100;
-
-const findings = new WeakMap<ClusterBook, ReadonlyMap<string, Finding>>();
-
-type Finder = (key: string, search: () => Shortage | undefined) => Shortage | undefined;
-
-/** Returns a function that runs a search or reuses its result, for one listing of reasons. */
-function shortageFinder(book: ClusterBook, now: Millis): Finder {
-  const [earlier, current] = [findings.get(book), new Map<string, Finding>()];
-  findings.set(book, current);
-  const { size } = book.nodes;
-  const isExact = book.isOffline || size <= smallCluster;
-  let searched = 0;
-  return (key, search) => {
-    let finding = current.get(key) ?? earlier?.get(key);
-    const isDue = isExact || !finding || now >= finding.at + size * reuseMsPerNode;
-    if (!current.has(key) && isDue && (isExact || searched < maxNodesPerListing)) {
-      searched += size;
-      finding = { shortage: search(), at: now };
-    }
-    if (finding !== undefined) current.set(key, finding);
-    return finding?.shortage;
-  };
-}
-
 /**
  * Returns a function that adds to a pod's pending reason which of its claims lacks devices. The
  * core rules out most nodes by counting, and so knows only the name of a resource.
@@ -72,7 +31,7 @@ export function shortageWriter(
   book: ClusterBook,
   now: Millis,
 ): (pod: Pod, sentence: string) => string {
-  const find = shortageFinder(book, now);
+  const find = book.internal.deviceShortages.startListing(book.nodes.size, book.isOffline, now);
   const noteOn = (pod: Pod): readonly [reason: string, prefix?: string] | undefined => {
     const { application: app } = pod;
     const own = find(shortageKeyOf(book, pod), () => findShortage(book, pod));

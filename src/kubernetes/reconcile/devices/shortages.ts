@@ -1,18 +1,11 @@
 import { refuseNode } from "../../../constraints/index.js";
 import { groupBy } from "../../../core/base/group-by.js";
 import type { ClusterBook } from "../../cache/cluster-book.js";
+import type { Shortage } from "../../cache/devices/shortage-cache.js";
 import type { Application, Pod } from "../../cache/entries.js";
 import { DevicePlan } from "../../filters/devices/device-plan.js";
 import { heldOnNode } from "../../filters/devices/held-devices.js";
 import type { NodeFacts } from "../../objects/read-node.js";
-
-/** The most telling reason why nodes lack the devices for a pod. */
-export interface Shortage {
-  readonly reason: string;
-  readonly nodes: number;
-  /** Whether some other node has the devices. */
-  readonly isPartial: boolean;
-}
 
 /** Undefined if each node that the pod selects has its devices. */
 export function findShortage(book: ClusterBook, pod: Pod): Shortage | undefined {
