@@ -1,38 +1,22 @@
 import { resolve } from "node:path";
 import { defineConfig } from "vitest/config";
 
-// `npm test` has to finish within five minutes, so `npm run test:long` runs these: randomized
-// suites, and those that kill processes or count the work of large states.
-const longSuites = [
-  "properties/**/*",
-  "protocol/snapshot-stories",
-  "batch/{exhaustive-trees,random-edits}",
-  "cli/input-fuzz",
-  "compatibility/examples",
-  "core/flow/{cycle/costs,preemption/laws,queue/random-queues}",
-  "host/pool/{kill-and-reopen,killed/kills,restart}",
-  "kubernetes/{control/schedule-cluster,devices/like-plain,recording/simulate}",
-  "kubernetes/reconcile/{chaos,repair-orders,same-as-restart,subgroup-lifecycle,tenant-isolation}",
-  "query/batch-properties",
-  "scenarios/shape",
-  "simulator/run/{any-workload,simulate}",
-  "soak/long-life",
-  "sqlite/kill",
-  "testing/{check-host,faulty-shims}",
-].map((name) => `test/${name}.test.ts`);
-
-export default defineConfig(({ mode }) => ({
+export default defineConfig({
   // The programs of docs/examples import the package by its name.
   resolve: {
     alias: [{ find: /^ganger\/(host|sqlite)$/, replacement: resolve("src/$1/index.ts") }],
   },
   test: {
-    include: mode === "long" ? longSuites : ["test/**/*.test.ts"],
+    include: ["test/**/*.test.ts"],
     exclude: [
       "test/browser/**",
       "test/kubernetes/{autoscaling,live,operations}/**",
       "test/{machines,package}/**",
-      ...(mode === "quick" ? longSuites : []),
+    ],
+    // test/support/tiers.ts sets them, and the scripts `test` and `test:long` filter by them.
+    tags: [
+      { name: "slow", description: "Left out of npm test." },
+      { name: "sampled", description: "A property of which npm test tries only a few inputs." },
     ],
     // No test leaves anything behind, and to load the modules anew for each file takes half the
     // time.
@@ -44,4 +28,4 @@ export default defineConfig(({ mode }) => ({
     testTimeout: 120_000,
     hookTimeout: 120_000,
   },
-}));
+});

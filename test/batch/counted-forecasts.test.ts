@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { constraintsHost, podTags } from "../../src/constraints/index.js";
+import { testMany } from "../support/tiers.js";
 import { affinity, Cluster, dice, hour, nodesOf, range, seeds, selecting } from "./cluster.js";
 
 /** The same filters without any hint, so that a forecast ends allocations one by one. */
@@ -27,7 +28,7 @@ const spread = podTags({
   },
 });
 
-test.each(seeds(60))(
+testMany(seeds(60))(
   "counting finds the same start time as ending all work in turn: seed %i",
   (seed) => {
     const startWith = (host) => {

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { slow } from "../support/tiers.js";
 import { Cluster, hour, minute, nodesOf, range, selecting } from "./cluster.js";
 import { fence, SharedCluster } from "./shared-cluster.js";
 
@@ -175,7 +176,7 @@ test("a cycle through a department's quota ends", () => {
   expectStableFor(cluster, 5);
 });
 
-test("a holder of quota does not keep displacing one that fits beside it", () => {
+test("a holder of quota does not keep displacing one that fits beside it", slow, () => {
   const flavors = ["x", "y"].map((name) => ({ name, nodeLabels: { model: name } }));
   const d = { queues: { a: { priorityOffset: 2 }, b: {} } };
   const cluster = new Cluster(

@@ -1,4 +1,5 @@
-import { expect, test } from "vitest";
+import { expect } from "vitest";
+import { testMany } from "../support/tiers.js";
 import { dice, range, seeds, selecting } from "./cluster.js";
 import { TreeCluster } from "./tree-cluster.js";
 
@@ -92,38 +93,35 @@ function isValid({ pathOf, quota }, members) {
   );
 }
 
-test.each(seeds(200))(
-  "B-51 a tree starts whatever exhaustive search can start: seed %i",
-  (seed) => {
-    const random = dice(seed);
-    const { groups, root } = randomTree(random);
-    const nodes = range(random.int(1, 5)).map(() => ({ rack: random.pick(...racks) }));
-    const quota = random.pick(12, 20, 99, 99);
-    const cluster = new TreeCluster(nodes.map(({ rack }) => rack).join(" "), {
-      a: { max: { gpu: quota } },
-    });
-    cluster.tree(
-      groups.map(({ zone, ...group }) => ({ ...group, tags: zone && selecting({ zone }) })),
-      { ...root, disruption: random.pick("gang", "member") },
-    );
-    const pathOf = (group) =>
-      group === root
-        ? [root]
-        : [...pathOf(groups.find(({ name }) => name === group.parent) ?? root), group];
-    const running = groups.flatMap((group) =>
-      cluster
-        .membersOf(group.name)
-        .map(([, id]) => ({ group, node: nodes[Number(id.slice(1)) - 1] })),
-    );
-    const world = { groups, pathOf, nodes, quota };
-    expect(running.filter((_, i) => !isValid(world, running.slice(0, i + 1)))).toEqual([]);
-    const isSatisfied = (group) => countIn(groups, group, running) >= 0;
-    expect(running.flatMap(({ group }) => pathOf(group)).every(isSatisfied)).toBe(true);
-    const subgangs = [root, ...groups].filter(
-      (group) => pathOf(group).find((each) => !isSatisfied(each)) === group,
-    );
-    expect(subgangs.filter((subgang) => canSatisfy(world, subgang, running))).toEqual([]);
-    const waiting = groups.filter(({ name, asks }) => cluster.membersOf(name).length < asks);
-    expect(waiting.filter(({ name }) => cluster.reasonOf(name) === undefined)).toEqual([]);
-  },
-);
+testMany(seeds(200))("B-51 a tree starts whatever exhaustive search can start: seed %i", (seed) => {
+  const random = dice(seed);
+  const { groups, root } = randomTree(random);
+  const nodes = range(random.int(1, 5)).map(() => ({ rack: random.pick(...racks) }));
+  const quota = random.pick(12, 20, 99, 99);
+  const cluster = new TreeCluster(nodes.map(({ rack }) => rack).join(" "), {
+    a: { max: { gpu: quota } },
+  });
+  cluster.tree(
+    groups.map(({ zone, ...group }) => ({ ...group, tags: zone && selecting({ zone }) })),
+    { ...root, disruption: random.pick("gang", "member") },
+  );
+  const pathOf = (group) =>
+    group === root
+      ? [root]
+      : [...pathOf(groups.find(({ name }) => name === group.parent) ?? root), group];
+  const running = groups.flatMap((group) =>
+    cluster
+      .membersOf(group.name)
+      .map(([, id]) => ({ group, node: nodes[Number(id.slice(1)) - 1] })),
+  );
+  const world = { groups, pathOf, nodes, quota };
+  expect(running.filter((_, i) => !isValid(world, running.slice(0, i + 1)))).toEqual([]);
+  const isSatisfied = (group) => countIn(groups, group, running) >= 0;
+  expect(running.flatMap(({ group }) => pathOf(group)).every(isSatisfied)).toBe(true);
+  const subgangs = [root, ...groups].filter(
+    (group) => pathOf(group).find((each) => !isSatisfied(each)) === group,
+  );
+  expect(subgangs.filter((subgang) => canSatisfy(world, subgang, running))).toEqual([]);
+  const waiting = groups.filter(({ name, asks }) => cluster.membersOf(name).length < asks);
+  expect(waiting.filter(({ name }) => cluster.reasonOf(name) === undefined)).toEqual([]);
+});

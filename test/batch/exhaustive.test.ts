@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { slow } from "../support/tiers.js";
 import {
   affinity,
   Cluster,
@@ -101,7 +102,10 @@ function play({ nodes, rule, groups, running, guarantee }, placeholders) {
   return cluster;
 }
 
-test("B-10 to B-14 the planner and the victims agree with an exhaustive search", () => {
+test("B-10 to B-14 the planner and the victims agree with an exhaustive search", {
+  ...slow,
+  timeout: 900_000,
+}, () => {
   const seen = new Set();
   const faults = seeds(250).flatMap((seed) => {
     const input = randomCase(seed);
@@ -127,7 +131,7 @@ test("B-10 to B-14 the planner and the victims agree with an exhaustive search",
   });
   expect(faults).toEqual([]);
   expect(seen.size).toBe(3);
-}, 900_000);
+});
 
 function randomTree(seed) {
   const { int, pick, oneIn } = dice(seed);
@@ -154,7 +158,10 @@ function randomTree(seed) {
   return { nodes, groups, topology };
 }
 
-test("B-40, B-41 topology placement agrees with an exhaustive search", () => {
+test("B-40, B-41 topology placement agrees with an exhaustive search", {
+  ...slow,
+  timeout: 900_000,
+}, () => {
   const faults = seeds(300).flatMap((seed) => {
     const { nodes, groups, topology } = randomTree(seed);
     const members = groups.flatMap((group) => Array(group[0]).fill(group));
@@ -198,9 +205,12 @@ test("B-40, B-41 topology placement agrees with an exhaustive search", () => {
       : [];
   });
   expect(faults).toEqual([]);
-}, 900_000);
+});
 
-test("B-40 nested topology requests agree with an exhaustive search", () => {
+test("B-40 nested topology requests agree with an exhaustive search", {
+  ...slow,
+  timeout: 900_000,
+}, () => {
   const outcomes = seeds(100).map((seed) => {
     const { nodes } = randomTree(seed);
     const { int, pick, oneIn } = dice(seed + 1e6);
@@ -244,4 +254,4 @@ test("B-40 nested topology requests agree with an exhaustive search", () => {
     return fitsExhaustively(free, sizes, isAllowed) ? `seed ${seed}: did not start` : "waits";
   });
   expect(new Set(outcomes)).toEqual(new Set(["starts", "waits"]));
-}, 900_000);
+});

@@ -3,6 +3,7 @@
 import { expect, test } from "vitest";
 import { maxSmallCluster } from "../../src/core/flow/preemption/units/tuning.js";
 import { advance } from "../../src/index.js";
+import { slow } from "../support/tiers.js";
 import { dice, hour, minute, racks, range, second } from "./cluster.js";
 import { fairShare, SharedCluster, tenants } from "./shared-cluster.js";
 
@@ -45,7 +46,7 @@ function submit(cluster, { int, pick, oneIn }) {
   });
 }
 
-test("X-01 a cluster with over 512 allocations preempts the same without its index", () => {
+test("X-01 a cluster with over 512 allocations preempts the same without its index", slow, () => {
   const random = dice(1);
   const root = { ...fairShare, "fairshare.halflife": "1h" };
   const cluster = new SharedCluster(racks(...range(nodeCount / 4).map(() => 4)), queues, { root });

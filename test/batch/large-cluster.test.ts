@@ -2,6 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { advance } from "../../src/index.js";
 import { restore, snapshot } from "../../src/protocol/index.js";
+import { slow, testMany } from "../support/tiers.js";
 import {
   dice,
   hour,
@@ -19,7 +20,7 @@ import { fairShare, SharedCluster, tenants } from "./shared-cluster.js";
 const inRack = { spec: { topology: { required: "rack" } } };
 const racksOfFour = (count) => racks(...range(count).map(() => 4));
 
-test.each(seeds(12))("B-31 a reservation has the earliest start: seed %i", (seed) => {
+testMany(seeds(12))("B-31 a reservation has the earliest start: seed %i", (seed) => {
   const { int, pick, oneIn } = dice(seed);
   const cluster = new SharedCluster(racksOfFour(10));
   const running = new Map();
@@ -64,7 +65,7 @@ describe("among 640 victims", () => {
   }
   const nodes = range(80).map((i) => i + 1);
 
-  test("B-42 a gang takes the rack that loses the least work", () => {
+  test("B-42 a gang takes the rack that loses the least work", slow, () => {
     const youngest = [49, 50, 51, 52];
     // One node of every other rack is younger still, which must not mislead the search.
     const decoys = nodes.filter((node) => node % 4 === 0 && node !== 52).slice(0, 10);
@@ -79,7 +80,7 @@ describe("among 640 victims", () => {
   test.each([
     ["anywhere", {}],
     ["in one rack", inRack],
-  ])("the only two nodes that can be cleared are found %s", (_, options) => {
+  ])("the only two nodes that can be cleared are found %s", slow, (_, options) => {
     const cluster = filled(nodes, (node, i) => ({ policy: { neverPreempt: node > 2 && i === 0 } }));
     cluster.gang("too-large", "a", [[3, 8]], options);
     cluster.gang("owner", "a", [[2, 8]], options);
@@ -158,7 +159,7 @@ test("a backlog that may preempt nothing is not rewritten, and preempts once it 
   expect(cluster.running("backlog")).toBe(1);
 });
 
-test.each(seeds(2))("a full cluster decides the same without its index: seed %i", (seed) => {
+test.each(seeds(2))("a full cluster decides the same without its index: seed %i", slow, (seed) => {
   const { int, pick, oneIn } = dice(seed);
   const queues = tenants(Object.fromEntries(range(8).map((i) => [`q${i}`, pick(0, 24, 40)])));
   const cluster = new SharedCluster(racksOfFour(12), queues, { root: fairShare });

@@ -1,6 +1,7 @@
 // Promise 4: optional evictions waste only a bounded part of the capacity.
 import { expect, test } from "vitest";
 import { obstacles, renderExplanation } from "../../src/index.js";
+import { slow } from "../support/tiers.js";
 import { day, guaranteed, hour, minute, nodesOf, range, second } from "./cluster.js";
 import { configOf, consolidation, fairShare, SharedCluster, tenants } from "./shared-cluster.js";
 
@@ -29,16 +30,20 @@ test.each([
   expect(churned(30, { root }).evicted).toHaveLength(evicted);
 });
 
-test("B-18 a queue takes almost half of the cluster at once, and the rest in three hours", () => {
-  const cluster = new SharedCluster(nodesOf(25, 8), { a: {}, b: {} }, { root: fairShare });
-  cluster.tasks("service", "b", 200, 1);
-  cluster.wait(day);
-  cluster.tasks("x", "a", 200, 1);
-  cluster.wait(minute);
-  expect(cluster.running("x")).toBe(97);
-  cluster.wait(3 * hour);
-  expect(cluster.running("x")).toBe(100);
-});
+test(
+  "B-18 a queue takes almost half of the cluster at once, and the rest in three hours",
+  slow,
+  () => {
+    const cluster = new SharedCluster(nodesOf(25, 8), { a: {}, b: {} }, { root: fairShare });
+    cluster.tasks("service", "b", 200, 1);
+    cluster.wait(day);
+    cluster.tasks("x", "a", 200, 1);
+    cluster.wait(minute);
+    expect(cluster.running("x")).toBe(97);
+    cluster.wait(3 * hour);
+    expect(cluster.running("x")).toBe(100);
+  },
+);
 
 function exhausted() {
   const cluster = churned(3);
@@ -133,7 +138,7 @@ test.each([
   expect(cluster.running("x")).toBe(1);
 });
 
-test("B-18 a tenant that ends with a large victim leaves a tenth of the budget", () => {
+test("B-18 a tenant that ends with a large victim leaves a tenth of the budget", slow, () => {
   const cluster = new SharedCluster(nodesOf(25, 8), queues, { root: fairShare });
   cluster.gang("wide", "hog", [[5, 8]]);
   cluster.tasks("service", "hog", 160, 1);

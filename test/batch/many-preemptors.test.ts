@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { advance } from "../../src/index.js";
+import { slow } from "../support/tiers.js";
 import { Cluster, dice, guaranteed, minute, range, second, seeds } from "./cluster.js";
 
 /** A host that refuses or prefers some nodes, by a tag of the ask. */
@@ -12,7 +13,7 @@ const hostWith = (ignoresMembers) => ({
   }),
 });
 
-test.each(seeds(4))("B-13 deferring releases changes no decision: seed %i", (seed) => {
+test.each(seeds(4))("B-13 deferring releases changes no decision: seed %i", slow, (seed) => {
   const { int, pick, oneIn } = dice(seed);
   const nodes = range(12).map((i) => ({
     size: { gpu: pick(8, 12), vcore: 16 },

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { renderExplanation } from "../../src/index.js";
+import { slow } from "../support/tiers.js";
 import { day, hour, minute, nodesOf, range, selecting } from "./cluster.js";
 import { fairShare, fence, SharedCluster, tenants } from "./shared-cluster.js";
 
@@ -36,7 +37,7 @@ describe("B-26 a holder that is passed again and again", () => {
     expect(longestWait(cluster, owners)).toBe(0);
   });
 
-  test("by its own queue does not lock out other queues, and starts once that ends", () => {
+  test("by its own queue does not lock out other queues, and starts once that ends", slow, () => {
     const cluster = new SharedCluster(nodesOf(8, 8), tenants({ a: 0, b: 0 }, fence));
     stream(cluster, "urgent", "a", [hour, 2 * day], 8, lasting(2 * hour, { priority: 1 }));
     cluster.wait(10 * minute);
@@ -51,7 +52,7 @@ describe("B-26 a holder that is passed again and again", () => {
     expect(cluster.waitOf("wide")).toBeLessThan(2 * day + 17 * hour);
   });
 
-  test("is not replaced by the next wide gang of a backlog", () => {
+  test("is not replaced by the next wide gang of a backlog", slow, () => {
     const cluster = owned();
     stream(cluster, "owner", "a", [hour, 3 * day], 8, lasting(2 * hour));
     cluster.wait(10 * minute);
@@ -87,7 +88,7 @@ describe("B-26 a holder that is passed again and again", () => {
     expect(cluster.waitOf("x")).toBeLessThan(day);
   });
 
-  test("tries again without the nodes of the work that passed it", () => {
+  test("tries again without the nodes of the work that passed it", slow, () => {
     const cluster = new SharedCluster(nodesOf(8, 8));
     stream(cluster, "urgent", "a", [hour, 5 * day], 1, lasting(2 * hour, { priority: 1 }));
     stream(cluster, "small", "a", [4 * hour, 5 * day], 8, lasting(20 * hour));
@@ -157,7 +158,7 @@ describe("B-27 understated limits", () => {
     ["one user", () => liar("bob")],
     ["a new user for each job", (i) => liar(`user${i}`)],
     ["jobs that overrun by minutes", () => ({ runs: 50 * minute, limit: minute, user: "bob" })],
-  ])("of %s do not starve a gang", (_, options) => {
+  ])("of %s do not starve a gang", slow, (_, options) => {
     const cluster = new SharedCluster(nodesOf(8, 8), tenants({ a: 0, b: 0 }, fence));
     const every = Math.ceil(options(0).runs / 8);
     stream(cluster, "liar", "b", [every, day], 8, options);
@@ -215,7 +216,7 @@ describe("B-28 a smaller share does not starve a job", () => {
     expect(cluster.waitOf("x")).toBeLessThan(28 * hour);
   });
 
-  test("but a leaf runs one aged job at a time, and then pauses", () => {
+  test("but a leaf runs one aged job at a time, and then pauses", slow, () => {
     const cluster = besideBacklog();
     for (const id of ["x", "y"]) cluster.tasks(id, "a", 1, 8, lasting(10 * hour));
     cluster.wait(30 * hour);
@@ -269,7 +270,7 @@ describe("B-28 a smaller share does not starve a job", () => {
     expect(cluster.waitOf("x")).toBeLessThan(10 * day);
   });
 
-  test("by holding two node pools in turns", () => {
+  test("by holding two node pools in turns", slow, () => {
     const cluster = new SharedCluster(pools({ x: 2, y: 2 }), tenants({ a: 0, b: 0, c: 0 }, fence), {
       constraints: true,
     });

@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect } from "vitest";
 import {
   advance,
   checkInvariants,
@@ -9,6 +9,7 @@ import {
   outstanding,
 } from "../../src/index.js";
 import { restore, snapshot } from "../../src/protocol/index.js";
+import { testMany } from "../support/tiers.js";
 import { dice, guaranteed, minute, range, seeds } from "./cluster.js";
 import { configOf } from "./shared-cluster.js";
 
@@ -90,7 +91,7 @@ function requestsFrom({ int, pick, oneIn }) {
   return (now) => pick(ask, ask, ask, ask, ask, add, node, node, update, release, end, report)(now);
 }
 
-test.each(seeds(30))(
+testMany(seeds(30))(
   "B-50 to B-56 any requests leave a state that its rows describe: seed %i",
   (seed) => {
     const random = dice(seed);

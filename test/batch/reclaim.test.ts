@@ -1,4 +1,5 @@
-import { expect, test } from "vitest";
+import { expect } from "vitest";
+import { testMany } from "../support/tiers.js";
 import {
   Cluster,
   dice,
@@ -79,7 +80,7 @@ function entitledJobs(cluster, queues) {
 }
 
 // In seed 1074 the victims are legal only in the order of their GPUs.
-test.each([...seeds(5), 1074])(
+testMany([...seeds(5), 1074])(
   "B-14 work within its guarantee starts in time if it has legal victims: seed %i",
   (seed) => {
     const { cluster, queues } = randomRun(seed);

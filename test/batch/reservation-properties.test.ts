@@ -1,9 +1,10 @@
 import { expect, test } from "vitest";
+import { testMany } from "../support/tiers.js";
 import { expectStart } from "./both-forms.js";
 import { Cluster, day, dice, hour, minute, nodesOf, range, seeds, selecting } from "./cluster.js";
 
 // The extra seeds have two holders whose nodes or headroom overlap.
-test.each([...seeds(8), 48, 85, 96, 258])(
+testMany([...seeds(8), 48, 85, 96, 258])(
   "B-31 a holder starts no later than its reserved time: seed %i",
   (seed) => {
     const { int, pick } = dice(seed);

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { slow } from "../support/tiers.js";
 import { describeBothForms, expectStart } from "./both-forms.js";
 import { day, hour, minute, nodesOf, owner, range, second, selecting } from "./cluster.js";
 
@@ -29,7 +30,7 @@ describeBothForms("B-20 to B-25 reservations", (clusterOf) => {
     expectStart(cluster, "g", hour);
   });
 
-  test("C4 fair share still counts after ten minutes", () => {
+  test("C4 fair share still counts after ten minutes", slow, () => {
     const cluster = clusterOf(nodesOf(4, 8), { a: {}, b: {} });
     for (const i of range(20)) cluster.gang(`flood${i}`, "b", [[2, 8]], { runs: hour });
     cluster.wait(15 * minute);

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { ganger, gangerLater } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
+import { slow } from "../support/tiers.js";
 import { main } from "./preloaded.js";
 
 const folder = new Folder();
@@ -35,13 +36,13 @@ const exact = days(10, (at) => [
   [at + hour, hour, hour],
 ]);
 
-test("more nodes gain nothing for jobs that ran back to back", async () => {
+test("more nodes gain nothing for jobs that ran back to back", slow, async () => {
   const chain = Array.from({ length: 30 }, (_, i): Row => [i * (hour + 5), 0, hour]);
   const { winner, verdict } = await compare(...log(chain));
   expect([winner, verdict]).toEqual([null, expect.stringContaining("the mean wait is the same")]);
 });
 
-test("queues whose errors cancel in the overall mean are named", async () => {
+test("queues whose errors cancel in the overall mean are named", slow, async () => {
   const args = log(
     days(6, (at) => [
       [at, 0, hour, "ops"],
@@ -66,7 +67,7 @@ test("a p95 that is far off is named although the means agree", () => {
   );
 });
 
-test("a job that was held since before the export is reported apart", async () => {
+test("a job that was held since before the export is reported apart", slow, async () => {
   const args = log([[-90 * day, 90 * day - 2 * hour, 600], ...exact]);
   expect(await compare(...args)).toMatchObject({ winner: "add-nodes=1" });
   const { calibrationWarning, total } = simulate(...args);
@@ -79,7 +80,7 @@ test("a job that was held since before the export is reported apart", async () =
   expect(ganger("simulate", ...args).stdout).toMatch(/recorded before the window +1 +89 d/);
 });
 
-test("a log without waits is called unchecked, and missing quotas are named", async () => {
+test("a log without waits is called unchecked, and missing quotas are named", slow, async () => {
   const args = log(exact, "");
   expect((await compare(...args)).verdict).toMatch(/^.*no recorded waits.*No quotas or limits/);
   expect(ganger("simulate", ...args).stdout).toMatch(/no recorded waits.*No quotas/s);
@@ -103,7 +104,7 @@ test.each([
   expect(utilisation.window.busy).toBeCloseTo(2 / 23, 3);
 });
 
-test("every seed and setting counts the same jobs", async () => {
+test("every seed and setting counts the same jobs", slow, async () => {
   const csv = join(folder.path, "jobs.csv");
   const period = ["--since=25h", "--until=25h1s", "--csv", csv];
   await compare(...log(exact), ...period, "load=2", "nodes=2xgpu=4");
@@ -126,7 +127,7 @@ test("a date needs a workload with dates", () => {
   expect(ganger("simulate", "knavigator", "--since=2026-03-01").stderr).toContain("has no dates");
 });
 
-test("a terminal shows progress and the time left before the first run ends", async () => {
+test("a terminal shows progress and the time left before the first run ends", slow, async () => {
   let [shown, now] = ["", 0];
   await main([...settings, ...log(exact)], {
     stdout: { write: () => undefined },

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { ganger, gangerLater } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
+import { slow } from "../support/tiers.js";
 
 const folder = new Folder();
 const hour = 3_600_000;
@@ -27,21 +28,21 @@ function quotas(vision: number, speech: number): string {
   return folder.file(`quota-${vision}.yaml`, JSON.stringify({ partitions }));
 }
 
-test("a quota that helps one team and hurts another has no winner", async () => {
+test("a quota that helps one team and hurts another has no winner", slow, async () => {
   const rows = "0,3600,8,vision\n".repeat(24) + "0,36000,8,speech\n".repeat(2);
   const { winner, verdict } = await compare(quotas(16, 16), quotas(24, 8), ...log(rows, 4));
   expect(winner).toBeNull();
   expect(verdict).toContain("but longer for queue root.speech (0 s to 5.0 h)");
 });
 
-test("a certain gain of 8 % is reported", async () => {
+test("a certain gain of 8 % is reported", slow, async () => {
   const backlog = log("0,36000,8,a\n".repeat(200), 12);
   const { winner, verdict } = await compare("as-is", "add-nodes=1", ...backlog);
   expect(winner).toBe("add-nodes=1");
   expect(verdict).toContain("the mean wait falls by 6.4 h (8 %)");
 });
 
-test("a gain that depends on a near tie in the log is uncertain", async () => {
+test("a gain that depends on a near tie in the log is uncertain", slow, async () => {
   const rows = "0,36000,8,a\n1,600,8,a\n360000,600,8,a\n";
   const { settings } = await compare(
     "as-is",

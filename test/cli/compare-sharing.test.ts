@@ -5,6 +5,7 @@ import { expect, test } from "vitest";
 import { shareQuotas } from "../../src/sim/share-quotas.js";
 import { ganger, gangerLater } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
+import { slow } from "../support/tiers.js";
 
 const folder = new Folder();
 const minute = 60_000;
@@ -45,7 +46,7 @@ function compare(workload: string, ...more: string[]) {
   );
 }
 
-test("the verdict names every team that sharing delays", async () => {
+test("the verdict names every team that sharing delays", slow, async () => {
   const { verdict, winner } = JSON.parse(
     (await compare(teams([..."abcd"], "20m"), "quotas=shared")).stdout,
   );
@@ -54,7 +55,7 @@ test("the verdict names every team that sharing delays", async () => {
   expect(winner).toBeNull();
 });
 
-test("sharing is judged by delay, which checkpoints shorten", async () => {
+test("sharing is judged by delay, which checkpoints shorten", slow, async () => {
   const { stdout } = await compare(
     teams(["a"], "30s"),
     "quotas=shared",
@@ -77,7 +78,7 @@ test("sharing is judged by delay, which checkpoints shorten", async () => {
   expect(verdict).toMatch(/Shortest delays: quotas=shared\+checkpoint=45m.$/);
 });
 
-test("saved results give the same comparison, also as a page", async () => {
+test("saved results give the same comparison, also as a page", slow, async () => {
   const [workload, results, page] = [
     teams(["a"], "30s"),
     join(folder.path, "out"),

@@ -5,12 +5,13 @@ import { executeAll } from "../../src/cli/compare/execute-all.js";
 import { readRunSettings } from "../../src/cli/run-settings.js";
 import { ganger, gangerLater } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
+import { slow } from "../support/tiers.js";
 
 const folder = new Folder();
 const gates = ["start-gate=quota", "start-gate=fit"] as const;
 const small = ["--workload", "knavigator", "--threads", "1"] as const;
 
-test("settings are compared seed by seed, and each job gets a row", async () => {
+test("settings are compared seed by seed, and each job gets a row", slow, async () => {
   const csv = join(folder.path, "jobs.csv");
   const asked = ["compare", ...gates, ...small, "--seeds", "2", "--csv", csv];
   const { code, stdout } = await gangerLater(...asked);
@@ -23,7 +24,7 @@ test("settings are compared seed by seed, and each job gets a row", async () => 
   expect(rows[1]).toMatch(/^start-gate=quota,1,/);
 });
 
-test("S-12 fair-sorted queues reject gangs, so that setting is not ranked", async () => {
+test("S-12 fair-sorted queues reject gangs, so that setting is not ranked", slow, async () => {
   const { stdout } = await gangerLater(
     ...["compare", "sort=fair", "sort=fifo", ...small, "--seeds", "1", "--json"],
   );
@@ -57,7 +58,7 @@ function sweep(name: string, seeds: readonly number[]): string {
   return results;
 }
 
-test("saved results compare like direct runs", async () => {
+test("saved results compare like direct runs", slow, async () => {
   const results = sweep("same", [1, 2]);
   const there = await gangerLater("compare", "--from", results);
   const here = await gangerLater("compare", ...gates, ...small, "--seeds", "2");
@@ -65,7 +66,7 @@ test("saved results compare like direct runs", async () => {
   expect(readdirSync(results).filter((name) => !name.endsWith(".json"))).toEqual([]);
 });
 
-test("saved results with added nodes compare like direct runs", async () => {
+test("saved results with added nodes compare like direct runs", slow, async () => {
   const settings = ["as-is", "add-nodes=16"];
   const here = await gangerLater("compare", ...settings, ...small, "--seeds", "1");
   expect(here.stdout).toContain("32 nodes with 256 nvidia.com/gpu, seed 1");
@@ -78,7 +79,7 @@ test("saved results with added nodes compare like direct runs", async () => {
   expect(await gangerLater("compare", "--from", results)).toEqual(here);
 });
 
-test("an incompatible result file is named", async () => {
+test("an incompatible result file is named", slow, async () => {
   const results = sweep("mixed", [1]);
   const first = readFileSync(join(results, "10.json"), "utf8");
   const refusal = async (text: string) => {
@@ -109,7 +110,7 @@ test("an incompatible result file is named", async () => {
   );
 });
 
-test("runs that are missing are named, and their seeds are left out", async () => {
+test("runs that are missing are named, and their seeds are left out", slow, async () => {
   const results = sweep("missing", [1]);
   const out = join(results, "3.json");
   ganger("simulate", "knavigator", "--set", gates[0], "--seed", "7", "--out", out);

@@ -13,6 +13,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { decodeTrace } from "../../src/protocol/trace.js";
+import { slow } from "../support/tiers.js";
 import { main } from "./preloaded.js";
 
 const folder = mkdtempSync(join(tmpdir(), "ganger-"));
@@ -101,7 +102,7 @@ describe("ganger", () => {
     expect(trace.lines.length).toBeGreaterThan(10);
   });
 
-  test("arguments override the scenario", () => {
+  test("arguments override the scenario", slow, () => {
     const { stdout } = ganger(["simulate", "knavigator", "--start-gate", "quota", "--seed", "9"]);
     expect(stdout).toContain("start gate quota, seed 9");
   });
@@ -189,7 +190,7 @@ describe("a usage error gives one line on stderr and exit code 2", () => {
     }
   });
 
-  test("a trace may have the name of a built-in workload", () => {
+  test("a trace may have the name of a built-in workload", slow, () => {
     const path = join(folder, "knavigator");
     expect(ganger(["simulate", "knavigator", "--trace", path]).code).toBe(0);
   });

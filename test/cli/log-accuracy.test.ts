@@ -5,6 +5,7 @@ import { createState } from "../../src/index.js";
 import { aSacct, cpuBacklog, mixedNodes, oneAtATime } from "../simulator/logs/a-sacct.js";
 import { ganger, gangerLater } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
+import { slow } from "../support/tiers.js";
 
 const folder = new Folder();
 const day = 86_400;
@@ -23,7 +24,7 @@ const month = [
   ...Array.from({ length: 30 }, (_, i) => ({ submit: i * day, run: day, cores: i ? 64 : 63 })),
 ];
 
-test("utilisation covers the export window", () => {
+test("utilisation covers the export window", slow, () => {
   const args = log(
     aSacct(month.map((job) => ({ ...job, tres: `cpu=${job.cores}` }))),
     "1xvcore=64",
@@ -46,7 +47,7 @@ test("so it does if many jobs were pending when the window began", () => {
   );
 });
 
-test("so it does in a log of another format", async () => {
+test("so it does in a log of another format", slow, async () => {
   const rows = month.map(
     ({ submit, run, cores }, i) =>
       `${i + 1} ${submit + 28 * day} 0 ${run} ${cores}${" -1".repeat(13)}\n`,
@@ -56,7 +57,7 @@ test("so it does in a log of another format", async () => {
   ).toMatch(/from 29 d to 57 d\)\n.*\nas-is .* 100.0 %.*\nadd-nodes=1 .* 50.0 %/);
 });
 
-test("a failed calibration comes first and prevents a winner", async () => {
+test("a failed calibration comes first and prevents a winner", slow, async () => {
   const args = log(oneAtATime, "4xvcore=8");
   expect(ganger("simulate", ...args).stdout).toMatch(/^The simulation is far from the recorded/);
   expect(await compare("add-nodes=4", ...args)).toMatch(/^The baseline is far/);
@@ -72,7 +73,7 @@ test("a gap that a setting causes is not blamed on the log", () => {
   expect(stdout).toContain("add-nodes=3 adds 3 nodes of 8 vcore");
 });
 
-test("a comparison names the changed nodes, and shows partitions and CPU jobs", async () => {
+test("a comparison names the changed nodes, and shows partitions and CPU jobs", slow, async () => {
   const args = log(cpuBacklog, mixedNodes);
   const text = await compare("add-nodes=4", ...args);
   expect(text).toContain("adds 4 nodes of 4 gpu, 16 vcore in partition gpu.");

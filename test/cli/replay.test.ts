@@ -8,6 +8,7 @@ import { sqliteStore } from "../../src/sqlite/index.js";
 import { aConfig, aNode, anApplication, anAsk, ManualClock } from "../../src/testing/index.js";
 import { ganger } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
+import { slow } from "../support/tiers.js";
 
 const folder = new Folder();
 const noon = Date.parse("2026-01-31T12:00:00Z");
@@ -71,7 +72,7 @@ describe("ganger replay", () => {
     );
   });
 
-  test("a trace is replayed as a store is, and as data", () => {
+  test("a trace is replayed as a store is, and as data", slow, () => {
     const trace = join(folder.path, "run.jsonl");
     ganger("simulate", "knavigator", "--trace", trace);
     const { code, stdout } = ganger("replay", trace, "--until", "2m", "--json");

@@ -10,6 +10,7 @@ import { sqliteStore } from "../../src/sqlite/index.js";
 import { aConfig, aNode, anApplication, anAsk, ManualClock } from "../../src/testing/index.js";
 import { ganger } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
+import { slow } from "../support/tiers.js";
 
 const folder = new Folder();
 const noon = Date.parse("2026-01-31T12:00:00Z");
@@ -44,7 +45,7 @@ function cleanedStore(): string {
 }
 
 describe("ganger report", () => {
-  test("of a workload is the page that `simulate --report` writes", () => {
+  test("of a workload is the page that `simulate --report` writes", slow, () => {
     const [one, other] = ["one.html", "other.html"].map((name) => join(folder.path, name));
     if (one === undefined || other === undefined) throw new Error("two names");
     const report = ganger("report", "knavigator", "--seed", "3", "--out", one);
@@ -53,7 +54,7 @@ describe("ganger report", () => {
     expect(readFileSync(one, "utf8")).toBe(readFileSync(other, "utf8"));
   });
 
-  test("of a trace shows what was simulated", () => {
+  test("of a trace shows what was simulated", slow, () => {
     const [trace, page] = ["run.jsonl", "run.html"].map((name) => join(folder.path, name));
     if (trace === undefined || page === undefined) throw new Error("two names");
     const { stdout } = ganger("simulate", "knavigator", "--trace", trace);
@@ -78,7 +79,7 @@ describe("ganger report", () => {
     expect([code, stdout]).toEqual([0, expect.stringContaining("profile batch")]);
   });
 
-  test.each(["all", "member"] as const)("of a pool that retries %s", async (restart) => {
+  test.each(["all", "member"] as const)("of a pool that retries %s", slow, async (restart) => {
     const path = join(folder.path, `${restart}.db`);
     const pool = await openPool<number>({
       machines: ["m1", "m2"].map((name) => ({ name, capacity: { gpu: 4 } })),

@@ -7,6 +7,7 @@ import { decodeConfigFile } from "../../src/protocol/config/index.js";
 import { decodeTrace } from "../../src/protocol/trace.js";
 import { ganger } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
+import { slow } from "../support/tiers.js";
 
 const folder = new Folder();
 const file = folder.file.bind(folder);
@@ -61,7 +62,7 @@ describe("ganger simulate --queues", () => {
     expect(found).toEqual(expected);
   });
 
-  test("jobs of missing queues are rejected, with count and reasons", () => {
+  test("jobs of missing queues are rejected, with count and reasons", slow, () => {
     const path = file("other.yaml", treeOf("[{name: x}]"));
     const { code, stdout, stderr } = ganger("simulate", "--queues", path);
     expect([code, stderr]).toEqual([1, ""]);

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { ganger } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
+import { slow } from "../support/tiers.js";
 
 const path = new Folder().file(
   "drawn.yaml",
@@ -12,7 +13,7 @@ applications: [{ name: a, count: 20, members: 1, every: { exponential: 10m } }]
 `,
 );
 
-test("--seed overrides the scenario's seed", () => {
+test("--seed overrides the scenario's seed", slow, () => {
   const [own, same, other] = [[], ["--seed", "3"], ["--seed", "4"]].map((seed) => {
     const { code, stdout } = ganger("simulate", path, "--json", ...seed);
     return { code, ...JSON.parse(stdout) };

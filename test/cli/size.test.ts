@@ -9,6 +9,7 @@ import { simulate } from "../../src/sim/run/simulate.js";
 import { aJob, aWorkload } from "../simulator/run/a-workload.js";
 import { gangerLater } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
+import { slow } from "../support/tiers.js";
 
 const folder = new Folder();
 const hour = 3_600_000;
@@ -33,6 +34,7 @@ const oneLine = (text: string): string => text.replaceAll("\n", " ");
 
 test.each([1, 2, 3, 4, 5, 6])(
   "workload %i: the size is that of an exhaustive scan",
+  slow,
   async (seed) => {
     const random = new Random(seed);
     const draw = (min: number, max: number): number => random.within({ min, max });
@@ -53,25 +55,33 @@ test.each([1, 2, 3, 4, 5, 6])(
   },
 );
 
-test("the answer and its neighbour have all seeds, and a higher load needs more", async () => {
-  const rows = Array.from({ length: 12 }, (_, i) => `${i * 1000},3600,8,a\n`).join("");
-  const [now, later] = await sizings(...log(rows, 2), "--target=max=1m", "--seeds=3");
-  expect(now).toMatchObject({ load: 1, nodes: 4, settings: "add-nodes=2" });
-  expect(now.curve.filter(({ seeds }: { seeds: number }) => seeds === 3)).toMatchObject([
-    { nodes: 3, meets: false },
-    { nodes: 4, meets: true },
-  ]);
-  expect(later).toMatchObject({ load: 1.2, nodes: 5, settings: "add-nodes=3+load=1.2" });
-});
+test(
+  "the answer and its neighbour have all seeds, and a higher load needs more",
+  slow,
+  async () => {
+    const rows = Array.from({ length: 12 }, (_, i) => `${i * 1000},3600,8,a\n`).join("");
+    const [now, later] = await sizings(...log(rows, 2), "--target=max=1m", "--seeds=3");
+    expect(now).toMatchObject({ load: 1, nodes: 4, settings: "add-nodes=2" });
+    expect(now.curve.filter(({ seeds }: { seeds: number }) => seeds === 3)).toMatchObject([
+      { nodes: 3, meets: false },
+      { nodes: 4, meets: true },
+    ]);
+    expect(later).toMatchObject({ load: 1.2, nodes: 5, settings: "add-nodes=3+load=1.2" });
+  },
+);
 
-test("a small queue counts only with --per-queue, and --node sets the type to add", async () => {
-  const input = log(`${"0,7200,8,big\n".repeat(4)}60,3600,8,small\n`, 4);
-  const target = ["--target=mean=30m", "--seeds=1"];
-  expect((await sizings(...input, ...target))[0].nodes).toBe(4);
-  expect((await sizings(...input, ...target, "--per-queue"))[0].nodes).toBe(5);
-  const [larger] = await sizings(...log(twoTeams, 2), "--target=max=0s", "--node=gpu=16");
-  expect(larger.settings).toBe("add-nodes=2xgpu=16");
-});
+test(
+  "a small queue counts only with --per-queue, and --node sets the type to add",
+  slow,
+  async () => {
+    const input = log(`${"0,7200,8,big\n".repeat(4)}60,3600,8,small\n`, 4);
+    const target = ["--target=mean=30m", "--seeds=1"];
+    expect((await sizings(...input, ...target))[0].nodes).toBe(4);
+    expect((await sizings(...input, ...target, "--per-queue"))[0].nodes).toBe(5);
+    const [larger] = await sizings(...log(twoTeams, 2), "--target=max=0s", "--node=gpu=16");
+    expect(larger.settings).toBe("add-nodes=2xgpu=16");
+  },
+);
 
 test("small nodes are added until a waiting gang fits on them", async () => {
   const file = folder.file("gangs.csv", "at,pods\n0,4\n0,4\n");

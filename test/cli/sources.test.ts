@@ -9,6 +9,7 @@ import { snapshot } from "../../src/protocol/snapshot.js";
 import { startFake } from "../kubernetes/control/fake-server.js";
 import { ganger } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
+import { slow } from "../support/tiers.js";
 
 const folder = new Folder();
 const example = join(import.meta.dirname, "../../docs/examples/cluster");
@@ -37,7 +38,7 @@ describe("--state", () => {
     expect(stdout).toBe("0 applications running, 0 pending.\n");
   });
 
-  test("a scenario query respects constraints and devices", () => {
+  test("a scenario query respects constraints and devices", slow, () => {
     const labelled = folder.file(
       "labelled.yaml",
       `queues: ${JSON.stringify(queues)}
@@ -155,7 +156,7 @@ describe("ganger what-if", () => {
 });
 
 describe("--kubeconfig", () => {
-  test("a live cluster gives the same answers as its exports", async () => {
+  test("a live cluster gives the same answers as its exports", slow, async () => {
     const load = (name: string) => readFileSync(join(example, name), "utf8");
     const list = (name: string) => {
       const read = readObjects(load(name));

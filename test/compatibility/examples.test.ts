@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { runExample } from "../support/run-example.js";
+import { slow } from "../support/tiers.js";
 import { readFixture, releasesWith } from "./fixtures.js";
 
 type Example = Record<"release" | "page" | "code" | "output", string>;
@@ -14,6 +15,7 @@ const examples = all.filter(
 
 test.each(examples)(
   "the example of $release in $page prints the same",
+  slow,
   async ({ code, output }) => {
     const lines = runExample(code);
     // Some examples are asynchronous.

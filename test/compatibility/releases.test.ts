@@ -11,6 +11,7 @@ import { sqliteStore } from "../../src/sqlite/index.js";
 import { aConfig, ManualClock } from "../../src/testing/index.js";
 import { ganger, gangerLater } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
+import { slow } from "../support/tiers.js";
 import { readFixture, releases, releasesWith } from "./fixtures.js";
 import { expectPoolToResume } from "./resume-pool.js";
 
@@ -47,7 +48,7 @@ function recover(release: string, name: string): SchedulerState {
 }
 
 describe.each(releasesWith("trace.jsonl.gz"))("release %s", (release) => {
-  test("its scenario runs, and its trace is replayed and reported", () => {
+  test("its scenario runs, and its trace is replayed and reported", slow, () => {
     expect(ganger("simulate", unpack(release, "scenario.yaml")).code).toBe(0);
     const trace = unpack(release, "trace.jsonl");
     const allocations = (text: string): number => text.split("newAllocation").length;

@@ -1,4 +1,4 @@
-import { describe, expect, test } from "vitest";
+import { describe, expect } from "vitest";
 import { advance } from "../../src/core/advance.js";
 import { createState, type StartOptions } from "../../src/core/create-state.js";
 import { checkInvariants } from "../../src/core/model/invariants.js";
@@ -9,11 +9,12 @@ import { eventFaults } from "../support/event-book.js";
 import { callbacksOf, type Golden, readGolden, toRequests } from "../support/golden.js";
 import { goldenFactsOf, renderGoldenEffect } from "../support/render-golden.js";
 import { renderMessage } from "../support/render-message.js";
+import { testMany } from "../support/tiers.js";
 
 const runs = ["cycle", "gang", "preemption", "queues", "random"].flatMap(readGolden);
 
 describe("modern does what the reference scheduler was recorded to do", () => {
-  test.each(runs.map((run): [string, Golden] => [titleOf(run), run]))("%s", (_, run) => {
+  testMany(runs.map((run): [string, Golden] => [titleOf(run), run]))("%s", (_, run) => {
     const callbacks = callbacksOf(run);
     let state = createState({ ...startOf(run), profile: "modern" });
     for (const [i, { at, requests, effects, state: facts }] of run.steps.entries()) {

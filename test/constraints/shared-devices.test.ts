@@ -21,6 +21,7 @@ import {
   aPlaceholder,
   aRelease,
 } from "../../src/testing/index.js";
+import { checkProperty, sampled } from "../support/tiers.js";
 import { Machines } from "./machines.js";
 
 /** A scheduler that returns its placements as `key@node`. */
@@ -103,8 +104,8 @@ const calls = fc.array(
   { minLength: 1, maxLength: 8 },
 );
 
-test("placements agree with an independent model of the devices", () => {
-  fc.assert(
+test("placements agree with an independent model of the devices", sampled, () => {
+  checkProperty(
     fc.property(fc.array(fc.integer({ min: 1, max: 4 }), { minLength: 1 }), calls, (sizes, all) => {
       const cluster = clusterWith(sharedDevices("gpu"));
       const machines = new Machines(sizes);

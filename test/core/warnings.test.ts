@@ -21,6 +21,7 @@ import {
   aRelease,
   ManualClock,
 } from "../../src/testing/index.js";
+import { slow } from "../support/tiers.js";
 
 const config = aConfig("root.a max vcore=4000");
 const batch = createState({ config, profile: "batch" });
@@ -144,7 +145,7 @@ function* mistakesIn(value: unknown): Generator<unknown> {
   }
 }
 
-test("restore accepts whatever createState accepts", () => {
+test("restore accepts whatever createState accepts", slow, () => {
   const decoded = decodeConfig(`partitions:
     - topologylevels: [rack]
       nodesortpolicy: { type: fair, resourceweights: { gpu: 1 } }

@@ -3,10 +3,11 @@ import { expect, test } from "vitest";
 import { readRunSettings } from "../../src/cli/run-settings.js";
 import { blockIn, readPage, sectionNamed, tableIn } from "../support/markdown.js";
 import { runExample } from "../support/run-example.js";
+import { slow } from "../support/tiers.js";
 
 const page = readPage("guides/comparing.md");
 
-test("the example compares two start gates", () => {
+test("the example compares two start gates", slow, () => {
   const scenario = readFileSync("src/sim/data/knavigator-gang.yaml", "utf8");
   const example = blockIn(sectionNamed(page, "From code"), "ts");
   const [printed = ""] = runExample(`const text = ${JSON.stringify(scenario)};\n${example}`);

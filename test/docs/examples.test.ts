@@ -4,6 +4,7 @@ import ts from "typescript";
 import { expect, test } from "vitest";
 import { readPage } from "../support/markdown.js";
 import { runExample } from "../support/run-example.js";
+import { slow } from "../support/tiers.js";
 
 const root = join(import.meta.dirname, "../..");
 const read = (path: string) => readFileSync(join(root, path), "utf8");
@@ -42,7 +43,7 @@ test.each(examples.filter(({ output }) => output !== undefined))("$title", ({ co
   expect(runExample(code).join("\n")).toBe(output);
 });
 
-test("all examples type-check", () => {
+test("all examples type-check", slow, () => {
   const options: ts.CompilerOptions = {
     target: ts.ScriptTarget.ES2022,
     module: ts.ModuleKind.Preserve,

@@ -5,6 +5,7 @@ import { expect, test } from "vitest";
 import type { Member, Pool } from "../../src/host/index.js";
 import { machinesOf, open, queuesOf, each as wholeMachine } from "../host/pool/machines.js";
 import { Folder } from "../support/folder.js";
+import { slow } from "../support/tiers.js";
 
 const examples = join(import.meta.dirname, "../..", "docs", "examples", "pool");
 const { openCommands }: { openCommands: (folder: string, cores: number) => Promise<Pool> } =
@@ -18,7 +19,7 @@ const { runProcess }: { runProcess: (member: Member<unknown>, ms: number) => Pro
 const folder = new Folder();
 const each = { vcore: 1 };
 
-test("commands run in the pool of the docs, and go on without it", async () => {
+test("commands run in the pool of the docs, and go on without it", slow, async () => {
   const runs = join(folder.path, "runs");
   const slow = `echo begun >> ${folder.path}/slow; sleep 1; echo ended >> ${folder.path}/slow`;
   const first = await openCommands(runs, 2);

@@ -7,6 +7,7 @@ import { aConfig, aNode, ManualClock } from "../../src/testing/index.js";
 import { SchedulerMetrics } from "../../src/watch/index.js";
 import { readPage, sectionNamed, tableIn } from "../support/markdown.js";
 import { runExample } from "../support/run-example.js";
+import { slow } from "../support/tiers.js";
 
 const page = readPage("guides/monitoring.md");
 const path = join(import.meta.dirname, "../..", "docs", "examples", "watch", "serve.mjs");
@@ -32,7 +33,7 @@ async function startExample() {
   };
 }
 
-test("the example answers each path of the table, and /metrics", async () => {
+test("the example answers each path of the table, and /metrics", slow, async () => {
   const get = await startExample();
   const rows = tableIn(sectionNamed(page, "Records"));
   const paths = rows.flatMap(([, , cell = ""]) => cell.split(", "));

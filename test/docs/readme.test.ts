@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { main } from "../../src/cli/ganger.js";
+import { slow } from "../support/tiers.js";
 
 const readme = pageAt("README.md");
 
@@ -16,7 +17,7 @@ function blocks(page: string, language: string): string[] {
 }
 
 describe("the README", () => {
-  test("and the simulation guide match the output of the built-in simulation", async () => {
+  test("and the simulation guide match the output of the built-in simulation", slow, async () => {
     let printed = "";
     const write = (text: string) => {
       printed += text;

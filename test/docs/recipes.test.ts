@@ -4,6 +4,7 @@ import { aGang, anAllocation, anAsk, aRelease } from "../../src/testing/index.js
 import { DocCluster } from "../support/doc-cluster.js";
 import { amounts, bigNode, from } from "../support/doc-words.js";
 import { blockIn, readPage, sectionNamed } from "../support/markdown.js";
+import { slow } from "../support/tiers.js";
 
 const page = readPage("guides/queue-recipes.md");
 const sectionOf = (title: string) => sectionNamed(page, title);
@@ -38,14 +39,14 @@ describe.each(profiles)("A team with a guarantee (%s)", (profile) => {
     return ["root.research", "root.others"].map((path) => held(cluster, path));
   }
 
-  test("Q-26, Q-139 research gets every core that comes free, up to its 40", () => {
+  test("Q-26, Q-139 research gets every core that comes free, up to its 40", slow, () => {
     expect(played(yaml, 39)).toEqual([39, 61]);
     expect(played(yaml, 60)).toEqual([40, 60]);
   });
 
   const share = profile === "batch" ? 40 : 29;
 
-  test(`Q-26, Q-143 without a guarantee of others it stops at ${share}`, () => {
+  test(`Q-26, Q-143 without a guarantee of others it stops at ${share}`, slow, () => {
     const alone = yaml.replace("resources: { guaranteed: { vcore: 60 } }", "resources: {}");
     expect(alone).not.toBe(yaml);
     expect(played(alone, 28)).toEqual([28, 72]);

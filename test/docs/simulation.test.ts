@@ -12,6 +12,7 @@ import { simulate } from "../../src/sim/run/simulate.js";
 import { scenarioJsonSchema } from "../../src/sim/scenario/json-schema.js";
 import { readScenario } from "../../src/sim/scenario/read-scenario.js";
 import { defaultSettings } from "../../src/sim/settings.js";
+import { slow } from "../support/tiers.js";
 
 const page = ["reference/scenario-yaml.md", "guides/simulation.md"]
   .map((name) => readFileSync(join(import.meta.dirname, "../../docs", name), "utf8"))
@@ -97,22 +98,26 @@ describe("the simulation guide and scenario reference", () => {
     }
   });
 
-  test("its scenario of 30 lines is done on the sample of docs/reference/queues-yaml.md", () => {
-    const queues = readFileSync(
-      join(import.meta.dirname, "../../docs/reference/queues-yaml.md"),
-      "utf8",
-    );
-    const [, sample = ""] =
-      /^## A file with every key\n+```yaml\n([\s\S]*?)^```$/m.exec(queues) ?? [];
-    const decoded = decodeConfig(sample);
-    if (!decoded.ok) throw new Error(JSON.stringify(decoded.issues[0]));
-    expect(block("yaml", 1).trimEnd().split("\n").length).toBeLessThanOrEqual(30);
+  test(
+    "its scenario of 30 lines is done on the sample of docs/reference/queues-yaml.md",
+    slow,
+    () => {
+      const queues = readFileSync(
+        join(import.meta.dirname, "../../docs/reference/queues-yaml.md"),
+        "utf8",
+      );
+      const [, sample = ""] =
+        /^## A file with every key\n+```yaml\n([\s\S]*?)^```$/m.exec(queues) ?? [];
+      const decoded = decodeConfig(sample);
+      if (!decoded.ok) throw new Error(JSON.stringify(decoded.issues[0]));
+      expect(block("yaml", 1).trimEnd().split("\n").length).toBeLessThanOrEqual(30);
 
-    const { workload, settings } = scenario(1);
-    const run = simulate({ ...workload, config: decoded.config }, settings);
-    expect(run.jobs.filter((job) => job.outcome !== "done")).toEqual([]);
-    expect(run.jobs.length).toBe(63);
-  });
+      const { workload, settings } = scenario(1);
+      const run = simulate({ ...workload, config: decoded.config }, settings);
+      expect(run.jobs.filter((job) => job.outcome !== "done")).toEqual([]);
+      expect(run.jobs.length).toBe(63);
+    },
+  );
 
   test("its defaults of the settings are those of the code", () => {
     const rows = [...page.matchAll(/^\| `(\w+)` \| .* \| (?:`(.*)`|(\d+)) \|$/gm)];
@@ -132,7 +137,7 @@ describe("the simulation guide and scenario reference", () => {
     }
   });
 
-  test("its replay finds the same answers, and notices another one", () => {
+  test("its replay finds the same answers, and notices another one", slow, () => {
     const text = trace();
     const count = text.trimEnd().split("\n").length - 1;
     expect(replay(text)).toEqual([`${count} lines, identical effects`]);

@@ -1,11 +1,13 @@
 import { expect, test } from "vitest";
 import { blockIn, readPage, sectionNamed } from "../support/markdown.js";
 import { runExample } from "../support/run-example.js";
+import { slow } from "../support/tiers.js";
 
 const page = readPage("guides/testing.md");
 
 test.each(["Conformance check", "A shim that passes", "Fake pods", "Property tests"])(
   "%s: the example prints the documented output",
+  slow,
   async (title) => {
     const section = sectionNamed(page, title);
     const said = runExample(blockIn(section, "ts"));

@@ -7,11 +7,12 @@ import { ManualClock, MemoryStore } from "../../src/testing/index.js";
 import { bundle } from "../browser/bundle.js";
 import { ganger } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
+import { slow } from "../support/tiers.js";
 import { each, machinesOf, open, quiet, two } from "./pool/machines.js";
 
 const folder = new Folder();
 
-test("a host that never stops does not decide its journal again at every start", () => {
+test("a host that never stops does not decide its journal again at every start", slow, () => {
   let asked = 0;
   const callbacks = { predicate: () => ++asked > 0 };
   const options = { store: new MemoryStore(), clock: { now: () => 0 }, callbacks };
@@ -53,7 +54,7 @@ test("explain does not say that a job in backoff runs", async () => {
   expect(ganger("explain", "--state", path, "gang").stdout).toMatch(/waits.*holds capacity.*retry/);
 });
 
-test("ganger/host bundles without Node's modules", async () => {
+test("ganger/host bundles without Node's modules", slow, async () => {
   const code = await bundle('export * from "./src/host/index.ts";');
   expect(code).not.toMatch(/import\(.node:/);
 });

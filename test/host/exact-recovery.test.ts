@@ -5,6 +5,7 @@ import { hash, type Request, type SchedulerConfig } from "../../src/index.js";
 import { sqliteStore } from "../../src/sqlite/index.js";
 import { batchStories } from "../../src/testing/arbitraries/index.js";
 import { aConfig, aNode, MemoryStore, missingConfirmations } from "../../src/testing/index.js";
+import { slow } from "../support/tiers.js";
 
 /** As after an upgrade, the scheduler would now repeat none of its decisions. */
 const callbacks = { predicate: (): string => "not here" };
@@ -53,7 +54,7 @@ test("a nomination to capacity that another preemptor frees survives a crash", (
   live.stop();
 });
 
-test("recovery under other callbacks gives the live state after every call", () => {
+test("recovery under other callbacks gives the live state after every call", slow, () => {
   let reservations = 0;
   for (const { config, calls } of fc.sample(batchStories, { numRuns: 8, seed: 3 })) {
     const { live, submit, recover } = start(config);

@@ -17,6 +17,7 @@ import {
   MemoryStore,
 } from "../../src/testing/index.js";
 import { storePlaces } from "../support/store-places.js";
+import { slow } from "../support/tiers.js";
 
 const config = aConfig("root.a");
 const nodes = [aNode("n1", "m=2"), aNode("n2", "m=2")];
@@ -180,7 +181,7 @@ describe.each(storePlaces())("recovery from a store %s", (_, makePlace) => {
   });
 });
 
-test("no value in any field of a request makes the store unreadable", () => {
+test("no value in any field of a request makes the store unreadable", slow, () => {
   const gang = { taskGroups: [{ name: "w", minMember: 1 }] };
   const limits = { runTimeLimitMs: 5, sortKey: 1, startDeadlineMilliSeconds: 5 };
   const common = { tags: {}, executionTimeoutMilliSeconds: 5 };

@@ -4,6 +4,7 @@ import { defineConfig } from "vitest/config";
 export default defineConfig({
   test: {
     include: ["test/kubernetes/live/**/*.test.ts"],
+    tags: [{ name: "operators", description: "Needs KubeRay, JobSet or LeaderWorkerSet." }],
     fileParallelism: false,
     testTimeout: 300_000,
     // The first start of a test cluster builds its programs.

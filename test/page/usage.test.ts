@@ -7,6 +7,7 @@ import { pageData } from "../../src/report/page/run-page.js";
 import { simulate } from "../../src/sim/run/simulate.js";
 import type { Job, Workload } from "../../src/sim/workload.js";
 import { aJob, aWorkload, minutes, promptly } from "../simulator/run/a-workload.js";
+import { slow } from "../support/tiers.js";
 
 const hour = minutes(60);
 
@@ -28,7 +29,7 @@ test("a quiet day is drawn as steps", () => {
   expect(values).toEqual([Float64Array.of(1, 8, 1, 0)]);
 });
 
-test("the area equals the resource hours when there are too many steps to draw", () => {
+test("the area equals the resource hours when there are too many steps to draw", slow, () => {
   const jobs = Array.from({ length: 400 }, (_, i) => job(i * hour, 1000 * (i + 1), 1 + (i % 8)));
   const { head, columns } = pageOf(jobs);
   const { at, values } = alignSteps([usageOf(columns, 0).running], 0, 400 * hour);

@@ -14,6 +14,7 @@ import { obstacles } from "../../src/query/obstacles.js";
 import { aConfig } from "../../src/testing/index.js";
 import { hostOf, type World } from "../reference/run.js";
 import { scripts } from "../reference/script.js";
+import { checkProperty, sampled } from "../support/tiers.js";
 
 const thresholds = fc.constantFrom(1, 2, 3);
 
@@ -59,8 +60,8 @@ function kindOf(obstacle: Obstacle): string {
   return obstacle.kind === "never" ? obstacle.because.kind : obstacle.kind;
 }
 
-test("C-38, X-01 backoff is the same with and without the index", () => {
-  fc.assert(
+test("C-38, X-01 backoff is the same with and without the index", sampled, () => {
+  checkProperty(
     fc.property(scripts, thresholds, ({ world, calls }, backoff) => {
       const host = hostOf(world);
       let kept = startWith(world, backoff);

@@ -3,26 +3,31 @@ import { expect, test } from "vitest";
 import type { Request } from "../../src/core/contract/input.js";
 import { hash } from "../../src/query/hash.js";
 import { scripts } from "../reference/script.js";
+import { checkProperty, sampled } from "../support/tiers.js";
 
-test("I-21 a confirmation that comes again changes nothing and is listed as ignored", () => {
-  fc.assert(
-    fc.property(scripts, (script) => {
-      let state = script.start();
-      for (const { at, requests, maxSteps } of script.calls) {
-        state = script.advance(state, { requests, maxSteps }, at).state;
-        for (const release of requests.filter(isConfirmation)) {
-          // Scheduling may have brought the key back; then it is no repetition.
-          if (isKnown(state, release)) continue;
-          const again = script.advance(state, { requests: [release], maxSteps: 0 }, at);
-          expect(again.response.effects).toEqual([]);
-          expect(again.response.ignored.map((one) => one.request)).toEqual([release]);
-          expect(hash(again.state)).toBe(hash(state));
+test(
+  "I-21 a confirmation that comes again changes nothing and is listed as ignored",
+  sampled,
+  () => {
+    checkProperty(
+      fc.property(scripts, (script) => {
+        let state = script.start();
+        for (const { at, requests, maxSteps } of script.calls) {
+          state = script.advance(state, { requests, maxSteps }, at).state;
+          for (const release of requests.filter(isConfirmation)) {
+            // Scheduling may have brought the key back; then it is no repetition.
+            if (isKnown(state, release)) continue;
+            const again = script.advance(state, { requests: [release], maxSteps: 0 }, at);
+            expect(again.response.effects).toEqual([]);
+            expect(again.response.ignored.map((one) => one.request)).toEqual([release]);
+            expect(hash(again.state)).toBe(hash(state));
+          }
         }
-      }
-    }),
-    { numRuns: 150, seed: 2021 },
-  );
-});
+      }),
+      { numRuns: 150, seed: 2021 },
+    );
+  },
+);
 
 type Confirmation = Extract<Request, { kind: "releaseAllocation" }>;
 

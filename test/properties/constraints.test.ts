@@ -11,6 +11,7 @@ import { aGang, aPlaceholder, aRelease } from "../../src/testing/index.js";
 import { Cluster } from "../constraints/cluster.js";
 import { mayStand, type Standing } from "../constraints/plain-rules.js";
 import { explainedAsks, pendingAsks } from "../support/explain-all.js";
+import { checkProperty, sampled } from "../support/tiers.js";
 
 const oneOf = fc.constantFrom;
 const labels = fc.record({ app: oneOf("web", "db") });
@@ -130,9 +131,9 @@ function take(
   }
 }
 
-test("C-88 no allocation violates a constraint, and no schedulable ask waits", () => {
+test("C-88 no allocation violates a constraint, and no schedulable ask waits", sampled, () => {
   const machines = fc.array(machine, { minLength: 1, maxLength: 5 });
   const calls = fc.array(fc.array(step, { maxLength: 4 }), { minLength: 1, maxLength: 6 });
   const profile = fc.constantFrom("modern", "batch");
-  fc.assert(fc.property(machines, calls, profile, play), { numRuns: 300, seed: 2026 });
+  checkProperty(fc.property(machines, calls, profile, play), { numRuns: 300, seed: 2026 });
 });

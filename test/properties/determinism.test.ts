@@ -2,11 +2,12 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { hash } from "../../src/query/hash.js";
 import { scripts } from "../reference/script.js";
+import { checkProperty, sampled } from "../support/tiers.js";
 
 const settings = { numRuns: 100, seed: 2021 };
 
-test("C-92, X-01 equal inputs give equal states and equal responses", () => {
-  fc.assert(
+test("C-92, X-01 equal inputs give equal states and equal responses", sampled, () => {
+  checkProperty(
     fc.property(scripts, (script) => {
       const one = script.play();
       const other = script.play();
@@ -17,8 +18,8 @@ test("C-92, X-01 equal inputs give equal states and equal responses", () => {
   );
 });
 
-test("X-01 dropping the index changes no result", () => {
-  fc.assert(
+test("X-01 dropping the index changes no result", sampled, () => {
+  checkProperty(
     fc.property(scripts, (script) => {
       let kept = script.start();
       let fresh = kept;
@@ -38,8 +39,8 @@ test("X-01 dropping the index changes no result", () => {
   );
 });
 
-test("X-01 no call changes an older state", () => {
-  fc.assert(
+test("X-01 no call changes an older state", sampled, () => {
+  checkProperty(
     fc.property(scripts, (script) => {
       const seen: { readonly state: ReturnType<typeof script.start>; readonly hash: string }[] = [];
       let state = script.start();
@@ -53,8 +54,8 @@ test("X-01 no call changes an older state", () => {
   );
 });
 
-test("X-01 branches of one state are independent", () => {
-  fc.assert(
+test("X-01 branches of one state are independent", sampled, () => {
+  checkProperty(
     fc.property(scripts, fc.nat(), (script, at) => {
       const expected = script.play();
       let state = script.start();

@@ -3,11 +3,12 @@ import { expect, test } from "vitest";
 import { hash } from "../../src/query/hash.js";
 import { scripts } from "../reference/script.js";
 import { eventFaults } from "../support/event-book.js";
+import { checkProperty, sampled } from "../support/tiers.js";
 
 const settings = { numRuns: 100, seed: 2021, endOnFailure: true };
 
-test("C-231 requesting events changes no state or response", () => {
-  fc.assert(
+test("C-231 requesting events changes no state or response", sampled, () => {
+  checkProperty(
     fc.property(scripts, (script) => {
       let silent = script.start();
       let told = silent;
@@ -25,8 +26,8 @@ test("C-231 requesting events changes no state or response", () => {
   );
 });
 
-test("C-234 events alone reconstruct the contents of each state", () => {
-  fc.assert(
+test("C-234 events alone reconstruct the contents of each state", sampled, () => {
+  checkProperty(
     fc.property(scripts, (script) => {
       let state = script.start();
       for (const { at, requests, maxSteps } of script.calls) {

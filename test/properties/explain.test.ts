@@ -11,14 +11,15 @@ import { resources } from "../../src/testing/index.js";
 import { hostOf } from "../reference/run.js";
 import { scripts } from "../reference/script.js";
 import { applyRemedy } from "../support/apply-remedy.js";
+import { checkProperty, sampled } from "../support/tiers.js";
 
 const settings = {
   numRuns: 40,
   seed: 1010,
 };
 
-test("L-01, L-02 one ask is explained as all are, and each remedy lets it pass", () => {
-  fc.assert(
+test("L-01, L-02 one ask is explained as all are, and each remedy lets it pass", sampled, () => {
+  checkProperty(
     fc.property(scripts, (script) => {
       const host = hostOf(script.world);
       const { state } = script.play();
@@ -39,8 +40,8 @@ test("L-01, L-02 one ask is explained as all are, and each remedy lets it pass",
   );
 });
 
-test("L-02 the ask reported as next is placed next", () => {
-  fc.assert(
+test("L-02 the ask reported as next is placed next", sampled, () => {
+  checkProperty(
     fc.property(scripts, (script) => {
       let state = script.start();
       for (const { at, requests } of script.calls) {
@@ -55,9 +56,9 @@ test("L-02 the ask reported as next is placed next", () => {
   );
 });
 
-test("L-02, C-87 no question changes anything that comes after it", () => {
+test("L-02, C-87 no question changes anything that comes after it", sampled, () => {
   const shapes = [{ name: "any", resources: resources("memory=4 gpu=1") }];
-  fc.assert(
+  checkProperty(
     fc.property(scripts, (script) => {
       const host = hostOf(script.world);
       let asked = script.start();

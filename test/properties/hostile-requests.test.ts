@@ -6,6 +6,7 @@ import { checkInvariants } from "../../src/core/model/invariants.js";
 import { hash } from "../../src/query/hash.js";
 import { hostileRequests } from "../../src/testing/arbitraries/index.js";
 import { allProfiles, openConfig } from "../core/flow/queue/world.js";
+import { checkProperty, sampled } from "../support/tiers.js";
 
 const configs = [
   openConfig("{name: provided, create: true}", "queues: [{name: a}, {name: b}]"),
@@ -17,8 +18,8 @@ const calls = fc.array(fc.array(hostileRequests(...configs), { maxLength: 8, siz
   size: "max",
 });
 
-test("L-20 L-23 no request makes a call throw or the index affect a result", () => {
-  fc.assert(
+test("L-20 L-23 no request makes a call throw or the index affect a result", sampled, () => {
+  checkProperty(
     fc.property(fc.constantFrom(...allProfiles), calls, (profile, all) => {
       let state = createState({ config: configs[0], profile });
       all.forEach((requests, i) => {

@@ -20,6 +20,7 @@ import {
   missingConfirmations,
 } from "../../src/testing/index.js";
 import { ways } from "../support/commands.js";
+import { slow } from "../support/tiers.js";
 
 const paths = ["root", "root.p", "root.p.a", "root.p.b", "root.c"] as const;
 
@@ -284,39 +285,45 @@ function wasHeldBack(before: SchedulerState, id: string): boolean {
 }
 
 for (const { profile, startGate } of ways) {
-  test(`Q-184, Q-189, Q-191, Q-205 no limit is exceeded (${profile}, gate ${startGate})`, () => {
-    let reached = 0;
-    let takeovers = 0;
-    fc.assert(
-      fc.property(ceilingsOfAll, moves, (ceilings, all) => {
-        const lines = paths.map((path) => [path, ...(ceilings[path] ?? []).map(render)].join(" "));
-        const recount = new Recount(ceilings);
-        let state = createState({ config: aConfig(...lines), profile, choices: { startGate } });
-        const call = (requests: readonly Request[], wait = 0) => {
-          const next = advance(state, { requests }, state.now + wait);
-          expect(recount.faults(state, next.state)).toEqual([]);
-          takeovers += next.response.releasedAllocations.filter(isTakeover).length;
-          state = next.state;
-        };
-        call([aNode("n1", "m=12 c=6"), aNode("n2", "m=12 c=6")]);
-        for (const [i, { wait, move }] of all.entries()) {
-          if (wait > 0) call([], wait);
-          call(move(state, `x-${i}`));
-        }
-        call(appsIn(state).map(({ id }) => ({ kind: "removeApplication", applicationID: id })));
-        expect(state.partitions[0]).toMatchObject({ allocationCount: 0, placeholderCount: 0 });
-        expect(state.partitions.map(({ users, groups }) => [users.size, groups.size])).toEqual([
-          [0, 0],
-        ]);
-        for (const { allocated, pending } of state.partitions[0]?.queues.rows() ?? []) {
-          expect({ allocated, pending }).toEqual({ allocated: {}, pending: {} });
-        }
-        expect(checkInvariants(state)).toEqual([]);
-        reached += recount.reached;
-      }),
-      { numRuns: 80, seed: 2021 },
-    );
-    expect(reached).toBeGreaterThan(600);
-    expect(takeovers).toBeGreaterThan(40);
-  });
+  test(
+    `Q-184, Q-189, Q-191, Q-205 no limit is exceeded (${profile}, gate ${startGate})`,
+    slow,
+    () => {
+      let reached = 0;
+      let takeovers = 0;
+      fc.assert(
+        fc.property(ceilingsOfAll, moves, (ceilings, all) => {
+          const lines = paths.map((path) =>
+            [path, ...(ceilings[path] ?? []).map(render)].join(" "),
+          );
+          const recount = new Recount(ceilings);
+          let state = createState({ config: aConfig(...lines), profile, choices: { startGate } });
+          const call = (requests: readonly Request[], wait = 0) => {
+            const next = advance(state, { requests }, state.now + wait);
+            expect(recount.faults(state, next.state)).toEqual([]);
+            takeovers += next.response.releasedAllocations.filter(isTakeover).length;
+            state = next.state;
+          };
+          call([aNode("n1", "m=12 c=6"), aNode("n2", "m=12 c=6")]);
+          for (const [i, { wait, move }] of all.entries()) {
+            if (wait > 0) call([], wait);
+            call(move(state, `x-${i}`));
+          }
+          call(appsIn(state).map(({ id }) => ({ kind: "removeApplication", applicationID: id })));
+          expect(state.partitions[0]).toMatchObject({ allocationCount: 0, placeholderCount: 0 });
+          expect(state.partitions.map(({ users, groups }) => [users.size, groups.size])).toEqual([
+            [0, 0],
+          ]);
+          for (const { allocated, pending } of state.partitions[0]?.queues.rows() ?? []) {
+            expect({ allocated, pending }).toEqual({ allocated: {}, pending: {} });
+          }
+          expect(checkInvariants(state)).toEqual([]);
+          reached += recount.reached;
+        }),
+        { numRuns: 80, seed: 2021 },
+      );
+      expect(reached).toBeGreaterThan(600);
+      expect(takeovers).toBeGreaterThan(40);
+    },
+  );
 }

@@ -5,6 +5,7 @@ import type { SchedulerState } from "../../src/core/model/state.js";
 import { missingConfirmations, resources } from "../../src/testing/index.js";
 import { Script } from "../reference/script.js";
 import { shimCommands, worlds } from "../support/commands.js";
+import { checkProperty, sampled } from "../support/tiers.js";
 
 /** Worlds in which only room can hold an ask back: no quotas, and no gate (L-17). */
 const openScripts = fc
@@ -24,8 +25,8 @@ const bigNode: Request = {
   schedulableResource: resources("memory=1000 gpu=1000"),
 };
 
-test("G-33 with enough capacity and all releases confirmed, no ask stays pending", () => {
-  fc.assert(
+test("G-33 with enough capacity and all releases confirmed, no ask stays pending", sampled, () => {
+  checkProperty(
     fc.property(openScripts, (script) => {
       let { state } = script.play();
       state = script.advance(state, { requests: [bigNode] }, state.now).state;

@@ -3,27 +3,32 @@ import { expect, test } from "vitest";
 import { hostOf } from "../reference/run.js";
 import { scripts } from "../reference/script.js";
 import { explainedAsks, explainTwice, pendingAsks } from "../support/explain-all.js";
+import { checkProperty, sampled } from "../support/tiers.js";
 
 const settings = { numRuns: 100, seed: 2021 };
 
-test("L-01, L-02 whatever waits has one obstacle, the same with and without memory", () => {
-  fc.assert(
-    fc.property(scripts, (script) => {
-      let state = script.start();
-      for (const { at, requests, maxSteps } of script.calls) {
-        const next = script.advance(state, { requests, maxSteps }, at);
-        ({ state } = next);
-        const { warm, fresh } = explainTwice(state, hostOf(script.world));
-        expect(warm).toEqual(fresh);
-        if (!next.response.more) expect(explainedAsks(warm)).toEqual(pendingAsks(state));
-      }
-    }),
-    settings,
-  );
-});
+test(
+  "L-01, L-02 whatever waits has one obstacle, the same with and without memory",
+  sampled,
+  () => {
+    checkProperty(
+      fc.property(scripts, (script) => {
+        let state = script.start();
+        for (const { at, requests, maxSteps } of script.calls) {
+          const next = script.advance(state, { requests, maxSteps }, at);
+          ({ state } = next);
+          const { warm, fresh } = explainTwice(state, hostOf(script.world));
+          expect(warm).toEqual(fresh);
+          if (!next.response.more) expect(explainedAsks(warm)).toEqual(pendingAsks(state));
+        }
+      }),
+      settings,
+    );
+  },
+);
 
-test("L-02 a question changes nothing that comes after it", () => {
-  fc.assert(
+test("L-02 a question changes nothing that comes after it", sampled, () => {
+  checkProperty(
     fc.property(scripts, (script) => {
       let asked = script.start();
       let quiet = asked;

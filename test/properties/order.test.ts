@@ -6,6 +6,7 @@ import type { NodeSort } from "../../src/core/model/partition/partition.js";
 import type { SchedulerState } from "../../src/core/model/state.js";
 import { aConfig, aNode, anAllocation, anApplication, anAsk } from "../../src/testing/index.js";
 import { attempts, hear, heard, placements, profiles, triedKeys } from "../core/policy/attempts.js";
+import { checkProperty, sampled } from "../support/tiers.js";
 
 const settings = { numRuns: 60, seed: 2021 };
 const now = 5000;
@@ -85,7 +86,7 @@ describe.each([...profiles, "batch"] as const)(
       app,
     });
 
-    test("Q-132, Q-141 queues among siblings", () => {
+    test("Q-132, Q-141 queues among siblings", sampled, () => {
       const queues = fc.uniqueArray(queue, {
         selector: ({ path }) => path,
         maxLength: 8,
@@ -109,7 +110,7 @@ describe.each([...profiles, "batch"] as const)(
           expectSame(one, heard(configOf(some), turned, profile, now));
         },
       );
-      fc.assert(check, settings);
+      checkProperty(check, settings);
     });
 
     test.each([
@@ -119,7 +120,7 @@ describe.each([...profiles, "batch"] as const)(
       ["fair", "priorities=off"],
       ["fair", "guaranteed m=4"],
       ["fair", "guaranteed m=4 c=3 priorities=off"],
-    ])("Q-132, Q-145 applications of a leaf: %s %s", (sort, words) => {
+    ])("Q-132, Q-145 applications of a leaf: %s %s", sampled, (sort, words) => {
       const config = aConfig(`root.a sort=${sort} ${words}`);
       const check = fc.property(
         twice(apps),
@@ -133,10 +134,10 @@ describe.each([...profiles, "batch"] as const)(
           expectSame(one, heardOneByOne(config, turned, profile));
         },
       );
-      fc.assert(check, settings);
+      checkProperty(check, settings);
     });
 
-    test("Q-147 asks of an application that differ in priority or age", () => {
+    test("Q-147 asks of an application that differ in priority or age", sampled, () => {
       const ask = fc.record({
         priority: fc.integer({ min: -2, max: 2 }),
         created: fc.integer({ min: 0, max: 4 }),
@@ -161,7 +162,7 @@ describe.each([...profiles, "batch"] as const)(
         const keys = [...new Set(triedKeys(one))];
         expect(keys).toEqual(sorted.map((each) => `${each.priority} ${each.created}`));
       });
-      fc.assert(check, settings);
+      checkProperty(check, settings);
     });
   },
 );
@@ -189,7 +190,7 @@ describe.each(["fair", "binpacking"] as const)("nodes, %s", (policy) => {
     return `g=${g} m=${m} c=${c}`;
   }
 
-  test("C-266, Q-132, Q-211 whatever they weigh, and however they were registered", () => {
+  test("C-266, Q-132, Q-211 whatever they weigh, and however they were registered", sampled, () => {
     const nodes = fc.uniqueArray(node, { selector: ({ id }) => id, maxLength: 7, size: "max" });
     const wanted = fc.array(fc.constantFrom("m=1", "c=1", "g=1", "m=2 c=1", "c=3 g=1"), {
       minLength: 1,
@@ -202,7 +203,7 @@ describe.each(["fair", "binpacking"] as const)("nodes, %s", (policy) => {
       const one = heard(config, requestsOf(some), "modern", now);
       expectSame(one, heardOneByOne(config, requestsOf(others), "modern"));
     });
-    fc.assert(check, { ...settings, numRuns: 150 });
+    checkProperty(check, { ...settings, numRuns: 150 });
   });
 
   function sortedBy(nodeSort: NodeSort): SchedulerConfig {

@@ -18,6 +18,7 @@ import {
   aRelease,
 } from "../../src/testing/index.js";
 import { allProfiles, World } from "../core/flow/queue/world.js";
+import { slow } from "../support/tiers.js";
 
 const leaves = ["root.p.a", "root.p.b", "root.c"] as const;
 const sizes = ["v=1", "v=2", "v=3", "v=1 m=1"] as const;
@@ -173,7 +174,7 @@ class Life {
   }
 }
 
-test("C-225 C-255 invariants hold whatever happens to victims", () => {
+test("C-225 C-255 invariants hold whatever happens to victims", slow, () => {
   let evicted = 0;
   fc.assert(
     fc.property(someLife, ({ profile, evictions, start, commands }) => {

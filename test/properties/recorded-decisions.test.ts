@@ -13,6 +13,7 @@ import { Script } from "../reference/script.js";
 import { contestedCommands, contestedWorldsOf } from "../support/contested-worlds.js";
 import { hostView } from "../support/host-view.js";
 import { livelyCommands, livelyWays } from "../support/lively-worlds.js";
+import { slow } from "../support/tiers.js";
 
 const commands = fc.oneof(...contestedCommands, ...livelyCommands);
 const scripts = fc.sample(
@@ -31,7 +32,7 @@ function reworded(effects: readonly Effect[]): Effect[] {
   );
 }
 
-test("the record alone restores what the host was told, whatever its wording", () => {
+test("the record alone restores what the host was told, whatever its wording", slow, () => {
   const all = JSON.stringify(scripts.map(({ calls }) => calls.map(({ effects }) => effects)));
   for (const type of ["PREEMPTED", "PLACEHOLDER_REPLACED", "TIMEOUT"]) expect(all).toContain(type);
   for (const script of scripts) {
@@ -52,7 +53,7 @@ test.each<[string, ProfileSettings]>([
   ["stricter checks", { caps: { taskGroups: 0, resourceTypes: 0 }, evictions: { perCall: 1 } }],
   ["shorter timeouts", { timing: { placeholderTimeout: 1, waiting: 1, starting: 1 } }],
   ["longer timeouts", { timing: { placeholderTimeout: day, waiting: day, starting: day } }],
-])("a version with %s and another predicate restores it too", (_, settings) => {
+])("a version with %s and another predicate restores it too", slow, (_, settings) => {
   for (const script of scripts) {
     const replayer = new Replayer(changeProfile(script.start(), settings), {
       predicate: (_ask, node) => node.id !== "n1" || "not here",
@@ -64,7 +65,7 @@ test.each<[string, ProfileSettings]>([
   }
 });
 
-test("the same version restores the whole state, reservations included", () => {
+test("the same version restores the whole state, reservations included", slow, () => {
   for (const script of scripts.filter(({ world }) => world.refused.length === 0)) {
     const replayer = new Replayer(script.start());
     for (const call of script.calls) replayer.apply({ ...call, effects: reworded(call.effects) });
@@ -76,7 +77,7 @@ test("the same version restores the whole state, reservations included", () => {
 test.each<ProfileSettings>([
   { choices: { startGate: "off", takeoverNode: "at-confirmation" } },
   { choices: { startGate: "fit", takeoverNode: "before-release" } },
-])("%j can be applied to any state", (settings) => {
+])("%j can be applied to any state", slow, (settings) => {
   for (const { after } of scripts.flatMap(({ calls }) => calls.filter((_, i) => i % 20 === 19))) {
     const changed = changeProfile(after, settings);
     expect(changed.profile.choices).toMatchObject(settings.choices ?? {});

@@ -16,6 +16,7 @@ import {
   missingConfirmations,
 } from "../../src/testing/index.js";
 import { hostView } from "../support/host-view.js";
+import { slow } from "../support/tiers.js";
 
 const config = aConfig("root.a guaranteed m=8", "root.b preemption.withinqueue=enabled");
 const preemptionPolicy = { allowPreemptSelf: true, allowPreemptOther: true };
@@ -43,7 +44,7 @@ function randomRequests(random: Random, state: SchedulerState, id: string): read
   );
 }
 
-test("the record alone restores gangs that start, preempt and degrade as a unit", () => {
+test("the record alone restores gangs that start, preempt and degrade as a unit", slow, () => {
   const rules = new Set<string | undefined>();
   for (let seed = 1; seed <= 10; seed++) {
     const random = new Random(seed);

@@ -20,11 +20,12 @@ import {
   type Move,
   movesUnder,
 } from "../support/reload-commands.js";
+import { checkProperty, sampled } from "../support/tiers.js";
 
 const settings = { numRuns: 60, seed: 2021 };
 
-test("Q-105, Q-106 reapplying the current configuration never changes anything", () => {
-  fc.assert(
+test("Q-105, Q-106 reapplying the current configuration never changes anything", sampled, () => {
+  checkProperty(
     fc.property(scripts, fc.array(fc.nat(), { minLength: 1, maxLength: 9 }), (script, places) => {
       const again = { kind: "configure", config: aConfig(...script.world.queues) } as const;
       let usual = script.start();
@@ -63,17 +64,21 @@ const stories = filesOfStory.chain((files) =>
   }),
 );
 
-test("Q-105, X-01 reloads among all else: every state is sound, with or without memory", () => {
-  fc.assert(
-    fc.property(stories, ({ files, profile, moves }) => {
-      playMoves(startUnder(files[0] ?? "", profile), moves);
-    }),
-    settings,
-  );
-});
+test(
+  "Q-105, X-01 reloads among all else: every state is sound, with or without memory",
+  sampled,
+  () => {
+    checkProperty(
+      fc.property(stories, ({ files, profile, moves }) => {
+        playMoves(startUnder(files[0] ?? "", profile), moves);
+      }),
+      settings,
+    );
+  },
+);
 
-test("I-18, Q-105 when everything is removed and time has passed nothing is held", () => {
-  fc.assert(
+test("I-18, Q-105 when everything is removed and time has passed nothing is held", sampled, () => {
+  checkProperty(
     fc.property(stories, ({ files, profile, moves }) => {
       const end = playMoves(startUnder(files[0] ?? "", profile), moves);
       const cleared = call(end, { requests: clearingOf(end) }, end.now);
@@ -90,8 +95,8 @@ test("I-18, Q-105 when everything is removed and time has passed nothing is held
   );
 });
 
-test("Q-105 a reload done twice is a reload done once", () => {
-  fc.assert(
+test("Q-105 a reload done twice is a reload done once", sampled, () => {
+  checkProperty(
     fc.property(stories, ({ files, profile, moves }) => {
       const end = playMoves(startUnder(files[0] ?? "", profile), moves);
       const decoded = decodeConfig(files[1] ?? "");

@@ -4,9 +4,10 @@ import { snapshot } from "../../src/protocol/snapshot.js";
 import { hash } from "../../src/query/hash.js";
 import { scripts } from "../reference/script.js";
 import { throughText } from "../support/through-text.js";
+import { checkProperty, sampled } from "../support/tiers.js";
 
-test("X-01 a restored state behaves like the original", () => {
-  fc.assert(
+test("X-01 a restored state behaves like the original", sampled, () => {
+  checkProperty(
     fc.property(scripts, (script) => {
       let kept = script.start();
       let read = throughText(kept);

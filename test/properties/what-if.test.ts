@@ -13,6 +13,7 @@ import { aConfig, aGang, aPlaceholder } from "../../src/testing/index.js";
 import { hostOf } from "../reference/run.js";
 import { scripts } from "../reference/script.js";
 import { renderResponse } from "../support/render-effect.js";
+import { checkProperty, sampled } from "../support/tiers.js";
 
 const settings = { numRuns: 25, seed: 1012 };
 
@@ -31,8 +32,8 @@ const gangs = fc
     ];
   });
 
-test("L-02, X-01 a dry run predicts the outcome and leaves the state unchanged", () => {
-  fc.assert(
+test("L-02, X-01 a dry run predicts the outcome and leaves the state unchanged", sampled, () => {
+  checkProperty(
     fc.property(scripts, gangs, (script, gang) => {
       const host = hostOf(script.world);
       let state = script.start();
@@ -72,8 +73,8 @@ function expectTrue(state: SchedulerState, requests: readonly Request[], host: H
   }
 }
 
-test("Q-105 the configuration in force is that with which a world was made", () => {
-  fc.assert(
+test("Q-105 the configuration in force is that with which a world was made", sampled, () => {
+  checkProperty(
     fc.property(scripts, (script) => {
       const { state } = script.play();
       const under = (config: SchedulerConfig) =>

@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { typesOf } from "../../src/core/model/resources/resources.js";
 import { atMost } from "../../src/protocol/at-most.js";
 import { decodeInput } from "../../src/protocol/decode-input.js";
+import { checkProperty, sampled, slow } from "../support/tiers.js";
 
 const ask = { kind: "ask", allocationKey: "k", applicationID: "a", resourceAsk: { vcore: 1 } };
 
@@ -85,7 +86,7 @@ test("what comes out is frozen and shares nothing with what went in", () => {
   expect(unfrozenIn(decoded.ok ? decoded.input : {}, "input")).toEqual([]);
 });
 
-test("never throws, for any value at all", () => {
+test("never throws, for any value at all", sampled, () => {
   const value = fc.anything({
     withBigInt: true,
     withDate: true,
@@ -101,7 +102,7 @@ test("never throws, for any value at all", () => {
     return { ...fields, kind: name };
   });
   const input = fc.oneof(value, fc.record({ requests: fc.array(fc.oneof(value, request)) }));
-  fc.assert(
+  checkProperty(
     fc.property(input, (anything) => {
       const decoded = decodeInput(anything);
       if (!decoded.ok) expect(decoded.issues.length).toBeGreaterThan(0);
@@ -140,20 +141,24 @@ const configure = (queue: object) => {
   return { kind: "configure", config: { partitions: [{ name: "default", root }] } };
 };
 
-test("L-25 a configuration that is too deep, holds itself or shares its parts without end", () => {
-  const chain = Array.from({ length: 150 }).reduce<object>(
-    (below) => ({ name: "q", queues: [below] }),
-    { name: "q" },
-  );
-  const bomb = Array.from({ length: 40 }).reduce<object>(
-    (below) => ({ name: "q", queues: [below, below] }),
-    { name: "q" },
-  );
-  const circle: Record<string, unknown> = { name: "q" };
-  circle["queues"] = [circle, circle];
-  for (const queue of [chain, bomb, circle]) {
-    expect(decodeInput({ requests: [configure(queue)] })).toMatchObject({
-      issues: [{ path: "requests.0.config", message: "nested too deeply, or too large" }],
-    });
-  }
-});
+test(
+  "L-25 a configuration that is too deep, holds itself or shares its parts without end",
+  slow,
+  () => {
+    const chain = Array.from({ length: 150 }).reduce<object>(
+      (below) => ({ name: "q", queues: [below] }),
+      { name: "q" },
+    );
+    const bomb = Array.from({ length: 40 }).reduce<object>(
+      (below) => ({ name: "q", queues: [below, below] }),
+      { name: "q" },
+    );
+    const circle: Record<string, unknown> = { name: "q" };
+    circle["queues"] = [circle, circle];
+    for (const queue of [chain, bomb, circle]) {
+      expect(decodeInput({ requests: [configure(queue)] })).toMatchObject({
+        issues: [{ path: "requests.0.config", message: "nested too deeply, or too large" }],
+      });
+    }
+  },
+);

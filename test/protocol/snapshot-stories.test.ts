@@ -1,4 +1,4 @@
-import { describe, expect, test } from "vitest";
+import { describe, expect } from "vitest";
 import { advance } from "../../src/core/advance.js";
 import { createState } from "../../src/core/create-state.js";
 import { decodeConfig } from "../../src/protocol/config/index.js";
@@ -7,9 +7,10 @@ import { callbacksOf, readGolden, toRequests } from "../support/golden.js";
 import { play } from "../support/play.js";
 import { readStories } from "../support/read-scenarios.js";
 import { moveThroughText, throughText } from "../support/through-text.js";
+import { testMany } from "../support/tiers.js";
 
 describe("X-01 a story goes on as before when each of its states was written and read", () => {
-  test.each(readStories())("$name", ({ scenario }) => {
+  testMany(readStories())("$name", ({ scenario }) => {
     const expected = play(scenario);
     const actual = play(scenario, moveThroughText);
     expect(actual.map(({ answer }) => answer)).toEqual(expected.map(({ answer }) => answer));
@@ -22,7 +23,7 @@ describe("X-01 a story goes on as before when each of its states was written and
 const runs = ["cycle", "gang", "preemption", "queues", "random"].flatMap(readGolden);
 
 describe("X-01 and so does a recorded run", () => {
-  test.each(runs.map((run) => [run.name, run] as const))("%s", (_, run) => {
+  testMany(runs.map((run) => [run.name, run] as const))("%s", (_, run) => {
     const decoded = decodeConfig(run.config);
     if (!decoded.ok) throw new Error(`the configuration of ${run.name} is refused`);
     const host = callbacksOf(run);

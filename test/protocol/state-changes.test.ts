@@ -4,6 +4,7 @@ import { jobRequests, machineRequest } from "../../src/host/index.js";
 import { advance, createState, hash } from "../../src/index.js";
 import { applyChanges, encodeChanges } from "../../src/protocol/replay/state-changes.js";
 import { aConfig } from "../../src/testing/index.js";
+import { checkProperty, sampled } from "../support/tiers.js";
 
 const name = fc.oneof(
   fc.constantFrom("__proto__", "constructor", "list", "0", '"', "\ud800"),
@@ -30,13 +31,13 @@ const states = fc
     return advance(empty, { requests: [{ kind: "configure", config }, ...requests] }, 0).state;
   });
 
-test("changes lead from any state to any other, whatever names users choose", () => {
+test("changes lead from any state to any other, whatever names users choose", sampled, () => {
   const property = fc.property(states, states, (first, second) => {
     const changes = [encodeChanges(empty, first), encodeChanges(first, second)];
     const state = applyChanges(empty, changes, empty);
     expect(state && hash(state)).toBe(hash(second));
   });
-  fc.assert(property, { numRuns: 30, seed: 1, endOnFailure: true });
+  checkProperty(property, { numRuns: 30, seed: 1, endOnFailure: true });
 });
 
 test("a call that changes only the time records only that", () => {

@@ -18,6 +18,7 @@ import { tallyWaiting } from "../../src/query/tally-waiting.js";
 import { aConfig, aGang, anApplication, anAsk, aRelease } from "../../src/testing/index.js";
 import { applyRemedy } from "../support/apply-remedy.js";
 import { explainedAsks, pendingAsks } from "../support/explain-all.js";
+import { slow } from "../support/tiers.js";
 import { allocatedKeys, gang, hour, rack, submit } from "./gang-cluster.js";
 
 const settings = { numRuns: 20, seed: 20, endOnFailure: true };
@@ -102,7 +103,7 @@ function forEachState(query: (state: SchedulerState, host: HostCallbacks) => voi
   );
 }
 
-test("L-02 a remedy marked isEnough starts the job, in every profile", () => {
+test("L-02 a remedy marked isEnough starts the job, in every profile", slow, () => {
   let applied = 0;
   forEachState((state, host) => {
     for (const applicationID of new Set(obstacles(state, host).map((ask) => ask.applicationID))) {
@@ -125,7 +126,7 @@ test("L-02 a remedy marked isEnough starts the job, in every profile", () => {
   expect(applied).toBeGreaterThan(100);
 });
 
-test("L-01, X-01 queries agree with each other and leave the index intact", () => {
+test("L-01, X-01 queries agree with each other and leave the index intact", slow, () => {
   forEachState((state, host) => {
     whatIf(state, { requests: gang("j99", [4, 4], { runTimeLimitMs: hour }) }, host);
     expect(outstanding(state, shapes, host)).toEqual(outstanding({ ...state }, shapes, host));

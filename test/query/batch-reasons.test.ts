@@ -12,6 +12,7 @@ import { obstacleFor } from "../../src/query/obstacle-for.js";
 import { aForeign, aNode, anApplication, anAsk } from "../../src/testing/index.js";
 import { listReservations } from "../../src/watch/records/reservations.js";
 import { applyRemedy } from "../support/apply-remedy.js";
+import { slow } from "../support/tiers.js";
 import { allocatedKeys, batch, gang, hour, rack, submit } from "./gang-cluster.js";
 
 const question = { applicationID: "g" };
@@ -158,7 +159,7 @@ describe("B-02, B-06, B-11 declared gangs", () => {
     expect(why(state, "x")).toMatch(/no node is large enough for 9 gpu$/);
   });
 
-  test("an exhausted search is not reported as infeasible", () => {
+  test("an exhausted search is not reported as infeasible", slow, () => {
     const sizes = Array.from({ length: 36 }, (_, i) => 266 + 4 * i);
     const state = submit(batch(), [rack("r", ...Array(12).fill(1009)), gang("g", sizes)]);
     expect(why(state)).toBe("the search for a placement of its 36 members reached its step limit");

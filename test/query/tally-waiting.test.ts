@@ -3,11 +3,12 @@ import { expect, test } from "vitest";
 import { obstacles } from "../../src/query/obstacles.js";
 import { tallyWaiting } from "../../src/query/tally-waiting.js";
 import { scripts } from "../reference/script.js";
+import { slow } from "../support/tiers.js";
 
 /** A host that filters by allocation key could refuse one of two equivalent asks. */
 const worldsWithoutHost = scripts.filter(({ world }) => world.refused.length === 0);
 
-test("L-01 tallyWaiting counts what obstacles lists", () => {
+test("L-01 tallyWaiting counts what obstacles lists", slow, () => {
   let counted = 0;
   fc.assert(
     fc.property(worldsWithoutHost, (script) => {

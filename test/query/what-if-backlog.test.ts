@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { jobRequests, machineRequest } from "../../src/host/index.js";
 import { advance, createState, type NodeRequest, whatIf } from "../../src/index.js";
+import { slow } from "../support/tiers.js";
 
 const hour = 3_600_000;
 const each = { gpu: 8 };
@@ -22,7 +23,7 @@ function backlog(running: { runTimeLimit?: string }) {
   return advance(start, { requests }, 0).state;
 }
 
-test("a large backlog is forecast to its end, in steps", () => {
+test("a large backlog is forecast to its end, in steps", slow, () => {
   const requests = Array.from({ length: 60 }, (_, i) =>
     jobRequests({ id: `j${i}`, each, runTimeLimit: 9 * hour + i }),
   ).flat();

@@ -8,11 +8,12 @@ import { explainedAsks, explainTwice, pendingAsks } from "../support/explain-all
 import type { Scenario } from "../support/parse-scenario.js";
 import { moveStepwise, moveWithoutMemory, type Played, play } from "../support/play.js";
 import { readStories } from "../support/read-scenarios.js";
+import { describeMany, testMany } from "../support/tiers.js";
 
 /** A long time without anything to do. */
 const tenDays = 864_000_000;
 
-describe.each(readStories())("$name", ({ scenario }) => {
+describeMany(readStories())("$name", ({ scenario }) => {
   const usual = once(() => play(scenario));
 
   test("X-01 played twice, a story gives the same bytes, and no state is written", () => {
@@ -75,7 +76,7 @@ const unhurried = readStories().filter(({ scenario }) =>
   scenario.blocks.every((block) => block.maxSteps === undefined),
 );
 
-test.each(unhurried)("G-95 one step a call gives what all at once give: $name", ({ scenario }) => {
+testMany(unhurried)("G-95 one step a call gives what all at once give: $name", ({ scenario }) => {
   expect(outcome(scenario, moveStepwise)).toEqual(outcome(scenario, advance));
 });
 

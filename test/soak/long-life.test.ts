@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { peekIndex } from "../../src/core/index/index-cache.js";
 import { allProfiles } from "../core/flow/queue/world.js";
+import { slow } from "../support/tiers.js";
 import { ClusterLife } from "./cluster-life.js";
 import { footprint } from "./footprint.js";
 
@@ -19,6 +20,7 @@ function usualSize(life: ClusterLife, from: number, to: number): number {
 
 test.each(allProfiles)(
   "S-64 %s: a state and its index do not grow with what has been",
+  slow,
   (profile) => {
     const size = { machines: 30, owners: 60, services: 5 };
     const life = new ClusterLife({ ...size, profile, caps, choices: { keepsRejected: true } });

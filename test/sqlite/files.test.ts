@@ -22,6 +22,7 @@ import { aConfig, aNode, ManualClock } from "../../src/testing/index.js";
 import { bundle } from "../support/bundle.js";
 import { ganger } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
+import { slow } from "../support/tiers.js";
 
 const folder = new Folder();
 const newPath = (): string => join(mkdtempSync(join(folder.path, "store ")), "pool.db");
@@ -46,7 +47,7 @@ function copyOf(path: string): string {
   return copy;
 }
 
-test("a host that copies its folder keeps its lock and its later writes", async () => {
+test("a host that copies its folder keeps its lock and its later writes", slow, async () => {
   const program = await bundle(join(import.meta.dirname, "opener.ts"), dirname(newPath()));
   const path = newPath();
   const scheduler = open(path, "n1");
@@ -184,7 +185,7 @@ test.each(["ful", false, null, 7])("synchronous: %j is refused", (synchronous) =
   expect(() => sqliteStore(newPath(), options)).toThrow("`synchronous` must be");
 });
 
-test("a snapshot waits for another connection's write lock", async () => {
+test("a snapshot waits for another connection's write lock", slow, async () => {
   const path = newPath();
   const scheduler = open(path, "n1");
   const code = `const db = require("better-sqlite3")(process.argv[1]);
@@ -195,7 +196,7 @@ test("a snapshot waits for another connection's write lock", async () => {
   await once(child, "exit");
 });
 
-test("the WAL shrinks after a long read", () => {
+test("the WAL shrinks after a long read", slow, () => {
   const path = newPath();
   const scheduler = open(path);
   const walMiBAfter = (writes: number): number => {

@@ -11,6 +11,7 @@ import { Random } from "../../src/sim/random.js";
 import { sqliteStore } from "../../src/sqlite/index.js";
 import { bundle } from "../support/bundle.js";
 import { Folder } from "../support/folder.js";
+import { slow } from "../support/tiers.js";
 import { RandomLife } from "./random-life.js";
 
 const folder = new Folder();
@@ -59,7 +60,7 @@ function messagesOf(scheduler: Scheduler): string[] {
   return received;
 }
 
-test("after SIGKILL nothing is lost, and undelivered effects are delivered", async () => {
+test("after SIGKILL nothing is lost, and undelivered effects are delivered", slow, async () => {
   const path = join(folder.path, "killed.db");
   const random = new Random(Date.now());
   const whole = new RandomLife();

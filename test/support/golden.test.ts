@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
 import { readGolden, toRequests } from "./golden.js";
+import { slow } from "./tiers.js";
 
-test("every recorded run can be read, and none names a zero amount", () => {
+test("every recorded run can be read, and none names a zero amount", slow, () => {
   const runs = ["gang", "queues", "cycle", "random"].flatMap(readGolden);
   expect(runs.length).toBeGreaterThan(300);
   expect(JSON.stringify(runs.map((run) => run.steps.map((step) => step.state)))).not.toMatch(

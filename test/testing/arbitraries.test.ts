@@ -4,6 +4,7 @@ import { advance } from "../../src/core/advance.js";
 import type { UpdateResponse } from "../../src/core/contract/response.js";
 import { createState } from "../../src/core/create-state.js";
 import { type Story, stories } from "../../src/testing/arbitraries/index.js";
+import { checkProperty, sampled } from "../support/tiers.js";
 
 const profiles = ["classic", "modern"] as const;
 
@@ -17,8 +18,8 @@ function play({ config, calls }: Story, profile: (typeof profiles)[number]): Upd
 }
 
 describe("stories", () => {
-  test.each(profiles)("in which nothing is refused or ignored (%s)", (profile) => {
-    fc.assert(
+  test.each(profiles)("in which nothing is refused or ignored (%s)", sampled, (profile) => {
+    checkProperty(
       fc.property(stories, (story) => {
         for (const { effects, ignored } of play(story, profile)) {
           expect(effects.filter(({ kind }) => kind.startsWith("rejected"))).toEqual([]);

@@ -2,8 +2,9 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { advance, createState } from "../../src/index.js";
 import { batchStories } from "../../src/testing/arbitraries/index.js";
+import { slow } from "../support/tiers.js";
 
-test("batch stories are valid, and many preempt", () => {
+test("batch stories are valid, and many preempt", slow, () => {
   const preempting = fc.sample(batchStories, { numRuns: 40, seed: 1 }).filter((story) => {
     let state = createState({ config: story.config, profile: "batch" });
     return story.calls.some(({ at, requests }) => {

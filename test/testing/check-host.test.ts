@@ -13,6 +13,7 @@ import {
   type OpenHost,
   type Pod,
 } from "../../src/testing/index.js";
+import { slow } from "../support/tiers.js";
 
 const config = aConfig("root.a");
 
@@ -40,11 +41,15 @@ function saying(change: (request: Request) => Request): OpenHost {
 }
 
 describe("a host that does all", () => {
-  test.each(["classic", "modern", "batch"] as const)("has no findings (%s)", async (profile) => {
-    expect(await checkHost((world) => open(world, { config, profile }))).toEqual([]);
-  });
+  test.each(["classic", "modern", "batch"] as const)(
+    "has no findings (%s)",
+    slow,
+    async (profile) => {
+      expect(await checkHost((world) => open(world, { config, profile }))).toEqual([]);
+    },
+  );
 
-  test("may take its time, and keep things in a store of its own", async () => {
+  test("may take its time, and keep things in a store of its own", slow, async () => {
     const stores = new Map<number, MemoryStore>();
     const openStore = (life: number) => {
       const store = stores.get(life) ?? new MemoryStore();
@@ -169,14 +174,14 @@ describe("a faulty shim gets a finding when it fails", () => {
         };
       })(),
     ],
-  ])("%s", async (_, finding, broken) => {
+  ])("%s", slow, async (_, finding, broken) => {
     expect(await checkHost(broken)).toContainEqual(expect.stringMatching(finding));
   });
 
   test.each<[forgotten: string, reason: RegExp, start: StartOptions, callbacks: HostCallbacks]>([
     ["a queue for its users", /root\.a/, { config: aConfig("root.typo") }, {}],
     ["room for them", /the scheduler placed nothing$/, { config }, { predicate: () => "not here" }],
-  ])("to have %s", async (_, reason, start, callbacks) => {
+  ])("to have %s", slow, async (_, reason, start, callbacks) => {
     const findings = await checkHost(({ clock, store, pods }) => {
       const scheduler = new Scheduler(start, { clock, store, callbacks });
       new FakeShim(scheduler, pods);

@@ -3,8 +3,9 @@ import type { Store } from "../../src/host/index.js";
 import { checkStore, MemoryStore } from "../../src/testing/index.js";
 import { delayed } from "../host/pool/machines.js";
 import { storePlaces } from "../support/store-places.js";
+import { slow } from "../support/tiers.js";
 
-test.each(storePlaces())("a store %s passes, also behind promises", async (_, makePlace) => {
+test.each(storePlaces())("a store %s passes, also behind promises", slow, async (_, makePlace) => {
   expect(await checkStore(makePlace())).toEqual([]);
   const place = makePlace();
   expect(await checkStore(async () => delayed(place()))).toEqual([]);

@@ -15,6 +15,7 @@ import {
   missingConfirmations,
   type PodManners,
 } from "../../src/testing/index.js";
+import { checkProperty, sampled } from "../support/tiers.js";
 
 function open(manners: PodManners = {}, config = aConfig("root.a")) {
   const clock = new ManualClock();
@@ -62,8 +63,8 @@ test("a node is lost with all that runs there", () => {
   expect(shim.disagreements()).toEqual([]);
 });
 
-test("whatever comes and however pods behave, both sides agree in the end", () => {
-  fc.assert(
+test("whatever comes and however pods behave, both sides agree in the end", sampled, () => {
+  checkProperty(
     fc.property(stories, podManners, ({ config, calls }, manners) => {
       const { clock, scheduler, shim } = open(manners, config);
       for (const { at, requests } of calls) {

@@ -2,6 +2,7 @@ import { expect, test, vi } from "vitest";
 import { createScheduler } from "../../src/host/index.js";
 import type { ProfileName, Release, Request } from "../../src/index.js";
 import { checkHost, FakeShim, type OpenHost, type Pods } from "../../src/testing/index.js";
+import { slow } from "../support/tiers.js";
 
 const queues = { partitions: [{ queues: [{ name: "a", submitacl: "*" }] }] };
 const preempted = "PREEMPTED_BY_SCHEDULER";
@@ -71,17 +72,21 @@ test.each<[string, Fault, RegExp, ProfileName?]>([
   ["releases a whole job for one exit", { omitsKey: true }, /while it was still running/],
   ["removes a job for one preempted pod", { removes: "on preemption" }, /the shim removed its/],
   ["takes a reused key for a duplicate", { knowsPodsByKey: true }, /never started/],
-])("checkHost reports a shim that %s", async (...[, fault, finding, profile]) => {
+])("checkHost reports a shim that %s", slow, async (...[, fault, finding, profile]) => {
   expect(await checkHost(shimWith(fault, profile))).toContainEqual(expect.stringMatching(finding));
 });
 
-test("the same shim passes without a fault, and the basic checks omit preemption", async () => {
-  expect(await checkHost(shimWith({}), { lives: 3 })).toEqual([]);
-  const basic = { lives: 3, checks: "basic" } as const;
-  expect(await checkHost(shimWith({ ignores: is(preempted) }), basic)).toEqual([]);
-});
+test(
+  "the same shim passes without a fault, and the basic checks omit preemption",
+  slow,
+  async () => {
+    expect(await checkHost(shimWith({}), { lives: 3 })).toEqual([]);
+    const basic = { lives: 3, checks: "basic" } as const;
+    expect(await checkHost(shimWith({ ignores: is(preempted) }), basic)).toEqual([]);
+  },
+);
 
-test("a shim may remove an application with its last pod", async () => {
+test("a shim may remove an application with its last pod", slow, async () => {
   expect(await checkHost(shimWith({ removes: "when empty" }))).toEqual([]);
 });
 

@@ -8,38 +8,44 @@ import { ManualClock } from "../../src/testing/index.js";
 import { dumpState, type QueueRecord, SchedulerMetrics } from "../../src/watch/index.js";
 import { nanosOf } from "../../src/watch/records/omit-empty.js";
 import { scripts } from "../reference/script.js";
+import { checkProperty, sampled } from "../support/tiers.js";
 
 const settings = { numRuns: 40, seed: 2021 };
 
-test("X-01 whatever happened, all of it is JSON, adds up, and leaves the state as it was", () => {
-  fc.assert(
-    fc.property(scripts, (script) => {
-      const { state } = script.play();
-      const before = hash(state);
-      const dump = dumpState(state, {});
-      expect(JSON.parse(JSON.stringify(dump))).toEqual(dump);
-      expect(hash(state)).toBe(before);
+test(
+  "X-01 whatever happened, all of it is JSON, adds up, and leaves the state as it was",
+  sampled,
+  () => {
+    checkProperty(
+      fc.property(scripts, (script) => {
+        const { state } = script.play();
+        const before = hash(state);
+        const dump = dumpState(state, {});
+        expect(JSON.parse(JSON.stringify(dump))).toEqual(dump);
+        expect(hash(state)).toBe(before);
 
-      const apps = state.partitions.flatMap(({ applications }) => [...applications.rows()]);
-      const active = dump.applications.filter(({ finishedTime }) => finishedTime === undefined);
-      const members = (of: (app: Application) => number) => apps.reduce((n, app) => n + of(app), 0);
-      const requests = active.flatMap((app) => app.requests ?? []);
-      const allocations = active.flatMap((app) => app.allocations ?? []);
-      expect(requests).toHaveLength(members(({ asks }) => asks.size));
-      expect(allocations).toHaveLength(members((app) => app.allocations.size));
+        const apps = state.partitions.flatMap(({ applications }) => [...applications.rows()]);
+        const active = dump.applications.filter(({ finishedTime }) => finishedTime === undefined);
+        const members = (of: (app: Application) => number) =>
+          apps.reduce((n, app) => n + of(app), 0);
+        const requests = active.flatMap((app) => app.requests ?? []);
+        const allocations = active.flatMap((app) => app.allocations ?? []);
+        expect(requests).toHaveLength(members(({ asks }) => asks.size));
+        expect(allocations).toHaveLength(members((app) => app.allocations.size));
 
-      const nodes = dump.nodes.flatMap((of) => of.nodes);
-      expect(nodes.flatMap((node) => node.allocations ?? [])).toHaveLength(allocations.length);
-      for (const root of dump.queues) {
-        expect(sum(leavesOf(root))).toEqual(root.allocatedResource ?? {});
-      }
-    }),
-    settings,
-  );
-});
+        const nodes = dump.nodes.flatMap((of) => of.nodes);
+        expect(nodes.flatMap((node) => node.allocations ?? [])).toHaveLength(allocations.length);
+        for (const root of dump.queues) {
+          expect(sum(leavesOf(root))).toEqual(root.allocatedResource ?? {});
+        }
+      }),
+      settings,
+    );
+  },
+);
 
-test("C-270 allocated minus released equals the current allocations", () => {
-  fc.assert(
+test("C-270 allocated minus released equals the current allocations", sampled, () => {
+  checkProperty(
     fc.property(scripts, (script) => {
       const clock = new ManualClock();
       const scheduler = new Scheduler(script.start(), { clock });

@@ -5,6 +5,7 @@ import { createScheduler, jobRequests, machineRequest } from "../../src/host/ind
 import { ManualClock } from "../../src/testing/index.js";
 import { SchedulerMetrics, statusHandler } from "../../src/watch/index.js";
 import { statusStyles } from "../../src/watch/status/styles.js";
+import { slow } from "../support/tiers.js";
 
 const queues = `
 partitions:
@@ -88,7 +89,7 @@ test("users' text stays text", async () => {
   expect(json.applicationID).toBe(hostile);
 });
 
-test("lists are paged, in the scheduling order", async () => {
+test("lists are paged, in the scheduling order", slow, async () => {
   const { submit, get } = await start();
   for (let i = 0; i < 45; i++) submit(`job-${i}`, "red", { priority: i === 44 ? 1 : 0 });
   const ids = [];

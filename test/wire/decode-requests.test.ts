@@ -4,6 +4,7 @@ import { advance } from "../../src/core/advance.js";
 import { createState } from "../../src/core/create-state.js";
 import { aConfig, aNode, anApplication } from "../../src/testing/index.js";
 import { decodeRequests, type Received } from "../../src/wire/index.js";
+import { checkProperty, sampled } from "../support/tiers.js";
 
 const decode = (call: Received["call"], message: unknown) => decodeRequests({ call, message });
 const memory = (value: unknown) => ({ resources: { memory: { value } } });
@@ -165,13 +166,13 @@ describe("malformed messages", () => {
     });
   });
 
-  test("never throws, for any value at all", () => {
+  test("never throws, for any value at all", sampled, () => {
     const value = fc.anything({ withBigInt: true, withMap: true, withNullPrototype: true });
     const field = fc.constantFrom("new", "remove", "allocations", "releases", "nodes", "rmID");
     const call = fc.constantFrom("application" as const, "allocation" as const, "node" as const);
     const item = fc.dictionary(fc.constantFrom("nodeID", "ugi", "resourcePerAlloc"), value);
     const message = fc.oneof(value, fc.dictionary(field, fc.oneof(value, fc.array(item))));
-    fc.assert(
+    checkProperty(
       fc.property(call, message, (name, anything) => {
         const decoded = decode(name, anything);
         if (!decoded.ok) expect(decoded.issues.length).toBeGreaterThan(0);

@@ -3,12 +3,13 @@ import { expect, test } from "vitest";
 import type { Request } from "../../src/core/contract/input.js";
 import { decodeRequests, encodeRequests, type RequestEnvelope } from "../../src/wire/index.js";
 import { anyRequest } from "../support/any-request.js";
+import { checkProperty, sampled } from "../support/tiers.js";
 
 /** Requests without what the wire has no word for. */
 const encodable = anyRequest.filter(({ kind }) => kind !== "releaseAsk").map(withoutUnsupported);
 
-test("requests come back from the wire as they were, in their order", () => {
-  fc.assert(
+test("requests come back from the wire as they were, in their order", sampled, () => {
+  checkProperty(
     fc.property(fc.array(encodable, { maxLength: 8 }), fc.boolean(), (requests, asText) => {
       const envelopes = encode(requests);
       const sent = asText ? JSON.parse(JSON.stringify(envelopes)) : envelopes;

@@ -5,6 +5,7 @@ import { hashOf } from "../../../src/core/base/hash.js";
 import { ascending, inOrder } from "../../../src/core/base/order.js";
 import { emptyTable, type Table, tableOf } from "../../../src/core/base/table.js";
 import { collidingKeys } from "../../support/colliding-keys.js";
+import { checkProperty, sampled, slow } from "../../support/tiers.js";
 
 interface Row {
   readonly n: number;
@@ -106,8 +107,8 @@ describe("a table and a Map", () => {
   test.each([
     ["one by one", oneByOne],
     ["in bulk", inBulk],
-  ])("hold the same after any changes, %s", (_, apply) => {
-    fc.assert(
+  ])("hold the same after any changes, %s", sampled, (_, apply) => {
+    checkProperty(
       fc.property(changes, changes, (first, then) => {
         const half = apply(emptyTable<Row>(), first);
         const model = changed(new Map(), first);
@@ -117,13 +118,13 @@ describe("a table and a Map", () => {
     );
   });
 
-  test("hold the same in every version that branched off on the way", () => {
+  test("hold the same in every version that branched off on the way", sampled, () => {
     const aStep = fc.record({
       from: fc.nat(),
       apply: fc.constantFrom(oneByOne, inBulk),
       changes: anyChanges(pool, 12),
     });
-    fc.assert(
+    checkProperty(
       fc.property(fc.array(aStep, { maxLength: 25 }), (steps) => {
         const start = { table: emptyTable<Row>(), model: new Map<string, Row>() };
         const versions = [start];
@@ -139,7 +140,7 @@ describe("a table and a Map", () => {
     );
   });
 
-  test("hold the same with many thousand rows", () => {
+  test("hold the same with many thousand rows", slow, () => {
     const model = new Map<string, Row>();
     for (let n = 0; n < 20_000; n++) model.set(`row-${n}`, { n });
     const table = tableOf(model);
@@ -158,7 +159,7 @@ describe("L-22 keys whose hashes collide", () => {
     ["from both ends", many.map((_, i) => many.at(i % 2 === 0 ? i / 2 : -(i + 1) / 2) ?? "")],
   ];
 
-  test.each(arrivals)("cost a few steps each, however many there are: %s", (_, keys) => {
+  test.each(arrivals)("cost a few steps each, however many there are: %s", slow, (_, keys) => {
     const changes: Change[] = [
       ...keys.map((key) => ({ kind: "set", key, row: { n: 1 } }) as const),
       ...keys.map((key) => ({ kind: "set", key, row: { n: 2 } }) as const),

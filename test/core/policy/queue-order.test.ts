@@ -3,6 +3,7 @@ import { describe, expect, test } from "vitest";
 import type { Request } from "../../../src/core/contract/input.js";
 import type { SchedulerConfig } from "../../../src/core/model/config.js";
 import { aConfig, aNode, anAllocation, anApplication, anAsk } from "../../../src/testing/index.js";
+import { checkProperty, sampled } from "../../support/tiers.js";
 import { openConfig } from "../flow/queue/world.js";
 import { heard, profiles, triedKeys } from "./attempts.js";
 import { orderOfSiblings, type Sibling, siblings } from "./siblings.js";
@@ -165,14 +166,18 @@ describe("Q-150 whether priorities come first is asked of each level", () => {
 describe("siblings of every kind", () => {
   const enough = { numRuns: 200, seed: 2021 };
 
-  test.each(profiles)("Q-139, Q-140, Q-141, Q-142 as a plain list says (%s)", (profile) => {
-    const check = fc.property(siblings, fc.boolean(), (all, prioritySort) => {
-      const state = heard(configOf(all, prioritySort), requestsOf(all), profile);
-      const order = triedKeys(state).map(lastName);
-      expect(order).toEqual(orderOfSiblings(all, prioritySort, 10000));
-    });
-    fc.assert(check, enough);
-  });
+  test.each(profiles)(
+    "Q-139, Q-140, Q-141, Q-142 as a plain list says (%s)",
+    sampled,
+    (profile) => {
+      const check = fc.property(siblings, fc.boolean(), (all, prioritySort) => {
+        const state = heard(configOf(all, prioritySort), requestsOf(all), profile);
+        const order = triedKeys(state).map(lastName);
+        expect(order).toEqual(orderOfSiblings(all, prioritySort, 10000));
+      });
+      checkProperty(check, enough);
+    },
+  );
 
   function configOf(all: readonly Sibling[], prioritySort: boolean): SchedulerConfig {
     const lines = all.map(({ name, guaranteed, max }) => {

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { Member } from "../../../src/host/index.js";
 import { MemoryStore } from "../../../src/testing/index.js";
+import { slow } from "../../support/tiers.js";
 import { each, hang, machinesOf, minute, open, pass, queuesOf, quiet } from "./machines.js";
 
 describe("selector", () => {
@@ -176,7 +177,7 @@ describe("after", () => {
     expect(recovered?.state).toBe("succeeded");
   });
 
-  test("fails a long chain if its first job is cancelled", async () => {
+  test("fails a long chain if its first job is cancelled", slow, async () => {
     const { pool } = await open();
     const first = await pool.submit({ id: "0", each });
     const chain = Array.from({ length: 3000 }, (_, i) => ({ id: `${i + 1}`, after: [`${i}`] }));

@@ -5,6 +5,7 @@ import { Pool } from "../../../src/host/pool/pool.js";
 import { checkInvariants } from "../../../src/index.js";
 import { Random } from "../../../src/sim/random.js";
 import { ManualClock, MemoryStore } from "../../../src/testing/index.js";
+import { slow } from "../../support/tiers.js";
 import { delayed, hang, killable, queuesOf } from "./machines.js";
 
 const seeds = Number(process.env["SEEDS"] ?? 5);
@@ -150,7 +151,7 @@ class Trial {
 }
 
 const title = "random kills with other machines, node order and predicate lose no job (async: %s)";
-test.for([false, true])(title, async (isAsync, context) => {
+test.for([false, true])(title, slow, async (isAsync, context) => {
   vi.useFakeTimers({ toFake: ["setTimeout"] });
   context.onTestFinished(() => void vi.useRealTimers());
   let kills = 0;

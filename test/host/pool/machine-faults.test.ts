@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { Job, Member } from "../../../src/host/index.js";
 import { ManualClock, MemoryStore } from "../../../src/testing/index.js";
+import { slow } from "../../support/tiers.js";
 import { each, hang, machinesOf, minute, open, pass, quiet } from "./machines.js";
 
 const [m1] = machinesOf(1);
@@ -140,7 +141,7 @@ describe("quarantine", () => {
     [["m1"], { retries: 3, members: 2 }, 0],
     [["m1", "m3"], { retries: 3 }, 0],
     [["m3"], {}, 3],
-  ])("with %j broken, a backlog of %j loses %i jobs", async (broken, job, lost) => {
+  ])("with %j broken, a backlog of %j loses %i jobs", slow, async (broken, job, lost) => {
     const { clock, warnings, submit, failed } = await cluster((it) => broken.includes(it.machine));
     await submit(30, job);
     await pass(clock, 400 * minute, 200);

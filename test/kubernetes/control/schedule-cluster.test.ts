@@ -6,6 +6,7 @@ import { ApiError } from "../../../src/kubernetes/control/api.js";
 import { scheduleCluster } from "../../../src/kubernetes/control/schedule-cluster.js";
 import { Shim } from "../../../src/kubernetes/reconcile/shim.js";
 import { defaultConfig } from "../../../src/protocol/config/index.js";
+import { slow } from "../../support/tiers.js";
 import type { Json } from "../bed/api.js";
 import { type Asked, fakeApi } from "./fake-api.js";
 
@@ -83,7 +84,7 @@ test("a server that fails at the start is asked again", async () => {
   expect(faults).toEqual(["not yet", "hung up"]);
 });
 
-test("a pod is preempted to reclaim a guarantee", async () => {
+test("a pod is preempted to reclaim a guarantee", slow, async () => {
   const podIn = (queue: string, name: string, nodeName?: string) => ({
     metadata: { namespace: "lab", name, uid: name, labels: { queue: `root.${queue}` } },
     spec: {
@@ -170,7 +171,7 @@ test("Scheduled events are written once no binding is under way", async () => {
   });
 });
 
-test("a binding is not retried while another scheduler has filled the node", async () => {
+test("a binding is not retried while another scheduler has filled the node", slow, async () => {
   const { posted, send } = running(1, ({ path }) => {
     if (!path.endsWith("/binding") || posted("/binding").length > 1) return undefined;
     send("ADDED", "intruder", "default-scheduler", 1000);

@@ -4,6 +4,7 @@ import type { Change } from "../../../src/kubernetes/cache/change.js";
 import { ApiError } from "../../../src/kubernetes/control/api.js";
 import { fetchCluster } from "../../../src/kubernetes/control/fetch-cluster.js";
 import { watchCluster } from "../../../src/kubernetes/control/watch-cluster.js";
+import { slow } from "../../support/tiers.js";
 import { node, podGroup } from "../support/objects.js";
 import { fakeApi } from "./fake-api.js";
 
@@ -89,7 +90,7 @@ test("a list that expires between pages starts again, and drops what is gone", a
   ]);
 });
 
-test("if every continue token expires, the pages grow until one holds the list", async () => {
+test("if every continue token expires, the pages grow until one holds the list", slow, async () => {
   const limits: string[] = [];
   const answer = (path: string) => {
     if (!path.includes("/nodes")) return undefined;

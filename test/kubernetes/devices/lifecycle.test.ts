@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { slow } from "../../support/tiers.js";
 import type { Json } from "../bed/api.js";
 import { DeviceCluster } from "../support/device-cluster.js";
 import {
@@ -35,7 +36,7 @@ const gang = (count: number, devices: Json): Json[] => [
   podGroup("train", count),
   ...claimingPods("train", count, devices, inPodGroup("train")),
 ];
-const slow = { bindingConditions: ["Attached"], bindingFailureConditions: ["Broken"] };
+const slowDevice = { bindingConditions: ["Attached"], bindingFailureConditions: ["Broken"] };
 const reporting = (pool: string, type: string): Json => ({
   status: {
     devices: [{ driver: gpuDriver, pool, device: "d0", conditions: [{ type, status: "True" }] }],
@@ -79,22 +80,26 @@ test("D-05 the members of a gang on one node are solved together", () => {
   expect([cluster.devicesOf("train-0"), cluster.devicesOf("train-1")]).toEqual(["a1/d1", "a1/d0"]);
 });
 
-test("D-05 a claim that reaches the search limit on many nodes finds the one that fits", () => {
-  const roots = (...sizes: number[]): Json[] =>
-    sizes.flatMap((size, root) => Array(size).fill(withAttributes({ root })));
-  const constraints = [{ matchAttribute: `${gpuDriver}/root` }];
-  const hopeless = roots(7, 7, 7, 7, 7, 7, 7, 7, 7);
-  const cluster = new DeviceCluster(
-    ...Array.from({ length: 17 }, (_, i) => gpuNode(`a${i}`, hopeless)).flat(),
-    ...claimingPod("train", { ...gpus(8), constraints }),
-  );
-  expect(cluster.pending("train")?.sentence).toMatch(/the search reached its limit/);
-  cluster.add(...gpuNode("b1", roots(7, 8, 7, 7, 7, 7, 7, 7, 7)));
-  // On a quiet cluster, nothing else would cause the retry.
-  expect(cluster.shim.wakeAt).toBe(60_000);
-  expect(cluster.wait(60_000).nodesOf("train")).toBe("b1");
-  expect(cluster.wait(60_000).shim.wakeAt).toBeNull();
-});
+test(
+  "D-05 a claim that reaches the search limit on many nodes finds the one that fits",
+  slow,
+  () => {
+    const roots = (...sizes: number[]): Json[] =>
+      sizes.flatMap((size, root) => Array(size).fill(withAttributes({ root })));
+    const constraints = [{ matchAttribute: `${gpuDriver}/root` }];
+    const hopeless = roots(7, 7, 7, 7, 7, 7, 7, 7, 7);
+    const cluster = new DeviceCluster(
+      ...Array.from({ length: 17 }, (_, i) => gpuNode(`a${i}`, hopeless)).flat(),
+      ...claimingPod("train", { ...gpus(8), constraints }),
+    );
+    expect(cluster.pending("train")?.sentence).toMatch(/the search reached its limit/);
+    cluster.add(...gpuNode("b1", roots(7, 8, 7, 7, 7, 7, 7, 7, 7)));
+    // On a quiet cluster, nothing else would cause the retry.
+    expect(cluster.shim.wakeAt).toBe(60_000);
+    expect(cluster.wait(60_000).nodesOf("train")).toBe("b1");
+    expect(cluster.wait(60_000).shim.wakeAt).toBeNull();
+  },
+);
 
 test("D-12 a shared claim is charged once for as long as one of its pods runs", () => {
   const cluster = new DeviceCluster(
@@ -108,7 +113,7 @@ test("D-12 a shared claim is charged once for as long as one of its pods runs", 
   expect(cluster.finish("train-1", "train-2").charged("pair")).toBe(0);
 });
 
-test("D-09 a claim is reserved for at most 256 pods", () => {
+test("D-09 a claim is reserved for at most 256 pods", slow, () => {
   const big = { status: { allocatable: { cpu: "300", pods: "300" } } };
   const cluster = new DeviceCluster(
     bareNode("a1", big),
@@ -210,7 +215,7 @@ test("a pod stops waiting for a claim that is never deallocated", () => {
 test("D-21 a gang waits for the binding conditions of all its members", () => {
   const cluster = new DeviceCluster(
     ...gpuNode("a1", 1),
-    ...gpuNode("b1", [slow]),
+    ...gpuNode("b1", [slowDevice]),
     ...gang(2, gpus(1)),
   );
   expect(cluster.pending("train-1")?.sentence).toMatch(/condition "Attached"/);
@@ -220,14 +225,17 @@ test("D-21 a gang waits for the binding conditions of all its members", () => {
 });
 
 test("D-21 a device with binding conditions is tried last", () => {
-  const cluster = new DeviceCluster(...gpuNode("a1", [slow, {}]), ...claimingPod("train", gpus(1)));
+  const cluster = new DeviceCluster(
+    ...gpuNode("a1", [slowDevice, {}]),
+    ...claimingPod("train", gpus(1)),
+  );
   expect(cluster.devicesOf("train")).toBe("a1/d1");
 });
 
 test.for(["a failure", "ten minutes"])("D-21 D-22 a gang gives up after %s", (cause) => {
   const cluster = new DeviceCluster(
     ...gpuNode("a1", 1),
-    ...gpuNode("b1", [slow]),
+    ...gpuNode("b1", [slowDevice]),
     ...gang(2, gpus(1)),
   );
   if (cause === "a failure") cluster.patch("ResourceClaim/train-1", reporting("b1", "Broken"));
@@ -271,7 +279,10 @@ test("D-22 an unreserved allocation that blocks its own pod is cleared", () => {
 });
 
 test("D-23 a pod gives up a device that another claim has got, which is reported", () => {
-  const cluster = new DeviceCluster(...gpuNode("a1", [slow]), ...claimingPod("train", gpus(1)));
+  const cluster = new DeviceCluster(
+    ...gpuNode("a1", [slowDevice]),
+    ...claimingPod("train", gpus(1)),
+  );
   const rival = deviceClaim("rival", gpus(1), allocatedOn("a1", ["d0"]));
   const { shim } = cluster;
   const value = shim.book.devices.claims.get("default/train");

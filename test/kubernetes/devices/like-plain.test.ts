@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { slow } from "../../support/tiers.js";
 import type { Json } from "../bed/api.js";
 import { DeviceCluster } from "../support/device-cluster.js";
 import { claimingPods, gpuNode, gpus, where } from "../support/devices.js";
@@ -57,22 +58,26 @@ function run(jobs: readonly Job[], style: Style, nodeNames: readonly string[], s
   return { starts, victims: cluster.evicted };
 }
 
-test.for([1, 2, 3, 4, 5, 6, 7, 8])("D-13 devices behave like a plain resource, seed %i", (seed) => {
-  const pick = picker(`like plain ${seed}`);
-  const jobs = Array.from({ length: 40 }, (_, i) => ({
-    name: `job${i}`,
-    at: 2 * i,
-    steps: pick(3, 8, 20, 45),
-    members: pick(1, 1, 1, 2, 3),
-    size: pick(1, 1, 2, 4),
-    queue: pick(urgent(0), urgent(0), urgent(5), inQueue("small"), inQueue("org.prod")),
-  }));
-  const nodeNames = ["a1", "a2", "b1", "b2", "b3"];
-  const plain = run(jobs, "plain", nodeNames, 200);
-  expect(plain.victims.length).toBeGreaterThan(0);
-  expect(run(jobs, "claims", nodeNames, 200)).toEqual(plain);
-  expect(run(jobs, "extended", nodeNames, 200)).toEqual(plain);
-});
+test.for([1, 2, 3, 4, 5, 6, 7, 8])(
+  "D-13 devices behave like a plain resource, seed %i",
+  slow,
+  (seed) => {
+    const pick = picker(`like plain ${seed}`);
+    const jobs = Array.from({ length: 40 }, (_, i) => ({
+      name: `job${i}`,
+      at: 2 * i,
+      steps: pick(3, 8, 20, 45),
+      members: pick(1, 1, 1, 2, 3),
+      size: pick(1, 1, 2, 4),
+      queue: pick(urgent(0), urgent(0), urgent(5), inQueue("small"), inQueue("org.prod")),
+    }));
+    const nodeNames = ["a1", "a2", "b1", "b2", "b3"];
+    const plain = run(jobs, "plain", nodeNames, 200);
+    expect(plain.victims.length).toBeGreaterThan(0);
+    expect(run(jobs, "claims", nodeNames, 200)).toEqual(plain);
+    expect(run(jobs, "extended", nodeNames, 200)).toEqual(plain);
+  },
+);
 
 const stream = (queue: Json): Job[] =>
   Array.from({ length: 30 }, (_, i) => ({
@@ -89,7 +94,7 @@ test.for([
   { subject: "a gang of 2 × 4 in a full queue", members: 2, size: 4, queue: inQueue("small") },
   { subject: "a pod of 4", members: 1, size: 4, queue: {} },
   { subject: "a gang of particular devices", members: 2, size: 2, selector: where("index < 2") },
-])("D-13 a stream of small jobs does not starve $subject", ({ queue = {}, ...shape }) => {
+])("D-13 a stream of small jobs does not starve $subject", slow, ({ queue = {}, ...shape }) => {
   const large = { name: "large", at: 70, steps: 10, queue, ...shape };
   const startOf = (job: Job, style: Style): number | undefined =>
     run([...stream(queue), job], style, ["a1", "a2"], 240).starts["large-0"];
@@ -109,7 +114,7 @@ test.for([
     seconds: 630,
     selector: where("index < 2"),
   },
-])("D-13 with run-time limits, $subject reserves at once and waits $seconds s", (shape) => {
+])("D-13 with run-time limits, $subject reserves at once and waits $seconds s", slow, (shape) => {
   const queue = { spec: { activeDeadlineSeconds: 630 } };
   const small = stream(queue).map((job, i) => ({ ...job, at: 7 * i }));
   const large = { name: "large", at: 70, steps: 10, queue, ...shape };

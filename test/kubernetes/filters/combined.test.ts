@@ -1,5 +1,6 @@
-import { expect, test } from "vitest";
+import { expect } from "vitest";
 import { selectedNodeKey } from "../../../src/kubernetes/objects/read-storage.js";
+import { testMany } from "../../support/tiers.js";
 import type { Json } from "../bed/api.js";
 import {
   attachLimit,
@@ -90,7 +91,7 @@ class Run {
   }
 }
 
-test.each(Array.from({ length: 20 }, (_, i) => i))(
+testMany(Array.from({ length: 20 }, (_, i) => i))(
   "seed %i: no limit is exceeded, no unbound pod is deleted, and every job gets its turn",
   (seed) => {
     const pick = picker(`${seed}`);

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { slow } from "../../support/tiers.js";
 import type { Json } from "../bed/api.js";
 import {
   boundClaim,
@@ -107,7 +108,7 @@ test.each<[string, Json]>([
     "its anti-affinity",
     user("high", "y", 9, selecting("n5"), { spec: { affinity: antiAffinity } }),
   ],
-])("of many candidates, a preemptor evicts only the one that blocks %s", (_, high) => {
+])("of many candidates, a preemptor evicts only the one that blocks %s", slow, (_, high) => {
   const names = Array.from({ length: 150 }, (_, i) => `n${i}`);
   const others = names.flatMap((name) => [
     node(name),

@@ -2,6 +2,7 @@ import { expect, test, vi } from "vitest";
 import { askedMember, sitesOf } from "../../../src/core/index/nodes/sites.js";
 import { clusterHost } from "../../../src/kubernetes/filters/cluster-host.js";
 import { lookInto } from "../../../src/query/look-into.js";
+import { slow } from "../../support/tiers.js";
 import type { Json } from "../bed/api.js";
 import { ObjectCluster } from "../support/object-cluster.js";
 import * as objects from "../support/objects.js";
@@ -81,7 +82,7 @@ test("answers follow a change from before the first pod with inter-pod rules", (
   expect(answersOf(cluster.add(pod("probe", container(9), apart))).refused).toBe("a1");
 });
 
-test("answers follow a change that is no longer in the log", () => {
+test("answers follow a change that is no longer in the log", slow, () => {
   const cluster = clusterWith(apart, other());
   expect(answersOf(cluster).refused).toBe("");
   const many = Array.from({ length: 5001 }, (_, i) => pod(`p${i}`, foreign, runningOn(`gone${i}`)));

@@ -1,3 +1,4 @@
+// @module-tag operators
 import { expect, onTestFailed, onTestFinished, test } from "vitest";
 import { podsPath } from "../support/installed-cluster.js";
 import { OperatorCluster, operatorQueues, smallNodes } from "../support/operator-cluster.js";

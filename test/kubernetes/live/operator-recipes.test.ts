@@ -1,3 +1,4 @@
+// @module-tag operators
 import { cp, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";

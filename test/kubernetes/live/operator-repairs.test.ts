@@ -1,3 +1,4 @@
+// @module-tag operators
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { endPod, pathOf, remove } from "../bed/apply.js";

@@ -1,3 +1,4 @@
+// @module-tag operators
 import { describe, expect, test } from "vitest";
 import type { Json } from "../bed/api.js";
 import { pathOf } from "../bed/apply.js";

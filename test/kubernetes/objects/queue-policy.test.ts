@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { Texts } from "../../../src/kubernetes/objects/parsing/object-meta.js";
 import { type PodFacts, readPod } from "../../../src/kubernetes/objects/pods/read-pod.js";
+import { slow } from "../../support/tiers.js";
 
 /** The keys that `readPod` reads for other purposes. Any further key belongs in the policy. */
 const editable: readonly string[] = [
@@ -111,13 +112,14 @@ function chargeOf(pod: PodFacts): string {
 
 test.each(["queue-policy.yaml", "chart/templates/queue-policy.yaml"])(
   "%s freezes every label and annotation that is read and not known to be editable",
+  slow,
   (file) => {
     const needed = keysRead().filter((key) => !editable.includes(key));
     expect([...frozenKeys(file)].sort()).toEqual(needed.sort());
   },
 );
 
-test("no editable key changes the application, queue or user of a bound pod", () => {
+test("no editable key changes the application, queue or user of a bound pod", slow, () => {
   const all = keysRead();
   const pods = [[], ...all.map((key) => [key])];
   const moving = editable.filter((key) =>

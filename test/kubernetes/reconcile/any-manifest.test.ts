@@ -4,6 +4,7 @@ import { areExact, isPositive } from "../../../src/core/model/resources/resource
 import { totalOf } from "../../../src/kubernetes/objects/declarations/gang.js";
 import { readPod } from "../../../src/kubernetes/objects/pods/read-pod.js";
 import { readNamespace } from "../../../src/kubernetes/objects/read-namespace.js";
+import { checkProperty, sampled } from "../../support/tiers.js";
 
 const domain = "yunikorn.apache.org";
 
@@ -40,19 +41,23 @@ const annotations = fc.record({
   [`${domain}/namespace.maxApps`]: fc.string(),
 });
 
-test("whatever an annotation holds, a pod has a gang that can be counted, or says why not", () => {
-  fc.assert(
-    fc.property(annotations, (annotations) => {
-      const { gang, unsupported } = readPod({ metadata: { annotations } });
-      if (gang === null) return;
-      expect(unsupported).toBeNull();
-      expect(gang.taskGroups.length).toBeGreaterThan(0);
-      expect(gang.taskGroups.every(({ minResource }) => isPositive(minResource))).toBe(true);
-      expect(areExact(totalOf(gang.taskGroups))).toBe(true);
-    }),
-    { numRuns: 1000 },
-  );
-});
+test(
+  "whatever an annotation holds, a pod has a gang that can be counted, or says why not",
+  sampled,
+  () => {
+    checkProperty(
+      fc.property(annotations, (annotations) => {
+        const { gang, unsupported } = readPod({ metadata: { annotations } });
+        if (gang === null) return;
+        expect(unsupported).toBeNull();
+        expect(gang.taskGroups.length).toBeGreaterThan(0);
+        expect(gang.taskGroups.every(({ minResource }) => isPositive(minResource))).toBe(true);
+        expect(areExact(totalOf(gang.taskGroups))).toBe(true);
+      }),
+      { numRuns: 1000 },
+    );
+  },
+);
 
 test("whatever an annotation holds, a namespace is read", () => {
   fc.assert(

@@ -4,6 +4,7 @@ import { causesInSteps, explainPods } from "../../../src/kubernetes/reconcile/wa
 import { listSegments, readSegment } from "../../../src/kubernetes/recording/read-segment.js";
 import { aConfig } from "../../../src/testing/index.js";
 import { Folder } from "../../support/folder.js";
+import { slow } from "../../support/tiers.js";
 import type { Json } from "../bed/api.js";
 import { aPod, FakeKubernetes, gangPods } from "../support/fake-kubernetes.js";
 import type { ObjectCluster } from "../support/object-cluster.js";
@@ -44,7 +45,7 @@ test("the bindings of up to ten calls that only place pods are returned together
   ]);
 });
 
-test("the shim pauses after a call that preempts, however many pods that has placed", () => {
+test("the shim pauses after a call that preempts, however many pods that has placed", slow, () => {
   const victims = pods("victim", 32, container(1), urgent(0));
   const cluster = urgentCluster(...nodes("a1 a2 a3 a4"), ...victims).wait(60_000);
   cluster.add(...pods("urgent", 30, container(1), urgent(10))).wait(999);
@@ -56,24 +57,28 @@ test("the shim pauses after a call that preempts, however many pods that has pla
   ]);
 });
 
-test("failed searches for victims are spread over several calls, as in their replay", async () => {
-  const running = [0, 1000].map((level) => pod(`running-${level}`, container(4), urgent(level)));
-  const cluster = urgentCluster(...nodes("a1"), ...running).wait(60_000);
-  const { flush } = record(cluster, folder.path);
-  cluster.add(...Array.from({ length: 100 }, (_, i) => pod(`p${i}`, urgent(1 + i)))).wait(1000);
-  await flush();
-  const segment = readSegment(listSegments(folder.path)[0].path, Infinity);
-  let { state } = segment;
-  let endedEarly = 0;
-  for (const call of segment.calls) {
-    const next = advance(state, call, call.at, segment.cluster.host);
-    expect(next.response.effects).toEqual(call.effects);
-    if (next.response.more && call.effects.length === 0) endedEarly++;
-    state = next.state;
-  }
-  expect(endedEarly).toBeGreaterThan(1);
-  expect(cluster.evicted).toEqual([]);
-});
+test(
+  "failed searches for victims are spread over several calls, as in their replay",
+  slow,
+  async () => {
+    const running = [0, 1000].map((level) => pod(`running-${level}`, container(4), urgent(level)));
+    const cluster = urgentCluster(...nodes("a1"), ...running).wait(60_000);
+    const { flush } = record(cluster, folder.path);
+    cluster.add(...Array.from({ length: 100 }, (_, i) => pod(`p${i}`, urgent(1 + i)))).wait(1000);
+    await flush();
+    const segment = readSegment(listSegments(folder.path)[0].path, Infinity);
+    let { state } = segment;
+    let endedEarly = 0;
+    for (const call of segment.calls) {
+      const next = advance(state, call, call.at, segment.cluster.host);
+      expect(next.response.effects).toEqual(call.effects);
+      if (next.response.more && call.effects.length === 0) endedEarly++;
+      state = next.state;
+    }
+    expect(endedEarly).toBeGreaterThan(1);
+    expect(cluster.evicted).toEqual([]);
+  },
+);
 
 const singles = (prefix: string, count: number, queueName = "root.a") =>
   Array.from({ length: count }, (_, i) => aPod(`${prefix}${i}`, "gpu=1", { queueName }));
@@ -104,7 +109,7 @@ test.each([
   expect(overtakes(cluster, ms)).toBe(expected);
 });
 
-test("no new pod overtakes the unbound members of started gangs", () => {
+test("no new pod overtakes the unbound members of started gangs", slow, () => {
   const cluster = new FakeKubernetes(aConfig("root.a"));
   cluster.addNode("n1", "gpu=600");
   for (let i = 0; i < 300; i++) {
@@ -114,7 +119,7 @@ test("no new pod overtakes the unbound members of started gangs", () => {
   expect(overtakes(cluster, 1000)).toBe(false);
 });
 
-test("pending reasons are computed in steps, between which pods can start", () => {
+test("pending reasons are computed in steps, between which pods can start", slow, () => {
   const cluster = new FakeKubernetes(aConfig("root.a", "root.b"));
   cluster.put(...singles("a", 500), ...singles("b", 500, "root.b"));
   cluster.settle();

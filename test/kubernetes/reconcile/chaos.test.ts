@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { checkProperty, sampled } from "../../support/tiers.js";
 import { ChaosRun, events } from "../support/chaos-run.js";
 
 /** Events that cause contention and preemption. */
@@ -14,8 +15,9 @@ describe.each([
 
   test.each(["fit", "quota"] as const)(
     "start gate %s: all run in the end, nothing is left, and pending pods have reasons",
+    sampled,
     (startGate) => {
-      fc.assert(
+      checkProperty(
         fc.property(fc.array(event, { maxLength: 25 }), (story) => {
           const run = new ChaosRun(startGate);
           for (let i = 0; i < fillRounds; i += 1) events["crowd"]?.(run, i, i);

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { slow } from "../../support/tiers.js";
 import { ObjectCluster } from "../support/object-cluster.js";
 import {
   annotated,
@@ -189,7 +190,7 @@ describe("an owner does not wait a day for a victim", () => {
   });
 });
 
-test("a stream of pods that understate their run time does not starve a gang", () => {
+test("a stream of pods that understate their run time does not starve a gang", slow, () => {
   const understated = annotated({ "ganger/run-time-limit-seconds": "100" });
   const cluster = new ObjectCluster(nodes("a1 a2 b1 b2"), {}, queues);
   const endsAt = new Map();

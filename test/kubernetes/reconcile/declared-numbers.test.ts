@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { findGaps } from "../../../src/kubernetes/reconcile/gangs/lacking-members.js";
 import { configureRequest } from "../../../src/protocol/config/index.js";
+import { slow } from "../../support/tiers.js";
 import { kai } from "../support/group-trees.js";
 import { ObjectCluster } from "../support/object-cluster.js";
 import * as make from "../support/objects.js";
@@ -13,19 +14,23 @@ function declaring(name: string, minMember: number, namespace = "guests") {
   return pod(name, container(0), inTaskGroups(name, groups), { metadata: { namespace } });
 }
 
-test.each([100_000, 1999])("1,000 pods that declare %i members delay no other gang", (size) => {
-  const huge = Array.from({ length: 1000 }, (_, i) => declaring(`huge-${i}`, size));
-  const cluster = new ObjectCluster([...nodes("a1 a2"), ...huge]).wait(3000);
-  const slots = [...cluster.shim.book.applications.values()].reduce(
-    (sum, { submission }) => sum + (submission?.placeholders?.size ?? 0),
-    0,
-  );
-  expect(slots).toBe(size > 2000 ? 0 : size - 1);
-  expect(cluster.pending("huge-999")?.sentence).toContain("at most 2000 placeholders");
-  expect(cluster.add(...pods("train", 2, inGang("train", 2))).nodesOf("train")).toBe("a1 a2");
-});
+test.each([100_000, 1999])(
+  "1,000 pods that declare %i members delay no other gang",
+  slow,
+  (size) => {
+    const huge = Array.from({ length: 1000 }, (_, i) => declaring(`huge-${i}`, size));
+    const cluster = new ObjectCluster([...nodes("a1 a2"), ...huge]).wait(3000);
+    const slots = [...cluster.shim.book.applications.values()].reduce(
+      (sum, { submission }) => sum + (submission?.placeholders?.size ?? 0),
+      0,
+    );
+    expect(slots).toBe(size > 2000 ? 0 : size - 1);
+    expect(cluster.pending("huge-999")?.sentence).toContain("at most 2000 placeholders");
+    expect(cluster.add(...pods("train", 2, inGang("train", 2))).nodesOf("train")).toBe("a1 a2");
+  },
+);
 
-test("a gang above the placeholder limit is submitted once the cluster has grown", () => {
+test("a gang above the placeholder limit is submitted once the cluster has grown", slow, () => {
   const cluster = new ObjectCluster([node("a1"), declaring("big", 2002)]).wait(3000);
   expect(cluster.pending("big")?.sentence).toContain("its gang lacks 2001 pods");
   cluster.isSlow = () => true;
@@ -100,13 +105,17 @@ const inventors = {
   ],
 };
 
-test.each(Object.keys(inventors))("types that %s invent lock out no other namespace", (kind) => {
-  const objects = Array.from({ length: 260 }, (_, i) => inventors[kind](`x${i}`, `x.io/x${i}`));
-  const own = objects.flat().map((each) => make.merge(each, inGuests));
-  const cluster = new ObjectCluster([node("a1"), ...own]).wait(3000);
-  cluster.add(pod("real", requesting("amd.com/gpu")));
-  expect(cluster.pending("real")?.sentence).toMatch(/^(?!.*TOO_MANY).*amd\.com\/gpu/);
-});
+test.each(Object.keys(inventors))(
+  "types that %s invent lock out no other namespace",
+  slow,
+  (kind) => {
+    const objects = Array.from({ length: 260 }, (_, i) => inventors[kind](`x${i}`, `x.io/x${i}`));
+    const own = objects.flat().map((each) => make.merge(each, inGuests));
+    const cluster = new ObjectCluster([node("a1"), ...own]).wait(3000);
+    cluster.add(pod("real", requesting("amd.com/gpu")));
+    expect(cluster.pending("real")?.sentence).toMatch(/^(?!.*TOO_MANY).*amd\.com\/gpu/);
+  },
+);
 
 test("a gang with a type above the limit of its namespace starts when a node has it", () => {
   const invented = Array.from({ length: 32 }, (_, i) => pod(`x${i}`, requesting(`x.io/x${i}`)));
@@ -155,7 +164,7 @@ test.each([
 test.each([
   ["pending", {}],
   ["bound", make.runningOn("a1")],
-])("queues that %s pods create lock out no other namespace", (_, state) => {
+])("queues that %s pods create lock out no other namespace", slow, (_, state) => {
   const file = `partitions: [{ name: default, placementrules: [{ name: provided, create: true }],
     queues: [{ name: root, submitacl: "*" }] }]`;
   // Each creates 10 queues, and the cap is 10,000.

@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import type { PodFacts } from "../../../src/kubernetes/objects/pods/read-pod.js";
 import { waitingPods } from "../../../src/kubernetes/reconcile/waiting-pods.js";
 import { aConfig } from "../../../src/testing/index.js";
+import { checkProperty, sampled } from "../../support/tiers.js";
 import { aPod, FakeKubernetes, gangPods } from "../support/fake-kubernetes.js";
 
 const size = "vcore=1000 pods=1";
@@ -64,13 +65,13 @@ test("a recreated member replaces its predecessor", () => {
   expect(cluster.log.filter((line) => line.startsWith("again"))).toEqual(["again to n1"]);
 });
 
-test("whatever its members want, a gang starts whole or not at all", () => {
+test("whatever its members want, a gang starts whole or not at all", sampled, () => {
   const member = fc.record({
     size: fc.constantFrom(500, 1000, 2000),
     disk: fc.constantFrom("hdd", "ssd", undefined),
   });
   const gangs = fc.array(fc.array(member, { minLength: 1, maxLength: 5 }), { maxLength: 4 });
-  fc.assert(
+  checkProperty(
     fc.property(gangs, (all) => {
       const cluster = aCluster();
       all.forEach((members, gang) => {

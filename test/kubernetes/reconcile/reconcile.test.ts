@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { aConfig } from "../../../src/testing/index.js";
+import { slow } from "../../support/tiers.js";
 import { aPod, FakeKubernetes, gangPods } from "../support/fake-kubernetes.js";
 
 const size = "vcore=1000 pods=1";
@@ -56,12 +57,16 @@ test("a deleted node is dropped with its last pod", () => {
   expect([...cluster.book.nodes.keys()]).toEqual([]);
 });
 
-test("a start that takes several calls of the core binds nothing before it knows all pods", () => {
-  const cluster = aCluster();
-  const bound = { nodeName: "n1", schedulerName: "other" };
-  const others = Array.from({ length: 2500 }, (_, i) => aPod(`other-${i}`, "vcore=1", bound));
-  cluster.put(aPod("p", size), ...others, aPod("last", "vcore=6000", bound));
-  expect(cluster.react()).toEqual([]);
-  cluster.remove("uid-last");
-  expect(cluster.react()).toMatchObject([{ kind: "bind" }]);
-});
+test(
+  "a start that takes several calls of the core binds nothing before it knows all pods",
+  slow,
+  () => {
+    const cluster = aCluster();
+    const bound = { nodeName: "n1", schedulerName: "other" };
+    const others = Array.from({ length: 2500 }, (_, i) => aPod(`other-${i}`, "vcore=1", bound));
+    cluster.put(aPod("p", size), ...others, aPod("last", "vcore=6000", bound));
+    expect(cluster.react()).toEqual([]);
+    cluster.remove("uid-last");
+    expect(cluster.react()).toMatchObject([{ kind: "bind" }]);
+  },
+);

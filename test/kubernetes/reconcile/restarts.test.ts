@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { amountOf, fits, noResources, plus } from "../../../src/core/model/resources/resources.js";
 import type { PodFacts } from "../../../src/kubernetes/objects/pods/read-pod.js";
 import { aConfig } from "../../../src/testing/index.js";
+import { checkProperty, sampled } from "../../support/tiers.js";
 import { disagreements } from "../support/agreement.js";
 import { aGang, aPod, FakeKubernetes, gangPods } from "../support/fake-kubernetes.js";
 import { ObjectCluster } from "../support/object-cluster.js";
@@ -172,16 +173,20 @@ class Run {
   }
 }
 
-test("whenever the scheduler is killed, gangs are whole, quotas hold and nothing is left", () => {
-  fc.assert(
-    fc.property(fc.array(step, { maxLength: 25 }), (steps) => {
-      const run = new Run();
-      for (const each of steps) run.play(each);
-      run.finish();
-    }),
-    { numRuns: Number(process.env["RUNS"] ?? 200) },
-  );
-});
+test(
+  "whenever the scheduler is killed, gangs are whole, quotas hold and nothing is left",
+  sampled,
+  () => {
+    checkProperty(
+      fc.property(fc.array(step, { maxLength: 25 }), (steps) => {
+        const run = new Run();
+        for (const each of steps) run.play(each);
+        run.finish();
+      }),
+      { numRuns: Number(process.env["RUNS"] ?? 200) },
+    );
+  },
+);
 
 test("a gang whose successes have met its minimum stays in its rack after a restart", () => {
   const inRack = { schedulingConstraints: { topology: [{ key: rack }] } };

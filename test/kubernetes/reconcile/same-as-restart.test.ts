@@ -1,9 +1,11 @@
 import { expect, test } from "vitest";
+import { slow } from "../../support/tiers.js";
 import { runEdits } from "../support/edit-run.js";
 
 const seeds = Number(process.env.SEEDS ?? 40);
 
 test("after any changes, no pod is pending that a restart would bind", {
+  ...slow,
   timeout: 30_000 + seeds * 1000,
 }, () => {
   const runs = Array.from({ length: seeds }, (_, seed) => runEdits(seed));
@@ -15,7 +17,7 @@ test("after any changes, no pod is pending that a restart would bind", {
 test.each([
   ["the queue of a running gang is edited", 1244],
   ["a gang that spans two racks is confined to one", 1150],
-])("a restart agrees after %s", (_, seed) => {
+])("a restart agrees after %s", slow, (_, seed) => {
   expect(runEdits(seed).comparisons).toBeGreaterThan(0);
 });
 

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { ScaleUps } from "../../../src/kubernetes/reconcile/scale-up/scale-ups.js";
+import { slow } from "../../support/tiers.js";
 import type { Json } from "../bed/api.js";
 import { claimingPods, gpuClass, gpus } from "../support/devices.js";
 import { ObjectCluster } from "../support/object-cluster.js";
@@ -207,7 +208,7 @@ describe("a request", () => {
     );
   });
 
-  test("falls back to the pods where it is refused, or a namespace has too many", () => {
+  test("falls back to the pods where it is refused, or a namespace has too many", slow, () => {
     const { planIn, scaleUps } = setUp(
       Array.from({ length: 201 }, (_, i) => gang(`g${i}`, 2)).flat(),
     );

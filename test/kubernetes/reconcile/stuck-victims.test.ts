@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { slow } from "../../support/tiers.js";
 import { ObjectCluster } from "../support/object-cluster.js";
 import { inGang, inQueue, nodes, pod, pods } from "../support/objects.js";
 
@@ -33,7 +34,7 @@ describe.each([
   });
 });
 
-test("B-13 a preemptor backs off after three victims in a row are stuck", () => {
+test("B-13 a preemptor backs off after three victims in a row are stuck", slow, () => {
   const cluster = new ObjectCluster([...nodes("a1 a2 a3 a4 a5"), ...pods("x", 5)]).add(
     pod("urgent", inQueue("org.prod")),
   );

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { slow } from "../../support/tiers.js";
 import {
   clusterOf,
   kai,
@@ -289,11 +290,15 @@ test.each([
   ["stuck victims that have replacements", 20_484, true],
   ["a new node after an eviction", 40_273, false],
   ["a surplus pod beside succeeded subgroups", 40_592, false],
-])("the invariants of a random tree hold with %s", (_, seed, hasStuckVictims) => {
+])("the invariants of a random tree hold with %s", slow, (_, seed, hasStuckVictims) => {
   expect(runTree(seed, { hasStuckVictims }).starts).toBeGreaterThan(0);
 });
 
-test("random trees start whole, keep their domains and quota, and lose no pod needlessly", () => {
-  const starts = Array.from({ length: 12 }, (_, seed) => runTree(seed).starts);
-  expect(starts.filter((count) => count > 0).length).toBeGreaterThan(7);
-});
+test(
+  "random trees start whole, keep their domains and quota, and lose no pod needlessly",
+  slow,
+  () => {
+    const starts = Array.from({ length: 12 }, (_, seed) => runTree(seed).starts);
+    expect(starts.filter((count) => count > 0).length).toBeGreaterThan(7);
+  },
+);

@@ -1,9 +1,11 @@
 import { expect, test } from "vitest";
+import { slow } from "../../support/tiers.js";
 import { guardedSetups, runTenant } from "../support/tenant-run.js";
 
 const seeds = Number(process.env.SEEDS ?? 20);
 
 test("a tenant's objects never exceed its quota, change another queue or evict guaranteed pods", {
+  ...slow,
   timeout: 60_000 + seeds * 2000,
 }, () => {
   const bindings = Array.from({ length: seeds }, (_, seed) => runTenant(seed));
@@ -11,6 +13,7 @@ test("a tenant's objects never exceed its quota, change another queue or evict g
 });
 
 test("a tenant neither moves pods to the recovery queue nor diverts another team", {
+  ...slow,
   timeout: 60_000 + seeds * 2000,
 }, () => {
   const bindings = Array.from({ length: seeds }, (_, seed) => runTenant(seed, guardedSetups));

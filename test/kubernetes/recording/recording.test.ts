@@ -5,6 +5,7 @@ import { gunzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { ganger } from "../../support/cli.js";
 import { Folder } from "../../support/folder.js";
+import { slow } from "../../support/tiers.js";
 import { claimingPod, gpuClass, gpuNode, gpus, where, withAttributes } from "../support/devices.js";
 import {
   annotated,
@@ -176,7 +177,7 @@ test("scheduling goes on while the folder cannot be written, and recording resum
   expect(sentenceOf(path, "q")).toBe(cluster.pending("q").sentence);
 });
 
-test("only the oldest segments are deleted to stay within the limit", async () => {
+test("only the oldest segments are deleted to stay within the limit", slow, async () => {
   const [cluster, path, limit] = [clusterOf("a1"), newFolder(), 100_000];
   const recording = record(cluster, path, limit);
   await recording.flush();

@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { ganger } from "../../support/cli.js";
 import { Folder } from "../../support/folder.js";
+import { slow } from "../../support/tiers.js";
 import { ObjectCluster } from "../support/object-cluster.js";
 import { annotated, container, gpu, inQueue, merge, nodes, pods } from "../support/objects.js";
 import { group, inGroup, inPhase } from "../support/operator-pods.js";
@@ -82,6 +83,7 @@ test.each([
   ["with preemption", guarantee],
 ])(
   "simulated recordings of 60 jobs %s have the same mean wait",
+  { ...slow, timeout: 300_000 },
   async (name, settings) => {
     const ratios = [];
     for (const seed of seeds) {
@@ -94,10 +96,9 @@ test.each([
     if (process.env.SEEDS) console.log(name, ratios.map((ratio) => ratio.toFixed(2)).join(" "));
     expect(Math.abs(ratios.reduce((a, b) => a + b) / ratios.length - 1)).toBeLessThan(0.1);
   },
-  300_000,
 );
 
-test("a job that spans a change of leader or a preemption is simulated once", async () => {
+test("a job that spans a change of leader or a preemption is simulated once", slow, async () => {
   const path = join(folder.path, "failover");
   await run("failover", queuesOf(guarantee), path, 100 * tick);
   expect(simulated(path)).toMatchObject({ done: 60, total: { gangs: 60 } });

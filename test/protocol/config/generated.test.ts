@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { decodeConfig } from "../../../src/protocol/config/index.js";
+import { slow } from "../../support/tiers.js";
 
 const word = fc.constantFrom("a", "b", "root", "*", "a.b", "", "x y", "@recovery@", "1a", "g$");
 const number = fc.constantFrom<unknown>(0, 1, 5, "5", -1, 2.5, null, "1Gi", "500m", "5K");
@@ -55,25 +56,29 @@ const file = fc.record({
   ),
 });
 
-test("Q-219 generated configurations are decoded or refused, as text and as object alike", () => {
-  let accepted = 0;
-  fc.assert(
-    fc.property(file, (source) => {
-      const decoded = decodeConfig(source);
-      const text = decodeConfig(JSON.stringify(source));
-      expect(text.ok).toBe(decoded.ok);
-      if (decoded.ok && text.ok) {
-        accepted += 1;
-        expect(text.config).toEqual(decoded.config);
-        expect(text.warnings.length).toBe(decoded.warnings.length);
-      }
-      if (!decoded.ok && !text.ok) {
-        expect(text.issues.map(({ code, path }) => [code, path])).toEqual(
-          decoded.issues.map(({ code, path }) => [code, path]),
-        );
-      }
-    }),
-    { numRuns: 600 },
-  );
-  expect(accepted).toBeGreaterThan(20);
-});
+test(
+  "Q-219 generated configurations are decoded or refused, as text and as object alike",
+  slow,
+  () => {
+    let accepted = 0;
+    fc.assert(
+      fc.property(file, (source) => {
+        const decoded = decodeConfig(source);
+        const text = decodeConfig(JSON.stringify(source));
+        expect(text.ok).toBe(decoded.ok);
+        if (decoded.ok && text.ok) {
+          accepted += 1;
+          expect(text.config).toEqual(decoded.config);
+          expect(text.warnings.length).toBe(decoded.warnings.length);
+        }
+        if (!decoded.ok && !text.ok) {
+          expect(text.issues.map(({ code, path }) => [code, path])).toEqual(
+            decoded.issues.map(({ code, path }) => [code, path]),
+          );
+        }
+      }),
+      { numRuns: 600 },
+    );
+    expect(accepted).toBeGreaterThan(20);
+  },
+);

@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { atMost } from "../../../src/protocol/at-most.js";
 import { configureRequest, decodeConfig } from "../../../src/protocol/config/index.js";
 import { decodeInput } from "../../../src/protocol/decode-input.js";
+import { slow } from "../../support/tiers.js";
 import { codesOf, issuesOf, partitionWith, queueAt } from "./expect-config.js";
 
 test("an alias bomb is refused before it goes off", () => {
@@ -101,7 +102,7 @@ test("thousands of mistakes give a bounded list, and none repeats a huge text", 
   expect(issue?.message.length).toBeLessThan(200);
 });
 
-test("an object that throws, holds itself or is no plain data is refused", () => {
+test("an object that throws, holds itself or is no plain data is refused", slow, () => {
   const cycle: unknown[] = [];
   cycle.push(cycle, cycle, cycle);
   const getter = Object.defineProperty({}, "partitions", {
@@ -213,7 +214,7 @@ test("alias expansion is bounded", () => {
 const letters = (count: number, letter: string) =>
   Array.from({ length: count }, (_, i) => `${letter}${i}`);
 
-test("Q-63 many users times many types times many levels are compared in no time", () => {
+test("Q-63 many users times many types times many levels are compared in no time", slow, () => {
   const types = letters(2500, "t").map((type) => `${type}: 1`);
   const all = `{users: [${letters(3000, "u").join(", ")}], maxresources: {${types.join(", ")}}}`;
   const source = Array.from({ length: 17 }).reduceRight<string>((below, _, i) => {

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { decodeConfig } from "../../../src/protocol/config/index.js";
 import { readScenario } from "../../../src/sim/scenario/read-scenario.js";
+import { slow } from "../../support/tiers.js";
 import { issuesOf } from "./expect-config.js";
 
 const megabyte = 1_000_000;
@@ -28,7 +29,7 @@ describe("L-25 a megabyte that is wrong from end to end is read up to the first 
   });
 });
 
-test("L-25 the number of validation errors is bounded", () => {
+test("L-25 the number of validation errors is bounded", slow, () => {
   expect(issuesOf(filled("- !x a\n")).length).toBe(1000);
 });
 
@@ -44,12 +45,12 @@ describe("L-25 a good megabyte is read, however tightly it is written", () => {
   );
   const text = ["partitions:", "- queues:", ...leaves].join("\n");
 
-  test("as a queues.yaml", () => {
+  test("as a queues.yaml", slow, () => {
     expect(text.length).toBeGreaterThan(megabyte);
     expect(decodeConfig(text)).toMatchObject({ ok: true });
   });
 
-  test("as a scenario", () => {
+  test("as a scenario", slow, () => {
     const jobs = Array.from({ length: 32_000 }, (_, i) => `- {name: a${i}, at: 1m, members: 1}`);
     const scenario = `
 queues: {partitions: [{queues: [{name: root, queues: [{name: a}]}]}]}

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { findHeader, openTable } from "../../../src/sim/logs/csv.js";
+import { slow } from "../../support/tiers.js";
 
 /** Each row below the header `a`, `b` as `LINE:FIELD/FIELD`. */
 function rowsOf(text: string): string[] {
@@ -36,6 +37,6 @@ test.each([
   expect(() => rowsOf(text)).toThrow(message);
 });
 
-test("L-25 a long table full of quotes is read in one pass", () => {
+test("L-25 a long table full of quotes is read in one pass", slow, () => {
   expect(rowsOf(`a,b\n${'"1",\n'.repeat(50_000)}`).at(-1)).toBe("50001:1/");
 });

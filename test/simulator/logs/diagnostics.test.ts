@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { readSlurmConf, readSwf, simulate } from "../../../src/sim/index.js";
 import { logSettings } from "../../../src/sim/logs/workload-of-log.js";
 import { bundle } from "../../browser/bundle.js";
+import { slow } from "../../support/tiers.js";
 import { readLog } from "./read-log.js";
 
 function sacctOf(...jobs: readonly (readonly [partition: string, model: string])[]): string {
@@ -71,7 +72,10 @@ test("an SWF line with further fields gets a remedy", () => {
   expect(read).toMatchObject({ message: expect.stringContaining("drop the others with awk") });
 });
 
-test("a browser bundle reads a table without Node's globals", async () => {
+test("a browser bundle reads a table without Node's globals", {
+  ...slow,
+  timeout: 60_000,
+}, async () => {
   const script = await bundle(`
     import { parseColumns, parseNodes, readTable } from "./src/sim/index.ts";
     const columns = parseColumns("submit=at,run=run,gpu=1");
@@ -80,4 +84,4 @@ test("a browser bundle reads a table without Node's globals", async () => {
   const results: unknown[] = [];
   runInNewContext(script, { TextEncoder, TextDecoder, report: (ok: unknown) => results.push(ok) });
   expect(results).toEqual([true]);
-}, 60_000);
+});

@@ -3,6 +3,7 @@ import { describe, expect, test } from "vitest";
 import { readPhilly } from "../../../src/sim/logs/philly.js";
 import { capacityOf, type Job, memberCount, type Workload } from "../../../src/sim/workload.js";
 import type { WorkloadRead } from "../../../src/sim/workload-read.js";
+import { slow } from "../../support/tiers.js";
 
 const file = new URL("../../../src/sim/data/philly-2017-11-30.csv", import.meta.url);
 
@@ -83,7 +84,7 @@ describe("an invalid log", () => {
   });
 });
 
-test("the widest job of 200,000 in one virtual cluster sets its least quota", () => {
+test("the widest job of 200,000 in one virtual cluster sets its least quota", slow, () => {
   const rows = Array.from({ length: 200_000 }, () => "1,1,1,a");
   const read = readPhilly(
     `submit_s,duration_s,gpus,virtual_cluster\n${rows.join("\n")}\n1,1,9,b\n`,
@@ -92,7 +93,7 @@ test("the widest job of 200,000 in one virtual cluster sets its least quota", ()
   expect(partition?.root.queues?.map((queue) => queue.max)).toEqual([{ gpu: 576 }, { gpu: 16 }]);
 });
 
-test("L-25 a log of more members than can be simulated is refused in one line", () => {
+test("L-25 a log of more members than can be simulated is refused in one line", slow, () => {
   const rows = Array(27_000).fill("1,1,384,a").join("\n");
   expect(readPhilly(`submit_s,duration_s,gpus,virtual_cluster\n${rows}`)).toEqual({
     ok: false,

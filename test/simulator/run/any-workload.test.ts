@@ -10,6 +10,7 @@ import { simulate, startOf } from "../../../src/sim/run/simulate.js";
 import type { SimulationSettings } from "../../../src/sim/settings.js";
 import type { Job, Workload } from "../../../src/sim/workload.js";
 import { aConfig } from "../../../src/testing/a-config.js";
+import { checkProperty, sampled } from "../../support/tiers.js";
 
 const second = 1000;
 const minute = 60 * second;
@@ -186,8 +187,11 @@ function workOf({ groups }: Job): number {
 /** `RUNS=3000` looks for longer. */
 const numRuns = Number(process.env["RUNS"] ?? 20);
 
-test("any workload comes to an end, and every step on the way is sound", () => {
-  fc.assert(
+test("any workload comes to an end, and every step on the way is sound", {
+  ...sampled,
+  timeout: 3_600_000,
+}, () => {
+  checkProperty(
     fc.property(someWorkload, someSettings, (workload, settings) => {
       const run = playChecked(workload, settings);
       expect(run.jobs.map((job) => job.id)).toEqual(workload.jobs.map((job) => job.id));
@@ -205,4 +209,4 @@ test("any workload comes to an end, and every step on the way is sound", () => {
     }),
     { numRuns },
   );
-}, 3_600_000);
+});

@@ -12,6 +12,7 @@ import { queueTree } from "../../../src/watch/index.js";
 import { queueResources } from "../../../src/watch/metrics/state-samples.js";
 import { ganger } from "../../support/cli.js";
 import { Folder } from "../../support/folder.js";
+import { slow } from "../../support/tiers.js";
 
 const hour = 3_600_000;
 const folder = new Folder();
@@ -72,7 +73,7 @@ describe("an announced fault", () => {
     expect(run({ notice: "1h" }, job("b", "5h"))).toEqual(["start 0, lost 1"]);
   });
 
-  test("may repeat more often than a node has windows", () => {
+  test("may repeat more often than a node has windows", slow, () => {
     expect(run({ notice: "200h", every: "6h", times: 20 }, job("b", "5h"))).toEqual([
       "start 120, lost 0",
     ]);
@@ -143,7 +144,7 @@ describe("a run with flavors, windows and checkpoints", () => {
     expect(follower.record("", null).flavors).toEqual(flavors);
   });
 
-  test("is recovered from a store after every call", () => {
+  test("is recovered from a store after every call", slow, () => {
     let now = 0;
     const path = join(folder.path, "store.db");
     const open = () =>

@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect } from "vitest";
 import { advance } from "../../../src/core/advance.js";
 import { checkInvariants } from "../../../src/core/model/invariants.js";
 import { checkStep } from "../../../src/query/check-step.js";
@@ -6,6 +6,7 @@ import { simulate, startOf } from "../../../src/sim/run/simulate.js";
 import { readScenario } from "../../../src/sim/scenario/read-scenario.js";
 import { defaultSettings, type SimulationSettings } from "../../../src/sim/settings.js";
 import type { Workload } from "../../../src/sim/workload.js";
+import { testMany } from "../../support/tiers.js";
 
 /** More than the cluster can hold, at several levels, with gangs that are held up and time out. */
 const crowded = `
@@ -54,7 +55,7 @@ function complaintsOf(workload: Workload, settings: SimulationSettings): string[
 const gates = ["off", "quota", "fit"] as const;
 const profiles = ["classic", "modern", "batch"] as const;
 
-test.each(gates.flatMap((startGate) => profiles.map((profile) => ({ startGate, profile }))))(
+testMany(gates.flatMap((startGate) => profiles.map((profile) => ({ startGate, profile }))))(
   "every state and step of a crowded cluster is sound: $startGate, $profile",
   (choice) => {
     const read = readScenario(crowded);

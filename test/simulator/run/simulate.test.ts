@@ -8,6 +8,7 @@ import { simulate } from "../../../src/sim/run/simulate.js";
 import { readScenario } from "../../../src/sim/scenario/read-scenario.js";
 import { defaultSettings, type SimulationSettings } from "../../../src/sim/settings.js";
 import type { Workload } from "../../../src/sim/workload.js";
+import { slow } from "../../support/tiers.js";
 
 const minute = 60_000;
 
@@ -184,7 +185,7 @@ test("G-52 a Soft gang of the modern profile goes on without its placeholders", 
   expect(run.jobs[2]).toMatchObject({ attempts: 1, timeouts: 1 });
 });
 
-test("an error in an observer ends the run", () => {
+test("an error in an observer ends the run", slow, () => {
   const { workload, settings } = scenario(
     tight
       .replace("{ gpu: 2 }", "{ gpu: 2000 }")
@@ -198,7 +199,7 @@ test("an error in an observer ends the run", () => {
   expect(() => simulate(workload, settings, { onCall })).toThrow(/^call 3$/);
 });
 
-test("53 gangs on 32 nodes finish in the 9 rounds that are possible", () => {
+test("53 gangs on 32 nodes finish in the 9 rounds that are possible", slow, () => {
   const { workload, settings } = scenario(data("knavigator-gang.yaml"));
   const run = simulate(workload, settings);
   expect(run.jobs.every((job) => job.outcome === "done")).toBe(true);
@@ -211,7 +212,7 @@ test("53 gangs on 32 nodes finish in the 9 rounds that are possible", () => {
 describe("three days of a GPU cluster", () => {
   const workload = philly();
 
-  test("every job is done in the end, and two runs agree", () => {
+  test("every job is done in the end, and two runs agree", slow, () => {
     const { run, hash } = traced(workload, defaultSettings);
     expect(run.jobs.length).toBe(1391);
     expect(run.jobs.filter((job) => job.outcome !== "done")).toEqual([]);
@@ -222,15 +223,19 @@ describe("three days of a GPU cluster", () => {
     ["classic", "off"],
     ["modern", "off"],
     ["modern", "quota"],
-  ] as const)("every job is done in the end, %s with the gate %s", (profile, startGate) => {
+  ] as const)("every job is done in the end, %s with the gate %s", slow, (profile, startGate) => {
     const run = simulate(workload, { ...defaultSettings, profile, startGate });
     expect(run.jobs.filter((job) => job.outcome !== "done")).toEqual([]);
   });
 
-  test.each(["classic", "modern"] as const)("fit: no gang is placed in part, %s", (profile) => {
-    const run = simulate(workload, { ...defaultSettings, profile, startGate: "fit" });
-    expect(run.jobs.filter((job) => job.outcome !== "done")).toEqual([]);
-    expect(sum(run, "partlyPlaced")).toBe(0);
-    expect(sum(run, "timeouts")).toBe(0);
-  });
+  test.each(["classic", "modern"] as const)(
+    "fit: no gang is placed in part, %s",
+    slow,
+    (profile) => {
+      const run = simulate(workload, { ...defaultSettings, profile, startGate: "fit" });
+      expect(run.jobs.filter((job) => job.outcome !== "done")).toEqual([]);
+      expect(sum(run, "partlyPlaced")).toBe(0);
+      expect(sum(run, "timeouts")).toBe(0);
+    },
+  );
 });

@@ -7,6 +7,7 @@ import type { WaitSplit } from "../../../src/sim/run/run-record.js";
 import { simulate } from "../../../src/sim/run/simulate.js";
 import type { Job, Workload } from "../../../src/sim/workload.js";
 import { aConfig } from "../../../src/testing/a-config.js";
+import { slow } from "../../support/tiers.js";
 import { aJob, aWorkload, minutes, promptly } from "./a-workload.js";
 
 const batch = { ...promptly, profile: "batch" } as const;
@@ -112,7 +113,7 @@ const someJob = fc.record({
   runTimeLimitMs: fc.constantFrom(minutes(90), minutes(200)),
 });
 
-test("the split equals the pending reasons, summed over time", () => {
+test("the split equals the pending reasons, summed over time", slow, () => {
   const config = aConfig("root.a max gpu=9", "root.b limit users=bob gpu=9");
   const nodes = ["n1", "n2", "n3"].map((id) => ({ id, capacity: { gpu: 4 } }));
   const seen = new Set<string>();
@@ -137,7 +138,7 @@ test("the split equals the pending reasons, summed over time", () => {
   expect(seen.size).toBe(5);
 });
 
-test("a long backlog is sampled, and keeps its causes and its totals", () => {
+test("a long backlog is sampled, and keeps its causes and its totals", slow, () => {
   // The quota lets one job run. The first 2,000 are there at once, and the others come later.
   const arrivalOf = (i: number) => Math.max(0, i - 2000) * 3;
   const tasks = Array.from({ length: 2400 }, (_, i) => task(`t${i}`, 2, arrivalOf(i), 1));

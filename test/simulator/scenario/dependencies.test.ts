@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { slow } from "../../support/tiers.js";
 import { complaintWith, workloadWith } from "./scenario-with.js";
 
 /** For whom each job waits. */
@@ -83,7 +84,7 @@ describe("after", () => {
     expect(complaintWith(applications)).toContain(message);
   });
 
-  test("L-25 a chain of 30,000 entries is followed, and a cycle in it found", () => {
+  test("L-25 a chain of 30,000 entries is followed, and a cycle in it found", slow, () => {
     const chain = Array.from(
       { length: 30_000 },
       (_, at) => `name: a${at}, members: 1, after: a${at + 1}`,

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { atMostInAll, memberCount } from "../../../src/sim/workload.js";
+import { slow } from "../../support/tiers.js";
 import { complaintWith, workloadWith } from "./scenario-with.js";
 
 const minute = 60_000;
@@ -137,7 +138,7 @@ describe("L-25 samples stay within the limits", () => {
     expect(late).toContain("is submitted for the last time after more than 10000 days");
   });
 
-  test("members are counted as they were drawn", () => {
+  test("members are counted as they were drawn", slow, () => {
     const nodes = "nodes: [{ name: n, count: 100, capacity: { vcore: 100 } }]";
     const many = "name: a, count: 100000, size: { vcore: 1 }, runTime: 1m, members: [1, 20]";
     const said = complaintWith([many], nodes);

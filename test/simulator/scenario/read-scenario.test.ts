@@ -3,6 +3,7 @@ import { describe, expect, test } from "vitest";
 import { noResources, typesOf } from "../../../src/core/model/resources/resources.js";
 import { readScenario } from "../../../src/sim/scenario/read-scenario.js";
 import { memberCount } from "../../../src/sim/workload.js";
+import { slow } from "../../support/tiers.js";
 
 const good = `
 name: a test
@@ -256,7 +257,7 @@ describe("an invalid scenario gives a one-line error with its location", () => {
     ]);
   });
 
-  test("L-25 a million members are not too many", () => {
+  test("L-25 a million members are not too many", slow, () => {
     const jobs = good + entries(1, "{ name: a, count: 99998, members: 10 }");
     expect(read(jobs).workload.jobs.length).toBe(100_002);
   });

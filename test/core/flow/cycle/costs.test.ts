@@ -15,6 +15,7 @@ import {
   aRelease,
 } from "../../../../src/testing/index.js";
 import { countRows, countWork } from "../../../support/count-work.js";
+import { slow } from "../../../support/tiers.js";
 import { configOf, profiles } from "../queue/world.js";
 
 /** Those who wait, so many of them. */
@@ -53,7 +54,7 @@ const worlds: readonly (readonly [string, StartOptions, typeof asks])[] = [
 ];
 
 describe.each(worlds)("L-03 asks that wait %s add no cost", (_, options, crowds) => {
-  test.each(crowds)("%s", (_, crowd) => {
+  test.each(crowds)("%s", slow, (_, crowd) => {
     expect(costsBeside(crowd(many), options)).toEqual(costsBeside(crowd(few), options));
   });
 });
@@ -61,7 +62,7 @@ describe.each(worlds)("L-03 asks that wait %s add no cost", (_, options, crowds)
 test.each<[string, SchedulerConfig]>([
   ["a queue", oneMayRun()],
   ["a user", aConfig("root.a limit users=u apps=1", "root.b")],
-])("L-03 nor do applications that wait for a slot of %s", (_, config) => {
+])("L-03 nor do applications that wait for a slot of %s", slow, (_, config) => {
   const crowd: Crowd = (count) => times(count, (i) => asksOf(`crowd-${i}`, 1, () => 10_000)).flat();
   const elsewhere = { queueName: "root.b", ugi: { user: "v" } };
   const costs = costsBeside(crowd(many), { config }, elsewhere);
@@ -71,7 +72,7 @@ test.each<[string, SchedulerConfig]>([
 test.each<[string, Crowd]>([
   ["asks", (count) => asksOf("crowd", count, () => 80_000)],
   ["applications", (count) => times(count, (i) => asksOf(`crowd-${i}`, 1, () => 80_000)).flat()],
-])("L-03 a release that helps one of many equal %s tries no more than two", (_, crowd) => {
+])("L-03 a release that helps one of many equal %s tries no more than two", slow, (_, crowd) => {
   const [one, other] = [few, many].map((count) => {
     const player = new Player({ config: aConfig() }, cluster, crowd(count));
     return player.cost(1, { requests: [aRelease("other", "stays-2")] });
@@ -99,7 +100,7 @@ test("L-03 a release retries only the holder of that node's reservation", () => 
   expect(one).toEqual(other);
 });
 
-test("L-03, L-16 a gang starts past many that never can as past few", () => {
+test("L-03, L-16 a gang starts past many that never can as past few", slow, () => {
   const [one, other] = [few, many].map((count) => {
     const never = times(count, (i) => gang(`gang-${i}`, 90_000 + i)).flat();
     const player = new Player(gateFit, cluster, never);
@@ -111,6 +112,7 @@ test("L-03, L-16 a gang starts past many that never can as past few", () => {
 
 test.each(profiles)(
   "L-03 a replacement costs the same whatever the task groups (%s)",
+  slow,
   (profile) => {
     const [one, other] = [10, 1000].map((groups) => {
       const placeholders = times(groups, (i) => aPlaceholder("g", `ph-${i}`, "m=1", `tg-${i}`));

@@ -12,11 +12,12 @@ import {
   aRelease,
 } from "../../../../src/testing/index.js";
 import { countWork } from "../../../support/count-work.js";
+import { slow } from "../../../support/tiers.js";
 
 test.each<[string, HostCallbacks]>([
   ["", {}],
   [", and a host says no", { predicate: (ask) => ask.applicationID === "own" || "no" }],
-])("L-03, C-232 event cost is independent of the backlog in other queues%s", (_, host) => {
+])("L-03, C-232 event cost is independent of the backlog in other queues%s", slow, (_, host) => {
   const [few, many] = [costsBeside(10, host), costsBeside(1000, host)];
   expect(many).toEqual(few);
 });

@@ -4,6 +4,7 @@ import { checkInvariants } from "../../../../src/index.js";
 import { decodeConfig } from "../../../../src/protocol/config/index.js";
 import { aConfig } from "../../../../src/testing/a-config.js";
 import { blockIn, readPage, sectionNamed } from "../../../support/markdown.js";
+import { checkProperty, sampled, slow } from "../../../support/tiers.js";
 import { hour, type Job, minute, SharedCluster } from "./shared-cluster.js";
 
 const [a, b, c] = [{ queue: "a" }, { queue: "b" }, { queue: "c" }];
@@ -93,7 +94,7 @@ describe("B-34 reclaim", () => {
     expect(cluster.submit(12, a, b).run(hour).held("a b")).toEqual([0, 12]);
   });
 
-  test("evictions end, with the same decisions without the index", () => {
+  test("evictions end, with the same decisions without the index", sampled, () => {
     const upTo = (max: number) => fc.integer({ min: 1, max });
     const names = ["p.a", "p.b", "c", "d"];
     const settings = fc
@@ -132,7 +133,7 @@ describe("B-34 reclaim", () => {
         expect(checkInvariants(cached.state)).toEqual([]);
       },
     );
-    fc.assert(property, { seed: 34, numRuns: 12, endOnFailure: true });
+    checkProperty(property, { seed: 34, numRuns: 12, endOnFailure: true });
   });
 });
 
@@ -176,7 +177,7 @@ describe("B-34 saturated queues weighted 3:2:1 get those GPU hours within 5 %", 
     ["gangs with reclaim", reclaim, 16, [2, 4], false, 60],
     ["gangs with past usage", "fairshare.halflife=7d", 16, [2, 4], false, 120],
     ["gangs that fill the cluster", "", 2, [2], false, 200],
-  ])("%s", (_, ...setUp) => {
+  ])("%s", slow, (_, ...setUp) => {
     const { gpuHours } = saturate(...setUp);
     const sixth = (gpuHours.get("root") ?? 0) / 6;
     for (const [i, name] of ["c", "b", "a"].entries()) {

@@ -6,6 +6,7 @@ import type { Evictions } from "../../../../src/core/model/profile/evictions.js"
 import { amountOf, minus } from "../../../../src/core/model/resources/resources.js";
 import { aNode, anAsk, aPlaceholder, aRelease, resources } from "../../../../src/testing/index.js";
 import { reload, treeOf } from "../../../support/reload.js";
+import { checkProperty, sampled } from "../../../support/tiers.js";
 import { configOf, submit, World } from "../queue/world.js";
 
 /** A file with these queues, all of which are brought back below a max after 5 s. */
@@ -340,7 +341,7 @@ describe("when", () => {
   });
 });
 
-test("Q-118 no queue loses more than its excess, or guaranteed resources", () => {
+test("Q-118 no queue loses more than its excess, or guaranteed resources", sampled, () => {
   const amount = fc.integer({ min: 0, max: 9 });
   const leaf = fc.record({
     promised: amount,
@@ -350,7 +351,7 @@ test("Q-118 no queue loses more than its excess, or guaranteed resources", () =>
     leaves: fc.array(leaf, { minLength: 1, maxLength: 4 }),
     more: fc.tuple(amount, amount),
   });
-  fc.assert(
+  checkProperty(
     fc.property(worlds, ({ leaves, more }) => {
       const promised = leaves.reduce((sum, each) => sum + each.promised, 0);
       const max = resources(`m=${promised + more[0]} g=${promised + more[1]}`);

@@ -9,6 +9,7 @@ import {
   aPlaceholder,
   aRelease,
 } from "../../../../src/testing/index.js";
+import { slow } from "../../../support/tiers.js";
 import { World } from "../queue/world.js";
 
 /** A node with two pods of no gang and, younger, a gang of two; `b` is promised half of it. */
@@ -28,7 +29,7 @@ function goneFrom(world: World): readonly string[] | undefined {
   return world.response?.releasedAllocations.map(({ allocationKey }) => allocationKey);
 }
 
-test("C-166 with sparesGangs, ordinary allocations are preempted before gangs", () => {
+test("C-166 with sparesGangs, ordinary allocations are preempted before gangs", slow, () => {
   expect(goneFrom(shared())).toEqual(["old-1", "old-2"]);
   expect(goneFrom(shared({ sparesGangs: false }))).toEqual(["ph-1", "ph-2"]);
 });
@@ -38,7 +39,7 @@ test("C-166 a gang that is broken already is spared no more", () => {
   expect(goneFrom(broken)).toEqual(["new", "ph-1"]);
 });
 
-test("C-166 surplus members are preempted before required ones", () => {
+test("C-166 surplus members are preempted before required ones", slow, () => {
   const more = shared()
     .at(3, aRelease("plain", "old-1"), aRelease("plain", "old-2"))
     .at(4, anAsk("g", "r-1", "v=1", { taskGroupName: "tg" }))

@@ -13,6 +13,7 @@ import {
   typesOf,
 } from "../../../../src/core/model/resources/resources.js";
 import type { SchedulerState } from "../../../../src/core/model/state.js";
+import { slow } from "../../../support/tiers.js";
 import { type Crowd, crowded, planIn } from "./a-plan.js";
 
 const leaves = ["root.p.a", "root.p.b", "root.q.c", "root.q.d"] as const;
@@ -136,7 +137,7 @@ function isBelow(used: Resources, wanted: Resources, bound: Resources): boolean 
 }
 
 describe("laws of preemption", () => {
-  test("C-189 the ask fits once they are gone, and not while any of them stays", () => {
+  test("C-189 the ask fits once they are gone, and not while any of them stays", slow, () => {
     holdsForPlans((plan) => {
       const { victims } = plan;
       expect(plan.fitsWithout(victims)).toBe(true);
@@ -146,7 +147,7 @@ describe("laws of preemption", () => {
     });
   });
 
-  test("C-150 C-161 no victim is in the preemptor's leaf or outranks it", () => {
+  test("C-150 C-161 no victim is in the preemptor's leaf or outranks it", slow, () => {
     holdsForPlans(({ rows, victims, leaf }) => {
       const gone = rows.filter(({ key }) => victims.includes(key));
       expect(gone.filter(({ queue }) => queue === leaf)).toEqual([]);
@@ -154,7 +155,7 @@ describe("laws of preemption", () => {
     });
   });
 
-  test("C-150 classic: no queue falls below its guarantee for a stranger", () => {
+  test("C-150 classic: no queue falls below its guarantee for a stranger", slow, () => {
     holdsForPlans((plan) => {
       if (plan.state.profile.name !== "classic") return;
       for (const queue of plan.queues) {
@@ -170,7 +171,7 @@ describe("laws of preemption", () => {
     });
   });
 
-  test("C-166 equal states give equal victims", () => {
+  test("C-166 equal states give equal victims", slow, () => {
     holdsForPlans(({ state, nodesTried, victims }) => {
       const again = planIn({ ...state }, nodesTried);
       expect(typeof again === "string" || again.victims.map(({ shape }) => shape.key)).toEqual(

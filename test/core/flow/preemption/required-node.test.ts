@@ -11,6 +11,7 @@ import {
   aPlaceholder,
   aRelease,
 } from "../../../../src/testing/index.js";
+import { slow } from "../../../support/tiers.js";
 import { profiles, World } from "../queue/world.js";
 
 const onN1 = { tags: { "yunikorn.apache.org/requiredNode": "n1" } };
@@ -103,7 +104,7 @@ describe.each(profiles)("%s: an ask that can run on one node only", (profile) =>
   });
 });
 
-test("C-191 to C-197 among all else every state is sound, with or without memory", () => {
+test("C-191 to C-197 among all else every state is sound, with or without memory", slow, () => {
   const key = fc.constantFrom("a", "b", "c", "d", "e", "f");
   const what = fc.record({
     kind: fc.constantFrom("ask", "bound", "bound", "placed", "placed", "release", "confirm"),

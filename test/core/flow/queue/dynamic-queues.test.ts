@@ -2,6 +2,7 @@ import { describe, expect, test } from "vitest";
 import { advance } from "../../../../src/core/advance.js";
 import { hash } from "../../../../src/query/hash.js";
 import { aGang, aNode, anAsk, aPlaceholder, resources } from "../../../../src/testing/index.js";
+import { slow } from "../../../support/tiers.js";
 import { openConfig, profiles, removal, submit, World } from "./world.js";
 
 const config = openConfig("{name: provided, create: true}", "queues: [{name: a}]");
@@ -128,7 +129,7 @@ describe.each(profiles)("%s: bounds that change while there is work", (profile) 
 });
 
 describe.each(profiles)("%s: a deleted queue", (profile) => {
-  test("X-01, Q-103 nothing, after a thousand of them came and went", () => {
+  test("X-01, Q-103 nothing, after a thousand of them came and went", slow, () => {
     const world = new World(config, profile).at(0, aNode("n1", "m=9"));
     const before = world.state;
     let { state } = world;

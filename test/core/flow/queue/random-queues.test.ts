@@ -11,6 +11,7 @@ import {
   aPlaceholder,
   aRelease,
 } from "../../../../src/testing/index.js";
+import { checkProperty, sampled } from "../../../support/tiers.js";
 import { openConfig, profiles, removal, World } from "./world.js";
 
 const config = openConfig(
@@ -130,8 +131,9 @@ function playAll(profile: ProfileName, calls: readonly { wait: number; deeds: De
 
 test.each(profiles)(
   "Q-103, X-01 the tree stays consistent under random changes (%s)",
+  sampled,
   (profile) => {
-    fc.assert(
+    checkProperty(
       fc.property(fc.array(call, { maxLength: 12 }), (calls) => {
         const world = playAll(profile, calls);
         const all = ["x", "y", "z", "w"].map(removal);

@@ -11,6 +11,7 @@ import {
   aRelease,
 } from "../../../../src/testing/index.js";
 import { filesOf, reload } from "../../../support/reload.js";
+import { testMany } from "../../../support/tiers.js";
 import { configOf, profiles, removal, World } from "../queue/world.js";
 
 /** The limits of root, and of root.p, root.p.a and root.b, each the inside of a list. */
@@ -145,7 +146,7 @@ describe.each(profiles)("%s: the limits of users", (profile) => {
     { limits: entry("users: [bob, al, '*']", "m: 8"), al: 8, bob: 8, zed: 8 },
   ];
 
-  test.each(settings)("Q-186, Q-200 regardless of history, the limits are: $limits", (setting) => {
+  testMany(settings)("Q-186, Q-200 regardless of history, the limits are: $limits", (setting) => {
     for (const { limits } of settings) {
       const world = worldOf({ root: entry("users: ['*']", "m: 50"), p: limits }, profile).at(
         1,

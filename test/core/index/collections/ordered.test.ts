@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ascending, descending, inOrder } from "../../../../src/core/base/order.js";
 import { OrderedList } from "../../../../src/core/index/collections/ordered.js";
+import { checkProperty, sampled } from "../../../support/tiers.js";
 
 interface Item {
   readonly id: number;
@@ -106,7 +107,7 @@ describe("OrderedList", () => {
     fc.assert(check, { numRuns: 900 });
   });
 
-  test("a long list that loses and gains items near its front stays sorted", () => {
+  test("a long list that loses and gains items near its front stays sorted", sampled, () => {
     const picks = fc.array(fc.nat(12), { minLength: 100, maxLength: 200 });
     const check = fc.property(picks, (places) => {
       const list = new OrderedList(byRank);
@@ -118,7 +119,7 @@ describe("OrderedList", () => {
         expectSame(list, plain);
       }
     });
-    fc.assert(check, { numRuns: 8 });
+    checkProperty(check, { numRuns: 8 });
   });
 });
 

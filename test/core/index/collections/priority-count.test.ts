@@ -4,10 +4,11 @@ import {
   noPriority,
   PriorityCount,
 } from "../../../../src/core/index/collections/priority-count.js";
+import { checkProperty, sampled } from "../../../support/tiers.js";
 
-test("the highest priority is that of the ones added and not removed since", () => {
+test("the highest priority is that of the ones added and not removed since", sampled, () => {
   const step = fc.tuple(fc.constantFrom(noPriority, -1, 0, 3, 7), fc.boolean());
-  fc.assert(
+  checkProperty(
     fc.property(fc.array(step, { size: "medium" }), (steps) => {
       const count = new PriorityCount();
       const present: number[] = [];

@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { WaitingQueues } from "../../../../src/core/index/queues/waiting-queues.js";
 import type { QueueState } from "../../../../src/core/model/queue/queue-state.js";
+import { checkProperty, sampled } from "../../../support/tiers.js";
 
 interface Sibling {
   readonly path: string;
@@ -70,8 +71,8 @@ const someHistory = fc.record({
 });
 
 describe("the children of a parent that want something", () => {
-  test("Q-87 Q-138 Q-139 Q-140 Q-141 match a plain sort after any change", () => {
-    fc.assert(
+  test("Q-87 Q-138 Q-139 Q-140 Q-141 match a plain sort after any change", sampled, () => {
+    checkProperty(
       fc.property(someHistory, ({ prioritySort, start, rounds }) => {
         const siblings = start.map((keys, i) => ({ path: `root.${i}`, ...keys }));
         const waiting = waitingOf(siblings, prioritySort);

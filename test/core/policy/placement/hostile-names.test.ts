@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import type { PlacementRule } from "../../../../src/core/model/partition/placement-rule.js";
 import { isQueueName, recoveryName } from "../../../../src/core/model/queue/names.js";
 import { runRule } from "../../../../src/core/policy/placement/run-rule.js";
+import { checkProperty, sampled } from "../../../support/tiers.js";
 import { aRule, submission } from "./rules.js";
 
 const part = fc.constantFrom(
@@ -59,25 +60,29 @@ const submitter = fc
 const kindOf = (path: string) => kinds[path.length % kinds.length];
 const kinds = [undefined, "leaf", "parent"] as const;
 
-test("Q-151, Q-160, Q-182 whatever is asked: a path of queue names below root, or none", () => {
-  fc.assert(
-    fc.property(rule, submitter, (rule, who) => {
-      const answer = runRule(rule, who, kindOf);
-      if (answer.kind !== "path") return;
-      const [top, ...below] = answer.path.split(".");
-      expect(top).toBe("root");
-      expect(below.length > 0 || (rule.name === "fixed" && rule.value === "root")).toBe(true);
-      expect(below.filter((name) => !isQueueName(name))).toEqual([]);
-      expect(below[0]).not.toBe(recoveryName);
-      expect(answer.path).toBe(answer.path.toLowerCase());
-      expect(rule.create || kindOf(answer.path) !== undefined).toBe(true);
-    }),
-    { numRuns: 2000 },
-  );
-});
+test(
+  "Q-151, Q-160, Q-182 whatever is asked: a path of queue names below root, or none",
+  sampled,
+  () => {
+    checkProperty(
+      fc.property(rule, submitter, (rule, who) => {
+        const answer = runRule(rule, who, kindOf);
+        if (answer.kind !== "path") return;
+        const [top, ...below] = answer.path.split(".");
+        expect(top).toBe("root");
+        expect(below.length > 0 || (rule.name === "fixed" && rule.value === "root")).toBe(true);
+        expect(below.filter((name) => !isQueueName(name))).toEqual([]);
+        expect(below[0]).not.toBe(recoveryName);
+        expect(answer.path).toBe(answer.path.toLowerCase());
+        expect(rule.create || kindOf(answer.path) !== undefined).toBe(true);
+      }),
+      { numRuns: 2000 },
+    );
+  },
+);
 
-test("Q-151 equal arguments get equal answers, and asking changes nothing", () => {
-  fc.assert(
+test("Q-151 equal arguments get equal answers, and asking changes nothing", sampled, () => {
+  checkProperty(
     fc.property(rule, submitter, (rule, who) => {
       const before = structuredClone(rule);
       const answer = runRule(rule, who, kindOf);

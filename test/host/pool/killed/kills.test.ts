@@ -8,6 +8,7 @@ import { beforeAll, expect, test } from "vitest";
 import { Random } from "../../../../src/sim/random.js";
 import { bundle } from "../../../support/bundle.js";
 import { Folder } from "../../../support/folder.js";
+import { slow } from "../../../support/tiers.js";
 
 /** How often it is killed: 20 times in the suite, or as often as KILLS says. */
 const kills = Number(process.env["KILLS"] ?? 20);
@@ -48,27 +49,31 @@ function startsIn(name: string, outcomes: readonly Outcome[]): string[] {
   return own.map((key) => key.replace(/\.\d+$/, "")).sort();
 }
 
-test(`a pool that is killed ${kills} times loses no job and starts no member twice`, async () => {
-  const expected = await runToEnd("whole");
-  expect(new Set(expected.map(([, state]) => state))).toEqual(new Set(["succeeded", "failed"]));
+test(
+  `a pool that is killed ${kills} times loses no job and starts no member twice`,
+  slow,
+  async () => {
+    const expected = await runToEnd("whole");
+    expect(new Set(expected.map(([, state]) => state))).toEqual(new Set(["succeeded", "failed"]));
 
-  const random = new Random(kills);
-  let killed = 0;
-  while (killed < kills) {
-    const { child, lines } = startChild("killed");
-    const closed = once(child, "close");
-    // Every third one dies while it starts, or recovers.
-    const isEarly = random.within({ min: 0, max: 2 }) === 0;
-    while (!isEarly && !lines.includes("open") && child.exitCode === null) await sleep(2);
-    await sleep(random.within({ min: 0, max: isEarly ? 150 : 60 }));
-    const wasAlive = child.kill("SIGKILL");
-    await closed;
-    expect(lines.filter((line) => line.startsWith("fault"))).toEqual([]);
-    if (!wasAlive) break;
-    killed += 1;
-  }
-  expect(killed).toBe(kills);
-  const outcomes = await runToEnd("killed");
-  expect(outcomes).toEqual(expected);
-  expect(startsIn("killed", outcomes)).toEqual(startsIn("whole", expected));
-});
+    const random = new Random(kills);
+    let killed = 0;
+    while (killed < kills) {
+      const { child, lines } = startChild("killed");
+      const closed = once(child, "close");
+      // Every third one dies while it starts, or recovers.
+      const isEarly = random.within({ min: 0, max: 2 }) === 0;
+      while (!isEarly && !lines.includes("open") && child.exitCode === null) await sleep(2);
+      await sleep(random.within({ min: 0, max: isEarly ? 150 : 60 }));
+      const wasAlive = child.kill("SIGKILL");
+      await closed;
+      expect(lines.filter((line) => line.startsWith("fault"))).toEqual([]);
+      if (!wasAlive) break;
+      killed += 1;
+    }
+    expect(killed).toBe(kills);
+    const outcomes = await runToEnd("killed");
+    expect(outcomes).toEqual(expected);
+    expect(startsIn("killed", outcomes)).toEqual(startsIn("whole", expected));
+  },
+);
