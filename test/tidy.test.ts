@@ -148,8 +148,12 @@ describe("X-01 the core is pure", () => {
 });
 
 test("nothing unfinished and no machine's path in the repository's files", () => {
-  const others = ["README.md", "package.json", "biome.json", "vitest.config.ts", ".ci/run"];
-  const written = [...files, ...tests, ...listFiles(join(root, "docs"))];
+  const others = ["README.md", "package.json", "biome.json", "vitest.config.ts"];
+  const written = [
+    ...files,
+    ...tests,
+    ...["docs", ".ci", ".github"].flatMap((folder) => listFiles(join(root, folder))),
+  ];
   const marked = [...written, ...others.map((file) => join(root, file))].filter((file) => {
     const text = textOf(file);
     const marks = /TODO|FIXME|registry\.npmjs|(?:^|[^\w.])\/(?:work|home|tmp)\//m;

@@ -1,0 +1,111 @@
+# shellcheck shell=bash disable=SC2154
+# The steps of .ci/run, which sets `work` and `full`. Each runs in a subshell of its own, and
+# installs the programs that it needs.
+
+# The exit code of a step that needs a program which cannot be installed.
+missing_program=77
+
+lacks() {
+  echo "This step needs $1, which is missing and cannot be installed."
+  exit "$missing_program"
+}
+
+has() { command -v "$1" > /dev/null; }
+
+# from_conda FOLDER PACKAGE
+from_conda() {
+  has micromamba && timeout -k 10 600 micromamba create -q -y -p "$work/$1" -c conda-forge "$2"
+}
+
+from_apt() {
+  [ "$(id -u)" = 0 ] && has apt-get &&
+    timeout -k 10 600 sh -c "apt-get update && apt-get install -y $1" > /dev/null
+}
+
+# need PROGRAM [CONDA_PACKAGE]
+need() {
+  has "$1" || from_conda "$1" "${2:-$1}" || lacks "$1"
+  PATH="$PATH:$work/$1/bin"
+}
+
+need_chromium() { [ -n "${CHROMIUM:-}" ] || has chromium || from_apt chromium || lacks Chromium; }
+
+# Fails once, with the reason, where every test file would wait for the cluster in vain.
+need_cluster() {
+  has go || lacks Go
+  timeout 2400 npm run --silent bed:kubernetes -- --check || exit 1
+}
+
+build_programs() {
+  has go || lacks Go
+  timeout 2400 nice -n 10 npm run --silent bed:kubernetes -- --build "$@"
+}
+
+# SQLite is compiled where its binary cannot be fetched, and optimizing it takes most of that time.
+step_install() { CFLAGS=-O0 CXXFLAGS=-O0 npm ci; }
+
+step_build() { npm run build; }
+
+step_types() { npm run types; }
+
+step_lint() {
+  npm run lint || return
+  if has gofmt && gofmt -l test 2>&1 | grep .; then
+    echo "gofmt rejects the files above."
+    return 1
+  fi
+}
+
+step_workflow() { need actionlint && actionlint .github/workflows/*.yml; }
+
+step_site() { npm run docs; }
+
+step_start() { npm start; }
+
+step_test() { npm test; }
+
+step_long() { nice -n 5 npm run test:long; }
+
+step_seeds() {
+  local plan=ci
+  [ -z "$full" ] || plan=full
+  nice -n 5 npm run test:simulation -- --plan "$plan"
+}
+
+step_package() {
+  if [ -z "${NEWER_NODE:-}" ] && from_conda node "nodejs>=24"; then
+    export NEWER_NODE="$work/node/bin/node"
+  fi
+  npm run test:package || return
+  [ -n "${NEWER_NODE:-}" ] || lacks "a newer Node for one more test"
+}
+
+step_browser() { need_chromium && npm run test:browser; }
+
+# The tests start the servers on loopback, because they also restart them.
+step_machines() {
+  compgen -G "/usr/lib/postgresql/*/bin/initdb" > /dev/null || need initdb postgresql
+  need redis-server
+  npm run test:machines
+}
+
+step_cluster() { build_programs; }
+
+step_kubernetes() { need_cluster && npm run test:kubernetes -- --tagsFilter '!operators'; }
+
+step_add_ons() { build_programs --add-ons; }
+
+step_operators() { need_cluster && npm run test:kubernetes -- --tagsFilter operators; }
+
+step_autoscaling() {
+  has ip || from_apt iproute2
+  unshare --map-root-user --net --pid --kill-child ip link set lo up || lacks "a network namespace"
+  need_cluster && npm run test:autoscaling
+}
+
+step_operations() {
+  need helm kubernetes-helm
+  need prometheus
+  need_chromium
+  need_cluster && npm run test:operations
+}
