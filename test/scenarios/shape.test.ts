@@ -1,4 +1,4 @@
-import { describe, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { advance } from "../../src/core/advance.js";
 import type { UpdateResponse } from "../../src/core/contract/response.js";
 import type { SchedulerState } from "../../src/core/model/state.js";
