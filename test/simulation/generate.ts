@@ -1,9 +1,10 @@
 import { dice, range } from "../batch/cluster.js";
 import { baseOdds, batchOnly, featureOdds } from "./features.js";
+import { focusedKinds } from "./focused/kinds.js";
 import { addCapacityFeatures, capacityFeatureOdds } from "./generate-capacity.js";
 import { listDropped, makeDense, varySizes } from "./generate-dense.js";
+import { addDynamicQueues } from "./generate-dynamic.js";
 import { addEvictionFeatures, evictionFeatureOdds } from "./generate-evictions.js";
-import { generateRepairs } from "./generate-repairs.js";
 import { addTreeFeatures, treeFeatureOdds } from "./generate-trees.js";
 import { generateLong } from "./long/generate.js";
 import {
@@ -17,10 +18,30 @@ import {
   streamAt,
 } from "./scenario.js";
 
-/** Draws the features of a seed, and a small, overloaded cluster that uses them. */
+/** All that `--with` and `--without` accept. */
+export const featureNames = [
+  ...Object.keys({ ...featureOdds, ...focusedKinds }),
+  "long",
+  "dynamicQueues",
+];
+
+/** The scenario of a seed and its features, of which some may be turned on or off. */
 export function generate(seed: number, on: string[] = [], off: string[] = []) {
+  const { features, scenario } = draw(seed, on, off);
+  const isDynamic = scenario.queues.some((queue) => queue.isDynamic);
+  if (on.includes("dynamicQueues") && !off.includes("dynamicQueues") && !isDynamic) {
+    addDynamicQueues(scenario, dice(seed + 2 ** 26));
+    features.push("dynamicQueues");
+  }
+  // JSON drops the undefined fields, and makes the run equal to that of a saved case.
+  return { features, scenario: JSON.parse(JSON.stringify(scenario)) as Scenario };
+}
+
+/** Draws the features of a seed, and a small, overloaded cluster that uses them. */
+function draw(seed: number, on: string[], off: string[]) {
   if (on.includes("long")) return generateLong(seed, 96, on, off);
-  if (on.includes("repairs")) return generateRepairs(seed);
+  const focus = on.find((name) => name in focusedKinds);
+  if (focus) return { features: [focus], scenario: focusedKinds[focus](seed) };
   // One seed in 25 has streams too, for a day, unless features were chosen.
   if (seed % 25 === 7 && on.length + off.length === 0) return generateLong(seed, 24);
   // With dice of their own, features leave the rest of a seed's scenario as it is.
@@ -52,8 +73,7 @@ export function generate(seed: number, on: string[] = [], off: string[] = []) {
   addCapacityFeatures(scenario, seed, features);
   for (const kind of ["idleCalls", "forcedTriggers"] as const)
     if (features.includes(kind)) scenario.replays.push({ kind, every: 1 });
-  // JSON drops the undefined fields, and makes the run equal to that of a saved case.
-  return { features, scenario: JSON.parse(JSON.stringify(scenario)) as Scenario };
+  return { features, scenario };
 }
 
 class Generator {

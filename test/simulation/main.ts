@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { featureOdds } from "./features.js";
-import { generate } from "./generate.js";
+import { featureNames, generate } from "./generate.js";
 import { bisectShortcuts } from "./reference.js";
 import type { Scenario } from "./scenario.js";
 import { shrink } from "./shrink.js";
@@ -22,9 +22,10 @@ interface Options {
 
 /** Returns the exit code: 1 for a broken promise, 2 for a wrong argument. */
 export function main(options: Options): number {
-  const features = [...Object.keys(featureOdds), "long", "repairs"];
-  const unknown = [options.with, options.without].flat().find((f) => f && !features.includes(f));
-  if (unknown) return refuse(`Unknown feature "${unknown}". There are: ${features.join(", ")}`);
+  const unknown = [options.with, options.without]
+    .flat()
+    .find((f) => f && !featureNames.includes(f));
+  if (unknown) return refuse(`Unknown feature "${unknown}". There are: ${featureNames.join(", ")}`);
   if (options.case)
     return runOne(JSON.parse(readFileSync(options.case, "utf8")), { ...options, shrink: false });
   const seeds = parseSeeds(options.seed ?? options.seeds);

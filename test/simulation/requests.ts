@@ -1,6 +1,14 @@
 // Translates the parts of a scenario into the scheduler's options and requests.
 import { constraintsHost, joinHosts, podTags, sharedDevices } from "./product.js";
-import type { JobSpec, NodeSpec, QueueSpec, Scenario, Size, WindowSpec } from "./scenario.js";
+import {
+  type JobSpec,
+  type NodeSpec,
+  parentOf,
+  type QueueSpec,
+  type Scenario,
+  type Size,
+  type WindowSpec,
+} from "./scenario.js";
 
 export function startOptions({ queues, modern, options, evictions, flavors }: Scenario) {
   return {
@@ -25,11 +33,33 @@ export function createHost(scenario: Scenario) {
 
 const isSet = (record = {}) => Object.keys(record).length > 0;
 
+const byTag = (value: string, parent = null) => ({ name: "tag", value, create: true, parent });
+const placementRules = [
+  byTag("project", byTag("team")),
+  byTag("project"),
+  { name: "provided", create: true },
+];
+
+function placementTags(path: string) {
+  const [project, team] = path.split(".").slice(1).reverse();
+  return { project, ...(team && { team }) };
+}
+
+/** The settings of the first dynamic leaf below a queue. */
+function findTemplate(queues: QueueSpec[], path: string) {
+  const child = queues.find((each) => each.isDynamic && parentOf(each.path) === path);
+  if (!child) return undefined;
+  const { path: below, isDynamic: _, guaranteed, ...settings } = child;
+  return findTemplate(queues, below) ?? { ...settings, ...(isSet(guaranteed) && { guaranteed }) };
+}
+
 /** @param models  the label of the nodes of each flavor */
 export function configOf(queues: QueueSpec[], flavors: string[] = [], models = flavors) {
-  const convert = ({ path, userMax, userApplications, guaranteed, ...rest }: QueueSpec) => {
+  const convert = (queue: QueueSpec) => {
+    const { path, isDynamic: _, userMax, userApplications, guaranteed, ...rest } = queue;
     const { properties = {} } = rest;
-    const children = queues.filter((each) => each.path.match(/^(.*)\./)?.[1] === path);
+    const children = queues.filter((each) => !each.isDynamic && parentOf(each.path) === path);
+    const template = findTemplate(queues, path);
     const limit = { maxResources: userMax ?? null, maxApplications: userApplications ?? 0 };
     return {
       ...rest,
@@ -42,6 +72,7 @@ export function configOf(queues: QueueSpec[], flavors: string[] = [], models = f
       ...((userMax || userApplications) && {
         limits: [{ description: "", users: ["*"], groups: [], ...limit }],
       }),
+      ...(template && { parent: true, template }),
       ...(children.length > 0 && { queues: children.map(convert) }),
     };
   };
@@ -50,7 +81,11 @@ export function configOf(queues: QueueSpec[], flavors: string[] = [], models = f
     flavorResources: ["gpu"],
     flavors: flavors.map((name, i) => ({ name, nodeLabels: { model: models[i] } })),
   };
-  return { partitions: [{ name: "default", preemption, ...flavored, root: convert(queues[0]) }] };
+  // The rules stay after a reload has configured the last dynamic queue.
+  const rules = queues.some((queue) => "isDynamic" in queue) && { placementRules };
+  return {
+    partitions: [{ name: "default", preemption, ...flavored, ...rules, root: convert(queues[0]) }],
+  };
 }
 
 export const windowsOf = (windows: WindowSpec[] = []) =>
@@ -98,7 +133,7 @@ export function addApplication(job: JobSpec) {
   return {
     kind: "addApplication",
     applicationID: id,
-    queueName: queue,
+    ...(job.isPlacedByTags ? { tags: placementTags(queue) } : { queueName: queue }),
     ugi: { user },
     ...(limit && { runTimeLimitMs: limit * 1000 }),
     ...(placeholdersFor && { placeholderAsk: total, gangSchedulingStyle: "Hard" }),

@@ -47,6 +47,8 @@ export interface WindowSpec {
 
 export interface QueueSpec {
   path: string;
+  /** A placement rule creates it. The first such leaf gives its configured ancestor a template. */
+  isDynamic?: boolean;
   guaranteed?: Size;
   max?: Size;
   maxApplications?: number;
@@ -96,6 +98,8 @@ export interface JobSpec {
   id: string;
   at: number;
   queue: string;
+  /** It names no queue. Placement rules find the same one from its tags. */
+  isPlacedByTags?: boolean;
   groups: GroupSpec[];
   /** Absent: independent tasks. */
   gang?: {
@@ -161,6 +165,8 @@ export interface Replay {
   /** The number of calls between two disturbances, or the value of `maxSteps`. */
   every: number;
 }
+
+export const parentOf = (path: string) => path.match(/^(.*)\./)?.[1];
 
 export const [minute, hour] = [60, 3600];
 

@@ -10,7 +10,7 @@ import { createHost, startOptions } from "./requests.js";
 import { endAt, type Scenario } from "./scenario.js";
 import { settle } from "./settle.js";
 import { Shim } from "./shim.js";
-import { ForcedTriggers } from "./stored-triggers.js";
+import { checkFirmStarts, ForcedTriggers } from "./stored-triggers.js";
 
 /** The requests of one instant (in ms), and all effects until `more` is false. */
 export interface Call {
@@ -50,7 +50,9 @@ export function simulate(scenario: Scenario): Outcome {
       const call = { at, requests: shim.takeRequests(at), effects: [] };
       if (call.requests.length === 0 && at < wakeAt) continue;
       if (calls.push(call) > maxCalls) throw new Error("the scheduler never comes to rest");
+      const before = state;
       ({ state, wakeAt, effects: call.effects } = settle(state, call, host));
+      if (scenario.firmStarts) checkFirmStarts(scenario, call, before, state, checker);
       reference.compare(call, { state, wakeAt, effects: call.effects });
       if (call.requests.length + call.effects.length === 0) continue;
       checker.observe(call);

@@ -1,5 +1,6 @@
 import type { NodeWindow } from "../../../src/index.js";
 import type { Size } from "../scenario.js";
+import { dynamicSettings, isDeleted, placementOf } from "./dynamic-queues.js";
 import { charge, inFlavor, isFlavorType, variantsOf } from "./flavors.js";
 import { demandsOfTree, type Group, isSatisfied, isTree } from "./trees.js";
 
@@ -20,6 +21,10 @@ export interface Queue {
   maxApplications?: number;
   limits?: { maxResources: Size | null; maxApplications: number }[];
   properties: Record<string, string>;
+  template?: Pick<Queue, "guaranteed" | "max" | "maxApplications" | "properties">;
+  isDynamic?: boolean;
+  /** When its last job was removed. Absent: it has jobs, or never had one. */
+  emptySince?: number;
   /** On root: the guarantees of the partition name flavors instead of `gpu`. */
   guaranteesFlavors?: boolean;
 }
@@ -236,7 +241,10 @@ export class Cluster {
 
   removeJob(id: string): void {
     this.remove(({ job }) => job.id === id);
+    const { queues = [] } = this.jobs.get(id) ?? {};
     this.jobs.delete(id);
+    const used = [...this.jobs.values()].flatMap((job) => job.queues);
+    for (const queue of queues) if (!used.includes(queue)) queue.emptySince = this.now;
   }
 
   remove(isGone: (pod: Pod) => boolean): void {
@@ -248,7 +256,8 @@ export class Cluster {
   private reload({ root, flavors = [] }): void {
     this.flavors = flavors;
     this.configure(root, "root");
-    const owners = [...this.queues.values()].filter(({ guaranteed = {} }) =>
+    const settings = [...this.queues.values()].flatMap((queue) => [queue, queue.template ?? {}]);
+    const owners = settings.filter(({ guaranteed = {} }) =>
       Object.keys(guaranteed).some(isFlavorType),
     );
     const zeros = Object.fromEntries(this.flavorNames.map((name) => [`gpu@${name}`, 0]));
@@ -274,8 +283,27 @@ export class Cluster {
   private configure(config, path: string): void {
     const { guaranteed, max, maxApplications, limits, properties = {}, queues = [] } = config;
     const settings = { path, guaranteed, max, maxApplications, limits, properties };
-    this.queues.set(path, Object.assign(this.queues.get(path) ?? {}, settings));
+    const template = config.template && { ...config.template };
+    this.setQueue({ ...settings, template, isDynamic: false });
     for (const child of queues) this.configure(child, `${path}.${child.name}`);
+  }
+
+  /** A path keeps its object, so what checks know of a tenant outlives its dynamic queue. */
+  private setQueue(settings: Queue): void {
+    this.queues.set(settings.path, Object.assign(this.queues.get(settings.path) ?? {}, settings));
+  }
+
+  /** The queues of a new job, from its leaf up to root. Missing ones are created. */
+  private place(request): Queue[] {
+    const paths = placementOf(request);
+    const queues = [this.queues.get("root")];
+    for (const path of paths) {
+      if (!this.queues.has(path) || isDeleted(this.queues.get(path), this.now))
+        this.setQueue({ path, ...dynamicSettings(queues, path === paths.at(-1)) });
+      queues.unshift(this.queues.get(path));
+    }
+    for (const queue of queues) queue.emptySince = undefined;
+    return queues;
   }
 
   private changeNode({ action, nodeID: id, schedulableResource: size, attributes, windows }): void {
@@ -292,12 +320,12 @@ export class Cluster {
     this.remove((pod) => pod.node === node);
   }
 
-  private addJob({ applicationID: id, queueName, ugi, gang, placeholderAsk, runTimeLimitMs }) {
-    const above = [...this.queues.values()].filter((q) => `${queueName}.`.startsWith(`${q.path}.`));
+  private addJob(request): void {
+    const { applicationID: id, ugi, gang, placeholderAsk, runTimeLimitMs } = request;
     this.jobs.set(id, {
       id,
       user: ugi.user,
-      queues: above.reverse(),
+      queues: this.place(request),
       ...declare(gang, placeholderAsk),
       limitMs: runTimeLimitMs,
       sortKey: this.now,

@@ -160,9 +160,10 @@ export function optionalEvictions(checker: Checker): Check {
       const equals = victims.filter(
         (pod) => rules.get(pod) === "priority" && pod.job.priority === job.priority,
       );
+      const isByAge = equals.some((pod) => !pod.job.isTree && !isSurplus(pod, cluster.running));
+      if (isByAge) checker.count("evictions newer");
       const isOptional =
-        equals.some((pod) => !pod.job.isTree && !isSurplus(pod, cluster.running)) ||
-        victims.some((pod) => ["fair-share", "consolidation"].includes(rules.get(pod)));
+        isByAge || victims.some((pod) => ["fair-share", "consolidation"].includes(rules.get(pod)));
       preemptors.add(job);
       if (isOptional || equals.length > 0) spent += lost;
       if (!isOptional) return;

@@ -27,7 +27,7 @@ export const graceCap = 10 * minute;
  */
 export function generateLong(seed: number, hours: number, on: string[] = [], off: string[] = []) {
   const { int, pick, oneIn } = dice(seed * 31 + 5);
-  const isSaturated = oneIn(4);
+  const isSaturated = oneIn(4) || on.includes("saturated");
   const features = isSaturated
     ? ["saturated"]
     : Object.keys(odds).filter((f) => int(1, 100) <= odds[f]);

@@ -1,12 +1,12 @@
 // Ordinary seeds rarely drain the node of a held place, or restart two gangs at once. Here gangs
 // fill their queue while work waits, lose one member or all, and then lose nodes.
-import { dice } from "../batch/cluster.js";
-import { type ClusterEvent, type JobSpec, minute, type Scenario } from "./scenario.js";
+import { dice } from "../../batch/cluster.js";
+import { type ClusterEvent, type JobSpec, minute, type Scenario } from "../scenario.js";
 
 const failsAt = 10 * minute;
 const range = (length: number) => Array.from({ length }, (_, i) => i);
 
-export function generateRepairs(seed: number) {
+export function generateRepairs(seed: number): Scenario {
   const { int, pick, oneIn } = dice(seed);
   const size = { gpu: pick(8, 8, 4) };
   const job = (id: string, at: number, queue: string, count: number): JobSpec => ({
@@ -51,5 +51,5 @@ export function generateRepairs(seed: number) {
     ],
     replays: [{ kind: pick("queries", "restores", "recovery", "recordedRecovery"), every: 1 }],
   };
-  return { features: ["repairs"], scenario: scenario as Scenario };
+  return scenario as Scenario;
 }

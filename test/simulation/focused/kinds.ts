@@ -1,0 +1,17 @@
+import { generateLong } from "../long/generate.js";
+import type { Scenario } from "../scenario.js";
+import { generateBursts } from "./bursts.js";
+import { generateKnownEnds } from "./known-ends.js";
+import { generatePostponed } from "./postponed.js";
+import { generateRepairs } from "./repairs.js";
+import { generateVictims } from "./victims.js";
+
+/** Generators of situations that ordinary seeds rarely reach, by their name in `--with`. */
+export const focusedKinds: Record<string, (seed: number) => Scenario> = {
+  bursts: generateBursts,
+  knownEnds: generateKnownEnds,
+  postponed: generatePostponed,
+  repairs: generateRepairs,
+  saturated: (seed) => generateLong(seed, 24, ["saturated"]).scenario,
+  victims: generateVictims,
+};
