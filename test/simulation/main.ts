@@ -1,7 +1,9 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { featureOdds } from "./features.js";
 import { featureNames, generate } from "./generate.js";
+import { type Plan, seedSets } from "./plans.js";
 import { bisectShortcuts } from "./reference.js";
+import { runPlan } from "./run-plan.js";
 import type { Scenario } from "./scenario.js";
 import { shrink } from "./shrink.js";
 import { simulate } from "./simulate.js";
@@ -9,6 +11,9 @@ import { renderTimeline } from "./timeline.js";
 
 /** The command line; run.mjs describes it. */
 interface Options {
+  plan?: Plan;
+  bail?: boolean;
+  build?: string;
   seed?: string;
   seeds: string;
   case?: string;
@@ -22,6 +27,7 @@ interface Options {
 
 /** Returns the exit code: 1 for a broken promise, 2 for a wrong argument. */
 export function main(options: Options): number {
+  if (options.plan) return runPlan(seedSets, options);
   const unknown = [options.with, options.without]
     .flat()
     .find((f) => f && !featureNames.includes(f));

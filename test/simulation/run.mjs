@@ -3,11 +3,17 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import { Command } from "commander";
+import { Command, Option } from "commander";
 import { build } from "vite";
 
 const list = (text) => text.split(",");
 const options = new Command("npm run test:simulation --")
+  .addOption(
+    new Option("--plan <name>", "run the sets of seeds in plans.ts")
+      .choices(["ci", "full"])
+      .conflicts(["seed", "seeds", "examples", "case", "save", "only", "with", "without"]),
+  )
+  .option("--bail", "with --plan: stop after the first set that fails")
   .option("--seed <n>", "run one seed, and shrink its failure")
   .option("--seeds <a-b>", "run seeds such as 1-500,731 and print a summary", "1-200")
   .option("--examples <n>", "with --seeds: shrink and print the first n failures of each check")

@@ -69,3 +69,11 @@ test("wakeAt does not depend on the victims that a search has read: --seed 111",
 test.each([921, 1054, 1363])("holders in several flavors: --seed %i --with dense", (seed) => {
   expect(simulate(generate(seed, ["dense"]).scenario).violations).toEqual([]);
 });
+
+test.each(
+  Object.entries({ dynamicQueues: 3, bursts: 3, postponed: 3, victims: 5, knownEnds: 5 }).flatMap(
+    ([feature, count]) => seeds(count).map((seed): [number, string] => [seed, feature]),
+  ),
+)("the promises hold: --seed %i --with %s", (seed, feature) => {
+  expect(simulate(generate(seed, [feature]).scenario).violations).toEqual([]);
+});

@@ -53,7 +53,7 @@ function overruns({ int, pick }: Dice) {
   return { nodes: equalNodes(count), jobs, streamsUntil: 72 * hour };
 }
 
-/** Urgent jobs overlap, so the gang never starts. Another job waits for its idle nodes. */
+/** Urgent jobs overlap, so the gang never starts. Only brief jobs can backfill its idle nodes. */
 function higherPriority({ int, pick }: Dice) {
   const [count, runs] = [int(3, 5), int(12, 24) * 15 * minute];
   const other = { at: int(4, 6) * hour, runs: 8 * hour, limit: 8 * hour };
@@ -61,6 +61,7 @@ function higherPriority({ int, pick }: Dice) {
     ...stream("urgent", "root.a", runs, 1.5, { priority: 5 }),
     postponed(count, int(10, 180) * minute),
     jobOf("other", pick("root.a", "root.b"), other),
+    ...stream("brief", pick("root.a", "root.b"), 10 * minute, 1 / 30),
   ];
   return { nodes: equalNodes(count), jobs, streamsUntil: 40 * hour };
 }

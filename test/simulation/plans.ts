@@ -1,0 +1,88 @@
+export type Plan = "ci" | "full";
+
+/** Consecutive seeds with the same features. */
+export interface SeedSet {
+  /** As for `--with`. */
+  features: string;
+  /** The first seed, and the last one of each plan. */
+  seeds: Record<"first" | Plan, number>;
+  /**
+   * The checks and eviction rules that must apply at least once. Each should do so in several
+   * seeds of `ci`, or a harmless change of the schedule would fail the plan.
+   */
+  reaches: string;
+}
+
+/** The focused sets come first, because they find a broken mechanism soonest. */
+export const seedSets: SeedSet[] = [
+  {
+    features: "victims",
+    seeds: { first: 1, ci: 50, full: 200 },
+    reaches: "guarantee fair-share consolidation priority newer 5-cheapest 7-moved",
+  },
+  { features: "postponed", seeds: { first: 1, ci: 24, full: 150 }, reaches: "9-backfill 9-locked" },
+  {
+    features: "bursts",
+    seeds: { first: 1, ci: 20, full: 200 },
+    reaches: "fair-share 4-budget 11-recovery 11-restores",
+  },
+  {
+    features: "knownEnds",
+    seeds: { first: 1, ci: 80, full: 300 },
+    reaches: "8-earliest 8-firm 8-firm-several",
+  },
+  { features: "saturated", seeds: { first: 1, ci: 5, full: 20 }, reaches: "8-weights" },
+  {
+    features: "repairs",
+    seeds: { first: 1, ci: 40, full: 200 },
+    reaches: "degraded-gang 2-degraded 7-quota 7-replacement",
+  },
+  {
+    features: "dense",
+    seeds: { first: 1, ci: 80, full: 200 },
+    reaches: "6-changed 9-stale 11-reference",
+  },
+  {
+    features: "priorities,fences,withinQueue,longGraces,graceCaps,idleCalls,forcedTriggers",
+    seeds: { first: 2301, ci: 2340, full: 2400 },
+    reaches: "6-changed 6-priority 9-stale 9-wake 12-cap",
+  },
+  {
+    features: "flavors,windows,updates,runTimeLimits,fairShareReclaim,queries",
+    seeds: { first: 2001, ci: 2030, full: 2100 },
+    reaches: "window 1-window 5-flavor 6-flavor 8-order 10-flavors 10-remedy",
+  },
+  {
+    features: "dynamicQueues,smallBudget,fairShareReclaim,consolidation,halfNodes,weights,newer",
+    seeds: { first: 2101, ci: 2130, full: 2200 },
+    reaches: "consolidation fair-share 4-budget 4-consolidation 4-fair-share",
+  },
+  {
+    features: "trees,edits,elastic,topology,replacements,minResources,consolidation,restores",
+    seeds: { first: 2201, ci: 2230, full: 2300 },
+    reaches: "2-group 2-total 5-surplus 7-moved 7-replacement 7-workers",
+  },
+  {
+    features: "dynamicQueues",
+    seeds: { first: 2401, ci: 2420, full: 2600 },
+    reaches: "guarantee 6-reclaim",
+  },
+  {
+    features: "",
+    seeds: { first: 1, ci: 200, full: 2000 },
+    reaches: "quota required-node 1-device 3-borrowing 5-spared 5-starts 8-overtaken 9-idle",
+  },
+  {
+    features: "dense,firmStarts,windows",
+    seeds: { first: 201, ci: 220, full: 250 },
+    reaches: "8-firm 8-firm-several",
+  },
+  {
+    features: "dense,dynamicQueues",
+    seeds: { first: 301, ci: 315, full: 350 },
+    reaches: "11-reference",
+  },
+  { features: "long", seeds: { first: 1, ci: 8, full: 15 }, reaches: "9-backfill 9-locked" },
+  { features: "long,dynamicQueues", seeds: { first: 16, ci: 17, full: 25 }, reaches: "9-backfill" },
+  { features: "large", seeds: { first: 1, ci: 2, full: 10 }, reaches: "11-large" },
+];
