@@ -22,6 +22,19 @@ export function wholeGangs(checker: Checker): Check {
   const degradedAt = new Map<Job, number>();
   const replacing = new Set<string>();
   let groupsDegradedAt = new Map<string, number>();
+  /** When a gang that was whole was last edited. */
+  const editedAt = new Map<Job, number>();
+
+  /** B-05: a raised minimum degrades a gang only once it asks for a member, or loses one. */
+  const awaitsAsks = (job: Job) =>
+    editedAt.get(job) === job.changedAt && cluster.pending.every((pod) => pod.job !== job);
+
+  function noteEdit(job: Job): void {
+    const { running, now } = cluster;
+    const isWhole =
+      hasMinimum(job, running) && !(job.isTree && brokenGroups(job, running).length > 0);
+    if (isWhole || awaitsAsks(job)) editedAt.set(job, now);
+  }
 
   function checkTreeStart(pods: Pod[]): void {
     const [{ job }] = pods;
@@ -47,7 +60,7 @@ export function wholeGangs(checker: Checker): Check {
   }
 
   function checkGroups(until: number): void {
-    const trees = [...cluster.jobs.values()].filter(({ isTree }) => isTree);
+    const trees = [...cluster.jobs.values()].filter((job) => job.isTree && !awaitsAsks(job));
     const names = trees.flatMap((job) =>
       brokenGroups(job, cluster.running).map(({ name }) => `${job.id} ${name}`),
     );
@@ -72,7 +85,9 @@ export function wholeGangs(checker: Checker): Check {
   }
 
   return {
-    request({ terminationType, applicationID }) {
+    request({ kind, terminationType, applicationID }) {
+      if (kind === "updateGang" && cluster.jobs.has(applicationID))
+        noteEdit(cluster.jobs.get(applicationID));
       if (terminationType === "PLACEHOLDER_REPLACED") replacing.add(applicationID);
     },
     start(pods) {
@@ -107,7 +122,12 @@ export function wholeGangs(checker: Checker): Check {
       checkGroups(until);
       const { running } = cluster;
       for (const job of cluster.jobs.values()) {
-        if (!job.isIndivisible || hasMinimum(job, running) || !cluster.runs(job)) {
+        if (
+          !job.isIndivisible ||
+          hasMinimum(job, running) ||
+          !cluster.runs(job) ||
+          awaitsAsks(job)
+        ) {
           degradedAt.delete(job);
           continue;
         }
