@@ -35,6 +35,8 @@ function runSet(set: SeedSet, { plan, build }: PlanOptions, print: typeof consol
     const { violations, counters } = simulate(generate(seed, features).scenario);
     const checks = violations.map(({ check }) => check).join(", ");
     if (checks) fail(`FAILS ${checks}`, `--seed ${seed}${renderFeatures(set)}`);
+    // An endless loop would cost each further seed its whole timeout.
+    if (checks.includes("0-throws")) return false;
     unreached = unreached.filter(
       (name) => !counters[`checked ${name}`] && !counters[`evictions ${name}`],
     );

@@ -72,7 +72,7 @@ test.each([921, 1054, 1363])("holders in several flavors: --seed %i --with dense
 
 test.each(
   Object.entries({ dynamicQueues: 3, bursts: 3, postponed: 3, victims: 5, knownEnds: 5 }).flatMap(
-    ([feature, count]) => seeds(count).map((seed): [number, string] => [seed, feature]),
+    ([feature, count]) => seeds(count).map((seed): [number, string] => [seed + 1, feature]),
   ),
 )("the promises hold: --seed %i --with %s", (seed, feature) => {
   expect(simulate(generate(seed, [feature]).scenario).violations).toEqual([]);

@@ -64,10 +64,11 @@ export function simulate(scenario: Scenario): Outcome {
     if (!checker.isLooping) checker.finish(endAt * 1000);
     for (const how of scenario.replays) replay(scenario, how, calls, checker);
   };
+  const isCostly = scenario.large || (scenario.streamsUntil && scenario.jobs.length > 50);
   try {
     // Only `vm` can interrupt an endless loop, which would otherwise hide its seed.
     watchdog.runInContext(Object.assign(context, { play }), {
-      timeout: scenario.large || scenario.streamsUntil ? 600_000 : 100_000,
+      timeout: isCostly ? 600_000 : 100_000,
       displayErrors: false,
     });
   } catch (error) {
