@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { seeds } from "../batch/cluster.js";
+import { slow, testMany } from "../support/tiers.js";
 import { generate } from "./generate.js";
 import { capacityFeatureOdds } from "./generate-capacity.js";
 import { evictionFeatureOdds } from "./generate-evictions.js";
@@ -17,13 +18,13 @@ const treeFeatures = Object.keys(treeFeatureOdds);
 const afterTrees = Object.keys({ ...evictionFeatureOdds, ...capacityFeatureOdds });
 const later = [...treeFeatures, ...afterTrees];
 
-test.each(rare)(`the promises hold: --seed %i --without ${later}`, (seed) => {
+testMany(rare)(`the promises hold: --seed %i --without ${later}`, (seed) => {
   expect(simulate(generate(seed, [], later).scenario).violations).toEqual([]);
 });
 
 const cases = new URL("cases/", import.meta.url);
 
-test.each(readdirSync(cases))("the promises hold: --case test/simulation/cases/%s", (name) => {
+testMany(readdirSync(cases))("the promises hold: --case test/simulation/cases/%s", (name) => {
   const scenario = JSON.parse(readFileSync(new URL(name, cases), "utf8"));
   expect(simulate(scenario).violations).toEqual([]);
 });
@@ -34,43 +35,47 @@ const placed = `${contested},topology,replacements,consolidation,elastic,podFilt
 test.each([
   [2433, `${contested},edits`],
   ...[5959, 6088, 6460, 6554, 6912].map((seed): [number, string] => [seed, placed]),
-])(`the promises hold: --seed %i --with %s --without modern,${afterTrees}`, (seed, features) => {
-  expect(
-    simulate(generate(seed, features.split(","), ["modern", ...afterTrees]).scenario).violations,
-  ).toEqual([]);
-});
+])(
+  `the promises hold: --seed %i --with %s --without modern,${afterTrees}`,
+  slow,
+  (seed, features) => {
+    expect(
+      simulate(generate(seed, features.split(","), ["modern", ...afterTrees]).scenario).violations,
+    ).toEqual([]);
+  },
+);
 
-test.each(seeds(20))(`the promises hold: --seed %i --with ${treeFeatures}`, (seed) => {
+testMany(seeds(20))(`the promises hold: --seed %i --with ${treeFeatures}`, (seed) => {
   expect(simulate(generate(seed, treeFeatures).scenario).violations).toEqual([]);
 });
 
 const capacityFeatures = Object.keys(capacityFeatureOdds);
 
-test.each(seeds(12))(`the promises hold: --seed %i --with ${capacityFeatures}`, (seed) => {
+testMany(seeds(12))(`the promises hold: --seed %i --with ${capacityFeatures}`, (seed) => {
   expect(simulate(generate(seed, capacityFeatures).scenario).violations).toEqual([]);
 });
 
-test.each(seeds(60))("the promises hold: npm run test:simulation -- --seed %i", (seed) => {
+testMany(seeds(60))("the promises hold: npm run test:simulation -- --seed %i", (seed) => {
   expect(simulate(generate(seed).scenario).violations).toEqual([]);
 });
 
-test.each(seeds(12))("the fast path equals the reference: --seed %i --with dense", (seed) => {
+testMany(seeds(12))("the fast path equals the reference: --seed %i --with dense", (seed) => {
   expect(simulate(generate(seed, ["dense"]).scenario).violations).toEqual([]);
 });
 
-test.each(seeds(12))("gangs that lose nodes are repaired: --seed %i --with repairs", (seed) => {
+testMany(seeds(12))("gangs that lose nodes are repaired: --seed %i --with repairs", (seed) => {
   expect(simulate(generate(seed, ["repairs"]).scenario).violations).toEqual([]);
 });
 
-test("wakeAt does not depend on the victims that a search has read: --seed 111", () => {
+test("wakeAt does not depend on the victims that a search has read: --seed 111", slow, () => {
   expect(simulate(generate(111, [], afterTrees).scenario).violations).toEqual([]);
 });
 
-test.each([921, 1054, 1363])("holders in several flavors: --seed %i --with dense", (seed) => {
+test.each([921, 1054, 1363])("holders in several flavors: --seed %i --with dense", slow, (seed) => {
   expect(simulate(generate(seed, ["dense"]).scenario).violations).toEqual([]);
 });
 
-test.each(
+testMany(
   Object.entries({ dynamicQueues: 3, bursts: 3, postponed: 3, victims: 5, knownEnds: 5 }).flatMap(
     ([feature, count]) => seeds(count).map((seed): [number, string] => [seed + 1, feature]),
   ),
