@@ -1,5 +1,5 @@
 // Writes dist: code, report page, playground, bundled workloads and JSON schemas. build.mjs runs it.
-import { execFileSync } from "node:child_process";
+import { spawnSync } from "node:child_process";
 import { chmodSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { build } from "vite";
@@ -10,7 +10,8 @@ import { withoutRuleIds } from "./rule-ids.mjs";
 const tsc = fileURLToPath(new URL("bin/tsc", import.meta.resolve("typescript-7/package.json")));
 
 rmSync("dist", { recursive: true, force: true });
-execFileSync(process.execPath, [tsc, "-p", "src/tsconfig.json"], { stdio: "inherit" });
+const { status } = spawnSync(process.execPath, [tsc, "-p", "src"], { stdio: "inherit" });
+if (status !== 0) process.exit(status ?? 1);
 for (const name of readdirSync("dist", { recursive: true })) {
   const file = `dist/${name}`;
   if (name.endsWith(".d.ts")) writeFileSync(file, withoutRuleIds(readFileSync(file, "utf8")));

@@ -1,25 +1,26 @@
 # shellcheck shell=bash disable=SC2154
-# The steps of .ci/run, which sets `work` and `full`. Each runs in a subshell of its own, and
-# installs the programs that it needs.
-
-# The exit code of a step that needs a program which cannot be installed.
-missing_program=77
+# The steps of .ci/run, which sets `work`, `log` and `full`. Each runs in a subshell of its own,
+# and installs the programs that it needs.
 
 lacks() {
   echo "This step needs $1, which is missing and cannot be installed."
-  exit "$missing_program"
+  touch "$log.lacks"
+  exit 1
 }
 
 has() { command -v "$1" > /dev/null; }
 
+# within SECONDS COMMAND... keeps the command in our process group, where Ctrl-C reaches it.
+within() { timeout --foreground -k 10 "$@"; }
+
 # from_conda FOLDER PACKAGE
 from_conda() {
-  has micromamba && timeout -k 10 600 micromamba create -q -y -p "$work/$1" -c conda-forge "$2"
+  has micromamba && within 600 micromamba create -q -y -p "$work/$1" -c conda-forge "$2"
 }
 
 from_apt() {
   [ "$(id -u)" = 0 ] && has apt-get &&
-    timeout -k 10 600 sh -c "apt-get update && apt-get install -y $1" > /dev/null
+    within 600 sh -c "apt-get update && apt-get install -y $1" > /dev/null
 }
 
 # need PROGRAM [CONDA_PACKAGE]
@@ -33,12 +34,12 @@ need_chromium() { [ -n "${CHROMIUM:-}" ] || has chromium || from_apt chromium ||
 # Fails once, with the reason, where every test file would wait for the cluster in vain.
 need_cluster() {
   has go || lacks Go
-  timeout 2400 npm run --silent bed:kubernetes -- --check || exit 1
+  within 2400 npm run --silent bed:kubernetes -- --check || exit 1
 }
 
 build_programs() {
   has go || lacks Go
-  timeout 2400 nice -n 10 npm run --silent bed:kubernetes -- --build "$@"
+  within 2400 nice -n 10 npm run --silent bed:kubernetes -- --build "$@"
 }
 
 # SQLite is compiled where its binary cannot be fetched, and optimizing it takes most of that time.
@@ -76,8 +77,11 @@ step_package() {
   if [ -z "${NEWER_NODE:-}" ] && from_conda node "nodejs>=24"; then
     export NEWER_NODE="$work/node/bin/node"
   fi
-  npm run test:package || return
-  [ -n "${NEWER_NODE:-}" ] || lacks "a newer Node for one more test"
+  if [ -z "${NEWER_NODE:-}" ]; then
+    [ -z "$full" ] || lacks "Node 24 or later (NEWER_NODE)"
+    echo "The trace on a newer Node is not tested, because none can be installed."
+  fi
+  npm run test:package
 }
 
 step_browser() { need_chromium && npm run test:browser; }

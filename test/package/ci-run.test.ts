@@ -1,0 +1,62 @@
+import { spawnSync } from "node:child_process";
+import { appendFileSync, cpSync, mkdtempSync, readFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { expect, test } from "vitest";
+import { Folder } from "../support/folder.js";
+
+const folder = new Folder();
+
+/** Runs a copy of `.ci/run` whose steps are these shell commands, or else succeed at once. */
+function run(commands: Record<string, string>, ...args: string[]) {
+  const ci = join(mkdtempSync(join(folder.path, "a checkout ")), ".ci");
+  cpSync(resolve(import.meta.dirname, "../../.ci"), ci, { recursive: true });
+  const file = join(ci, "steps.sh");
+  const names = readFileSync(file, "utf8").match(/(?<=^step_)\w+/gm);
+  for (const name of names) appendFileSync(file, `step_${name}() { ${commands[name] ?? ":"}; }\n`);
+  const { status, stdout } = spawnSync("bash", [join(ci, "run"), ...args], {
+    encoding: "utf8",
+    env: { ...process.env, GITHUB_ACTIONS: "" },
+  });
+  const started = stdout.match(/(?<=^== )\S+(?= starts)/gm) ?? [];
+  return { status, stdout, names, started, last: stdout.trimEnd().split("\n").at(-1) };
+}
+
+test("--full runs every step, and the default leaves out those with add-ons and the chart", () => {
+  const [full, usual] = [run({}, "--full"), run({})];
+  expect([full.status, usual.status]).toEqual([0, 0]);
+  expect(full.started.map((name) => name.replace("-", "_")).sort()).toEqual(full.names.sort());
+  const leftOut = full.started.filter((name) => !usual.started.includes(name));
+  expect(leftOut).toEqual(["add-ons", "operators", "autoscaling", "operations"]);
+});
+
+test.each([
+  ["passes", "echo ' Tests  5 passed | 9 skipped (14)'", 0, "7 passed, 0 failed"],
+  ["fails", "echo ' Tests  2 failed | 5 passed (7)'; false", 1, "7 passed, 2 failed"],
+  ["crashes", "kill -9 $BASHPID", 1, "2 passed, 1 failed"],
+  ["selects no test", "echo ' Tests  9 skipped (9)'", 1, "2 passed, 1 failed"],
+  ["lacks a program", "lacks Go", 1, "2 passed, 1 failed"],
+])("after the installation and the build, a named background step %s", (_, long, status, last) => {
+  expect(run({ long }, "long")).toMatchObject({ status, last });
+});
+
+test("only the default tier skips a step whose program is missing, and says so", () => {
+  const commands = { browser: "lacks Chromium" };
+  expect(run(commands)).toMatchObject({ status: 0, last: expect.stringMatching(/, 1 skipped$/) });
+  expect(run(commands, "--full").status).toBe(1);
+});
+
+test("a lint error ends the run, also in the background", () => {
+  const { status, started, stdout } = run({ lint: "false", cluster: "sleep 100" });
+  expect([status, started.includes("test")]).toEqual([1, false]);
+  expect(stdout).toMatch(/^cluster +unfinished$/m);
+});
+
+test.each(["INT", "TERM"])("SIG%s ends the run, and keeps the output so far", (signal) => {
+  const { status, started, stdout } = run({ test: `echo hangs; kill -${signal} $$; sleep 100` });
+  expect([status, started.includes("browser")]).toEqual([1, false]);
+  expect(stdout).toContain("== output of test so far\nhangs\n");
+});
+
+test("an unknown step is refused", () => {
+  expect(run({}, "tset")).toMatchObject({ status: 2, started: [] });
+});
