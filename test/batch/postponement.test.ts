@@ -200,6 +200,23 @@ describe("B-28 a smaller share does not starve a job", () => {
     expect(cluster.lost("x")).toBe(0);
   });
 
+  test("by evicting its own jobs for ones that end later", () => {
+    const cluster = new SharedCluster(pools({ x: 1, y: 3 }), tenants({ a: 0, b: 0 }, fence), {
+      constraints: true,
+      root: { "preemption.withinqueue": "enabled" },
+    });
+    const on = (pool) => ({ tags: selecting({ pool }), retry: false });
+    cluster.tasks("service", "a", 2, 8, on("y"));
+    stream(cluster, "rising", "b", [hour, 3 * day], 8, (priority) =>
+      lasting(2 * hour, { priority, ...on("x") }),
+    );
+    cluster.wait(10 * minute);
+    cluster.gang("x", "a", [[2, 8]], lasting(hour));
+    cluster.wait(3 * day);
+    expect(cluster.evicted).toContain("rising0");
+    expect(cluster.waitOf("x")).toBeLessThan(28 * hour);
+  });
+
   function besideBacklog() {
     const cluster = new SharedCluster(nodesOf(5, 8), tenants({ a: 0, b: 0 }, fence));
     cluster.gang("service", "a", [[3, 8]]);
