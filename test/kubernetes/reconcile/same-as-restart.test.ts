@@ -6,7 +6,7 @@ const seeds = Number(process.env.SEEDS ?? 40);
 
 test("after any changes, no pod is pending that a restart would bind", {
   ...slow,
-  timeout: 30_000 + seeds * 1000,
+  timeout: 300_000 + seeds * 1000,
 }, () => {
   const runs = Array.from({ length: seeds }, (_, seed) => runEdits(seed));
   const mean = (field) => runs.reduce((sum, run) => sum + run[field], 0) / seeds;

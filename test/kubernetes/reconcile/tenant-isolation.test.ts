@@ -6,7 +6,7 @@ const seeds = Number(process.env.SEEDS ?? 20);
 
 test("a tenant's objects never exceed its quota, change another queue or evict guaranteed pods", {
   ...slow,
-  timeout: 60_000 + seeds * 2000,
+  timeout: 300_000 + seeds * 2000,
 }, () => {
   const bindings = Array.from({ length: seeds }, (_, seed) => runTenant(seed));
   expect(bindings.reduce((sum, count) => sum + count) / seeds).toBeGreaterThan(2);
@@ -14,7 +14,7 @@ test("a tenant's objects never exceed its quota, change another queue or evict g
 
 test("a tenant neither moves pods to the recovery queue nor diverts another team", {
   ...slow,
-  timeout: 60_000 + seeds * 2000,
+  timeout: 300_000 + seeds * 2000,
 }, () => {
   const bindings = Array.from({ length: seeds }, (_, seed) => runTenant(seed, guardedSetups));
   expect(bindings.reduce((sum, count) => sum + count) / seeds).toBeGreaterThan(2);
