@@ -53,11 +53,10 @@ export function tryPreemption(
     view.shared = undefined;
     if (typeof eviction !== "string") {
       view.searchAgainAt = searchAgainAt;
-      const mayJoin = shortcuts.failuresWithNomination && !retriesUnprompted;
-      if ("units" in eviction && (failed.length === 0 || mayJoin))
-        return { kind: "nominate", nomination: eviction, failed };
-      if (failed.length === 0 && !("units" in eviction)) return { kind: "preempt", eviction };
-      break;
+      if (failed.length > 0) break;
+      return "units" in eviction
+        ? { kind: "nominate", nomination: eviction }
+        : { kind: "preempt", eviction };
     }
     failed.push(ask);
     retriesUnprompted ||= eviction === "later";

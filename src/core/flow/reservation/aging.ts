@@ -34,7 +34,6 @@ function unservedSince({ queue: { served }, partition }: ApplicationEntry): Mill
 export function listUnservedLeaves(view: View, partition: PartitionEntry): QueueEntry[] {
   const since = view.now - agingMs(partition.profile.timing);
   if (!partition.choices.backfill) return [];
-  if (view.shortcuts.noOldAsk && partition.reservations.oldestAskAt > since) return [];
   const leaves: QueueEntry[] = [];
   for (const queue of partition.queues.values()) {
     if (queue.pendingCount === 0 || (queue.served?.at ?? 0) > since) continue;

@@ -10,8 +10,6 @@ export interface ListedVictim extends VictimCost {
   /** The ordinal of its node; -1 for a held place without one. */
   readonly ordinal: number;
   readonly size: Sum;
-  /** The size of its victim unit; null where that depends on earlier victims. */
-  readonly unitSize: Sum | null;
   /** The work that is lost per ms of its run time. */
   readonly share: number;
   /** Its start, or a later checkpoint. */
@@ -41,9 +39,6 @@ export class VictimList {
   readonly changed: Set<ApplicationEntry>;
   /** Those of them whose gang has changed since the list was last read. */
   readonly changedGangs = new Set<ApplicationEntry>();
-  /** The distinct sizes of the units. Gangs of equal size share one, by its key. */
-  unitSizes: readonly Sum[] = [];
-  readonly gangSizes = new Map<string, Sum>();
 
   /** @param everywhere  the nodes that the ordinals refer to */
   constructor(

@@ -1,22 +1,11 @@
-import { expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import { emptyTable } from "../../../../src/core/base/table.js";
 import type { NodeEntry } from "../../../../src/core/index/entries.js";
 import { Flavors } from "../../../../src/core/index/flavors.js";
 import { newNode } from "../../../../src/core/index/new-entries.js";
 import { NodePool } from "../../../../src/core/index/nodes/node-pool.js";
-import { NodeSet } from "../../../../src/core/index/nodes/node-set.js";
 import * as forecasts from "../../../../src/core/index/reservations/free-capacity-forecast.js";
 import { TypeNames } from "../../../../src/core/model/resources/amounts.js";
-
-test.each([0, 31, 32])("a set of %i nodes is extended by testing only the new ones", (length) => {
-  const positions = new Map(Array.from({ length }, (_, i) => [i, i]));
-  const isEven = vi.fn((node: number) => node % 2 === 0);
-  const known = NodeSet.of(positions, isEven);
-  positions.set(length, length).set(length + 1, length + 1);
-  const extended = NodeSet.of(positions, isEven, known);
-  expect(isEven).toHaveBeenCalledTimes(length + 2);
-  expect([...extended]).toEqual([...positions.keys()].filter(isEven));
-});
 
 test("after nodes come and go, a forecast reads only the new and the changed ones", () => {
   const names = new TypeNames();

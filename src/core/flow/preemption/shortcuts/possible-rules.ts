@@ -76,7 +76,7 @@ function mayGainInLeaf({ now }: View, demand: Demand, { lowestPriorities }: Divi
 }
 
 /** Whether counting shows that a demand will not fit once the awaited releases are complete. */
-export function lacksSlotsAfterReleases(view: View, demand: Demand): boolean {
+function lacksSlotsAfterReleases(view: View, demand: Demand): boolean {
   const { partition } = demand.app;
   const { nodes } = releaseForecastOf(partition, view.now);
   return demand.bounds.some(({ size, count }) => {

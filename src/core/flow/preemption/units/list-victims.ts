@@ -1,11 +1,8 @@
 import type { Millis } from "../../../base/time.js";
-import { keyedSum, totalOf } from "../../../index/asks/demand.js";
-import { isLive } from "../../../index/asks/member-status.js";
 import type { ApplicationEntry, PartitionEntry, QueueEntry } from "../../../index/entries.js";
 import { type ListedVictim, VictimList } from "../../../index/preemption/victim-list.js";
 import { unsavedSince } from "../../../ledger/entitlement/lost-work-budget.js";
 import { mayBeReclaimed } from "../../../ledger/evictions.js";
-import type { Sum } from "../../../model/resources/amounts.js";
 import { shareOf } from "../../../policy/node-order/packing.js";
 import { costOrderBehindFence, costOrderInLeaf } from "../../../policy/victim-order/unit-order.js";
 import {
@@ -18,12 +15,11 @@ import {
 } from "./victim-cost.js";
 
 const maxEndedVictims = 32;
-const maxGangSizes = 256;
 
 /** The allocations of a leaf, roughly the cheapest first. Some may have ended at this instant. */
 export function victimsIn(partition: PartitionEntry, leaf: QueueEntry, now: Millis): VictimList {
   const { everywhere } = partition.nodeIndex;
-  if (leaf.victims?.everywhere !== everywhere || leaf.victims.gangSizes.size > maxGangSizes)
+  if (leaf.victims?.everywhere !== everywhere)
     leaf.victims = new VictimList(everywhere, [...leaf.applications].filter(usesNodes));
   const list = leaf.victims;
   if (list.changedGangs.size > 0) {
@@ -58,7 +54,7 @@ function update(list: VictimList, now: Millis): void {
   const added: (readonly ListedVictim[])[] = [];
   for (const app of changed) {
     for (const victim of byApplication.get(app) ?? []) victim.isReplaced = true;
-    const own = app.isRemoved ? [] : listApplication(list, app, now);
+    const own = app.isRemoved ? [] : listApplication(app, now);
     if (own.length > 0) byApplication.set(app, own);
     else byApplication.delete(app);
     added.push(own);
@@ -67,16 +63,9 @@ function update(list: VictimList, now: Millis): void {
   const victims = list.victims.filter(({ isReplaced }) => !isReplaced).concat(added.flat());
   for (const victim of victims) victim.lostWork = lostWorkOf(victim, now);
   list.victims = victims.sort(costOrderInLeaf);
-  if (changed.size > 0) list.unitSizes = distinctUnitSizes(victims);
   list.at = now;
   list.behindFence = null;
   changed.clear();
-}
-
-function distinctUnitSizes(victims: readonly ListedVictim[]): Sum[] {
-  const sizes = new Set<Sum>();
-  for (const { unitSize } of victims) if (unitSize !== null) sizes.add(unitSize);
-  return [...sizes];
 }
 
 function lostWorkOf({ member, share, since, isSurplus }: ListedVictim, now: Millis): number {
@@ -89,11 +78,10 @@ function usesNodes({ realCount, placeholderCount, held }: ApplicationEntry): boo
   return realCount + placeholderCount > 0 || held !== null;
 }
 
-function listApplication(list: VictimList, app: ApplicationEntry, now: Millis): ListedVictim[] {
+function listApplication(app: ApplicationEntry, now: Millis): ListedVictim[] {
   const { members, gangState, held } = app;
   if (!usesNodes(app)) return [];
   const own = [...members.values(), ...(held?.keys() ?? [])].filter(mayBeReclaimed);
-  const whole = gangState?.disruption === "gang" ? sizeOfGang(list, app) : undefined;
   // Any member could go as surplus, but only as many as there are: the youngest are listed so.
   const surplus = !gangState?.hasSurplus
     ? undefined
@@ -109,7 +97,7 @@ function listApplication(list: VictimList, app: ApplicationEntry, now: Millis): 
       listed,
       now,
     );
-    const isWhole = whole !== undefined && around <= 0 && status !== "held";
+    const isWhole = gangState?.disruption === "gang" && around <= 0 && status !== "held";
     return {
       penalty,
       priority,
@@ -120,7 +108,6 @@ function listApplication(list: VictimList, app: ApplicationEntry, now: Millis): 
       member,
       ordinal: node?.ordinal ?? -1,
       size,
-      unitSize: surplus !== undefined ? null : isWhole ? whole : size,
       // The list is kept while the tasks of an originator end. A held place has no rate.
       share:
         status === "held"
@@ -133,11 +120,4 @@ function listApplication(list: VictimList, app: ApplicationEntry, now: Millis): 
       isReplaced: false,
     };
   });
-}
-
-function sizeOfGang({ gangSizes }: VictimList, { members }: ApplicationEntry): Sum {
-  const { types, amounts } = totalOf([...members.values()].filter(isLive));
-  const size = keyedSum(types, amounts);
-  if (!gangSizes.has(size.key)) gangSizes.set(size.key, size);
-  return gangSizes.get(size.key) ?? size;
 }
