@@ -108,7 +108,7 @@ test("Q-105 a reload that grants a guarantee lets a backlog preempt", () => {
   expect(started(cluster)).toHaveLength(5);
 });
 
-test("C-154 many kinds of job search for moves once in five minutes, after a change", () => {
+test("C-154 the first of many kinds of job searches for moves soon after a change", () => {
   const size = (gpu, memory) => ({ gpu, memory });
   const rack = (name, count, gpu) => nodesOf(count, size(gpu, 99), { rack: name });
   const options = { root: consolidation("always"), constraints: true };
@@ -128,5 +128,37 @@ test("C-154 many kinds of job search for moves once in five minutes, after a cha
   cluster.addNodes(rack("used", 1, 1));
   cluster.wait(5 * minute);
   expect(cluster.rules).toEqual(["consolidation"]);
-  expect(cluster.waitOf("j0")).toBe(20 * minute + 5 * second);
+  expect(cluster.waitOf("j0")).toBe(16 * minute + 5 * second);
+});
+
+/** Entitled jobs of different sizes whose searches fail, and a last one that a new label helps. */
+function behindFailing(count, last = {}) {
+  const size = { gpu: 8, memory: 999 };
+  const cluster = new SharedCluster(nodesOf(1, size), owner(4), { constraints: true });
+  cluster.tasks("borrower", "b", 1, 8);
+  for (const i of range(count))
+    cluster.tasks(`ahead${i}`, "a", 1, { gpu: 4, memory: i + 1 }, { tags: inRack("none") });
+  cluster.tasks("last", "a", 1, 4, { tags: inRack("new"), ...last });
+  cluster.wait(2 * minute);
+  cluster.send([{ kind: "node", action: "UPDATE", nodeID: "n1", attributes: { rack: "new" } }]);
+  cluster.wait(hour);
+  return cluster;
+}
+
+test.each([
+  ["at once behind three failing jobs", 3, {}, 2],
+  ["within five minutes behind four", 4, {}, 5],
+  ["within five minutes behind 40", 40, {}, 5],
+  ["at once if it has the highest priority", 40, { priority: 1 }, 2],
+])("C-154 a failed search is repeated %s", (_, count, last, minutes) => {
+  expect(behindFailing(count, last).waitOf("last")).toBe(minutes * minute + 5 * second);
+});
+
+test("C-154 a first search is not deferred behind jobs that exceed the guarantee", () => {
+  const cluster = new SharedCluster(nodesOf(1, { gpu: 8, memory: 999 }), owner(4));
+  cluster.tasks("borrower", "b", 1, 8);
+  for (const i of range(100)) cluster.tasks(`ahead${i}`, "a", 1, { gpu: 8, memory: i + 1 });
+  cluster.tasks("last", "a", 1, 4);
+  cluster.wait(minute);
+  expect(cluster.waitOf("last")).toBe(35 * second);
 });

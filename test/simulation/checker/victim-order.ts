@@ -38,7 +38,10 @@ export function victimOrder(checker: Checker): Check {
         sum + cluster.shareOf([pod]) * Math.max(10 * minute, cluster.now - unsavedSince(pod)),
       0,
     );
-  const losesLess = (a: Pod[], b: Pod[]) => lostWorkOf(a) < 0.999 * lostWorkOf(b);
+  /** The preemptor's part of all that preemptors wait for. The rest may justify a larger victim. */
+  let ownPart = 1;
+  const losesLess = (a: Pod[], b: Pod[]) => lostWorkOf(a) < 0.999 * ownPart * lostWorkOf(b);
+  const shareOf = (pods: Pod[]) => pods.reduce((sum, pod) => sum + cluster.shareOf([pod]), 0);
 
   /** Its cost is its priority and its lost work, and nothing else. */
   const isPlain = (pod: Pod) =>
@@ -76,6 +79,10 @@ export function victimOrder(checker: Checker): Check {
     if (preemptor.asks.length > 1 || preemptor.job.isTree || preemptor.job.gang?.minResources)
       return;
     if (!victims.every(isPlain) || unitOf(victims[0], placed).length < victims.length) return;
+    const others = cluster.pending.filter(
+      ({ key, job }) => job.policy.allowPreemptOther && key !== preemptor.asks[0].key,
+    );
+    ownPart = shareOf(preemptor.asks) / shareOf([...preemptor.asks, ...others]);
     const legal = placed.filter((pod) => !findProtection(cluster, pod, preemptor.job));
     for (const unit of without(legal, victims).map((pod) => unitOf(pod, placed))) {
       const [{ job }] = unit;
@@ -108,6 +115,37 @@ export function victimOrder(checker: Checker): Check {
     }
   }
 
+  /** Tasks of one job that would fill a younger unit of the victim's leaf evict that unit. */
+  function checkPrice({ preemptor, victims: [victim, more] }: Eviction): void {
+    const { placed, pending } = cluster;
+    const { job } = preemptor;
+    const isSimple = ({ queues }: Job) =>
+      queues.every(({ properties }) => Object.keys(properties).length === 0);
+    if (more || job.gang || !isPlain(victim) || !isSimple(job) || !isSimple(victim.job)) return;
+    if (victim.job.queues.some(({ guaranteed }) => guaranteed)) return;
+    const tasks = { ...preemptor, asks: pending.filter((pod) => pod.job === job) };
+    if (guarantorsOf(tasks, placed).length === 0) return;
+    if (shareOf([victim]) < shareOf(preemptor.asks)) return;
+    for (const unit of placed.map((pod) => unitOf(pod, placed))) {
+      const isAlike = (pod: Pod) =>
+        pod.job.queues[0] === victim.job.queues[0] &&
+        pod.job.priority === victim.job.priority &&
+        pod.startedAt < cluster.now &&
+        isPlain(pod) &&
+        !isSlow(pod.job) &&
+        !findProtection(cluster, pod, job);
+      if (!unit.every(isAlike) || shareOf(unit) <= shareOf([victim])) continue;
+      if (typesOf([...tasks.asks, ...unit, victim]).join() !== "gpu") continue;
+      if (!fits(tasks, openNodes(cluster, preemptor), without(placed, unit))) continue;
+      checker.verify(
+        "5-price",
+        lostWorkOf(unit) / Math.min(shareOf(unit), shareOf(tasks.asks)) <
+          (0.5 * lostWorkOf([victim])) / shareOf([victim]) &&
+          `${victim.key} is evicted, although ${keysOf(unit)} costs less for all of ${job.id}`,
+      );
+    }
+  }
+
   function checkWait({ preemptor, victims }: Eviction): void {
     const slow = victims.find(({ job }) => isSlow(job));
     const isSettled = cluster.placed.every(({ startedAt }) => startedAt < cluster.now);
@@ -127,6 +165,7 @@ export function victimOrder(checker: Checker): Check {
       if (cluster.hasReleases || held.pods().length > 0 || cluster.evictionLimits.perQueueAndMinute)
         return;
       checkWait(eviction);
+      checkPrice(eviction);
       const isOwnAndEqual = ({ job }: Pod) =>
         job.queues[0] === preemptor.job.queues[0] && job.priority === preemptor.job.priority;
       if (victims.every((pod) => rules.get(pod) !== "consolidation" && !isOwnAndEqual(pod)))

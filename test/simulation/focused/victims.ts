@@ -4,7 +4,7 @@ import { dice, range } from "../../batch/cluster.js";
 import { hour, minute, type Scenario } from "../scenario.js";
 import { type Dice, drawReplay, equalNodes, jobOf } from "./parts.js";
 
-const rules = [guarantee, fairShare, consolidation, priority, newer];
+const rules = [guarantee, fairShare, consolidation, priority, newer, sweep];
 
 export function generateVictims(seed: number): Scenario {
   const random = dice(seed);
@@ -76,5 +76,21 @@ function newer({ nodes, queues, jobs }: Scenario, { int }: Dice): void {
     jobOf("first", "root.a", { gpu: 4, runs: int(20, 80) * minute }),
     jobOf("older", "root.a", { at: minute, runs: hour }),
     jobOf("newer", "root.a", { at: int(2, 9) * minute, gpu: int(1, 4), runs: 6 * hour }),
+  );
+}
+
+/** Many small tasks of an owner choose between as many old ones and a gang, young or not. */
+function sweep({ nodes, queues, jobs }: Scenario, { int, pick }: Dice): void {
+  const count = nodes.length - 1;
+  queues[2].guaranteed = { gpu: 8 };
+  const tasks = { count: 4, gpu: 2, gang: undefined };
+  jobs.push(
+    jobOf("old", "root.a", { ...tasks, runs: 9 * hour }),
+    jobOf("large", "root.a", {
+      count,
+      at: pick(minute, 5 * hour - (80 / count) * minute),
+      runs: 9 * hour,
+    }),
+    jobOf("sweep", "root.b", { ...tasks, at: 5 * hour + int(0, 10) * minute, runs: hour }),
   );
 }

@@ -222,7 +222,7 @@ export class PreemptionQueue<M extends Preemptor<M>> {
   }
 
   /** Preemptors that have not searched yet, and may do so only after a time. */
-  private *firstSearches(after: Millis): Generator<DueSearch<M>> {
+  *firstSearches(after: Millis): Generator<DueSearch<M>> {
     for (const { first, entitledAt } of this.fresh.from({
       entitledAt: after,
       arrival: Number.MAX_VALUE,

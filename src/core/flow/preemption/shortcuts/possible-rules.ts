@@ -17,15 +17,11 @@ import { fitsInSum } from "../units/consolidation.js";
 import { victimsIn } from "../units/list-victims.js";
 import { lowestPriorityOf, victimRulesFor } from "../units/victim-rules.js";
 
-/**
- * False if `listAttempts` would be empty, which is much cheaper to see for many asks at once.
- *
- * @param withMoves  false leaves out the moves for a job outside its guarantee
- */
-export function mayHaveRule(ask: MemberEntry, divisions: Divisions, withMoves = true): boolean {
+/** False if `listAttempts` would be empty, which is much cheaper to see for many asks at once. */
+export function mayHaveRule(ask: MemberEntry, divisions: Divisions): boolean {
   const { app, shape } = ask;
   if (shape.requiredNode !== null || !usesGangPreemption(app)) return true;
-  if (app.queue.settings.preemptsWithinQueue || mayHaveOtherRule(ask, withMoves)) return true;
+  if (app.queue.settings.preemptsWithinQueue || mayHaveOtherRule(ask)) return true;
   if (!app.gangState?.tree && !mayLeafReclaim(app.queue, divisions)) return false;
   const demand = findPreemptingDemand(ask);
   if (demand === undefined) return false;
@@ -90,11 +86,10 @@ function lacksSlotsAfterReleases(view: View, demand: Demand): boolean {
 }
 
 /** Whether an ask may evict in other queues although its own now use more than their share. */
-function mayHaveOtherRule(ask: MemberEntry, withMoves = true): boolean {
+function mayHaveOtherRule(ask: MemberEntry): boolean {
   const { app } = ask;
   if (hasCapacitySetAside(app)) return true;
-  const demand =
-    withMoves && app.partition.consolidatesAlways ? findPreemptingDemand(ask) : undefined;
+  const demand = app.partition.consolidatesAlways ? findPreemptingDemand(ask) : undefined;
   return demand !== undefined && (hasAlternatives(demand) || fitsInSum(demand));
 }
 

@@ -13,9 +13,9 @@ import type { NoEviction } from "../eviction.js";
 import { freeingOn } from "../freeing-capacity.js";
 import { chooseBehindFences } from "./fences.js";
 import { findOffer } from "./node-offers.js";
-import { checkEvictionLimits } from "./plan-nomination.js";
 import type { VictimRules } from "./victim-rules.js";
 import { VictimSet } from "./victim-set.js";
+import { checkEvictionLimits } from "./victim-unit.js";
 
 /** The victim units that make space for an ask on its required node. Source: B-13, C-194. */
 export function unitsForRequiredNode(

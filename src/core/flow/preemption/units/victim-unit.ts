@@ -1,8 +1,12 @@
 import type { Preemption } from "../../../contract/response.js";
 import type { ApplicationEntry, MemberEntry } from "../../../index/entries.js";
 import type { Loss } from "../../../ledger/entitlement/borrowing.js";
+import { allocationsIn, isFirstEviction, whenEvictable } from "../../../ledger/evictions.js";
+import type { View } from "../../../ledger/view.js";
 import type { Sum } from "../../../model/resources/amounts.js";
+import { shareOf } from "../../../policy/node-order/packing.js";
 import type { VictimCost } from "../../../policy/victim-order/unit-order.js";
+import type { NoEviction } from "../eviction.js";
 
 /**
  * What is evicted together: a task, a member that its gang can lose, or a whole gang. Source: B-13.
@@ -21,4 +25,30 @@ export interface Candidate extends Omit<VictimUnit, "rule">, Loss {}
 /** Whether a victim restarts elsewhere, and so keeps its quota. */
 export function isMoved({ rule }: VictimUnit): boolean {
   return rule === "consolidation";
+}
+
+/** The share of the cluster that a unit holds. */
+export function shareOfUnit({ app, size }: VictimUnit): number {
+  return shareOf(size, app.partition.total);
+}
+
+/**
+ * Whether the eviction limits allow some units now. One larger than a limit may go alone.
+ *
+ * @param arrival  members that started before this sequence number may go at that same instant
+ */
+export function checkEvictionLimits(
+  view: View,
+  units: readonly VictimUnit[],
+  arrival = 0,
+): "now" | NoEviction {
+  const members = allocationsIn(units.flatMap((unit) => unit.members));
+  // A shim cannot start and stop a pod at once.
+  if (members.some(({ placedAt, order }) => placedAt === view.now && order > arrival))
+    return "later";
+  const when = whenEvictable(view, members);
+  if (when !== "never") return when;
+  const [only, other] = units;
+  if (only === undefined || other !== undefined) return "short";
+  return isFirstEviction(view, only.app.queue) ? "now" : "later";
 }

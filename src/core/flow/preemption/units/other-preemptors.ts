@@ -1,0 +1,148 @@
+import { descending } from "../../../base/order.js";
+import { type Demand, mayPreemptOthers } from "../../../index/asks/demand.js";
+import { variantsOf } from "../../../index/asks/variants.js";
+import type {
+  ApplicationEntry,
+  MemberEntry,
+  NodeEntry,
+  QueueEntry,
+} from "../../../index/entries.js";
+import { contains, findStopped } from "../../../index/queues/find-up.js";
+import { isGuaranteedAgainst, topOfBranch } from "../../../ledger/entitlement/guarantees.js";
+import { budgetRefilledAt } from "../../../ledger/entitlement/lost-work-budget.js";
+import { findShortage, needsSlot } from "../../../ledger/shortages.js";
+import { shareOf } from "../../../policy/node-order/packing.js";
+import { cohortOf, keepsDomains } from "../../planner/cohort.js";
+import { Packing, type Placement } from "../../planner/packing.js";
+import { findPreemptingDemand } from "../preempting-demand.js";
+import { reachableLeaves } from "../victim-queues.js";
+import { maxPassedPreemptors } from "./tuning.js";
+import { lowestPriorityOf } from "./victim-rules.js";
+import type { VictimSet } from "./victim-set.js";
+import { shareOfUnit, type VictimUnit } from "./victim-unit.js";
+
+/**
+ * The waiting jobs that will look for victims right after a demand. What its victims free beyond
+ * its own need saves them an eviction. Amounts are shares of the cluster, and include the demand.
+ */
+export class OtherPreemptors {
+  private readonly reach = new Map<string, number>();
+
+  constructor(
+    private readonly victims: VictimSet,
+    private readonly demand: Demand,
+  ) {}
+
+  /** How much they are entitled to take from the queue of a victim, read up to `enough`. */
+  wantedFrom(victim: VictimUnit, enough: number): number {
+    return this.sum(victim, enough, () => true);
+  }
+
+  /** How much would start on the nodes of some evicted units, once the demand has its nodes. */
+  startingAfter(units: readonly VictimUnit[], placements: readonly Placement[]): number {
+    const { view, transaction } = this.victims;
+    const { partition } = transaction;
+    const [largest] = [...units].sort(descending(shareOfUnit));
+    if (largest === undefined) return shareOf(this.demand.total, partition.total);
+    const nodes = [
+      ...new Set(units.flatMap(({ members }) => members.flatMap(({ node }) => node ?? []))),
+    ];
+    const packing = new Packing(view, transaction);
+    const starts = (other: Demand): boolean => {
+      if (findShortage(other.app, other.total) !== undefined) return false;
+      const nodeOf = new Map<MemberEntry, NodeEntry>();
+      for (const ask of other.asks) {
+        const filter = packing.filterFor(ask);
+        const node = nodes.find((each) => packing.accepts(ask, filter, each));
+        if (node === undefined) return false;
+        packing.place(ask, node);
+        nodeOf.set(ask, node);
+      }
+      return !other.app.gangState?.topologyKey || keepsDomains(partition, cohortOf(other), nodeOf);
+    };
+    const checkpoint = transaction.checkpoint();
+    for (const { ask, node } of placements) transaction.allocate(ask, node);
+    const freed = units.reduce((sum, unit) => sum + shareOfUnit(unit), 0);
+    const used = this.sum(largest, freed, starts);
+    transaction.rollback(checkpoint);
+    return used;
+  }
+
+  /** Charges each job that counts to its queues, so that a guarantee serves only once. */
+  private sum(victim: VictimUnit, enough: number, counts: (other: Demand) => boolean): number {
+    const { transaction, rules } = this.victims;
+    const checkpoint = transaction.checkpoint();
+    const admitted = new Set<ApplicationEntry>();
+    let sum = 0;
+    const admit = ({ app, total }: Demand): void => {
+      sum += shareOf(total, app.partition.total);
+      for (const scope of app.scopes) {
+        transaction.charge(scope.allocated, total, 1);
+        if (needsSlot(app, scope) && !admitted.has(app))
+          transaction.set(scope, "slotsTaken", scope.slotsTaken + 1);
+      }
+      admitted.add(app);
+    };
+    admit(this.demand);
+    const passed = new Map<QueueEntry, number>();
+    const isOpen = (leaf: QueueEntry): boolean => (passed.get(leaf) ?? 0) < maxPassedPreemptors;
+    // A moved victim needs as much elsewhere as it frees.
+    for (const other of rules.moves ? [] : this.list(isOpen)) {
+      if (sum >= enough * (1 - 1e-9)) break;
+      const variant = variantsOf(other).find(
+        (each) => this.mayEvict(each, victim) && transaction.attempt(() => counts(each)),
+      );
+      if (variant === undefined)
+        passed.set(other.app.queue, (passed.get(other.app.queue) ?? 0) + 1);
+      else admit(variant);
+    }
+    transaction.rollback(checkpoint);
+    return sum;
+  }
+
+  /** Each demand once. A sweep is submitted over some seconds, so not all need be due yet. */
+  private *list(isOpen: (leaf: QueueEntry) => boolean): Generator<Demand> {
+    const { app, asks, first } = this.demand.base ?? this.demand;
+    const { preemptionQueue, preemptorClasses } = app.partition;
+    const dueBy = this.victims.view.now + app.queue.settings.preemptionDelay;
+    const seen = new Set(asks);
+    for (const preemptors of [
+      preemptionQueue.firstSearches(Number.NEGATIVE_INFINITY),
+      preemptorClasses.from(first),
+    ])
+      for (const {
+        ask: { app, preemptorSet },
+      } of preemptors) {
+        if (preemptorSet === null || preemptorSet.entitledAt > dueBy) break;
+        if (!isOpen(app.queue) || (app.nominatedCount > 0 && app.gangState !== null)) continue;
+        for (const ask of preemptorSet.asks) {
+          if (seen.has(ask)) continue;
+          const other =
+            isOpen(app.queue) && ask.claim === null ? findPreemptingDemand(ask) : undefined;
+          if (other === undefined || seen.has(other.first)) break;
+          for (const member of other.asks) seen.add(member);
+          yield other;
+        }
+      }
+  }
+
+  private mayEvict(other: Demand, { app: { queue: from }, members }: VictimUnit): boolean {
+    const { queue: leaf } = other.app;
+    if (!mayPreemptOthers(other) || findStopped(leaf) !== undefined) return false;
+    const [own, priority] = [lowestPriorityOf(other), members[0]?.shape.priority ?? 0];
+    if (leaf === from) return leaf.settings.preemptsWithinQueue === true && own > priority;
+    const { view, rules } = this.victims;
+    const hasClaim =
+      isGuaranteedAgainst(other, from) ||
+      (budgetRefilledAt(leaf) <= view.now &&
+        rules.fairShares?.staysWithin(topOfBranch(leaf, from), other.total) === true);
+    if (!hasClaim) return false;
+    const key = `${own} ${leaf.path} ${from.path}`;
+    const highest =
+      this.reach.get(key) ??
+      reachableLeaves(leaf, own, (queue) => contains(queue, from)).get(from) ??
+      Number.NEGATIVE_INFINITY;
+    this.reach.set(key, highest);
+    return priority <= highest;
+  }
+}
