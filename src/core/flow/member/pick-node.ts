@@ -1,6 +1,7 @@
 import type { MemberEntry, NodeEntry } from "../../index/entries.js";
 import { keysDownTo } from "../../index/nodes/domain.js";
 import type { NodeIndex } from "../../index/nodes/node-index.js";
+import type { NodeSet } from "../../index/nodes/node-set.js";
 import { requestsAround } from "../../model/application/topology-scope.js";
 import type { NodeFilter } from "./node-filter.js";
 
@@ -12,10 +13,11 @@ export function pickNode(
   nodes: NodeIndex<NodeEntry>,
   { size }: MemberEntry,
   { refuse, score }: NodeFilter,
+  within?: NodeSet<NodeEntry>,
 ): NodeEntry | undefined {
   let best: NodeEntry | undefined;
   let most = Number.NEGATIVE_INFINITY;
-  const first = nodes.firstFit(size, (node) => {
+  const isChosen = (node: NodeEntry): boolean => {
     if (refuse(node) !== undefined) return false;
     if (score === undefined) return true;
     const suits = score(node);
@@ -24,8 +26,8 @@ export function pickNode(
       most = suits;
     }
     return false;
-  });
-  return first ?? best;
+  };
+  return nodes.firstFit(size, isChosen, within) ?? best;
 }
 
 /** The same among the other nodes in the flavor and the required domains of `own`. */

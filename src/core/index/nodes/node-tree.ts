@@ -4,6 +4,11 @@ export interface Subtree<T> {
   readonly best: readonly number[];
 }
 
+/** Some of the items. It never changes. */
+export interface Subset<T> {
+  has(item: T): boolean;
+}
+
 /**
  * A height-balanced tree of items ordered by (score, id), each with a row of numbers. Subtrees
  * store their column maxima, which prunes the search for the first sufficient row. Items are
@@ -22,6 +27,12 @@ export class NodeTree<T extends { readonly id: string }> {
   private after = new Int32Array(firstCapacity);
   private own: Float64Array;
   private best: Float64Array;
+
+  /** A bit for each of `subsets`: whether it has the item, and any item of the subtree. */
+  private ownBits = new Int32Array(firstCapacity);
+  private anyBits = new Int32Array(firstCapacity);
+  private readonly subsets = new Map<Subset<T>, number>();
+  private unmarkedVisits = 0;
 
   private columns: number;
   private root = 0;
@@ -53,6 +64,7 @@ export class NodeTree<T extends { readonly id: string }> {
   insert(item: T, score: number, row: Float64Array): number {
     const slot = this.spare.pop() ?? this.freshSlot();
     this.items[slot] = item;
+    if (this.subsets.size > 0) this.subsets.clear();
     this.write(slot, score, row);
     this.link(slot);
     return slot;
@@ -82,9 +94,18 @@ export class NodeTree<T extends { readonly id: string }> {
    * The first item in order whose row reaches `need` in each column and that is accepted.
    *
    * @param need  at least 0 in each column
+   * @param within  the only items to consider
    */
-  find(need: Float64Array, accepts: (item: T) => boolean): T | undefined {
-    return this.items[this.seek(this.root, need, accepts)];
+  find(need: Float64Array, accepts: (item: T) => boolean, within?: Subset<T>): T | undefined {
+    const bit = within === undefined ? 0 : this.bitOf(within);
+    if (within === undefined || bit !== 0)
+      return this.items[this.seek(this.root, need, accepts, bit)];
+    const acceptsWithin = (item: T): boolean => {
+      if (within.has(item)) return accepts(item);
+      this.unmarkedVisits += 1;
+      return false;
+    };
+    return this.items[this.seek(this.root, need, acceptsWithin, 0)];
   }
 
   /** The maximum of a column. */
@@ -113,15 +134,53 @@ export class NodeTree<T extends { readonly id: string }> {
     return items;
   }
 
-  private seek(slot: number, need: Float64Array, accepts: (item: T) => boolean): number {
-    if (slot === 0 || !reaches(this.best, slot * this.columns, this.columns, need)) return 0;
-    const earlier = this.seek(this.left[slot] ?? 0, need, accepts);
+  /**
+   * Idle nodes that a filter refuses, such as tainted ones, are neighbours in the order, so a mark on
+   * each subtree lets a search skip them. Marking reads all items, and so waits until searches have
+   * visited as many in vain. 0: the subset is not marked.
+   */
+  private bitOf(subset: Subset<T>): number {
+    const known = this.subsets.get(subset);
+    if (known !== undefined || this.unmarkedVisits < this.items.length) return known ?? 0;
+    if (this.subsets.size === maxSubsets) this.subsets.clear();
+    const bit = 1 << this.subsets.size;
+    this.subsets.set(subset, bit);
+    this.unmarkedVisits = 0;
+    this.mark(this.root, subset, bit);
+    return bit;
+  }
+
+  private mark(slot: number, subset: Subset<T>, bit: number): number {
+    const item = this.items[slot];
+    if (item === undefined) return 0;
+    const own = ((this.ownBits[slot] ?? 0) & ~bit) | (subset.has(item) ? bit : 0);
+    const any =
+      own |
+      this.mark(this.left[slot] ?? 0, subset, bit) |
+      this.mark(this.right[slot] ?? 0, subset, bit);
+    this.ownBits[slot] = own;
+    this.anyBits[slot] = any;
+    return any;
+  }
+
+  private seek(
+    slot: number,
+    need: Float64Array,
+    accepts: (item: T) => boolean,
+    bit: number,
+  ): number {
+    if (slot === 0 || ((this.anyBits[slot] ?? 0) & bit) !== bit) return 0;
+    if (!reaches(this.best, slot * this.columns, this.columns, need)) return 0;
+    const earlier = this.seek(this.left[slot] ?? 0, need, accepts, bit);
     if (earlier !== 0) return earlier;
-    if (reaches(this.own, slot * this.columns, this.columns, need)) {
+    if (
+      ((this.ownBits[slot] ?? 0) & bit) === bit &&
+      reaches(this.own, slot * this.columns, this.columns, need)
+    ) {
       const item = this.items[slot];
       if (item !== undefined && accepts(item)) return slot;
     }
-    return this.seek(this.right[slot] ?? 0, need, accepts);
+    return this.seek(this.right[slot] ?? 0, need, accepts, bit);
   }
 
   private write(slot: number, score: number, row: Float64Array): void {
@@ -215,6 +274,7 @@ export class NodeTree<T extends { readonly id: string }> {
     this.replaceChild(this.parent[old] ?? 0, old, slot);
     // Keep the old values, so that changes are detected on the way up.
     this.heights[slot] = this.heights[old] ?? 0;
+    this.anyBits[slot] = this.anyBits[old] ?? 0;
     const { columns } = this;
     this.best.copyWithin(slot * columns, old * columns, (old + 1) * columns);
     this.renewUpwards(slot);
@@ -277,14 +337,16 @@ export class NodeTree<T extends { readonly id: string }> {
 
   /** Renews the height and the maxima of one subtree from its children; true when one changed. */
   private renew(slot: number): boolean {
-    const { own, best, columns, heights } = this;
+    const { own, best, columns, heights, anyBits } = this;
     const at = slot * columns;
     const leftSlot = this.left[slot] ?? 0;
     const rightSlot = this.right[slot] ?? 0;
     const left = leftSlot * columns;
     const right = rightSlot * columns;
     const height = 1 + Math.max(heights[leftSlot] ?? 0, heights[rightSlot] ?? 0);
-    let changed = heights[slot] !== height;
+    const any = (this.ownBits[slot] ?? 0) | (anyBits[leftSlot] ?? 0) | (anyBits[rightSlot] ?? 0);
+    let changed = heights[slot] !== height || anyBits[slot] !== any;
+    anyBits[slot] = any;
     heights[slot] = height;
     for (let column = 0; column < columns; column++) {
       let most = own[at + column] ?? 0;
@@ -309,6 +371,8 @@ export class NodeTree<T extends { readonly id: string }> {
   private grow(capacity: number): void {
     this.scores = longer(this.scores, new Float64Array(capacity));
     this.heights = longer(this.heights, new Int32Array(capacity));
+    this.ownBits = longer(this.ownBits, new Int32Array(capacity));
+    this.anyBits = longer(this.anyBits, new Int32Array(capacity));
     this.left = longer(this.left, new Int32Array(capacity));
     this.right = longer(this.right, new Int32Array(capacity));
     this.parent = longer(this.parent, new Int32Array(capacity));
@@ -320,6 +384,7 @@ export class NodeTree<T extends { readonly id: string }> {
 }
 
 const firstCapacity = 16;
+const maxSubsets = 30;
 
 function reaches(rows: Float64Array, start: number, columns: number, need: Float64Array): boolean {
   for (let column = 0; column < columns; column++) {

@@ -27,6 +27,26 @@ describe("NodeTree", () => {
     fc.assert(check, { numRuns: 200 });
   });
 
+  test.each([3, 40])("a search within one of %i subsets finds what a plain scan finds", (count) => {
+    const subsets = Array.from({ length: count }, (_, i) => ({
+      has: ({ id }) => hashOf(`${id} ${i}`) % 3 === 0,
+    }));
+    const check = fc.property(fc.array(anyStep(), { minLength: 60 }), (steps) => {
+      const [tree, filed] = [new NodeTree<Item>(2), new Map()];
+      for (const step of steps) {
+        takeStep(tree, filed, step);
+        const found = subsets.map((subset) => {
+          const ids = [];
+          tree.find(Float64Array.of(1, 0), ({ id }) => ids.push(id) < 0, subset);
+          return ids;
+        });
+        const fitting = tree.list().filter(({ row }) => row[0] >= 1);
+        expect(found).toEqual(subsets.map(({ has }) => fitting.filter(has).map(({ id }) => id)));
+      }
+    });
+    fc.assert(check, { numRuns: 10 });
+  });
+
   test("a column that comes later is 0 in the rows that were there before", () => {
     const tree = new NodeTree<Item>(1);
     for (let i = 0; i < 40; i++) tree.insert(anItem(i), i, Float64Array.of(i));
