@@ -2,7 +2,7 @@ import type { AskClass } from "../../../index/asks/ask-class.js";
 import type { Demand } from "../../../index/asks/demand.js";
 import { demandOf } from "../../../index/asks/eligibility.js";
 import { originalOf, variantIn } from "../../../index/asks/variants.js";
-import type { PartitionEntry, QueueEntry } from "../../../index/entries.js";
+import type { AskSet, PartitionEntry, QueueEntry } from "../../../index/entries.js";
 import { findUp } from "../../../index/queues/find-up.js";
 import {
   type EqualDemands,
@@ -27,7 +27,7 @@ import { findMainFilter, SpareSlots } from "./spare-slots.js";
 // the nodes and on the reservations ahead of it, not on its queue. So the classes of all leaves
 // that failed for such a reason wait together, and one check answers for all of them. The check
 // only rules out: a class that passes it returns to its leaf and is tried in its turn. Most
-// releases make space for one job, so at first only the classes of the foremost leaf return.
+// releases make space for one job, so at first only the foremost class returns.
 // Where the host gives cache keys, each node filter has its own group, so that idle nodes of one
 // GPU model do not wake the jobs that select another.
 
@@ -89,9 +89,12 @@ interface Candidate {
   readonly isLikely: boolean;
 }
 
+const maxSingleRequeues = 8;
+
 /** The classes of the woken groups during one step. End it with `close`. */
 export class WokenClasses {
   private readonly byLeaf = new Map<QueueEntry, Candidate[]>();
+  private singleRequeues = 0;
 
   constructor(
     private readonly view: View,
@@ -103,19 +106,38 @@ export class WokenClasses {
   }
 
   /**
-   * Requeues the classes of the first leaf that has any which may fit.
+   * Requeues the first class that may fit, in the first leaf that has any.
    *
-   * @returns that leaf, if later ones may have such classes too
+   * @returns that leaf, if further classes may fit
    */
   requeueFirstLeaf(): QueueEntry | undefined {
     const { byLeaf } = this;
     for (const leaf of byLeaf.size > 1 ? leavesInOrder(this.partition.root) : byLeaf.keys()) {
-      if (this.requeueIn(leaf, true) && byLeaf.size > 0) return leaf;
+      if (this.requeueNextIn(leaf) && byLeaf.size > 0) return leaf;
       if (byLeaf.size === 0) break;
     }
     // Stopped leaves have no place in the order.
     this.requeueWhere(() => true);
     return undefined;
+  }
+
+  /**
+   * Requeues the foremost class of a leaf that may fit; false if there is none. With a size per job,
+   * a leaf has thousands, and the first usually starts. After a few that do not, it requeues all.
+   */
+  requeueNextIn(leaf: QueueEntry): boolean {
+    const candidates = this.byLeaf.get(leaf) ?? [];
+    while (candidates.length > 1 && this.singleRequeues++ < maxSingleRequeues) {
+      let [at, foremost]: [number, AskSet | undefined] = [0, undefined];
+      candidates.forEach(({ grouped }, i) => {
+        const { first } = grouped.waiter.askSets;
+        if (first && (foremost === undefined || leaf.order(first, foremost) < 0))
+          [at, foremost] = [i, first];
+      });
+      if (candidates.splice(at, 1).some((each) => this.requeueIfFitting(each, true)) && foremost)
+        return true;
+    }
+    return this.requeueIn(leaf, true);
   }
 
   /** Requeues the classes that may fit, in the leaves that pass a test. */
@@ -185,18 +207,21 @@ export class WokenClasses {
     const candidates = this.byLeaf.get(leaf);
     if (candidates === undefined) return false;
     this.byLeaf.delete(leaf);
-    let isRequeued = false;
-    for (const { grouped, group, check, isLikely } of candidates) {
-      // An attempt in an earlier leaf may have reindexed it.
-      if (!group.classes.has(grouped)) continue;
-      if (!(isFirst && isLikely) && check.isBlocked(grouped) && check.failure !== undefined) {
-        wait(this.partition, group, check.failure);
-        continue;
-      }
-      requeue(grouped.waiter);
-      isRequeued = true;
+    return candidates.filter((each) => this.requeueIfFitting(each, isFirst)).length > 0;
+  }
+
+  private requeueIfFitting(
+    { grouped, group, check, isLikely }: Candidate,
+    isFirst: boolean,
+  ): boolean {
+    // An earlier attempt may have reindexed it.
+    if (!group.classes.has(grouped)) return false;
+    if (!(isFirst && isLikely) && check.isBlocked(grouped) && check.failure !== undefined) {
+      wait(this.partition, group, check.failure);
+      return false;
     }
-    return isRequeued;
+    requeue(grouped.waiter);
+    return true;
   }
 }
 
