@@ -68,7 +68,8 @@ test("X-01 a cluster with over 512 allocations preempts the same without its ind
       const askAgain = cluster.fail(gang);
       cluster.later(2 * minute, () => cluster.jobs.get(gang).hasEnded || askAgain());
     }
-    if (step === 1) cluster.tasks("urgent", "y.e", 1, 8, { priority: 1 });
+    // Larger than its queue may reclaim, so that it evicts lower priorities there.
+    if (step === 9) cluster.gang("urgent", "y.e", [[12, 8]], { priority: 1, runs: hour });
     if (step === 9) cluster.loseNode(7);
     cluster.wait(random.int(10, 60) * second);
   }
