@@ -61,7 +61,7 @@ function existingFile(file) {
 
 /** The figures of one part in a fresh process. A failure gives none, and sets the exit code. */
 function measure(part, dist) {
-  const task = JSON.stringify({ ...part, cpuSeconds: options.cpu });
+  const task = JSON.stringify({ cpuSeconds: options.cpu, ...part });
   const { status, stdout } = spawnSync(process.execPath, [child, task, "--dist", dist], {
     stdio: ["ignore", "pipe", "inherit"],
     encoding: "utf8",

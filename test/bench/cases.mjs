@@ -14,6 +14,11 @@ export const cases = {
         args: { mode, nodes: nodeCount, jobsPerNode, seed, maxAttempts, flavors },
       })),
     ),
+  // The figure in the README. It has no CPU limit, so it always covers the same work.
+  headline: ({ seed, maxAttempts }) =>
+    cases
+      .full({ modes: ["realistic"], nodes: [500, 2000], jobsPerNode: 1, seed, maxAttempts })
+      .map((part) => ({ ...part, cpuSeconds: Number.MAX_SAFE_INTEGER })),
   placements: ({ nodes }) =>
     nodes.map((nodeCount) => ({
       title: `CPU per placement, 10,000 asks on ${count(nodeCount)} empty nodes`,

@@ -18,6 +18,7 @@ const { decodeConfig } = await ofBuild(dist, "protocol/config/index.js");
 const { constraintsHost, podsInTags, podTags } = await ofBuild(dist, "constraints/index.js");
 
 const terminationMs = 30_000;
+const returnWithinMs = 1_200_000;
 const preemptionPolicy = { allowPreemptSelf: true, allowPreemptOther: true };
 const launcher = {
   taskGroupName: "launcher",
@@ -61,6 +62,8 @@ class Cluster {
   #wakeAt = Number.POSITIVE_INFINITY;
   #jobs = new Map();
   #events = new EventHeap();
+  /** By idle queue, the requests that it sends when it returns. */
+  #withheld = new Map();
   #wantedGpus;
   #arrivals;
   #host;
@@ -72,6 +75,7 @@ class Cluster {
     this.#host = features.selectors ? constraintsHost(bookOf(nodeCount, features)) : {};
     this.#wantedGpus = (features.load ?? load) * nodeCount * gpusPerNode;
     this.#arrivals = jobsOf(nodeCount, features, seed);
+    if (features.returningTeams) this.#planReturns(config.partitions[0].root.queues);
     this.#send(Array.from({ length: nodeCount }, (_, i) => nodeAt(i)));
     this.#send(this.#submissions());
     this.cpuMs = 0;
@@ -87,6 +91,20 @@ class Cluster {
       this.now = next;
       if (isTimer) this.#send([]);
       else this.#events.pop().act();
+    }
+  }
+
+  /** With a backlog in every queue from the start, each has its guarantee and none preempts. */
+  #planReturns(queues) {
+    const idle = queues.filter((_, i) => i % 4 === 3).map(({ name }) => `root.${name}`);
+    for (const [i, queue] of idle.entries()) {
+      const requests = [];
+      this.#withheld.set(queue, requests);
+      const act = () => {
+        this.#withheld.delete(queue);
+        this.#send(requests);
+      };
+      this.#events.push({ at: Math.ceil(((i + 1) / idle.length) * returnWithinMs), act });
     }
   }
 
@@ -120,7 +138,7 @@ class Cluster {
       const job = { ...this.#arrivals.next().value, attempt: 0, isRunning: false };
       this.#jobs.set(job.id, job);
       this.#demandedGpus += job.members * job.gpus;
-      requests.push(applicationOf(job), ...asksOf(job));
+      (this.#withheld.get(job.queue) ?? requests).push(applicationOf(job), ...asksOf(job));
     }
     return requests;
   }

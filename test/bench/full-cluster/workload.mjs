@@ -23,6 +23,7 @@ const shapes = [
 /**
  * The features that each mode turns on. `limitEvery`: every nth job has a run-time limit.
  * `podSpecs`: some nodes are tainted, and gangs have a launcher and workers with anti-affinity.
+ * `returningTeams`: every fourth queue is idle at first, and then reclaims its guarantee.
  */
 export const modes = {
   plain: {},
@@ -32,7 +33,14 @@ export const modes = {
   weights: { weights: true },
   selectors: { limitEvery: 1, selectors: true },
   all: { limitEvery: 2, guarantees: true, topology: true, weights: true },
-  realistic: { limitEvery: 2, guarantees: true, selectors: true, podSpecs: true, load: 11 },
+  realistic: {
+    limitEvery: 2,
+    guarantees: true,
+    selectors: true,
+    podSpecs: true,
+    returningTeams: true,
+    load: 11,
+  },
   backlog: { guarantees: true, weights: true, load: 11 },
   "backlog-pods": { guarantees: true, weights: true, selectors: true, podSpecs: true, load: 11 },
   "backlog-newer": { guarantees: true, weights: true, newer: true, load: 11 },
