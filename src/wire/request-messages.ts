@@ -44,10 +44,11 @@ export interface Allocation {
   readonly resourcePerAlloc: Resource;
   readonly priority?: number;
   readonly taskGroupName?: string;
-  /** This field and the next two are extensions that YuniKorn does not have. */
+  /** This field and the next three are extensions that YuniKorn does not have. */
   readonly rank?: number;
   readonly terminationGracePeriodMs?: number;
   readonly stopsAt?: number;
+  readonly placedAt?: number;
   readonly placeholder?: boolean;
   readonly originator?: boolean;
   readonly preemptionPolicy?: PreemptionPolicy;

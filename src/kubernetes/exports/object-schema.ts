@@ -109,7 +109,8 @@ export const podSchema = fields({
   status: fields({
     phase: text,
     nominatedNodeName: text,
-    conditions: listOf({ type: text, reason: text }),
+    startTime: text,
+    conditions: listOf({ type: text, reason: text, lastTransitionTime: text }),
     resourceClaimStatuses: listOf({ name: text, resourceClaimName: text }),
     extendedResourceClaimStatus: fields({ resourceClaimName: text }),
     containerStatuses: containers,

@@ -6,8 +6,6 @@ import type { Action } from "../cache/action.js";
 import type { Change } from "../cache/change.js";
 import { groupKeyOf } from "../cache/cluster-book.js";
 import { servesName } from "../cache/scheduler-names.js";
-import { fieldKeys } from "../objects/parsing/field-keys.js";
-import { findText } from "../objects/parsing/object-meta.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
 import type { NodeObject } from "../objects/read-node.js";
 import { Shim } from "../reconcile/shim.js";
@@ -62,7 +60,7 @@ export interface OfflineOptions {
 /** A cluster built from exported objects, scheduled by the same shim as a live one. */
 export class OfflineCluster {
   readonly shim: Shim;
-  /** The creation time of the newest pod. */
+  /** The latest creation or binding of a pod, or heartbeat of a node. */
   readonly now: Millis;
   /** The first scheduler name, which the pods of a submitted manifest get. */
   readonly schedulerName: string;
@@ -89,7 +87,7 @@ export class OfflineCluster {
     const changes = this.changesFor(objects);
     const pods = podsIn(changes);
     this.now = pods.reduce(
-      (latest, { createdAt }) => Math.max(latest, createdAt),
+      (latest, { createdAt, boundAt = 0 }) => Math.max(latest, createdAt, boundAt),
       latestHeartbeat(objects),
     );
     this.schedulerName = schedulerName ?? mostNamed(pods.map((pod) => pod.schedulerName));
@@ -264,10 +262,10 @@ function mostNamed(names: readonly string[]): string {
   return first?.[0] ?? defaultName;
 }
 
-/** A window needs the time of the export, which may be long after the creation of its last pod. */
-function latestHeartbeat(objects: readonly NodeObject[]): Millis {
+/** The time of the export, which may be long after the creation of its last pod. */
+function latestHeartbeat(objects: readonly (NodeObject & { readonly kind: string })[]): Millis {
   return objects
-    .filter(({ metadata }) => findText(metadata?.annotations, fieldKeys.windows))
+    .filter(({ kind }) => kind === "Node")
     .flatMap(({ status }) => status?.conditions ?? [])
     .reduce((latest, each) => Math.max(latest, Date.parse(each.lastHeartbeatTime ?? "") || 0), 0);
 }

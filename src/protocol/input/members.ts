@@ -39,6 +39,7 @@ const placed = {
   resourcePerAlloc: resources,
   allocationTags: tags.optional(),
   stopsAt: int53.optional(),
+  placedAt: int53.optional(),
 } satisfies Fields<ExistingAllocation>;
 
 /** Decodes an ask. Source: A-08. */
