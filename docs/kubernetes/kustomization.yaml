@@ -7,6 +7,7 @@ resources:
   - user-info-policy.yaml
   - queue-policy.yaml
   - tenant-policy.yaml
+  # - route-policy.yaml # add this on Kubernetes 1.36 or later
   - deployment.yaml
   - disruption-budget.yaml
 images:
@@ -27,7 +28,13 @@ replacements:
         fieldPaths: ["spec.template.spec.containers.[name=ganger].args.1"]
         options: { delimiter: "=", index: 1 }
       - select: { kind: ValidatingAdmissionPolicy, name: ganger-queue }
-        fieldPaths: ["spec.matchConditions.[name=bound-by-ganger].expression"]
+        fieldPaths: ["spec.variables.[name=isServed].expression"]
+        options: { delimiter: "'", index: 1 }
+      - select: { kind: ValidatingAdmissionPolicy, name: ganger-user-info }
+        fieldPaths: ["spec.variables.[name=served].expression"]
+        options: { delimiter: "'", index: 1 }
+      - select: { kind: MutatingAdmissionPolicy, name: ganger-route }
+        fieldPaths: [spec.matchConditions.0.expression, "spec.variables.[name=scheduler].expression"]
         options: { delimiter: "'", index: 1 }
       - select: { kind: ValidatingAdmissionPolicy, name: ganger-tenant }
         fieldPaths: ["spec.variables.[name=isServed].expression"]

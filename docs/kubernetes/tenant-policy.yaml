@@ -15,6 +15,10 @@ spec:
         apiVersions: [v1]
         operations: [CREATE]
         resources: [pods]
+  matchConditions:
+    # A static pod runs anyway, and without its mirror no scheduler would count it.
+    - name: not-a-kubelet
+      expression: "!('system:nodes' in request.userInfo.groups)"
   variables:
     - name: isServed
       expression: object.spec.schedulerName in 'ganger'.split(',')

@@ -1,6 +1,7 @@
 # Generated from the Helm chart by `npm run manifests`.
 # ganger takes a pod's user and groups from the annotation yunikorn.apache.org/user.info. This policy
-# allows only the requester's own name and groups there, so that ACLs and user limits hold.
+# allows only the requester's own name and groups there, so that ACLs and user limits hold. It
+# concerns only the pods and templates that name ganger or are in a namespace with ganger/tenant=true.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -48,7 +49,13 @@ spec:
           'system:serviceaccount:kube-system:statefulset-controller'
         ])
   variables:
-    # The values of the annotation in the pod or its templates, for the new and the old object.
+    - name: isTenant
+      expression: >-
+        has(namespaceObject.metadata.labels) && 'ganger/tenant' in namespaceObject.metadata.labels &&
+        namespaceObject.metadata.labels['ganger/tenant'] == 'true'
+    - name: served
+      expression: ('ganger').split(',')
+    # The annotation and the scheduler of the pod or each template, for the new and the old object.
     - name: values
       expression: >-
         [object, oldObject].map(o, (o == null ? [] :
@@ -56,9 +63,17 @@ spec:
           has(o.spec.leaderWorkerTemplate) ? ['leaderTemplate', 'workerTemplate']
             .map(key, key in o.spec.leaderWorkerTemplate, o.spec.leaderWorkerTemplate[key]) :
           [has(o.spec.jobTemplate) ? o.spec.jobTemplate.spec.template : has(o.spec.template) ? o.spec.template : o]
-        ).map(pod, string(pod.?metadata.?annotations[?'yunikorn.apache.org/user.info'].orValue(''))))
+        ).map(pod, {
+          'info': string(pod.?metadata.?annotations[?'yunikorn.apache.org/user.info'].orValue('')),
+          'scheduler': string(pod.?spec.?schedulerName.orValue('default-scheduler'))
+        }))
+    # A value that was written for another scheduler counts as new when its template turns to ganger.
     - name: added
-      expression: variables.values[0].filter(v, v != '' && !(v in variables.values[1]))
+      expression: >-
+        variables.values[0].filter(v, v.info != '' && (v.scheduler in variables.served || variables.isTenant) &&
+          !variables.values[1].exists(old, old.info == v.info &&
+            (old.scheduler in variables.served || !(v.scheduler in variables.served)))
+        ).map(v, v.info)
     # CEL cannot parse JSON. Splitting at quotes gives its strings, and its shape with each as S.
     - name: strings
       expression: >-

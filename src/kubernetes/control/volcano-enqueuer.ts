@@ -1,4 +1,5 @@
 import type { Millis } from "../../core/base/time.js";
+import { isTenant } from "../cache/adoption.js";
 import type { ClusterBook } from "../cache/cluster-book.js";
 import { schedulerNamesOf } from "../cache/scheduler-names.js";
 import type { PodGroupFacts } from "../objects/declarations/read-pod-group.js";
@@ -13,7 +14,7 @@ const retryMs = 30_000;
 
 /**
  * Moves Volcano PodGroups to the phase Inqueue. Their pods do not exist yet, so the owning workload
- * shows whether they are meant for this scheduler.
+ * or the tenant label shows whether they are meant for this scheduler.
  */
 export class VolcanoEnqueuer {
   /** By UID, while the group is Pending. */
@@ -25,7 +26,8 @@ export class VolcanoEnqueuer {
   ) {}
 
   /** Handles some of the Pending groups. Call it about once a second. */
-  async update({ podGroups, settings }: ClusterBook, now: Millis): Promise<void> {
+  async update(book: ClusterBook, now: Millis): Promise<void> {
+    const { podGroups, settings } = book;
     const pending = [...podGroups.values()].flatMap((group) => {
       const owner = group.pendingOwner;
       return owner && waitingKinds.test(`${owner.apiVersion} ${owner.kind}`)
@@ -34,14 +36,17 @@ export class VolcanoEnqueuer {
     });
     this.dueAt = new Map(pending.map(({ group, at }) => [group.uid, at]));
     const due = pending
-      .filter(({ at }) => at <= now)
+      .filter(({ at, group }) => at <= now || (at === Infinity && isTenant(book, group.namespace)))
       .sort((a, b) => a.at - b.at)
       .slice(0, maxPerCall);
     await Promise.all(
       due.map(async ({ group, owner }) => {
         this.dueAt.set(group.uid, now + retryMs);
         try {
-          if (await this.namesScheduler(group, owner, schedulerNamesOf(settings)))
+          if (
+            isTenant(book, group.namespace) ||
+            (await this.namesScheduler(group, owner, schedulerNamesOf(settings)))
+          )
             await patchStatus(this.api, group, { phase: "Inqueue" });
           else this.dueAt.set(group.uid, Number.POSITIVE_INFINITY);
         } catch (fault) {

@@ -5,7 +5,6 @@ import type { SchedulerConfig } from "../../core/model/config.js";
 import type { Action } from "../cache/action.js";
 import type { Change } from "../cache/change.js";
 import { groupKeyOf } from "../cache/cluster-book.js";
-import { servesName } from "../cache/scheduler-names.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
 import type { NodeObject } from "../objects/read-node.js";
 import { Shim } from "../reconcile/shim.js";
@@ -169,7 +168,7 @@ export class OfflineCluster {
     if (this.options.isComplete) return [];
     const formats = pods
       .filter((pod) => pod.podGroup !== null && !pod.hasEnded)
-      .filter((pod) => servesName(this.shim.book.settings, pod.schedulerName))
+      .filter((pod) => this.shim.book.pods.get(pod.uid)?.application)
       .filter((pod) => !this.shim.book.podGroups.has(groupKeyOf(pod)))
       .map(({ podGroupFormat = "native" }) => podGroupFormat);
     if (formats.length === 0) return [];

@@ -22,13 +22,13 @@ const gangSchedulers = ["kai-scheduler", "volcano", "scheduler-plugins-scheduler
  * Identifies the workload of a pod that is in no gang, but whose workload is usually meant as one.
  */
 function findWorkload(book: ClusterBook, pod: PodFacts): string | undefined {
-  const { namespace, labels, controller, schedulerName, flatQueueName } = pod;
+  const { namespace, labels, controller, originalScheduler, schedulerName, flatQueueName } = pod;
   if (pod.gang !== null || pod.taskGroupName !== null) return undefined;
   for (const [label, kind] of workloadKinds)
     if (labels[label]) return `${kind} ${quote(`${namespace}/${labels[label]}`)}`;
   const isMeant =
     flatQueueName !== undefined ||
-    gangSchedulers.includes(schedulerName) ||
+    gangSchedulers.includes(originalScheduler ?? schedulerName) ||
     book.jobs.get(jobKeyOf(pod))?.kueueQueue !== undefined;
   const [kind, name] = isMeant ? (controller?.split("/") ?? []) : [];
   // The replicas of a service are independent.
@@ -70,7 +70,9 @@ export function warnOfPartialStarts(book: ClusterBook): void {
 }
 
 function causeOf(book: ClusterBook, pod: PodFacts): string {
-  const { labels, schedulerName } = pod;
+  const { labels, schedulerName, originalScheduler = "" } = pod;
+  if (gangSchedulers.includes(originalScheduler))
+    return `Its pods no longer name ${originalScheduler}, so it needs a PodGroup of its own.`;
   if (schedulerName === "kai-scheduler" || "kai.scheduler/queue" in labels)
     return "KAI's pod grouper, which creates the PodGroup, does not seem to be running.";
   if ("kueue.x-k8s.io/podset" in labels)

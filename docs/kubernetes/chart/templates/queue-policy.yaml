@@ -14,10 +14,19 @@ spec:
         operations: [UPDATE]
         resources: [pods, pods/status]
   matchConditions:
-    - name: bound-by-ganger
-      expression: oldObject.spec.schedulerName in '{{ join "," .Values.schedulerNames }}'.split(',') && has(oldObject.spec.nodeName)
+    - name: bound
+      expression: has(oldObject.spec.nodeName)
+  variables:
+    - name: isServed
+      expression: oldObject.spec.schedulerName in '{{ join "," .Values.schedulerNames }}'.split(',')
+    # There, ganger adopts the pods of other schedulers.
+    - name: isTenant
+      expression: >-
+        has(namespaceObject.metadata.labels) && 'ganger/tenant' in namespaceObject.metadata.labels &&
+        namespaceObject.metadata.labels['ganger/tenant'] == 'true'
   validations:
     - expression: >-
+        !(variables.isServed || variables.isTenant) ||
         ['yunikorn.apache.org/app-id', 'applicationId', 'spark-app-selector',
          'yunikorn.apache.org/queue', 'queue', 'yunikorn.apache.org/user.info',
          'yunikorn.apache.org/task-group-name', 'yunikorn.apache.org/task-groups',

@@ -8,9 +8,14 @@ import type { Report } from "../parsing/read-amounts.js";
 /** YuniKorn's default user. */
 export const nobody: UserGroupInformation = Object.freeze({ user: "nobody" });
 
+/** For a pod that was adopted, or that admission has sent to ganger. */
+export const unverifiedUserWarning = `${fieldKeys.user} is ignored: it was not verified for ganger.`;
+
 /** Reads the `user.info` annotation. If it is missing or invalid, the user is `nobody`. */
 export function readUser(annotations: Texts | undefined, warn: Report): UserGroupInformation {
   const text = findText(annotations, fieldKeys.user);
+  if (text === null && findText(annotations, fieldKeys.unverifiedUser) !== null)
+    warn(unverifiedUserWarning);
   if (text === null) return nobody;
   const info = parseJson(text);
   if (isPlainObject(info)) {
