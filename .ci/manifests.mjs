@@ -8,7 +8,7 @@ process.chdir(fileURLToPath(new URL("../docs/kubernetes", import.meta.url)));
 const header = "# Generated from the Helm chart by `npm run manifests`.\n";
 const options = ["--namespace=ganger", "--set=createNamespace=true", "--kube-version=1.36.0"];
 
-const policies = ["queue-policy", "tenant-policy", "user-info-policy"];
+const policies = ["queue-policy", "route-policy", "tenant-policy", "user-info-policy"];
 
 for (const name of ["access", "autoscaling", "deployment", "disruption-budget", ...policies]) {
   const file = `${name}.yaml`;
