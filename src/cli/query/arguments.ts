@@ -18,6 +18,8 @@ export interface ClusterAccess extends SchedulerNames {
   readonly kubeconfig: string;
   /** The namespace of the queue ConfigMap. Default: from the kubeconfig. */
   readonly namespace: string | undefined;
+  /** A file that replaces the queues in the cluster. */
+  readonly queues: string | undefined;
   readonly sharedApplicationIDs?: boolean;
 }
 
@@ -182,9 +184,14 @@ function sourceOf(texts: OptionValues, flags: ReadonlySet<string>): Source {
     };
   }
   if (kubeconfig !== undefined) {
-    rejectOtherOptions(texts, "--kubeconfig", ["kubeconfig", "namespace", "scheduler-name"]);
-    const namespace = texts.get("namespace");
-    return { kind: "cluster", access: { kubeconfig, namespace, ...names, ...sharing } };
+    rejectOtherOptions(texts, "--kubeconfig", [
+      "kubeconfig",
+      "namespace",
+      "queues",
+      "scheduler-name",
+    ]);
+    const [namespace, queues] = [texts.get("namespace"), texts.get("queues")];
+    return { kind: "cluster", access: { kubeconfig, namespace, queues, ...names, ...sharing } };
   }
   rejectOtherOptions(texts, "exported files", ["nodes", "pods", "queues", "scheduler-name"]);
   const files = {

@@ -1,10 +1,9 @@
 import { type Io, warn } from "../io.js";
-import { loadCluster } from "../load-cluster.js";
+import { buildCluster, type ClusterLoaded, loadCluster } from "../load-cluster.js";
 import { type LoadError, printLoadError } from "../load-queues.js";
 import { loadState } from "../load-state.js";
-import type { Source } from "./arguments.js";
+import type { ClusterAccess, Source } from "./arguments.js";
 import { contextOf, type QueryContext } from "./context.js";
-import { readLiveCluster } from "./live-cluster.js";
 
 type Opened = { readonly ok: true; readonly context: QueryContext } | LoadError;
 
@@ -17,16 +16,26 @@ export function runQuery(
   const reply = (opened: Opened) =>
     opened.ok ? answer(opened.context) : printLoadError(opened, io);
   return source.kind === "cluster"
-    ? readLiveCluster(source.access, io).then(reply)
+    ? openLive(source.access, io).then(reply)
     : reply(openFiles(source, io));
 }
 
+async function openLive(access: ClusterAccess, io: Io): Promise<Opened> {
+  // Imported lazily: queries on files do not need the client.
+  const { readLiveCluster } = await import("./live-cluster.js");
+  return openCluster(
+    buildCluster(await readLiveCluster(access), { ...access, isComplete: true }),
+    io,
+  );
+}
+
+function openCluster(loaded: ClusterLoaded, io: Io): Opened {
+  if (loaded.ok) warn(io, loaded.warnings);
+  return loaded.ok ? { ok: true, context: contextOf(loaded.cluster) } : loaded;
+}
+
 function openFiles(source: Exclude<Source, { readonly kind: "cluster" }>, io: Io): Opened {
-  if (source.kind === "files") {
-    const loaded = loadCluster(source.files);
-    if (loaded.ok) warn(io, loaded.warnings);
-    return loaded.ok ? { ok: true, context: contextOf(loaded.cluster) } : loaded;
-  }
+  if (source.kind === "files") return openCluster(loadCluster(source.files), io);
   const loaded = loadState(source.file, source.at, source.nodes);
   if (!loaded.ok) return loaded;
   const { state, host, recorded, warnings = [] } = loaded;

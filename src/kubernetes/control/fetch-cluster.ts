@@ -12,27 +12,50 @@ export interface FetchedCluster {
   readonly queues: string | undefined;
 }
 
+/** A kind of object that can be listed. */
+export type Listable = Pick<Resource, "kind" | "group" | "plural" | "versions">;
+
 /** Reads a cluster once. Except for nodes and pods, what cannot be listed counts as absent. */
-export async function fetchCluster(
-  api: Api,
-  { namespace, names }: QueueMaps,
-): Promise<FetchedCluster> {
-  const [lists, maps] = await Promise.all([
-    Promise.all(resources.map((resource) => listAll(api, resource))),
-    Promise.all(names.map((name) => getConfigMap(api, namespace, name))),
+export async function fetchCluster(api: Api, maps: QueueMaps): Promise<FetchedCluster> {
+  const [items, queues] = await Promise.all([
+    fetchObjects(api, resources),
+    fetchQueueFile(api, maps),
   ]);
-  const queues = maps.flatMap((map) => findQueueFile(map) ?? []).at(-1);
-  if (queues instanceof Error) throw queues;
-  return { items: lists.flat(), queues };
+  return { items, queues };
 }
 
-async function listAll(api: Api, resource: Resource): Promise<readonly object[]> {
-  const { kind } = resource;
+/** The queue file that applies, if there is one. */
+export async function fetchQueueFile(
+  api: Api,
+  { namespace, names }: QueueMaps,
+): Promise<string | undefined> {
+  const maps = await Promise.all(names.map((name) => getConfigMap(api, namespace, name)));
+  const queues = maps.flatMap((map) => findQueueFile(map) ?? []).at(-1);
+  if (queues instanceof Error) throw queues;
+  return queues;
+}
+
+/** @param forbidden  receives the kinds that may not be listed, as `kubectl` names them */
+export async function fetchObjects(
+  api: Api,
+  kinds: readonly Listable[],
+  forbidden = new Set<string>(),
+): Promise<readonly object[]> {
+  return (await Promise.all(kinds.map((each) => listAll(api, each, forbidden)))).flat();
+}
+
+async function listAll(
+  api: Api,
+  resource: Listable,
+  forbidden: Set<string>,
+): Promise<readonly object[]> {
+  const { kind, plural, group } = resource;
   for await (const { apiVersion, path } of endpointsOf(api, resource)) {
     try {
       return await listObjects(new Pager(api, path), { apiVersion, kind });
     } catch (error) {
       if (kind === "Node" || kind === "Pod" || !isUnavailable(error)) throw error;
+      if (error.status === 403) forbidden.add(group ? `${plural}.${group}` : plural);
     }
   }
   return [];
