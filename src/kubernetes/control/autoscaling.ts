@@ -1,5 +1,10 @@
 import type { Millis } from "../../core/base/time.js";
-import { applicationOfBuffer, readAttempt } from "../objects/read-buffer.js";
+import {
+  applicationOfBuffer,
+  type BufferObject,
+  findUnreadiness,
+  readAttempt,
+} from "../objects/read-buffer.js";
 import { ScaleUps } from "../reconcile/scale-up/scale-ups.js";
 import type { Shim } from "../reconcile/shim.js";
 import { type Api, ApiError } from "./api.js";
@@ -9,8 +14,12 @@ import { pauseFor } from "./pause.js";
 
 /** How often the buffers, or a missing API or permission, are checked again. */
 const relistMs = 15_000;
+/** A new buffer is unready until the autoscaler has seen its template. */
+const maxUnreadyMs = 45_000;
 const defaultTimeoutMs = 15 * 60_000;
 const adoptionDelaysMs = [0, 200, 1000, 3000];
+
+type Failure = Pick<ApiError, "status" | "message">;
 
 /** Where failures are reported. */
 interface Listener {
@@ -24,6 +33,8 @@ export class Autoscaling {
   readonly writer: BufferWriter;
   private readonly timeoutMs: Millis;
   private readonly warnedOf = new Set<number | null>();
+  /** By the name of a buffer. */
+  private unreadySince = new Map<string | undefined, Millis>();
   private relistAt: Millis = 0;
 
   constructor(
@@ -57,6 +68,7 @@ export class Autoscaling {
         if (attempt !== undefined) this.scaleUps.adopt(applicationOfBuffer(buffer), attempt);
       }
       book.canScaleUp = true;
+      this.giveUpUnready(buffers, now);
     } catch (fault) {
       if (!(fault instanceof ApiError)) throw fault;
       if (!isUnavailable(fault)) return this.listener.onFault(fault);
@@ -73,17 +85,36 @@ export class Autoscaling {
   readonly beforeBinding = (applicationID: string): Promise<void> | undefined =>
     this.shim.book.canScaleUp ? this.writer.withdraw(applicationID) : undefined;
 
+  /** Cluster Autoscaler, for example, submits the template to admission control in a dry run. */
+  private giveUpUnready(buffers: readonly BufferObject[], now: Millis): void {
+    const before = this.unreadySince;
+    this.unreadySince = new Map();
+    for (const buffer of buffers) {
+      const message = findUnreadiness(buffer);
+      if (message === undefined) continue;
+      const since = before.get(buffer.metadata.name) ?? now;
+      this.unreadySince.set(buffer.metadata.name, since);
+      if (now - since >= maxUnreadyMs)
+        this.refuse(applicationOfBuffer(buffer), "the autoscaler", { status: null, message }, now);
+    }
+  }
+
   private onWriteFault(fault: ApiError, applicationID: string): void {
     this.relistAt = 0;
     if (fault.status === 404 || fault.status === 409) return;
     // The gang is about to be deleted with its namespace.
     if (fault.message.includes("because it is being terminated")) return;
     if (![400, 403, 413, 422].includes(fault.status ?? 0)) return this.listener.onFault(fault);
-    this.scaleUps.refusedUntil.set(applicationID, Date.now() + this.timeoutMs);
+    this.refuse(applicationID, "the API server", fault, Date.now());
+  }
+
+  private refuse(applicationID: string, by: string, fault: Failure, now: Millis): void {
+    const reason = `${by} refused one: ${fault.message.trim()}`;
+    this.scaleUps.refusals.set(applicationID, { until: now + this.timeoutMs, reason });
     this.warnOnce("a CapacityBuffer is refused, so its gang has Unschedulable pods instead", fault);
   }
 
-  private warnOnce(problem: string, { status, message }: ApiError): void {
+  private warnOnce(problem: string, { status, message }: Failure): void {
     if (!this.warnedOf.has(status)) this.listener.onNotice(`${problem}: ${message.trim()}`);
     this.warnedOf.add(status);
   }

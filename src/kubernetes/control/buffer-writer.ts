@@ -161,7 +161,10 @@ export class BufferWriter {
       ? undefined
       : (stored.unwantedSince ?? now);
     if (stored.unwantedSince === undefined) return false;
-    const isConfirmed = hasReason(stored.object, "BufferEmpty");
+    // Karpenter writes the first, and Cluster Autoscaler the second.
+    const isConfirmed = ["BufferEmpty", "BufferIsEmpty"].some((each) =>
+      hasReason(stored.object, each),
+    );
     return isConfirmed || !status || now >= stored.unwantedSince + lingerMs;
   }
 

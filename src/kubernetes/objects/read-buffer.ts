@@ -18,7 +18,12 @@ export interface BufferObject {
   };
   readonly status?: {
     readonly replicas?: number;
-    readonly conditions?: readonly { readonly reason?: string }[];
+    readonly conditions?: readonly {
+      readonly type?: string;
+      readonly status?: string;
+      readonly reason?: string;
+      readonly message?: string;
+    }[];
   };
 }
 
@@ -53,4 +58,11 @@ export function applicationOfBuffer({ metadata }: BufferObject): string {
 export function readAttempt({ metadata }: BufferObject): Attempt | undefined {
   const text = findText(metadata.annotations, bufferKeys.attempt) ?? "";
   return attemptSchema.safeParse(parseJson(text)).data;
+}
+
+/** Why the autoscaler does not act on a buffer that requests capacity; undefined if it does. */
+export function findUnreadiness({ spec, status }: BufferObject): string | undefined {
+  const ready = status?.conditions?.find(({ type }) => type === "ReadyForProvisioning");
+  if (!spec.replicas || ready?.status !== "False") return undefined;
+  return ready.message || ready.reason || "it is not ready for provisioning";
 }

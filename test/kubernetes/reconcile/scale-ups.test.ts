@@ -213,7 +213,10 @@ describe("a request", () => {
       Array.from({ length: 201 }, (_, i) => gang(`g${i}`, 2)).flat(),
     );
     expect(planIn(0).slice(199)).toEqual(["2x8", "g200-0", "g200-1"]);
-    scaleUps.refusedUntil.set([...scaleUps.attempts.keys()][0], timeoutMs);
+    scaleUps.refusals.set([...scaleUps.attempts.keys()][0], {
+      until: timeoutMs,
+      reason: "the API server refused one",
+    });
     expect(planIn(0).slice(199)).toEqual(["2x8", "g0-0", "g0-1"]);
   });
 });

@@ -1,12 +1,10 @@
 import { hashOf } from "../../../core/base/hash.js";
 import type { Gang, TaskGroup } from "../declarations/gang.js";
-import { writeAmounts, writeGang } from "../declarations/write-gang.js";
+import { writeGang } from "../declarations/write-gang.js";
 import { fieldKeys } from "../parsing/field-keys.js";
 import type { Texts } from "../parsing/object-meta.js";
+import { pausePodSpec } from "./pause-pod.js";
 import type { PodFacts } from "./read-pod.js";
-
-/** Does nothing but sleep. */
-export const pauseImage = "registry.k8s.io/pause:3.10";
 
 /**
  * The manifest of a placeholder pod. It repeats the gang declaration for recovery.
@@ -21,9 +19,9 @@ export function placeholderPod(
   group: TaskGroup,
   name: string,
   nodeName: string | null,
-  image = pauseImage,
+  placeholderImage?: string,
 ) {
-  const amounts = writeAmounts(group.minResource);
+  const { schedulerName } = first;
   return {
     apiVersion: "v1",
     kind: "Pod",
@@ -38,29 +36,12 @@ export function placeholderPod(
     },
     spec: {
       ...(nodeName !== null && { nodeName }),
-      ...group.constraints,
-      schedulerName: first.schedulerName,
+      ...pausePodSpec(group, group.minResource, { schedulerName, placeholderImage }),
       ...(first.priorityClassName !== null && { priorityClassName: first.priorityClassName }),
       ...(first.imagePullSecrets && { imagePullSecrets: first.imagePullSecrets }),
-      restartPolicy: "Never",
-      terminationGracePeriodSeconds: 0,
-      automountServiceAccountToken: false,
-      securityContext: { runAsNonRoot: true, runAsUser: 65535, seccompProfile },
-      containers: [
-        {
-          name: "pause",
-          image,
-          // Extended resources need a limit equal to the request.
-          resources: { requests: amounts, limits: amounts },
-          securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } },
-        },
-      ],
     },
   };
 }
-
-// Required by the restricted Pod Security Standard.
-const seccompProfile = { type: "RuntimeDefault" };
 
 /**
  * The name of a placeholder: unique in its namespace, valid there, and the same after a restart.

@@ -9,6 +9,7 @@ import { lookInto } from "../../../query/look-into.js";
 import { outstandingIn } from "../../../query/outstanding.js";
 import { renderTime } from "../../../query/render-amount.js";
 import { type Application, findFirst, firstOf, type Pod } from "../../cache/entries.js";
+import type { PauseSettings } from "../../objects/pods/pause-pod.js";
 import type { Attempt } from "../../objects/read-buffer.js";
 import type { Shim } from "../shim.js";
 import type { Cause, WaitingPod } from "../waiting-pods.js";
@@ -31,8 +32,8 @@ const takeoverMs = 60_000;
 export class ScaleUps {
   /** By application ID. */
   readonly attempts = new Map<string, Attempt>();
-  /** By application ID: until when it gets no buffers, because the API server has refused one. */
-  readonly refusedUntil = new Map<string, Millis>();
+  /** By application ID: until when it gets no buffers, because one was refused, and why. */
+  readonly refusals = new Map<string, { readonly until: Millis; readonly reason: string }>();
   private readonly causes = new Map<string, Cause>();
   /** By application ID: why its request cannot have buffers. */
   private readonly fallbacks = new Map<string, string>();
@@ -68,7 +69,7 @@ export class ScaleUps {
     this.now = now;
     this.causes.clear();
     this.fallbacks.clear();
-    for (const [id, until] of this.refusedUntil) if (until <= now) this.refusedUntil.delete(id);
+    for (const [id, { until }] of this.refusals) if (until <= now) this.refusals.delete(id);
     for (const id of this.attempts.keys()) if (this.isOver(id)) this.attempts.delete(id);
     if (!book.canScaleUp) return undefined;
     this.idleNodes.update(book);
@@ -138,22 +139,23 @@ export class ScaleUps {
     const { book } = this.shim;
     const isConcerned = demands.length > 0 || entry?.held || app.submission?.placeholders?.size;
     if (!isConcerned && placed.length === 0 && !this.attempts.has(app.id)) return [];
-    if (this.refusedUntil.has(app.id)) return this.fallBack(app, "the API server refused one");
+    const refusal = this.refusals.get(app.id);
+    if (refusal !== undefined) return this.fallBack(app, refusal.reason);
     if (findFirst(app, usesClaims)) return this.fallBack(app, "it uses ResourceClaims");
     const attempt = this.updateAttempt(app, demands[0]);
     const requested = attempt?.withdrawAt === undefined ? [] : demands;
     const held = entry
       ? [...podsOfHeldPlaces(book, entry, requested), ...podsOfBindings(book, entry, placed)]
       : [];
-    if (attempt === undefined) return toBuffers(app.id, held);
+    if (attempt === undefined) return toBuffers(app.id, held, book.settings);
     const all = requested.flatMap((each) => new DomainChoice(book, view, each, attempt).listPods());
     const pods = this.idleNodes.restrict(all, attempt, this.now);
     const cause = causeOf(attempt);
     if (cause !== undefined) this.causes.set(app.id, cause);
     // The next plan sees its demand again.
     if (this.now >= (attempt.retryAt ?? Infinity)) attempt.retryAt = undefined;
-    const buffers = toBuffers(app.id, [...pods, ...held]);
-    if (buffers.length === 0) buffers.push(...emptyBufferOf(app));
+    const buffers = toBuffers(app.id, [...pods, ...held], book.settings);
+    if (buffers.length === 0) buffers.push(...emptyBufferOf(app, book.settings));
     return buffers.map((each) => ({ ...each, attempt }));
   }
 
@@ -227,9 +229,9 @@ function usesClaims({ devices, resourcesWithoutDevices }: Pod["facts"]): boolean
 }
 
 /** It only carries the attempt while nothing is requested. */
-function emptyBufferOf(app: Application): readonly Buffer[] {
+function emptyBufferOf(app: Application, settings: PauseSettings): readonly Buffer[] {
   const pod = { namespace: firstOf(app).namespace, labels: {}, constraints: null, resources: {} };
-  return toBuffers(app.id, [pod]).map((buffer) => ({ ...buffer, replicas: 0 }));
+  return toBuffers(app.id, [pod], settings).map((buffer) => ({ ...buffer, replicas: 0 }));
 }
 
 function causeOf(attempt: Attempt): Cause | undefined {

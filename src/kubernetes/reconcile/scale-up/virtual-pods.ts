@@ -3,9 +3,8 @@ import type { Constraints, Pod } from "../../../constraints/index.js";
 import { addCount } from "../../../constraints/placed-pods.js";
 import { hashOf } from "../../../core/base/hash.js";
 import type { Resources } from "../../../core/model/resources/resources.js";
-import { writeAmounts } from "../../objects/declarations/write-gang.js";
 import type { Texts } from "../../objects/parsing/object-meta.js";
-import { pauseImage } from "../../objects/pods/placeholder-pod.js";
+import { type PauseSettings, pausePodSpec } from "../../objects/pods/pause-pod.js";
 import type { Attempt } from "../../objects/read-buffer.js";
 import { requiredTermsOf } from "../flavors.js";
 
@@ -103,10 +102,18 @@ export function hostTerms(operator: "In" | "NotIn", nodes: readonly Texts[]): No
 }
 
 /** One buffer for each kind of pod. */
-export function toBuffers(applicationID: string, pods: readonly VirtualPod[]): Buffer[] {
+export function toBuffers(
+  applicationID: string,
+  pods: readonly VirtualPod[],
+  settings: PauseSettings,
+): Buffer[] {
   const counts = new Map<string, number>();
   for (const pod of pods)
-    addCount(counts, JSON.stringify([pod.namespace, templateOf(pod)], withoutLabelKeys), 1);
+    addCount(
+      counts,
+      JSON.stringify([pod.namespace, templateOf(pod, settings)], withoutLabelKeys),
+      1,
+    );
   const hex = (text: string): string => (hashOf(text) >>> 0).toString(16).padStart(8, "0");
   return [...counts].map(([text, replicas]) => {
     const [namespace, template]: [string, object] = JSON.parse(text);
@@ -120,17 +127,10 @@ function withoutLabelKeys(key: string, value: unknown): unknown {
   return key === "matchLabelKeys" || key === "mismatchLabelKeys" ? undefined : value;
 }
 
-function templateOf({ labels, constraints, hostPorts, resources }: VirtualPod): object {
-  const amounts = writeAmounts(resources);
-  const container = {
-    name: "member",
-    image: pauseImage,
-    resources: { requests: amounts, limits: amounts },
-    ports: hostPorts?.map((port) => ({ ...port, containerPort: port.hostPort })),
-  };
+function templateOf(pod: VirtualPod, settings: PauseSettings): object {
   return {
-    metadata: { labels: selectedLabels(labels ?? {}, constraints ?? {}) },
-    spec: { ...constraints, containers: [container] },
+    metadata: { labels: selectedLabels(pod.labels ?? {}, pod.constraints ?? {}) },
+    spec: pausePodSpec(pod, pod.resources, settings),
   };
 }
 
