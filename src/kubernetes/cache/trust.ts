@@ -7,8 +7,10 @@ import type { Partition } from "../../core/model/partition/partition.js";
 import type { PlacementRule } from "../../core/model/partition/placement-rule.js";
 import { usesNamespace } from "../../core/policy/placement/namespaces.js";
 import type { Texts } from "../objects/parsing/object-meta.js";
+import { quote } from "../objects/parsing/quote.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
 import { type ClusterBook, groupKeyOf } from "./cluster-book.js";
+import type { Pod } from "./entries.js";
 
 /** The values of the two system classes. Every cluster has them, and any pod may name them. */
 const systemPriorities = [2_000_000_000, 2_000_001_000];
@@ -45,6 +47,19 @@ export function grantedPriorityOf(
     priority: Math.min(granted, book.priorities.get(ofGroup) ?? granted),
     isSpared: book.sparedClasses.has(own) && book.sparedClasses.has(ofGroup || own),
   };
+}
+
+/** A warning if the class of a PodGroup is higher than that of one of these pods. */
+export function findIgnoredPriority(book: ClusterBook, pods: Iterable<Pod>): string | undefined {
+  for (const { facts } of pods) {
+    const name = book.podGroups.get(groupKeyOf(facts))?.priorityClassName ?? "";
+    if ((book.priorities.get(name) ?? facts.priority) <= facts.priority) continue;
+    return (
+      `PodGroup ${quote(facts.podGroup)}: the priority class ${quote(name)} is ignored, because ` +
+      "a group cannot raise the priority of its pods. Set priorityClassName on them."
+    );
+  }
+  return undefined;
 }
 
 /** The user of a pod's namespace or else the pod's own, which only admission control can verify. */

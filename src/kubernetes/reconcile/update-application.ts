@@ -1,7 +1,7 @@
 import type { Request } from "../../core/contract/input.js";
-import type { ClusterBook } from "../cache/cluster-book.js";
-import type { Application, Pod } from "../cache/entries.js";
-import { grantedPriorityOf } from "../cache/trust.js";
+import { type ClusterBook, warnPod } from "../cache/cluster-book.js";
+import { type Application, firstOf, type Pod } from "../cache/entries.js";
+import { findIgnoredPriority, grantedPriorityOf } from "../cache/trust.js";
 import { askAnew } from "./denials.js";
 
 /**
@@ -12,7 +12,13 @@ export function followPriorities(book: ClusterBook, pods: Iterable<Pod>, edit: (
   const priorityOf = ({ facts }: Pod): number => grantedPriorityOf(book, facts).priority;
   const sent = [...pods].filter(({ held }) => held.as !== "nothing");
   const before = sent.map(priorityOf);
+  const apps = [...new Set(sent.flatMap(({ application }) => application ?? []))];
+  const warned = apps.map(({ members }) => findIgnoredPriority(book, members));
   edit();
+  for (const [i, app] of apps.entries()) {
+    const warning = findIgnoredPriority(book, app.members);
+    if (warning && warning !== warned[i]) warnPod(book, firstOf(app), [warning]);
+  }
   const changed = sent.filter((pod, i) => priorityOf(pod) !== before[i]);
   for (const app of new Set(changed.map(({ application }) => application))) {
     if (app?.state !== "open" || app.members.size === 0) continue;

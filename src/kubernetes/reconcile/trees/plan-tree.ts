@@ -33,7 +33,7 @@ export function planTree(
   const root = withPodSets({ ...tree.root, topology }, warn);
   if (!hasStarted) {
     const minimum = findMinimum(root, isPresent);
-    if (typeof minimum === "string") return { reason: minimum, until: null };
+    if (typeof minimum === "string") return { reason: minimum, until: null, lacksMembers: true };
     const wait = fixesDomain(root, tree) ? waitForSurplus(book, app) : undefined;
     if (wait !== undefined) return wait;
   }
