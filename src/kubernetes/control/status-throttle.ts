@@ -14,7 +14,10 @@ export interface StatusUpdate {
 /** What was last written for a pod. */
 interface WriteRecord {
   /** Null: nothing yet. */
-  written: Pick<WaitingPod, "kind" | "wantsNode" | "sentence" | "nominatedNodeName"> | null;
+  written: Pick<
+    WaitingPod,
+    "kind" | "wantsNode" | "sentence" | "nominatedNodeName" | "backlogKey"
+  > | null;
   /** Before the first write: when the pod was first seen pending. */
   writtenAt: Millis;
   /** When it was last seen waiting. */
@@ -35,15 +38,26 @@ const reasons: readonly { readonly is: Reason; readonly afterMs: Millis }[] = [
   { is: (pod, written) => written?.nominatedNodeName !== pod.nominatedNodeName, afterMs: 0 },
   // Most pods are bound at once and need no condition.
   { is: (_, written) => written === null, afterMs: 1_000 },
-  { is: (pod, written) => written?.kind !== pod.kind, afterMs: 5_000 },
+  {
+    is: (pod, written) => written?.kind !== pod.kind && !staysFarBack(pod, written),
+    afterMs: 5_000,
+  },
   { is: (pod, written) => written?.wantsNode !== pod.wantsNode, afterMs: 5_000 },
   // Only details differ.
-  { is: (pod, written) => written?.sentence !== pod.sentence, afterMs: 30_000 },
+  {
+    is: (pod, written) => written?.sentence !== pod.sentence && !staysFarBack(pod, written),
+    afterMs: 30_000,
+  },
   // Events expire after an hour.
   { is: () => true, afterMs: 30 * 60_000 },
 ];
 
 type Reason = (pod: WaitingPod, written: WriteRecord["written"]) => boolean;
+
+/** Any start can change the reasons of a whole backlog, as they state what is in use. */
+function staysFarBack({ backlogKey }: WaitingPod, written: WriteRecord["written"]): boolean {
+  return backlogKey !== undefined && backlogKey === written?.backlogKey;
+}
 
 /** A record is dropped when its pod has not been pending for this long. */
 const retentionMs = 60_000;

@@ -1,7 +1,7 @@
 import type { Millis } from "../../core/base/time.js";
 import type { Application, Pod } from "../cache/entries.js";
 import type { Shim } from "../reconcile/shim.js";
-import { findQueue, type WaitingPod, waitingPods } from "../reconcile/waiting-pods.js";
+import { findQueue, pendingReasons, type WaitingPod } from "../reconcile/waiting-pods.js";
 
 /** The status of an application. */
 export interface ApplicationStatus {
@@ -26,7 +26,7 @@ export interface PodSchedulingStatus {
 
 /** The status of each unfinished application. */
 export function listStatuses(shim: Shim, now: Millis): readonly ApplicationStatus[] {
-  const waiting = new Map(waitingPods(shim, now).map((pod) => [pod.uid, pod]));
+  const waiting = new Map(pendingReasons(shim, now).map((pod) => [pod.uid, pod]));
   return [...shim.book.applications.values()]
     .filter(({ members }) => members.size > 0)
     .map((app) => statusOf(shim, app, waiting));

@@ -10,7 +10,7 @@ import type { NodeObject } from "../objects/read-node.js";
 import { Shim } from "../reconcile/shim.js";
 import { toRequests } from "../reconcile/to-requests.js";
 import { applicationIDIn } from "../reconcile/update-pod.js";
-import { waitingPods } from "../reconcile/waiting-pods.js";
+import { pendingReasons } from "../reconcile/waiting-pods.js";
 import { copySlices, warnOfMissingDevices, withDeviceClaims } from "./device-objects.js";
 import { expandManifest } from "./expand-manifest.js";
 import { withClaims } from "./implied-claims.js";
@@ -214,7 +214,7 @@ export class OfflineCluster {
   warnOfUnsent(pods: PodsByWorkload): readonly string[] {
     const { book } = this.shim;
     const own = new Set(pods.flat().map(({ uid }) => uid));
-    const unsent = waitingPods(this.shim, this.now).flatMap(({ uid, sentence }) => {
+    const unsent = pendingReasons(this.shim, this.now).flatMap(({ uid, sentence }) => {
       const pod = book.pods.get(uid);
       return own.has(uid) && pod?.held.as === "nothing"
         ? [[pod.facts.applicationID, sentence] as const]

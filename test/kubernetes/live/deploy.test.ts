@@ -26,7 +26,8 @@ test("the example of the docs runs whole with its rights, or waits and says why"
     expect([items.length, waiting.length]).toEqual([12, 4]);
     const [condition] = waiting[0].status.conditions;
     expect(condition.message).toBe(
-      "the cluster has insufficient headroom for the whole gang: 8 of 8 vcore in use, 4 requested",
+      "the cluster has insufficient headroom for the whole gang: 8 of 8 vcore in use, 4 requested" +
+        "; position 1 in queue root.default",
     );
     const { items: events } = await bed.api.get("/api/v1/namespaces/default/events");
     const reported = events.filter(({ reason }: Json) => reason === "FailedScheduling");

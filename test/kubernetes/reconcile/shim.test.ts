@@ -144,7 +144,8 @@ test("each pending pod has the reason of its gang", () => {
   );
   cluster.settle();
   const room =
-    "queue root.a has insufficient headroom for the whole gang: 3 of 4 vcore in use, 2 requested";
+    "queue root.a has insufficient headroom for the whole gang: 3 of 4 vcore in use, 2 requested" +
+    "; position 1 in queue root.a";
   const rejection =
     "PLACEHOLDER_ASK_OVER_QUOTA: application c: the gang of pods=2 vcore=2000 is larger than " +
     "max queue allocation vcore=1000 of root.b";

@@ -1,4 +1,4 @@
-import { waitingPods } from "../../../src/kubernetes/reconcile/waiting-pods.js";
+import { pendingReasons } from "../../../src/kubernetes/reconcile/waiting-pods.js";
 import { Recorder } from "../../../src/kubernetes/recording/recorder.js";
 import type { ObjectCluster } from "./object-cluster.js";
 
@@ -16,7 +16,7 @@ export function record(cluster: ObjectCluster, directory: string, maxBytes = 2 *
   shim.react = (...args) => {
     const actions = react(...args);
     recorder.afterReaction();
-    if (!shim.isBusy) recorder.addReasons(waitingPods(shim, shim.book.now));
+    if (!shim.isBusy) recorder.addReasons(pendingReasons(shim, shim.book.now));
     return actions;
   };
   cluster.wait(0);
