@@ -31,7 +31,7 @@ replacements:
         fieldPaths: ["spec.variables.[name=isServed].expression"]
         options: { delimiter: "'", index: 1 }
       - select: { kind: ValidatingAdmissionPolicy, name: ganger-user-info }
-        fieldPaths: ["spec.variables.[name=served].expression"]
+        fieldPaths: ["spec.variables.[name=names].expression"]
         options: { delimiter: "'", index: 1 }
       - select: { kind: MutatingAdmissionPolicy, name: ganger-route }
         fieldPaths: [spec.matchConditions.0.expression, "spec.variables.[name=scheduler].expression"]

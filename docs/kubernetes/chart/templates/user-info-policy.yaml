@@ -46,8 +46,11 @@ spec:
       expression: >-
         has(namespaceObject.metadata.labels) && 'ganger/tenant' in namespaceObject.metadata.labels &&
         namespaceObject.metadata.labels['ganger/tenant'] == 'true'
-    - name: served
+    - name: names
       expression: ('{{ join "," .Values.schedulerNames }}').split(',')
+    # The API server fills in no default in the templates of a custom resource.
+    - name: served
+      expression: "variables.names + ('default-scheduler' in variables.names ? [''] : [])"
     # The annotation and the scheduler of the pod or each template, for the new and the old object.
     - name: values
       expression: >-
@@ -58,7 +61,7 @@ spec:
           [has(o.spec.jobTemplate) ? o.spec.jobTemplate.spec.template : has(o.spec.template) ? o.spec.template : o]
         ).map(pod, {
           'info': string(pod.?metadata.?annotations[?'yunikorn.apache.org/user.info'].orValue('')),
-          'scheduler': string(pod.?spec.?schedulerName.orValue('default-scheduler'))
+          'scheduler': string(pod.?spec.?schedulerName.orValue(''))
         }))
     # A value that was written for another scheduler counts as new when its template turns to ganger.
     - name: added
