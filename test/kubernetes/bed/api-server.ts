@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { type Access, openApi } from "./api.js";
 import { findPorts, type Processes, waitFor } from "./processes.js";
-import { getProgram } from "./programs.js";
+import { getProgram, type Program } from "./programs.js";
 
 /** Enables native PodGroups, which are off by default. */
 export const podGroups = "--feature-gates=GenericWorkload=true";
@@ -48,11 +48,18 @@ export async function startApiServer(processes: Processes): Promise<Access> {
   return readAccess();
 }
 
+/** Such as 36 for Kubernetes 1.36.2. */
+export async function minorVersionOf(program: Program): Promise<number> {
+  const { stdout } = await promisify(execFile)(await getProgram(program), ["--version"]);
+  return Number(/v1\.(\d+)/.exec(stdout)?.[1]);
+}
+
 /** The API versions and feature gates for PodGroups differ between releases. */
 async function podGroupArgs(): Promise<readonly string[]> {
-  const { stdout } = await promisify(execFile)(await getProgram("kube-apiserver"), ["--version"]);
+  const minor = await minorVersionOf("kube-apiserver");
+  if (minor < 36) return [];
   const gates = `${podGroups},TopologyAwareWorkloadScheduling=true`;
-  return stdout.includes("v1.36.")
+  return minor === 36
     ? [
         "--runtime-config=scheduling.k8s.io/v1alpha2=true",
         `${gates},GangScheduling=true,WorkloadAwarePreemption=true`,

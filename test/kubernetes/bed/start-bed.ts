@@ -2,7 +2,7 @@ import { type ChildProcess, execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { type Access, type Api, openApi } from "./api.js";
-import { podGroups, startApiServer, writeKubeconfig } from "./api-server.js";
+import { minorVersionOf, podGroups, startApiServer, writeKubeconfig } from "./api-server.js";
 import { openProcesses, type Processes } from "./processes.js";
 import { getProgram, type Program } from "./programs.js";
 import { writeStages } from "./stages.js";
@@ -60,10 +60,8 @@ export async function startBed(options: BedOptions = {}): Promise<Bed> {
       `--config=${await writeStages(bed.folder)}`,
     ]);
     if (options.hasScheduler) await bed.startProgram("kube-scheduler", schedulerArgs);
-    if (options.hasControllers) {
-      const gates = `${podGroups},WorkloadWithJob=${options.hasJobPodGroups ?? true}`;
-      await bed.startProgram("kube-controller-manager", [...controllerArgs, gates]);
-    }
+    if (options.hasControllers)
+      await bed.startProgram("kube-controller-manager", await controllerArgs(options));
     return bed;
   } catch (error) {
     await processes.stop();
@@ -89,16 +87,21 @@ const controllers = [
   "namespace",
   "garbage-collector",
   "taint-eviction",
-  "podgroup-protection",
   "persistentvolume-binder",
   "ephemeral-volume",
   "resourceclaim",
   "clusterrole-aggregation",
 ];
-const controllerArgs = [
-  ...schedulerArgs,
-  `--controllers=${controllers.map((name) => `${name}-controller`).join(",")}`,
-];
+
+async function controllerArgs({ hasJobPodGroups = true }: BedOptions): Promise<string[]> {
+  const hasPodGroups = (await minorVersionOf("kube-controller-manager")) >= 36;
+  const names = [...controllers, ...(hasPodGroups ? ["podgroup-protection"] : [])];
+  return [
+    ...schedulerArgs,
+    `--controllers=${names.map((name) => `${name}-controller`).join(",")}`,
+    ...(hasPodGroups ? [`${podGroups},WorkloadWithJob=${hasJobPodGroups}`] : []),
+  ];
+}
 
 function makeBed(processes: Processes, access: Access, kubeconfig: string): Bed {
   const api = openApi(access);

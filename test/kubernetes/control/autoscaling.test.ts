@@ -118,19 +118,43 @@ test("a new leader retries its first list", async () => {
   expect([shim.book.canScaleUp, api.asked.length]).toEqual([true, 2]);
 });
 
-test("a new leader keeps the deadline, and empties a buffer before deleting it", async () => {
+test("a buffer that stays unready is given up, with the autoscaler's message", async () => {
   const setup = new Setup().lead();
   await setup.step();
-  const { buffer } = setup;
-  await setup.lead().step(60_000);
-  expect(setup.buffer.spec).toEqual(buffer.spec);
-  expect(readAttempt(setup.buffer).withdrawAt).toBe(901_000);
-  setup.cluster.delete("Pod/g-0", "Pod/g-1");
-  expect([await setup.lead().step(), await setup.step()].map(([count]) => count)).toEqual([0, 0]);
-  setup.buffer.status.conditions = [{ reason: "BufferEmpty" }];
-  await setup.step();
-  expect(setup.buffer).toBeUndefined();
+  const report = (status: string) => {
+    setup.buffer.status.conditions = [{ type: "ReadyForProvisioning", status, message: "denied" }];
+    return setup.step(30_000);
+  };
+  for (const status of ["False", "True", "False", "False"])
+    expect(await report(status)).toEqual([2, "scale-up"]);
+  expect([await report("False"), setup.log]).toEqual([[0, "Unschedulable"], ["warning"]]);
+  const [{ sentence }] = setup.autoscaling.scaleUps.explain([setup.cluster.pending("g-0")]);
+  expect(sentence).toContain("because the autoscaler refused one: denied");
 });
+
+test("a buffer's pod names the scheduler", async () => {
+  const setup = new Setup().lead();
+  await setup.step();
+  const { body } = setup.api.asked.find(({ path }) => path.endsWith("podtemplates"));
+  expect(body.template.spec.schedulerName).toBe("ganger");
+});
+
+test.each(["BufferEmpty", "BufferIsEmpty"])(
+  "a new leader keeps the deadline, and deletes a buffer after %s",
+  async (reason) => {
+    const setup = new Setup().lead();
+    await setup.step();
+    const { buffer } = setup;
+    await setup.lead().step(60_000);
+    expect(setup.buffer.spec).toEqual(buffer.spec);
+    expect(readAttempt(setup.buffer).withdrawAt).toBe(901_000);
+    setup.cluster.delete("Pod/g-0", "Pod/g-1");
+    expect([await setup.lead().step(), await setup.step()].map(([count]) => count)).toEqual([0, 0]);
+    setup.buffer.status.conditions = [{ reason }];
+    await setup.step();
+    expect(setup.buffer).toBeUndefined();
+  },
+);
 
 test("a buffer is emptied before the first binding of its gang", async () => {
   const setup = new Setup().lead();

@@ -97,3 +97,17 @@ test("a history is fetched again after a server error, applied and then saved", 
   await store.save(cluster.shim.state);
   expect(api.asked.map(({ method }) => method)).toEqual(["GET", "GET", "PATCH"]);
 });
+
+test("the holder of a reservation is saved until it has none", async () => {
+  const cluster = new ObjectCluster([...nodes("a1"), pod("first"), pod("next")]).wait(hour);
+  const configMap = {};
+  const { store } = storeWith(configMap);
+  await store.load();
+  const saved = async () => {
+    await store.save(cluster.shim.state);
+    return (await storeWith(configMap).store.load()).holders;
+  };
+  expect(await saved()).toEqual(["default/Pod/next/next-0"]);
+  cluster.delete("Pod/next");
+  expect(await saved()).toBeUndefined();
+});

@@ -5,7 +5,17 @@ import type { Json } from "../bed/api.js";
 import { crd, create } from "../bed/apply.js";
 import { until } from "../bed/until.js";
 import { InstalledCluster } from "../support/installed-cluster.js";
-import { annotated, container, merge, object, pod, yunikorn } from "../support/objects.js";
+import {
+  annotated,
+  container,
+  foreign,
+  labelled,
+  lastingJob,
+  merge,
+  object,
+  pod,
+  yunikorn,
+} from "../support/objects.js";
 
 const cluster = new InstalledCluster();
 const key = `${yunikorn}/user.info`;
@@ -62,7 +72,11 @@ test.each([
 
 test("templates are checked, so that their controllers can be trusted", async () => {
   const jobOf = (info: Json) => ({
-    spec: { template: merge(container(0), info, { spec: { restartPolicy: "Never" } }) },
+    spec: {
+      template: merge(container(0), info, {
+        spec: { restartPolicy: "Never", schedulerName: "ganger" },
+      }),
+    },
   });
   await expect(submit(object("batch/v1", "Job", "j", jobOf(asBob)))).rejects.toThrow(denial);
   const cron = { spec: { schedule: "@daily", jobTemplate: jobOf(asBob) } };
@@ -78,7 +92,8 @@ test.each([
   ["leaderworkerset.x-k8s.io/v1", "LeaderWorkerSet", "lws-system:lws-controller-manager"],
 ])("each template of %s is checked, and its controller trusted", async (version, kind, account) => {
   await create(cluster.bed, crd(version, kind));
-  const setOf = (...templates: Json[]) => {
+  const setOf = (...given: Json[]) => {
+    const templates = given.map((each) => merge(each, { spec: { schedulerName: "ganger" } }));
     const [leaderTemplate, workerTemplate] = templates;
     const replicatedJobs = templates.map((template) => ({ template: { spec: { template } } }));
     const spec =
@@ -130,4 +145,24 @@ test.each([
   await expect(annotate("with", `${name}-`)).rejects.toThrow(frozen);
   expect(await annotate("with", "note=x")).toContain("annotated");
   expect(await annotate("pending", `${name}=true`)).toContain("annotated");
+});
+
+test("the pods and templates of other schedulers are neither checked nor frozen", async () => {
+  expect(await submit(pod("p", asBob, { spec: { schedulerName: "yunikorn" } }))).toContain(
+    "created",
+  );
+  expect(await submit(lastingJob("j", 1, asBob))).toContain("created");
+  await cluster.add(pod("bound", foreign, { spec: { nodeName: "elsewhere" } }));
+  expect(await cluster.bed.kubectl("label", "pod", "bound", "queue=other")).toContain("labeled");
+});
+
+test("a template is checked when it turns to ganger", async () => {
+  const [path, matchLabels] = ["/apis/apps/v1/namespaces/default/deployments", { app: "d" }];
+  const template = merge(container(0), asBob, labelled(matchLabels));
+  await cluster.bed.api.post(path, {
+    metadata: { name: "d" },
+    spec: { selector: { matchLabels }, template },
+  });
+  const patch = { spec: { template: { spec: { schedulerName: "ganger" } } } };
+  await expect(cluster.bed.api.patch(`${path}/d`, patch)).rejects.toThrow(denial);
 });

@@ -35,6 +35,21 @@ test("the scheduler names and the namespace reach every manifest", async () => {
   expect(text).not.toMatch(/"namespaces?":\[?"ganger"/);
 });
 
+test.each([
+  [["--kube-version=1.33.4"], undefined],
+  [["--kube-version=1.36.1-eks-1"], "v1"],
+  [
+    [
+      "--kube-version=1.34.3",
+      "--api-versions=admissionregistration.k8s.io/v1beta1/MutatingAdmissionPolicy",
+    ],
+    "v1beta1",
+  ],
+])("with %j, the routing policy has the version %s", async (options, version) => {
+  const { stdout } = await run("helm", ["template", "ganger", chart, ...options]);
+  expect(/(\w+)\nkind: MutatingAdmissionPolicy\n/.exec(stdout)?.[1]).toBe(version);
+});
+
 test("one value turns on autoscaling and its permissions", async () => {
   expect(JSON.stringify(await render())).not.toMatch(/autoscaling/);
   const text = JSON.stringify(await render("autoscaling.enabled=true"));

@@ -255,3 +255,28 @@ partitions:
 
 export const withWindows = (...windows: Json[]): Json =>
   annotated({ "ganger/windows": JSON.stringify(windows) });
+
+export const inNamespace = (namespace: string): Json => ({ metadata: { namespace } });
+export const tenantLabel = (value: string | null = "true"): Json =>
+  labelled({ "ganger/tenant": value });
+
+/** A namespace with a `quota` or `guaranteed` in GPUs. */
+export function namespaceWith(name: string, amounts: Json, ...more: Json[]): Json {
+  const entries = Object.entries(amounts).map(([key, gpus]) => [
+    `${yunikorn}/namespace.${key}`,
+    JSON.stringify({ [gpu]: `${gpus}` }),
+  ]);
+  return object("v1", "Namespace", name, annotated(Object.fromEntries(entries)), ...more);
+}
+
+/** A Job for kube-scheduler. Its pods need a node each, and run until a test ends them. */
+export function lastingJob(name: string, size: number, ...ofPods: Json[]): Json {
+  const lasting = annotated({
+    "pod-complete.stage.kwok.x-k8s.io/delay": "24h",
+    "pod-complete.stage.kwok.x-k8s.io/jitter-delay": "24h",
+  });
+  const template = merge(container(8), lasting, { spec: { restartPolicy: "Never" } }, ...ofPods);
+  return object("batch/v1", "Job", name, {
+    spec: { parallelism: size, completions: size, template },
+  });
+}

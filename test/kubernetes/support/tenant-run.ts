@@ -8,14 +8,18 @@ import { ObjectCluster } from "./object-cluster.js";
 import {
   annotated,
   container,
+  foreign,
   gpu,
   inGang,
+  inNamespace,
   merge,
+  namespaceWith,
   nodes,
   object,
   pod,
   pods,
   rack,
+  tenantLabel,
   yunikorn,
 } from "./objects.js";
 import { picker } from "./random.js";
@@ -30,7 +34,6 @@ import {
 } from "./tenant-objects.js";
 
 const nodeNames = ["a1", "a2", "a3", "b1", "b2", "b3", "b4", "b5"];
-const inNamespace = (namespace: string): Json => ({ metadata: { namespace } });
 
 const queueFile = (rules: string, queues: string, acl = "*"): string => `
 partitions:
@@ -122,23 +125,15 @@ function probeQueue(cluster: ObjectCluster): string | undefined {
   return cluster.shim.book.partition.applications.get("vision/probe")?.submission.queue;
 }
 
-function namespace(name: string, amounts: Json): Json {
-  const entries = Object.entries(amounts).map(([key, gpus]) => [
-    `${yunikorn}/namespace.${key}`,
-    JSON.stringify({ [gpu]: `${gpus}` }),
-  ]);
-  return object("v1", "Namespace", name, annotated(Object.fromEntries(entries)));
-}
-
 /** Two teams that use exactly their guarantees, on half of the nodes. */
 const otherTeams = (): Json[] => [
   ...nodes(nodeNames.join(" ")),
   ...Object.entries(priorities)
     .slice(1)
     .map(([name, value]) => object("scheduling.k8s.io/v1", "PriorityClass", name, { value })),
-  namespace("guests", { quota: 12 }),
-  namespace("vision", { quota: 16, guaranteed: 16 }),
-  namespace("speech", { quota: 16, guaranteed: 16 }),
+  namespaceWith("guests", { quota: 12 }),
+  namespaceWith("vision", { quota: 16, guaranteed: 16 }),
+  namespaceWith("speech", { quota: 16, guaranteed: 16 }),
   ...pods("train", 2, inGang("train", 2), inNamespace("vision")),
   ...pods("serve", 2, inNamespace("speech")),
 ];
@@ -239,12 +234,49 @@ function eventsOf(cluster: ObjectCluster, pick: ReturnType<typeof picker>, isGua
   ];
 }
 
+/** Another scheduler runs unchecked pods of the tenant, whose namespace moves to ganger and back. */
+function adoptionEventsOf(cluster: ObjectCluster, pick: ReturnType<typeof picker>) {
+  let serial = 0;
+  const asBoss = annotated({ [`${yunikorn}/user.info`]: '{"user":"boss","groups":["vision"]}' });
+  const bindElsewhere = () => {
+    const name = `old${serial++}`;
+    const created = pick(randomPods(pick, name, nodeNames), requestingPods(pick, name)).map(
+      (each) =>
+        merge(each, container(pick(0, 1, 4)), foreign, asBoss, inNamespace("guests"), {
+          spec: { nodeName: pick(...nodeNames) },
+        }),
+    );
+    cluster.add(...created);
+    return created;
+  };
+  const relabel = () => {
+    const value = pick("true", "true", "false");
+    cluster.patch("Namespace/guests", tenantLabel(value));
+    return value;
+  };
+  bindElsewhere();
+  cluster.wait(1000).patch("Namespace/guests", tenantLabel());
+  return [bindElsewhere, bindElsewhere, relabel];
+}
+
+/** An adopted pod is charged, but never to the user that it names. */
+function findAdoptionFaults({ shim: { book }, objects }: ObjectCluster): string[] {
+  const isMoved = objects.get("Namespace/guests").metadata.labels?.["ganger/tenant"] === "true";
+  return [...book.pods.values()].flatMap(({ facts, application }) => {
+    const { name, uid, nodeName, hasEnded, isMirror } = facts;
+    if (!name.startsWith("old") || hasEnded || !objects.has(`Node/${nodeName}`)) return [];
+    const app = book.partition.applications.get(application?.id ?? "");
+    if (app?.submission.user === "boss") return `${name} has gained a user`;
+    return isMoved && !isMirror && !app?.allocations.has(uid) ? `${name} is not charged` : [];
+  });
+}
+
 /**
  * One namespace creates, edits and deletes random objects beside two other teams. ganger must not
  * give it more than its quota, change the settings of another queue, or remove another team's pod.
  * Throws, with the history, on a violation. Returns the number of the tenant's bindings.
  */
-export function runTenant(seed: number, among: Json = setups, steps = 30): number {
+export function runTenant(seed: number, among: Json = setups, steps = 30, adopts = false): number {
   const pick = picker(`tenant ${seed}`);
   const [setup, { quota, queues }] = pick(...Object.entries<Json>(among));
   const isGuarded = setup in guardedSetups;
@@ -290,6 +322,7 @@ export function runTenant(seed: number, among: Json = setups, steps = 30): numbe
   if (!/\S+ \S+/.test(cluster.nodesOf("train"))) problems.push("the other teams did not start");
   const settings = settingsOf(cluster);
   const events = eventsOf(cluster, pick, isGuarded);
+  if (adopts) events.push(...adoptionEventsOf(cluster, pick));
   for (let step = 0; step < steps && problems.length === 0; step++) {
     const [event, waitMs] = [pick(...events), pick(0, 0, 5000, 40_000, 20 * 60_000)];
     const at = history.length;
@@ -299,6 +332,7 @@ export function runTenant(seed: number, among: Json = setups, steps = 30): numbe
     const requested = isGrowing && setup !== "open queues" ? requestedGpus(cluster) : 0;
     if (requested > 0 && requested + usage() > quota)
       problems.push(`${requested} more GPUs are requested`);
+    problems.push(...findAdoptionFaults(cluster));
     const recovered = isGuarded ? [...placed].filter(isInRecovery) : [];
     if (recovered.length > 0) problems.push(`${recovered} moved to the recovery queue`);
     problems.push(...checkInvariants(cluster.shim.state).map((each) => JSON.stringify(each)));
