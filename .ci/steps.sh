@@ -97,6 +97,11 @@ step_cluster() { build_programs; }
 
 step_kubernetes() { need_cluster && npm run test:kubernetes -- --tagsFilter '!operators'; }
 
+step_oldest() {
+  from_conda oldest kubernetes-server=1.33 || lacks "Kubernetes 1.33"
+  need_cluster && GANGER_BED_BIN="$work/oldest/bin" npm run test:kubernetes -- trial user-info
+}
+
 step_add_ons() { build_programs --add-ons; }
 
 step_operators() { need_cluster && npm run test:kubernetes -- --tagsFilter operators; }
