@@ -186,7 +186,8 @@ test("a cluster is tried, moved, upgraded and moved back without losing work", a
   await untilRunning("train", old, old, old);
   const arrivals = keepSubmitting();
 
-  expect(await follow("Try", await trialKubeconfig(bed))).toMatch(/gpu +32 +- +24 /);
+  symlinkSync(await trialKubeconfig(bed), join(bed.folder, "kubeconfig.yaml"));
+  expect(await follow("Try")).toMatch(/gpu +32 +- +24 /);
 
   expect(await follow("Install")).not.toContain("WARNING");
   isInstalled = true;

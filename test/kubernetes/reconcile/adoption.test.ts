@@ -3,6 +3,7 @@ import { checkInvariants } from "../../../src/core/model/invariants.js";
 import { VolcanoEnqueuer } from "../../../src/kubernetes/control/volcano-enqueuer.js";
 import type { Json } from "../bed/api.js";
 import { fakeApi } from "../control/fake-api.js";
+import { allocatedOn, deviceClaim, gpuClass, gpuNode, gpus, using } from "../support/devices.js";
 import { ObjectCluster } from "../support/object-cluster.js";
 import {
   annotated,
@@ -181,6 +182,14 @@ describe.each([
     const cluster = move(clusterOf(16, [job("train", 4), ...running(4, member)]));
     cluster.delete("Pod/old-0").add(pod("retry", member)).wait(hour);
     expect([bound(cluster, "retry"), cluster.evicted]).toEqual([0, []]);
+  });
+
+  test("the devices of a claim are charged once, however often the namespace moves", () => {
+    const old = pod("old", ofVolcano, using("c"), runningOn("b1"), { metadata: { uid: "old" } });
+    const claim = deviceClaim("c", gpus(2), allocatedOn("b1", ["d0", "d1"], "old"));
+    const cluster = clusterOf(8, [gpuClass, ...gpuNode("b1", 4), claim, old]);
+    const usages = ["true", "false", "true"].map((value) => usageOf(move(cluster, value)));
+    expect(usages).toEqual([{ "root.default": 2 }, {}, { "root.default": 2 }]);
   });
 
   test("a gang that is split between schedulers says so", () => {

@@ -20,6 +20,7 @@ import {
   pod,
   pods,
   runningOn,
+  tenantLabel,
   yunikorn,
 } from "../support/objects.js";
 import { clusterOf, group, inGroup, ownedBy } from "../support/operator-pods.js";
@@ -257,4 +258,16 @@ test("a simulation warns of a node that was used, and tainted by the end", async
     .patch("Node/a2", tainted);
   await recording.flush();
   expect(ganger("simulate", path).stderr).toContain("leaves out 1 node");
+});
+
+test("a recording follows a pod that is adopted and given back", async () => {
+  const old = pod("old", container(1), foreign, runningOn("a1"), labelled({ app: "db" }));
+  const [cluster, path] = [clusterOf("a1", [old]), newFolder()];
+  const recording = record(cluster, path);
+  for (const value of ["true", "false"]) {
+    cluster.wait(minute).add(object("v1", "Namespace", "default", tenantLabel(value)));
+    expect(cluster.add(pod(`p-${value}`, container(1), apart)).nodesOf("p-")).toBe("");
+  }
+  await recording.flush();
+  expect(ganger("replay", path)).toMatchObject({ code: 0, stderr: "" });
 });
