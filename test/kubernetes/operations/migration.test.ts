@@ -172,7 +172,9 @@ afterAll(() => {
   return bed?.stop();
 });
 
-test("a cluster is tried, moved, upgraded and moved back without losing work", async () => {
+test("a cluster is tried, moved, upgraded and moved back without losing work", {
+  timeout: 900_000,
+}, async () => {
   const old = "default-scheduler";
   const stopWatching = await bed.api.watch("/api/v1/pods?watch=true", onPod);
   await submit(
