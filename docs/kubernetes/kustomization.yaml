@@ -34,7 +34,8 @@ replacements:
         fieldPaths: ["spec.variables.[name=names].expression"]
         options: { delimiter: "'", index: 1 }
       - select: { kind: MutatingAdmissionPolicy, name: ganger-route }
-        fieldPaths: [spec.matchConditions.0.expression, "spec.variables.[name=scheduler].expression"]
+        fieldPaths:
+          [spec.matchConditions.0.expression, "spec.variables.[name=scheduler].expression"]
         options: { delimiter: "'", index: 1 }
       - select: { kind: ValidatingAdmissionPolicy, name: ganger-tenant }
         fieldPaths: ["spec.variables.[name=isServed].expression"]

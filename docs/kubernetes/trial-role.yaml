@@ -5,12 +5,36 @@ metadata:
   name: ganger-trial
 rules:
   - apiGroups: [""]
-    resources: [pods, nodes, namespaces, resourcequotas, limitranges, persistentvolumes, persistentvolumeclaims]
+    resources:
+      [
+        pods,
+        nodes,
+        namespaces,
+        resourcequotas,
+        limitranges,
+        persistentvolumes,
+        persistentvolumeclaims,
+      ]
     verbs: [list]
   - apiGroups: [batch, policy, node.k8s.io, leaderworkerset.x-k8s.io, trainer.kubeflow.org]
-    resources: [jobs, poddisruptionbudgets, runtimeclasses, leaderworkersets, trainingruntimes, clustertrainingruntimes]
+    resources:
+      [
+        jobs,
+        poddisruptionbudgets,
+        runtimeclasses,
+        leaderworkersets,
+        trainingruntimes,
+        clustertrainingruntimes,
+      ]
     verbs: [list]
-  - apiGroups: [scheduling.k8s.io, scheduling.x-k8s.io, scheduling.volcano.sh, scheduling.run.ai, kai.scheduler]
+  - apiGroups:
+      [
+        scheduling.k8s.io,
+        scheduling.x-k8s.io,
+        scheduling.volcano.sh,
+        scheduling.run.ai,
+        kai.scheduler,
+      ]
     resources: [podgroups, compositepodgroups, priorityclasses, queues, topologies]
     verbs: [list]
   - apiGroups: [kueue.x-k8s.io]
@@ -20,7 +44,8 @@ rules:
     resources: [storageclasses, csidrivers, csistoragecapacities, csinodes, volumeattachments]
     verbs: [list]
   - apiGroups: [resource.k8s.io]
-    resources: [deviceclasses, resourceslices, devicetaintrules, resourceclaims, resourceclaimtemplates]
+    resources:
+      [deviceclasses, resourceslices, devicetaintrules, resourceclaims, resourceclaimtemplates]
     verbs: [list]
   - apiGroups: [""]
     resources: [configmaps]

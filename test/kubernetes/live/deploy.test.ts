@@ -27,7 +27,7 @@ test("the example of the docs runs whole with its rights, or waits and says why"
     const [condition] = waiting[0].status.conditions;
     expect(condition.message).toBe(
       "the cluster has insufficient headroom for the whole gang: 8 of 8 vcore in use, 4 requested" +
-        "; position 1 in queue root.default",
+        "; position 1 in queue root.lab",
     );
     const { items: events } = await bed.api.get("/api/v1/namespaces/default/events");
     const reported = events.filter(({ reason }: Json) => reason === "FailedScheduling");
