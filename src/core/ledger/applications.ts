@@ -1,3 +1,5 @@
+import { regroupByFilter } from "../index/asks/ask-set.js";
+import { markForReindex } from "../index/asks/reindex.js";
 import type { ApplicationEntry, MemberEntry } from "../index/entries.js";
 import { chargeUser, discharge } from "../index/queues/usage.js";
 import type { TerminationType } from "../model/application/allocation.js";
@@ -40,6 +42,7 @@ function noteInQueue({ partition, queue, submission }: ApplicationEntry, change:
 
 /** Adds a member to its application. */
 export function joinApplication(member: MemberEntry): void {
+  countUnevictable(member, 1);
   member.app.members.set(member.shape.key, member);
   member.app.partition.requestedTypes.count(requestedOf(member.size).types, 1);
   noteOfApplication(member, "add", "APP_REQUEST");
@@ -48,6 +51,19 @@ export function joinApplication(member: MemberEntry): void {
 /** Undoes `joinApplication`. */
 export function leaveApplication(member: MemberEntry, type: TerminationType): void {
   member.app.members.delete(member.shape.key);
+  countUnevictable(member, -1);
   member.app.partition.requestedTypes.count(requestedOf(member.size).types, -1);
   noteOfApplication(member, "remove", type === "TIMEOUT" ? "REQUEST_TIMEOUT" : "REQUEST_CANCEL");
+}
+
+/** The first and the last such member change which windows the others must avoid. Source: K-12. */
+function countUnevictable({ app, shape }: MemberEntry, one: 1 | -1): void {
+  if (shape.requiredNode === null && shape.preemptionPolicy.neverPreempt !== true) return;
+  app.unevictableCount += one;
+  if (app.unevictableCount !== Math.max(0, one) || app.partition.windows.isEmpty) return;
+  if (app.submission.predictedRunTimeMs === undefined) return;
+  for (const ask of app.members.values())
+    if (ask.askSet !== null && ask.conditions !== "") regroupByFilter("", ask);
+  markForReindex(app);
+  if (app.reservation !== null) app.partition.reservations.invalidate(app.reservation);
 }

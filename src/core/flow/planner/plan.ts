@@ -8,6 +8,7 @@
 import type { Demand } from "../../index/asks/demand.js";
 import type { NodeEntry } from "../../index/entries.js";
 import { type NodePool, slotsOn } from "../../index/nodes/node-pool.js";
+import { isClosed } from "../../index/nodes/windows.js";
 import { neverRequeue, type RequeueHint } from "../../index/waiting/wait-list.js";
 import type { Transaction } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
@@ -85,15 +86,16 @@ function lacksOpenNodes(view: View, nodes: NodePool<NodeEntry>, demand: Demand):
   const { windows, nodes: all } = app.partition;
   if (windows.nodes.size * 4 <= all.size || app.held !== null) return false;
   if (!view.shortcuts.openSlots) return false;
-  const { from, until } = view.span ?? spanOf(app, view.now);
+  const span = view.span ?? spanOf(app, view.now);
+  const { from, until, likelyUntil = until } = span;
   if (from !== view.now || !windows.startsBefore(until)) return false;
   if (asks.some(({ shape }) => shape.requiredNode !== null)) return false;
   const closings = windows.listClosings(nodes.everywhere.nodes, app.queue.path, from);
   return bounds.some(({ size, count }) => {
     let slots = 0;
     for (const { node, closesAt } of closings) {
-      if (closesAt < until || slots >= count) break;
-      slots += slotsOn(node, size);
+      if (closesAt < likelyUntil || slots >= count) break;
+      if (closesAt >= until || !isClosed(node, app.queue.path, span)) slots += slotsOn(node, size);
     }
     return slots < count;
   });

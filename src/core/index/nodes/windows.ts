@@ -7,6 +7,8 @@ import { isBelow } from "../../model/queue/tree.js";
 export interface Span {
   readonly from: Millis;
   readonly until: Millis;
+  /** An earlier end, which counts instead against windows with `evict`. Source: K-12. */
+  readonly likelyUntil?: Millis | undefined;
 }
 
 /** The windows of a node; undefined: none. */
@@ -15,9 +17,10 @@ export interface WindowedNode {
 }
 
 /** Whether a window keeps the work of a leaf off its node during a span. Source: K-10, K-11. */
-export function excludes(window: NodeWindow, leaf: string, { from, until }: Span): boolean {
+export function excludes(window: NodeWindow, leaf: string, span: Span): boolean {
+  const { from, until, likelyUntil = until } = span;
   return (
-    window.startAt < until &&
+    window.startAt < (window.evict ? likelyUntil : until) &&
     from < endOfWindow(window) &&
     !window.queues?.some((path) => isBelow(leaf, path))
   );
@@ -111,7 +114,7 @@ export class NodeWindows<N extends WindowedNode> {
    * @param fits  also gets the end that follows the run
    */
   findEnd(
-    { from, until }: Span,
+    { from, until, likelyUntil = until }: Span,
     fits: (span: Span, nextEnd: Millis) => boolean,
   ): Millis | undefined {
     const ends = this.listAfter(from, "ends");
@@ -119,7 +122,12 @@ export class NodeWindows<N extends WindowedNode> {
     for (let first = 0, length = 1, trials = 0; first < ends.length; trials++) {
       if (trials === maxTrials) first = ends.length - 1;
       const next = Math.min(first + length, ends.length);
-      const span = { from: endAt(next - 1), until: endAt(first) + until - from };
+      const delayMs = endAt(first) - from;
+      const span = {
+        from: endAt(next - 1),
+        until: until + delayMs,
+        likelyUntil: likelyUntil + delayMs,
+      };
       if (!fits(span, endAt(next))) [first, length] = [next, length * 2];
       else if (next === first + 1) return span.from;
       else length = Math.ceil((next - first) / 4);
