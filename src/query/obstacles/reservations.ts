@@ -73,12 +73,12 @@ export function describeReserved(
 function findBackfillEnd(view: View, demand: Demand): Millis | undefined {
   if (!view.profile.choices.backfill) return undefined;
   const blocking = blockingReservations(view, demand);
-  return blocking.find(({ startAt }) => {
+  return blocking.find(({ backfillUntil }) => {
     const earlier = blocking.filter(
-      (other) => other.startAt < startAt || distrusts(other, demand.app),
+      (other) => other.backfillUntil < backfillUntil || distrusts(other, demand.app),
     );
-    return startAt > view.now && !isFailure(tryDemand(view, demand, earlier));
-  })?.startAt;
+    return backfillUntil > view.now && !isFailure(tryDemand(view, demand, earlier));
+  })?.backfillUntil;
 }
 
 /** Equal for demands that the same reservations may block. */

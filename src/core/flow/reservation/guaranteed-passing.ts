@@ -33,9 +33,12 @@ export function planPassing(
 
 function mayPass(view: View, transaction: Transaction, demand: Demand, holder: Demand): boolean {
   const { queue } = holder.app;
-  if (comparePriority(demand, holder) < 0) return false;
-  if (queue === demand.app.queue) return !fitsWithoutLeaf(view, transaction, holder);
-  return isGuaranteedAgainst(demand, queue) && guaranteesFit(demand, holder);
+  const isLower = comparePriority(demand, holder) < 0;
+  if (queue !== demand.app.queue)
+    return !isLower && isGuaranteedAgainst(demand, queue) && guaranteesFit(demand, holder);
+  // Priority decides which job gets the guarantee, but not that it stays unused for a borrower.
+  if (isLower && findGuarantor(holder) !== undefined) return false;
+  return !fitsWithoutLeaf(view, transaction, holder);
 }
 
 /**
