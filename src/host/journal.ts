@@ -5,6 +5,7 @@ import type { HostCallbacks } from "../core/contract/host.js";
 import type { UpdateResponse } from "../core/contract/response.js";
 import type { SchedulerState } from "../core/model/state.js";
 import { Replayer } from "../protocol/replay/replayer.js";
+import { countSoundCalls } from "../protocol/replay/sound-calls.js";
 import { applyChanges, encodeChanges } from "../protocol/replay/state-changes.js";
 import { restore } from "../protocol/restore.js";
 import { snapshot } from "../protocol/snapshot.js";
@@ -20,7 +21,11 @@ export interface Recovered {
   readonly notes: ReadonlyMap<string, string>;
 }
 
-/** A host that never calls `stop` would otherwise replay this many calls at each start. */
+/**
+ * From this many calls on, recovery applies their changes without scheduling, and ends with a
+ * snapshot. Fewer are replayed, which shows whether an upgrade calls for one: a host that never
+ * calls `stop` would otherwise add a snapshot at each start.
+ */
 const longRecovery = 100;
 
 /** The write-ahead log of one scheduler: persists its calls in a store and takes snapshots. */
@@ -57,17 +62,26 @@ export class Journal {
     }
     const { snapshot: pieces, calls, untold, notes } = kept;
     const start = pieces === null ? initial : this.restore(pieces);
-    const replayer = new Replayer(start, callbacks);
-    const undelivered: UpdateResponse[] = [];
-    for (const [index, call] of calls.entries()) {
-      const response = this.replay(replayer, call);
-      if (index < calls.length - untold) continue;
-      undelivered.push(collect({ ...response, effects: call.effects }));
-    }
     // Earlier versions recorded no changes, and a custom store may drop them.
     const changes = calls.flatMap((call) => call.changes ?? []);
-    const exact =
-      changes.length === calls.length ? applyChanges(start, changes, replayer.state) : undefined;
+    const hasChanges = changes.length === calls.length;
+    const delivered = Math.max(0, calls.length - untold);
+    const sound =
+      hasChanges && calls.length >= longRecovery
+        ? countSoundCalls(start, calls.slice(0, delivered))
+        : 0;
+    const patched = applyChanges(start, changes.slice(0, sound), start);
+    const [base, skipped] = patched === undefined ? [start, 0] : [patched, sound];
+    const replayer = new Replayer(base, callbacks);
+    const undelivered: UpdateResponse[] = [];
+    for (const [index, call] of calls.entries()) {
+      if (index < skipped) continue;
+      const response = this.replay(replayer, call);
+      if (index >= delivered) undelivered.push(collect({ ...response, effects: call.effects }));
+    }
+    const exact = hasChanges
+      ? applyChanges(base, changes.slice(skipped), replayer.state)
+      : undefined;
     this.stored = exact ?? replayer.state;
     const state = changeProfile(this.stored, settings);
     checkSettings(state);

@@ -221,3 +221,69 @@ test("settings that cannot be applied are named, and leave the store usable", ()
   expect(warnings).toEqual([expect.stringContaining("startgate")]);
   expect(placements(open(store))).toEqual(["k@n1"]);
 });
+
+describe("recovery of many calls", () => {
+  /** A job starts in each of 120 calls, and the one before it is removed. */
+  function crash(store: Store): Scheduler {
+    const live = open(store, { profile: "batch" }, onlyN2);
+    live.submit([...nodes, ...job]);
+    for (let i = 1; i <= 120; i++) {
+      live.submit([
+        { kind: "removeApplication", applicationID: `j${i - 1}` },
+        anApplication(`j${i}`),
+        anAsk(`j${i}`, `k${i}`, "m=1"),
+      ]);
+    }
+    return live;
+  }
+
+  test.each([
+    [true, []],
+    [false, ["k120"]],
+  ])(
+    "schedules only undelivered calls again, and takes a snapshot (delivered: %s)",
+    (isDelivered, keys) => {
+      const store = new MemoryStore();
+      const live = crash(isDelivered ? store : Object.assign(store, { markTold: () => undefined }));
+      const [tried, delivered] = [new Set<string>(), [] as string[]];
+      const second = open(
+        store,
+        {},
+        { callbacks: { predicate: ({ key }) => tried.add(key) && "no" } },
+      );
+      expect([hash(second.state), [...tried]]).toEqual([hash(live.state), keys]);
+      second.on("newAllocation", ({ allocationKey }) => delivered.push(allocationKey));
+      second.tick();
+      expect([delivered, store.load().calls.flatMap(({ requests }) => requests)]).toEqual([
+        keys,
+        [],
+      ]);
+    },
+  );
+
+  test.each([
+    [/"allocationKey":"k60","nodeID"/, '"allocationKey":"other","nodeID"'],
+    [/"k60","nodeID":"n2"/, '"k60","nodeID":"lost"'],
+    [/"k60"/, '"other"'],
+    [/"j60"(?=.*"k60","nodeID")/, '"other"'],
+    [/"newAllocation"/, '"noise"'],
+    [/"ugi"/, '"noise"'],
+    [/"action"/, '"noise"'],
+    [/"resourceAsk"/, '"noise"'],
+    [/"requests":\[/, "$&null,"],
+  ])("reports a record that is damaged at %s, and writes nothing", (pattern, replacement) => {
+    const store = new MemoryStore();
+    crash(editing(store, pattern, replacement));
+    expect(() => open(store)).toThrow(StoreFault);
+    expect(store.load().calls).toHaveLength(121);
+  });
+
+  test.each(['"lost":"', '"changes":"{'])(
+    "follows the effects if changes begin with %s",
+    (text) => {
+      const store = new MemoryStore();
+      crash(editing(store, /"changes":"(?=.*k60)/, text));
+      expect(placements(open(store))).toEqual(["k120@n2", "k@n2"]);
+    },
+  );
+});
