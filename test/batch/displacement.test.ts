@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
+import { restore, snapshot } from "../../src/protocol/index.js";
 import { slow } from "../support/tiers.js";
 import { Cluster, hour, minute, nodesOf, range, selecting } from "./cluster.js";
-import { fence, SharedCluster } from "./shared-cluster.js";
+import { fence, SharedCluster, tenants } from "./shared-cluster.js";
 
 test.each([1, 2, 5])("an owner keeps its reservation behind %i borrowers of its leaf", (count) => {
   const cluster = new Cluster(nodesOf(2, 8), { a: { guaranteed: { gpu: 8 } }, b: {} });
@@ -242,4 +243,52 @@ test("a start that uses up a holder's guarantee gives its node to an urgent hold
   expect(cluster.reservationOf("urgent").startAt).toBe(5 * hour);
   cluster.gang("small", "a", [[1, 4]], { limit: 2 * hour });
   expect(cluster.reservationOf("urgent").startAt).toBe(hour);
+});
+
+const lasting = (limit, more = {}) => ({ limit, runs: limit, ...more });
+const protect = { policy: { neverPreempt: true } };
+
+test.each([
+  ["a borrower of the owner's leaf", "a", 0],
+  ["an urgent borrower behind the owner's fence", "a", 5],
+  ["a queue with a smaller share", "d", 0],
+])("B-23 a gang that an owner displaces does not lose its turn to %s", (_, leaf, priority) => {
+  const cluster = new SharedCluster(nodesOf(5, 8), tenants({ a: 8, b: 0, c: 0, d: 0 }, fence));
+  cluster.tasks("service", "b", 1, 8, protect);
+  cluster.gang("first", "c", [[3, 8]], lasting(4 * hour, protect));
+  cluster.tasks("victim", "c", 1, 8, lasting(3 * hour));
+  cluster.gang("gang", "b", [[4, 8]], lasting(hour));
+  cluster.wait(hour);
+  cluster.gang("rival", leaf, [[4, 8]], lasting(20 * hour, { priority }));
+  cluster.wait(hour);
+  cluster.tasks("owner", "a", 1, 1, lasting(10 * minute));
+  cluster.restart();
+  cluster.wait(30 * hour);
+  expect(cluster.waitOf("gang")).toBeLessThan(6 * hour);
+  expect(cluster.waitOf("owner")).toBeLessThan(minute);
+});
+
+test.each([
+  ["passes it if that waits for another queue", "b", 30_000],
+  ["waits if that waits only for the leaf", "a", 5 * hour],
+])("an owner behind an urgent borrower of its leaf %s", (_, leaf, wait) => {
+  const cluster = new SharedCluster(nodesOf(4, 8), tenants({ a: 16, b: 16 }, fence));
+  cluster.tasks("first", leaf, 1, 8, lasting(4 * hour));
+  cluster.gang("urgent", "a", [[4, 8]], lasting(hour, { priority: 1 }));
+  cluster.tasks("owner", "a", 1, 1, lasting(8 * hour));
+  cluster.wait(6 * hour);
+  expect(cluster.waitOf("owner")).toBe(wait);
+});
+
+test("a snapshot of 0.5 with contenders opens, and its owner keeps the reservation", () => {
+  const cluster = backlog({ a: half }, cycle);
+  const contenders = [{ applicationID: "urgent", allocationKey: "urgent-0" }];
+  let { applications, reservations } = cluster.partition;
+  for (const { postponement: _, ...row } of applications.rows())
+    applications = applications.set(row.id, row);
+  reservations = reservations.map((row) => ({ ...row, contenders }));
+  const partitions = [{ ...cluster.partition, applications, reservations }];
+  cluster.state = restore(snapshot({ ...cluster.state, partitions })).state;
+  cluster.send([]);
+  expect(cluster.partition.reservations).toMatchObject([{ applicationID: "owner" }]);
 });

@@ -300,3 +300,59 @@ describe("B-28 a smaller share does not starve a job", () => {
     expect(cluster.waitOf("wide")).toBeLessThan(32 * hour);
   });
 });
+
+describe("B-29 a pass that may end early", () => {
+  const queues = tenants({ a: 8, b: 16, c: 0 }, fence);
+
+  test.each([day, undefined])("with the limit %s costs a gang none of its nodes", (limit) => {
+    const cluster = new SharedCluster(nodesOf(8, 8), queues);
+    const owners = stream(cluster, "brief", "a", [2 * hour, 16 * hour], 1, (i) => ({
+      limit,
+      runs: 20 * minute,
+      user: `u${i}`,
+    }));
+    stream(cluster, "filler", "c", [hour, 18 * hour], 8, { limit: 8 * hour, runs: 7 * hour });
+    cluster.wait(8.5 * hour);
+    cluster.gang("wide", "b", [[8, 8]], lasting(hour));
+    cluster.wait(10 * hour);
+    expect(cluster.waitOf("wide")).toBeLessThan(8 * hour);
+    expect(longestWait(cluster, owners)).toBeLessThan(2 * minute);
+  });
+
+  test("does not suspend a gang that brief jobs keep passing for six hours before its start", () => {
+    const cluster = new SharedCluster(nodesOf(4, 8), queues);
+    cluster.tasks("first", "c", 1, 8, { limit: 7 * hour, runs: 7 * hour });
+    cluster.gang("wide", "b", [[4, 8]], lasting(hour));
+    cluster.tasks("long", "c", 1, 8, lasting(9 * hour));
+    stream(cluster, "brief", "a", [hour, 6 * hour], 1, { limit: day, runs: 70 * minute });
+    cluster.wait(day);
+    expect(cluster.waitOf("wide")).toBe(7 * hour);
+  });
+
+  /** A gang of four nodes is to start at 4h. At 1h an owner passes it, and a borrower arrives. */
+  function passed(runs, otherNodes = 0) {
+    const cluster = new SharedCluster(nodesOf(4 + otherNodes, 8), queues);
+    cluster.tasks("first", "c", 1, 8, { limit: 4 * hour, runs: 4 * hour });
+    if (otherNodes > 0) cluster.tasks("others", "c", otherNodes, 8, lasting(12 * hour));
+    cluster.gang("wide", "b", [[4, 8]], lasting(hour));
+    cluster.wait(hour);
+    cluster.tasks("owner", "a", 1, 1, { limit: day, runs });
+    cluster.tasks("long", "c", 1, 4, lasting(8 * hour));
+    cluster.restart();
+    return cluster;
+  }
+
+  test("does not cost them if the later start would be on other nodes", () => {
+    const cluster = passed(20 * minute, 4);
+    cluster.wait(day);
+    expect(cluster.waitOf("wide")).toBe(4 * hour);
+  });
+
+  test("limits backfill to the former start time, until an hour after it", () => {
+    const cluster = passed(day);
+    expect(renderExplanation(cluster.explain("long"))).toMatch(/run-time limit of [a-z ]*3h/);
+    cluster.tasks("short", "c", 1, 4, lasting(3 * hour));
+    cluster.wait(day);
+    expect(["short", "long"].map((id) => cluster.waitOf(id))).toEqual([0, 4 * hour]);
+  });
+});

@@ -341,3 +341,76 @@ test.each([
   expect([...response.ignored, ...response.rejectedNodes]).toMatchObject([refusal, refusal]);
   expect(state.partitions[0].total).toEqual({});
 });
+
+describe("K-12 predicted run times", () => {
+  const evicting = { ...stop, evict: true };
+  const brief = { runs: 10 * minute };
+  const never = { preemptionPolicy: { neverPreempt: true } };
+
+  /** At 1h, after two jobs of ten minutes. */
+  function withHistory(window, count = 2) {
+    const cluster = new SharedCluster(nodesOf(count, 8));
+    for (const id of ["past1", "past2"]) cluster.tasks(id, "a", 1, 1, brief);
+    cluster.wait(hour);
+    return announce(cluster, window);
+  }
+
+  test.each([
+    ["twice its prediction before the window", 220, 220, evicting, {}],
+    ["later", 221, 360, evicting, {}],
+    ["before a window that does not evict", 60, 360, stop, {}],
+    ["that is never preempted", 60, 360, evicting, { ask: never }],
+    ["with a long limit", 60, 360, evicting, { limit: 5 * hour }],
+    ["of a new user", 60, 360, evicting, { user: "new" }],
+  ])("a job %s, submitted at minute %i, starts at %i", (_, at, start, window, options) => {
+    const cluster = withHistory(window);
+    cluster.wait(at * minute - hour);
+    cluster.tasks("x", "a", 1, 8, { ...brief, ...options });
+    cluster.wait(day);
+    expect(cluster.waitOf("x")).toBe((start - at) * minute);
+  });
+
+  test("equal jobs that have to wait do not hide one that need not", () => {
+    const cluster = withHistory(evicting);
+    cluster.together(() => {
+      for (const i of range(3)) cluster.tasks(`new${i}`, "a", 1, 8, { user: "new" });
+      for (const i of range(3)) cluster.tasks(`never${i}`, "a", 1, 8, { ask: never });
+      cluster.tasks("x", "a", 1, 8);
+    });
+    expect(cluster.waitOf("x")).toBe(0);
+    cluster.wait(4 * hour);
+    expect(cluster.evicted).toEqual(["x"]);
+  });
+
+  test("one member that would be spared keeps its job out, until it is withdrawn", () => {
+    const cluster = withHistory(evicting);
+    const member = { applicationID: "x", allocationKey: "spared" };
+    cluster.tasks("ahead", "a", 1, 8, { user: "new" });
+    cluster.together(() => {
+      cluster.tasks("x", "a", 1, 8);
+      cluster.send([{ kind: "ask", ...member, resourceAsk: { gpu: 1 }, ...never }]);
+    });
+    cluster.wait(hour);
+    cluster.send([{ kind: "releaseAsk", ...member, terminationType: "STOPPED_BY_RM" }]);
+    expect(cluster.waitOf("x")).toBe(hour);
+  });
+
+  test("a job uses the gap between two windows", () => {
+    const cluster = withHistory(evicting, 1);
+    cluster.send([update(1, [{ startAt: hour, endAt: 2 * hour }, evicting])]);
+    cluster.tasks("x", "a", 1, 8, brief);
+    expect([...obstacles(cluster.state)][0].obstacle).toMatchObject({ opensAt: 2 * hour });
+    cluster.wait(day);
+    expect(cluster.waitOf("x")).toBe(hour);
+  });
+
+  test("a stream of brief jobs does not push a gang past the window", () => {
+    const cluster = withHistory(evicting);
+    for (const i of range(30))
+      cluster.later(i * 6 * minute, () => cluster.tasks(`brief${i}`, "a", 1, 8, brief));
+    cluster.wait(minute);
+    cluster.gang("gang", "a", [[2, 8]], lasting(hour, { user: "bob" }));
+    cluster.wait(day);
+    expect(cluster.waitOf("gang")).toBeLessThan(30 * minute);
+  });
+});

@@ -50,6 +50,8 @@ export interface Job {
   racks: Set<string | undefined>;
   requiredNode?: string;
   limitMs?: number;
+  /** The mean of its user's last two runs at its submission; infinite with fewer. */
+  predictedMs: number;
   sortKey: number;
   checkpointAt?: number;
   /** When its priority or sort key was last replaced. */
@@ -150,6 +152,8 @@ export class Cluster {
   placed: Pod[] = [];
   /** When a node or the configuration last changed. */
   changedAt = 0;
+  /** By user, the last two run times. */
+  private readonly runTimes = new Map<string, number[]>();
 
   constructor(
     config,
@@ -225,6 +229,8 @@ export class Cluster {
     if (kind === "updateGang" && this.jobs.has(applicationID)) this.editJob(request);
     if (kind === "updateApplication" && this.jobs.has(applicationID)) this.updateJob(request);
     if (kind === "allocation") this.noteStopping(request.allocationKey);
+    if (kind === "removeApplication" || request.terminationType === "STOPPED_BY_RM")
+      this.noteRun(request);
     if (kind === "removeApplication") this.removeJob(applicationID);
     if (kind === "ask" && this.jobs.has(applicationID)) this.addAsk(request);
     if (kind === "releaseAllocation") this.remove(({ key }) => key === request.allocationKey);
@@ -322,16 +328,29 @@ export class Cluster {
 
   private addJob(request): void {
     const { applicationID: id, ugi, gang, placeholderAsk, runTimeLimitMs } = request;
+    const [last = Infinity, previous = Infinity] = this.runTimes.get(ugi.user) ?? [];
     this.jobs.set(id, {
       id,
       user: ugi.user,
       queues: this.place(request),
       ...declare(gang, placeholderAsk),
       limitMs: runTimeLimitMs,
+      predictedMs: Math.max(1, Math.floor((last + previous) / 2)),
       sortKey: this.now,
       submittedAt: this.now,
       hasStarted: false,
     });
+  }
+
+  /** A run ends when the shim stops the last real pods of a job, none of which is a victim. */
+  private noteRun({ applicationID, allocationKey }): void {
+    const pods = this.placed.filter((pod) => pod.job.id === applicationID && !pod.isPlaceholder);
+    const ends = ({ key, stopping = "STOPPED_BY_RM" }: Pod) =>
+      key === (allocationKey ?? key) && stopping === "STOPPED_BY_RM";
+    if (pods.length === 0 || !pods.every(ends)) return;
+    const { user } = pods[0].job;
+    const runMs = this.now - Math.min(...pods.map(({ startedAt }) => startedAt));
+    this.runTimes.set(user, [runMs, ...(this.runTimes.get(user) ?? [])].slice(0, 2));
   }
 
   private editJob({ applicationID, gang, members, runTimeLimitMs }): void {

@@ -112,7 +112,7 @@ export function rivalsOf(
   const [leaf] = demand.job.queues;
   return possibleHolders(cluster, demand).filter((other) => {
     const { job, asks } = other;
-    if (outranks(job, demand.job) || job.requiredNode) return true;
+    if ((job.queues[0] !== leaf && outranks(job, demand.job)) || job.requiredNode) return true;
     if (cluster.runs(job) && !hasMinimum(job, running)) return true;
     if (job.queues[0] !== leaf)
       return (

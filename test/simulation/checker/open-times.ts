@@ -4,6 +4,12 @@ import type { Cluster, Job, Node } from "./cluster.js";
 
 export const runTimeOf = ({ limitMs }: Job) => limitMs ?? 24 * 3_600_000;
 
+/** The same before a window with `evict`. */
+const likelyRunTimeOf = (job: Job) =>
+  job.limitMs || job.policy?.neverPreempt
+    ? runTimeOf(job)
+    : Math.min(runTimeOf(job), 2 * job.predictedMs);
+
 /** The windows that close a node to a job at any time from `from` until just before `until`. */
 export const windowsAgainst = (
   job: Job,
@@ -21,7 +27,11 @@ export const windowsAgainst = (
 
 /** The nodes on which a job may start at every time from `from` to `to`. */
 export const nodesOpenTo = ({ nodes, now }: Cluster, job: Job, from = now, to = from) =>
-  nodes.filter((node) => windowsAgainst(job, node, from, to + runTimeOf(job)).length === 0);
+  nodes.filter((node) =>
+    windowsAgainst(job, node, from, to + runTimeOf(job)).every(
+      ({ evict, startAt }) => evict && startAt >= to + likelyRunTimeOf(job),
+    ),
+  );
 
 /** The coming starts and ends of windows, in order. */
 export function windowEdges({ nodes, now }: Cluster): number[] {

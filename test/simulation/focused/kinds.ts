@@ -2,7 +2,9 @@ import { generateLong } from "../long/generate.js";
 import type { Scenario } from "../scenario.js";
 import { generateBursts } from "./bursts.js";
 import { generateKnownEnds } from "./known-ends.js";
+import { generatePassed } from "./passed.js";
 import { generatePostponed } from "./postponed.js";
+import { generatePredicted } from "./predicted.js";
 import { generateRepairs } from "./repairs.js";
 import { generateVictims } from "./victims.js";
 
@@ -10,7 +12,9 @@ import { generateVictims } from "./victims.js";
 export const focusedKinds: Record<string, (seed: number) => Scenario> = {
   bursts: generateBursts,
   knownEnds: generateKnownEnds,
+  passed: generatePassed,
   postponed: generatePostponed,
+  predicted: generatePredicted,
   repairs: generateRepairs,
   saturated: (seed) => generateLong(seed, 24, ["saturated"]).scenario,
   victims: generateVictims,

@@ -67,29 +67,52 @@ function noLockedCapacity(jobs: Jobs, verify: Verify) {
   };
 }
 
-/** Promises 9 and 12: a job that ends before any holder could start is backfilled. */
+/**
+ * Promises 9 and 12: a job that ends before any holder could start is backfilled. A start time that
+ * a pass has postponed still counts, until an hour after it.
+ */
 function dueBackfill(jobs: Jobs, verify: Verify) {
   // Only a leaf's own overruns may cost it that.
   const honest = ({ spec: { queue } }: Job) =>
     jobs.scenario.jobs.every((spec) => spec.queue !== queue || !(spec.limit < spec.runs));
+  // A service is expected to end after a day, or not at all.
+  const endOf = ({ startedAt, spec }: Job) => startedAt + (spec.limit ?? 24 * hour);
+  const startOf = (job: Job, running: Job[]) =>
+    [jobs.now, ...running.map(endOf).sort((a, b) => a - b)].find((at, i) =>
+      fits(job, jobs.freeBeside(running.filter((other) => i === 0 || endOf(other) > at))),
+    ) ?? Infinity;
+  /** By kind of job, the start times that the start of other work has postponed. */
+  let passed: { kind: string; from: number; to: number }[] = [];
   return () => {
-    const { waiting, running, now } = jobs;
+    const { waiting, running, started, now } = jobs;
+    const kinds = new Map(waiting.map((job) => [kindOf(job), job]));
+    passed = passed.filter(({ kind, to }) => kinds.has(kind) && now < to + hour);
+    for (const [kind, job] of started.length > 0 ? kinds : []) {
+      // Any start of the call may be the pass.
+      const times = [...started.keys(), started.length].map((i) =>
+        startOf(
+          job,
+          running.filter((other) => started.indexOf(other) < i),
+        ),
+      );
+      const earlier = times.filter((at) => at < times.at(-1));
+      if (earlier.length > 0) passed.push({ kind, from: earlier[0], to: earlier.at(-1) });
+    }
+    if (waiting.length === 0 || now - jobs.lastEvictionAt <= graceCap + minute) return;
     const free = jobs.freeBeside(running);
     const fitting = waiting.filter((job) => fits(job, free) && !jobs.isShutOut(job));
-    if (waiting.length === 0 || now - jobs.lastEvictionAt <= graceCap + minute) return;
-    // A service is expected to end after a day, or not at all.
-    const endOf = ({ startedAt, spec }: Job) => startedAt + (spec.limit ?? 24 * hour);
     const ends = running.map(endOf).sort((a, b) => a - b);
-    const kinds = [...new Map(waiting.map((job) => [kindOf(job), job])).values()];
     // A job that fits may hold other nodes than those which a reservation denies it.
-    const hasPools = kinds.some(({ spec, pools }) => spec.filters || pools.length > 1);
-    const holders = kinds.filter((job) => hasPools || !fits(job, free));
+    const hasPools = [...kinds.values()].some(
+      ({ spec, pools }) => spec.filters || pools.length > 1,
+    );
+    const holders = [...kinds.values()].filter((job) => hasPools || !fits(job, free));
     const firstStart = ends.find((at) => {
       const then = jobs.freeBeside(running.filter((job) => endOf(job) > at));
       return holders.some((job) => fits(job, then));
     });
-    const isDue = (job: Job) => now + job.spec.limit <= (firstStart ?? 0) && honest(job);
-    const missed = fitting.find(isDue);
+    const until = Math.min(firstStart ?? 0, ...passed.map(({ from }) => from));
+    const missed = fitting.find((job) => now + job.spec.limit <= until && honest(job));
     verify("9-backfill", missed !== undefined && `${missed.spec.id} fits and ends in time`);
   };
 }
@@ -104,7 +127,7 @@ function promptGuarantees(jobs: Jobs, verify: Verify) {
     const used = jobs.running
       .filter((each) => jobs.isOwner(each))
       .reduce((sum, { gpu }) => sum + gpu, 0);
-    if (used + job.gpu > guaranteed.gpu || jobs.isShutOut(job))
+    if (used + job.count * job.gpu > guaranteed.gpu || jobs.isShutOut(job))
       return void entitledSince.delete(job);
     const waited = jobs.now - (entitledSince.get(job) ?? jobs.now);
     entitledSince.set(job, jobs.now - waited);
@@ -163,7 +186,16 @@ function capacity(jobs: Jobs, verify: Verify) {
   };
 }
 
+/** The start times that a focused seed demands. */
+function dueStarts(jobs: Jobs, verify: Verify) {
+  return () => {
+    for (const { id, due } of [...jobs.waiting, ...jobs.started].map(({ spec }) => spec))
+      if (due) verify(due.check, jobs.now > due.at && `${id} was due at ${inHours(due.at)}`);
+  };
+}
+
 export const checks = [
+  dueStarts,
   capacity,
   noStarvation,
   noLockedCapacity,
