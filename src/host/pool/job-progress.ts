@@ -14,6 +14,10 @@ export interface Ending {
   readonly backoffMs?: Millis;
   /** The job restarts within its application, for which the scheduler holds capacity. */
   readonly keepsCapacity?: boolean;
+  /** A member has failed, perhaps only because another's machine is gone. A loss revokes this. */
+  readonly isProvisional?: boolean;
+  /** A cancellation or timeout that came later, and applies if this is revoked. */
+  readonly next?: Ending;
 }
 
 /** What the scheduler's state does not record about a job. Persisted as JSON. */
@@ -25,6 +29,10 @@ export interface JobProgress {
   /** Null unless the job is being stopped or has ended. */
   readonly ending: Ending | null;
   readonly endedAt: Millis | null;
+  /** When its first member was placed. */
+  readonly startedAt?: Millis;
+  /** The queue in which it has run, if placement rules chose another than that of its spec. */
+  readonly queue?: string;
   /** It waits for the jobs in its `after`, and has no application yet. False: it did.  */
   readonly isBlocked?: boolean;
   /** By scope, how many machines in a row were lost soon after the start. */

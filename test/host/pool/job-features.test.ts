@@ -103,6 +103,12 @@ describe("data, members and results", () => {
     const member = { state: "succeeded", attempt: 1, devices: {} };
     expect(JSON.parse(JSON.stringify(job))).toEqual({
       id: "a",
+      user: "somebody",
+      queue: "root.jobs",
+      priority: 0,
+      resources: { memory: 2 ** 31, vcore: 4 },
+      startedAt: 1000,
+      endedAt: 1000,
       state: "succeeded",
       why: "all members succeeded",
       at: 1000,

@@ -1,0 +1,104 @@
+import { describe, expect, test } from "vitest";
+import { NonRetryableError } from "../../../src/host/index.js";
+import { MemoryStore } from "../../../src/testing/index.js";
+import { each, hang, machinesOf, minute, open, pass, quiet } from "./machines.js";
+
+/** Rank 0 of a gang has failed, and rank 1 does not answer. */
+async function afterPeerFailure(options = {}, error = new Error("connection reset")) {
+  const runs = [];
+  const start = (member) => new Promise((_, fail) => runs.push({ ...member, fail }));
+  const settings = { machines: machinesOf(3), start, attach: hang, store: new MemoryStore() };
+  const { pool, clock } = await open(settings);
+  const job = await pool.submit({ id: "a", members: 2, each, ...options });
+  await quiet();
+  runs[0].fail(error);
+  await quiet();
+  const lose = (current = pool) => current.removeMachine(runs[1].machine).then(quiet);
+  return { pool, clock, job, runs, lose, settings };
+}
+
+describe("a peer fails before its gang's machine is removed", () => {
+  test.each([{}, { retries: 1 }, { restart: "member" }])(
+    "with %j the gang restarts",
+    async (options) => {
+      const { job, lose } = await afterPeerFailure(options);
+      await lose();
+      expect(job.members).toMatchObject(Array(2).fill({ state: "running", attempt: 2 }));
+    },
+  );
+
+  test("the retry is given back", async () => {
+    const { job, lose, runs } = await afterPeerFailure({ retries: 1 });
+    await lose();
+    runs[2].fail(new Error("bug"));
+    await quiet();
+    expect(job.why).toContain("bug (retry 1 of 1)");
+  });
+
+  test("the gang restarts under the next leader too", async () => {
+    const { pool, lose, settings } = await afterPeerFailure();
+    await pool.close();
+    const { pool: next } = await open(settings);
+    await lose(next);
+    expect(next.job("a").members).toMatchObject(Array(2).fill({ state: "running", attempt: 2 }));
+  });
+
+  test.each([0, 1])(
+    "with %i retries, it waits for an unreachable machine beyond the grace period",
+    async (retries) => {
+      const { pool, clock, job, lose, runs } = await afterPeerFailure({ retries });
+      await pool.updateAgents({ unreachable: [runs[1].machine] });
+      await pass(clock, 30 * minute, 15);
+      expect([runs.length, job.why]).toEqual([2, expect.stringContaining("on the unreachable")]);
+      await lose();
+      expect(job.members).toMatchObject(Array(2).fill({ state: "running", attempt: 2 }));
+    },
+  );
+
+  test("a job that was cancelled meanwhile does not restart", async () => {
+    const { job, lose } = await afterPeerFailure();
+    await job.cancel();
+    await lose();
+    expect(job.state).toBe("cancelled");
+  });
+
+  test("a NonRetryableError stands", async () => {
+    const { job, lose } = await afterPeerFailure({}, new NonRetryableError("bad input"));
+    await lose();
+    expect(job.state).toBe("failed");
+  });
+});
+
+test("a drain and windows outlast the agent and the leader, but not removeMachine", async () => {
+  const settings = { machines: undefined, store: new MemoryStore() };
+  const machine = { name: "m", capacity: each };
+  const [planned, declared] = [{ startAt: 1e9 }, { startAt: 2e9 }];
+  const { pool: first } = await open(settings);
+  await first.setMachine({ ...machine, windows: [planned] });
+  await first.drainMachine("m");
+  await first.updateAgents({ left: [{ name: "m", isPlanned: true }] });
+  await first.close();
+  const { pool } = await open(settings);
+  const node = () => pool.scheduler.state.partitions[0].nodes.get("m");
+  await pool.addAgent({ ...machine, windows: [declared] });
+  await pool.updateAgents({ unreachable: ["m"] });
+  await pool.updateAgents({ reachable: ["m"] });
+  expect([node().schedulable, node().windows]).toEqual([false, [planned, declared]]);
+  await pool.removeMachine("m");
+  await pool.addAgent(machine);
+  expect([node().schedulable, node().windows]).toEqual([true, undefined]);
+});
+
+test("a status has the user, queue, priority, size and times, also after a restart", async () => {
+  const store = new MemoryStore();
+  const { pool, clock, machines } = await open({ store });
+  const job = await pool.submit({ id: "a", name: "x", each, user: "ada", env: { A: "secret" } });
+  await job.setPriority(3);
+  await pass(clock, minute);
+  await machines.end("a");
+  await pool.close();
+  const status = (await open({ store })).pool.job("a").toJSON();
+  expect(status).toMatchObject({ name: "x", user: "ada", queue: "root.jobs", priority: 3 });
+  expect(status).toMatchObject({ resources: { vcore: 2 }, startedAt: 1000, endedAt: 61_000 });
+  expect(JSON.stringify(status)).not.toContain("secret");
+});
