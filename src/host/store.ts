@@ -13,6 +13,8 @@ export interface Call {
    * as reservations. Only the calls after the latest snapshot need it.
    */
   readonly changes?: string;
+  /** The work budget of a call that ended early, with which a replay ends at the same point. */
+  readonly maxAttempts?: number;
 }
 
 /** The host's own key-value data, persisted atomically with a call. Null deletes a key. */
