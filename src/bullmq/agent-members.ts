@@ -2,11 +2,27 @@ import type { Millis } from "../core/base/time.js";
 import { type Deferred, deferred } from "../host/deferred.js";
 import { abortReasonOf, type StopCause } from "../host/pool/member.js";
 import { NonRetryableError, renderError } from "../host/pool/member-errors.js";
-import { encodeResult, maxResultLength } from "../host/pool/member-records.js";
-import { atMost, type Database } from "./database.js";
-import { type Lease, leases, monotonicNow } from "./lease.js";
-import { MemberLog } from "./member-log.js";
-import type { AgentMember, Outcome, SentMember } from "./messages.js";
+import { DroppedResult, encodeResult, maxResultLength } from "../host/pool/member-records.js";
+import { type Lease, monotonicNow } from "./lease.js";
+import type { AgentMember, AgentRequest, LogWriter, Outcome, SentMember } from "./messages.js";
+import { Ports } from "./ports.js";
+
+/** Where members run. */
+export interface MemberHost {
+  readonly run: (member: AgentMember<unknown>) => unknown;
+  /** Tags their processes, for `stopOrphans`. */
+  readonly owner: string;
+  readonly lease?: Lease;
+  readonly openLogs: (member: SentMember) => readonly LogWriter[];
+}
+
+/** What `runProcess` needs of its agent, by the member's signal, which survives a copy of the member. */
+export const runContexts = new WeakMap<
+  AbortSignal,
+  Pick<MemberHost, "owner" | "lease"> & { readonly port: () => Promise<number | undefined> }
+>();
+
+type Start = Omit<Extract<AgentRequest, { kind: "start" }>, "kind">;
 
 /** An attempt that a request has named. Its `start`, `stop` and `wait` come in any order. */
 interface Known {
@@ -26,25 +42,26 @@ export class AgentMembers {
   private readonly ended = new Map<string, { requestedAt: Millis; endedAt: Millis }>();
   /** A start from this time or earlier may be that of a forgotten attempt, from a former leader. */
   private forgottenAt = -Infinity;
+  private readonly ports = new Ports();
 
-  constructor(
-    private readonly run: (member: AgentMember<unknown>) => unknown,
-    private readonly database: Database,
-    private readonly lease: Lease,
-    private readonly onCheckpoint: (key: string) => void,
-  ) {}
+  constructor(private readonly host: MemberHost) {}
+
+  /** The `MASTER_PORT` of this attempt's job, for the machine of rank 0. */
+  async reservePort(key: string): Promise<number | undefined> {
+    return this.ended.has(key) ? undefined : this.ports.reserve(key);
+  }
 
   /** Resolves when the attempt has ended. */
   wait(key: string): Promise<Outcome> {
     return this.get(key).outcome.promise;
   }
 
-  /** @param at  the scheduler's time */
-  start(member: SentMember, at: Millis): void {
+  start({ member, at, port }: Start, checkpointed: () => void): void {
     const { key } = member;
     if (!this.decide(key)) return;
     if (at <= this.forgottenAt) this.end(key, at, { error: "its start arrived too late" });
-    else void this.execute(member).then((outcome) => this.end(key, at, outcome));
+    else
+      void this.execute(member, port, checkpointed).then((outcome) => this.end(key, at, outcome));
   }
 
   stop(key: string, cause: StopCause): void {
@@ -73,29 +90,41 @@ export class AgentMembers {
     return isFirst;
   }
 
-  private async execute(member: SentMember): Promise<Outcome> {
+  private async execute(
+    member: SentMember,
+    port: number | undefined,
+    checkpointed: () => void,
+  ): Promise<Outcome> {
     const controller = new AbortController();
     const { signal } = controller;
-    const log = new MemberLog(this.database, member.key);
+    let logs: readonly LogWriter[] = [];
+    const log = (text: string): void => {
+      for (const each of logs) each.append(String(text));
+    };
     // JSON has turned the ranks that do not run into null.
     const peers = member.peers.map((peer) => peer ?? undefined);
     this.running.set(member.key, controller);
-    leases.set(signal, this.lease);
-    const checkpointed = (): void => this.onCheckpoint(member.key);
+    const isAllHere = peers.every((peer) => peer === member.machine);
+    runContexts.set(signal, {
+      ...this.host,
+      port: async () => port ?? (isAllHere ? this.reservePort(member.key) : undefined),
+    });
     try {
-      const value = await this.run({ ...member, peers, signal, checkpointed, log: log.append });
+      logs = this.host.openLogs(member);
+      const value = await this.host.run({ ...member, peers, signal, checkpointed, log });
       const { result, error } = encodeResult(value, maxResultLength);
       return { result, dropped: error };
     } catch (error) {
       return { error: renderError(error), isRetryable: !(error instanceof NonRetryableError) };
     } finally {
-      if (log.written !== undefined) await atMost(5000, log.written);
+      for (const each of logs) await each.end();
     }
   }
 
   private end(key: string, requestedAt: Millis, outcome: Outcome): void {
     const now = monotonicNow();
     this.running.delete(key);
+    this.ports.release(key);
     this.get(key).outcome.resolve(outcome);
     this.ended.set(key, { requestedAt, endedAt: now });
     for (const [oldest, { requestedAt: at, endedAt }] of this.ended) {
@@ -105,4 +134,16 @@ export class AgentMembers {
       this.known.delete(oldest);
     }
   }
+}
+
+/** Returns or throws what a pool expects of its `start`. */
+export function decodeOutcome<Result>({
+  result,
+  dropped,
+  error,
+  isRetryable = true,
+}: Outcome): Result {
+  if (error !== undefined) throw isRetryable ? new Error(error) : new NonRetryableError(error);
+  if (dropped !== undefined) return new DroppedResult(dropped) as Result;
+  return result === undefined ? (undefined as Result) : JSON.parse(result);
 }

@@ -7,6 +7,8 @@ import type { ConnectionSettings } from "./connection-options.js";
 import { atMost, Database } from "./database.js";
 import { Endpoint } from "./endpoint.js";
 import { Lease, monotonicNow } from "./lease.js";
+import type { LogFiles } from "./log-files.js";
+import { MemberLog } from "./member-log.js";
 import {
   type AgentMember,
   type AgentRequest,
@@ -16,12 +18,16 @@ import {
   type Registration,
   schedulerAddress,
 } from "./messages.js";
+import { describeProcess, retirePredecessors } from "./predecessors.js";
 
 /** The validated options of an agent. */
 export interface AgentSettings extends ConnectionSettings {
   readonly machine: Machine;
   readonly run: (member: AgentMember<unknown>) => unknown;
   readonly timeoutMs: Millis;
+  /** The time between two heartbeats. */
+  readonly intervalMs: Millis;
+  readonly logFiles: LogFiles | undefined;
 }
 
 /** BullMQ's code for a job that does not exist. */
@@ -39,6 +45,7 @@ export class AgentSession {
   private isEnding = false;
   private readonly heartbeats = new AbortController();
   private readonly done = deferred<void>();
+  private lastBeat: Promise<void> | undefined;
   private expiry: NodeJS.Timeout | undefined;
 
   private constructor(
@@ -47,9 +54,16 @@ export class AgentSession {
   ) {
     this.address = newAgentAddress(settings.timeoutMs);
     this.lease = new Lease(settings.timeoutMs);
-    this.members = new AgentMembers(settings.run, database, this.lease, (key) =>
-      this.reportCheckpoint(key),
-    );
+    const { run, logFiles } = settings;
+    this.members = new AgentMembers({
+      run,
+      owner: this.address,
+      lease: this.lease,
+      openLogs: (member) => [
+        ...(logFiles ? [logFiles.create(member.key)] : []),
+        new MemberLog(database, member),
+      ],
+    });
     this.endpoint = new Endpoint(database, this.address, (request) => this.handle(request));
   }
 
@@ -57,17 +71,25 @@ export class AgentSession {
   static async open(settings: AgentSettings, previous?: string): Promise<AgentSession> {
     const database = await Database.connect(settings);
     const session = new AgentSession(database, settings);
+    const { machine, intervalMs } = settings;
+    const registration: Registration = { machine, intervalMs, process: describeProcess() };
+    const register = (jobId: string, entry: Registration): Promise<unknown> =>
+      database.machines.add("machine", { json: JSON.stringify(entry) }, { jobId });
     try {
       await session.endpoint.open();
-      if (previous !== undefined) await atMost(2000, session.beat("expired", previous));
-      const json = JSON.stringify({ machine: settings.machine } satisfies Registration);
-      await database.machines.add("machine", { json }, { jobId: session.address });
+      if (previous !== undefined) {
+        // The database may have lost the entry.
+        await register(previous, { machine, hasJoined: true });
+        await session.beat("expired", previous);
+      }
+      await register(session.address, registration);
     } catch (error) {
       await session.end("closed", "the agent could not register");
       throw error;
     }
     session.watchLease();
     void session.sendHeartbeats();
+    retirePredecessors(database, registration).catch(database.report);
     return session;
   }
 
@@ -85,6 +107,8 @@ export class AgentSession {
     if (last === "expired") this.heartbeats.abort();
     await Promise.all([atMost(2000, this.endpoint.close()), this.members.stopAll(why)]);
     this.heartbeats.abort();
+    // A heartbeat that is still on its way would overwrite the last word.
+    await atMost(1000, this.lastBeat);
     await atMost(2000, this.beat(last));
     await this.database.close(this.address);
     this.done.resolve();
@@ -93,7 +117,10 @@ export class AgentSession {
   private async handle(request: AgentRequest): Promise<unknown> {
     // After a pause of the process, a request can precede the timer of the lease.
     if (!this.checkLease()) return undefined;
-    if (request.kind === "start") this.members.start(request.member, request.at);
+    if (request.kind === "port") return this.members.reservePort(request.key);
+    if (request.kind === "log") return this.settings.logFiles?.read(request.key, request.offset);
+    if (request.kind === "start")
+      this.members.start(request, () => this.reportCheckpoint(request.member.key));
     if (request.kind === "stop") this.members.stop(request.key, request.cause);
     if (request.kind !== "wait") return undefined;
     const outcome = await this.members.wait(request.key);
@@ -127,11 +154,11 @@ export class AgentSession {
 
   private async sendHeartbeats(): Promise<void> {
     const { signal } = this.heartbeats;
-    const intervalMs = this.settings.timeoutMs / 20;
+    const { intervalMs } = this.settings;
     for (let count = 1; !signal.aborted; count++) {
       const sentAt = monotonicNow();
       // It is not awaited, so that one statement that hangs does not cost the lease.
-      this.beat(count).then(
+      this.lastBeat = this.beat(this.isEnding ? -count : count).then(
         () => this.lease.renew(sentAt),
         (error) => {
           if (error?.code === jobNotExist) this.expire("it was removed from the pool");

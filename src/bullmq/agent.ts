@@ -5,6 +5,7 @@ import { checkOption, decodeDuration } from "../host/pool/option-checks.js";
 import { Warnings } from "../protocol/warnings.js";
 import { AgentSession, type AgentSettings } from "./agent-session.js";
 import { type ConnectionOptions, decodeConnection } from "./connection-options.js";
+import { LogFiles } from "./log-files.js";
 import type { AgentMember } from "./messages.js";
 import { runProcess } from "./run-process.js";
 
@@ -19,10 +20,19 @@ export interface AgentOptions<Data> extends ConnectionOptions {
   readonly run?: (member: AgentMember<Data>) => PromiseLike<unknown>;
   /**
    * The scheduler removes the machine after this long without a heartbeat. The agent aborts its
-   * members after half of it, which is the longest outage that they survive. Default `"1m"`.
+   * members after half of it, which is the longest outage that they survive. Default `"11m"`.
    */
   readonly heartbeatTimeout?: string | Millis;
+  /** Keeps each attempt's log in files below this folder. Default: only its tail, in the database. */
+  readonly logFolder?: string;
+  /** The size of those files per attempt. A longer log loses its middle. Default `"64Mi"`. */
+  readonly maxLogSize?: string | number;
+  /** How long after an attempt's end its files are kept. Default `"720h"`. */
+  readonly keepLogs?: string | Millis;
 }
+
+/** Heartbeats are this frequent with any timeout, so that a silent machine is noticed soon. */
+const maxIntervalMs = 1500;
 
 /** A running agent. */
 export interface Agent {
@@ -36,9 +46,16 @@ export interface Agent {
  * later outage it joins again by itself.
  */
 export async function runAgent<Data = unknown>(options: AgentOptions<Data>): Promise<Agent> {
-  const more = { machine: true, run: true, heartbeatTimeout: true } as const;
+  const more = {
+    machine: true,
+    run: true,
+    heartbeatTimeout: true,
+    logFolder: true,
+    maxLogSize: true,
+    keepLogs: true,
+  } as const;
   const connection = decodeConnection("runAgent", options, more);
-  const { run = runProcess, heartbeatTimeout = "1m" } = options;
+  const { run = runProcess, heartbeatTimeout = "11m" } = options;
   const warnings = new Warnings(connection.warn);
   const { name, labels = {}, windows } = decodeMachine(options.machine, warnings);
   checkOption(typeof run === "function", "run", "a function", run);
@@ -47,7 +64,18 @@ export async function runAgent<Data = unknown>(options: AgentOptions<Data>): Pro
   checkOption(isInRange, "heartbeatTimeout", 'from "2s" to "24h"', heartbeatTimeout);
   const capacity = { ...options.machine.capacity };
   const machine = { name, labels, capacity, ...(windows && { windows }) };
-  const settings = { ...connection, machine, timeoutMs, run: run as AgentSettings["run"] };
+  const { logFolder } = options;
+  const logFiles =
+    logFolder === undefined ? undefined : new LogFiles(logFolder, options, connection.warn);
+  const intervalMs = Math.min(timeoutMs / 20, maxIntervalMs);
+  const settings = {
+    ...connection,
+    machine,
+    timeoutMs,
+    intervalMs,
+    logFiles,
+    run: run as AgentSettings["run"],
+  };
 
   let session = await AgentSession.open(settings);
   let isClosed = false;

@@ -19,9 +19,10 @@
  * @module ganger/bullmq
  */
 
+export type { MachineStatus } from "../host/pool/machine-registry.js";
 export { type Agent, type AgentOptions, runAgent } from "./agent.js";
 export { type ClientOptions, connectPool, type PoolClient } from "./client.js";
 export type { ConnectionOptions } from "./connection-options.js";
 export { bullmqExecutor, type ExecutorOptions } from "./executor.js";
-export type { AgentMember } from "./messages.js";
+export type { AgentMember, JobFilter } from "./messages.js";
 export { type ProcessOptions, runProcess } from "./run-process.js";

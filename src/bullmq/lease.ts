@@ -34,6 +34,3 @@ export class Lease {
     for (const listener of this.listeners) listener();
   }
 }
-
-/** The lease of each member on an agent, by its signal, which survives a copy of the member. */
-export const leases = new WeakMap<AbortSignal, Lease>();

@@ -1,18 +1,21 @@
 import { fork } from "node:child_process";
 import { once } from "node:events";
+import { resolve } from "node:path";
 import type { Millis } from "../core/base/time.js";
-import type { Member } from "../host/pool/member.js";
 import { NonRetryableError } from "../host/pool/member-errors.js";
 import { decodeDuration, isStringArray } from "../host/pool/option-checks.js";
 import { Warnings } from "../protocol/warnings.js";
+import { runContexts } from "./agent-members.js";
 import { atMost } from "./database.js";
-import { leases } from "./lease.js";
+import { environmentOf } from "./environment.js";
 import type { AgentMember } from "./messages.js";
-import { type Order, type Report, signalGroup } from "./supervision.js";
+import { preferredPort } from "./ports.js";
+import { ProcessTree, tagVariable } from "./process-tree.js";
+import type { Order, Report } from "./supervision.js";
 
 /** The options of `runProcess`. */
 export interface ProcessOptions {
-  /** The program and its arguments. Default: the job's `data`. */
+  /** The program and its arguments. Default: the job's `data`, with its `cwd` and `env`. */
   readonly command?: readonly string[];
   /** Added to the agent's environment. Undefined removes a variable. */
   readonly env?: Readonly<Record<string, string | undefined>>;
@@ -27,7 +30,7 @@ const tailLength = 1000;
 /**
  * Runs a member as a process, without a shell, on Linux or macOS. Its output goes to its log.
  * Settles once the process has exited, and rejects unless it has exited with 0 without being
- * aborted. A supervisor process kills it, with its process group, even if the agent dies or hangs.
+ * aborted. A supervisor process stops it, with all its descendants, even if the agent dies or hangs.
  */
 export async function runProcess(
   member: AgentMember<unknown>,
@@ -35,11 +38,22 @@ export async function runProcess(
 ): Promise<void> {
   const known = { command: true, env: true, cwd: true, killAfter: true } as const;
   warnings.checkOptions("runProcess", options, known);
-  const { command = member.data as readonly string[], cwd, killAfter = "10s" } = options;
+  // Variables such as PATH would let a job replace a command that the agent has chosen.
+  const job = options.command === undefined ? member : undefined;
+  const { command = member.data as readonly string[], cwd = job?.cwd, killAfter = "10s" } = options;
   if (!isStringArray(command) || !command[0] || command.join().includes("\0"))
     throw new NonRetryableError('a command must be an array of strings, such as ["echo", "hi"]');
   const killAfterMs = decodeDuration("killAfter", killAfter, 0);
-  const env = { ...process.env, ...environmentOf(member), ...options.env };
+  const port =
+    Number(process.env["MASTER_PORT"]) ||
+    ((await runContexts.get(member.signal)?.port()) ?? preferredPort(member.key));
+  const env = {
+    ...process.env,
+    ...(cwd && { PWD: resolve(cwd) }),
+    ...environmentOf(member, port),
+    ...job?.env,
+    ...options.env,
+  };
   member.signal.throwIfAborted();
   let tail = "";
   const { exit, error } = await supervise(member, { command, env, cwd, killAfterMs }, (text) => {
@@ -53,17 +67,18 @@ export async function runProcess(
 
 async function supervise(
   { signal, log }: AgentMember<unknown>,
-  start: NonNullable<Order["start"]>,
+  start: Omit<NonNullable<Order["start"]>, "tag">,
   onStderr: (text: string) => void,
 ): Promise<Report> {
+  const { lease, owner = "" } = runContexts.get(signal) ?? {};
+  const tag = `${owner}/${crypto.randomUUID()}`;
   // In a session of its own, it outlives a signal to the agent's process group.
   const supervisor = fork(new URL("./supervisor.js", import.meta.url), {
     detached: true,
     execArgv: [],
-    env: { ...process.env, NODE_OPTIONS: undefined },
+    env: { ...process.env, NODE_OPTIONS: undefined, [tagVariable]: `${owner}/supervisor` },
     stdio: ["ignore", "pipe", "pipe", "ipc"],
   });
-  const lease = leases.get(signal);
   const send = (order: Order): unknown =>
     supervisor.send({ ...order, killAt: lease?.killAt }, () => undefined);
   const [renew, stop] = [(): unknown => send({}), (): unknown => send({ stop: true })];
@@ -76,41 +91,20 @@ async function supervise(
   lease?.listeners.add(renew);
   signal.addEventListener("abort", stop);
   try {
-    if (supervisor.pid !== undefined) send({ start });
+    if (supervisor.pid !== undefined) send({ start: { ...start, tag } });
     await gone;
   } finally {
     lease?.listeners.delete(renew);
     signal.removeEventListener("abort", stop);
   }
   const isReported = report.exit !== undefined || report.error !== undefined;
-  if (!isReported) signalGroup(report.pid, "SIGKILL");
-  // A daemon that has left the process group may keep the pipes open.
+  if (!isReported) {
+    // The supervisor may have died before it could report the process id.
+    const tree = new ProcessTree(tag);
+    tree.add(report.pid);
+    await tree.kill();
+  }
   await atMost(2000, closed);
   for (const pipe of [supervisor.stdout, supervisor.stderr]) pipe?.destroy();
   return isReported ? report : { error: "the supervisor of its process was killed" };
-}
-
-/** The first three are the names that `torch.distributed` reads. */
-function environmentOf(member: Member<unknown>): NodeJS.ProcessEnv {
-  const { index, members, peers, devices } = member;
-  return {
-    RANK: String(index),
-    WORLD_SIZE: String(members),
-    MASTER_ADDR: peers[0],
-    CUDA_VISIBLE_DEVICES: (devices["gpu"] ?? devices["nvidia.com/gpu"] ?? []).map(gpuAt).join(),
-    GANGER_JOB: member.job,
-    GANGER_KEY: member.key,
-    GANGER_ATTEMPT: String(member.attempt),
-    GANGER_MACHINE: member.machine,
-    GANGER_FLAVOR: member.flavor,
-    GANGER_TASK_GROUP: member.taskGroup,
-  };
-}
-
-/** An agent that may use only some GPUs, such as `"4,5"`, numbers those: its first is then 4. */
-function gpuAt(index: number): string {
-  const visible = process.env["CUDA_VISIBLE_DEVICES"];
-  const gpu = visible ? visible.split(",")[index] : String(index);
-  if (gpu) return gpu;
-  throw new Error(`the agent offers more GPUs than its CUDA_VISIBLE_DEVICES=${visible} lists`);
 }

@@ -7,6 +7,8 @@ export interface Order {
     readonly env: NodeJS.ProcessEnv;
     readonly cwd: string | undefined;
     readonly killAfterMs: Millis;
+    /** The value of `tagVariable` for its processes. */
+    readonly tag: string;
   };
   readonly stop?: true;
   /** The end of the agent's lease, by `monotonicNow`. */
@@ -18,13 +20,4 @@ export interface Report {
   readonly pid?: number | undefined;
   readonly exit?: number | string | null;
   readonly error?: string;
-}
-
-/** Signals the process group that `pid` leads, if any of it is left. */
-export function signalGroup(pid: number | undefined, signal: NodeJS.Signals): void {
-  try {
-    if (pid !== undefined) process.kill(-pid, signal);
-  } catch {
-    // It has ended.
-  }
 }

@@ -1,0 +1,66 @@
+import { isStringArray } from "../host/pool/option-checks.js";
+import type { SentMember } from "./messages.js";
+
+/** The variables that tell a process its place. The first five are those of `torch.distributed`. */
+export function environmentOf(member: SentMember, port: number): NodeJS.ProcessEnv {
+  const { index, members, peers } = member;
+  return {
+    RANK: String(index),
+    WORLD_SIZE: String(members),
+    MASTER_ADDR: peers[0],
+    MASTER_PORT: String(port),
+    // It sees only its own GPUs.
+    LOCAL_RANK: "0",
+    PYTHONUNBUFFERED: process.env["PYTHONUNBUFFERED"] ?? "1",
+    ...torchrunDefaults(member, port),
+    CUDA_VISIBLE_DEVICES: gpusOf(member).map(gpuAt).join(),
+    GANGER_JOB: member.job,
+    GANGER_KEY: member.key,
+    GANGER_ATTEMPT: String(member.attempt),
+    GANGER_MACHINE: member.machine,
+    GANGER_FLAVOR: member.flavor,
+    GANGER_TASK_GROUP: member.taskGroup,
+  };
+}
+
+/** An agent that may use only some GPUs, such as `"4,5"`, numbers those: its first is then 4. */
+function gpuAt(index: number): string {
+  const visible = process.env["CUDA_VISIBLE_DEVICES"];
+  const gpu = visible ? visible.split(",")[index] : String(index);
+  if (gpu) return gpu;
+  throw new Error(`the agent offers more GPUs than its CUDA_VISIBLE_DEVICES=${visible} lists`);
+}
+
+function gpusOf({ devices }: SentMember): readonly number[] {
+  return devices["gpu"] ?? devices["nvidia.com/gpu"] ?? [];
+}
+
+/**
+ * `torchrun` takes the defaults of its options from these, so it needs no shell to expand `$RANK`.
+ * Only a job with a `cwd` gets them, since those of ganger 0.5 may rely on torchrun's own defaults.
+ */
+function torchrunDefaults(member: SentMember, port: number): NodeJS.ProcessEnv {
+  if (member.cwd === undefined || member.peers[0] === undefined) return {};
+  return {
+    PET_NNODES: String(member.members),
+    PET_NODE_RANK: String(member.index),
+    PET_NPROC_PER_NODE: String(gpusOf(member).length || 1),
+    PET_MASTER_ADDR: member.peers[0],
+    PET_MASTER_PORT: String(port),
+  };
+}
+
+/** An agent of ganger 0.5 would ignore a job's `cwd` and `env`, so the program `env` applies them. */
+export function forOldAgent(member: SentMember, port: number): SentMember {
+  const { cwd, env, data } = member;
+  if ((cwd ?? env) === undefined || !isStringArray(data)) return member;
+  const added = {
+    MASTER_PORT: port,
+    LOCAL_RANK: 0,
+    PYTHONUNBUFFERED: 1,
+    ...torchrunDefaults(member, port),
+    ...env,
+  };
+  const variables = Object.entries(added).map((pair) => pair.join("="));
+  return { ...member, data: ["env", "-C", cwd ?? ".", "--", ...variables, ...(data as string[])] };
+}

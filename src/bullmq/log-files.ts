@@ -1,0 +1,134 @@
+import { appendFileSync, mkdirSync, rmSync, utimesSync } from "node:fs";
+import { open, readdir, rm, stat } from "node:fs/promises";
+import { join } from "node:path";
+import type { Millis } from "../core/base/time.js";
+import { parseAmount } from "../host/pool/amounts.js";
+import { renderError } from "../host/pool/member-errors.js";
+import { checkOption, decodeDuration } from "../host/pool/option-checks.js";
+import type { LogPage, LogWriter } from "./messages.js";
+
+const pageBytes = 1 << 19;
+const cleanupMs = 60 * 60_000;
+const folderPattern = /^[\w.-]+(\.\d+){4}\.logs$/;
+
+/**
+ * The output of the attempts on one machine. Each has a folder `KEY.logs`, whose files are named
+ * by their offset in the output. The first file takes half of the size limit and stays. The others take a
+ * quarter each, and only the last two stay, so a long log loses its middle.
+ */
+export class LogFiles {
+  private readonly quarterBytes: number;
+  private readonly keepMs: Millis;
+  private readonly writing = new Set<string>();
+  private cleanedAt = -Infinity;
+
+  constructor(
+    private readonly folder: string,
+    {
+      maxLogSize = "64Mi",
+      keepLogs = "720h",
+    }: { maxLogSize?: string | number; keepLogs?: string | Millis },
+    private readonly warn: (message: string) => void,
+  ) {
+    const maxBytes = parseAmount("memory", String(maxLogSize));
+    checkOption(maxBytes >= 1024, "maxLogSize", 'a size of at least "1Ki"', maxLogSize);
+    this.quarterBytes = Math.floor(maxBytes / 4);
+    this.keepMs = decodeDuration("keepLogs", keepLogs);
+    mkdirSync(folder, { recursive: true, mode: 0o700 });
+  }
+
+  /** Starts the log of an attempt. A full disk loses output, and does not stop the member. */
+  create(key: string): LogWriter {
+    const folder = this.folderOf(key);
+    const starts: number[] = [];
+    let [length, left, hasWarned] = [0, 0, false];
+    const write = (bytes: Buffer): void => {
+      if (starts.length === 0) {
+        // A pool whose store was deleted repeats its keys.
+        rmSync(folder, { recursive: true, force: true });
+        mkdirSync(folder, { recursive: true });
+      }
+      for (let rest = bytes; rest.length > 0; ) {
+        const part = wholeCharacters(rest, left);
+        if (part.length === 0) {
+          left = this.quarterBytes * (starts.push(length) === 1 ? 2 : 1);
+          for (const start of starts.splice(1, starts.length - 3)) rmSync(fileAt(folder, start));
+          continue;
+        }
+        appendFileSync(fileAt(folder, starts.at(-1) ?? 0), part);
+        [length, left, rest] = [
+          length + part.length,
+          left - part.length,
+          rest.subarray(part.length),
+        ];
+      }
+    };
+    const attempt = (step: () => void): void => {
+      try {
+        step();
+      } catch (error) {
+        if (!hasWarned) this.warn(`the log file of ${key} is incomplete: ${renderError(error)}`);
+        hasWarned = true;
+      }
+    };
+    this.writing.add(folder);
+    this.cleanUp().catch((error) => this.warn(`cannot delete old logs: ${renderError(error)}`));
+    return {
+      append: (text) => attempt(() => write(Buffer.from(text))),
+      end: () => {
+        if (length > 0) attempt(() => utimesSync(folder, new Date(), new Date()));
+        this.writing.delete(folder);
+      },
+    };
+  }
+
+  /** The next part of a log; undefined if there is no such log. */
+  async read(key: string, offset: number): Promise<LogPage | undefined> {
+    const folder = this.folderOf(key);
+    const names = (await readdir(folder).catch(() => [])).filter((name) => /^\d+\.log$/.test(name));
+    if (names.length === 0 && !this.writing.has(folder)) return undefined;
+    for (const start of names.sort().map((name) => Number.parseInt(name, 10))) {
+      if (start > offset) return { text: `\n[${start - offset} bytes omitted]\n`, next: start };
+      // The writer may just have deleted it.
+      const file = await open(fileAt(folder, start)).catch(() => undefined);
+      const read = await file
+        ?.read(Buffer.allocUnsafe(pageBytes + 1), 0, pageBytes + 1, offset - start)
+        .finally(() => file.close());
+      if (!read?.bytesRead) continue;
+      const page = wholeCharacters(read.buffer.subarray(0, read.bytesRead), pageBytes);
+      return { text: page.toString(), next: offset + page.length };
+    }
+    return { text: "", next: offset };
+  }
+
+  private folderOf(key: string): string {
+    checkOption(folderPattern.test(`${key}.logs`), "key", "that of a member", key);
+    return join(this.folder, `${key}.logs`);
+  }
+
+  private async cleanUp(): Promise<void> {
+    if (performance.now() - this.cleanedAt < Math.min(cleanupMs, this.keepMs)) return;
+    this.cleanedAt = performance.now();
+    for (const name of await readdir(this.folder)) {
+      const folder = join(this.folder, name);
+      if (!folderPattern.test(name) || this.writing.has(folder)) continue;
+      // An agent that was killed could not mark the end on the folder.
+      const paths = [folder, ...(await readdir(folder)).map((file) => join(folder, file))];
+      const ages = await Promise.all(
+        paths.map(async (path) => Date.now() - (await stat(path)).mtimeMs),
+      );
+      if (Math.min(...ages) > this.keepMs) await rm(folder, { recursive: true });
+    }
+  }
+}
+
+function fileAt(folder: string, offset: number): string {
+  return join(folder, `${String(offset).padStart(15, "0")}.log`);
+}
+
+/** The longest start of UTF-8 text within a size. */
+function wholeCharacters(bytes: Buffer, maxBytes: number): Buffer {
+  let end = maxBytes;
+  while (end > 0 && ((bytes[end] ?? 0) & 0xc0) === 0x80) end -= 1;
+  return bytes.subarray(0, end);
+}

@@ -1,0 +1,52 @@
+import { createHash } from "node:crypto";
+import { existsSync, readlinkSync } from "node:fs";
+import { hostname } from "node:os";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Database } from "./database.js";
+import type { Heartbeat, Registration } from "./messages.js";
+import { findProcess, readSystemFile, stopOrphans } from "./process-tree.js";
+
+/** Identifies the process of an agent, so that a later one on its host can tell that it is dead. */
+export interface AgentProcess {
+  readonly host: string;
+  readonly boot: string;
+  /** Its PID namespace and its user. Only a process that shares both can see its members. */
+  readonly scope: string;
+  readonly pid: number;
+  readonly started: number;
+}
+
+/** Undefined outside Linux. */
+export function describeProcess(): AgentProcess | undefined {
+  const own = findProcess(process.pid);
+  const boot = readSystemFile("/proc/sys/kernel/random/boot_id");
+  if (own === undefined || boot === "" || !existsSync("/proc/self/ns/pid")) return undefined;
+  const id = createHash("sha256")
+    .update(`ganger ${readSystemFile("/etc/machine-id")}`)
+    .digest("hex");
+  const scope = `${readlinkSync("/proc/self/ns/pid")} ${process.getuid?.()}`;
+  return { host: `${hostname()} ${id}`, boot, scope, pid: own.pid, started: own.started };
+}
+
+/**
+ * Reports the end of this machine's earlier agents that were killed or lost in a reboot, once their
+ * members are gone. The scheduler would otherwise have to wait for their heartbeat timeout.
+ */
+export async function retirePredecessors({ machines }: Database, own: Registration): Promise<void> {
+  for (const entry of (await machines.getJobs(["waiting"])).filter(Boolean)) {
+    const { id = "", data, progress } = entry;
+    const { machine, process: other, intervalMs = 0 }: Registration = JSON.parse(data.json);
+    if (machine.name !== own.machine.name || !other || other.host !== own.process?.host) continue;
+    if (other.boot === own.process.boot) {
+      if (other.scope !== own.process.scope || findProcess(other.pid)?.started === other.started)
+        continue;
+      await stopOrphans(id);
+    } else {
+      // A clone of a virtual machine also differs only in its boot, but sends heartbeats.
+      await sleep(5 * intervalMs, undefined, { ref: false });
+    }
+    const isSilent = (await machines.getJob(id))?.progress === progress;
+    if (isSilent && typeof progress === "number")
+      await entry.updateProgress("expired" satisfies Heartbeat);
+  }
+}

@@ -1,0 +1,116 @@
+import { spawnSync } from "node:child_process";
+import { readdirSync, readFileSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+
+/** A variable that a member's processes inherit, as `OWNER/ID`. Its supervisor has `OWNER/supervisor`. */
+export const tagVariable = "GANGER_PROCESS_TAG";
+/** How often a tree that is ending is looked at. */
+export const treePollMs = 100;
+
+/** A process that has not exited. */
+export interface LiveProcess {
+  readonly pid: number;
+  readonly parent: number;
+  readonly group: number;
+  /** In clock ticks since the boot; 0 outside Linux. */
+  readonly started: number;
+}
+
+/**
+ * All processes of a member, including those in sessions of their own, as under `torchrun`. They are
+ * found by their process group and their parent and, on Linux, by a tag in their environment, which
+ * also finds orphans.
+ */
+export class ProcessTree {
+  private groups = new Set<number>();
+
+  /**
+   * @param tag  how the value of `tagVariable` starts
+   * @param since  no process of the tree is older. Default: this process
+   */
+  constructor(
+    private readonly tag: string,
+    private readonly since = findProcess(process.pid)?.started ?? 0,
+  ) {}
+
+  /** Adds the process group that `pid` leads. */
+  add(pid: number | undefined): void {
+    if (pid !== undefined) this.groups.add(pid);
+  }
+
+  /** The process groups that are alive, except those of another user, which cannot be stopped. */
+  scan(): number[] {
+    const all = listProcesses().filter(
+      ({ pid, started }) => started >= this.since && pid !== process.pid,
+    );
+    const isTagged = (pid: number): boolean =>
+      readSystemFile(`/proc/${pid}/environ`).includes(`${tagVariable}=${this.tag}`);
+    const found = new Set(all.filter(({ pid, group }) => this.groups.has(group) || isTagged(pid)));
+    for (const { pid, group } of found)
+      for (const other of all) if (other.parent === pid || other.group === group) found.add(other);
+    this.groups = new Set([...found].map(({ group }) => group));
+    return [...this.groups].filter((group) => signalGroup(group, 0));
+  }
+
+  /** Resolves when all are gone. */
+  async kill(): Promise<void> {
+    // Without `ps`, a scan finds nothing.
+    for (const group of [...this.groups, ...this.scan()]) signalGroup(group, "SIGKILL");
+    while (this.groups.size > 0) {
+      await sleep(treePollMs);
+      if (this.scan().filter((group) => signalGroup(group, "SIGKILL")).length === 0) return;
+    }
+  }
+}
+
+/** Lets the supervisors of a dead agent stop their members, and kills those that have none. */
+export async function stopOrphans(owner: string): Promise<void> {
+  while (new ProcessTree(`${owner}/supervisor`, 0).scan().length > 0) await sleep(5 * treePollMs);
+  await new ProcessTree(`${owner}/`, 0).kill();
+}
+
+/** Returns false if the group has ended, or belongs to another user. */
+export function signalGroup(group: number, signal: NodeJS.Signals | 0): boolean {
+  try {
+    // To the system, 0 and 1 mean this group and every process.
+    return group > 1 && process.kill(-group, signal);
+  } catch {
+    return false;
+  }
+}
+
+/** Undefined if the process has exited, and outside Linux. */
+export function findProcess(pid: number): LiveProcess | undefined {
+  const stat = readSystemFile(`/proc/${pid}/stat`);
+  const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+  const [state, parent, group] = fields;
+  // A zombie holds its devices until its last thread has ended.
+  if (stat === "" || (state === "Z" && Number(fields[17]) <= 1)) return undefined;
+  return { pid, parent: Number(parent), group: Number(group), started: Number(fields[19]) };
+}
+
+/** Empty if it cannot be read. */
+export function readSystemFile(path: string): string {
+  try {
+    return readFileSync(path, "latin1").trim();
+  } catch {
+    return "";
+  }
+}
+
+function listProcesses(): LiveProcess[] {
+  if (process.platform === "linux")
+    return readdirSync("/proc")
+      .map(Number)
+      .filter(Boolean)
+      .flatMap((pid) => findProcess(pid) ?? []);
+  const { stdout } = spawnSync("ps", ["-A", "-o", "pid,ppid,pgid,stat"], { encoding: "utf8" });
+  return [...(stdout ?? "").matchAll(/^ *(\d+) +(\d+) +(\d+) +[^Z ]/gm)].map(
+    ([, pid, parent, group]) => ({
+      pid: Number(pid),
+      parent: Number(parent),
+      group: Number(group),
+      started: 0,
+    }),
+  );
+}
