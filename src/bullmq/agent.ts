@@ -27,7 +27,7 @@ export interface AgentOptions<Data> extends ConnectionOptions {
   readonly logFolder?: string;
   /** The size of those files per attempt. A longer log loses its middle. Default `"64Mi"`. */
   readonly maxLogSize?: string | number;
-  /** How long after an attempt's end its files are kept. Default `"720h"`. */
+  /** How long after an attempt's end its files are kept. Default `"30d"`. */
   readonly keepLogs?: string | Millis;
 }
 

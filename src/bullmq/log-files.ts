@@ -26,7 +26,7 @@ export class LogFiles {
     private readonly folder: string,
     {
       maxLogSize = "64Mi",
-      keepLogs = "720h",
+      keepLogs = "30d",
     }: { maxLogSize?: string | number; keepLogs?: string | Millis },
     private readonly warn: (message: string) => void,
   ) {
@@ -87,8 +87,10 @@ export class LogFiles {
     const folder = this.folderOf(key);
     const names = (await readdir(folder).catch(() => [])).filter((name) => /^\d+\.log$/.test(name));
     if (names.length === 0 && !this.writing.has(folder)) return undefined;
-    for (const start of names.sort().map((name) => Number.parseInt(name, 10))) {
-      if (start > offset) return { text: `\n[${start - offset} bytes omitted]\n`, next: start };
+    const starts = names.sort().map((name) => Number.parseInt(name, 10));
+    for (const start of starts) {
+      if (start > offset)
+        return { text: `\n[${start - offset} bytes omitted]\n`, next: start, hasMore: true };
       // The writer may just have deleted it.
       const file = await open(fileAt(folder, start)).catch(() => undefined);
       const read = await file
@@ -96,7 +98,8 @@ export class LogFiles {
         .finally(() => file.close());
       if (!read?.bytesRead) continue;
       const page = wholeCharacters(read.buffer.subarray(0, read.bytesRead), pageBytes);
-      return { text: page.toString(), next: offset + page.length };
+      const hasMore = read.bytesRead > pageBytes || start !== starts.at(-1);
+      return { text: page.toString(), next: offset + page.length, hasMore };
     }
     return { text: "", next: offset };
   }

@@ -5,10 +5,11 @@ import { type CompareArguments, compareArguments } from "./compare/arguments.js"
 import { findInfoRequest, type InfoRequest } from "./info.js";
 import { type LogSettings, logLevels } from "./kubernetes-log.js";
 import type { RunSpec } from "./load-run.js";
-import { choiceOf, type Options, type OptionValues, UsageError } from "./options.js";
+import { choiceOf, listenOf, type Options, type OptionValues, UsageError } from "./options.js";
 import { originOf } from "./origin.js";
 import { findCommand, parseOptions } from "./parse-options.js";
 import type { PlaygroundArguments } from "./playground.js";
+import { type PoolArguments, poolArguments } from "./pool/arguments.js";
 import {
   durationOption,
   type EntitlementArguments,
@@ -39,6 +40,7 @@ export type Command =
   | ({ readonly kind: "replay" } & ReplayArguments)
   | ({ readonly kind: "validate" } & ValidateArguments)
   | ({ readonly kind: "kubernetes" } & KubernetesArguments)
+  | ({ readonly kind: "pool" } & PoolArguments)
   | ({ readonly kind: "explain" } & ExplainArguments)
   | ({ readonly kind: "entitlement" } & EntitlementArguments)
   | ({ readonly kind: "what-if" } & WhatIfArguments)
@@ -106,11 +108,19 @@ export function readArguments(args: readonly string[]): ArgumentsRead {
   if (info !== undefined) return { ok: true, command: info };
   const { name, command, rest } = findCommand(args);
   if (command === undefined) {
-    const problem = name === undefined ? "missing command" : `unknown command '${name}'`;
-    return { ok: false, message: `${problem} (see ganger --help)` };
+    const group = /^pool( |$)/.test(name ?? "") ? "ganger pool" : "ganger";
+    const problem =
+      name === undefined || name === "pool" ? "missing command" : `unknown command '${name}'`;
+    return { ok: false, message: `${problem} (see ${group} --help)` };
   }
   try {
-    return { ok: true, command: commandOf(command.name(), parseOptions(command, rest)) };
+    const options = parseOptions(command, rest);
+    if (command.parent?.name() === "pool")
+      return {
+        ok: true,
+        command: { kind: "pool", ...poolArguments(command.name(), options, process.env) },
+      };
+    return { ok: true, command: commandOf(command.name(), options) };
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
     return { ok: false, message: `${error.message} (see ganger ${name} --help)` };
@@ -196,15 +206,6 @@ function recordOf(
   const maxBytes = readQuantity(size ?? "1Gi", 0);
   if (maxBytes !== undefined && maxBytes >= 2 ** 20) return { directory, maxBytes };
   throw new UsageError(`--record-max-size must be a size of at least 1Mi, not '${size}'`);
-}
-
-function listenOf(option: string, text: string): KubernetesArguments["listen"] {
-  const [, address, digits] = /^(.+):([0-9]{1,5})$/.exec(text) ?? [];
-  const port = Number(digits);
-  if (address !== undefined && port <= 65_535) return { address, port };
-  throw new UsageError(
-    `${option} must be an address and a port such as 0.0.0.0:9180, not '${text}'`,
-  );
 }
 
 function replayCommand(

@@ -22,6 +22,7 @@ const lazyRunners: Runners = {
   replay: async (args, io) => (await import("./replay.js")).runReplay(args, io),
   validate: async (args, io) => (await import("./validate.js")).runValidation(args, io),
   kubernetes: async (args, io) => (await import("./kubernetes.js")).runKubernetes(args, io),
+  pool: async (args, io) => (await import("./pool/run.js")).runPool(args, io),
   entitlement: async (args, io) =>
     (await import("./query/entitlement.js")).runEntitlement(args, io),
   "what-if": async (args, io) => (await import("./query/what-if.js")).runWhatIf(args, io),

@@ -26,11 +26,16 @@ export function printResult(io: Io, json: boolean, data: object, lines: readonly
 
 /** Prints a one-line error and returns the exit code 2. */
 export function printError(io: Io, message: string): number {
-  io.stderr.write(`ganger: ${escapeControls(message)}\n`);
+  io.stderr.write(`ganger: ${escapeControls(hidePasswords(message))}\n`);
   return exitCodes.usage;
 }
 
 /** Writes each warning as one line on stderr. */
 export function warn(io: Io, warnings: Iterable<string>): void {
   for (const warning of warnings) io.stderr.write(`ganger: warning: ${escapeControls(warning)}\n`);
+}
+
+/** A message may repeat a URL that was given in the wrong place. */
+function hidePasswords(text: string): string {
+  return text.replaceAll(/(:\/\/[^:/\s]*:)\S*(?=@)|([?&]password=)[^&\s]*/g, "$1$2***");
 }

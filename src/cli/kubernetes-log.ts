@@ -46,7 +46,7 @@ function renderFields(fields: object): string {
 }
 
 /** JSON leaves the control characters from 0x7f on as they are, and a terminal obeys them. */
-function escapeInJson(line: string): string {
+export function escapeInJson(line: string): string {
   return line.replaceAll(
     /[\p{Cc}\u2028\u2029]/gu,
     (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`,

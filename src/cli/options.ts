@@ -9,6 +9,8 @@ export interface Options {
   /** The boolean options that were given. */
   readonly flags: ReadonlySet<string>;
   readonly texts: OptionValues;
+  /** Each value of an option, for those that may be repeated. */
+  readonly lists?: ReadonlyMap<string, readonly string[]>;
   readonly positionals: readonly string[];
 }
 
@@ -27,4 +29,14 @@ export function choiceOf<Choice extends string>(
 /** Quotes a word for a POSIX shell. */
 export function quote(word: string): string {
   return /^[\w./][\w+=:,./-]*$|^--[\w-]*$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+}
+
+/** Parses `host:port`. */
+export function listenOf(option: string, text: string): { address: string; port: number } {
+  const [, address, digits] = /^(.+):([0-9]{1,5})$/.exec(text) ?? [];
+  const port = Number(digits);
+  if (address !== undefined && port <= 65_535) return { address, port };
+  throw new UsageError(
+    `${option} must be an address and a port such as 0.0.0.0:9180, not '${text}'`,
+  );
 }

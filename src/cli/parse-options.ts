@@ -4,7 +4,7 @@ import { createProgram } from "./program.js";
 
 /** A command line, split into the command and its unparsed arguments. */
 interface CommandLine {
-  /** The first positional argument. */
+  /** The first positional argument, and after `pool` also the second. */
   readonly name: string | undefined;
   /** Undefined if there is no command of that name. */
   readonly command: Command | undefined;
@@ -12,24 +12,36 @@ interface CommandLine {
 }
 
 /** Finds the command. Its options may precede its name, which commander alone does not allow. */
-export function findCommand(args: readonly string[]): CommandLine {
-  const { commands } = createProgram();
+export function findCommand(
+  args: readonly string[],
+  { commands }: Command = createProgram(),
+): CommandLine {
   const withValue = commands.flatMap(({ options }) => options.filter(({ required }) => required));
   const index = args.findIndex(
     (arg, at) => !arg.startsWith("-") && !withValue.some(({ long }) => long === args[at - 1]),
   );
   const name = args[index];
   const command = commands.find((each) => each.name() === name);
-  return { name, command, rest: args.filter((_, at) => at !== index) };
+  const rest = args.filter((_, at) => at !== index);
+  if (!command?.commands.length) return { name, command, rest };
+  const inner = findCommand(rest, command);
+  return { ...inner, name: inner.name === undefined ? name : `${name} ${inner.name}` };
 }
 
-/** These may be repeated. Their values are joined with commas. */
-const listOptions: ReadonlySet<string> = new Set(["scheduler-name"]);
+/** These may be repeated. Their values are joined with commas, and also listed. */
+const listOptions: ReadonlySet<string> = new Set([
+  "scheduler-name",
+  "after",
+  "env",
+  "label",
+  "selector",
+]);
 
 /** Parses a command's arguments. Throws if any is unknown, repeated, missing or empty. */
 export function parseOptions(command: Command, args: readonly string[]): Options {
   const flags = new Set<string>();
   const texts = new Map<string, string>();
+  const lists = new Map<string, string[]>();
   for (const option of command.options) {
     const name = option.name();
     command.on(`option:${name}`, (value?: string) => {
@@ -39,6 +51,7 @@ export function parseOptions(command: Command, args: readonly string[]): Options
       const before = texts.has(name) ? `${texts.get(name)},` : "";
       if (value === undefined) flags.add(name);
       else texts.set(name, before + checkValue(option, value, args));
+      if (value !== undefined) lists.set(name, [...(lists.get(name) ?? []), value]);
     });
   }
   try {
@@ -47,10 +60,14 @@ export function parseOptions(command: Command, args: readonly string[]): Options
     if (!(error instanceof CommanderError)) throw error;
     throw new UsageError(error.message.replace(/^error: |\.$/g, "").replace("\n(Did", " (did"));
   }
-  if (command.args.includes("")) {
+  const takesProgram = command.registeredArguments[0]?.name() === "command";
+  // Otherwise an option of the user's program could be taken for one of ours.
+  if (takesProgram && args.slice(-command.args.length).some((arg, at) => arg !== command.args[at]))
+    throw new UsageError("put the options first, then --, then the command");
+  if (takesProgram ? command.args[0] === "" : command.args.includes("")) {
     throw new UsageError(`argument '${command.registeredArguments[0]?.name()}' is empty`);
   }
-  return { flags, texts, positionals: command.args };
+  return { flags, texts, lists, positionals: command.args };
 }
 
 /** Keeps `--trace --json` from writing a file named "--json". `--trace=--json` is allowed. */

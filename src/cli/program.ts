@@ -1,4 +1,5 @@
 import { Command, Option } from "commander";
+import { addPoolCommand } from "./pool/program.js";
 
 const examples = `
 Find out how other queues, nodes or settings would affect your jobs:
@@ -92,13 +93,15 @@ export function createProgram(): Command {
     .option("--force", force);
   addRecordingCommands(program);
   addKubernetesCommand(program);
+  addPoolCommand(program);
   return program;
 }
 
-/** The help of a command, or the overview if there is no command of that name. */
+/** The help of a command such as `pool jobs`, or the overview if there is none of that name. */
 export function renderHelp(name: string | undefined): string {
-  const program = createProgram();
-  const command = program.commands.find((each) => each.name() === name) ?? program;
+  let command = createProgram();
+  for (const word of name?.split(" ") ?? [])
+    command = command.commands.find((each) => each.name() === word) ?? command;
   const parts: string[] = [];
   command.configureOutput({ writeOut: (text) => parts.push(text) }).outputHelp();
   return parts.join("");

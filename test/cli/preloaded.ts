@@ -3,6 +3,7 @@ import { main as lazyMain, type Runners } from "../../src/cli/ganger.js";
 import type { Io } from "../../src/cli/io.js";
 import { runKubernetes } from "../../src/cli/kubernetes.js";
 import { runPlayground } from "../../src/cli/playground.js";
+import { runPool } from "../../src/cli/pool/run.js";
 import { runEntitlement } from "../../src/cli/query/entitlement.js";
 import { runExplain } from "../../src/cli/query/explain.js";
 import { runTests } from "../../src/cli/query/test.js";
@@ -22,6 +23,7 @@ const runners: Runners = {
   replay: runReplay,
   validate: runValidation,
   kubernetes: runKubernetes,
+  pool: runPool,
   entitlement: runEntitlement,
   "what-if": runWhatIf,
   test: runTests,

@@ -28,6 +28,7 @@ test("the entry point loads only what --help and --version need", () => {
     "cli/main.ts",
     "cli/options.ts",
     "cli/parse-options.ts",
+    "cli/pool/program.ts",
     "cli/program.ts",
     "commander",
     "protocol/escape-controls.ts",

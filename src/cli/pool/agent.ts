@@ -1,0 +1,26 @@
+import { join } from "node:path";
+import { runAgent } from "../../bullmq/agent.js";
+import { optional } from "../../core/base/optional.js";
+import type { AgentArguments } from "./arguments.js";
+import type { Service } from "./run.js";
+import { detectMachine, renderOffer, runnerOf } from "./this-machine.js";
+
+/** Runs `ganger pool agent` until it is stopped. */
+export async function offerMachine(args: AgentArguments, { log, stopped }: Service): Promise<void> {
+  const machine = detectMachine(args.machine, log);
+  // Machines may share a home directory.
+  const logFolder = join(args.dir, "logs", `${args.pool}.${encodeURIComponent(machine.name)}`);
+  const agent = await runAgent({
+    connection: args.database,
+    prefix: args.pool,
+    warn: log,
+    machine,
+    run: runnerOf(args.machine),
+    logFolder,
+    ...args.machine.logs,
+    ...optional("heartbeatTimeout", args.heartbeatTimeout),
+  });
+  log(`${renderOffer(machine)}; logs are in ${logFolder}`);
+  await stopped;
+  await agent.close();
+}
