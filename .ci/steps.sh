@@ -86,11 +86,20 @@ step_package() {
 
 step_browser() { need_chromium && npm run test:browser; }
 
+need_postgres() { compgen -G "/usr/lib/postgresql/*/bin/initdb" > /dev/null || need initdb postgresql; }
+
 # The tests start the servers on loopback, because they also restart them.
 step_machines() {
-  compgen -G "/usr/lib/postgresql/*/bin/initdb" > /dev/null || need initdb postgresql
+  need_postgres
   need redis-server
+  has pgbouncer || has /usr/sbin/pgbouncer || from_apt pgbouncer || lacks PgBouncer
   npm run test:machines
+}
+
+step_pytorch() {
+  need_postgres
+  [ -n "${PYTORCH_BIN:-}" ] || from_conda pytorch pytorch-cpu || lacks "PyTorch (PYTORCH_BIN)"
+  PYTORCH_BIN=${PYTORCH_BIN:-$work/pytorch/bin} npm run test:machines -- training
 }
 
 step_cluster() { build_programs; }
