@@ -1,7 +1,7 @@
 // PostgreSQL and Redis on loopback, each in a folder of its own. Also used by the benchmark.
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { chownSync, existsSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { chownSync, existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
@@ -15,6 +15,7 @@ function find(program) {
   const versions = existsSync(debian) ? readdirSync(debian).sort().reverse() : [];
   const folders = [
     ...process.env.PATH.split(delimiter),
+    "/usr/sbin",
     ...versions.map((version) => join(debian, version, "bin")),
   ];
   const path = folders.map((folder) => join(folder, program)).find(existsSync);
@@ -48,7 +49,7 @@ class Server {
     await new Promise((resolve, reject) => {
       const read = (text) => {
         output = (output + text).slice(-5000);
-        if (/ready to accept connections/i.test(output)) resolve();
+        if (/ready to accept connections|process up/i.test(output)) resolve();
       };
       for (const stream of [child.stdout, child.stderr]) stream.on("data", read);
       this.exited.then(() => reject(new Error(`${program} exited: ${output}`)), reject);
@@ -85,4 +86,23 @@ export async function startRedis() {
   const port = await freePort();
   const command = [find("redis-server"), "--bind", "127.0.0.1", "--port", `${port}`, "--save", ""];
   return new Server(`redis://127.0.0.1:${port}`, folder, command, { signal: "SIGKILL" }).start();
+}
+
+/** PgBouncer before a PostgreSQL server. Its databases are named after their pool modes. */
+export async function startPgBouncer({ url }) {
+  const folder = mkdtempSync(join(tmpdir(), "ganger-pgbouncer-"));
+  if (user.uid !== undefined) chownSync(folder, user.uid, user.gid);
+  const port = await freePort();
+  const target = `host=127.0.0.1 port=${new URL(url).port} dbname=postgres user=ganger`;
+  const lines = [
+    "[databases]",
+    ...["session", "transaction"].map((mode) => `${mode} = ${target} pool_mode=${mode}`),
+    `[pgbouncer]\nlisten_addr = 127.0.0.1\nlisten_port = ${port}\nunix_socket_dir =\nauth_type = any\n`,
+  ];
+  writeFileSync(join(folder, "pgbouncer.ini"), lines.join("\n"));
+  const command = [find("pgbouncer"), "pgbouncer.ini"];
+  return new Server(`postgres://ganger@127.0.0.1:${port}`, folder, command, {
+    user,
+    signal: "SIGKILL",
+  }).start();
 }
