@@ -123,6 +123,7 @@ test("serve reloads a valid queue file only, and has a status page and metrics",
   await expect.poll(() => server.output).toContain("was not reloaded");
   await run("submit --queue old -- true");
   write("queues.yaml", queuesOf("new"));
+  server.signal("SIGHUP");
   await expect.poll(() => server.output).toMatch(/reloaded \S+queues.yaml/);
   await run("submit --queue new -- true");
   const [url] = /http:\/\/127.0.0.1:\d+\//.exec(server.output);

@@ -7,6 +7,10 @@ import { detectMachine, renderOffer, runnerOf } from "./this-machine.js";
 
 /** Runs `ganger pool agent` until it is stopped. */
 export async function offerMachine(args: AgentArguments, { log, stopped }: Service): Promise<void> {
+  if (args.database === undefined)
+    throw new Error(
+      "an agent needs --database or GANGER_DATABASE_URL; on one machine, serve is enough",
+    );
   const machine = detectMachine(args.machine, log);
   // Machines may share a home directory.
   const logFolder = join(args.dir, "logs", `${args.pool}.${encodeURIComponent(machine.name)}`);
