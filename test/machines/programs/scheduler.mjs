@@ -1,3 +1,5 @@
+// Loaded before the store: on a busy machine, loading it takes longer than the short lease below.
+import "bullmq";
 import { bullmqExecutor } from "ganger/bullmq";
 import { openPool } from "ganger/host";
 import { postgresStore } from "ganger/postgres";
