@@ -26,7 +26,14 @@ test("--full runs every step, and the default leaves out those with add-ons and 
   expect([full.status, usual.status]).toEqual([0, 0]);
   expect(full.started.map((name) => name.replace("-", "_")).sort()).toEqual(full.names.sort());
   const leftOut = full.started.filter((name) => !usual.started.includes(name));
-  expect(leftOut).toEqual(["add-ons", "operators", "autoscaling", "operations", "pytorch"]);
+  expect(leftOut).toEqual([
+    "oldest",
+    "add-ons",
+    "operators",
+    "autoscaling",
+    "operations",
+    "pytorch",
+  ]);
 });
 
 test.each([
