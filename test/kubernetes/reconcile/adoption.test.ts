@@ -32,6 +32,7 @@ import { bound, job, ownedBy } from "../support/operator-pods.js";
 
 const hour = 3_600_000;
 const ofVolcano = { spec: { schedulerName: "volcano" } };
+const routed = annotated({ "ganger/original-scheduler": "volcano" });
 const asUnit = annotated({ "ganger/disruption": "gang" });
 const asAnn = annotated({ [`${yunikorn}/user.info`]: '{"user":"ann"}' });
 const boundAtOnce = { status: { startTime: new Date(0).toISOString() } };
@@ -165,6 +166,35 @@ describe.each([
     test("is not evicted when its replacement goes to the old scheduler", () => {
       const cluster = move(move(training(...pods("new", 4, member))), "false");
       expect(replace(cluster, "new-0", ofVolcano).wait(hour).evicted).toEqual([]);
+    });
+
+    test.each([
+      [1, 8, 1],
+      [2, 16, 2],
+      [2, 8, 1],
+    ])("has %i pending at the way back: a quota of %i starts %i", (count, quota, started) => {
+      const inJob = merge(inGroup, ownedBy("Job", "train"));
+      const work = [...declarations, job("train", 4), ...running(4 - count, inJob)];
+      const cluster = move(clusterOf(quota, work)).add(...pods("retry", count, inJob, routed));
+      expect(bound(cluster.wait(5000), "retry")).toBe(0);
+      expect(bound(move(cluster, "false").wait(5000), "retry")).toBe(started);
+      expect(cluster.restart().wait(hour).evicted).toEqual([]);
+      cluster.add(namespaceWith("default", { quota: 16 })).wait(5000);
+      expect([bound(cluster, "retry"), bound(cluster, "")]).toEqual([count, 4]);
+    });
+
+    test("starts on the way back once the old scheduler has bound its other half", () => {
+      const half = pods("new", 2, member, routed);
+      const cluster = move(move(clusterOf(16, declarations)).add(...half), "false");
+      expect(bound(cluster.add(...pods("old", 2, member, ofVolcano)).wait(5000), "new")).toBe(0);
+      for (const i of [0, 1]) cluster.patch(`Pod/old-${i}`, runningOn(`a${i + 2}`));
+      expect([bound(cluster.wait(hour), "new"), cluster.evicted]).toEqual([2, []]);
+    });
+
+    test("does not start in part beside an earlier run under the old scheduler", () => {
+      const earlier = running(2, inGroup, ownedBy("Job", "earlier"), terminating);
+      const cluster = move(training(...earlier, ...pods("new", 4, member, routed)), "false");
+      expect(bound(cluster.wait(5000), "new")).toBe(0);
     });
 
     test("is not evicted when a replacement is pending at the move, and has no quota", () => {
