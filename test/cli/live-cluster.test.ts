@@ -6,10 +6,13 @@ import type { Json } from "../kubernetes/bed/api.js";
 import { collectionOf } from "../kubernetes/bed/apply.js";
 import { startFake } from "../kubernetes/control/fake-server.js";
 import {
+  foreign,
   gpu,
+  inNamespace,
   inQueue,
   labelled,
   lastingJob,
+  merge,
   node,
   nodes,
   object,
@@ -17,6 +20,7 @@ import {
   queueFile,
   runningOn,
 } from "../kubernetes/support/objects.js";
+import { ownedBy } from "../kubernetes/support/operator-pods.js";
 import { gangerLater } from "../support/cli.js";
 
 const folder = mkdtempSync(join(tmpdir(), "ganger-"));
@@ -28,12 +32,15 @@ function file(name: string, content: string | Json[]): string {
   return join(folder, name);
 }
 
+const exported = (parts: Record<string, Json[]>) =>
+  Object.entries(parts).flatMap(([name, items]) => [`--${name}`, file(name, items)]);
+
 /** Runs a command against a server that only lists these objects. */
 async function live(objects: Json[], args: string[], forbidden = /^$/) {
   const server = await startFake(({ url, method }, response) => {
     const path = url.split("?")[0];
     const items = objects.filter(
-      (each) => collectionOf(each).replace("/namespaces/default", "") === path,
+      (each) => collectionOf(each).replace(/\/namespaces\/[^/]+/, "") === path,
     );
     const status = items.length > 0 ? 200 : 404;
     response
@@ -69,13 +76,63 @@ test.each([
   ],
 ])("the queues of %s give the same answer live as in files", async (_, queue) => {
   const parts = { nodes: nodes("a1 a2"), pods: twoPods(inLab), queues: [queue] };
-  const options = Object.entries(parts).flatMap(([name, items]) => [
-    `--${name}`,
-    file(name, items),
-  ]);
+  const options = exported(parts);
   const { stdout } = await live(Object.values(parts).flat(), ["explain"]);
   expect(stdout).toMatch(/next" waits .* 8 of 8/);
   expect(stdout).toBe((await gangerLater("explain", ...options)).stdout);
+});
+
+const localQueue = (name: string, clusterQueue = "lab", ...more: Json[]) =>
+  object("kueue.x-k8s.io/v1beta1", "LocalQueue", name, { spec: { clusterQueue } }, ...more);
+const kueueSite = [
+  kueueQueue,
+  merge(kueueQueue, { metadata: { name: "other" } }),
+  localQueue("team"),
+  localQueue("team", "other", inNamespace("speech")),
+];
+const inTeam = labelled({ "kueue.x-k8s.io/queue-name": "team" });
+const admitted = labelled({ "kueue.x-k8s.io/podset": "main" });
+
+test.each([
+  ["its label", inTeam],
+  ["the label that Kueue adds", labelled({ "kueue.x-k8s.io/local-queue-name": "team" })],
+  ["the label of its Job", ownedBy("Job", "train")],
+])("a pod reaches the ClusterQueue of its LocalQueue by %s", async (_, inLocal) => {
+  const work = [...twoPods(inLocal), merge(lastingJob("train", 2), inTeam)];
+  const { stdout, stderr } = await live([...nodes("a1 a2"), ...work, ...kueueSite], ["explain"]);
+  expect(stdout).toMatch(/queue root.lab.* 8 of 8/);
+  expect(stderr).toContain("without Kueue, pods must name their ClusterQueue");
+  const options = exported({ nodes: nodes("a1 a2"), pods: work, queues: kueueSite });
+  expect(stdout).toBe((await gangerLater("explain", ...options)).stdout);
+});
+
+test.each([
+  ["team", inTeam],
+  ["default", {}],
+])("a new Job goes through the LocalQueue %s", async (name, label) => {
+  const first = pod("first", runningOn("a1"), inLab);
+  const args = ["explain", "--job", file("job", [merge(lastingJob("new", 1), label)])];
+  const objects = [...nodes("a1 a2"), first, kueueQueue, localQueue(name)];
+  const { stdout, stderr } = await live(objects, args);
+  expect(stdout).toMatch(/is pending: queue root.lab.* 8 of 8/);
+  expect(stderr).not.toContain("is ignored");
+});
+
+test("a pod of Kueue whose LocalQueue is unknown is named", async () => {
+  const { stderr } = await live([node("a1"), pod("p", admitted), ...kueueSite], ["explain"]);
+  expect(stderr).toMatch(/Pod "p": .* counts against no ClusterQueue/);
+});
+
+test.each([
+  [[], "default-scheduler", "ganger,default-scheduler"],
+  [["--scheduler-name=default-scheduler"], "volcano", "default-scheduler,volcano"],
+  [["--scheduler-name=vulcano"], "volcano", "vulcano,volcano"],
+  [[], "volcano", undefined],
+])("with %j and pods for %s, the suggested names are %s", async (args, schedulerName, names) => {
+  const system = pod("dns", foreign, inNamespace("kube-system"));
+  const objects = [node("a1"), system, ...twoPods({ spec: { schedulerName } })];
+  const { stderr } = await live(objects, ["explain", ...args]);
+  expect(/--scheduler-name (\S+)/.exec(stderr)?.[1]).toBe(names);
 });
 
 test("of two schedulers' queues, those apply that the pods use", async () => {

@@ -1,5 +1,6 @@
 import { findPodFault } from "../../constraints/index.js";
 import { InvalidObject } from "../objects/parsing/parse-object.js";
+import { type LocalQueues, withLocalQueue } from "./local-queues.js";
 import { type KubernetesObject, readItems } from "./read-objects.js";
 import { type AdmissionSettings, admissionFor } from "./workloads/admission.js";
 import { findController } from "./workloads/controllers.js";
@@ -22,6 +23,7 @@ export interface PodDefaults extends AdmissionSettings {
   readonly createdAt: string;
   /** The objects that a workload may refer to. Of two with one name, the first applies. */
   readonly known?: readonly KubernetesObject[];
+  readonly localQueues?: LocalQueues | undefined;
 }
 
 /** What the controller of a workload would create. */
@@ -88,7 +90,7 @@ export function expandWorkload(
 function podsOf(
   object: KubernetesObject,
   workload: Workload,
-  { schedulerName, createdAt, ...settings }: PodDefaults,
+  { schedulerName, createdAt, localQueues, ...settings }: PodDefaults,
 ): Expansion["pods"] {
   const { kind, name, namespace } = workload;
   const { metadata = {}, spec = {} } = object;
@@ -99,7 +101,8 @@ function podsOf(
           pod.metadata?.ownerReferences?.length ? pod : withOwner(pod, kind, name),
         );
   if (pods.length > maxPods) throw new TooManyPods();
-  return pods.map(admissionFor(workload, settings)).map((pod, i) => ({
+  const queued = pods.map((pod) => withLocalQueue(pod, workload, localQueues));
+  return queued.map(admissionFor(workload, settings)).map((pod, i) => ({
     kind: "Pod",
     metadata: {
       ...pod.metadata,

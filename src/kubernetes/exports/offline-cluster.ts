@@ -5,6 +5,7 @@ import type { SchedulerConfig } from "../../core/model/config.js";
 import type { Action } from "../cache/action.js";
 import type { Change } from "../cache/change.js";
 import { groupKeyOf } from "../cache/cluster-book.js";
+import { schedulerNamesOf } from "../cache/scheduler-names.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
 import type { NodeObject } from "../objects/read-node.js";
 import { Shim } from "../reconcile/shim.js";
@@ -14,6 +15,7 @@ import { pendingReasons } from "../reconcile/waiting-pods.js";
 import { copySlices, warnOfMissingDevices, withDeviceClaims } from "./device-objects.js";
 import { expandManifest } from "./expand-manifest.js";
 import { withClaims } from "./implied-claims.js";
+import { inClusterQueues, type LocalQueues, warnOfLocalQueues } from "./local-queues.js";
 import type { KubernetesObject } from "./read-objects.js";
 import { toChanges, uncheckedClaims } from "./to-changes.js";
 import { isManagedNode } from "./workloads/admission.js";
@@ -54,6 +56,7 @@ export interface OfflineOptions {
   readonly isComplete?: boolean;
   readonly sharedApplicationIDs?: boolean | undefined;
   readonly additionalSchedulerNames?: readonly string[] | undefined;
+  readonly localQueues?: LocalQueues | undefined;
 }
 
 /** A cluster built from exported objects, scheduled by the same shim as a live one. */
@@ -105,7 +108,8 @@ export class OfflineCluster {
     this.warnings = [
       ...this.react(changes),
       ...this.warnOfMissingGroups(pods),
-      ...(options.isComplete ? [] : warnOfMissingDevices(objects)),
+      ...(options.isComplete ? this.warnOfOtherSchedulers() : warnOfMissingDevices(objects)),
+      ...(options.localQueues ? warnOfLocalQueues(pods) : []),
     ];
   }
 
@@ -123,7 +127,8 @@ export class OfflineCluster {
     const createdAt = new Date(this.now).toISOString();
     const { schedulerName, known, toleratesDevices } = this;
     const priorities = new Map([...this.priorities, ...prioritiesIn([...known, ...objects])]);
-    const defaults = { schedulerName, createdAt, priorities, known, toleratesDevices };
+    const { localQueues } = this.options;
+    const defaults = { schedulerName, createdAt, priorities, known, toleratesDevices, localQueues };
     const expanded = expandManifest(objects, defaults, this.shim.book.podGroups);
     if (!expanded.ok) return expanded;
     const changes = this.changesFor([...expanded.others, ...expanded.workloads.flat()]).map(
@@ -150,10 +155,10 @@ export class OfflineCluster {
 
   private changesFor(objects: readonly KubernetesObject[]): readonly Change[] {
     const all = withDeviceClaims(withClaims(objects, this.known), this.known);
-    return toChanges(
-      all,
-      this.options.isComplete ? () => false : uncheckedClaims([...this.known, ...all]),
-    );
+    const { isComplete, localQueues } = this.options;
+    const isUnchecked = isComplete ? () => false : uncheckedClaims([...this.known, ...all]);
+    const changes = toChanges(all, isUnchecked);
+    return localQueues ? inClusterQueues(changes, all, localQueues) : changes;
   }
 
   private applicationsOf(pods: PodsByWorkload): Pick<Accepted, "applicationIDs" | "workloads"> {
@@ -175,6 +180,22 @@ export class OfflineCluster {
     const kinds = ["pods", ...podGroupResources(formats)].join(",");
     const command = `kubectl get ${kinds} --all-namespaces -o yaml`;
     return [`some pods name a PodGroup that is not in the export; use: ${command}`];
+  }
+
+  /** Under a wrong scheduler name, every queue would seem idle. */
+  private warnOfOtherSchedulers(): readonly string[] {
+    const { pods, applications, settings } = this.shim.book;
+    const others = new Set<string>();
+    for (const { application, facts } of pods.values())
+      if (application === null && facts.namespace !== "kube-system")
+        others.add(facts.schedulerName);
+    // Beside a batch scheduler, it usually runs the cluster's services.
+    if (applications.size > 0) others.delete(kubeSchedulerName);
+    others.delete("");
+    if (others.size === 0) return [];
+    const names = [...others].sort();
+    const option = `--scheduler-name ${[...schedulerNamesOf(settings), ...names].join(",")}`;
+    return [`the pods of ${names.join(" and ")} are in no queue; to include them, use ${option}`];
   }
 
   /** Returns the warnings. */
