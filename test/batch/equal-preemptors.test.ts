@@ -162,3 +162,14 @@ test("C-154 a first search is not deferred behind jobs that exceed the guarantee
   cluster.wait(minute);
   expect(cluster.waitOf("last")).toBe(35 * second);
 });
+
+test.each([
+  [{ perCall: 12 }, 65],
+  [{ perQueueAndMinute: 20 }, 95],
+])("C-154 jobs of different sizes reclaim as fast as the limit %o allows", (evictions, seconds) => {
+  const cluster = new SharedCluster(nodesOf(5, { gpu: 8, memory: 999 }), owner(40), { evictions });
+  cluster.tasks("borrower", "b", 40, 1, { retry: false });
+  for (const i of range(36)) cluster.tasks(`j${i}`, "a", 1, { gpu: 1, memory: i + 1 });
+  cluster.wait(10 * minute);
+  expect(cluster.waitOf("j35")).toBe(seconds * second);
+});
