@@ -1,6 +1,6 @@
 // B-13: lost work is compared for the capacity that the entitled waiting jobs can use.
 import { describe, expect, test } from "vitest";
-import { guaranteed, hour, minute, racks, range, second, selecting } from "./cluster.js";
+import { guaranteed, hour, minute, nodesOf, racks, range, second, selecting } from "./cluster.js";
 import { fairShare, fence, SharedCluster } from "./shared-cluster.js";
 
 /** In rack r1, `b` runs 32 tasks that are ten hours old. Its 32 GPUs in r2 are 20 minutes old. */
@@ -108,4 +108,18 @@ test("the young gang stays for a sweep that cannot use its nodes", () => {
   sweep(cluster, 1);
   sweep(cluster, 7, { tags: selecting({ rack: "r1" }) });
   expect(losses(cluster)).toEqual([8, 0]);
+});
+
+test("jobs of different sizes count while their repeated searches are deferred", () => {
+  const nodes = nodesOf(8, { gpu: 8, memory: 999 });
+  const cluster = new SharedCluster(nodes, { a: guaranteed(32), b: guaranteed(64) });
+  cluster.tasks("old", "b", 32, 1, { on: range(32).map((i) => 1 + (i >> 3)), retry: false });
+  cluster.wait(8 * hour);
+  cluster.gang("young", "b", [[4, 8]], { retry: false });
+  cluster.wait(2 * hour);
+  for (const i of range(32)) sweep(cluster, 1, { size: { gpu: 1, memory: i + 1 } });
+  cluster.wait(minute);
+  const { config } = new SharedCluster([], { a: guaranteed(32), b: {} });
+  cluster.send([{ kind: "configure", config }]);
+  expect([losses(cluster), waiting(cluster).length]).toEqual([[0, 1], 0]);
 });

@@ -230,6 +230,12 @@ export class PreemptionQueue<M extends Preemptor<M>> {
       if (first !== undefined) yield { at: entitledAt, ask: first };
   }
 
+  /** The preemptors of some applications that wait for a round, the earliest search first. */
+  *failedSearches(includes: (app: M["app"]) => boolean): Generator<{ readonly ask: M }> {
+    for (const { first, app } of this.awaitingRound)
+      if (first !== undefined && includes(app)) yield { ask: first };
+  }
+
   /** Preemptors that have seen a change since their failed search. */
   private *retries(): Generator<DueSearch<M>> {
     for (const { first, soughtAt } of this.stalled) {

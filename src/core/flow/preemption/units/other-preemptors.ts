@@ -100,7 +100,10 @@ export class OtherPreemptors {
     return sum;
   }
 
-  /** Each demand once. A sweep is submitted over some seconds, so not all need be due yet. */
+  /**
+   * Each demand once. Not all need be due: a sweep is submitted over some seconds, and a round
+   * retries only the first jobs of a class and of a leaf.
+   */
   private *list(isOpen: (leaf: QueueEntry) => boolean): Generator<Demand> {
     const { app, asks, first } = this.demand.base ?? this.demand;
     const { preemptionQueue, preemptorClasses } = app.partition;
@@ -109,6 +112,7 @@ export class OtherPreemptors {
     for (const preemptors of [
       preemptionQueue.firstSearches(Number.NEGATIVE_INFINITY),
       preemptorClasses.from(first),
+      preemptionQueue.failedSearches((other) => other.queue === app.queue),
     ])
       for (const {
         ask: { app, preemptorSet },
