@@ -81,6 +81,12 @@ test.each(["waiting", "placed", "running"] as const)("a %s gang moves to batch",
   expect(pool.job("old")?.state).toBe("succeeded");
 });
 
+test("running members keep their age", async () => {
+  const { pool } = await open({ store: oldStore("running").store, queues });
+  const app = pool.scheduler.state.partitions[0].applications.get("old");
+  expect([...app.allocations.rows()].map(({ placedAt }) => placedAt)).toEqual([0, 0]);
+});
+
 test("the caller can keep the modern profile", async () => {
   const { pool } = await open({ store: oldStore("running").store, queues, profile: "modern" });
   expect([pool.scheduler.state.profile.name, pool.job("old")?.state]).toEqual([
