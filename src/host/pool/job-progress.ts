@@ -20,12 +20,20 @@ export interface Ending {
   readonly next?: Ending;
 }
 
+/** When the member with this rank failed. */
+export interface RecentFailure {
+  readonly at: Millis;
+  readonly index: number;
+}
+
 /** What the scheduler's state does not record about a job. Persisted as JSON. */
 export interface JobProgress {
   /** How often the whole job has been submitted. */
   readonly round: number;
   /** Failed attempts, over all members. */
   readonly failures: number;
+  /** Recent failures after which a gang ran on. A lost machine revokes them. */
+  readonly recentFailures?: readonly RecentFailure[];
   /** Null unless the job is being stopped or has ended. */
   readonly ending: Ending | null;
   readonly endedAt: Millis | null;

@@ -1,4 +1,5 @@
 import { emptyTable, type Table } from "../../core/base/table.js";
+import type { Millis } from "../../core/base/time.js";
 import type { Node } from "../../core/model/node/node.js";
 import { keepWindows, type NodeWindow } from "../../core/model/node/window.js";
 import type { JobContext } from "./job-context.js";
@@ -14,7 +15,7 @@ interface MachineRecord {
   readonly isDrained?: true | undefined;
   /** From `setMachine`. */
   readonly windows?: readonly NodeWindow[] | undefined;
-  readonly isUnreachable?: true | undefined;
+  readonly unreachableSince?: Millis | undefined;
 }
 
 /** A machine as its administrator sees it. */
@@ -73,7 +74,11 @@ export class MachineRegistry {
   }
 
   isUnreachable(name: string): boolean {
-    return this.records.get(name)?.isUnreachable ?? false;
+    return this.unreachableSince(name) !== undefined;
+  }
+
+  unreachableSince(name: string): Millis | undefined {
+    return this.records.get(name)?.unreachableSince;
   }
 
   /** Continues from the store. The drains of a shutdown and of a quarantine end. */
@@ -140,7 +145,8 @@ export class MachineRegistry {
     const exists = (name: string): boolean => this.nodes.get(name) !== undefined;
     for (const { name, isPlanned } of left) if (exists(name)) this.decommission(name, isPlanned);
     for (const name of [...unreachable, ...reachable].filter(exists)) {
-      this.update(name, { isUnreachable: unreachable.includes(name) || undefined });
+      const since = this.unreachableSince(name) ?? this.context.timers.now();
+      this.update(name, { unreachableSince: unreachable.includes(name) ? since : undefined });
       this.sendState(name);
     }
   }
@@ -175,24 +181,27 @@ export class MachineRegistry {
   }
 
   private decommission(name: string, isPlanned: boolean): number {
-    const { isDrained = false, isUnreachable } = this.records.get(name) ?? {};
-    const wasDrained = isUnreachable ? isDrained : this.nodes.get(name)?.schedulable === false;
-    this.update(name, { isUnreachable: undefined });
+    const { isDrained = false } = this.records.get(name) ?? {};
+    const wasDrained = this.isUnreachable(name)
+      ? isDrained
+      : this.nodes.get(name)?.schedulable === false;
     this.context.quarantine.forget(name);
     this.context.outbox.send([nodeRequest(name, "DECOMISSION")]);
-    return this.onRemoved(name, isPlanned || wasDrained);
+    const lost = this.onRemoved(name, isPlanned || wasDrained);
+    this.update(name, { unreachableSince: undefined });
+    return lost;
   }
 
   private sendState(name: string): void {
-    const { isDrained, isUnreachable } = this.records.get(name) ?? {};
-    const isOpen = !isDrained && !isUnreachable && !this.isClosing;
+    const { isDrained } = this.records.get(name) ?? {};
+    const isOpen = !isDrained && !this.isUnreachable(name) && !this.isClosing;
     this.context.quarantine.forget(name);
     this.context.outbox.send([nodeRequest(name, isOpen ? "DRAIN_TO_SCHEDULABLE" : "DRAIN_NODE")]);
   }
 
   private update(name: string, change: MachineRecord): void {
     const record = { ...this.records.get(name), ...change };
-    if (Object.values(record).some(Boolean)) this.records.set(name, record);
+    if (Object.values(record).some((value) => value !== undefined)) this.records.set(name, record);
     else if (!this.records.delete(name)) return;
     this.context.outbox.persist([recordPrefix + name, this.records.get(name) ?? null]);
   }

@@ -69,6 +69,45 @@ describe("a peer fails before its gang's machine is removed", () => {
   });
 });
 
+describe("a gang whose members restart alone", () => {
+  const options = { restart: "member", retries: 1 };
+  const failLatest = (runs) => {
+    runs.at(-1).fail(new Error("bug"));
+    return quiet();
+  };
+
+  test.each([
+    ["at once", 0, 0, true],
+    ["after a long silence", 6000, 7 * minute, true],
+    ["long after the failure", 2 * minute, 0, false],
+  ])("a machine is removed %s, by the next leader", async (_, aliveMs, silentMs, isRevoked) => {
+    const { pool, clock, lose, runs, settings } = await afterPeerFailure(options);
+    await pass(clock, aliveMs);
+    if (silentMs > 0) await pool.updateAgents({ unreachable: [runs[1].machine] });
+    await pass(clock, silentMs);
+    await pool.close();
+    const { pool: next } = await open({ ...settings, clock });
+    await lose(next);
+    await failLatest(runs);
+    expect(next.job("a").members[1].attempt).toBe(isRevoked ? 3 : 2);
+  });
+
+  test("gets back each retry once, if the peer has failed until none was left", async () => {
+    const { job, lose, runs } = await afterPeerFailure(options);
+    await failLatest(runs);
+    await lose();
+    await failLatest(runs);
+    expect(job.why).toContain("bug (retry 1 of 1)");
+  });
+
+  test("gets nothing back for the loss of the retry itself", async () => {
+    const { pool, job, runs } = await afterPeerFailure(options);
+    await pool.removeMachine(runs[2].machine).then(quiet);
+    await failLatest(runs);
+    expect(job.why).toContain("bug; waiting for member 1 to stop");
+  });
+});
+
 test("a drain and windows outlast the agent and the leader, but not removeMachine", async () => {
   const settings = { machines: undefined, store: new MemoryStore() };
   const machine = { name: "m", capacity: each };
