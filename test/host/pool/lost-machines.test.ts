@@ -108,6 +108,45 @@ describe("a gang whose members restart alone", () => {
   });
 });
 
+describe.each([{}, { members: 3 }, { members: 3, restart: "member" }])(
+  "a job with %j on a silent machine",
+  (options) => {
+    async function pastItsLimit() {
+      let silent: string | undefined;
+      const start = ({ signal, machine }) =>
+        new Promise((_, fail) =>
+          signal.addEventListener("abort", () => machine === silent || fail(signal.reason)),
+        );
+      const { pool, clock } = await open({ machines: machinesOf(4), start });
+      const job = await pool.submit({ each, runTimeLimit: "2m", ...options });
+      await quiet();
+      silent = job.members[0].machine;
+      await pool.updateAgents({ unreachable: [silent] });
+      const { why } = job;
+      await pass(clock, 6 * minute, 6);
+      return { pool, clock, job, why, silent };
+    }
+
+    test("says so", async () => {
+      const { why, silent } = await pastItsLimit();
+      expect(why).toContain(`member 0 is on the unreachable "${silent}"`);
+    });
+
+    test("restarts although its run-time limit passes before the removal", async () => {
+      const { pool, job, silent } = await pastItsLimit();
+      await pool.removeMachine(silent).then(quiet);
+      expect([job.state, job.members[0].attempt]).toEqual(["running", 2]);
+    });
+
+    test("fails for that limit if the machine returns", async () => {
+      const { pool, clock, job, silent } = await pastItsLimit();
+      await pool.updateAgents({ reachable: [silent] });
+      await pass(clock, 6 * minute, 6);
+      expect([job.state, job.why]).toEqual(["failed", expect.stringContaining("run-time limit")]);
+    });
+  },
+);
+
 test("a drain and windows outlast the agent and the leader, but not removeMachine", async () => {
   const settings = { machines: undefined, store: new MemoryStore() };
   const machine = { name: "m", capacity: each };
