@@ -6,7 +6,7 @@ import { AgentMembers } from "./agent-members.js";
 import type { ConnectionSettings } from "./connection-options.js";
 import { atMost, Database } from "./database.js";
 import { Endpoint } from "./endpoint.js";
-import { Lease, monotonicNow } from "./lease.js";
+import { Lease, type LeaseTimes, monotonicNow } from "./lease.js";
 import type { LogFiles } from "./log-files.js";
 import { MemberLog } from "./member-log.js";
 import {
@@ -21,10 +21,9 @@ import {
 import { describeProcess, retirePredecessors } from "./predecessors.js";
 
 /** The validated options of an agent. */
-export interface AgentSettings extends ConnectionSettings {
+export interface AgentSettings extends ConnectionSettings, LeaseTimes {
   readonly machine: Machine;
   readonly run: (member: AgentMember<unknown>) => unknown;
-  readonly timeoutMs: Millis;
   /** The time between two heartbeats. */
   readonly intervalMs: Millis;
   readonly logFiles: LogFiles | undefined;
@@ -53,7 +52,7 @@ export class AgentSession {
     private readonly settings: AgentSettings,
   ) {
     this.address = newAgentAddress(settings.timeoutMs);
-    this.lease = new Lease(settings.timeoutMs);
+    this.lease = new Lease(settings);
     const { run, logFiles } = settings;
     this.members = new AgentMembers({
       run,

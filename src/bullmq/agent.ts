@@ -5,6 +5,7 @@ import { checkOption, decodeDuration } from "../host/pool/option-checks.js";
 import { Warnings } from "../protocol/warnings.js";
 import { AgentSession, type AgentSettings } from "./agent-session.js";
 import { type ConnectionOptions, decodeConnection } from "./connection-options.js";
+import { leaseTimesOf } from "./lease.js";
 import { LogFiles } from "./log-files.js";
 import type { AgentMember } from "./messages.js";
 import { runProcess } from "./run-process.js";
@@ -20,9 +21,12 @@ export interface AgentOptions<Data> extends ConnectionOptions {
   readonly run?: (member: AgentMember<Data>) => PromiseLike<unknown>;
   /**
    * The scheduler removes the machine after this long without a heartbeat. The agent aborts its
-   * members after half of it, which is the longest outage that they survive. Default `"11m"`.
+   * members after half of it, which is the longest outage that they survive. By default it aborts
+   * them after 5m30s, and the machine is removed a minute later.
    */
   readonly heartbeatTimeout?: string | Millis;
+  /** @internal The time that an aborted member needs to stop, for the default timeout. */
+  readonly stopMs?: Millis;
   /** Keeps each attempt's log in files below this folder. Default: only its tail, in the database. */
   readonly logFolder?: string;
   /** The size of those files per attempt. A longer log loses its middle. Default `"64Mi"`. */
@@ -50,16 +54,23 @@ export async function runAgent<Data = unknown>(options: AgentOptions<Data>): Pro
     machine: true,
     run: true,
     heartbeatTimeout: true,
+    stopMs: true,
     logFolder: true,
     maxLogSize: true,
     keepLogs: true,
   } as const;
   const connection = decodeConnection("runAgent", options, more);
-  const { run = runProcess, heartbeatTimeout = "11m" } = options;
+  const { run = runProcess, heartbeatTimeout } = options;
   const warnings = new Warnings(connection.warn);
   const { name, labels = {}, windows } = decodeMachine(options.machine, warnings);
   checkOption(typeof run === "function", "run", "a function", run);
-  const timeoutMs = decodeDuration("heartbeatTimeout", heartbeatTimeout);
+  const times = leaseTimesOf(
+    heartbeatTimeout === undefined
+      ? undefined
+      : decodeDuration("heartbeatTimeout", heartbeatTimeout),
+    options.stopMs,
+  );
+  const { timeoutMs } = times;
   const isInRange = timeoutMs >= 2000 && timeoutMs <= 86_400_000;
   checkOption(isInRange, "heartbeatTimeout", 'from "2s" to "24h"', heartbeatTimeout);
   const capacity = { ...options.machine.capacity };
@@ -71,7 +82,7 @@ export async function runAgent<Data = unknown>(options: AgentOptions<Data>): Pro
   const settings = {
     ...connection,
     machine,
-    timeoutMs,
+    ...times,
     intervalMs,
     logFiles,
     run: run as AgentSettings["run"],

@@ -20,6 +20,7 @@ export async function offerMachine(args: AgentArguments, { log, stopped }: Servi
     warn: log,
     machine,
     run: runnerOf(args.machine),
+    stopMs: args.machine.killAfter,
     logFolder,
     ...args.machine.logs,
     ...optional("heartbeatTimeout", args.heartbeatTimeout),
