@@ -79,6 +79,7 @@ test("a job that cannot run says why, and the list has filters and pages", async
   expect(
     (await run("jobs --state failed --queue old --limit 1 --offset 1")).match(/ [abc] /g),
   ).toEqual([" a "]);
+  expect(await exit(2, "submit --queue typo -- true")).toContain('queue "root.typo" does not take');
   await run("cancel c");
   expect(await exit(1, "wait c")).toContain("cancelled");
 });
