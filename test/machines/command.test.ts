@@ -131,3 +131,16 @@ test("serve reloads a valid queue file only, and has a status page and metrics",
   for (const path of ["", "metrics"])
     expect(await (await fetch(url + path)).text()).toContain("root.new");
 });
+
+test("logs --follow starts each attempt on a new line", async () => {
+  const { run, start: begin, write } = await start();
+  await run(
+    "submit --name a --retries 1 -- sh -c",
+    "printf 50%%; until [ -e go ]; do sleep 0.2; done; false",
+  );
+  const follower = begin("logs --follow a");
+  await expect.poll(() => follower.output).toBe("50%");
+  write("go");
+  await follower.exited;
+  expect(follower.output.replace("ganger: attempt 2\n", "")).toBe("50%\n50%");
+});
