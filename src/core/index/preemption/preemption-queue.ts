@@ -222,7 +222,7 @@ export class PreemptionQueue<M extends Preemptor<M>> {
   }
 
   /** Preemptors that have not searched yet, and may do so only after a time. */
-  *firstSearches(after: Millis): Generator<DueSearch<M>> {
+  private *firstSearches(after: Millis): Generator<DueSearch<M>> {
     for (const { first, entitledAt } of this.fresh.from({
       entitledAt: after,
       arrival: Number.MAX_VALUE,
@@ -230,10 +230,14 @@ export class PreemptionQueue<M extends Preemptor<M>> {
       if (first !== undefined) yield { at: entitledAt, ask: first };
   }
 
-  /** The preemptors of some applications that wait for a round, the earliest search first. */
-  *failedSearches(includes: (app: M["app"]) => boolean): Generator<{ readonly ask: M }> {
-    for (const { first, app } of this.awaitingRound)
-      if (first !== undefined && includes(app)) yield { ask: first };
+  /** The sets that have not searched yet, by the time at which they may; optionally from one on. */
+  listFresh(from?: PreemptorSet<M> | null): Iterable<PreemptorSet<M>> {
+    return from ? this.fresh.from(from) : this.fresh;
+  }
+
+  /** The sets that wait for a round, the earliest search first. */
+  listFailed(): Iterable<PreemptorSet<M>> {
+    return this.awaitingRound;
   }
 
   /** Preemptors that have seen a change since their failed search. */

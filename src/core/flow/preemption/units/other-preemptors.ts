@@ -1,12 +1,8 @@
 import { descending } from "../../../base/order.js";
 import { type Demand, mayPreemptOthers } from "../../../index/asks/demand.js";
-import { variantsOf } from "../../../index/asks/variants.js";
-import type {
-  ApplicationEntry,
-  MemberEntry,
-  NodeEntry,
-  QueueEntry,
-} from "../../../index/entries.js";
+import { baseOf, variantsOf } from "../../../index/asks/variants.js";
+import type { ApplicationEntry, MemberEntry, NodeEntry } from "../../../index/entries.js";
+import type { PreemptorSet } from "../../../index/preemption/preemption-queue.js";
 import { contains, findStopped } from "../../../index/queues/find-up.js";
 import { isGuaranteedAgainst, topOfBranch } from "../../../ledger/entitlement/guarantees.js";
 import { budgetRefilledAt } from "../../../ledger/entitlement/lost-work-budget.js";
@@ -84,50 +80,51 @@ export class OtherPreemptors {
       admitted.add(app);
     };
     admit(this.demand);
-    const passed = new Map<QueueEntry, number>();
-    const isOpen = (leaf: QueueEntry): boolean => (passed.get(leaf) ?? 0) < maxPassedPreemptors;
-    // A moved victim needs as much elsewhere as it frees.
-    for (const other of rules.moves ? [] : this.list(isOpen)) {
-      if (sum >= enough * (1 - 1e-9)) break;
+    const tryAdmit = (other: Demand): boolean => {
       const variant = variantsOf(other).find(
         (each) => this.mayEvict(each, victim) && transaction.attempt(() => counts(each)),
       );
-      if (variant === undefined)
-        passed.set(other.app.queue, (passed.get(other.app.queue) ?? 0) + 1);
-      else admit(variant);
-    }
+      if (variant !== undefined) admit(variant);
+      return variant !== undefined;
+    };
+    // A moved victim needs as much elsewhere as it frees.
+    if (!rules.moves) this.offerEach(tryAdmit, () => sum >= enough * (1 - 1e-9));
     transaction.rollback(checkpoint);
     return sum;
   }
 
   /**
-   * Each demand once. Not all need be due: a sweep is submitted over some seconds, and a round
-   * retries only the first jobs of a class and of a leaf.
+   * Offers each demand once, those submitted just after ours first. Not all need be due: a sweep is
+   * submitted over some seconds, and a round retries only the first jobs of a class and of a leaf.
    */
-  private *list(isOpen: (leaf: QueueEntry) => boolean): Generator<Demand> {
-    const { app, asks, first } = this.demand.base ?? this.demand;
-    const { preemptionQueue, preemptorClasses } = app.partition;
+  private offerEach(admits: (other: Demand) => boolean, isDone: () => boolean): void {
+    const { app, asks, first } = baseOf(this.demand);
+    const { preemptionQueue: queue, preemptorClasses } = app.partition;
     const dueBy = this.victims.view.now + app.queue.settings.preemptionDelay;
     const seen = new Set(asks);
-    for (const preemptors of [
-      preemptionQueue.firstSearches(Number.NEGATIVE_INFINITY),
-      preemptorClasses.from(first),
-      preemptionQueue.failedSearches((other) => other.queue === app.queue),
-    ])
-      for (const {
-        ask: { app, preemptorSet },
-      } of preemptors) {
-        if (preemptorSet === null || preemptorSet.entitledAt > dueBy) break;
-        if (!isOpen(app.queue) || (app.nominatedCount > 0 && app.gangState !== null)) continue;
-        for (const ask of preemptorSet.asks) {
-          if (seen.has(ask)) continue;
-          const other =
-            isOpen(app.queue) && ask.claim === null ? findPreemptingDemand(ask) : undefined;
-          if (other === undefined || seen.has(other.first)) break;
-          for (const member of other.asks) seen.add(member);
-          yield other;
-        }
+    const admitsAny = (set: PreemptorSet<MemberEntry> | null): boolean => {
+      if (set === null || set.entitledAt > dueBy) return false;
+      if (set.app.nominatedCount > 0 && set.app.gangState !== null) return false;
+      let isAny = false;
+      for (const ask of set.asks) {
+        if (seen.has(ask)) continue;
+        const other = ask.claim === null && !isDone() ? findPreemptingDemand(ask) : undefined;
+        if (other === undefined || seen.has(other.first)) break;
+        for (const member of other.asks) seen.add(member);
+        if (!admits(other)) break;
+        isAny = true;
       }
+      return isAny;
+    };
+    const fresh = [queue.listFresh(first.preemptorSet), queue.listFresh()];
+    for (const list of [...fresh, preemptorClasses.from(first), queue.listFailed()]) {
+      let passed = 0;
+      for (const each of list) {
+        if (isDone()) return;
+        if (admitsAny("ask" in each ? each.ask.preemptorSet : each)) passed = 0;
+        else if (++passed === maxPassedPreemptors) break;
+      }
+    }
   }
 
   private mayEvict(other: Demand, { app: { queue: from }, members }: VictimUnit): boolean {
