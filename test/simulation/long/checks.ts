@@ -96,7 +96,10 @@ function dueBackfill(jobs: Jobs, verify: Verify) {
         ),
       );
       const earlier = times.filter((at) => at < times.at(-1));
-      if (earlier.length > 0) passed.push({ kind, from: earlier[0], to: earlier.at(-1) });
+      // Work beyond its limit is expected to run on, at most for as long again.
+      const overdue = running.filter((other) => endOf(other) <= now);
+      const to = Math.max(...earlier, ...overdue.map(({ startedAt }) => 2 * now - startedAt));
+      if (earlier.length > 0) passed.push({ kind, from: earlier[0], to });
     }
     if (waiting.length === 0 || now - jobs.lastEvictionAt <= graceCap + minute) return;
     const free = jobs.freeBeside(running);
