@@ -3,18 +3,8 @@ import { existsSync, readlinkSync } from "node:fs";
 import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Database } from "./database.js";
-import type { Heartbeat, Registration } from "./messages.js";
+import type { AgentProcess, Heartbeat, Registration } from "./messages.js";
 import { findProcess, readSystemFile, stopOrphans } from "./process-tree.js";
-
-/** Identifies the process of an agent, so that a later one on its host can tell that it is dead. */
-export interface AgentProcess {
-  readonly host: string;
-  readonly boot: string;
-  /** Its PID namespace and its user. Only a process that shares both can see its members. */
-  readonly scope: string;
-  readonly pid: number;
-  readonly started: number;
-}
 
 /** Undefined outside Linux. */
 export function describeProcess(): AgentProcess | undefined {
