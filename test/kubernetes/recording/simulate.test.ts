@@ -76,7 +76,7 @@ const guarantee = `resources: { guaranteed: { ${gpu}: 24 } }`;
 const simulated = (path: string) => JSON.parse(ganger("simulate", path, "--json").stdout);
 
 /** `SEEDS=10` prints the ratios that the performance page reports. */
-const seeds = Array.from({ length: Number(process.env.SEEDS ?? 2) }, (_, i) => i + 1);
+const seeds = Array.from({ length: Number(process.env.SEEDS ?? 10) }, (_, i) => i + 1);
 
 test.each([
   ["without guarantees", ""],
