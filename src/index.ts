@@ -85,6 +85,7 @@ export type { SchedulerState } from "./core/model/state.js";
 export type { Timer, TimerKind } from "./core/model/timer/timer.js";
 export * from "./deprecated.js";
 export { createState } from "./protocol/create-state.js";
+export { type CurrentAllocation, findAllocation, listAllocations } from "./query/allocations.js";
 export { checkStep } from "./query/check-step.js";
 export {
   type ConfigInForce,

@@ -30,7 +30,13 @@ const manual = ["../README.md", "internals/planner.md", ...guides, ...concepts].
     }),
   ),
 );
-const examples = [...modules, ...manual];
+/** Only type-checked here: testing.test.ts waits for their asynchronous output. */
+const shims = readPage("guides/testing.md").sections.flatMap(({ title, blocks }) =>
+  blocks
+    .filter(({ language }) => language === "ts")
+    .map(({ text: code }) => ({ title: `guides/testing.md: ${title}`, code, output: undefined })),
+);
+const examples = [...modules, ...manual, ...shims];
 
 test("every entry point is in the API reference, with an example", () => {
   const exported = Object.keys(JSON.parse(read("package.json")).exports)

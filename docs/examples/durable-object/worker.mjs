@@ -4,6 +4,7 @@
 //   POST /jobs     {"id": "train", "members": 2, "each": {"gpu": 4}}
 //   DELETE /jobs/train
 //   GET /          the placed members, which your machines poll for
+import { listAllocations } from "ganger";
 import { createScheduler, jobRequests, machineRequest } from "ganger/host";
 
 /** A store in the object's database. A row holds 2 MB, so longer texts are split. */
@@ -66,9 +67,8 @@ export class SchedulerObject {
     } catch (error) {
       return new Response(error.message, { status: 400 });
     }
-    const jobs = [...this.scheduler.state.partitions[0].applications.rows()];
-    const placed = jobs.flatMap(({ id, allocations }) =>
-      [...allocations.rows()].map(({ key, nodeID }) => [`${id}/${key}`, nodeID]),
+    const placed = listAllocations(this.scheduler.state).map(
+      ({ applicationID, allocationKey, nodeID }) => [`${applicationID}/${allocationKey}`, nodeID],
     );
     return Response.json(Object.fromEntries(placed));
   }
