@@ -9,7 +9,7 @@ import type { View } from "./ledger/view.js";
 import { checkInvariants } from "./model/invariants.js";
 import { defaultNodeSort, isDefaultNodeSort } from "./model/partition/default-node-sort.js";
 import { defaultPartition, type Partition } from "./model/partition/partition.js";
-import { deriveOptions } from "./model/profile/derived-options.js";
+import { capacityRequirement, deriveOptions } from "./model/profile/derived-options.js";
 import type { Profile } from "./model/profile/profile.js";
 import { resolveProfile } from "./model/profile/profiles.js";
 import type { SchedulerState } from "./model/state.js";
@@ -38,7 +38,9 @@ export function changeProfile(state: SchedulerState, settings: ProfileSettings):
   const needsBatch = ({ flavors, nodes }: Partition): boolean =>
     flavors !== undefined || [...nodes.rows()].some(({ windows }) => windows);
   if (!deriveOptions(profile.choices).managesCapacity && state.partitions.some(needsBatch))
-    throw new Error(`cannot change ${changes.join(", ")}: flavors and windows need batch`);
+    throw new Error(
+      `cannot change ${changes.join(", ")}: flavors and windows need ${capacityRequirement}`,
+    );
   const view = openView(withProfile(state, profile, settings), {});
   for (const { applications } of view.partitions) {
     for (const app of applications.values()) adapt(view, app, old);

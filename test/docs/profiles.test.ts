@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { createState, defaultTiming } from "../../src/index.js";
-import { aConfig } from "../../src/testing/index.js";
+import { advance, createState, defaultTiming } from "../../src/index.js";
+import { aConfig, aNode, anApplication } from "../../src/testing/index.js";
 import { readPage, sectionNamed, tableIn } from "../support/markdown.js";
 
 const rowsOf = (title: string) => tableIn(sectionNamed(readPage("reference/profiles.md"), title));
@@ -22,3 +22,23 @@ test("every delay is documented", () => {
     new Set(Object.keys(defaultTiming)),
   );
 });
+
+test.each([{ backfill: false }, { gangPreemption: false }, { reservesNodes: true }])(
+  "under batch with %o, what is refused names that option",
+  (choices) => {
+    const [option = ""] = Object.keys(choices);
+    const start = { config: aConfig(), profile: "batch", choices } as const;
+    const requests = [
+      aNode("n1", "gpu=8", { windows: [{ startAt: 1000, endAt: 2000 }] }),
+      anApplication("job"),
+      { kind: "updateApplication", applicationID: "job", priority: 1 } as const,
+    ];
+    const { response } = advance(createState(start), { requests }, 0);
+    const refusal = { reason: expect.stringContaining(option) };
+    expect([...response.rejectedNodes, ...response.ignored]).toMatchObject([refusal, refusal]);
+
+    const flavored = { flavorResources: ["gpu"], flavors: [{ name: "a", nodeLabels: { a: "a" } }] };
+    const partitions = start.config.partitions.map((partition) => ({ ...partition, ...flavored }));
+    expect(() => createState({ ...start, config: { partitions } })).toThrow(option);
+  },
+);

@@ -11,7 +11,7 @@ import { withFlavorCharges } from "./flavor-charges.js";
 import { newPartition, newQueueRow } from "./new-partition.js";
 import { type FlavorSettings, keepFlavors } from "./partition/flavor.js";
 import type { Partition } from "./partition/partition.js";
-import { deriveOptions } from "./profile/derived-options.js";
+import { capacityRequirement, deriveOptions } from "./profile/derived-options.js";
 import type { Choices } from "./profile/profile.js";
 import type { Queue, QueueSettings } from "./queue/queue.js";
 import { nextQueueState, type QueueEvent, type QueueState } from "./queue/queue-state.js";
@@ -40,7 +40,7 @@ export function partitionsUnder(
       return {
         code: "CFG_FLAVOR",
         path: configured.name,
-        message: "flavors need the batch profile",
+        message: `flavors need ${capacityRequirement}`,
       };
     const before = known.find(({ name }) => name === configured.name);
     const after = reconfigure(before, configured, now);

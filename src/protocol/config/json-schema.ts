@@ -48,7 +48,10 @@ const amounts = z
     z.null(),
   ])
   .meta({ id: "amounts" })
-  .describe("By type. In a max, an absent type is unlimited and 0 forbids it.");
+  .describe(
+    "By type. In a max, an absent type is unlimited. A 0 forbids its type only beside a positive " +
+      "amount, or for a flavor such as gpu@fast: `max: { gpu: 0 }` alone limits nothing.",
+  );
 
 const properties = z.union([
   z

@@ -9,6 +9,7 @@ import { forgetTurns } from "../../ledger/entitlement/contention.js";
 import { heldPlacesOf } from "../../ledger/held-places.js";
 import { ignore, markApplicationDirty, type View } from "../../ledger/view.js";
 import { keepSubmission } from "../../model/application/application.js";
+import { capacityRequirement } from "../../model/profile/derived-options.js";
 import { findApplication } from "./find-application.js";
 
 /** Changes the priority, sort key or checkpoint of an application. Source: K-30 to K-33. */
@@ -55,7 +56,7 @@ function findError(
   { partition, life }: ApplicationEntry,
   { priority = 0, sortKey = 0, checkpointAt = 0 }: UpdateApplication,
 ): string | undefined {
-  if (!partition.options.managesCapacity) return "updateApplication needs the batch profile";
+  if (!partition.options.managesCapacity) return `updateApplication needs ${capacityRequirement}`;
   if (life.doomed || life.announced !== null) return "the application is ending";
   if (typeof priority !== "number" || (priority | 0) !== priority)
     return `priority must be a 32-bit integer, got ${describe(priority)}`;

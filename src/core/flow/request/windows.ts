@@ -5,6 +5,7 @@ import { isClosed } from "../../index/nodes/windows.js";
 import { setWindows } from "../../ledger/nodes.js";
 import type { View } from "../../ledger/view.js";
 import { findWindowsError, type NodeWindow } from "../../model/node/window.js";
+import { capacityRequirement } from "../../model/profile/derived-options.js";
 import { vacateNode } from "../member/expected-members.js";
 import { instantAt, spanOf } from "../member/open-nodes.js";
 import { type Refusal, refusal } from "../messages/refusal.js";
@@ -18,7 +19,7 @@ export function refuseWindows(
   const error = findWindowsError(windows);
   if (error !== undefined) return refusal("INVALID_WINDOW", error);
   if (windows.length === 0 || options.managesCapacity) return undefined;
-  return refusal("INVALID_WINDOW", "windows need the batch profile");
+  return refusal("INVALID_WINDOW", `windows need ${capacityRequirement}`);
 }
 
 /**

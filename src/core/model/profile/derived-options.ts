@@ -28,3 +28,7 @@ export function deriveOptions(choices: Choices): DerivedOptions {
     managesCapacity: backfill && gangPreemption && !reservesNodes,
   };
 }
+
+/** What `managesCapacity` takes, for messages. It names the options: `choices` may override `batch`. */
+export const capacityRequirement =
+  "the batch profile with its defaults for the options backfill, gangPreemption and reservesNodes";
