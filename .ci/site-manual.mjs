@@ -8,8 +8,6 @@ const sections = [
   ["concepts/", "Concepts"],
   ["guides/", "Guides"],
   ["reference/", "Reference"],
-  ["internals/rules/", "Rules"],
-  ["internals/decisions/", "Decisions"],
   ["internals/", "Internals"],
   ["", "Project"],
 ];
