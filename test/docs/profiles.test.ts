@@ -5,6 +5,12 @@ import { readPage, sectionNamed, tableIn } from "../support/markdown.js";
 
 const rowsOf = (title: string) => tableIn(sectionNamed(readPage("reference/profiles.md"), title));
 
+const differences = readPage("internals/yunikorn-differences.md");
+const optionRows = [
+  ...rowsOf("Options"),
+  ...tableIn(sectionNamed(differences, "Options of classic and modern")),
+];
+
 test.each([
   ["classic", 1],
   ["modern", 2],
@@ -12,7 +18,7 @@ test.each([
 ] as const)("B-01 the options of %s are as documented", (profile, column) => {
   const { choices } = createState({ config: aConfig(), profile }).profile;
   const actual = Object.entries(choices).map(([name, value]) => `${name} ${value}`);
-  const documented = rowsOf("Options").map((row) => `${row[0]} ${row[column] || row[2]}`);
+  const documented = optionRows.map((row) => `${row[0]} ${row[column] || row[2]}`);
   const enabled = (options: string[]) => options.filter((each) => !each.endsWith(" false")).sort();
   expect(enabled(documented)).toEqual(enabled(actual));
 });

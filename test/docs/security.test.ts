@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { fieldKeys } from "../../src/kubernetes/objects/parsing/field-keys.js";
 
 const root = join(import.meta.dirname, "../..");
-const page = readFileSync(join(root, "docs/SECURITY.md"), "utf8");
+const page = readFileSync(join(root, "docs/internals/trusted-fields.md"), "utf8");
 const source = ["objects", "cache", "filters", "reconcile"]
   .map((folder) => join(root, "src/kubernetes", folder))
   .flatMap((folder) =>
@@ -19,7 +19,7 @@ const findAll = (pattern: RegExp) => [...source.matchAll(pattern)].map(([, found
 const notKeys =
   /^kubernetes\.io\/[a-z-]+(ebs|disk|pd|volume|provisioner)$|cinder|requiredNode|confined/;
 
-test("the security page lists every label and annotation that the scheduler reads", () => {
+test("the page of trusted fields lists every label and annotation that the scheduler reads", () => {
   const keys = [
     ...Object.values(fieldKeys),
     ...findAll(/"((?:ganger|[a-z0-9-]+(?:\.[a-z0-9-]+)+)\/[\w.-]+)"/g),
@@ -29,7 +29,7 @@ test("the security page lists every label and annotation that the scheduler read
   expect([...new Set(keys)].filter((key) => !page.includes(`\`${key}\``))).toEqual([]);
 });
 
-test("the security page lists every kind of object that the scheduler watches", () => {
+test("the page of trusted fields lists every kind of object that the scheduler watches", () => {
   const kinds = findAll(/\bapi\("(\w+)"/g);
   expect(kinds).toContain("Pod");
   expect(kinds.filter((kind) => !new RegExp(`\\b${kind}\\b`).test(page))).toEqual([]);
