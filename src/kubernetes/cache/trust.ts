@@ -1,6 +1,6 @@
 // Whom ganger trusts. A user with the role `edit` writes the pods and PodGroups of a namespace, but
 // not the Namespace, a PriorityClass or the queue file. So what a pod or group claims is a request,
-// which is checked here against those three. docs/SECURITY.md lists who writes each field.
+// which is checked here against those three. docs/internals/trusted-fields.md lists who writes what.
 
 import type { UserGroupInformation } from "../../core/contract/input.js";
 import type { Partition } from "../../core/model/partition/partition.js";
