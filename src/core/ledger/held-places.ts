@@ -224,7 +224,9 @@ export function shrinkRemainder(
  */
 function suits(place: MemberEntry, ask: MemberEntry, match: "exact" | "fits" | "retry"): boolean {
   const { app, shape, size } = ask;
-  if (!acceptsFlavor(shape, place.size.flavor)) return false;
+  const { flavor } = place.size;
+  // After relabelling, a place may have a flavor that its own member would refuse.
+  if (!acceptsFlavor(shape, flavor) && acceptsFlavor(place.shape, flavor)) return false;
   const [group, other] = [shape.taskGroupName, place.shape.taskGroupName];
   if (isSameSize(ask, place))
     return match === "exact"
