@@ -21,12 +21,18 @@ import { likelyRunTime, runTimeAgainst } from "../../reservation/run-time.js";
 import type { Failure } from "../failure.js";
 import { blocksEveryLeaf, findMainFilter, type SlotCount, type SpareSlots } from "./spare-slots.js";
 
-/** Not so with held or nominated capacity, a required node, or a fixed domain or flavor. */
+/** Not so with held, nominated or exchangeable capacity, or a fixed node, domain or flavor. */
 export function dependsOnlyOnKey({ app, asks, first, remainder }: Demand): boolean {
   if (remainder !== undefined || app.held !== null || app.gangState?.flavors?.size) return false;
   if (app.nominatedCount > 0 || first.mayReserve || first.shape.requiredNode !== null) return false;
-  const { gangState } = app;
+  const { gangState, reservation } = app;
+  if (reservation !== null && mayExchangeNodes(reservation)) return false;
   return !gangState?.topologyKey || (gangState.live === 0 && app.pendingCount === asks.length);
+}
+
+/** A holder that starts early leaves its nodes to the others, which an equal demand does not. */
+function mayExchangeNodes({ nodes, app }: ReservationEntry): boolean {
+  return nodes.size > 0 && app.partition.root.reservations.length > 1;
 }
 
 /** Whether only the nodes of a reservation are in the way. */
@@ -103,6 +109,7 @@ export class BackfillCheck {
   isStillTooLong({ waiter: { shortest }, leaf }: GroupedClass): boolean {
     const { view } = this;
     const total = this.isUniform ? this.demand?.total : undefined;
+    const holders = this.demand?.app.partition.root.reservations ?? [];
     return (
       shortest !== null &&
       this.isDeniedBy((holder) => {
@@ -111,7 +118,8 @@ export class BackfillCheck {
           shortest.some((run) => run.runTime === runTime && view.now + run.ms > holder.startAt) &&
           !mayYieldToLeaf(holder, leaf, total)
         );
-      })
+      }) &&
+      !holders.some((entry) => entry.app.queue === leaf && mayExchangeNodes(entry))
     );
   }
 
