@@ -23,7 +23,7 @@ import { eligibleNodes } from "../../planner/feasibility.js";
 import type { OtherPreemptors } from "./other-preemptors.js";
 import { maxPricedUnits } from "./tuning.js";
 import type { VictimSet } from "./victim-set.js";
-import { shareOfUnit, type VictimUnit } from "./victim-unit.js";
+import { shareOfUnit, shareOfUnits, type VictimUnit } from "./victim-unit.js";
 
 /** The cost of some units, with their lost work per capacity that is wanted of them. */
 export interface Price extends VictimCost {
@@ -63,7 +63,7 @@ export function listLargerUnits(
   const wanted = others.wantedFrom(sample, largest);
   const perWanted = (lostWork: number, share: number): number =>
     Math.round(lostWork / Math.min(share, wanted));
-  const freed = spared.reduce((sum, unit) => sum + shareOfUnit(unit), 0);
+  const freed = shareOfUnits(spared);
   const dearest = spared.reduce(
     (most, unit) => Math.max(most, perWanted(unit.cost.lostWork, shareOfUnit(unit))),
     cost.lostWork / Math.min(freed, shareOf(demand.total, demand.app.partition.total)),
@@ -84,8 +84,10 @@ export function listLargerUnits(
     const unit = victims.unitOf(member);
     if (unit !== undefined && costClassOrder(unit.cost, cost) <= 0) units.push(unit);
   }
-  const price = (unit: VictimUnit): Price => priceOf([unit], Math.min(shareOfUnit(unit), wanted));
-  return { units: units.sort((a, b) => priceOrder(price(a), price(b))), wanted };
+  const priced = units
+    .map((unit) => ({ unit, price: priceOf([unit], Math.min(shareOfUnit(unit), wanted)) }))
+    .sort((a, b) => priceOrder(a.price, b.price));
+  return { units: priced.map(({ unit }) => unit), wanted };
 }
 
 /** To have a lower price, a larger unit must be younger than a victim, or lose less than all. */
@@ -123,10 +125,7 @@ export function evictLarger(
   { units, wanted }: LargerUnits,
   spared: readonly VictimUnit[],
 ): boolean {
-  const needed = Math.min(
-    wanted,
-    spared.reduce((sum, unit) => sum + shareOfUnit(unit), 0),
-  );
+  const needed = Math.min(wanted, shareOfUnits(spared));
   const limit = priceOf(spared, needed);
   let freed = 0;
   for (const { members } of units) {

@@ -15,7 +15,7 @@ import { reachableLeaves } from "../victim-queues.js";
 import { maxPassedPreemptors } from "./tuning.js";
 import { lowestPriorityOf } from "./victim-rules.js";
 import type { VictimSet } from "./victim-set.js";
-import { shareOfUnit, type VictimUnit } from "./victim-unit.js";
+import { shareOfUnit, shareOfUnits, type VictimUnit } from "./victim-unit.js";
 
 /**
  * The waiting jobs that will look for victims right after a demand. What its victims free beyond
@@ -58,8 +58,7 @@ export class OtherPreemptors {
     };
     const checkpoint = transaction.checkpoint();
     for (const { ask, node } of placements) transaction.allocate(ask, node);
-    const freed = units.reduce((sum, unit) => sum + shareOfUnit(unit), 0);
-    const used = this.sum(largest, freed, starts);
+    const used = this.sum(largest, shareOfUnits(units), starts);
     transaction.rollback(checkpoint);
     return used;
   }

@@ -32,6 +32,11 @@ export function shareOfUnit({ app, size }: VictimUnit): number {
   return shareOf(size, app.partition.total);
 }
 
+/** The share of the cluster that some units hold together. */
+export function shareOfUnits(units: readonly VictimUnit[]): number {
+  return units.reduce((sum, unit) => sum + shareOfUnit(unit), 0);
+}
+
 /**
  * Whether the eviction limits allow some units now. One larger than a limit may go alone.
  *
