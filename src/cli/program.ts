@@ -113,7 +113,10 @@ function addQueryCommands(program: Command): void {
     .description("explain why an application or pod is pending, and what would help")
     .argument("[application]", "an application or pod (default: list all that are pending)")
     .option("--job <file>", "instead of an application: check whether this manifest would start")
-    .option("--run-time <duration>", "assumed run time of each pod, to estimate start times")
+    .option(
+      "--run-time <duration>",
+      "run time of each pod for start times, instead of learned ones",
+    )
     .option("--json", "print JSON");
   const whatIf = program
     .command("what-if")

@@ -17,6 +17,7 @@
  */
 
 export type { QueuesFile } from "../protocol/config/queues-file.js";
+export type { StartForecast } from "../query/forecast/start-forecast.js";
 export { cachedGroups, type GroupCache, type UserGroups } from "./cached-groups.js";
 export { type Clock, systemClock } from "./clock.js";
 export { type CreateSchedulerOptions, createScheduler } from "./create-scheduler.js";

@@ -67,6 +67,8 @@ export interface Inspection {
   readonly isBackingOff: boolean;
   /** Undefined if that job is not pending. */
   readonly explanation: string | undefined;
+  /** Its likely start, from what the scheduler knows at this step. */
+  readonly forecast: string | undefined;
   readonly offers: readonly Offer[];
 }
 

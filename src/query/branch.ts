@@ -1,7 +1,7 @@
 import { advance } from "../core/advance.js";
 import type { Millis } from "../core/base/time.js";
 import type { HostCallbacks } from "../core/contract/host.js";
-import type { ReleaseAllocation, Request } from "../core/contract/input.js";
+import type { Input, ReleaseAllocation, Request } from "../core/contract/input.js";
 import type { UpdateResponse } from "../core/contract/response.js";
 import { findPartition } from "../core/model/partition/partition.js";
 import type { SchedulerState } from "../core/model/state.js";
@@ -12,6 +12,9 @@ export type ResponseHandler = (
   response: UpdateResponse,
   state: SchedulerState,
 ) => readonly Request[];
+
+/** Bounds on one call of the core. They change no decision. */
+export type CallBudget = Pick<Input, "maxSteps" | "maxAttempts">;
 
 /**
  * Simulates on a copy of a state; the original keeps its index. Releases are confirmed at once.
@@ -26,18 +29,26 @@ export class Branch {
     start: SchedulerState,
     private readonly host: HostCallbacks,
     private readonly onResponse: ResponseHandler,
+    private readonly budget: CallBudget = {},
   ) {
     this.state = Object.freeze({ ...start });
   }
 
   /** Applies requests and schedules until nothing is left to do at that time. */
   settle(requests: readonly Request[], at: Millis): void {
+    for (const _ of this.settleInSteps(requests, at));
+  }
+
+  /** `settle`, with a pause after each call of the core. */
+  *settleInSteps(requests: readonly Request[], at: Millis): Generator<void, void> {
     for (let pending = requests, isOver = false; !isOver; ) {
-      const { state, response } = advance(this.state, { requests: pending }, at, this.host);
+      const input = { requests: pending, ...this.budget };
+      const { state, response } = advance(this.state, input, at, this.host);
       this.state = state;
       this.wakeAt = response.wakeAt;
       pending = [...confirmationsOf(response, state), ...this.onResponse(response, state)];
       isOver = pending.length === 0 && !response.more;
+      yield;
     }
   }
 

@@ -35,6 +35,7 @@ export function renderObstacleAt(obstacle: Obstacle, now: Millis | undefined): s
       : at > now
         ? `in ${renderDuration(at - now)}`
         : "shortly";
+  const by = (at: Millis): string => when(at).replace(/^at/, "by").replace(/^in/, "within");
   const clauses = renderFlavors(obstacle, (each) => {
     const reason = renderReason(each);
     const note = "this counts the work of other schedulers as permanent, and it fits if that ends";
@@ -48,7 +49,7 @@ export function renderObstacleAt(obstacle: Obstacle, now: Millis | undefined): s
       startAt === null
         ? ""
         : isFirm
-          ? ` to start ${when(startAt)} at the latest`
+          ? ` with a start expected ${by(startAt)}, unless work that goes first takes its place`
           : ` with an estimated start ${when(startAt)}`;
     const awaited = waitsFor.length === 0 ? "" : `, and waits for ${renderOwners(waitsFor)}`;
     clauses.push(`it holds a reservation${start}${awaited}`);

@@ -173,7 +173,7 @@ spec:
     );
     const others = [...files.slice(0, 2), "--queues", queues];
     expect(ganger("explain", "--job", job, ...others).stdout).toContain(
-      "Placed: 2 of 3 pods. Without further submissions, it starts in 30s.\n",
+      "Placed: 2 of 3 pods. Likely to start in 30s (",
     );
   });
 

@@ -40,11 +40,11 @@ describe("B-24, B-31 reservations", () => {
 
   test("the holder has a start time whose text does not change", () => {
     expect(why(reserved)).toContain(
-      'to start at 2026-03-01 13:00:00 UTC at the latest, and waits for "run"',
+      'expected by 2026-03-01 13:00:00 UTC, unless work that goes first takes its place, and waits for "run"',
     );
     const later = submit(reserved, [], noon + hour / 2);
     expect(why(later)).toBe(why(reserved));
-    expect(explained(later)).toContain("to start in 30m at the latest");
+    expect(explained(later)).toContain("with a start expected within 30m, unless");
   });
 
   test("the time is an estimate after an overrun, without limits, and for a quota", () => {

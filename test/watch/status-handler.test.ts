@@ -166,3 +166,15 @@ test("the page has the colours of the report", () => {
   const colours = statusStyles.match(/--\w+: #\w+;/g);
   expect(colours.filter((colour) => theme.includes(colour))).toEqual(colours);
 });
+
+test("the page and the list of waiting jobs give the likely start", async () => {
+  const { scheduler, clock, submit, get } = await start();
+  clock.moveTo(3_600_000);
+  for (const applicationID of ["red-1", "red-2"])
+    scheduler.submit([{ kind: "removeApplication", applicationID }]);
+  submit("wide", "red", { members: 2, runTimeLimit: "2h" });
+  submit("later", "red");
+  const likelyAt = async () => (await get(`${partition}/waiting`)).json[0].forecast.likelyAt;
+  await expect.poll(likelyAt).toBe(3 * 3_600_000);
+  expect((await get("/")).text).toContain("<td>Likely to start in 2h (");
+});

@@ -78,7 +78,7 @@ function withRecorded(
 }
 
 /** A pod can have such a reason although the core has placed it. */
-function delaysBinding(kind: Cause["kind"]): boolean {
+export function delaysBinding(kind: Cause["kind"]): boolean {
   return kind === "volume" || kind === "device";
 }
 

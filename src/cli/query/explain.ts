@@ -6,8 +6,8 @@ import { count, quote } from "../../query/render-amount.js";
 import { exitCodes, type Io, printError, printResult, warn } from "../io.js";
 import { loadObjects } from "../load-cluster.js";
 import type { ExplainArguments } from "./arguments.js";
-import { contextOf, hasName, type QueryContext, statusesOf } from "./context.js";
-import { findStart } from "./find-start.js";
+import { contextOf, delaysBinding, hasName, type QueryContext, statusesOf } from "./context.js";
+import { findStarts } from "./find-start.js";
 import {
   type Explained,
   renderExplained,
@@ -31,7 +31,7 @@ function answer(context: QueryContext, query: Query, io: Io): number {
   if (job !== undefined) return explainJob(context, job, query, io);
   const statuses = statusesOf(context);
   if (name === undefined) {
-    const estimated = statuses.map((status) => withStart(context, status, query.runTime));
+    const estimated = withStarts(context, statuses, query.runTime);
     printResult(io, json, { applications: estimated }, overview(context, estimated, query.runTime));
     return exitCodes.ok;
   }
@@ -60,29 +60,31 @@ function explainAll(
   io: Io,
 ): number {
   const { state, host } = context;
-  const explained = statuses.map((status): Explained => {
+  const explained = withStarts(context, statuses, runTime).map((status): Explained => {
     const { applicationID, outcome } = status;
     const found = outcome === "waits" ? explain(state, { applicationID }, host) : undefined;
-    const startsIn = outcome === "waits" ? findStart(context, applicationID, runTime) : null;
     // A replay lacks the filters of volumes and devices, so the recorded reason may be the only
     // one.
     const isHidden = found?.obstacle === null && context.recorded?.reasons.has(applicationID);
-    return { ...status, explanation: isHidden ? null : (found ?? null), startsIn };
+    return { ...status, explanation: isHidden ? null : (found ?? null) };
   });
   const lines = explained.map((one) => renderExplained(one, runTime));
   printResult(io, json, { applications: explained }, lines);
   return exitCodes.ok;
 }
 
-/** Estimates the start only if a run time is given, because that is slow with a long backlog. */
-function withStart(
+/** Adds the start times. A replay cannot foresee the end of a wait for a volume or a device. */
+function withStarts(
   context: QueryContext,
-  status: ApplicationStatus,
+  statuses: readonly ApplicationStatus[],
   runTime: Millis | undefined,
-): StatusWithStart {
-  const isEstimated = runTime !== undefined && status.outcome === "waits";
-  const startsIn = isEstimated ? findStart(context, status.applicationID, runTime) : null;
-  return { ...status, startsIn };
+): StatusWithStart[] {
+  const isForeseeable = ({ outcome, pods }: ApplicationStatus): boolean =>
+    outcome === "waits" &&
+    !(context.recorded && pods.some(({ waitsFor }) => waitsFor && delaysBinding(waitsFor.kind)));
+  const ids = statuses.filter(isForeseeable).map(({ applicationID }) => applicationID);
+  const startOf = findStarts(context, ids, runTime);
+  return statuses.map((status) => ({ ...status, ...startOf(status.applicationID) }));
 }
 
 /** Lists the pending applications and counts the running ones. */

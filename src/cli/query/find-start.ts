@@ -1,19 +1,76 @@
 import type { Millis } from "../../core/base/time.js";
-import type { RunTimes } from "../../query/estimate-start/run-times.js";
-import { estimateStart } from "../../query/estimate-start.js";
+import type { RunTimeOf } from "../../query/forecast/learned-run-times.js";
+import type { NoStartReason, Starts } from "../../query/forecast/start-forecast.js";
+import { Forecast } from "../../query/forecast.js";
 import type { QueryContext } from "./context.js";
 
+/** The times until all asks of an application, or the minimum of its gang, are placed. */
+export interface StartTimes {
+  /** The likely time, or with `--run-time` the time that follows from it. */
+  readonly startsIn: Millis | null;
+  /** Null also with `--run-time`. */
+  readonly startRange: readonly [Millis, Millis] | null;
+  /** If each member runs until its limit, or forever without one. */
+  readonly startsInByLimits: Millis | null;
+  /** Why `startsIn` is null, if the application has asks. */
+  readonly noStartReason: NoStartReason | null;
+}
+
+/** A forecast that the user has not asked for with `--run-time` ends after this long. */
+const maxWorkMs = 10_000;
+
 /**
- * The time until all asks of an application are placed; null if they never are.
+ * The start times of applications, from one simulation for each assumption.
  *
- * @param runTime  of each pod; if undefined, pods end only by preemption
+ * @param runTime  of each pod, instead of learned run times
  */
-export function findStart(
-  { state, host }: QueryContext,
-  applicationID: string,
+export function findStarts(
+  context: QueryContext,
+  applicationIDs: readonly string[],
   runTime: Millis | undefined,
-): Millis | null {
-  const runtimes: RunTimes = () => runTime;
-  const likely = estimateStart(state, { applicationID }, { runtimes }, host)?.likely ?? null;
-  return likely === null ? null : likely - state.now;
+): (applicationID: string) => StartTimes {
+  const likely =
+    runTime === undefined
+      ? simulate(context, applicationIDs, undefined, maxWorkMs)
+      : simulate(context, applicationIDs, limitedTo(runTime));
+  const byLimits = simulate(context, applicationIDs, limitedTo(undefined), maxWorkMs);
+  const { now } = context.state;
+  return (applicationID) => {
+    const start = likely.of({ applicationID });
+    const isLearned = start?.likelyAt != null && runTime === undefined;
+    return {
+      startsIn: waitOf(likely, applicationID),
+      startRange: isLearned ? [start.range[0] - now, start.range[1] - now] : null,
+      startsInByLimits: waitOf(byLimits, applicationID),
+      noStartReason: start?.likelyAt === null ? start.reason : null,
+    };
+  };
+}
+
+/** The time until an application starts if pods end only at their limits or by preemption. */
+export function findStartByLimits(context: QueryContext, applicationID: string): Millis | null {
+  return waitOf(simulate(context, [applicationID], limitedTo(undefined)), applicationID);
+}
+
+function limitedTo(runTime: Millis | undefined): RunTimeOf {
+  return (_, { runTimeLimitMs: limitMs }) =>
+    runTime === undefined ? limitMs : Math.min(runTime, limitMs ?? runTime);
+}
+
+function simulate(
+  { state, host }: QueryContext,
+  applicationIDs: readonly string[],
+  runTimeOf: RunTimeOf | undefined,
+  workMs = Number.POSITIVE_INFINITY,
+): Starts {
+  const deadline = performance.now() + workMs;
+  const questions = applicationIDs.map((applicationID) => ({ applicationID }));
+  const forecast = new Forecast(state, host, { questions, runTimeOf });
+  forecast.run(() => performance.now() > deadline);
+  return forecast.starts;
+}
+
+function waitOf(starts: Starts, applicationID: string): Millis | null {
+  const at = starts.of({ applicationID })?.likelyAt ?? null;
+  return at === null ? null : at - starts.now;
 }

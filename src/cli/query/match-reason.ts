@@ -1,12 +1,20 @@
 /**
  * Whether the `because:` text of an expectation occurs in a pending reason, in its current wording
- * or in that of an early release, which existing expectation files contain. Quotes are ignored.
+ * or in that of an earlier release, which existing expectation files contain. Quotes are ignored.
  */
 export function matchesReason(reason: string, because: string): boolean {
   const current = withoutQuotes(reason);
-  const earlier = earlierWording.reduce((text, [from, to]) => text.replace(from, to), current);
-  return [current, earlier].some((text) => text.includes(withoutQuotes(because)));
+  const previous = current.replace(expectedStart, (_, word: string, time: string) => {
+    const when = word.replace("by", "at").replace("within", "in");
+    return `to start ${when}${time} at the latest`;
+  });
+  const earlier = earlierWording.reduce((text, [from, to]) => text.replace(from, to), previous);
+  return [current, previous, earlier].some((text) => text.includes(withoutQuotes(because)));
 }
+
+/** Up to release 0.5, the start of a reservation was stated as a bound. */
+const expectedStart =
+  /with a start expected (\w+)(.*?), unless work that goes first takes its place/;
 
 function withoutQuotes(text: string): string {
   return text.replaceAll('"', "");

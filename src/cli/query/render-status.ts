@@ -5,14 +5,13 @@ import type {
 } from "../../kubernetes/exports/application-status.js";
 import type { Explanation } from "../../query/explain/explanation.js";
 import { isRootCause } from "../../query/explain/find-ask.js";
+import { renderForecast } from "../../query/forecast/render-forecast.js";
 import { count, quote, renderDuration, renderSome } from "../../query/render-amount.js";
 import { renderExplanation } from "../../query/render-explanation.js";
+import type { StartTimes } from "./find-start.js";
 
 /** An application's status with its estimated start. */
-export interface StatusWithStart extends ApplicationStatus {
-  /** The time until it starts; null if unknown or never. */
-  readonly startsIn: Millis | null;
-}
+export interface StatusWithStart extends ApplicationStatus, StartTimes {}
 
 /** An application's status with its explanation, which is null unless it is pending. */
 export interface Explained extends StatusWithStart {
@@ -63,11 +62,18 @@ export function renderExplained(explained: Explained, runTime: Millis | undefine
   return `${why}${others}${renderStart(explained, runTime)}`;
 }
 
-function renderStart({ outcome, startsIn }: StatusWithStart, runTime: Millis | undefined): string {
-  if (startsIn !== null)
-    return ` Without further submissions, it starts in ${renderDuration(startsIn)}.`;
-  const neverStarts = runTime !== undefined && outcome === "waits";
-  return neverStarts ? " It cannot start even after all running pods end." : "";
+function renderStart(status: StatusWithStart, runTime: Millis | undefined): string {
+  const { outcome, startsIn, startRange, startsInByLimits, noStartReason: reason } = status;
+  if (runTime !== undefined) {
+    if (startsIn !== null)
+      return ` Without further submissions, it starts in ${renderDuration(startsIn)}.`;
+    return outcome === "waits" ? " It cannot start even after all running pods end." : "";
+  }
+  if (reason !== null) return ` ${renderForecast({ likelyAt: null, reason }, 0)}`;
+  if (startsIn === null || startRange === null) return "";
+  const likely = ` ${renderForecast({ likelyAt: startsIn, range: startRange }, 0)}`;
+  if (startsInByLimits === null || startsInByLimits === startsIn) return likely;
+  return `${likely} If all jobs run to their limits, it starts in ${renderDuration(startsInByLimits)}.`;
 }
 
 const maxListed = 8;

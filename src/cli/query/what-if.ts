@@ -1,9 +1,9 @@
 import type { Millis } from "../../core/base/time.js";
 import type { Explanation } from "../../query/explain/explanation.js";
+import { isInfeasible } from "../../query/forecast.js";
 import { quote, renderDuration, renderSome } from "../../query/render-amount.js";
 import { renderExplanation } from "../../query/render-explanation.js";
 import { renderObstacleAt } from "../../query/render-obstacle.js";
-import { isInfeasible } from "../../query/what-if/backlog.js";
 import type { NamedMember, Outcome } from "../../query/what-if/outcome.js";
 import { whatIf } from "../../query/what-if.js";
 import { exitCodes, type Io, printResult, warn } from "../io.js";

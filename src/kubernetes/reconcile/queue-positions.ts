@@ -9,17 +9,37 @@ import type { WaitingPod } from "./waiting-pods.js";
 const maxExactPosition = 20;
 const maxPodsPerJob = 8;
 
-/** Adds to pending reasons the position of their job among the waiting jobs of its queue. */
+/** The core does not know when these waits end. */
+const unforeseeable: readonly WaitingPod["kind"][] = [
+  "scale-up",
+  "volume",
+  "device",
+  "api-refusal",
+];
+
+/**
+ * Adds to pending reasons the position of their job among the waiting jobs of its queue.
+ *
+ * @param startNoteOf  the text that follows an exact position
+ */
 export function withPositions(
   { book, state }: Shim,
   pods: readonly WaitingPod[],
+  startNoteOf: (applicationID: string) => string = () => "",
 ): readonly WaitingPod[] {
   if (pods.length === 0 || book.partition === undefined) return pods;
   const lengths = new Map<string, number>();
-  const jobs = new Map<string, { readonly position: number; podCount: number }>();
+  const jobs = new Map<
+    string,
+    { readonly id: string; readonly position: number; podCount: number }
+  >();
   for (const { applicationID, queueName } of listWaitingJobs(state, book.partition.name)) {
     addCount(lengths, queueName, 1);
-    jobs.set(applicationID, { position: lengths.get(queueName) ?? 1, podCount: 0 });
+    jobs.set(applicationID, {
+      id: applicationID,
+      position: lengths.get(queueName) ?? 1,
+      podCount: 0,
+    });
   }
   return pods.map((each) => {
     const pod = book.pods.get(each.uid);
@@ -28,7 +48,9 @@ export function withPositions(
     const isShown = job.podCount++ < maxPodsPerJob;
     const range = job.position > maxExactPosition ? rangeOf(job.position) : undefined;
     const note = isShown ? `; position ${range ?? job.position} in queue ${each.queue}` : "";
-    return { ...each, sentence: each.sentence + note, ...(range && { backlogKey: note }) };
+    const hasStart = isShown && range === undefined && !unforeseeable.includes(each.kind);
+    const sentence = each.sentence + note + (hasStart ? startNoteOf(job.id) : "");
+    return { ...each, sentence, ...(range && { backlogKey: note }) };
   });
 }
 

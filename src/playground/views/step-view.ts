@@ -81,7 +81,7 @@ function messageRow({ from, summary, json }: Message): HTMLElement {
 function describeJob(
   page: PageData,
   at: Millis,
-  { job, isBackingOff, explanation, offers }: Inspection,
+  { job, isBackingOff, explanation, forecast, offers }: Inspection,
   actions: Actions,
 ): (HTMLElement | string)[] {
   const times = findJob(page, job);
@@ -101,6 +101,7 @@ function describeJob(
   return [
     make("h3", {}, explanation ? `Why “${job}” waits` : `“${job}” ${state}`),
     explanation ? make("p", { id: "explanation" }, explanation) : "",
+    forecast ? make("p", { id: "forecast" }, forecast) : "",
     remedies.length > 0 ? make("div", { id: "remedies", class: "bar" }, "Try:", ...remedies) : "",
     make(
       "p",

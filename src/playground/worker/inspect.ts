@@ -1,14 +1,18 @@
 import { must } from "../../core/base/fail.js";
 import { groupBy } from "../../core/base/group-by.js";
 import { ascending } from "../../core/base/order.js";
+import type { HostCallbacks } from "../../core/contract/host.js";
 import type { Request } from "../../core/contract/input.js";
 import { flavorNamesOf, flavorOfNode, flavorType } from "../../core/model/partition/flavor.js";
 import { findPartition, type Partition } from "../../core/model/partition/partition.js";
 import type { Queue } from "../../core/model/queue/queue.js";
 import { amountOf } from "../../core/model/resources/resources.js";
+import type { SchedulerState } from "../../core/model/state.js";
 import { renderInstant, renderQuantity } from "../../page/format.js";
 import { chargedPartition } from "../../query/charged-partition.js";
 import { explain } from "../../query/explain.js";
+import { renderForecast } from "../../query/forecast/render-forecast.js";
+import { Forecast } from "../../query/forecast.js";
 import { renderChange, renderExplanation } from "../../query/render-explanation.js";
 import type { PageHead } from "../../report/page/page-data.js";
 import { renderMessage } from "../../report/render-message.js";
@@ -23,6 +27,8 @@ import type { RecordedRun, Step } from "./record-run.js";
 
 /** The length of a list on the page. */
 const maxItems = 200;
+/** Moving the cursor waits for the forecast. */
+const maxForecastMs = 300;
 
 /** Describes the cluster after a step, and explains a job. */
 export function inspect(run: RecordedRun, step: number, job: string | undefined): Inspection {
@@ -52,6 +58,7 @@ export function inspect(run: RecordedRun, step: number, job: string | undefined)
     job,
     isBackingOff: job !== undefined && isBackingOff(run, step, partition, job),
     explanation: explanation && renderExplanation(explanation),
+    forecast: explanation && describeStart(state, host, explanation.applicationID),
     offers: (explanation?.remedies ?? []).map(({ changes }) => {
       const label = changes
         .map((change) => renderChange(change, state.now, explanation?.obstacle))
@@ -61,6 +68,18 @@ export function inspect(run: RecordedRun, step: number, job: string | undefined)
       return { label, input: applyRemedy(run, changes, state.now) };
     }),
   };
+}
+
+function describeStart(
+  state: SchedulerState,
+  host: HostCallbacks,
+  applicationID: string,
+): string | undefined {
+  const deadline = performance.now() + maxForecastMs;
+  const forecast = new Forecast(state, host, { questions: [{ applicationID }] });
+  forecast.run(() => performance.now() > deadline);
+  const start = forecast.starts.of({ applicationID });
+  return start && renderForecast(start, state.now);
 }
 
 function isBackingOff(run: RecordedRun, step: number, partition: Partition, job: string): boolean {

@@ -34,7 +34,7 @@ export interface DelayedMember extends NamedMember {
 export interface Outcome {
   /** In the order in which they are placed. */
   readonly placed: readonly PlacedMember[];
-  /** If the change removes, drains or updates a node, this is forecast from run-time limits. */
+  /** If the change removes, drains or updates a node, this is forecast from learned run times. */
   readonly delayed: readonly DelayedMember[];
   /**
    * Allocations lost to preemption, a timeout, or the removal of their node or application.

@@ -1,9 +1,11 @@
 import { optional } from "../../core/base/optional.js";
 import type { HostCallbacks } from "../../core/contract/host.js";
 import { systemClock } from "../../host/clock.js";
+import { forecasterOf } from "../../host/forecaster.js";
 import type { Scheduler } from "../../host/scheduler.js";
 import type { ApplicationHistory } from "../application-history.js";
 import { type PreemptionRecord, recordPreemptions } from "../preemptions.js";
+import { presentTimeOf } from "../present-time.js";
 import { linkTo, RequestError } from "./paging.js";
 import { answerRest } from "./rest-routes.js";
 import { renderStatusPage } from "./status-page.js";
@@ -83,6 +85,11 @@ export function statusHandler(
     for (const each of recordPreemptions(scheduler.state, releases, nameOf))
       if (preemptions.unshift(each) > maxPreemptions) preemptions.pop();
   });
+  const forecaster = forecasterOf(scheduler, {
+    state: () => scheduler.state,
+    now: () => presentTimeOf(scheduler.state),
+    callbacks: () => scheduler.callbacks ?? {},
+  });
   const answer = (url: string): Answer => {
     const outage = findOutage?.();
     if (outage !== undefined) return failure(503, outage);
@@ -92,7 +99,7 @@ export function statusHandler(
       ...optional("nameOf", nameOf),
       ...optional("listUnsubmitted", listUnsubmitted),
     };
-    return answerSafely({ state, callbacks, preemptions, ...details }, url);
+    return answerSafely({ state, callbacks, forecaster, preemptions, ...details }, url);
   };
   const throttle = new Throttle();
   return ({ method, url = "/", headers: { host = "" } }, response) => {

@@ -1,5 +1,6 @@
 import type { Millis } from "../../core/base/time.js";
 import { chargedPartition } from "../../query/charged-partition.js";
+import { renderForecast } from "../../query/forecast/render-forecast.js";
 import { count, renderDuration, renderResources, renderTime } from "../../query/render-amount.js";
 import { type PreemptionRecord, preemptionCauses } from "../preemptions.js";
 import { presentTimeOf } from "../present-time.js";
@@ -76,10 +77,11 @@ function renderWaiting(jobs: readonly (WaitingJob & { position: number })[], now
 <span class="soft">${queueName}${user && ` · ${user}`}</span></td>
 <td class="amount">${age}</td>
 <td class="text">${pendingResource && renderResources(pendingResource)}</td>
-<td class="text">${job.explanation}</td></tr></tbody>`;
+<td class="text">${job.explanation}</td>
+<td>${job.forecast && renderForecast(job.forecast, now)}</td></tr></tbody>`;
   });
   return html`<table><thead><tr><th>#</th><th>Job</th><th class="amount">Age</th><th>Pending</th>
-<th>Why it waits</th></tr></thead>${rows}</table>`;
+<th>Why it waits</th><th>Start</th></tr></thead>${rows}</table>`;
 }
 
 function renderPreemptions(preemptions: readonly PreemptionRecord[]): Html {

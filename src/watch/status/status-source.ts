@@ -1,6 +1,8 @@
+import { optional } from "../../core/base/optional.js";
 import type { HostCallbacks } from "../../core/contract/host.js";
 import { isBelow } from "../../core/model/queue/tree.js";
 import type { SchedulerState } from "../../core/model/state.js";
+import type { Forecaster } from "../../host/forecaster.js";
 import type { ApplicationHistory } from "../application-history.js";
 import type { PreemptionRecord } from "../preemptions.js";
 import { type Page, pageOf } from "./paging.js";
@@ -10,6 +12,7 @@ import { explainJobs, type HostDetails, listWaitingJobs, type WaitingJob } from 
 export interface StatusSource extends HostDetails {
   readonly state: SchedulerState;
   readonly callbacks: HostCallbacks;
+  readonly forecaster: Forecaster;
   readonly history?: ApplicationHistory;
   /** The latest first. */
   readonly preemptions: readonly PreemptionRecord[];
@@ -24,7 +27,7 @@ export function pageOfWaitingJobs(
   partitionName: string,
   query: URLSearchParams,
 ): Page<WaitingJob & { readonly position: number }> {
-  const { state, listUnsubmitted } = source;
+  const { state, listUnsubmitted, forecaster } = source;
   const submitted = listWaitingJobs(state, partitionName);
   const unsubmitted = partitionName === state.partitions[0]?.name ? listUnsubmitted?.() : [];
   const ids = new Set(
@@ -39,6 +42,10 @@ export function pageOfWaitingJobs(
   const items = explainJobs(state, partitionName, jobs, source).map((job, i) => ({
     position: page.items[i]?.position ?? 0,
     ...job,
+    ...optional(
+      "forecast",
+      forecaster.startOf({ applicationID: job.applicationID, partitionName }),
+    ),
   }));
   return { ...page, items };
 }

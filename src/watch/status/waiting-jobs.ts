@@ -8,6 +8,7 @@ import type { Resources } from "../../core/model/resources/resources.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import { pendingOrder, queueOrder } from "../../core/policy/queue-order/queue-order.js";
 import { explain } from "../../query/explain.js";
+import type { StartForecast } from "../../query/forecast/start-forecast.js";
 import { lookInto } from "../../query/look-into.js";
 import { obstacleFor } from "../../query/obstacle-for.js";
 import { renderExplanation } from "../../query/render-explanation.js";
@@ -22,6 +23,8 @@ export interface WaitingJob {
   /** In milliseconds since the epoch. */
   readonly submittedAt?: Millis;
   readonly pendingResource?: Resources;
+  /** When it is likely to start. Absent if the host holds it back. */
+  readonly forecast?: StartForecast;
   /** Absent only until `explainJobs`. */
   readonly explanation?: string;
 }

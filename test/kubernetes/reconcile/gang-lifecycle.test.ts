@@ -263,7 +263,7 @@ test.each<[string, (name: string, seconds: number) => Json[]]>([
   cluster.add(...limited("long", 7200), ...limited("short", 600));
   expect([cluster.nodesOf("long"), cluster.nodesOf("short")]).toEqual(["", "b1"]);
   const sentence = cluster.pending("train-0")?.sentence;
-  expect(sentence).toMatch(/it holds a reservation to start at .+ at the latest/);
+  expect(sentence).toMatch(/it holds a reservation with a start expected by .+, unless/);
   expect(cluster.wait(60_000).pending("train-0")?.sentence).toBe(sentence);
   expect(cluster.pending("train-0")).toMatchObject({
     sentence: expect.stringContaining("to start at t=1h"),

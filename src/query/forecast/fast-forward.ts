@@ -4,20 +4,21 @@ import type { HostCallbacks } from "../../core/contract/host.js";
 import type { ReleaseAllocation, Request } from "../../core/contract/input.js";
 import type { UpdateResponse } from "../../core/contract/response.js";
 import { OrderedList } from "../../core/index/collections/ordered.js";
-import type { Application } from "../../core/model/application/application.js";
+import type { Application, Submission } from "../../core/model/application/application.js";
 import { findPartition } from "../../core/model/partition/partition.js";
 import type { SchedulerState } from "../../core/model/state.js";
-import { Branch, missingConfirmations } from "../branch.js";
+import { Branch, type CallBudget, missingConfirmations } from "../branch.js";
 import type { NamedMember } from "../what-if/outcome.js";
 import { missingMembers } from "./missing-members.js";
 
 /** What a simulation assumes, and its observer. */
 interface Assumptions {
   /** When a member ends; undefined: never. */
-  endOf(member: NamedMember, placedAt: Millis, limitMs: Millis | undefined): Millis | undefined;
+  endOf(member: NamedMember, submission: Submission, placedAt: Millis): Millis | undefined;
   onResponse(response: UpdateResponse, at: Millis): void;
-  /** Events are postponed to a multiple of this from the start, so that many share one call. */
-  readonly resolutionMs?: Millis;
+  /** The step to an event is rounded up to a multiple of this, so that many share one call. */
+  resolutionAt(dueAt: Millis): Millis;
+  readonly budget: CallBudget | undefined;
 }
 
 interface End {
@@ -29,7 +30,7 @@ interface End {
 /** The limit on consecutive calls without effect once no member is left to end. */
 const maxIdleCalls = 1000;
 
-/** A simulation in which members end after their run times. */
+/** A simulation in which members end after their run times. It pauses after each call of the core. */
 export class FastForward {
   private readonly branch: Branch;
   private readonly ends = new OrderedList<End>(
@@ -46,30 +47,46 @@ export class FastForward {
     host: HostCallbacks,
     private readonly assumptions: Assumptions,
   ) {
-    this.branch = new Branch(start, host, (response, state) => this.onResponse(response, state));
-    this.branch.settle([...missingConfirmations(start), ...this.planRunning()], start.now);
+    this.branch = new Branch(
+      start,
+      host,
+      (response, state) => this.onResponse(response, state),
+      assumptions.budget,
+    );
   }
 
   get state(): SchedulerState {
     return this.branch.state;
   }
 
+  /** Schedules what can be placed at the given time. It must precede the first step. */
+  *begin(at: Millis): Generator<void, void> {
+    const requests = [...missingConfirmations(this.state), ...this.planRunning()];
+    yield;
+    yield* this.branch.settleInSteps(requests, at);
+  }
+
   /** Advances to the next event; false: there is none. */
-  step(): boolean {
+  *step(): Generator<void, boolean> {
     const { first } = this.ends;
     const wakeAt = this.branch.wakeAt ?? Number.POSITIVE_INFINITY;
-    const [{ now }, { resolutionMs = 1 }] = [this.state, this.assumptions];
-    const dueAt = Math.min(first?.at ?? Number.POSITIVE_INFINITY, wakeAt);
-    const at = now + Math.ceil((dueAt - now) / resolutionMs) * resolutionMs;
+    const { now } = this.state;
+    const dueAt = Math.max(now, Math.min(first?.at ?? Number.POSITIVE_INFINITY, wakeAt));
     this.idleCalls = first === undefined ? this.idleCalls + 1 : 0;
-    if (at === Number.POSITIVE_INFINITY || this.idleCalls > maxIdleCalls) return false;
+    if (dueAt === Number.POSITIVE_INFINITY || this.idleCalls > maxIdleCalls) return false;
+    const resolutionMs = this.assumptions.resolutionAt(dueAt);
+    const at = now + Math.ceil((dueAt - now) / resolutionMs) * resolutionMs;
+    yield* this.branch.settleInSteps(this.takeEnds(at), at);
+    return true;
+  }
+
+  private takeEnds(at: Millis): Request[] {
     const due: Request[] = [];
     for (let end = this.ends.first; end !== undefined && end.at <= at; end = this.ends.first) {
       this.ends.remove(end);
       due.push(end.release);
     }
-    this.branch.settle(due, at);
-    return true;
+    return due;
   }
 
   /** Schedules the end of each allocation, and requests members for placed placeholders. */
@@ -106,7 +123,7 @@ export class FastForward {
     const { partitionName, applicationID, allocationKey } = member;
     const app = findApplication(this.branch.state, partitionName, applicationID);
     const named = { partitionName, applicationID, allocationKey };
-    const at = this.assumptions.endOf(named, placedAt, app?.submission.runTimeLimitMs);
+    const at = app && this.assumptions.endOf(named, app.submission, placedAt);
     if (at === undefined) return;
     this.planned += 1;
     this.ends.insert({
