@@ -47,7 +47,11 @@ test("the starts of all jobs take no more scheduling than that of the last", () 
     machineRequest({ name: "n", capacity: { gpu: 1 } }),
     ...ids.flatMap((id) => jobRequests({ id, each: { gpu: 1 }, runTimeLimit: "3h" })),
   ];
-  const { state } = advance(createState({ config: aConfig("root.default"), profile: "batch" }), { requests }, 0);
+  const { state } = advance(
+    createState({ config: aConfig("root.default"), profile: "batch" }),
+    { requests },
+    0,
+  );
   const attemptsFor = (asked: readonly string[]): number => {
     const conditionsOf = vi.fn(() => null);
     const startOf = findStarts({ state, host: { conditionsOf }, cluster: null }, asked, minute);

@@ -27,7 +27,11 @@ function backlog(count: number, attemptMs = 0) {
     machineRequest({ name: "n", capacity: { gpu: 1 } }),
     ...Array.from({ length: count }, (_, i) => job(`j${i}`)).flat(),
   ];
-  let { state } = advance(createState({ config: aConfig("root.default"), profile: "batch" }), { requests }, 0);
+  let { state } = advance(
+    createState({ config: aConfig("root.default"), profile: "batch" }),
+    { requests },
+    0,
+  );
   const conditionsOf = vi.fn(() => {
     spentMs += attemptMs;
     return null;

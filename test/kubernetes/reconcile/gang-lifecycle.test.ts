@@ -266,7 +266,7 @@ test.each<[string, (name: string, seconds: number) => Json[]]>([
   expect(sentence).toMatch(/it holds a reservation with a start expected by .+, unless/);
   expect(cluster.wait(60_000).pending("train-0")?.sentence).toBe(sentence);
   expect(cluster.pending("train-0")).toMatchObject({
-    sentence: expect.stringContaining("to start at t=1h"),
+    sentence: expect.stringContaining("expected by t=1h"),
     wantsNode: true,
   });
 });
