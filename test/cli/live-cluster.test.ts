@@ -184,5 +184,7 @@ test.each([
     pod("long", created(-5), runningOn("a1"), { spec, status }),
     pod("next", created(submitted)),
   ];
-  expect((await live(objects, ["explain", "next", ...options])).stdout).toContain("starts in 1h.");
+  expect((await live(objects, ["explain", "next", ...options])).stdout).toMatch(
+    /(it starts in 1h\.|Likely to start in 1h \(.*\)\.)$/m,
+  );
 });

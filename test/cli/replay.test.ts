@@ -167,7 +167,7 @@ describe("ganger replay", () => {
       "the cluster has insufficient headroom for the whole gang: 2 of 2 vcore in use, 2 requested";
     const line = `"late" waits in queue root.jobs: ${why}.\n`;
     expect(ganger("replay", path).stdout).toContain(line);
-    expect(ganger("explain", "--state", path).stdout).toContain(line);
+    expect(ganger("explain", "--state", path).stdout).toContain(`${line.trim()} No start forecast`);
     expect(ganger("explain", "--state", path, "late").stdout).toContain(why);
   });
 

@@ -84,7 +84,7 @@ test("B-31 a short job backfills, a long one waits, and the gang knows its start
   const short = await pool.submit({ id: "short", each, runTimeLimit: "30m" });
   expect([gang.state, long.state, short.state]).toEqual(["waiting", "waiting", "running"]);
   await pass(clock, 20 * minute);
-  expect(gang.why).toMatch(/start at .*(01:00:01|1h)/);
+  expect(gang.why).toMatch(/expected by .*(01:00:01|1h)/);
   await machines.end("short");
   await pass(clock, 40 * minute);
   expect([gang.state, long.state]).toEqual(["running", "waiting"]);
