@@ -6,7 +6,7 @@ import { type Demand, demandOfAsk } from "../core/index/asks/demand.js";
 import { demandOf, eligibilityOf, needsNodesAtOnce } from "../core/index/asks/eligibility.js";
 import type { AskSet } from "../core/index/entries.js";
 import { freeOn } from "../core/index/nodes/capacity.js";
-import { findDemandShortage } from "../core/ledger/shortages.js";
+import { findDemandShortage, findFull } from "../core/ledger/shortages.js";
 import type { View } from "../core/ledger/view.js";
 import type { ApplicationID } from "../core/model/application/application.js";
 import { findPartition } from "../core/model/partition/partition.js";
@@ -19,9 +19,10 @@ import { likeliestVariant } from "./obstacles/flavors.js";
 import { describeHeld } from "./obstacles/held-places.js";
 import { describeWindows } from "./obstacles/windows.js";
 
-/** In order of precedence: a job that lacks both quota and nodes waits for its quota. */
+/** In order of precedence, for a job whose asks have several causes. */
 export const waitCauses = [
   "quota",
+  "quotaAndCluster",
   "userLimit",
   "clusterFull",
   "fragmentation",
@@ -84,7 +85,10 @@ function causeOfFailure(view: View, demand: Demand, failure: Failure): WaitCause
       const { scope, resource } = failure;
       if (resource === "start" || resource === "gang") return "other";
       if (scope.kind !== "queue") return "userLimit";
-      return scope.isCluster && typeof resource === "number" ? "clusterFull" : "quota";
+      if (scope.isCluster && typeof resource === "number") return "clusterFull";
+      const cluster = demand.app.scopes.filter(({ isCluster }) => isCluster);
+      const isFull = findFull(cluster, demand.total) !== undefined || lacksNodes(view, demand);
+      return isFull ? "quotaAndCluster" : "quota";
     }
     case "nodes":
     case "order":
@@ -100,9 +104,14 @@ function causeOfFailure(view: View, demand: Demand, failure: Failure): WaitCause
 /** The cluster has enough free capacity, but it may be on nodes that the job must not use. */
 function causeAtNodes(view: View, demand: Demand): WaitCause {
   if (describeWindows(view, demand) !== undefined) return "other";
-  if (view.host.conditionsOf === undefined) return "fragmentation";
+  return lacksNodes(view, demand) ? "clusterFull" : "fragmentation";
+}
+
+/** Whether the nodes that pass the host's filter have too little free capacity in total. */
+function lacksNodes(view: View, demand: Demand): boolean {
+  if (view.host.conditionsOf === undefined) return false;
   const nodes = [...eligibleNodes(view, demand)];
   const isShort = (type: number): boolean =>
     nodes.reduce((sum, node) => sum + freeOn(node, type), 0) < amountIn(demand.total, type);
-  return demand.total.types.some(isShort) ? "clusterFull" : "fragmentation";
+  return demand.total.types.some(isShort);
 }

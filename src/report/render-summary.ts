@@ -4,7 +4,7 @@ import { waitCauses } from "../query/wait-causes.js";
 import { flavorRows } from "./flavor-table.js";
 import { judgedOf, type WaitPair } from "./metrics/calibration.js";
 import { hasCost } from "./metrics/preemption-cost.js";
-import { causeLabels, waitIn } from "./metrics/wait-split.js";
+import { causeLabels, sharesIn, waitIn } from "./metrics/wait-split.js";
 import { renderShortDuration } from "./short-duration.js";
 import type { QueueSummary, RunCost, Summary } from "./summary.js";
 import { type Column, renderTable, wrap } from "./table.js";
@@ -137,11 +137,10 @@ function renderUtilisation({
 
 /** The share of each cause in the total wait of each queue. */
 function causeTable({ queues, total }: Summary): string[] {
-  const rows = [...queues, total].flatMap(({ queue, displayName = queue, waitSplit: split }) => {
-    const waitMs = split === undefined ? 0 : waitIn(split);
-    if (split === undefined || waitMs === 0) return [];
-    const shares = waitCauses.map((cause) => (split[cause] ? percent(split[cause] / waitMs) : "-"));
-    return [[displayName, renderShortDuration(waitMs), ...shares]];
+  const rows = [...queues, total].flatMap((each) => {
+    if (waitIn(each) === 0) return [];
+    const shares = sharesIn(each).map((share) => (share === null ? "-" : percent(share)));
+    return [[each.displayName ?? each.queue, renderShortDuration(waitIn(each)), ...shares]];
   });
   if (rows.length === 0) return [];
   const titles = ["total wait", ...waitCauses.map((cause) => causeLabels[cause])];

@@ -3,18 +3,18 @@ import { compare } from "../core/base/order.js";
 import type { Millis } from "../core/base/time.js";
 import type { Choices, ProfileName } from "../core/model/profile/profile.js";
 import { findDisplayName } from "../sim/display-names.js";
-import type { JobRecord, RunRecord, WaitSplit } from "../sim/run/run-record.js";
+import type { JobRecord, RunRecord, WaitCauses } from "../sim/run/run-record.js";
 import { calibratedFrom } from "../sim/wait-gap.js";
 import { type Calibration, calibrationOf, warnOfGap } from "./metrics/calibration.js";
 import { type PreemptionCost, preemptionCostOf } from "./metrics/preemption-cost.js";
 import { byQueue, waitsOf } from "./metrics/size-classes.js";
-import { totalSplitOf } from "./metrics/wait-split.js";
+import { totalCausesOf } from "./metrics/wait-split.js";
 import { hoursOf, sumOf } from "./sums.js";
 import { type Utilisation, utilisationOf } from "./utilisation.js";
 import { type Waiting, waitingOf } from "./waiting.js";
 
 /** The figures of one queue, or of all of them. */
-export interface QueueSummary extends PreemptionCost {
+export interface QueueSummary extends PreemptionCost, WaitCauses {
   /** The path of a leaf. */
   readonly queue: string;
   /** The path as the log spells it, if that differs. */
@@ -23,8 +23,6 @@ export interface QueueSummary extends PreemptionCost {
   readonly gangs: number;
   /** From the first submission until all members run; null if no job started. */
   readonly wait: Waiting | null;
-  /** The total wait of the jobs that started, by cause. */
-  readonly waitSplit?: WaitSplit;
   /** Present if the log records waits. */
   readonly calibration?: Calibration;
   /** The resource hours of completed work, rounded to two decimals. */
@@ -170,7 +168,7 @@ function ofQueue(
     applications: jobs.length,
     gangs: jobs.filter((job) => job.gang).length,
     wait: waitingOf(waitsOf(jobs)),
-    ...optional("waitSplit", totalSplitOf(jobs)),
+    ...totalCausesOf(jobs),
     ...optional("calibration", calibrationOf(jobs, from)),
     hours: hoursOf(
       total(jobs, (job) => job.worked),

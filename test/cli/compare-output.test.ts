@@ -38,7 +38,7 @@ test("a comparison has p95 intervals, causes, a legend and recorded waits", asyn
   const { stdout } = await gangerLater(...compare, "--seeds=3", "--csv", csv);
   expect(stdout).toMatch(/wait of all jobs\n.*\nas-is +\S+ \w+ +\S+ \w+ +2.0 h\n/);
   expect(stdout).toMatch(/p95 wait of.*\nall jobs +2.0 h .* ± .*\nqueue root.a .* ± /);
-  expect(stdout).toMatch(/why jobs waited\n.*\nas-is +3.0 h +- +- +100.0 %/);
+  expect(stdout).toMatch(/why jobs waited\n.*\nas-is +3.0 h +- +- +- +100.0 %/);
   expect(stdout).toContain("Seed 1 is the run of ganger simulate");
   expect(stdout).toMatch(/^ {2}starved: .*\n(.*\n)? {2}fairness: /m);
   const rows = readFileSync(csv, "utf8").split("\n").slice(0, 4);

@@ -12,7 +12,8 @@ const calibration = pair
   .extend({ inWindow: pair.exactOptional(), beforeWindow: pair.exactOptional() })
   .exactOptional();
 const cost = {
-  waitSplit: z.record(z.enum(waitCauses), figure).exactOptional(),
+  waitSplit: z.record(z.enum(waitCauses).exclude(["quotaAndCluster"]), figure).exactOptional(),
+  quotaAndClusterMs: figure.exactOptional(),
   delay: wait.exactOptional(),
   evictions: figure.exactOptional(),
   lostHours: figure.exactOptional(),

@@ -31,7 +31,9 @@ export function renderSizing(sizing: SizingAtLoad, target: Target, present: numb
     renderShortDuration(waitMs),
     "#".repeat(Math.ceil((barWidth * waitMs) / longest)),
     (meets ? "met" : "missed") + (undone > 0 ? `, ${Math.ceil(undone)} not done` : ""),
-    mainCause === undefined ? "" : causeLabels[mainCause.cause],
+    mainCause === undefined
+      ? ""
+      : causeLabels[mainCause.clusterFullToo ? "quotaAndCluster" : mainCause.cause],
     waitMs > 0 ? queue : "",
   ]);
   return ["", ...renderTable(columns, rows), "", ...wrap(renderAnswer(sizing, present))];

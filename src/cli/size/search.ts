@@ -109,8 +109,8 @@ class Search {
     for (let step = firstStep; !(await this.meets(nodes)); step *= 4) {
       const [old, now] = [await measure(before, this.seeds), await measure(nodes, this.seeds)];
       // A waiting gang gains nothing from small nodes until there is one for each member.
-      const mayLackNodes =
-        meanOver(now, undoneOf) > 0 || findMainCause(now)?.cause === "clusterFull";
+      const { cause, clusterFullToo } = findMainCause(now) ?? {};
+      const mayLackNodes = meanOver(now, undoneOf) > 0 || cause === "clusterFull" || clusterFullToo;
       const gainsNothing =
         nodes === 2 * before &&
         meanOver(now, meanWaitOf) > meanOver(old, meanWaitOf) - 1 &&

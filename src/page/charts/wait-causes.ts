@@ -1,8 +1,9 @@
 import { waitCauses } from "../../query/wait-causes.js";
-import { causeLabels, waitIn } from "../../report/metrics/wait-split.js";
+import { causeLabels, sharesIn, waitIn } from "../../report/metrics/wait-split.js";
 import type { Columns } from "../../report/page/page-data.js";
 import type { Summary } from "../../report/summary.js";
-import type { WaitSplit } from "../../sim/run/run-record.js";
+import type { WaitCauses } from "../../sim/run/run-record.js";
+import { timeIn } from "../../sim/run/wait-split.js";
 import { hueName, hues } from "../colours.js";
 import { make } from "../dom.js";
 import { renderPercent, renderQueue, renderTime } from "../format.js";
@@ -10,25 +11,26 @@ import { plainTable } from "../tables/plain-table.js";
 import { Legend } from "./legend.js";
 
 const hint =
-  "Shares of the total wait. A quota or limit calls for a setting, and a full cluster for more " +
-  "nodes. Fragmented capacity was free but did not fit; reserved capacity was kept for other jobs.";
+  "Shares of the total wait. A share is not a saving, because the capacity that one job gains is " +
+  "lost to another: test a remedy with ganger compare. Fragmented capacity was free but did not " +
+  "fit; reserved capacity was kept for other jobs.";
 
-const colours = [1, 5, 0, 2, 4, hues].map(hueName);
+const colours = [1, 3, 5, 0, 2, 4, hues].map(hueName);
 
 /** A table of the causes of waits, with a stacked bar after each row's name. */
 export function causeChart(
   [first = "", ...titles]: readonly string[],
   rows: readonly (readonly string[])[],
-  splits: readonly (WaitSplit | undefined)[],
+  splits: readonly WaitCauses[],
 ): HTMLElement[] {
-  const longest = splits.reduce((most, split) => Math.max(most, split ? waitIn(split) : 0), 1);
-  const bar = (split: WaitSplit | undefined): HTMLElement =>
+  const longest = splits.reduce((most, split) => Math.max(most, waitIn(split)), 1);
+  const bar = (split: WaitCauses = {}): HTMLElement =>
     make(
       "div",
       { class: "split", "aria-hidden": "true" },
       ...waitCauses.map((cause, i) =>
         make("span", {
-          style: `width: ${(100 * (split?.[cause] ?? 0)) / longest}%; --own: var(${colours[i]})`,
+          style: `width: ${(100 * timeIn(split, cause)) / longest}%; --own: var(${colours[i]})`,
         }),
       ),
     );
@@ -47,24 +49,16 @@ export function causeChart(
 /** Shows why the jobs of each queue waited, longest total first. Hidden if no job waited. */
 export function fillCauses(host: HTMLElement, { queues, total }: Summary): void {
   const waiting = [total, ...(queues.length > 1 ? queues : [])]
-    .flatMap(({ queue, displayName: name = queue, waitSplit: split }) =>
-      split && waitIn(split) > 0 ? { name, split } : [],
-    )
-    .sort((a, b) => waitIn(b.split) - waitIn(a.split));
+    .filter((each) => waitIn(each) > 0)
+    .sort((a, b) => waitIn(b) - waitIn(a));
   if (waiting.length === 0) return;
-  const rows = waiting.map(({ name, split }) => [
-    renderQueue(name),
-    renderTime(waitIn(split)),
-    ...waitCauses.map((key) => (split[key] ? renderPercent(split[key] / waitIn(split)) : "–")),
+  const rows = waiting.map((each) => [
+    renderQueue(each.displayName ?? each.queue),
+    renderTime(waitIn(each)),
+    ...sharesIn(each).map((share) => (share === null ? "–" : renderPercent(share))),
   ]);
   const titles = ["queue", "total wait", ...waitCauses.map((cause) => causeLabels[cause])];
-  host.append(
-    ...causeChart(
-      titles,
-      rows,
-      waiting.map(({ split }) => split),
-    ),
-  );
+  host.append(...causeChart(titles, rows, waiting));
   host.hidden = false;
 }
 

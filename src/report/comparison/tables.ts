@@ -1,7 +1,7 @@
 import { waitCauses } from "../../query/wait-causes.js";
 import { calibrationRows } from "../metrics/calibration.js";
 import { hasCost } from "../metrics/preemption-cost.js";
-import { causeLabels, totalSplitOf, waitIn } from "../metrics/wait-split.js";
+import { causeLabels, sharesIn, totalCausesOf, waitIn } from "../metrics/wait-split.js";
 import { renderShortDuration } from "../short-duration.js";
 import type { Column } from "../table.js";
 import { headlineOf, renderPeriod } from "../utilisation.js";
@@ -104,14 +104,11 @@ export function waitTable(contenders: readonly Contender[]): ComparisonTable[] {
 
 /** The share of each cause in the total wait under each setting. */
 export function causeTable(contenders: readonly Contender[]): ComparisonTable[] {
-  const total: Measure = ({ waitSplit }) => (waitSplit ? waitIn(waitSplit) : null);
+  const total: Measure = (run) => (run.waitSplit ? waitIn(run) : null);
   if (!contenders.some((each) => meanOf(each, total))) return [];
   const labels = labelsOf(contenders.map(({ settings }) => settings));
   const rows = contenders.map((contender, i) => {
-    const split = totalSplitOf(contender.runs);
-    const shares = waitCauses.map((cause) =>
-      split?.[cause] ? split[cause] / waitIn(split) : null,
-    );
+    const shares = sharesIn(totalCausesOf(contender.runs));
     return [...(labels.rows[i] ?? []), span(contender, total), ...shares.map(percent)];
   });
   const titles = ["total wait", ...waitCauses.map((cause) => causeLabels[cause])];

@@ -2,7 +2,7 @@ import { optional } from "../../core/base/optional.js";
 import { compare } from "../../core/base/order.js";
 import type { Millis } from "../../core/base/time.js";
 import { findDisplayName } from "../../sim/display-names.js";
-import type { JobRecord, RunRecord, WaitSplit } from "../../sim/run/run-record.js";
+import type { JobRecord, RunRecord, WaitCauses } from "../../sim/run/run-record.js";
 import { calibratedFrom } from "../../sim/wait-gap.js";
 import { type Sample, samplesIn, timeAverage } from "../sample.js";
 import { roundRatio, sumOf } from "../sums.js";
@@ -13,10 +13,10 @@ import type { DomainUse } from "./domain-counter.js";
 import { type Fairness, fairnessOf } from "./fairness.js";
 import { delayOf, type PreemptionCost, preemptionCostOf } from "./preemption-cost.js";
 import { byQueue, type SizeClass, sizeClassesOf, waitsOf } from "./size-classes.js";
-import { findLimitedUser, totalSplitOf } from "./wait-split.js";
+import { findLimitedUser, totalCausesOf } from "./wait-split.js";
 
 /** The figures of one leaf queue. */
-export interface QueueMetrics extends PreemptionCost {
+export interface QueueMetrics extends PreemptionCost, WaitCauses {
   readonly queue: string;
   /** The path as the log spells it, if that differs. */
   readonly displayName?: string;
@@ -26,21 +26,17 @@ export interface QueueMetrics extends PreemptionCost {
   /** Present if the log records waits. */
   readonly calibration?: Calibration;
   readonly wait: Waiting | null;
-  /** The total wait of the jobs that started, by cause. Absent in results of earlier releases. */
-  readonly waitSplit?: WaitSplit;
   /** The user who waited longest for a user or group limit, if any did. */
   readonly limitedUser?: string;
 }
 
 /** The quality metrics of a run. Fractions go from 0 to 1, rounded to four decimals. */
-export interface Metrics extends PreemptionCost {
+export interface Metrics extends PreemptionCost, WaitCauses {
   readonly jobs: number;
   readonly rejected: number;
   readonly unfinished: number;
   /** Over all jobs that started; null if none did. */
   readonly wait: Waiting | null;
-  /** The total wait of the jobs that started, by cause. Absent in results of earlier releases. */
-  readonly waitSplit?: WaitSplit;
   readonly sizes: readonly SizeClass[];
   /** Ascending by path. Absent in result files of earlier releases. */
   readonly queues?: readonly QueueMetrics[];
@@ -81,7 +77,7 @@ export function metricsOf(run: RunRecord, samples: readonly Sample[]): Metrics {
     rejected: jobs.filter(({ outcome }) => outcome === "rejected").length,
     unfinished: jobs.filter(({ outcome }) => outcome === "unfinished").length,
     wait: waitingOf(waitsOf(jobs)),
-    ...optional("waitSplit", totalSplitOf(jobs)),
+    ...totalCausesOf(jobs),
     ...preemptionCostOf(jobs, run),
     sizes: sizeClassesOf(run),
     queues: [...byQueue(jobs)]
@@ -92,7 +88,7 @@ export function metricsOf(run: RunRecord, samples: readonly Sample[]): Metrics {
         jobs: own.length,
         done: own.filter(({ outcome }) => outcome === "done").length,
         wait: waitingOf(waitsOf(own)),
-        ...optional("waitSplit", totalSplitOf(own)),
+        ...totalCausesOf(own),
         ...optional("limitedUser", findLimitedUser(own, run)),
         ...preemptionCostOf(own, run, queue),
         ...optional("calibration", calibrationOf(own, from)),

@@ -1,12 +1,13 @@
 import { type WaitCause, waitCauses } from "../../query/wait-causes.js";
 import { findDisplayName } from "../../sim/display-names.js";
-import type { JobRecord, RunRecord, WaitSplit } from "../../sim/run/run-record.js";
-import { splitBy } from "../../sim/run/wait-split.js";
+import type { JobRecord, RunRecord, WaitCauses } from "../../sim/run/run-record.js";
+import { recordCauses, timeIn } from "../../sim/run/wait-split.js";
 import { sumOf } from "../sums.js";
 
 /** The name of each cause in tables and charts. */
 export const causeLabels: Readonly<Record<WaitCause, string>> = {
   quota: "own quota",
+  quotaAndCluster: "quota and cluster",
   userLimit: "user limit",
   clusterFull: "cluster full",
   fragmentation: "fragmentation",
@@ -14,18 +15,20 @@ export const causeLabels: Readonly<Record<WaitCause, string>> = {
   other: "other",
 };
 
-/** The sum over some jobs, queues or runs; undefined if none has a split. */
-export function totalSplitOf(
-  items: readonly { readonly waitSplit?: WaitSplit }[],
-): WaitSplit | undefined {
-  const splits = items.flatMap(({ waitSplit }) => waitSplit ?? []);
-  if (splits.length === 0) return undefined;
-  return splitBy((cause) => sumOf(splits.map((split) => split[cause])));
+/** The sum over some jobs, queues or runs; empty if none has a split. */
+export function totalCausesOf(items: readonly WaitCauses[]): WaitCauses {
+  if (!items.some(({ waitSplit }) => waitSplit)) return {};
+  return recordCauses((cause) => sumOf(items.map((item) => timeIn(item, cause))));
 }
 
 /** The whole wait. */
-export function waitIn(split: WaitSplit): number {
-  return sumOf(waitCauses.map((cause) => split[cause]));
+export function waitIn(causes: WaitCauses): number {
+  return sumOf(waitCauses.map((cause) => timeIn(causes, cause)));
+}
+
+/** The share of each of `waitCauses` in the whole wait; null for a cause without any. */
+export function sharesIn(causes: WaitCauses): (number | null)[] {
+  return waitCauses.map((cause) => timeIn(causes, cause) / waitIn(causes) || null);
 }
 
 /** The user whose jobs waited longest in total for a user or group limit. */

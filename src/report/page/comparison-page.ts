@@ -1,5 +1,5 @@
 import { optional } from "../../core/base/optional.js";
-import type { WaitSplit } from "../../sim/run/run-record.js";
+import type { WaitCauses } from "../../sim/run/run-record.js";
 import { caveatsOf } from "../comparison/caveats.js";
 import { type ChangeTable, changeTables } from "../comparison/change-table.js";
 import type { Comparison } from "../comparison/compare-runs.js";
@@ -9,7 +9,7 @@ import { findNodeCounts } from "../comparison/node-counts.js";
 import { describeSeeds, factsOf } from "../comparison/render-comparison.js";
 import { type ComparisonTable, causeTable, figureTables } from "../comparison/tables.js";
 import { findingsOf } from "../comparison/verdict.js";
-import { totalSplitOf } from "../metrics/wait-split.js";
+import { totalCausesOf } from "../metrics/wait-split.js";
 import type { Origin } from "./page-data.js";
 
 /** The figures of all jobs under one setting. */
@@ -19,7 +19,7 @@ export interface PageSetting {
   readonly nodes?: number;
   /** The mean, median and p95 of the criterion; null if no job started. */
   readonly waits: readonly (number | null)[];
-  readonly split?: WaitSplit;
+  readonly split: WaitCauses;
 }
 
 /** The data embedded in the page of a comparison. */
@@ -62,7 +62,7 @@ export function comparisonPage(
       waits: (["mean", "p50", "p95"] as const).map((figure) =>
         meanOf(contender, allJobsIn(contenders, figure).measure),
       ),
-      ...optional("split", totalSplitOf(contender.runs)),
+      split: totalCausesOf(contender.runs),
     })),
     ...optional("causes", causeTable(contenders)[0]),
     changes: changeTables(eligibleOf(contenders)[0], contenders),

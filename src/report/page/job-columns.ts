@@ -1,6 +1,7 @@
 import type { Millis } from "../../core/base/time.js";
 import { waitCauses } from "../../query/wait-causes.js";
 import type { JobRecord } from "../../sim/run/run-record.js";
+import { timeIn } from "../../sim/run/wait-split.js";
 import { delayOf } from "../metrics/preemption-cost.js";
 import { type Columns, outcomes } from "./page-data.js";
 
@@ -50,7 +51,7 @@ export function jobColumns(
     jobWait: column(({ submittedAt, startedAt }) => since(submittedAt, startedAt)),
     jobRecordedWait: column(({ recordedWaitMs = -1 }) => recordedWaitMs),
     jobWaitSplit: Float64Array.from(
-      waitCauses.flatMap((cause) => records.map(({ waitSplit }) => waitSplit?.[cause] ?? 0)),
+      waitCauses.flatMap((cause) => records.map((record) => timeIn(record, cause))),
     ),
     jobCounted: column((job) => Number(counted.has(job))),
     jobDelay: column((job) => delayOf(job) ?? -1),

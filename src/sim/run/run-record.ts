@@ -21,8 +21,16 @@ export interface WaitSplit {
   readonly other: Millis;
 }
 
+/** Why a job waited until its start, or the sum over the jobs that started. */
+export interface WaitCauses {
+  /** Absent if no job started, and in results of releases before 0.5.0. */
+  readonly waitSplit?: WaitSplit;
+  /** The part of `waitSplit.quota` in which the cluster was full too. Absent: 0, or not measured. */
+  readonly quotaAndClusterMs?: Millis;
+}
+
 /** The result of one job. Amounts are in the run's resource. */
-export interface JobRecord {
+export interface JobRecord extends WaitCauses {
   readonly id: string;
   readonly queue: string;
   readonly user: string;
@@ -39,8 +47,6 @@ export interface JobRecord {
   readonly recordedWaitMs?: Millis;
   /** When all its members had first started; null if they never did. */
   readonly startedAt: Millis | null;
-  /** Why it waited from `submittedAt` to `startedAt`. Absent if it never started. */
-  readonly waitSplit?: WaitSplit;
   /** When the last of its members ended; null when it never did. */
   readonly endedAt: Millis | null;
   /** How often it was submitted. */

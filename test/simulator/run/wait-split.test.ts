@@ -5,7 +5,7 @@ import type { Obstacle } from "../../../src/core/model/obstacle.js";
 import { obstacleFor } from "../../../src/query/obstacle-for.js";
 import type { WaitSplit } from "../../../src/sim/run/run-record.js";
 import { simulate } from "../../../src/sim/run/simulate.js";
-import type { Job, Workload } from "../../../src/sim/workload.js";
+import type { Job, NodePlan, Workload } from "../../../src/sim/workload.js";
 import { aConfig } from "../../../src/testing/a-config.js";
 import { slow } from "../../support/tiers.js";
 import { aJob, aWorkload, minutes, promptly } from "./a-workload.js";
@@ -78,6 +78,30 @@ test.each<[string, Workload, Partial<WaitSplit>]>([
   const { waitSplit } = simulate(workload, batch).jobs.at(-1) ?? {};
   expect(waitSplit).toEqual({ ...none, ...Object.fromEntries(inMs) });
 });
+
+test.each<[string, Job[], NodePlan[] | undefined, number | undefined]>([
+  ["a free node", [task("a", 2, 0, 10), task("c", 2, 1, 10)], undefined, undefined],
+  [
+    "a node that another queue frees",
+    [task("a", 2, 0, 10), task("b", 2, 0, 5, { queue: "root.b" }), task("c", 2, 1, 10)],
+    undefined,
+    minutes(4),
+  ],
+  [
+    "a free node of another pool",
+    [inPool("a", 0), inPool("c", 1)],
+    [pool("x"), pool("y")],
+    minutes(9),
+  ],
+])(
+  "of a wait for the quota beside %s, the time with a full cluster is apart",
+  (_, jobs, nodes, both) => {
+    const config = aConfig("root.a max gpu=2", "root.b");
+    const last = simulate(aWorkload(jobs, { config, ...(nodes && { nodes }) }), batch).jobs.at(-1);
+    expect(last?.waitSplit).toEqual({ ...none, quota: minutes(9) });
+    expect(last?.quotaAndClusterMs).toBe(both);
+  },
+);
 
 test("placeholder replacement is other, and a job that never starts has no split", () => {
   const workload = aWorkload([aJob("gang", { members: 2 }), task("huge", 9, 0, 1)]);
