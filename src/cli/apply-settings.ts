@@ -9,7 +9,7 @@ import { orderJobs } from "../sim/order-jobs.js";
 import { putOnQueues, warnOfMissingQueues } from "../sim/put-on-queues.js";
 import { putOnImportedQueues } from "../sim/queues/import-queues.js";
 import { QueueSource } from "../sim/queues/source.js";
-import { addNodes, removeNodes, replaceNodes } from "../sim/resize-cluster.js";
+import { addNodes, type NewNode, removeNodes, replaceNodes } from "../sim/resize-cluster.js";
 import { scaleQuotas } from "../sim/scale-quotas.js";
 import { shareWorkloadQuotas } from "../sim/share-quotas.js";
 import { arrivalPeriodOf, scaleLoad } from "../sim/vary-jobs.js";
@@ -92,13 +92,25 @@ function resize(workload: Workload, settings: RunSettings): Workload {
   if (added === undefined) return reduced;
   if (count === 0) throw new UsageError("the cluster has no node to copy; use nodes= instead");
   if (typeof added === "number") return addNodes(reduced, added);
-  const nodes = readNodes(added, workload);
+  const nodes = added.includes("=")
+    ? readNodes(added, workload)
+    : added.split("+").flatMap((part) => copiesOf(part, workload));
   const known = new Set(workload.nodes.flatMap(({ capacity }) => Object.keys(capacity)));
   const unknown = nodes
-    .flatMap(({ capacity }) => Object.keys(capacity))
+    .flatMap(({ capacity = {} }) => Object.keys(capacity))
     .find((type) => !known.has(type));
   if (unknown === undefined) return addNodes(reduced, nodes);
   throw new UsageError(`the cluster has no resource '${unknown}', only ${[...known].join(", ")}`);
+}
+
+/** Reads `2xgpu-01`: two copies of that node. */
+function copiesOf(text: string, { nodes }: Workload): NewNode[] {
+  const [, count, name] = /^([1-9]\d{0,3})x(.+)$/.exec(text) ?? [];
+  const model = nodes.find(({ id }) => id === name);
+  if (model) return Array.from({ length: Number(count) }, () => ({ model }));
+  throw new UsageError(
+    `'${text}' is neither a type such as 2xgpu=8 nor copies of a node such as 2x${nodes[0]?.id}`,
+  );
 }
 
 function readNodes(text: string, { devices }: Workload): readonly NodePlan[] {

@@ -17,7 +17,7 @@ export interface RunSettings {
   readonly startGate?: Choices["startGate"];
   readonly sort?: JobOrder;
   readonly nodeSort?: "fair" | "binpacking";
-  /** A number of copies of the largest node, or nodes such as `2xgpu=4`. */
+  /** A number of copies of the largest node, a type such as `2xgpu=4`, or `2xNODE`. */
   readonly addNodes?: number | string;
   readonly removeNodes?: number;
   /** A replacement cluster, as `--nodes` takes it. */

@@ -1,4 +1,5 @@
 import { availableParallelism } from "node:os";
+import { optional } from "../core/base/optional.js";
 import { escapeControls } from "../protocol/escape-controls.js";
 import { count } from "../query/render-amount.js";
 import { findCalibrationWarning } from "../report/comparison/caveats.js";
@@ -7,18 +8,26 @@ import { writeComparison } from "../report/page/write-report.js";
 import type { RunResult } from "../report/result.js";
 import { renderShortDuration } from "../report/short-duration.js";
 import { wrap } from "../report/table.js";
+import { describeResize } from "../sim/resize-cluster.js";
 import { arrivalPeriodOf } from "../sim/vary-jobs.js";
-import { memberCount, type Workload } from "../sim/workload.js";
+import { memberCount } from "../sim/workload.js";
 import { executeAll, openThreads, RunError } from "./compare/execute-all.js";
+import { exactSeed, measureRun, reloadRun } from "./compare/execute-run.js";
 import { RunsBar } from "./compare/runs-bar.js";
 import { exitCodes, type Io, printError, warn } from "./io.js";
 import { printLoadError } from "./load-queues.js";
-import { loadRun, sourcesOf } from "./load-run.js";
+import { type LoadedRun, loadRun, sourcesOf } from "./load-run.js";
 import { OutputError, openOutput } from "./output-file.js";
 import { asItIs, type RunSettings } from "./run-settings.js";
 import { renderWritten } from "./simulate.js";
 import type { SizeArguments } from "./size/arguments.js";
-import { renderAnswer, renderSizing, type SizingAtLoad } from "./size/render-sizing.js";
+import { type AddedNodes, GrowthPlan } from "./size/growth-plan.js";
+import {
+  criterionOf,
+  renderAnswer,
+  renderSizing,
+  type SizingAtLoad,
+} from "./size/render-sizing.js";
 import { findSize } from "./size/search.js";
 
 /** The search is repeated with this factor on the load. */
@@ -32,16 +41,20 @@ export async function runSizing(command: SizeArguments, io: Io): Promise<number>
   const { report: path, force, target, json } = command;
   const loaded = loadRun({ ...command, seed: undefined });
   if (!loaded.ok) return printLoadError(loaded, io);
-  const grown = loadRun({ ...command, settings: settingsFor(command, 1), seed: undefined });
+  const grown = loadRun({
+    ...command,
+    settings: settingsFor(command, addedBy(command, 1) ?? 1),
+    seed: undefined,
+  });
   if (!grown.ok) return printLoadError(grown, io);
   warn(io, loaded.warnings);
   const { name, nodes } = loaded.workload;
   try {
     const report =
       path && openOutput({ option: "report", path, kind: "report", force }, sourcesOf(command));
-    const { sizings, results } = await searchAll(command, loaded.workload, io);
+    const calibrationWarning = calibrate(command, loaded);
+    const { sizings, results } = await searchAll(command, loaded, !calibrationWarning, io);
     const comparison = compareRuns(results);
-    const calibrationWarning = findCalibrationWarning(comparison.contenders);
     const calibrationNote = results[0]?.metrics.calibrationNote;
     const caveat = calibrationWarning ?? calibrationNote;
     const data = {
@@ -53,8 +66,8 @@ export async function runSizing(command: SizeArguments, io: Io): Promise<number>
       sizings,
     };
     const goal =
-      `${count(nodes.length, "node")} now; target: a ${target.statistic} wait of at most ` +
-      `${renderShortDuration(target.limitMs)}${target.perQueue ? " in every queue" : ""}`;
+      `${count(nodes.length, "node")} now; target: a ${target.statistic} ${criterionOf(sizings)} ` +
+      `of at most ${renderShortDuration(target.limitMs)}${target.perQueue ? " in every queue" : ""}`;
     const lines = [
       ...(caveat === undefined ? [] : [...wrap(caveat), ""]),
       name,
@@ -80,14 +93,41 @@ export async function runSizing(command: SizeArguments, io: Io): Promise<number>
   }
 }
 
+/** Simulates one run on this thread, with the workload as it is. Throws a `RunError`. */
+function runOnce(
+  { workload }: SizeArguments,
+  settings: RunSettings,
+): ReturnType<typeof measureRun> {
+  const order = { workload, settings, seed: exactSeed, exact: true, wantsJobs: false };
+  try {
+    return measureRun(order, reloadRun(order));
+  } catch (error) {
+    throw new RunError(order, error);
+  }
+}
+
+/**
+ * The warning if the recorded waits are not reproduced. Settings that ask "what if" are meant to
+ * change the waits, so the model is checked without them.
+ */
+function calibrate(command: SizeArguments, { given, gapCause }: LoadedRun): string | undefined {
+  if (given.jobs.every(({ recordedWaitMs }) => recordedWaitMs === undefined)) return undefined;
+  const { nodes: _nodes, load: _load, sort: _sort, quotas, ...rest } = command.settings;
+  const real = { ...rest, ...(quotas === "observed" && { quotas }) };
+  const { result } = runOnce(command, gapCause === undefined ? command.settings : real);
+  return findCalibrationWarning(compareRuns([result]).contenders);
+}
+
 /** Searches at each load. The results are those of seed 1 at the first load, present size first. */
 async function searchAll(
   command: SizeArguments,
-  { nodes: { length: present }, jobs }: Workload,
+  { workload: cluster }: LoadedRun,
+  isCalibrated: boolean,
   io: Io,
 ): Promise<{ readonly sizings: SizingAtLoad[]; readonly results: RunResult[] }> {
   const { workload, exact, seeds, threads = availableParallelism() } = command;
-  const { load: own = 1 } = command.settings;
+  const { load: own = 1, quotas } = command.settings;
+  const [present, jobs] = [cluster.nodes.length, cluster.jobs];
   const loads = arrivalPeriodOf(jobs) > 0 ? [own, Number((own * growth).toFixed(4))] : [own];
   // An estimate for each load: the bisection, the neighbours, and three sizes with all seeds.
   const expected = loads.length * (Math.ceil(Math.log2(present)) + 5 + 3 * (seeds - 1));
@@ -100,10 +140,19 @@ async function searchAll(
   try {
     for (const load of loads) {
       const known = new Map<number, RunResult[]>();
+      const plan = new GrowthPlan(cluster, command.target, quotas === "scaled", (added) => {
+        show(0, 0);
+        return runOnce(command, settingsFor(command, added, load)).run.jobs;
+      });
+      const settingsAt = (nodes: number): RunSettings => {
+        const count = nodes - present;
+        const added = count > 0 ? (addedBy(command, count) ?? plan.take(count)) : count;
+        return settingsFor(command, added, load);
+      };
       const measure = async (nodes: number, wanted: number): Promise<RunResult["metrics"][]> => {
         const runs = known.get(nodes) ?? [];
         known.set(nodes, runs);
-        const settings = settingsFor(command, nodes - present, load);
+        const settings = settingsAt(nodes);
         const orders = Array.from({ length: wanted }, (_, index) => index + 1)
           .slice(runs.length)
           .map((seed) => ({ workload, settings, seed, exact, wantsJobs: false }));
@@ -117,9 +166,16 @@ async function searchAll(
       const widest = jobs.reduce((most, job) => Math.max(most, memberCount(job)), 0);
       const range = { present, least, most: present + maxAdded, widest, measure };
       const sizing = await findSize(range, command.target, seeds);
-      const { nodes } = sizing;
-      const settings = nodes === null ? null : settingsFor(command, nodes - present, load).text;
-      sizings.push({ load, settings, ...sizing });
+      const nodes = isCalibrated ? sizing.nodes : null;
+      const settings = nodes === null ? undefined : settingsAt(nodes);
+      const resized = settings && reloadRun({ workload, settings, seed: undefined }).workload;
+      sizings.push({
+        load,
+        settings: settings?.text ?? null,
+        ...sizing,
+        ...optional("nodeChange", resized && describeResize(cluster, resized)),
+        ...(!isCalibrated && { nodes, failedCalibration: true }),
+      });
       const sizes = new Set([present, ...sizing.curve.map((point) => point.nodes)]);
       if (load === own) results.push(...[...sizes].flatMap((size) => known.get(size)?.[0] ?? []));
       // A higher load cannot do better.
@@ -131,21 +187,26 @@ async function searchAll(
   return { sizings, results };
 }
 
-/** The user's settings with some nodes more or fewer, and perhaps another load. */
-function settingsFor({ settings, node }: SizeArguments, added: number, load?: number): RunSettings {
-  const addNodes = node === undefined ? added : `${added}x${node}`;
+/** The nodes of the type that the user has chosen, if any. */
+function addedBy({ node }: SizeArguments, count: number): string | undefined {
+  return node && `${count}x${node}`;
+}
+
+/** The user's settings with more nodes, or fewer if negative, and perhaps another load. */
+function settingsFor({ settings }: SizeArguments, change: AddedNodes, load?: number): RunSettings {
+  const removed = typeof change === "number" ? -change : -1;
   const isOwnLoad = load === undefined || load === (settings.load ?? 1);
   const parts = [
     isOwnLoad ? settings.text : settings.text.replace(/(^|\+)load=[^+]*/, "").replace(/^\+/, ""),
-    added > 0 ? `add-nodes=${addNodes}` : "",
-    added < 0 ? `remove-nodes=${-added}` : "",
+    removed < 0 ? `add-nodes=${change}` : "",
+    removed > 0 ? `remove-nodes=${removed}` : "",
     isOwnLoad ? "" : `load=${load}`,
   ];
   return {
     ...settings,
     text: parts.filter((part) => part !== "" && part !== asItIs.text).join("+") || asItIs.text,
-    ...(added > 0 && { addNodes }),
-    ...(added < 0 && { removeNodes: -added }),
+    ...(removed < 0 && { addNodes: change }),
+    ...(removed > 0 && { removeNodes: removed }),
     ...(!isOwnLoad && { load }),
   };
 }

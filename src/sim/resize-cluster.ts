@@ -1,32 +1,52 @@
+import { refuseLabels } from "../constraints/node-rules.js";
+import { constraintTagIn, readPod } from "../constraints/tags.js";
+import { labelsBy } from "../constraints/topology-counts.js";
 import { must } from "../core/base/fail.js";
+import { groupBy } from "../core/base/group-by.js";
 import { optional } from "../core/base/optional.js";
-import { amountOf } from "../core/model/resources/resources.js";
+import { flavorOfNode } from "../core/model/partition/flavor.js";
+import { amountOf, renderResources, typesOf } from "../core/model/resources/resources.js";
 import { renderAmount } from "../query/render-amount.js";
 import { DomainNumbering } from "./domains.js";
-import { isPartitionAttribute, partitionsOf } from "./logs/partitions.js";
+import { flavorsOf } from "./flavors.js";
+import { once } from "./logs/job-log.js";
+import { gpuModelOf, hasGpus, isPartitionAttribute, partitionsOf } from "./logs/partitions.js";
 import { plural } from "./row-account.js";
-import type { NodePlan, Workload } from "./workload.js";
+import type { MemberPlan, NodePlan, Workload } from "./workload.js";
+
+/** A node to add. Its resources and attributes override those of its model. */
+export interface NewNode extends Partial<NodePlan> {
+  /** Default: the largest node of the Slurm partitions that it names, a CPU node for a CPU type. */
+  readonly model?: NodePlan;
+}
 
 /**
- * Adds nodes modelled on the largest node, or on the largest of the Slurm partitions they name.
+ * Adds nodes that are modelled on existing ones.
  *
- * @param added  a number of copies, or nodes whose resources and attributes override the model's
+ * @param added  a number stands for copies of the largest node
  */
-export function addNodes(workload: Workload, added: number | readonly NodePlan[]): Workload {
+export function addNodes(workload: Workload, added: number | readonly NewNode[]): Workload {
   const candidates = largestFirst(workload, workload.nodes);
-  const largest = must(candidates[0], "a workload has nodes");
-  const plans: readonly Partial<NodePlan>[] =
+  const largest = largestNodeOf(workload);
+  const plans: readonly NewNode[] =
     typeof added === "number" ? Array.from({ length: added }, () => ({})) : added;
-  const sizes = domainSizesOf(largest, workload);
   const numbering = new DomainNumbering();
-  const nodes = plans.map(({ capacity, attributes = {} }, i): NodePlan => {
+  let [sizes, first]: [Record<string, number>, number] = [{}, 0];
+  const nodes = plans.map(({ capacity = {}, attributes = {}, model: named }, i): NodePlan => {
     const partitions = Object.keys(attributes).filter(isPartitionAttribute);
+    const isMember = (node: NodePlan): boolean => partitions.every((key) => node.attributes?.[key]);
+    const isCpuType = "vcore" in capacity && !hasGpus(capacity);
     const model =
-      candidates.find((node) => partitions.every((key) => node.attributes?.[key])) ?? largest;
+      named ??
+      candidates.find((node) => isMember(node) && !(isCpuType && hasGpus(node.capacity))) ??
+      candidates.find(isMember) ??
+      largest;
+    if (i === 0 || named !== plans[i - 1]?.model)
+      [sizes, first] = [domainSizesOf(named ?? largest, workload), i];
     const inherited = Object.entries(model.attributes ?? {}).filter(
       ([key]) => partitions.length === 0 || !isPartitionAttribute(key),
     );
-    const domains = Object.entries(numbering.next(sizes, i)).map(([level, name]) => [
+    const domains = Object.entries(numbering.next(sizes, i - first)).map(([level, name]) => [
       level,
       `new-${attributes[level] ?? name}`,
     ]);
@@ -45,6 +65,40 @@ export function addNodes(workload: Workload, added: number | readonly NodePlan[]
     };
   });
   return { ...workload, nodes: [...workload.nodes, ...nodes] };
+}
+
+/** The node with the most of the workload's resource; among equals, the first. */
+export function largestNodeOf(workload: Workload): NodePlan {
+  return must(largestFirst(workload, workload.nodes)[0], "a workload has nodes");
+}
+
+/**
+ * Returns a function that finds the node whose copies suit a task group best: among those that it
+ * may use, the one that holds most of its members. A group without GPUs prefers nodes without any.
+ */
+export function nodeFinder(workload: Workload): (group: MemberPlan) => NodePlan | undefined {
+  const nodes = largestFirst(workload, workload.nodes);
+  const settings = flavorsOf(workload);
+  const known = new Map<string, NodePlan[]>();
+  return ({ size, tags = {}, flavors }) => {
+    const text = constraintTagIn(tags);
+    const kinds = once(known, `${flavors} ${text}`, () => {
+      const constraints = readPod(text).constraints ?? {};
+      const allowed = nodes.filter(
+        ({ id, attributes = {} }) =>
+          !refuseLabels(constraints, { id, labels: labelsBy(id, attributes) }) &&
+          (flavors?.includes(flavorOfNode(settings, attributes)) ?? true),
+      );
+      const byCapacity = groupBy(allowed, ({ capacity }) => renderResources(capacity));
+      return [...byCapacity.values()].flatMap((same) => same.slice(0, 1));
+    });
+    const holds = ({ capacity }: NodePlan): number =>
+      Math.min(...typesOf(size).map((type) => amountOf(capacity, type) / amountOf(size, type)));
+    const wastes = ({ capacity }: NodePlan): number => Number(hasGpus(capacity) && !hasGpus(size));
+    return kinds
+      .filter((node) => holds(node) >= 1)
+      .sort((a, b) => wastes(a) - wastes(b) || holds(b) - holds(a))[0];
+  };
 }
 
 /** The size of a node's domain at each level, except for domains that span the whole cluster. */
@@ -98,7 +152,8 @@ function describeNode(node: NodePlan): string {
     .sort()
     .map((type) => `${renderAmount(type, amountOf(node.capacity, type))} ${type}`);
   const partitions = partitionsOf(node).sort().join(" and ");
-  return `of ${amounts.join(", ")}${partitions && ` in partition ${partitions}`}`;
+  const model = gpuModelOf(node);
+  return `of ${amounts.join(", ")}${model ? ` (${model})` : ""}${partitions && ` in partition ${partitions}`}`;
 }
 
 function largestFirst({ resource }: Workload, nodes: readonly NodePlan[]): NodePlan[] {

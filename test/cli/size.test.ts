@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { gunzipSync } from "node:zlib";
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { renderSizing } from "../../src/cli/size/render-sizing.js";
 import { findSize } from "../../src/cli/size/search.js";
 import { type Metrics, metricsOf } from "../../src/report/metrics/metrics.js";
@@ -119,6 +119,91 @@ test("jobs that exceed their quota are reported with their queue", async () => {
   expect(await sized("0,60,16,vision\n")).toContain("missed, 1 not done");
 });
 
+test("the time that jobs lose to evictions counts", async () => {
+  const rows = "0,36000,8,vision\n0,36000,8,vision\n3600,36000,8,speech\n";
+  const sharing = [`--queues=${quotas()}`, "--set=quotas=shared", "--target=max=10m", "--seeds=1"];
+  const { stdout } = await size(...log(rows, 2), ...sharing);
+  expect(stdout).toContain("a max delay of at most 10 min");
+  expect(stdout).toMatch(/^ +2 .* missed +interruptions$/m);
+  expect(stdout).toContain("the target needs 3 nodes");
+});
+
+describe("with recorded waits", () => {
+  const recorded = (rows: readonly string[], nodes: number): string[] => [
+    folder.file("waits.csv", `submit,wait,run\n${rows.join("\n")}\n`),
+    "--columns=submit=submit,wait=wait,run=run,gpu=8",
+    `--nodes=${nodes}xgpu=8`,
+    "--target=p95=1m",
+    "--seeds=1",
+  ];
+
+  test("a failed calibration gives the curve, but no number", async () => {
+    const input = recorded(["0,7200,600", "3600,7200,600", "7200,7200,600"], 4);
+    const { code, stdout } = await size(...input);
+    expect(code).toBe(1);
+    expect(oneLine(stdout)).toMatch(/far from the recorded.* met .*no number of nodes is given/);
+    expect(await sizings(...input)).toMatchObject([{ nodes: null, settings: null }]);
+  });
+
+  test("a setting that is meant to change the waits does not fail the calibration", async () => {
+    const input = recorded(["0,0,3600", "3600,0,3600", "7200,0,3600"], 1);
+    const { code, stdout } = await size(...input, "--set=load=2");
+    expect([code, stdout]).toEqual([0, expect.not.stringContaining("far from")]);
+    expect(stdout).toContain("At load=2, the target needs 2 nodes");
+  });
+});
+
+describe("on nodes of several kinds", () => {
+  const partitions = "1xgpu=8,vcore=32,partition=gpu+1xvcore=32,partition=cpu";
+  const mixed = (rows: string, nodes: string): string[] => [
+    folder.file("mixed.csv", `gpu,vcore,queue,gpu_type\n${rows}`),
+    "--columns=submit=0,run=3600,gpu=gpu,vcore=vcore,queue=queue",
+    `--nodes=${nodes}`,
+  ];
+  const target = ["--target=max=10m", "--seeds=1"];
+
+  test.each([
+    [
+      `${"0,32,a,\n".repeat(16)}1,0,a,\n`,
+      "1xgpu=8,vcore=32+2xvcore=128",
+      "adds 2 nodes of 128 vcore",
+    ],
+    [
+      `${"0,32,cpu,\n".repeat(3)}8,1,gpu,\n`,
+      partitions,
+      "adds 2 nodes of 32 vcore in partition cpu",
+    ],
+    [
+      `${"4,0,a,t4\n".repeat(3)}8,0,a,h100\n`,
+      "1xgpu=8,model=h100+1xgpu=4,model=t4",
+      "adds 2 nodes of 4 gpu (t4)",
+    ],
+    [
+      "0,32,cpu,\n".repeat(4) + "8,1,gpu,\n".repeat(2),
+      partitions,
+      "adds 1 node of 8 gpu, 32 vcore in partition gpu; adds 3 nodes of 32 vcore in partition cpu",
+    ],
+  ])("%#: it adds and names those that the waiting jobs need", async (rows, nodes, change) => {
+    const input = mixed(rows, nodes);
+    expect(oneLine((await size(...input, ...target)).stdout)).toContain(`This ${change}.`);
+    const [{ settings }] = await sizings(...input, ...target);
+    const { stdout } = await gangerLater("simulate", ...input, `--set=${settings}`, "--json");
+    expect(JSON.parse(stdout).total.wait.max).toBe(0);
+  });
+
+  test.each(["vcore=32", "node-2"])("--node %s is a CPU node", async (node) => {
+    const input = mixed("0,32,cpu,\n".repeat(3), partitions);
+    expect(await sizings(...input, ...target, `--node=${node}`)).toMatchObject([
+      { nodeChange: "adds 2 nodes of 32 vcore in partition cpu" },
+    ]);
+  });
+
+  test("an unknown node is refused", async () => {
+    const { code, stderr } = await size(...mixed("0,1,cpu,\n", partitions), ...target, "--node=n9");
+    expect([code, stderr]).toEqual([2, expect.stringContaining("such as 2xnode-1")]);
+  });
+});
+
 test("the page states the target and concludes with the answer", async () => {
   const page = folder.file("answer.html", "");
   await size(...log(twoTeams, 2), "--target=max=1m", "--seeds=1", `--report=${page}`, "--force");
@@ -157,7 +242,8 @@ test("it says so if a smaller cluster meets the target and a larger one misses i
   const base = metricsOf(simulate(aWorkload([aJob("a", {})])), []);
   const measure = async (nodes: number): Promise<Metrics[]> => {
     const p95 = nodes === 6 || nodes >= 8 ? 0 : 2 * hour;
-    return [{ ...base, wait: { mean: p95 / nodes, p50: p95, p95, max: p95 } }];
+    const wait = { mean: p95 / nodes, p50: p95, p95, max: p95 };
+    return [{ ...base, wait, delay: wait }];
   };
   const target = { statistic: "p95", limitMs: hour, perQueue: false } as const;
   const sizing = await findSize({ present: 7, least: 1, most: 99, widest: 1, measure }, target, 1);

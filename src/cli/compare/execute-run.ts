@@ -35,16 +35,19 @@ export interface RunOutcome {
 
 /** Loads and simulates a run. Throws if an input became invalid after the initial check. */
 export function executeRun(spec: ComparedRun, onProgress?: () => void): RunOutcome {
-  const loaded = loadRun(spec);
-  if (!loaded.ok) {
-    throw new Error("message" in loaded ? loaded.message : `${loaded.file} has errors now`);
-  }
   const { text } = spec.settings;
-  const { run, result } = measureRun(spec, loaded, (part) => {
+  const { run, result } = measureRun(spec, reloadRun(spec), (part) => {
     spec.progress?.fill(part);
     onProgress?.();
   });
   return { result, jobs: spec.wantsJobs ? renderJobRows(text, run) : "" };
+}
+
+/** Loads a run whose files have been checked. Throws if an input has become invalid since. */
+export function reloadRun(spec: RunSpec): LoadedRun {
+  const loaded = loadRun(spec);
+  if (loaded.ok) return loaded;
+  throw new Error("message" in loaded ? loaded.message : `${loaded.file} has errors now`);
 }
 
 /** Simulates one run of a comparison and measures it. */

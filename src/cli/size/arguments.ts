@@ -8,7 +8,7 @@ import { originOf } from "../origin.js";
 import { type RunSettings, settingsFrom } from "../run-settings.js";
 import { type WorkloadArguments, workloadArguments } from "../workload-arguments.js";
 
-/** An upper bound on a statistic of the waits. */
+/** An upper bound on a statistic of the delays, which without interruptions are the waits. */
 export interface Target {
   readonly statistic: keyof Waiting;
   readonly limitMs: Millis;
@@ -22,7 +22,7 @@ export interface SizeArguments {
   readonly workload: WorkloadArguments;
   readonly settings: RunSettings;
   readonly target: Target;
-  /** The type of the nodes to add, such as `gpu=8`. Undefined: add or remove the largest. */
+  /** The nodes to add: a type such as `gpu=8`, or a node's name. Undefined: `size` chooses. */
   readonly node: string | undefined;
   readonly seeds: number;
   readonly threads: number | undefined;
@@ -47,8 +47,10 @@ export function sizeArguments(
   if ((settings.addNodes ?? settings.removeNodes) !== undefined)
     throw new UsageError("size adds and removes nodes itself; use --node to choose their type");
   const node = texts.get("node");
-  if (node !== undefined && !/^(?!\d+x)[^+]+=[^+]+$/.test(node))
-    throw new UsageError(`--node must be one type without a count, such as gpu=8, not '${node}'`);
+  if (node !== undefined && !/^(?!\d+x)[^+]+$/.test(node))
+    throw new UsageError(
+      `--node must be one type without a count, such as gpu=8, or a node's name, not '${node}'`,
+    );
   return {
     origin: originOf("size", { positionals, flags, texts }),
     workload: workloadArguments(positionals[0], texts),

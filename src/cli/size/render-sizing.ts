@@ -5,38 +5,57 @@ import { renderShortDuration } from "../../report/short-duration.js";
 import { type Column, renderTable, wrap } from "../../report/table.js";
 import { listNames } from "../../sim/scenario/messages.js";
 import type { Target } from "./arguments.js";
-import type { Sizing } from "./search.js";
+import type { Point, Sizing } from "./search.js";
 
 /** The result of a search at one load. */
 export interface SizingAtLoad extends Sizing {
   readonly load: number;
   /** The settings that reproduce the answer in `simulate` and `compare`; null without one. */
   readonly settings: string | null;
+  /** The nodes that the answer adds or removes, such as `adds 2 nodes of 8 gpu`. */
+  readonly nodeChange?: string;
+  /** Set if there is no answer because the simulation does not reproduce the recorded waits. */
+  readonly failedCalibration?: true;
 }
 
 const barWidth = 20;
+
+/** As in comparisons, delays are called waits unless the two differ. */
+export function criterionOf(sizings: readonly Sizing[]): "delay" | "wait" {
+  return sizings.some(({ curve }) => curve.some((point) => point.interruptedMs)) ? "delay" : "wait";
+}
 
 /** The curve and the answer. */
 export function renderSizing(sizing: SizingAtLoad, target: Target, present: number): string[] {
   const { curve } = sizing;
   const longest = Math.max(1, ...curve.map(({ waitMs }) => waitMs));
-  const numbers = ["nodes", "seeds", `${target.statistic} wait`];
+  const numbers = ["nodes", "seeds", `${target.statistic} ${criterionOf([sizing])}`];
   const texts = ["", "target", "main cause", target.perQueue ? "worst queue" : ""];
   const columns = [...numbers, ...texts].map(
     (title): Column => ({ title, align: numbers.includes(title) ? "right" : "left" }),
   );
-  const rows = curve.map(({ nodes, seeds, waitMs, meets, undone, mainCause, queue = "" }) => [
-    String(nodes),
-    String(seeds),
-    renderShortDuration(waitMs),
-    "#".repeat(Math.ceil((barWidth * waitMs) / longest)),
-    (meets ? "met" : "missed") + (undone > 0 ? `, ${Math.ceil(undone)} not done` : ""),
-    mainCause === undefined
-      ? ""
-      : causeLabels[mainCause.clusterFullToo ? "quotaAndCluster" : mainCause.cause],
-    waitMs > 0 ? queue : "",
-  ]);
+  const rows = curve.map((point) => {
+    const { nodes, seeds, waitMs, meets, undone, queue = "" } = point;
+    return [
+      String(nodes),
+      String(seeds),
+      renderShortDuration(waitMs),
+      "#".repeat(Math.ceil((barWidth * waitMs) / longest)),
+      (meets ? "met" : "missed") + (undone > 0 ? `, ${Math.ceil(undone)} not done` : ""),
+      isInterrupted(point) ? "interruptions" : causeLabelOf(point),
+      waitMs > 0 ? queue : "",
+    ];
+  });
   return ["", ...renderTable(columns, rows), "", ...wrap(renderAnswer(sizing, present))];
+}
+
+function isInterrupted({ waitMs, interruptedMs = 0 }: Point): boolean {
+  return interruptedMs > waitMs / 2;
+}
+
+function causeLabelOf({ mainCause }: Point): string {
+  if (mainCause === undefined) return "";
+  return causeLabels[mainCause.clusterFullToo ? "quotaAndCluster" : mainCause.cause];
 }
 
 /** The number of nodes that the target needs, or what is in the way. */
@@ -44,12 +63,20 @@ export function renderAnswer(sizing: SizingAtLoad, present: number): string {
   return `At load=${sizing.load}, ${answerOf(sizing, present)}`;
 }
 
-function answerOf({ nodes, curve, settings, notMonotonic }: SizingAtLoad, present: number): string {
+function answerOf(sizing: SizingAtLoad, present: number): string {
+  const { nodes, curve, settings, nodeChange, notMonotonic } = sizing;
+  if (sizing.failedCalibration) {
+    return (
+      "no number of nodes is given, because the simulation does not reproduce the recorded " +
+      "waits. Add the missing quotas, limits or nodes first; the table holds only for the model."
+    );
+  }
   if (nodes === null) return obstacleIn(curve);
   const change = nodes > present ? `${nodes - present} more than` : `${present - nodes} fewer than`;
   const sentences = [
     `the target needs ${count(nodes, "node")},`,
     `${nodes === present ? "as" : change} now (${settings}).`,
+    ...(nodeChange ? [`This ${nodeChange}.`] : []),
   ];
   const { undone = 0, undoneIn = [] } = curve.find((point) => point.nodes === nodes) ?? {};
   if (undone > 0) {
@@ -69,13 +96,16 @@ function answerOf({ nodes, curve, settings, notMonotonic }: SizingAtLoad, presen
 }
 
 function obstacleIn(curve: Sizing["curve"]): string {
-  const { nodes, mainCause } = curve.at(-1) ?? {};
+  const last = curve.at(-1);
+  const { nodes, mainCause } = last ?? {};
   const start = `no number of nodes meets the target. With ${nodes} nodes,`;
+  if (last && isInterrupted(last))
+    return `${start} most of the delay is due to evictions and failures. Try --set checkpoint=1h.`;
   if (mainCause === undefined) return `${start} no job starts; ganger simulate says why.`;
   const remedy = isConfigured(mainCause.cause)
     ? "Raise them, or add --set quotas=scaled to let them grow with the cluster."
     : mainCause.cause === "other"
       ? "Choose a longer target."
-      : "These jobs may need another type of node; name it with --node.";
+      : "These jobs may need another type of node; name a type or a node to copy with --node.";
   return `${start} ${mainCause.text}. ${remedy}`;
 }

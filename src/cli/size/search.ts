@@ -19,8 +19,10 @@ export interface SizeRange {
 export interface Point {
   readonly nodes: number;
   readonly seeds: number;
-  /** The statistic of the target, for all jobs or for the worst queue. */
+  /** The target's statistic of the delays, for all jobs or for the worst queue. */
   readonly waitMs: Millis;
+  /** How much of it is due to evictions and failures after the first start. Absent: nothing. */
+  readonly interruptedMs?: Millis;
   /** The worst queue, if the target applies to each. */
   readonly queue?: string;
   /** Jobs that were rejected or did not finish. */
@@ -113,7 +115,7 @@ class Search {
       const mayLackNodes = meanOver(now, undoneOf) > 0 || cause === "clusterFull" || clusterFullToo;
       const gainsNothing =
         nodes === 2 * before &&
-        meanOver(now, meanWaitOf) > meanOver(old, meanWaitOf) - 1 &&
+        meanOver(now, meanDelayOf) > meanOver(old, meanDelayOf) - 1 &&
         meanOver(now, undoneOf) === meanOver(old, undoneOf) &&
         (nodes - least >= widest || !mayLackNodes);
       if (gainsNothing || nodes === most) {
@@ -132,18 +134,20 @@ class Search {
 }
 
 function pointOf(nodes: number, runs: readonly Metrics[], target: Target): Point {
-  const waitOf = (path?: string): Millis =>
+  const waitOf = (path?: string, figure: "delay" | "wait" = "delay"): Millis =>
     meanOver(runs, (run) => {
       const jobs = path === undefined ? run : run.queues?.find(({ queue }) => queue === path);
-      return jobs?.wait?.[target.statistic] ?? 0;
+      return (jobs?.[figure] ?? jobs?.wait)?.[target.statistic] ?? 0;
     });
   const all = runs.flatMap(({ queues = [] }) => queues);
   const paths = new Set(all.map(({ queue }) => queue));
   const [queue] = target.perQueue ? [...paths].sort((a, b) => waitOf(b) - waitOf(a)) : [];
+  const interruptedMs = Math.round(waitOf(queue) - waitOf(queue, "wait"));
   return {
     nodes,
     seeds: runs.length,
     waitMs: Math.round(waitOf(queue)),
+    ...(interruptedMs > 0 && { interruptedMs }),
     ...(queue !== undefined && { queue }),
     undone: meanOver(runs, undoneOf),
     undoneIn: [...new Set(all.flatMap((each) => (each.done === each.jobs ? [] : each.queue)))],
@@ -155,5 +159,5 @@ function meanOver(runs: readonly Metrics[], figure: (run: Metrics) => number): n
   return sumOf(runs.map(figure)) / runs.length;
 }
 
-const meanWaitOf = ({ wait }: Metrics): Millis => wait?.mean ?? 0;
+const meanDelayOf = ({ delay, wait }: Metrics): Millis => (delay ?? wait)?.mean ?? 0;
 const undoneOf = ({ rejected, unfinished }: Metrics): number => rejected + unfinished;

@@ -32,6 +32,11 @@ export function partitionsOf({ attributes = {} }: NodePlan): string[] {
     .map((key) => key.slice(prefix.length));
 }
 
+/** The GPU model that a node's labels name. */
+export function gpuModelOf({ attributes = {} }: NodePlan): string | undefined {
+  return modelLabels.map((label) => attributes[label]).find(Boolean);
+}
+
 /** The nodes of each Slurm partition. */
 export function nodesByPartition(nodes: readonly NodePlan[]): ReadonlyMap<string, NodePlan[]> {
   const members = new Map<string, NodePlan[]>();
