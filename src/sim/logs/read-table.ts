@@ -6,7 +6,7 @@ import { findHeader, openTable } from "./csv.js";
 import { catchInputError, InputError } from "./input-error.js";
 import type { JobLog } from "./job-log.js";
 import { missingNodes } from "./nodes.js";
-import { unmappedTableError } from "./propose-columns.js";
+import { unmappedTableError, warnOfUnmapped } from "./propose-columns.js";
 import { isSacct, readSacct } from "./slurm/sacct.js";
 import { TableJobs } from "./table-jobs.js";
 import { workloadOf } from "./workload-of-log.js";
@@ -65,5 +65,6 @@ function readMapped(text: string, columns: Columns, nodes: readonly NodePlan[]):
   const missing = findMissingField(columns);
   if (missing !== undefined) throw new InputError(`--columns: ${missing}`);
   if (nodes.length === 0) throw new InputError(missingNodes("64xgpu=8,memory=512Gi"));
-  return new TableJobs(table, columns, nodes).read("jobs of a table");
+  const log = new TableJobs(table, columns, nodes).read("jobs of a table");
+  return { ...log, warnings: [...log.warnings, ...warnOfUnmapped(table.header, columns)] };
 }

@@ -185,3 +185,18 @@ test("nodes of several kinds are numbered through", () => {
     { id: "node-3", capacity: { vcore: 500 } },
   ]);
 });
+
+test("recorded waits and limits are proposed, and named if a mapping leaves them out", () => {
+  const text = "submit_time,wait_time,run_time,wall_time,gpu_num\n0,60,600,900,1\n";
+  const nodes = [{ id: "n", capacity: { gpu: 8 } }];
+  expect(readTable(text, { nodes })).toMatchObject({
+    message: expect.stringContaining("run=run_time,wait=wait_time,limit=wall_time,gpu=gpu_num"),
+  });
+  const warningsWith = (more: Record<string, string>): unknown => {
+    const columns = new Map(Object.entries({ submit: "submit_time", gpu: "gpu_num", ...more }));
+    const read = readTable(text, { nodes, columns });
+    return read.ok && read.warnings?.map((warning) => /add (\S+)/.exec(warning)?.[1]);
+  };
+  expect(warningsWith({ run: "run_time" })).toEqual(["wait=wait_time", "limit=wall_time"]);
+  expect(warningsWith({ run: "wall_time", wait: "wait_time" })).toEqual([]);
+});
