@@ -3,6 +3,7 @@ import { findFlavorError } from "../core/model/flavor-error.js";
 import { configuredLevels } from "../report/topology.js";
 import { flavorsOf, warnOfUnusedFlavors } from "../sim/flavors.js";
 import { withoutKueue } from "../sim/logs/manifests.js";
+import { withoutPriorityClass } from "../sim/queues/workload-priorities.js";
 import { describeResize } from "../sim/resize-cluster.js";
 import { defaultSettings, type SimulationSettings } from "../sim/settings.js";
 import { warnOfExcessGuarantees } from "../sim/share-quotas.js";
@@ -65,6 +66,11 @@ export function loadRun(spec: RunSpec): RunLoaded {
     (requested.load ?? 1) !== 1 ||
     (requested.sort ?? "fifo") !== "fifo" ||
     requested.quotas === "shared";
+  // Imported queues may bring what the workload's own file lacks.
+  const outdated = queues?.source ? [withoutKueue, withoutPriorityClass] : [];
+  const ofWorkload = (loaded.warnings ?? []).filter(
+    (text) => !outdated.some((end) => text.endsWith(end)),
+  );
   return {
     ok: true,
     workload: applied.workload,
@@ -72,11 +78,9 @@ export function loadRun(spec: RunSpec): RunLoaded {
     gapCause: isWhatIf ? `the setting ${requested.text}; run as-is to check the model` : undefined,
     given: own,
     warnings: [
-      ...(loaded.warnings ?? []).filter((text) => !(queues?.source && text.endsWith(withoutKueue))),
+      ...ofWorkload,
       ...[
-        ...applied.warnings.filter(
-          (text) => !loaded.warnings?.some((known) => known.endsWith(text)),
-        ),
+        ...applied.warnings.filter((text) => !ofWorkload.some((known) => known.endsWith(text))),
         ...(requested.quotas === "shared" ? warnOfExcessGuarantees(applied.workload) : []),
       ].map((warning) => `${requested.text}: ${warning}`),
       ...warnOfUnusedFlavors(applied.workload),

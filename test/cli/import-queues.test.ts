@@ -1,3 +1,4 @@
+import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { loadRun } from "../../src/cli/load-run.js";
 import { readRunSettings } from "../../src/cli/run-settings.js";
@@ -129,7 +130,7 @@ describe("Kueue", () => {
       ["site.lab.b", 4, 13],
       ["site.c", 6, 7],
     ]);
-    expect(warnings).toMatch(/lendingLimit.*"a".*\n.*flavors.*"b".*\n.*stopPolicy \("c"\)/);
+    expect(warnings).toMatch(/stopPolicy \("c"\)\n.*lendingLimit.*"a".*\n.*flavors.*"b"/);
   });
 
   test.each([
@@ -269,6 +270,174 @@ test.each([
   expect(ganger("validate", write(text))).toMatchObject({
     code: 1,
     stdout: expect.stringContaining(message),
+  });
+});
+
+describe("Kueue's workload priorities", () => {
+  const preemption = { withinClusterQueue: "LowerPriority" };
+  const queues = [
+    kueue("a", { preemption }, { nominalQuota: 4 }),
+    local("a", { clusterQueue: "a" }),
+  ];
+  const high = {
+    ...kindOf("kueue.x-k8s.io/v1beta2", "WorkloadPriorityClass")("high", {}),
+    value: 9,
+  };
+  const labels = { "kueue.x-k8s.io/queue-name": "a", "kueue.x-k8s.io/priority-class": "high" };
+  const jobs = [
+    aJob("plain", { ...inKueue("a"), creationTimestamp: "2026-03-02T08:00:00Z" }),
+    aJob("urgent", { labels, creationTimestamp: "2026-03-02T09:00:00Z" }),
+  ];
+
+  test("preempt, in whichever file the class is", () => {
+    const expected = { waits: [0, 0], warnings: [] };
+    expect(run(manifests([...queues, high, ...jobs]))).toEqual(expected);
+    expect(run(manifests(jobs), write(textOf([...queues, high])))).toEqual(expected);
+    expect(run(manifests([high, ...jobs]), write(textOf(queues)))).toEqual(expected);
+  });
+
+  test("a missing class gives one warning", () => {
+    const expected = { waits: [0, 1], warnings: [expect.stringContaining('"high" is missing')] };
+    expect(run(manifests([...queues, ...jobs]))).toEqual(expected);
+    expect(run(manifests(jobs), write(textOf(queues)))).toEqual(expected);
+  });
+
+  test("validate says that a printed file lacks them, and refuses an invalid value", () => {
+    const validate = (each: object) => ganger("validate", write(textOf([...queues, each]))).stdout;
+    expect(validate(high)).toContain("WorkloadPriorityClasses, except by simulations");
+    expect(validate({ ...high, value: "9" })).toContain("high: metadata.name and a 32-bit integer");
+  });
+});
+
+test.each([["lab"], [undefined]])(
+  "KAI's queues below %s reclaim their fair share",
+  (parentQueue) => {
+    const resources = { gpu: { quota: 0, limit: -1 }, cpu: open, memory: open };
+    const teams = ["a", "b"].map((name) => kai(name, { parentQueue, resources }));
+    const file = write("at,run,gpu,team\n0,36000,8,a\n0,36000,8,a\n600,3600,8,b\n");
+    const log = { file, nodes: "2xgpu=8", columns: "submit=at,run=run,gpu=gpu,queue=team" };
+    expect(run(log, write(textOf([kai("lab", { resources }), ...teams]))).waits).toEqual([0, 0, 0]);
+  },
+);
+
+describe("input that is not read is named", () => {
+  const key = (field: string, name: string): object => ({ [field]: { [name]: "1" } });
+  const of = (apiVersion: string, kind: string): object => kindOf(apiVersion, kind)("x", {});
+  const flavor = kindOf("kueue.x-k8s.io/v1beta2", "ResourceFlavor");
+  const base = kueue("base", {}, { nominalQuota: 4 });
+
+  test.each([
+    [
+      "annotation volcano.sh/hierarchy-weights",
+      volcano("x", {}, key("annotations", "volcano.sh/hierarchy-weights")),
+    ],
+    ["label kai.scheduler/node-pool", kai("x", {}, key("labels", "kai.scheduler/node-pool"))],
+    [
+      "label kueue.x-k8s.io/max-exec-time-seconds",
+      aJob("x", key("labels", "kueue.x-k8s.io/max-exec-time-seconds")),
+    ],
+    [
+      "annotation volcano.sh/preemptable",
+      aJob("x", {}, key("annotations", "volcano.sh/preemptable")),
+    ],
+    [
+      "kind AdmissionCheck of kueue.x-k8s.io/v1beta2",
+      of("kueue.x-k8s.io/v1beta2", "AdmissionCheck"),
+    ],
+    [
+      "kind HyperNode of topology.volcano.sh/v1alpha1",
+      of("topology.volcano.sh/v1alpha1", "HyperNode"),
+    ],
+    ["kind SchedulingShard of kai.scheduler/v1", of("kai.scheduler/v1", "SchedulingShard")],
+    ["kind ClusterQueue of kueue.k8s.io/v1", of("kueue.k8s.io/v1", "ClusterQueue")],
+    ["flavors.resources.borrowinglimit", kueue("x", {}, { nominalQuota: 1, borrowinglimit: 1 })],
+    [
+      "flavorFungibility.whenCanBorrow",
+      kueue("x", { flavorFungibility: { whenCanBorrow: "TryNextFlavor" } }),
+    ],
+    ["resources.gpu.Quota", kai("x", { resources: { gpu: { Quota: 1 } } })],
+    [
+      "a cpu overQuotaWeight other than that of GPUs",
+      kai("x", { resources: { gpu: open, cpu: { overQuotaWeight: 2 } } }),
+    ],
+    ["nodeTaints", flavor("x", { nodeTaints: [{ key: "spot" }] })],
+    ["flavor without a quota of its own", flavor("x", { nodeLabels: { pool: "spot" } })],
+  ])("%s", (named, object) => {
+    const { code, stdout } = ganger("validate", write(textOf([base, object])), "--strict");
+    expect([code, stdout]).toEqual([1, expect.stringContaining(`${named} ("x")`)]);
+    expect(run(manifests([object, aJob("job")])).warnings.join()).toContain(`${named} ("x")`);
+  });
+
+  test("except for defaults, and for the keys of other API groups", () => {
+    const flavorFungibility = { whenCanBorrow: "Borrow", whenCanPreempt: "TryNextFlavor" };
+    const queue = kueue("x", { flavorFungibility, stopPolicy: "None", namespaceSelector: {} });
+    const labelled = volcano("y", {}, key("labels", "app.kubernetes.io/name"));
+    expect(read([queue, labelled]).warnings).toBe("");
+  });
+
+  test("but not the keys that the readers of jobs apply", () => {
+    const sources = readdirSync("src/kubernetes", { recursive: true, encoding: "utf8" })
+      .filter((file) => /(?<!ignored-keys|unsupported|unused-settings)\.ts$/.test(file))
+      .map((file) => readFileSync(`src/kubernetes/${file}`, "utf8"));
+    const keys =
+      sources
+        .join()
+        .match(
+          /(?<=")[\w.]*(?:kueue\.x-k8s\.io|volcano\.sh|kai\.scheduler)\/(?!v\d)[\w-]+(?=")/g,
+        ) ?? [];
+    expect(keys.length).toBeGreaterThan(20);
+    const annotations = Object.fromEntries(keys.map((each) => [each, "1"]));
+    expect(read([base, aJob("job", { annotations })]).warnings).toBe("");
+  });
+
+  test.each([
+    ["Clusterqueue", "kind must be written ClusterQueue, not Clusterqueue"],
+    ["WorkloadPriorityclass", "kind must be written WorkloadPriorityClass"],
+    ["Resourcequota", 'not "Resourcequota"'],
+    ["localQueue", 'not "localQueue"'],
+  ])("the kind %s is refused", (kind, message) => {
+    const objects = [of("kueue.x-k8s.io/v1beta2", kind), aJob("job")];
+    expect(() => read(objects)).toThrow(message);
+    expect(() => run(manifests(objects))).toThrow(message.replaceAll('"', '\\"'));
+  });
+});
+
+describe("a quota that is too large to count is no limit", () => {
+  const memory = (nominalQuota: string): object => ({ name: "memory", nominalQuota });
+
+  test.each([
+    ["Kueue", [kueue("a", { cohort: "all" }, { nominalQuota: 4 }, memory("999999T"))]],
+    ["a sum in Kueue", [kueue("a", {}, { nominalQuota: 4 }, memory("5Pi"), memory("5Pi"))]],
+    [
+      "Volcano",
+      [volcano("a", { capability: { [gpu]: 4, cpu: "1e15" }, deserved: { memory: "8Ei" } })],
+    ],
+    ["KAI", [kai("a", { resources: { gpu: { limit: 4 }, memory: { quota: 1e12, limit: 1e12 } } })]],
+    ["a ResourceQuota", [quota("a", { hard: { [`requests.${gpu}`]: 4, memory: "999999T" } })]],
+  ])("in %s", (_, objects) => {
+    const maximums = Object.values(read(objects).queues).flatMap(({ max }) => max ?? []);
+    expect(maximums.at(-1)).toEqual({ [gpu]: 4 });
+  });
+});
+
+describe.each<[string, (names: readonly string[]) => string]>([
+  ["Kueue", (names) => textOf(names.map((name, i) => cohort(name, { parentName: names[i - 1] })))],
+  ["Volcano", (names) => textOf(names.map((name, i) => volcano(name, { parent: names[i - 1] })))],
+  ["KAI", (names) => textOf(names.map((name, i) => kai(name, { parentQueue: names[i - 1] })))],
+  [
+    "Slurm",
+    (names) =>
+      `Account|ParentName|Share\n${names.map((name, i) => `${name}|${names[i - 1] ?? "root"}|1\n`).join("")}`,
+  ],
+])("a hierarchy of %s", (_, chainOf) => {
+  const chain = (length: number): string => chainOf(Array.from({ length }, (_, i) => `q${i}`));
+
+  test("may have 50 levels", () => {
+    expect(Object.keys(read(chain(50)).queues).join()).toContain("q48.q49");
+  });
+
+  test.each([51, 5000])("is refused with %i", (length) => {
+    expect(() => read(chain(length))).toThrow('above "q50" is over 50 levels deep');
   });
 });
 

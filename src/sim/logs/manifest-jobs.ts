@@ -14,6 +14,7 @@ import { findController } from "../../kubernetes/objects/parsing/object-meta.js"
 import type { Report } from "../../kubernetes/objects/parsing/read-amounts.js";
 import type { PodFacts } from "../../kubernetes/objects/pods/read-pod.js";
 import { planSubmission } from "../../kubernetes/reconcile/submission.js";
+import { priorityClassKey } from "../queues/workload-priorities.js";
 import { plural, type RowTally } from "../row-account.js";
 import type { Job } from "../workload.js";
 import type { LogFault } from "./input-error.js";
@@ -27,8 +28,8 @@ import { partsOf } from "./manifest-trees.js";
 interface Pods {
   readonly changes: readonly Change[];
   readonly timesByPod: ReadonlyMap<string, Times>;
-  /** The Kueue queue that the workload of each pod names. */
-  readonly localQueues: ReadonlyMap<string, string>;
+  /** The Kueue queue and priority class that the workload of each pod names. */
+  readonly kueueTags: ReadonlyMap<string, Readonly<Record<string, string>>>;
 }
 
 /**
@@ -46,7 +47,7 @@ export function jobsIn(
   const cluster = new OfflineCluster(config, others, undefined);
   const pods = podsOf(cluster, objects.filter(isWork), runTime, warn, tally);
   if ("message" in pods) return pods;
-  const { changes, timesByPod, localQueues } = pods;
+  const { changes, timesByPod, kueueTags } = pods;
   const submitted = new Map<string, AddApplication>();
   for (const request of cluster.ask(changes)) {
     if (request.kind === "addApplication") submitted.set(request.applicationID, request);
@@ -69,8 +70,7 @@ export function jobsIn(
     if (hasNestedTopology(request))
       warn(`${id}: topology requests that span several subgroups are not simulated.`);
     const gang = request.gang !== undefined || !submitted.has(id);
-    const local = optional(kueueQueueKey, localQueues.get(firstOf(app).uid));
-    const tagged = { ...request, tags: { ...request.tags, ...local } };
+    const tagged = { ...request, tags: { ...request.tags, ...kueueTags.get(firstOf(app).uid) } };
     for (const part of partsOf(cluster.shim.book, app, warn)) {
       const runs = runsOf(part, gang, timesByPod);
       for (const [at, run] of runs.entries()) {
@@ -123,7 +123,7 @@ function podsOf(
   const history = new ManifestHistory(objects, runTime !== undefined);
   const names = new Set<string>();
   const timesByPod = new Map<string, Times>();
-  const localQueues = new Map<string, string>();
+  const kueueTags = new Map<string, Readonly<Record<string, string>>>();
   const changes: Change[] = [];
   const reused = new UniqueNames("-");
   // A history lists the Jobs that a CronJob has created.
@@ -154,10 +154,11 @@ function podsOf(
     }
     if (times.isRunning) tally.adjust("still-running", name);
     for (const warning of planned.warnings) if (!aboutAdmission.test(warning)) warn(warning);
-    const local = metadata.labels?.[kueueQueueKey];
-    for (const { uid } of planned.pods.flat()) {
+    const local = optional(kueueQueueKey, metadata.labels?.[kueueQueueKey] || undefined);
+    for (const { uid, labels } of planned.pods.flat()) {
       timesByPod.set(uid, times);
-      if (local) localQueues.set(uid, local);
+      const priorityClass = metadata.labels?.[priorityClassKey] || labels[priorityClassKey];
+      kueueTags.set(uid, { ...local, ...optional(priorityClassKey, priorityClass || undefined) });
     }
     for (const change of planned.changes) changes.push(change);
   }
@@ -167,7 +168,7 @@ function podsOf(
         "pods were pending; export the pods too, which also gives recorded waits",
     );
   }
-  return { changes, timesByPod, localQueues };
+  return { changes, timesByPod, kueueTags };
 }
 
 /** An export may list both a workload and the Jobs or pods that it has created. */

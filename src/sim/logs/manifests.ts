@@ -8,6 +8,7 @@ import { withTopologyLevels } from "../domains.js";
 import { type ClusterCapacity, clusterCapacityOf, findFitError } from "../fit.js";
 import { mainResource, typesOn } from "../main-resource.js";
 import { putOnImportedQueues, queuesIn } from "../queues/import-queues.js";
+import { withPriorities } from "../queues/workload-priorities.js";
 import { plural, RowTally } from "../row-account.js";
 import { type Job, jobSize, type NodePlan, unitOf } from "../workload.js";
 import type { WorkloadRead } from "../workload-read.js";
@@ -66,10 +67,12 @@ export function readManifests(text: string, options: ManifestOptions = {}): Work
     const workload = { name, config, nodes, jobs, resource, ...calendar, ...window };
     const source = queuesIn(read.objects);
     const usesKueue = jobs.some(({ tags = {} }) => kueueQueueKey in tags);
+    const own = withPriorities(jobs, source);
+    const unapplied = [...source.warnings(), ...own.warnings, ...(usesKueue ? [withoutKueue] : [])];
     const placed =
       source.queues.size > 0
         ? putOnImportedQueues(workload, source)
-        : { workload, warnings: [...source.warnings(), ...(usesKueue ? [withoutKueue] : [])] };
+        : { workload: { ...workload, jobs: own.jobs }, warnings: unapplied };
     return withAccount(placed.workload, tally, [...placed.warnings, ...abridge(warnings)]);
   });
 }

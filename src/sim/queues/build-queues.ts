@@ -8,7 +8,14 @@ import { isPath, validPathFor } from "../logs/leaf-queues.js";
 import { findSynonym } from "../main-resource.js";
 import { show } from "../scenario/messages.js";
 import { unlimited } from "../share-quotas.js";
-import { type Bounds, mapAmounts, merge, type QueueSource, type SourceQueue } from "./source.js";
+import {
+  type Bounds,
+  checkAncestors,
+  mapAmounts,
+  merge,
+  type QueueSource,
+  type SourceQueue,
+} from "./source.js";
 
 /** The configuration for the queues of another scheduler. */
 export interface BuiltQueues {
@@ -34,7 +41,6 @@ interface Tree {
   readonly leaves: Map<string, string>;
 }
 
-const maxDepth = 50;
 const namespaceParent = "namespaces";
 
 /**
@@ -64,7 +70,12 @@ export function buildQueues(source: QueueSource, types: readonly string[] = []):
     ...(hasNamespaces ? [compact({ name: "tag", value: "namespace", create: true, parent })] : []),
     { name: "provided", create: true },
   ];
-  const root = { name: "root", submitacl: "*", queues };
+  const root = {
+    name: "root",
+    submitacl: "*",
+    ...compact({ properties: reclaimAmong(top) }),
+    queues,
+  };
   const flavors = compact({
     flavorresources: source.flavors.flavorResources?.map((type) => nameOnNodes(type, types)),
     flavors: source.flavors.flavors?.map(({ name, nodeLabels }) => ({
@@ -123,7 +134,11 @@ function encodeLevel(
         guaranteed: encode(guaranteed, types),
         max: encodeMax(queue, max, types),
       }),
-      properties: compact({ ...queue.properties, "fairshare.weight": weight !== 1 && `${weight}` }),
+      properties: compact({
+        ...queue.properties,
+        ...reclaimAmong(below),
+        "fairshare.weight": weight !== 1 && `${weight}`,
+      }),
       limits: users.map(([user, bounds]) =>
         compact({
           users: [user],
@@ -134,6 +149,12 @@ function encodeLevel(
       queues: encodeLevel(below, `${path}.${name}`, own, tree),
     });
   });
+}
+
+/** The properties of a parent whose children all reclaim their fair share. */
+function reclaimAmong(children: readonly SourceQueue[]): object {
+  const reclaims = children.length > 0 && children.every((each) => each.reclaimsFairShare);
+  return reclaims ? { "fairshare.reclaim": "enabled" } : {};
 }
 
 function encode(amounts: Resources, types: readonly string[]): object {
@@ -169,9 +190,7 @@ function childrenIn(source: QueueSource): Map<SourceQueue | undefined, SourceQue
     const parent = parentOf(queue);
     if (queue.parent && !parent)
       source.omit(`the parent ${show(queue.parent)}, which is not in the file`, queue.name);
-    for (let [above, depth] = [parent, 0]; above; above = parentOf(above), depth += 1) {
-      if (depth > maxDepth) throw new InputError(`the parents of ${show(queue.name)} form a cycle`);
-    }
+    checkAncestors(queue, parentOf);
     once(children, parent, () => []).push(queue);
   }
   return children;

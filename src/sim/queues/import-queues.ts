@@ -13,6 +13,8 @@ import { type BuiltQueues, buildQueues, queueNameFor } from "./build-queues.js";
 import { readKueue } from "./kueue.js";
 import { readKaiQueue, readResourceQuota, readVolcanoQueue } from "./queue-objects.js";
 import { QueueSource } from "./source.js";
+import { omitUnread } from "./unread.js";
+import { readPriorityClass, withPriorities } from "./workload-priorities.js";
 
 /** The queues of another scheduler, with their configuration. */
 export interface ImportedQueues extends BuiltQueues {
@@ -31,37 +33,61 @@ export function importQueues(text: string): ImportedQueues | LogFault | undefine
     const isManifest = read.ok || /\bapiVersion"?\s*:/.test(text);
     const header = isManifest ? undefined : findAssociationHeader(text);
     const source = read.ok ? queuesIn(read.objects) : new QueueSource();
-    if (!read.ok && isManifest && /\bkind"?\s*:\s*"?(?:\w*Queue|ResourceQuota)\b/.test(text))
+    if (
+      !read.ok &&
+      isManifest &&
+      /\bkind"?\s*:\s*"?(?:\w*Queue|Cohort|ResourceQuota)\b/i.test(text)
+    )
       throw new InputError(read.message);
     if (header !== undefined) readAssociations(text, header, source);
     if (source.queues.size > 0) return { ...buildQueues(source), source };
     if (source.localQueues.size > 0)
       throw new InputError("has LocalQueues but no ClusterQueue; export both kinds");
-    if (!read.ok || !read.objects.some(({ kind }) => kind === "ResourceQuota")) return undefined;
-    throw new InputError(["has no quota on pods", ...source.warnings()].join("; "));
+    if (!read.ok || !read.objects.some(({ kind }) => queueKinds.includes(kind))) return undefined;
+    throw new InputError(["has no queue and no quota on pods", ...source.warnings()].join("; "));
   });
 }
+
+const kueueQueues = ["ClusterQueue", "Cohort", "LocalQueue"];
+const queueKinds = [
+  ...kueueQueues,
+  "ResourceFlavor",
+  "WorkloadPriorityClass",
+  "Queue",
+  "ResourceQuota",
+];
 
 /** Collects the queues among Kubernetes objects. Throws `InputError`. */
 export function queuesIn(objects: readonly KubernetesObject[]): QueueSource {
   const source = new QueueSource();
-  const of = (group: RegExp, ...kinds: readonly string[]): KubernetesObject[] =>
-    objects.filter(
-      (each) =>
-        kinds.includes(each.kind) && group.test("apiVersion" in each ? `${each.apiVersion}` : ""),
+  for (const { kind } of objects) {
+    const meant = queueKinds.find((each) => each.toLowerCase() === kind.toLowerCase()) ?? kind;
+    if (meant !== kind) throw new InputError(`kind must be written ${meant}, not ${kind}`);
+  }
+  const read = new Set<KubernetesObject>();
+  const of = (group: RegExp, ...kinds: readonly string[]): KubernetesObject[] => {
+    const found = objects.filter(
+      ({ kind, apiVersion = "" }) => kinds.includes(kind) && group.test(`${apiVersion}`),
     );
+    for (const object of found) read.add(object);
+    return found;
+  };
+  const volcano = of(/^scheduling\.volcano\.sh\//, "Queue");
+  const kai = of(/^scheduling\.run\.ai\//, "Queue");
   const kueue = /^kueue\.x-k8s\.io\/|^$/;
   // The plain guarantees of other schedulers cannot stand beside those of flavors. Source: K-03.
-  const flavors = of(/^scheduling\./, "Queue").length > 0 ? [] : of(kueue, "ResourceFlavor");
-  readKueue(of(kueue, "ClusterQueue", "Cohort", "LocalQueue"), flavors, source);
-  for (const queue of of(/^scheduling\.volcano\.sh\//, "Queue")) readVolcanoQueue(queue, source);
-  for (const queue of of(/^scheduling\.run\.ai\//, "Queue")) readKaiQueue(queue, source);
+  const flavors = volcano.length + kai.length > 0 ? [] : of(kueue, "ResourceFlavor");
+  readKueue(of(kueue, ...kueueQueues), flavors, source);
+  for (const each of of(kueue, "WorkloadPriorityClass")) readPriorityClass(each, source);
+  for (const queue of volcano) readVolcanoQueue(queue, source);
+  for (const queue of kai) readKaiQueue(queue, source);
   const hasQueues = source.queues.size > 0;
   for (const quota of of(/^(?:v1)?$/, "ResourceQuota")) readResourceQuota(quota, source);
   for (const { kind, name } of source.queues.values()) {
     if (hasQueues && kind === "namespace")
       source.omit("a ResourceQuota on jobs that also have a queue", name);
   }
+  omitUnread(objects, read, queueKinds, source);
   return source;
 }
 
@@ -99,11 +125,11 @@ export function putOnImportedQueues(
       missing.add((byGroup.size > 0 && account) || requested);
     return job;
   };
-  const jobs = workload.jobs.map(place);
+  const { jobs, warnings: ofClasses } = withPriorities(workload.jobs.map(place), source);
   const levels = workload.config.partitions[0]?.topologyLevels;
   const unplaced = `the jobs of ${listNames(missing)} run without a quota: no queue matches`;
   const placed = { ...workload, config: withTopologyLevels(config, levels), jobs };
-  const warnings = [...source.warnings(), ...(missing.size > 0 ? [unplaced] : [])];
+  const warnings = [...source.warnings(), ...ofClasses, ...(missing.size > 0 ? [unplaced] : [])];
   if (source.flavors.flavors === undefined) return { workload: placed, warnings };
   const isLabelled = [...workload.nodes, workload.autoscaler].some(
     (node) =>

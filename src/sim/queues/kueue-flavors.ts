@@ -3,7 +3,7 @@ import { groupBy } from "../../core/base/group-by.js";
 import { findFlavorError } from "../../core/model/flavor-error.js";
 import { type FlavorSettings, flavorOfNode } from "../../core/model/partition/flavor.js";
 import type { KubernetesObject } from "../../kubernetes/exports/read-objects.js";
-import { readSpec } from "./source.js";
+import type { QueueSource } from "./source.js";
 
 const schema = z.object({ nodeLabels: z.record(z.string(), z.string()).default({}) });
 
@@ -15,8 +15,9 @@ const schema = z.object({ nodeLabels: z.record(z.string(), z.string()).default({
 export function chooseFlavors(
   quotas: readonly { readonly type: string; readonly flavor: string }[],
   resourceFlavors: readonly KubernetesObject[],
+  source: QueueSource,
 ): FlavorSettings {
-  const specs = new Map(resourceFlavors.map((object) => readSpec(object, schema)));
+  const specs = new Map(resourceFlavors.map((object) => source.readSpec(object, schema)));
   const divided = [...groupBy(quotas, ({ type }) => type)]
     .map(([type, own]) => ({ type, names: [...new Set(own.map(({ flavor }) => flavor))] }))
     .filter(({ names }) => names.length > 1);
@@ -36,7 +37,10 @@ export function chooseFlavors(
   if (!areDistinct())
     flavors.sort((a, b) => Object.keys(b.nodeLabels).length - Object.keys(a.nodeLabels).length);
   const error = findFlavorError({ name: "", flavorResources, flavors, root: { name: "root" } });
-  return names.length > 0 && areDistinct() && error === undefined
-    ? { flavorResources, flavors }
-    : {};
+  const isKept = names.length > 0 && areDistinct() && error === undefined;
+  for (const [name, { nodeLabels }] of specs) {
+    if (Object.keys(nodeLabels).length > 0 && !(isKept && names.includes(name)))
+      source.omit("the nodeLabels of a flavor without a quota of its own", name);
+  }
+  return isKept ? { flavorResources, flavors } : {};
 }

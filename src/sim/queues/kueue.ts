@@ -4,11 +4,17 @@ import { flavorNamesOf, flavorType, splitFlavorType } from "../../core/model/par
 import { amountOf, type Resources } from "../../core/model/resources/resources.js";
 import type { KubernetesObject } from "../../kubernetes/exports/read-objects.js";
 import { withoutFlavor } from "../../query/render-amount.js";
-import { InputError } from "../logs/input-error.js";
 import { once } from "../logs/job-log.js";
 import { importedFence } from "../share-quotas.js";
 import { chooseFlavors } from "./kueue-flavors.js";
-import { mapAmounts, merge, type QueueSource, quantity, readQuota, readSpec } from "./source.js";
+import {
+  checkAncestors,
+  mapAmounts,
+  merge,
+  type QueueSource,
+  quantity,
+  readQuota,
+} from "./source.js";
 
 const quota = z.object({
   name: z.string(),
@@ -24,15 +30,15 @@ const preemption = z.object({
 });
 /** The fields of a ClusterQueue or a Cohort, in the versions from v1alpha1 to v1beta2. */
 const schema = z
-  .looseObject({
+  .object({
     cohort: z.string(),
     cohortName: z.string(),
     parent: z.string(),
     parentName: z.string(),
-    resourceGroups: z.array(z.object({ flavors })),
+    resourceGroups: z.array(z.object({ flavors, coveredResources: z.unknown().optional() })),
     preemption: preemption.partial(),
     fairSharing: z.object({ weight: quantity.optional() }),
-    flavorFungibility: z.unknown(),
+    flavorFungibility: z.object({}).nullable(),
   })
   .partial();
 
@@ -63,21 +69,20 @@ export function readKueue(
   const members: Member[] = [];
   for (const object of objects) {
     if (object.kind === "LocalQueue") {
-      const local = z.looseObject({ clusterQueue: z.string() });
-      const [name, spec] = readSpec(object, local);
+      const local = z.object({ clusterQueue: z.string() });
+      const [name, spec] = source.readSpec(object, local);
       source.localQueues.set(
         `${object.metadata?.namespace ?? "default"}/${name}`,
         spec.clusterQueue,
       );
-      source.omitRest(spec, local.shape, name);
     } else {
-      const [name, spec] = readSpec(object, schema);
+      const [name, spec] = source.readSpec(object, schema);
       const kind = object.kind === "Cohort" ? "cohort" : "queue";
       members.push(memberOf(kind, name, spec));
     }
   }
   const quotas = members.flatMap((member) => member.quotas);
-  source.flavors = chooseFlavors(quotas, resourceFlavors);
+  source.flavors = chooseFlavors(quotas, resourceFlavors, source);
   for (const each of quotas)
     if (source.flavors.flavorResources?.includes(each.type))
       each.type = flavorType(each.type, each.flavor);
@@ -89,9 +94,8 @@ export function readKueue(
     if (parent) once(cohorts, parent, implied).children.push(member);
   }
   const all = new Set([...members, ...cohorts.values()]);
+  for (const member of members) checkAncestors(member, (each) => cohorts.get(parentOf(each) ?? ""));
   for (const top of all) if (!parentOf(top)) addTree(top, totalOf(top), false, source);
-  const lost = members.find(({ kind, name }) => !source.queues.has(`${kind}/${name}`));
-  if (lost) throw new InputError(`the cohorts above ${lost.name} form a cycle`);
 }
 
 function parentOf({ spec }: Member): string | undefined {
@@ -189,7 +193,6 @@ function addTree(
       "priority.policy": isFenced && "fence",
     },
   });
-  source.omitRest(spec, schema.shape, name);
   warnOfFlavors(member, source);
   if (member.quotas.some(({ lendingLimit }) => lendingLimit !== undefined))
     source.omit("lendingLimit as a joint limit; it caps each borrower alone", name);

@@ -1,9 +1,16 @@
 import * as z from "zod";
 import type { KubernetesObject } from "../../kubernetes/exports/read-objects.js";
-import { mapAmounts, merge, type QueueSource, quantities, readQuota, readSpec } from "./source.js";
+import {
+  mapAmounts,
+  merge,
+  type QueueSource,
+  quantities,
+  readQuota,
+  withoutUnlimited,
+} from "./source.js";
 
 const volcano = z
-  .looseObject({
+  .object({
     parent: z.string(),
     capability: quantities,
     deserved: quantities,
@@ -16,7 +23,7 @@ const volcano = z
 
 /** Reads a Queue of Volcano. Throws `InputError`. */
 export function readVolcanoQueue(object: KubernetesObject, source: QueueSource): void {
-  const [name, spec] = readSpec(object, volcano);
+  const [name, spec] = source.readSpec(object, volcano);
   // Volcano maintains a root queue with the size of the cluster.
   if (name === "root") return;
   const reserved = readQuota(spec.guarantee?.resource, name);
@@ -37,19 +44,18 @@ export function readVolcanoQueue(object: KubernetesObject, source: QueueSource):
       "preemption.policy": spec.reclaimable === false && "disabled",
     },
   });
-  source.omitRest(spec, volcano.shape, name);
   if (spec.priority) source.omit("reclaim from a queue of higher priority", name);
   if (Object.values(reserved).some(Boolean))
     source.omit("guarantee as idle capacity; it is lent and reclaimed", name);
 }
 
 const amount = z.number().min(-1);
-const share = z.looseObject({ quota: amount, limit: amount, overQuotaWeight: amount }).partial();
+const share = z.object({ quota: amount, limit: amount, overQuotaWeight: amount }).partial();
 const kai = z
-  .looseObject({
+  .object({
     displayName: z.string(),
     parentQueue: z.string(),
-    resources: z.looseObject({ gpu: share, cpu: share, memory: share }).partial(),
+    resources: z.object({ gpu: share, cpu: share, memory: share }).partial(),
   })
   .partial();
 
@@ -62,9 +68,10 @@ const kaiUnits = [
 
 /** Reads a Queue of KAI, in which -1 means unlimited. Throws `InputError`. */
 export function readKaiQueue(object: KubernetesObject, source: QueueSource): void {
-  const [name, spec] = readSpec(object, kai);
+  const [name, spec] = source.readSpec(object, kai);
   const { resources = {} } = spec;
   const [max, guaranteed]: [Record<string, number>, Record<string, number>] = [{}, {}];
+  const weight = (resources.gpu ?? resources.cpu)?.overQuotaWeight;
   for (const [key, type, unit] of kaiUnits) {
     const given = resources[key];
     if (given === undefined) {
@@ -80,9 +87,9 @@ export function readKaiQueue(object: KubernetesObject, source: QueueSource): voi
     if (deserved > 0) guaranteed[type] = Math.floor(deserved * unit);
     if (key === "gpu" && deserved < 0) source.omit("an unlimited GPU quota as a guarantee", name);
     if (key === "gpu" && (limit % 1 || quota % 1)) source.omit("fractions of a GPU", name);
-    source.omitRest(given, share.shape, name);
+    if ((given.overQuotaWeight ?? weight) !== weight)
+      source.omit(`a ${key} overQuotaWeight other than that of GPUs`, name);
   }
-  const weight = (resources.gpu ?? resources.cpu)?.overQuotaWeight;
   const properties = { "priority.policy": "fence" };
   source.add({
     kind: "queue",
@@ -92,20 +99,20 @@ export function readKaiQueue(object: KubernetesObject, source: QueueSource): voi
     guaranteed,
     weight,
     properties,
+    reclaimsFairShare: true,
   });
-  source.omitRest(spec, kai.shape, name);
-  source.omitRest(resources, Object.fromEntries(kaiUnits), name);
 }
 
-const resourceQuota = z.looseObject({ hard: quantities.optional() });
+const resourceQuota = z
+  .object({ hard: quantities, scopes: z.unknown(), scopeSelector: z.unknown() })
+  .partial();
 const podResource =
   /^requests\.(?!storage$)(.+)|^(?:count\/)?(pods|cpu|memory|ephemeral-storage|hugepages-.+)$/;
 
 /** Reads a ResourceQuota. The lowest of a namespace's quotas applies. Throws `InputError`. */
 export function readResourceQuota(object: KubernetesObject, source: QueueSource): void {
-  const [, { hard = {}, ...scopes }] = readSpec(object, resourceQuota);
+  const [, { hard = {}, ...scopes }] = source.readSpec(object, resourceQuota);
   const name = object.metadata?.namespace ?? "default";
-  source.omitRest(scopes, {}, name);
   if (Object.values(scopes).some((scope) => JSON.stringify(scope).length > 2)) {
     source.omit("a ResourceQuota for only some pods", name);
     return;
@@ -117,7 +124,7 @@ export function readResourceQuota(object: KubernetesObject, source: QueueSource)
       continue;
     }
     const earlier = source.queues.get(`namespace/${name}`)?.max;
-    const max = merge([earlier, readQuota({ [type]: given }, name)], Math.min);
+    const max = merge([earlier, withoutUnlimited(readQuota({ [type]: given }, name))], Math.min);
     source.queues.set(`namespace/${name}`, { kind: "namespace", name, max });
   }
 }

@@ -3,9 +3,14 @@ import type { FlavorSettings } from "../../core/model/partition/flavor.js";
 import type { Resources } from "../../core/model/resources/resources.js";
 import type { KubernetesObject } from "../../kubernetes/exports/read-objects.js";
 import { readEach } from "../../kubernetes/objects/parsing/read-amounts.js";
+import {
+  readExactQuantity,
+  unitsPerWhole,
+} from "../../kubernetes/objects/parsing/read-quantity.js";
 import { InputError } from "../logs/input-error.js";
 import { once } from "../logs/job-log.js";
 import { listNames, show } from "../scenario/messages.js";
+import { unlimited } from "../share-quotas.js";
 
 /** The bounds of a queue or a user. Amounts are in base units, and 0 forbids a resource. */
 export interface Bounds {
@@ -23,6 +28,8 @@ export interface SourceQueue extends Bounds {
   readonly guaranteed?: Resources | undefined;
   readonly weight?: number | undefined;
   readonly properties?: Readonly<Record<string, string | false | undefined>>;
+  /** Whether it preempts its siblings up to its fair share. */
+  readonly reclaimsFairShare?: boolean;
   /** By user name or `*`. */
   readonly users?: ReadonlyMap<string, Bounds>;
 }
@@ -33,6 +40,8 @@ export class QueueSource {
   readonly queues: Map<string, SourceQueue> = new Map();
   /** The ClusterQueue of each Kueue LocalQueue, by `namespace/name`. */
   readonly localQueues: Map<string, string> = new Map();
+  /** The value of each of Kueue's WorkloadPriorityClasses. */
+  readonly priorities: Map<string, number> = new Map();
   /** The flavors that the quotas name. */
   flavors: FlavorSettings = {};
   private readonly omitted = new Map<string, Set<string>>();
@@ -41,7 +50,12 @@ export class QueueSource {
     const key = `${queue.kind}/${queue.name}`;
     if (this.queues.has(key))
       throw new InputError(`${queue.kind} ${show(queue.name)} is defined twice`);
-    this.queues.set(key, queue);
+    const guaranteed = mapAmounts(queue.guaranteed, (amount, type) => {
+      if (amount < unlimited) return amount;
+      if (/gpu(?:@|$)/.test(type)) this.omit("an unlimited GPU quota as a guarantee", queue.name);
+      return undefined;
+    });
+    this.queues.set(key, { ...queue, guaranteed, max: withoutUnlimited(queue.max) });
   }
 
   /** Records a setting that the queue configuration does not express. */
@@ -49,14 +63,20 @@ export class QueueSource {
     once(this.omitted, setting, () => new Set<string>()).add(queue);
   }
 
-  /** Records the fields that are not read, unless they are empty or have a default value. */
-  omitRest(fields: object, read: object, queue: string): void {
-    for (const [key, value] of Object.entries(fields)) {
-      const isSet = !/^(?:\{\}|\[\]|""|"None"|"BestEffortFIFO"|"traverse")$/.test(
-        JSON.stringify(value),
-      );
-      if (isSet && !Object.hasOwn(read, key)) this.omit(key, queue);
+  /**
+   * The name and the validated `spec` of an object. Records the fields that the schema lacks, at
+   * any depth. Throws `InputError`.
+   */
+  readSpec<Spec>(object: KubernetesObject, schema: z.ZodType<Spec>): [name: string, spec: Spec] {
+    const { kind, metadata, spec = {} } = object;
+    if (!metadata?.name) throw new InputError(`a ${kind} has no metadata.name`);
+    const parsed = schema.safeParse(spec);
+    if (!parsed.success) {
+      const { path = [], message = "" } = parsed.error.issues[0] ?? {};
+      throw new InputError(`${kind} ${metadata.name}: ${["spec", ...path].join(".")}: ${message}`);
     }
+    for (const path of unreadFields(spec, parsed.data)) this.omit(path, metadata.name);
+    return [metadata.name, parsed.data];
   }
 
   /** One line for each omitted setting. */
@@ -70,24 +90,62 @@ export const quantity = z.union([z.string(), z.number()]);
 /** Quantities by resource name. */
 export const quantities = z.record(z.string(), quantity);
 
-/** The name and the validated `spec` of an object. Throws `InputError`. */
-export function readSpec<Spec>(
-  { kind, metadata, spec = {} }: KubernetesObject,
-  schema: z.ZodType<Spec>,
-): [name: string, spec: Spec] {
-  if (!metadata?.name) throw new InputError(`a ${kind} has no metadata.name`);
-  const parsed = schema.safeParse(spec);
-  if (parsed.success) return [metadata.name, parsed.data];
-  const { path = [], message = "" } = parsed.error.issues[0] ?? {};
-  throw new InputError(`${kind} ${metadata.name}: ${["spec", ...path].join(".")}: ${message}`);
+/** Empty values, and the defaults that an API server fills in. */
+const unsetField =
+  /=(?:\{\}|\[\]|""|null|"None"|"BestEffortFIFO"|"traverse")$|^whenCanBorrow="(?:Borrow|MayStopSearch)"$|^whenCanPreempt="TryNextFlavor"$/;
+
+/** The paths of the fields that are set and that parsing has dropped, without list indexes. */
+function unreadFields(given: unknown, read: unknown): string[] {
+  if (typeof given !== "object" || typeof read !== "object" || !given || !read) return [];
+  const kept = new Map(Object.entries(read));
+  return Object.entries(given).flatMap(([key, value]) => {
+    if (!kept.has(key)) return unsetField.test(`${key}=${JSON.stringify(value)}`) ? [] : key;
+    const inner = unreadFields(value, kept.get(key));
+    return Array.isArray(given) ? inner : inner.map((path) => `${key}.${path}`);
+  });
 }
 
-/** Converts Kubernetes quantities to base units. Throws `InputError`. */
+/**
+ * Converts Kubernetes quantities to base units. One that is too large to count, such as `999999T`,
+ * becomes twice `unlimited`, which stays above it when a real amount is subtracted. Throws
+ * `InputError`.
+ */
 export function readQuota(given: z.infer<typeof quantities> | undefined, name: string): Resources {
   const refuse = (message: string): never => {
     throw new InputError(message);
   };
-  return Object.fromEntries(readEach(given ?? {}, `queue ${show(name)}`, refuse));
+  const amounts = Object.entries(given ?? {}).flatMap(([key, text]) => {
+    const exact = (readExactQuantity(`${text}`) ?? 0n) * (key === "cpu" ? 1000n : 1n);
+    const isHuge = exact >= BigInt(unlimited) * unitsPerWhole;
+    const read = readEach({ [key]: isHuge ? 0 : text }, `queue ${show(name)}`, refuse);
+    return read.map(([type, amount]) => [type, isHuge ? 2 * unlimited : amount]);
+  });
+  return Object.fromEntries(amounts);
+}
+
+/** Drops the maximums that stand for no limit. That of a flavor stays, since flavors may be summed. */
+export function withoutUnlimited(max: Resources | undefined): Resources {
+  return mapAmounts(max, (amount, type) =>
+    amount < unlimited || type.includes("@") ? Math.min(amount, unlimited) : undefined,
+  );
+}
+
+/** The most levels of queues below root that are imported. */
+const maxDepth = 50;
+
+/** Throws `InputError` if the ancestors of a queue form a cycle or are too many. */
+export function checkAncestors<Queue extends { readonly name: string }>(
+  queue: Queue,
+  parentOf: (queue: Queue) => Queue | undefined,
+): void {
+  const seen = new Set([queue]);
+  for (let above = parentOf(queue); above; above = parentOf(above)) {
+    if (seen.has(above)) throw new InputError(`the parents of ${show(queue.name)} form a cycle`);
+    if (seen.add(above).size > maxDepth)
+      throw new InputError(
+        `the hierarchy above ${show(queue.name)} is over ${maxDepth} levels deep`,
+      );
+  }
 }
 
 /** Combines the amounts of each type over the maps that have it. */
