@@ -1,23 +1,11 @@
 import type { Millis } from "../core/base/time.js";
+import { readDuration } from "../core/model/queue/duration.js";
 
-const units: ReadonlyMap<string, Millis> = new Map([
-  ["ms", 1],
-  ["s", 1000],
-  ["m", 60_000],
-  ["h", 3_600_000],
-  ["d", 86_400_000],
-]);
+/** A billion days. */
+const tooLong = 8.64e16;
 
-const whole = /^(?:[0-9]{1,9}(?:ms|s|m|h|d))+$/;
-const part = /([0-9]+)(ms|s|m|h|d)/g;
-
-/** Parses a duration such as `90s` or `1h30m`; undefined if it is invalid. */
+/** Parses a duration such as `90s` or `1.5h` to the nearest ms; undefined if it is invalid. */
 export function parseDuration(text: string): Millis | undefined {
-  if (text === "0") return 0;
-  if (!whole.test(text)) return undefined;
-  let total = 0;
-  for (const [, digits, unit] of text.matchAll(part)) {
-    total += Number(digits) * (units.get(unit ?? "") ?? 0);
-  }
-  return total;
+  const millis = readDuration(text) ?? tooLong;
+  return millis < tooLong ? Math.round(millis) : undefined;
 }

@@ -1,5 +1,10 @@
 import { expect, test } from "vitest";
+import { durationOption } from "../../src/cli/query/arguments.js";
+import { readRunSettings } from "../../src/cli/run-settings.js";
+import { parseDelay, parseLongDuration } from "../../src/core/model/queue/duration.js";
+import { decodeDuration } from "../../src/host/pool/option-checks.js";
 import { parseDuration } from "../../src/protocol/duration.js";
+import { millisOf } from "../../src/sim/scenario/scalars.js";
 
 test.each([
   ["0", 0],
@@ -10,13 +15,29 @@ test.each([
   ["1h30m", 5_400_000],
   ["1d12h", 129_600_000],
   ["1m1ms", 60_001],
+  ["1.5h", 5_400_000],
+  ["1.1h", 3_960_000],
+  [".5d1.5m", 43_290_000],
+  ["999999999d", 999_999_999 * 86_400_000],
 ])("%s is a duration", (text, millis) => {
   expect(parseDuration(text)).toBe(millis);
 });
 
-test.each(["", "5", "s", "-1s", "1.5s", "1 s", "1s ", "1w", "1S", "9999999999s", "1s2"])(
+test.each(["", "5", "s", "-1s", "1.5.5s", "1 s", "1s ", "1w", "1S", "9999999999d", "1s2"])(
   "'%s' is no duration",
   (text) => {
     expect(parseDuration(text)).toBeUndefined();
   },
 );
+
+test("1.5h means the same in queue files, scenarios, options and the pool", () => {
+  const read = [
+    parseDelay("1.5h"),
+    parseLongDuration("1.5h"),
+    millisOf("1.5h"),
+    durationOption("run-time", "1.5h"),
+    readRunSettings("checkpoint=1.5h").checkpointIntervalMs,
+    decodeDuration("runTimeLimit", "1.5h"),
+  ];
+  expect(new Set(read)).toEqual(new Set([5_400_000]));
+});

@@ -1,10 +1,11 @@
 import * as z from "zod";
+import { durationPattern } from "../../core/model/queue/duration.js";
 import { queuesSchema } from "../../protocol/config/json-schema.js";
 import { scenarioSchema } from "./schema.js";
 
 const time = {
-  anyOf: [{ const: 0 }, { type: "string", pattern: "^(?:0|(?:[0-9]{1,9}(?:ms|s|m|h|d))+)$" }],
-  description: "A span such as 90s or 1h30m.",
+  anyOf: [{ const: 0 }, { type: "string", pattern: durationPattern }],
+  description: "A duration such as 90s, 1h30m or 1.5d.",
 };
 
 /** The JSON Schema of a scenario, for editors. Only `readScenario` checks rules across keys. */

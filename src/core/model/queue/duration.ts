@@ -1,39 +1,40 @@
 import type { Millis } from "../../base/time.js";
 import { longestTimeout } from "../profile/timing.js";
 
-const whole = /^([+-]?)((?:(?:[0-9]+\.?[0-9]*|\.[0-9]+)(?:ns|us|\u00b5s|\u03bcs|ms|s|m|h))+)$/;
-const part = /([0-9.]+)([^0-9.]+)/g;
-/** The maximum length of a duration. */
+/** Go's units, which YuniKorn accepts, and days. The two forms of micro look alike. */
+const units: ReadonlyMap<string, number> = new Map([
+  ["ns", 1e-6],
+  ["us", 1e-3],
+  ["\u00b5s", 1e-3],
+  ["\u03bcs", 1e-3],
+  ["ms", 1],
+  ["s", 1000],
+  ["m", 60_000],
+  ["h", 3_600_000],
+  ["d", 86_400_000],
+]);
+const part = `([0-9]+\\.?[0-9]*|\\.[0-9]+)(${[...units.keys()].join("|")})`;
 const longestText = 100;
 
-/**
- * Parses a positive duration such as `1h30m`, rounded up to ms; otherwise undefined. Source: Q-42.
- */
-export function parseDelay(text: string): Millis | undefined {
-  if (text.length > longestText) return undefined;
-  const [, sign, parts] = whole.exec(text) ?? [];
-  if (parts === undefined || sign === "-") return undefined;
-  let span = 0;
-  for (const [, amount, unit = ""] of parts.matchAll(part)) {
-    span += Number(amount) * millisIn(unit);
-  }
-  return span > 0 && span <= longestTimeout ? Math.ceil(span) : undefined;
+/** The syntax of every duration that a user types, as a regular expression. */
+export const durationPattern: string = `^(?:0|\\+?(?:${part})+)$`;
+
+/** Reads a duration such as `1h30m` or `1.5d`, in ms and not rounded; undefined if it is invalid. */
+export function readDuration(text: string): number | undefined {
+  if (text.length > longestText || !new RegExp(durationPattern).test(text)) return undefined;
+  let total = 0;
+  for (const [, amount, unit = ""] of text.matchAll(new RegExp(part, "g")))
+    total += Number(amount) * (units.get(unit) ?? 0);
+  return total;
 }
 
-/** The two forms of micro are two characters that look alike; both have passed the pattern. */
-function millisIn(unit: string): number {
-  switch (unit) {
-    case "h":
-      return 3_600_000;
-    case "m":
-      return 60_000;
-    case "s":
-      return 1000;
-    case "ms":
-      return 1;
-    case "ns":
-      return 1e-6;
-    default:
-      return 1e-3;
-  }
+/** Parses the duration of a queue property, rounded up to ms; undefined if invalid or too long. */
+export function parseLongDuration(text: string): Millis | undefined {
+  const millis = readDuration(text) ?? Infinity;
+  return millis <= longestTimeout ? Math.ceil(millis) : undefined;
+}
+
+/** The same for a delay, which as in YuniKorn is positive and has no days. Source: Q-42. */
+export function parseDelay(text: string): Millis | undefined {
+  return text.includes("d") ? undefined : parseLongDuration(text) || undefined;
 }

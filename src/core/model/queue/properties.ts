@@ -1,6 +1,6 @@
 import { optional } from "../../base/optional.js";
 import type { Millis } from "../../base/time.js";
-import { parseDelay } from "./duration.js";
+import { parseDelay, parseLongDuration } from "./duration.js";
 import type { ApplicationSortPolicy, BatchSettings, PriorityPolicy } from "./queue.js";
 
 /** Properties by name, as written. Unknown ones are kept and ignored. */
@@ -211,12 +211,6 @@ function switchOf(text: string): boolean | undefined {
 function parseFlag(text: string): boolean | undefined {
   const word = find(["true", "false"], text);
   return word === undefined ? switchOf(text) : word === "true";
-}
-
-/** A duration that may start with days, such as `7d` or `1d12h`, or 0. */
-function parseLongDuration(text: string): Millis | undefined {
-  if (/^0(?:ms|s|m|h|d)?$/.test(text)) return 0;
-  return parseDelay(text.replace(/^([0-9.]+)d/, (_, days: string) => `${Number(days) * 24}h`));
 }
 
 /** Never invalid as a whole: falling back to the default would open the queue to all. */
