@@ -78,7 +78,9 @@ export async function runSizing(command: SizeArguments, io: Io): Promise<number>
       `${json ? JSON.stringify(data, null, 2) : lines.map(escapeControls).join("\n")}\n`,
     );
     if (report) {
-      const [answer = "", ...others] = sizings.map((each) => renderAnswer(each, nodes.length));
+      const [answer = "", ...others] = sizings.map((each) =>
+        renderAnswer(each, nodes.length).join(" "),
+      );
       const findings = [`${goal}.`, ...others, "The figures below are those of seed 1.", answer];
       const { origin } = command;
       report.write(writeComparison(comparison, loaded.warnings, { origin, findings }));

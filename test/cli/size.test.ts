@@ -185,7 +185,7 @@ describe("on nodes of several kinds", () => {
     ],
   ])("%#: it adds and names those that the waiting jobs need", async (rows, nodes, change) => {
     const input = mixed(rows, nodes);
-    expect(oneLine((await size(...input, ...target)).stdout)).toContain(`This ${change}.`);
+    expect(oneLine((await size(...input, ...target)).stdout)).toContain(`The answer ${change}.`);
     const [{ settings }] = await sizings(...input, ...target);
     const { stdout } = await gangerLater("simulate", ...input, `--set=${settings}`, "--json");
     expect(JSON.parse(stdout).total.wait.max).toBe(0);

@@ -46,7 +46,12 @@ export function renderSizing(sizing: SizingAtLoad, target: Target, present: numb
       waitMs > 0 ? queue : "",
     ];
   });
-  return ["", ...renderTable(columns, rows), "", ...wrap(renderAnswer(sizing, present))];
+  return [
+    "",
+    ...renderTable(columns, rows),
+    "",
+    ...renderAnswer(sizing, present).flatMap((text) => wrap(text)),
+  ];
 }
 
 function isInterrupted({ waitMs, interruptedMs = 0 }: Point): boolean {
@@ -58,13 +63,14 @@ function causeLabelOf({ mainCause }: Point): string {
   return causeLabels[mainCause.clusterFullToo ? "quotaAndCluster" : mainCause.cause];
 }
 
-/** The number of nodes that the target needs, or what is in the way. */
-export function renderAnswer(sizing: SizingAtLoad, present: number): string {
-  return `At load=${sizing.load}, ${answerOf(sizing, present)}`;
+/** The number of nodes that the target needs, and which these are; or what is in the way. */
+export function renderAnswer(sizing: SizingAtLoad, present: number): string[] {
+  const answer = `At load=${sizing.load}, ${answerOf(sizing, present)}`;
+  return sizing.nodeChange ? [answer, `The answer ${sizing.nodeChange}.`] : [answer];
 }
 
 function answerOf(sizing: SizingAtLoad, present: number): string {
-  const { nodes, curve, settings, nodeChange, notMonotonic } = sizing;
+  const { nodes, curve, settings, notMonotonic } = sizing;
   if (sizing.failedCalibration) {
     return (
       "no number of nodes is given, because the simulation does not reproduce the recorded " +
@@ -76,7 +82,6 @@ function answerOf(sizing: SizingAtLoad, present: number): string {
   const sentences = [
     `the target needs ${count(nodes, "node")},`,
     `${nodes === present ? "as" : change} now (${settings}).`,
-    ...(nodeChange ? [`This ${nodeChange}.`] : []),
   ];
   const { undone = 0, undoneIn = [] } = curve.find((point) => point.nodes === nodes) ?? {};
   if (undone > 0) {
