@@ -41,7 +41,7 @@ Settings (join several with +):
   node-sort=POLICY    fair (emptiest node first) or binpacking
   profile=PROFILE     batch, classic or modern; "profile=" may be omitted
   queues=FILE         a queues.yaml; "queues=" may be omitted
-  add-nodes=N         add N copies of the largest node; add-nodes=2xgpu=4 adds another node type
+  add-nodes=N         add N copies of the largest node; 2xNODE copies that node, 2xgpu=4 adds a type
   remove-nodes=N      remove the N largest nodes
   nodes=NODES         replace the cluster; written as for --nodes
   load=FACTOR         multiply the arrival rate, such as load=1.2

@@ -24,7 +24,10 @@ describe("the README", () => {
     };
     const stderr = { write: () => undefined };
     await main(["simulate"], { stdout: { write }, stderr, now: () => 0 });
-    const shown = printed.split("\n").filter((line) => !line.startsWith("timing"));
+    // The guide shows two of the twelve queues.
+    const shown = printed
+      .split("\n")
+      .filter((line) => !/^(?:timing|root\.(?!2869ce|6214e9))/.test(line));
     expect(blocks(pageAt("docs/guides/simulation.md"), "text")).toContain(shown.join("\n"));
 
     const [, , jobs, gangs] = /^(all) +([\d,]+) +(\d+) /m.exec(printed) ?? [];
