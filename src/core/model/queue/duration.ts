@@ -2,18 +2,18 @@ import type { Millis } from "../../base/time.js";
 import { longestTimeout } from "../profile/timing.js";
 
 /** Go's units, which YuniKorn accepts, and days. The two forms of micro look alike. */
-const units: ReadonlyMap<string, number> = new Map([
-  ["ns", 1e-6],
-  ["us", 1e-3],
-  ["\u00b5s", 1e-3],
-  ["\u03bcs", 1e-3],
-  ["ms", 1],
-  ["s", 1000],
-  ["m", 60_000],
-  ["h", 3_600_000],
-  ["d", 86_400_000],
-]);
-const part = `([0-9]+\\.?[0-9]*|\\.[0-9]+)(${[...units.keys()].join("|")})`;
+const units: Readonly<Record<string, number>> = Object.freeze({
+  ns: 1e-6,
+  us: 1e-3,
+  "\u00b5s": 1e-3,
+  "\u03bcs": 1e-3,
+  ms: 1,
+  s: 1000,
+  m: 60_000,
+  h: 3_600_000,
+  d: 86_400_000,
+});
+const part = `([0-9]+\\.?[0-9]*|\\.[0-9]+)(${Object.keys(units).join("|")})`;
 const longestText = 100;
 
 /** The syntax of every duration that a user types, as a regular expression. */
@@ -24,7 +24,7 @@ export function readDuration(text: string): number | undefined {
   if (text.length > longestText || !new RegExp(durationPattern).test(text)) return undefined;
   let total = 0;
   for (const [, amount, unit = ""] of text.matchAll(new RegExp(part, "g")))
-    total += Number(amount) * (units.get(unit) ?? 0);
+    total += Number(amount) * (units[unit] ?? 0);
   return total;
 }
 
