@@ -42,8 +42,8 @@ test("a comparison has p95 intervals, causes, a legend and recorded waits", asyn
   expect(stdout).toContain("Seed 1 is the run of ganger simulate");
   expect(stdout).toMatch(/^ {2}starved: .*\n(.*\n)? {2}fairness: /m);
   const rows = readFileSync(csv, "utf8").split("\n").slice(0, 4);
-  const last = rows.map((row) => row.split(",").at(-1));
-  expect(last).toEqual(["recorded_wait_s", "0", "3600", "7200"]);
+  const recorded = rows.map((row) => row.split(",")[23]);
+  expect(recorded).toEqual(["recorded_wait_s", "0", "3600", "7200"]);
 });
 
 test("JSON has the p95 of all jobs", async () => {
