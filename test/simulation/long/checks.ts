@@ -83,6 +83,8 @@ function dueBackfill(jobs: Jobs, verify: Verify) {
     ) ?? Infinity;
   /** By kind of job, the start times that the start of other work has postponed. */
   let passed: { kind: string; from: number; to: number }[] = [];
+  /** What ran after the previous call. */
+  let before: { startedAt: number; endAt: number }[] = [];
   return () => {
     const { waiting, running, started, now } = jobs;
     const kinds = new Map(waiting.map((job) => [kindOf(job), job]));
@@ -96,11 +98,13 @@ function dueBackfill(jobs: Jobs, verify: Verify) {
         ),
       );
       const earlier = times.filter((at) => at < times.at(-1));
-      // Work beyond its limit is expected to run on, at most for as long again.
-      const overdue = running.filter((other) => endOf(other) <= now);
+      // Work beyond its limit is expected to run on, at most for as long again. The start time from
+      // before the pass may have waited for the pass's own victim.
+      const overdue = before.filter(({ endAt }) => endAt <= now);
       const to = Math.max(...earlier, ...overdue.map(({ startedAt }) => 2 * now - startedAt));
       if (earlier.length > 0) passed.push({ kind, from: earlier[0], to });
     }
+    before = running.map((job) => ({ startedAt: job.startedAt, endAt: endOf(job) }));
     if (waiting.length === 0 || now - jobs.lastEvictionAt <= graceCap + minute) return;
     const free = jobs.freeBeside(running);
     const fitting = waiting.filter((job) => fits(job, free) && !jobs.isShutOut(job));
