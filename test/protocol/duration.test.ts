@@ -1,8 +1,17 @@
+import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { durationOption } from "../../src/cli/query/arguments.js";
 import { readRunSettings } from "../../src/cli/run-settings.js";
-import { parseDelay, parseLongDuration } from "../../src/core/model/queue/duration.js";
+import {
+  durationPattern,
+  parseDelay,
+  parseLongDuration,
+} from "../../src/core/model/queue/duration.js";
 import { decodeDuration } from "../../src/host/pool/option-checks.js";
+import {
+  readDisruption,
+  readRunTimeLimit,
+} from "../../src/kubernetes/objects/declarations/read-policy.js";
 import { parseDuration } from "../../src/protocol/duration.js";
 import { millisOf } from "../../src/sim/scenario/scalars.js";
 
@@ -29,6 +38,33 @@ test.each(["", "5", "s", "-1s", "1.5.5s", "1 s", "1s ", "1w", "1S", "9999999999d
     expect(parseDuration(text)).toBeUndefined();
   },
 );
+
+test("a long invalid text is refused without endless backtracking", () => {
+  expect(parseDuration(`${"111h".repeat(24)}x`)).toBeUndefined();
+});
+
+test.each(["1.5h", "5400"])("the annotations of seconds accept %s", (text) => {
+  const annotations = {
+    "ganger/run-time-limit-seconds": text,
+    "ganger/grace-period-seconds": text,
+  };
+  expect(readRunTimeLimit(annotations, undefined, expect.unreachable)).toBe(5_400_000);
+  expect(readDisruption(annotations, expect.unreachable)).toEqual({ gracePeriodMs: 5_400_000 });
+});
+
+test.each(["0", "0s", "1.5", "1000000000", "99999d"])("but not %s", (text) => {
+  const warnings: string[] = [];
+  const annotations = { "ganger/run-time-limit-seconds": text };
+  expect(readRunTimeLimit(annotations, undefined, (each) => warnings.push(each))).toBeUndefined();
+  expect(warnings).toEqual([expect.stringContaining("such as 1.5h")]);
+});
+
+test("the Helm chart accepts the same durations as the option that it sets", () => {
+  const { properties } = JSON.parse(
+    readFileSync("docs/kubernetes/chart/values.schema.json", "utf8"),
+  );
+  expect(properties.autoscaling.properties.timeout.pattern).toBe(durationPattern);
+});
 
 test("1.5h means the same in queue files, scenarios, options and the pool", () => {
   const read = [

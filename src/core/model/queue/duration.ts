@@ -13,7 +13,8 @@ const units: Readonly<Record<string, number>> = Object.freeze({
   h: 3_600_000,
   d: 86_400_000,
 });
-const part = `([0-9]+\\.?[0-9]*|\\.[0-9]+)(${Object.keys(units).join("|")})`;
+// A number must match in only one way, or else an invalid text takes exponential time.
+const part = `([0-9]+(?:\\.[0-9]*)?|\\.[0-9]+)(${Object.keys(units).join("|")})`;
 const longestText = 100;
 
 /** The syntax of every duration that a user types, as a regular expression. */

@@ -1,4 +1,5 @@
 import type { Millis } from "../../../core/base/time.js";
+import { parseDuration } from "../../../protocol/duration.js";
 import { fieldKeys } from "../parsing/field-keys.js";
 import { findText, type Texts } from "../parsing/object-meta.js";
 import { quote } from "../parsing/quote.js";
@@ -8,6 +9,8 @@ import type { DisruptionPolicy, Gang } from "./gang.js";
 
 const styleKey = "gangSchedulingStyle";
 const timeoutKey = "placeholderTimeoutInSeconds";
+/** A billion seconds. */
+const tooLongMs = 1e12;
 
 /** Reads YuniKorn's `schedulingPolicyParameters`. Missing or invalid values get their defaults. */
 export function readPolicy(
@@ -73,6 +76,7 @@ export function readCheckpoint(
   return undefined;
 }
 
+/** Reads a number of seconds, or a duration with units. */
 function readSeconds(
   annotations: Texts | undefined,
   key: string,
@@ -80,7 +84,10 @@ function readSeconds(
 ): Millis | undefined {
   const text = findText(annotations, key);
   if (text === null) return undefined;
-  if (/^[1-9][0-9]{0,8}$/.test(text)) return Number(text) * 1000;
-  warn(`${key} is ignored: expected a positive integer, got ${quote(text)}.`);
+  const millis = parseDuration(/^[0-9]+$/.test(text) ? `${text}s` : text) ?? 0;
+  if (millis > 0 && millis < tooLongMs) return millis;
+  warn(
+    `${key} is ignored: expected a positive integer or a duration such as 1.5h, got ${quote(text)}.`,
+  );
   return undefined;
 }
