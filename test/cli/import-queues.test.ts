@@ -361,7 +361,8 @@ describe("input that is not read is named", () => {
       kai("x", { resources: { gpu: open, cpu: { overQuotaWeight: 2 } } }),
     ],
     ["nodeTaints", flavor("x", { nodeTaints: [{ key: "spot" }] })],
-    ["flavor without a quota of its own", flavor("x", { nodeLabels: { pool: "spot" } })],
+    ["may also run on other nodes", flavor("x", { nodeLabels: { pool: "spot" } })],
+    ["capability outside spec", { ...volcano("x", {}), capability: { cpu: 1 } }],
   ])("%s", (named, object) => {
     const { code, stdout } = ganger("validate", write(textOf([base, object])), "--strict");
     expect([code, stdout]).toEqual([1, expect.stringContaining(`${named} ("x")`)]);
@@ -373,6 +374,24 @@ describe("input that is not read is named", () => {
     const queue = kueue("x", { flavorFungibility, stopPolicy: "None", namespaceSelector: {} });
     const labelled = volcano("y", {}, key("labels", "app.kubernetes.io/name"));
     expect(read([queue, labelled]).warnings).toBe("");
+  });
+
+  test("nor what controllers add in a live cluster", () => {
+    const keys = ["kueue.x-k8s.io/workload", "kueue.x-k8s.io/managed", "volcano.sh/job-version"];
+    const job = aJob(
+      "job",
+      {},
+      { annotations: Object.fromEntries(keys.map((each) => [each, "1"])) },
+    );
+    const ownerReferences = [{ kind: "Job", name: "job", uid: "1" }];
+    const workload = kindOf("kueue.x-k8s.io/v1beta2", "Workload")("job-1", {}, { ownerReferences });
+    expect(read([{ ...base, status: { pendingWorkloads: 1 } }, job, workload]).warnings).toBe("");
+  });
+
+  test("nor the weight of a KAI resource whose quota is unlimited", () => {
+    const rest = { ...open, overQuotaWeight: 1 };
+    const resources = { gpu: { quota: 3, limit: -1, overQuotaWeight: 2 }, cpu: rest, memory: rest };
+    expect(read([kai("a", { resources })]).warnings).toBe("");
   });
 
   test("but not the keys that the readers of jobs apply", () => {

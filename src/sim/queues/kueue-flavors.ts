@@ -40,7 +40,7 @@ export function chooseFlavors(
   const isKept = names.length > 0 && areDistinct() && error === undefined;
   for (const [name, { nodeLabels }] of specs) {
     if (Object.keys(nodeLabels).length > 0 && !(isKept && names.includes(name)))
-      source.omit("the nodeLabels of a flavor without a quota of its own", name);
+      source.omit("the nodeLabels of a flavor, so its jobs may also run on other nodes", name);
   }
   return isKept ? { flavorResources, flavors } : {};
 }

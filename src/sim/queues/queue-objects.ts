@@ -87,7 +87,8 @@ export function readKaiQueue(object: KubernetesObject, source: QueueSource): voi
     if (deserved > 0) guaranteed[type] = Math.floor(deserved * unit);
     if (key === "gpu" && deserved < 0) source.omit("an unlimited GPU quota as a guarantee", name);
     if (key === "gpu" && (limit % 1 || quota % 1)) source.omit("fractions of a GPU", name);
-    if ((given.overQuotaWeight ?? weight) !== weight)
+    // Nothing is over an unlimited quota, so its weight has no effect.
+    if (quota >= 0 && (given.overQuotaWeight ?? weight) !== weight)
       source.omit(`a ${key} overQuotaWeight other than that of GPUs`, name);
   }
   const properties = { "priority.policy": "fence" };

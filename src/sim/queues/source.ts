@@ -68,7 +68,7 @@ export class QueueSource {
    * any depth. Throws `InputError`.
    */
   readSpec<Spec>(object: KubernetesObject, schema: z.ZodType<Spec>): [name: string, spec: Spec] {
-    const { kind, metadata, spec = {} } = object;
+    const { kind, metadata, spec = {}, apiVersion: _version, status: _status, ...rest } = object;
     if (!metadata?.name) throw new InputError(`a ${kind} has no metadata.name`);
     const parsed = schema.safeParse(spec);
     if (!parsed.success) {
@@ -76,6 +76,7 @@ export class QueueSource {
       throw new InputError(`${kind} ${metadata.name}: ${["spec", ...path].join(".")}: ${message}`);
     }
     for (const path of unreadFields(spec, parsed.data)) this.omit(path, metadata.name);
+    for (const key of unreadFields(rest, {})) this.omit(`${key} outside spec`, metadata.name);
     return [metadata.name, parsed.data];
   }
 

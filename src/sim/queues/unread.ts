@@ -20,6 +20,16 @@ const jobKeys = new RegExp(
   ].join("|")})$`,
 );
 
+/** The keys with which controllers keep track of their pods. They are state, not settings. */
+const stateKeys = new RegExp(
+  `^(?:${[
+    "kueue.x-k8s.io/(?:managed|workload|role-hash|cluster-queue-name|pod-suspending-parent)",
+    "kueue.x-k8s.io/(?:pod-index-offset|pod-group-pod-index-label)",
+    "volcano.sh/(?:job-version|job-namespace|job-retry-count|template-uid)",
+    "kai.scheduler/(?:top-owner-metadata|last-start-timestamp|stale-podgroup-timestamp)",
+  ].join("|")})$`,
+);
+
 /**
  * Names every kind, label and annotation of these schedulers that no reader applies. Unread fields
  * of a `spec` are named by `QueueSource.readSpec`.
@@ -34,7 +44,9 @@ export function omitUnread(
   source: QueueSource,
 ): void {
   for (const object of objects) {
-    const { kind, apiVersion, metadata: { name, generateName } = {} } = object;
+    const { kind, apiVersion, metadata: { name, generateName, ownerReferences } = {} } = object;
+    // Kueue and KAI derive these from the jobs, which are read.
+    if (/^(?:Workload|BindRequest)$/.test(kind) && ownerReferences?.length) continue;
     const subject = name ?? generateName ?? kind;
     const isOfJobs =
       isWork(object) || kind === "PodGroup" || /^kai\.\S+ Topology$/.test(`${apiVersion} ${kind}`);
@@ -45,7 +57,7 @@ export function omitUnread(
     }
     // Node labels can be selected by anyone's pods and flavors.
     for (const [field, key] of kind === "Node" ? [] : metadataKeysIn(object)) {
-      if (ofSchedulers.test(key) && !(isOfJobs && jobKeys.test(key)))
+      if (ofSchedulers.test(key) && !stateKeys.test(key) && !(isOfJobs && jobKeys.test(key)))
         source.omit(`the ${field} ${key}`, subject);
     }
   }
