@@ -92,12 +92,15 @@ function resize(workload: Workload, settings: RunSettings): Workload {
   if (added === undefined) return reduced;
   if (count === 0) throw new UsageError("the cluster has no node to copy; use nodes= instead");
   if (typeof added === "number") return addNodes(reduced, added);
-  const nodes = added.includes("=")
-    ? readNodes(added, workload)
-    : added.split("+").flatMap((part) => copiesOf(part, workload));
+  const parts = added.split("+");
+  const types = parts.filter((part) => part.includes("=")).join("+");
+  const nodes: readonly NewNode[] = [
+    ...(types === "" ? [] : readNodes(types, workload)),
+    ...parts.flatMap((part) => (part.includes("=") ? [] : copiesOf(part, workload))),
+  ];
   const known = new Set(workload.nodes.flatMap(({ capacity }) => Object.keys(capacity)));
   const unknown = nodes
-    .flatMap(({ capacity = {} }) => Object.keys(capacity))
+    .flatMap(({ capacity = {} }) => Object.keys(capacity).filter((type) => capacity[type] !== 0))
     .find((type) => !known.has(type));
   if (unknown === undefined) return addNodes(reduced, nodes);
   throw new UsageError(`the cluster has no resource '${unknown}', only ${[...known].join(", ")}`);
@@ -118,7 +121,17 @@ function readNodes(text: string, { devices }: Workload): readonly NodePlan[] {
   if (!loaded.ok) throw new UsageError(loaded.message.replace(/^--nodes: /, ""));
   const isWhole = ({ capacity }: NodePlan): boolean =>
     devices === undefined || amountOf(capacity, devices) % 1000 === 0;
-  if (loaded.nodes.every(isWhole)) return loaded.nodes;
+  // The parser drops amounts of 0, which here override those of the copied node.
+  const zeros = text.split("+").flatMap((part) => {
+    const types = part.replace(/^[^x]*x/, "").match(/[^,=\s]+(?==0(?:,|$))/g) ?? [];
+    const amounts = Object.fromEntries(types.map((type) => [type, 0]));
+    return Array.from({ length: Number.parseInt(part, 10) }, () => amounts);
+  });
+  if (loaded.nodes.every(isWhole))
+    return loaded.nodes.map((node, i) => ({
+      ...node,
+      capacity: { ...zeros[i], ...node.capacity },
+    }));
   throw new UsageError(`shared devices are counted in thousandths: write ${devices}=8k for 8`);
 }
 

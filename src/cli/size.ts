@@ -8,9 +8,10 @@ import { writeComparison } from "../report/page/write-report.js";
 import type { RunResult } from "../report/result.js";
 import { renderShortDuration } from "../report/short-duration.js";
 import { wrap } from "../report/table.js";
+import { hasGpus } from "../sim/logs/partitions.js";
 import { describeResize } from "../sim/resize-cluster.js";
 import { arrivalPeriodOf } from "../sim/vary-jobs.js";
-import { memberCount } from "../sim/workload.js";
+import { memberCount, type Workload } from "../sim/workload.js";
 import { executeAll, openThreads, RunError } from "./compare/execute-all.js";
 import { exactSeed, measureRun, reloadRun } from "./compare/execute-run.js";
 import { RunsBar } from "./compare/runs-bar.js";
@@ -43,7 +44,7 @@ export async function runSizing(command: SizeArguments, io: Io): Promise<number>
   if (!loaded.ok) return printLoadError(loaded, io);
   const grown = loadRun({
     ...command,
-    settings: settingsFor(command, addedBy(command, 1) ?? 1),
+    settings: settingsFor(command, addedBy(command, 1, loaded.workload) ?? 1),
     seed: undefined,
   });
   if (!grown.ok) return printLoadError(grown, io);
@@ -148,7 +149,7 @@ async function searchAll(
       });
       const settingsAt = (nodes: number): RunSettings => {
         const count = nodes - present;
-        const added = count > 0 ? (addedBy(command, count) ?? plan.take(count)) : count;
+        const added = count > 0 ? (addedBy(command, count, cluster) ?? plan.take(count)) : count;
         return settingsFor(command, added, load);
       };
       const measure = async (nodes: number, wanted: number): Promise<RunResult["metrics"][]> => {
@@ -189,9 +190,19 @@ async function searchAll(
   return { sizings, results };
 }
 
-/** The nodes of the type that the user has chosen, if any. */
-function addedBy({ node }: SizeArguments, count: number): string | undefined {
-  return node && `${count}x${node}`;
+/**
+ * The nodes of the type that the user has chosen, if any. Where there are CPU nodes too, a type
+ * with cores and without GPUs means one of those, which `add-nodes` writes with `gpu=0`.
+ */
+function addedBy({ node }: SizeArguments, count: number, { nodes }: Workload): string | undefined {
+  const gpu = nodes
+    .flatMap(({ capacity }) => Object.keys(capacity))
+    .find((type) => type.endsWith("gpu"));
+  const isCpuType =
+    /(?:^|,)(?:vcore|cpu)=/.test(node ?? "") &&
+    !/gpu=|partition=/.test(node ?? "") &&
+    nodes.some(({ capacity }) => !hasGpus(capacity));
+  return node && `${count}x${isCpuType && gpu ? `${gpu}=0,` : ""}${node}`;
 }
 
 /** The user's settings with more nodes, or fewer if negative, and perhaps another load. */

@@ -5,7 +5,12 @@ import { must } from "../core/base/fail.js";
 import { groupBy } from "../core/base/group-by.js";
 import { optional } from "../core/base/optional.js";
 import { flavorOfNode } from "../core/model/partition/flavor.js";
-import { amountOf, renderResources, typesOf } from "../core/model/resources/resources.js";
+import {
+  amountOf,
+  type Resources,
+  renderResources,
+  typesOf,
+} from "../core/model/resources/resources.js";
 import { renderAmount } from "../query/render-amount.js";
 import { DomainNumbering } from "./domains.js";
 import { flavorsOf } from "./flavors.js";
@@ -16,7 +21,7 @@ import type { MemberPlan, NodePlan, Workload } from "./workload.js";
 
 /** A node to add. Its resources and attributes override those of its model. */
 export interface NewNode extends Partial<NodePlan> {
-  /** Default: the largest node of the Slurm partitions that it names, a CPU node for a CPU type. */
+  /** Default: the largest node of the Slurm partitions that it names, without GPUs for `gpu=0`. */
   readonly model?: NodePlan;
 }
 
@@ -35,7 +40,7 @@ export function addNodes(workload: Workload, added: number | readonly NewNode[])
   const nodes = plans.map(({ capacity = {}, attributes = {}, model: named }, i): NodePlan => {
     const partitions = Object.keys(attributes).filter(isPartitionAttribute);
     const isMember = (node: NodePlan): boolean => partitions.every((key) => node.attributes?.[key]);
-    const isCpuType = "vcore" in capacity && !hasGpus(capacity);
+    const isCpuType = hasGpus(capacity) && !hasGpus(withoutZeros(capacity));
     const model =
       named ??
       candidates.find((node) => isMember(node) && !(isCpuType && hasGpus(node.capacity))) ??
@@ -60,11 +65,15 @@ export function addNodes(workload: Workload, added: number | readonly NewNode[])
     ];
     return {
       id,
-      capacity: { ...model.capacity, ...capacity },
+      capacity: withoutZeros({ ...model.capacity, ...capacity }),
       attributes: Object.fromEntries(labels),
     };
   });
   return { ...workload, nodes: [...workload.nodes, ...nodes] };
+}
+
+function withoutZeros(capacity: Resources): Resources {
+  return Object.fromEntries(Object.entries(capacity).filter(([, amount]) => amount > 0));
 }
 
 /** The node with the most of the workload's resource; among equals, the first. */

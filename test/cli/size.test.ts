@@ -198,6 +198,26 @@ describe("on nodes of several kinds", () => {
     ]);
   });
 
+  test.each([
+    ["1xvcore=64", "adds 1 node of 8 gpu, 64 vcore in partition gpu."],
+    ["1xgpu=0,vcore=64", "adds 1 node of 64 vcore in partition cpu."],
+    [
+      "1xnode-2+1xgpu=4",
+      "32 vcore in partition cpu; adds 1 node of 4 gpu, 32 vcore in partition gpu.",
+    ],
+  ])("add-nodes=%s", async (nodes, change) => {
+    const input = mixed("0,1,cpu,\n1,1,gpu,\n", partitions);
+    const args = [
+      "as-is",
+      `add-nodes=${nodes}`,
+      "--seeds=1",
+      "--threads=1",
+      "--workload",
+      ...input,
+    ];
+    expect(oneLine((await gangerLater("compare", ...args)).stdout)).toContain(change);
+  });
+
   test("an unknown node is refused", async () => {
     const { code, stderr } = await size(...mixed("0,1,cpu,\n", partitions), ...target, "--node=n9");
     expect([code, stderr]).toEqual([2, expect.stringContaining("such as 2xnode-1")]);
