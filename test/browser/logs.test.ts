@@ -164,7 +164,7 @@ test("a report opens on the export window, with both wait curves and the causes"
     "simulated0 s1h1h8100 %",
     "recorded in the log0 s1h1h8100 %",
   ]);
-  expect(await page.textContent("#causes tbody")).toBe("all4h––100 %–––");
+  expect(await page.textContent("#causes tbody")).toBe("all4h–––100 %–––");
   expect(await page.textContent("#obstacles .legend")).toBe("cluster full");
   expect(await page.locator("#job-table .rows .row").nth(2).textContent()).toContain(
     "cluster full 1h",
