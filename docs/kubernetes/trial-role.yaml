@@ -38,7 +38,7 @@ rules:
     resources: [podgroups, compositepodgroups, priorityclasses, queues, topologies]
     verbs: [list]
   - apiGroups: [kueue.x-k8s.io]
-    resources: [clusterqueues, cohorts, localqueues, resourceflavors]
+    resources: [clusterqueues, cohorts, localqueues, resourceflavors, workloadpriorityclasses]
     verbs: [list]
   - apiGroups: [storage.k8s.io]
     resources: [storageclasses, csidrivers, csistoragecapacities, csinodes, volumeattachments]

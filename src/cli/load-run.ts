@@ -1,9 +1,9 @@
 import { optional } from "../core/base/optional.js";
 import { findFlavorError } from "../core/model/flavor-error.js";
+import { withoutPriorityClass } from "../kubernetes/exports/local-queues.js";
 import { configuredLevels } from "../report/topology.js";
 import { flavorsOf, warnOfUnusedFlavors } from "../sim/flavors.js";
 import { withoutKueue } from "../sim/logs/manifests.js";
-import { withoutPriorityClass } from "../sim/queues/workload-priorities.js";
 import { describeResize } from "../sim/resize-cluster.js";
 import { defaultSettings, type SimulationSettings } from "../sim/settings.js";
 import { warnOfExcessGuarantees } from "../sim/share-quotas.js";

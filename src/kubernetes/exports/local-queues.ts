@@ -1,49 +1,80 @@
 // Kueue's workloads name a LocalQueue, which the scheduler does not know. A dry run on imported
-// ClusterQueues follows that name, or else no quota would apply.
+// ClusterQueues follows that name, or else no quota would apply. The same goes for priority classes.
 
+import { optional } from "../../core/base/optional.js";
 import type { Change } from "../cache/change.js";
 import { jobKeyOf } from "../cache/cluster-book.js";
+import type { Texts } from "../objects/parsing/object-meta.js";
+import { quote } from "../objects/parsing/quote.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
 import type { KubernetesObject } from "./read-objects.js";
 import { patch } from "./workloads/patch.js";
 import { kueueQueueKey } from "./workloads/pod-groups.js";
 import type { NewPod, Workload } from "./workloads/workload.js";
 
-/** The queue path of each LocalQueue's ClusterQueue, by `namespace/name`. */
-export type LocalQueues = ReadonlyMap<string, string>;
+/** What the labels of Kueue's workloads refer to. */
+export interface LocalQueues {
+  /** The queue path of each LocalQueue's ClusterQueue, by `namespace/name`. */
+  readonly paths: ReadonlyMap<string, string>;
+  /** The value of each WorkloadPriorityClass. */
+  readonly priorities: ReadonlyMap<string, number>;
+}
+
+/** The label with which a workload names a WorkloadPriorityClass. */
+export const priorityClassKey = "kueue.x-k8s.io/priority-class";
+
+/** The end of the warning about classes that are missing. */
+export const withoutPriorityClass =
+  "is missing, so its jobs keep the priority of their pods; export workloadpriorityclasses too";
 
 /** Newer versions of Kueue add it to the pods of all kinds of workload. */
 const admittedKey = "kueue.x-k8s.io/local-queue-name";
 
-/** Puts the pods among the changes for these objects into their ClusterQueues. */
+/** Puts the pods among the changes for these objects into their ClusterQueues, with their priority. */
 export function inClusterQueues(
   changes: readonly Change[],
   objects: readonly KubernetesObject[],
-  localQueues: LocalQueues,
+  { paths, priorities }: LocalQueues,
 ): readonly Change[] {
-  const ofJobs = new Map<string, string | undefined>();
+  const ofJobs = new Map<string, Texts | undefined>();
   for (const { kind, metadata: { namespace, name, labels } = {} } of objects)
-    if (kind === "Job") ofJobs.set(`${namespace || "default"}/${name}`, labels?.[kueueQueueKey]);
+    if (kind === "Job") ofJobs.set(`${namespace || "default"}/${name}`, labels);
   return changes.map((change) => {
     if (change.kind !== "pod") return change;
     const { pod } = change;
-    const name = pod.labels[admittedKey] ?? ofJobs.get(jobKeyOf(pod)) ?? pod.labels[kueueQueueKey];
-    const queueName = name && localQueues.get(`${pod.namespace}/${name}`);
+    const labelOf = (key: string) => ofJobs.get(jobKeyOf(pod))?.[key] ?? pod.labels[key];
+    const name = pod.labels[admittedKey] ?? labelOf(kueueQueueKey);
+    const queueName = name && paths.get(`${pod.namespace}/${name}`);
     if (!queueName) return change;
     const flatQueueName = queueName.slice(queueName.lastIndexOf(".") + 1);
-    return { ...change, pod: { ...pod, queueName, flatQueueName } };
+    const priority = priorities.get(labelOf(priorityClassKey) ?? "") ?? pod.priority;
+    return { ...change, pod: { ...pod, queueName, flatQueueName, priority } };
   });
 }
 
-/** Gives a new pod the LocalQueue of its workload, or else the one that is called `default`. */
+/** Gives a new pod its workload's priority class and LocalQueue, or else the queue `default`. */
 export function withLocalQueue(
   pod: NewPod,
   { namespace, labels }: Workload,
   localQueues: LocalQueues | undefined,
 ): NewPod {
   const name = labels[kueueQueueKey] ?? pod.metadata?.labels?.[kueueQueueKey] ?? "default";
-  if (!localQueues?.has(`${namespace}/${name}`)) return pod;
-  return patch(pod, { metadata: { labels: { [kueueQueueKey]: name } } });
+  if (!localQueues?.paths.has(`${namespace}/${name}`)) return pod;
+  const priorityClass = optional(priorityClassKey, labels[priorityClassKey]);
+  return patch(pod, { metadata: { labels: { [kueueQueueKey]: name, ...priorityClass } } });
+}
+
+/** Names the WorkloadPriorityClasses that these objects use and that were not imported. */
+export function warnOfMissingClasses(
+  objects: readonly KubernetesObject[],
+  localQueues: LocalQueues | undefined,
+): readonly string[] {
+  const used = new Set(
+    objects.flatMap(({ metadata }) => metadata?.labels?.[priorityClassKey] || []),
+  );
+  return [...used]
+    .filter((name) => localQueues?.priorities.has(name) === false)
+    .map((name) => `the WorkloadPriorityClass ${quote(name)} ${withoutPriorityClass}`);
 }
 
 /** Where the answer differs from the scheduler's or from Kueue's, after `inClusterQueues`. */

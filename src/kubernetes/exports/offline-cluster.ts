@@ -15,7 +15,12 @@ import { pendingReasons } from "../reconcile/waiting-pods.js";
 import { copySlices, warnOfMissingDevices, withDeviceClaims } from "./device-objects.js";
 import { expandManifest } from "./expand-manifest.js";
 import { withClaims } from "./implied-claims.js";
-import { inClusterQueues, type LocalQueues, warnOfLocalQueues } from "./local-queues.js";
+import {
+  inClusterQueues,
+  type LocalQueues,
+  warnOfLocalQueues,
+  warnOfMissingClasses,
+} from "./local-queues.js";
 import type { KubernetesObject } from "./read-objects.js";
 import { toChanges, uncheckedClaims } from "./to-changes.js";
 import { isManagedNode } from "./workloads/admission.js";
@@ -95,8 +100,10 @@ export class OfflineCluster {
     this.schedulerName = schedulerName ?? mostNamed(pods.map((pod) => pod.schedulerName));
     // Most exports leave out the priority classes, but their pods show the values.
     this.priorities = new Map(
-      pods.flatMap(({ priorityClassName: name, priority }) =>
-        name === null ? [] : [[name, priority]],
+      objects.flatMap(({ kind, spec }) =>
+        kind === "Pod" && spec?.priorityClassName
+          ? [[spec.priorityClassName, spec.priority ?? 0]]
+          : [],
       ),
     );
     const settings = { schedulerName: this.schedulerName, gatherMs: 0, startGate: "fit" } as const;
@@ -110,6 +117,7 @@ export class OfflineCluster {
       ...this.warnOfMissingGroups(pods),
       ...(options.isComplete ? this.warnOfOtherSchedulers() : warnOfMissingDevices(objects)),
       ...(options.localQueues ? warnOfLocalQueues(pods) : []),
+      ...warnOfMissingClasses(objects, options.localQueues),
     ];
   }
 
@@ -141,7 +149,8 @@ export class OfflineCluster {
     if (duplicate !== undefined) {
       return { ok: false, message: `there is an application ${duplicate} in the cluster already` };
     }
-    return { ok: true, changes, pods, applicationIDs, workloads, warnings: expanded.warnings };
+    const warnings = [...expanded.warnings, ...warnOfMissingClasses(objects, localQueues)];
+    return { ok: true, changes, pods, applicationIDs, workloads, warnings };
   }
 
   /** Workloads of different kinds may have the same name, and so would their pods here. */

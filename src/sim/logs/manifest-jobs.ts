@@ -6,6 +6,7 @@ import type { Change } from "../../kubernetes/cache/change.js";
 import type { ClusterBook } from "../../kubernetes/cache/cluster-book.js";
 import { type Application, firstOf } from "../../kubernetes/cache/entries.js";
 import { grantedPriorityOf } from "../../kubernetes/cache/trust.js";
+import { priorityClassKey } from "../../kubernetes/exports/local-queues.js";
 import { OfflineCluster } from "../../kubernetes/exports/offline-cluster.js";
 import type { KubernetesObject } from "../../kubernetes/exports/read-objects.js";
 import { isWork } from "../../kubernetes/exports/workloads/controllers.js";
@@ -14,7 +15,6 @@ import { findController } from "../../kubernetes/objects/parsing/object-meta.js"
 import type { Report } from "../../kubernetes/objects/parsing/read-amounts.js";
 import type { PodFacts } from "../../kubernetes/objects/pods/read-pod.js";
 import { planSubmission } from "../../kubernetes/reconcile/submission.js";
-import { priorityClassKey } from "../queues/workload-priorities.js";
 import { plural, type RowTally } from "../row-account.js";
 import type { Job } from "../workload.js";
 import type { LogFault } from "./input-error.js";

@@ -1,16 +1,10 @@
 import * as z from "zod";
+import { priorityClassKey, withoutPriorityClass } from "../../kubernetes/exports/local-queues.js";
 import type { KubernetesObject } from "../../kubernetes/exports/read-objects.js";
 import { InputError } from "../logs/input-error.js";
 import { listNames } from "../scenario/messages.js";
 import type { Job } from "../workload.js";
 import type { QueueSource } from "./source.js";
-
-/** The label with which a job names a WorkloadPriorityClass. It is a tag until the class is found. */
-export const priorityClassKey = "kueue.x-k8s.io/priority-class";
-
-/** The end of the warning about classes that are missing. */
-export const withoutPriorityClass =
-  "is missing, so its jobs keep the priority of their pods; export workloadpriorityclasses too";
 
 /** Reads Kueue's WorkloadPriorityClass. Throws `InputError`. */
 export function readPriorityClass(
@@ -25,7 +19,10 @@ export function readPriorityClass(
   }
 }
 
-/** As in Kueue, the class of a job replaces the priority of its pods for ordering and preemption. */
+/**
+ * As in Kueue, the class of a job replaces the priority of its pods for ordering and preemption.
+ * The label of the class is a tag of the job until the class is found.
+ */
 export function withPriorities(
   given: readonly Job[],
   { priorities }: QueueSource,
