@@ -2,6 +2,7 @@
 // run time and nothing new is submitted, so one simulation gives the starts of all waiting jobs,
 // under the same order, quotas, reservations and preemption as the real ones.
 
+import { advance } from "../core/advance.js";
 import type { Millis } from "../core/base/time.js";
 import type { HostCallbacks } from "../core/contract/host.js";
 import type { UpdateResponse } from "../core/contract/response.js";
@@ -13,7 +14,7 @@ import { isAllZero } from "../core/model/resources/sparse/equality.js";
 import type { SchedulerState } from "../core/model/state.js";
 import type { CallBudget } from "./branch.js";
 import type { Question } from "./explain.js";
-import { FastForward } from "./forecast/fast-forward.js";
+import { FastForward, releaseOf } from "./forecast/fast-forward.js";
 import { learnedRunTimes, type RunTimeOf } from "./forecast/learned-run-times.js";
 import { resolutionFor } from "./forecast/resolution.js";
 import {
@@ -46,6 +47,9 @@ export interface ForecastOptions {
   readonly onResponse?: (response: UpdateResponse, at: Millis) => void;
 }
 
+/** On an empty cluster, these reasons are permanent too. */
+const misfits: readonly Obstacle["kind"][] = ["refused", "gang-does-not-pack", "no-domain"];
+
 /** The starts of waiting jobs, found in the order of their times. */
 export class Forecast {
   /** What is known so far. */
@@ -57,6 +61,7 @@ export class Forecast {
   private readonly steps: Generator<void, void>;
   /** How many more members have been started without a limit than with one. */
   private excessWithoutLimit = 0;
+  private emptied: SchedulerState | undefined;
 
   constructor(
     start: SchedulerState,
@@ -129,8 +134,11 @@ export class Forecast {
   private findReason(target: Target): NoStartReason {
     if (!this.isWaiting(target)) return "timeout";
     if (this.endless.size === 0) return "never";
-    const obstacle = obstacleFor(this.state, target, this.host);
-    return obstacle && isInfeasible(obstacle) ? "never" : "unknown-run-times";
+    // While the cluster is full, that hides what else is wrong, such as a mistyped node selector.
+    this.emptied ??= withoutAllocations(this.state, this.host);
+    const obstacle = obstacleFor(this.emptied, target, this.host);
+    const isNever = obstacle && (isInfeasible(obstacle) || misfits.includes(obstacle.kind));
+    return isNever ? "never" : "unknown-run-times";
   }
 
   private endOf(
@@ -161,6 +169,18 @@ export class Forecast {
 export function isInfeasible(obstacle: Obstacle): boolean {
   if (obstacle.kind === "window") return obstacle.opensAt === null;
   return ["never", "no-capacity", "unknown-node", "unknown-level"].includes(obstacle.kind);
+}
+
+/** The state in which all members have ended, and nothing has taken their place yet. */
+function withoutAllocations(state: SchedulerState, host: HostCallbacks): SchedulerState {
+  const requests = state.partitions.flatMap(({ name: partitionName, applications }) =>
+    [...applications.rows()].flatMap(({ id: applicationID, allocations }) =>
+      [...allocations.keys()].map((allocationKey) =>
+        releaseOf({ partitionName, applicationID, allocationKey }),
+      ),
+    ),
+  );
+  return advance(state, { requests, maxSteps: 0 }, state.now, host).state;
 }
 
 function hasPending({ queues }: Partition): boolean {

@@ -3,6 +3,7 @@ import { findStarts } from "../../src/cli/query/find-start.js";
 import { jobRequests, machineRequest } from "../../src/host/index.js";
 import { advance, createState } from "../../src/index.js";
 import { aConfig } from "../../src/testing/index.js";
+import { nodes, pod, runningOn } from "../kubernetes/support/objects.js";
 import { ganger } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
 
@@ -39,6 +40,21 @@ test("the list and the explanation both give the likely start and the one by lim
 test("an explicit run time replaces the history", () => {
   const [job] = JSON.parse(explainTenth(-1, "job-10", "--json", "--run-time=3h")).applications;
   expect(job).toMatchObject({ startsIn: 170 * minute, startRange: null });
+});
+
+test.each([
+  ["selects no node", {}, { spec: { nodeSelector: { disk: "tape" } } }],
+  ["waits for a pod of another scheduler", { spec: { schedulerName: "other" } }, {}],
+])("a job that %s is not said to wait for the end of a job", (_, ahead, own) => {
+  const items = [...nodes("a1"), pod("ahead", runningOn("a1"), ahead), pod("mine", own)];
+  const file = folder.file("all.json", JSON.stringify({ apiVersion: "v1", kind: "List", items }));
+  const queues = folder.file(
+    "queues.yaml",
+    "partitions: [{ name: default, queues: [{ name: root, submitacl: '*', queues: [{ name: default }] }] }]",
+  );
+  expect(ganger("explain", "--nodes", file, "--pods", file, "--queues", queues).stdout).toContain(
+    "No start forecast: it cannot start even after this scheduler's other jobs end.",
+  );
 });
 
 test("the starts of all jobs take no more scheduling than that of the last", () => {

@@ -103,6 +103,12 @@ test("a job that fits no node never starts, even behind work of unknown length",
   expect(cluster.waits(["huge"])).toEqual(["never"]);
 });
 
+test("a full cluster does not hide that a gang would not fit the empty one", () => {
+  const cluster = new Cluster(2).submit("a", { members: 2 }).submit("fits", { members: 2 });
+  cluster.submit("unpackable", { members: 3, each: { gpu: 5 } });
+  expect(cluster.waits(["fits", "unpackable"])).toEqual(["unknown-run-times", "never"]);
+});
+
 test.each(["classic", "modern"])("%s keeps no history, and is forecast by limits", (profile) => {
   const cluster = new Cluster(1, profile).finish(hours(1, 1, 1), { gang: false });
   cluster.submit("a", { gang: false, runTimeLimit: "3h" });

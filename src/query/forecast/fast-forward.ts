@@ -126,17 +126,19 @@ export class FastForward {
     const at = app && this.assumptions.endOf(named, app.submission, placedAt);
     if (at === undefined) return;
     this.planned += 1;
-    this.ends.insert({
-      at: Math.max(at, this.state.now),
-      order: this.planned,
-      release: {
-        kind: "releaseAllocation",
-        ...named,
-        terminationType: "STOPPED_BY_RM",
-        succeeded: true,
-      },
-    });
+    const release = releaseOf(named);
+    this.ends.insert({ at: Math.max(at, this.state.now), order: this.planned, release });
   }
+}
+
+/** The request that reports the successful end of a member. */
+export function releaseOf(member: NamedMember): ReleaseAllocation {
+  return {
+    kind: "releaseAllocation",
+    ...member,
+    terminationType: "STOPPED_BY_RM",
+    succeeded: true,
+  };
 }
 
 function findApplication(
