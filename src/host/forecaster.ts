@@ -4,6 +4,7 @@ import { findPartition } from "../core/model/partition/partition.js";
 import type { SchedulerState } from "../core/model/state.js";
 import type { Question } from "../query/explain.js";
 import { notReached, type StartForecast, type Starts } from "../query/forecast/start-forecast.js";
+import { listWaiting } from "../query/forecast/targets.js";
 import { Forecast } from "../query/forecast.js";
 import { daemonClock, systemClock } from "./clock.js";
 
@@ -18,7 +19,7 @@ export interface ForecastSource {
 }
 
 /** The share of the thread that forecasts may take, and how much of it may be saved up. */
-const [timeShare, burstMs] = [0.04, 500];
+const [timeShare, burstMs] = [0.03, 500];
 /** The first slice runs within the question, so that a short backlog gets its answer at once. */
 const [firstSliceMs, sliceMs] = [100, 20];
 /** A forecast that has computed for this long leaves out the rest of the backlog. */
@@ -47,14 +48,15 @@ export class Forecaster {
   startOf(question: Question): StartForecast | undefined {
     const { applications } = findPartition(this.source.state(), question.partitionName) ?? {};
     if (!applications?.get(question.applicationID)?.asks.size) return undefined;
-    if (this.ageMs >= keepMs || this.kept?.of(question) === undefined) this.begin();
+    this.renew([question]);
     const fresh = this.running?.forecast.starts.of(question) ?? notReached;
     if (fresh !== notReached || this.ageMs >= expiryMs) return fresh;
     return this.kept?.of(question) ?? notReached;
   }
 
-  /** Resolves once the forecast in progress is complete, or has to pause for its budget. */
-  async settled(): Promise<void> {
+  /** Resolves once the forecast for all waiting jobs is complete, or has to pause for its budget. */
+  async prepare(): Promise<void> {
+    this.renew(listWaiting(this.source.state()));
     const { running } = this;
     while (running !== undefined && this.running === running && this.pauseMs === 0)
       await new Promise<void>((resolve) => systemClock.after(sliceMs, resolve));
@@ -79,8 +81,10 @@ export class Forecaster {
     return Math.max(0, this.resumeAt - performance.now());
   }
 
-  private begin(): void {
-    if (this.running === undefined && this.pauseMs === 0) this.runSlice(firstSliceMs);
+  private renew(questions: readonly Question[]): void {
+    if (this.running !== undefined || this.pauseMs > 0) return;
+    const kept = this.ageMs < keepMs ? this.kept : undefined;
+    if (questions.some((each) => kept?.of(each) === undefined)) this.runSlice(firstSliceMs);
   }
 
   private runSlice(lengthMs: Millis): void {

@@ -64,13 +64,14 @@ const retentionMs = 60_000;
 
 const byPrecedence = inOrder<Due>(
   ascending((due) => due.rank),
+  ascending((due) => (due.pod.backlogKey === undefined ? 0 : 1)),
   ascending((due) => due.record.writtenAt),
   ascending((due) => due.pod.uid),
 );
 
 /**
  * Rate-limits status updates, so that thousands of pending pods do not overload the API server.
- * Updates go by the precedence of their reason, then by age.
+ * Updates go by the precedence of their reason, then to the first jobs of the queues, then by age.
  */
 export class StatusThrottle {
   private readonly records = new Map<string, WriteRecord>();

@@ -9,6 +9,11 @@ interface Note {
 
 const minute = 60_000;
 
+const notReached: Note = {
+  likelyAt: Number.NEGATIVE_INFINITY,
+  text: ", which the start forecast has not reached yet",
+};
+
 /**
  * The likely starts in the messages of pods. Each forecast differs a little from the last, and each
  * new text is a write. So times are absolute, and a text stays until the start has moved by a
@@ -37,8 +42,10 @@ function revise(
   now: Millis,
 ): Note | undefined {
   if (start === undefined) return undefined;
-  if (start.likelyAt === null)
-    return start.reason === "not-reached" && note && note.likelyAt > now ? note : undefined;
+  if (start.likelyAt === null) {
+    if (start.reason !== "not-reached") return undefined;
+    return note !== undefined && note.likelyAt > now ? note : notReached;
+  }
   const likelyAt = Math.max(now, start.likelyAt);
   const toleranceMs = (likelyAt - now) / 4 + 5 * minute;
   if (note !== undefined && Math.abs(likelyAt - note.likelyAt) <= toleranceMs) return note;

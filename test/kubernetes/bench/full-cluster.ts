@@ -1,4 +1,5 @@
 import type { ServerResponse } from "node:http";
+import { join } from "node:path";
 import {
   domainsOf,
   gpusPerNode,
@@ -11,8 +12,10 @@ import {
   workerOf,
 } from "../../bench/full-cluster/workload.mjs";
 import type { Json } from "../bed/api.js";
+import { startGanger } from "../bed/ganger.js";
 import * as objects from "../support/objects.js";
 import { type Collection, type MockCluster, renderRun, runOnMock } from "./mock-server.js";
+import type { GangerSide } from "./sides.js";
 
 /** The size and pace of a full cluster. */
 export interface FullClusterOptions {
@@ -47,7 +50,13 @@ const reloads: readonly Json[] = [
   { properties: { "preemption.delay": "40s" } },
 ];
 
-/** Prints what the scheduler did on a full cluster. Fails if it lost its lease or a reload. */
+const withForecastProbe: GangerSide = {
+  name: "ganger",
+  start: async (bed) =>
+    startGanger({ ...bed, program: join(import.meta.dirname, "forecast-probe.mjs") }),
+};
+
+/** Prints what the scheduler did on a full cluster. Fails if it lost its lease, or missed a reload or forecasts. */
 export async function measureFullCluster(options: FullClusterOptions): Promise<void> {
   const cluster = new FullCluster(options);
   console.log(`${options.nodes} nodes at the start: ${cluster.render()}`);
@@ -62,11 +71,14 @@ export async function measureFullCluster(options: FullClusterOptions): Promise<v
     };
     setTimeout(reload, options.seconds * 1000 * (0.5 + 0.2 * i)).unref();
   }
-  const run = await runOnMock(cluster, () => elapsed() > options.seconds);
+  const run = await runOnMock(cluster, () => elapsed() > options.seconds, withForecastProbe);
   report("end");
   const countOf = (text: string) => run.log.split(text).length - 1;
   const [loaded, lost] = [countOf("queues-loaded"), countOf("lost the lease")];
   console.log(`${loaded} queue files loaded, lease lost ${lost} times, ${renderRun(run)}`);
+  const forecasts = run.log.match(/^forecasts took .*/gm)?.at(-1);
+  console.log(forecasts ?? "no forecast was computed");
+  if (forecasts === undefined) process.exitCode = 1;
   if (lost > 0 || run.longestLeaseGapMs >= 10_000 || loaded <= reloads.length) process.exitCode = 1;
 }
 

@@ -216,3 +216,10 @@ describe("what is written", () => {
     expect(brief(await update(101, "a full 2"))).toEqual(["PATCH pods/a/status", "POST events"]);
   });
 });
+
+test("the first jobs of a queue get their messages before a long backlog", () => {
+  const throttle = new StatusThrottle(1, 1);
+  const pods = [{ ...waiting("a full"), backlogKey: "21 to 50" }, waiting("b full")];
+  throttle.choose(pods, 0);
+  expect(throttle.choose(pods, 1000).map(({ pod }) => pod.name)).toEqual(["b"]);
+});

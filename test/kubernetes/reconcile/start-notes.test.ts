@@ -48,5 +48,8 @@ test("a text changes only when the start has moved by much of the remaining wait
   expect(textAt(noon + 2 * hour, 140)).toContain("at 2030-01-01 14:20 UTC");
   start = { likelyAt: null, reason: "not-reached" };
   expect(notes.forUpdate(noon + 2 * hour)("job")).toContain("14:20 UTC");
-  expect(notes.forUpdate(noon + 3 * hour)("job")).toBe("");
+  expect(notes.forUpdate(noon + 3 * hour)("job")).toBe(
+    ", which the start forecast has not reached yet",
+  );
+  expect(textAt(noon + 3 * hour, 200)).toContain("at 2030-01-01 15:20 UTC");
 });
