@@ -1,0 +1,80 @@
+import { Readable } from "node:stream";
+import { gzipSync } from "node:zlib";
+import { afterEach, expect, onTestFinished, test, vi } from "vitest";
+import { Replica } from "../../../src/kubernetes/control/replica.js";
+import { historyOf } from "../../../src/kubernetes/reconcile/history.js";
+import * as waitingPods from "../../../src/kubernetes/reconcile/waiting-pods.js";
+import { Forecast } from "../../../src/query/forecast.js";
+import type { Json } from "../bed/api.js";
+import { ObjectCluster } from "../support/object-cluster.js";
+import { nodes, pod, runningOn } from "../support/objects.js";
+import { inPhase } from "../support/operator-pods.js";
+import { fakeApi } from "./fake-api.js";
+
+const hour = 3_600_000;
+
+afterEach(() => void vi.restoreAllMocks());
+
+/** The ConfigMap of a previous leader, which has seen three runs of an hour. */
+function savedHistory(): Json {
+  const cluster = new ObjectCluster(nodes("a1"));
+  for (const name of ["p1", "p2", "p3"])
+    cluster.add(pod(name)).wait(hour).patch(`Pod/${name}`, inPhase("Succeeded"));
+  const text = JSON.stringify({ format: 1, ...historyOf(cluster.shim.state) });
+  return { binaryData: { ganger: gzipSync(text).toString("base64") } };
+}
+
+/** Leads a cluster in which a pod has just started and another waits. Returns the latter's messages. */
+function lead(): string[] {
+  const since = new Date().toISOString();
+  const now = (uid: string) => ({
+    metadata: { uid, namespace: "default", creationTimestamp: since },
+  });
+  const running = pod("running", now("1"), runningOn("a1"), { status: { startTime: since } });
+  const lists: Json = { nodes: nodes("a1"), pods: [running, pod("next", now("2"))] };
+  const [history, messages] = [savedHistory(), [] as string[]];
+  const api = fakeApi(
+    ({ path, body }: Json) => {
+      if (path.endsWith("/next/status")) messages.push(body.status.conditions[0].message);
+      if (path.endsWith("/ganger-history")) return history;
+      return { items: lists[path.replace(/^\/api\/v1\/|\?.*/g, "")] ?? [] };
+    },
+    async (_, { signal } = {}) => {
+      const stream = new Readable({ read: () => {} });
+      signal?.addEventListener("abort", () => stream.destroy(new Error("stopped")));
+      return stream;
+    },
+  );
+  const queues = { namespace: "ganger", names: [] };
+  const settings = { schedulerName: "ganger", gatherMs: 0, startGate: "fit", queues } as const;
+  const stop = new AbortController();
+  const leading = new Replica(api, settings, {}).lead(() => true, stop.signal);
+  onTestFinished(() => {
+    stop.abort();
+    return leading;
+  });
+  return messages;
+}
+
+const timeout = 20_000;
+
+test("a new leader writes a likely start from the saved run history", { timeout }, async () => {
+  const begunAt = Date.now();
+  const messages = lead();
+  await expect.poll(() => messages, { timeout }).toHaveLength(1);
+  const [, time] = /position 1 in queue \S+, likely to start at (.*?) UTC/.exec(messages[0]) ?? [];
+  expect((Date.parse(`${time}Z`) - begunAt) / hour).toBeCloseTo(1, 1);
+});
+
+test("a forecast does not wait for the pending reasons of a long backlog", {
+  timeout,
+}, async () => {
+  vi.spyOn(waitingPods, "causesInSteps").mockImplementation(function* (shim) {
+    const hasAsks = [...(shim.book.partition?.applications.rows() ?? [])].some((a) => a.asks.size);
+    while (hasAsks) yield [];
+  });
+  const run = vi.spyOn(Forecast.prototype, "run");
+  const messages = lead();
+  await expect.poll(() => run.mock.calls.length, { timeout }).toBeGreaterThan(0);
+  expect(messages).toEqual([]);
+});
