@@ -103,6 +103,8 @@ test.each(presets)("$title agrees with the command line, and its remedies help",
   expect(await textOf("#explanation")).toBe(
     renderExplanation(JSON.parse(stdout).applications[0].explanation),
   );
+  const text = ganger("explain", preset.job, "--state", state, "--at", at).stdout;
+  expect(text).toContain(await textOf("#forecast"));
 
   const labels = await page.locator("#remedies button").allTextContents();
   expect(labels).toContain(preset.edit[0]);
@@ -121,6 +123,7 @@ test.each(presets)("$title agrees with the command line, and its remedies help",
   await expectResultsOf(edited);
   await press("#slider", "End");
   expect(await textOf("h3")).toBe(`“${preset.job}” has ended`);
+  expect(await page.locator("#forecast").count()).toBe(0);
 });
 
 test("stepping shows placeholders that time out and are replaced", async () => {
