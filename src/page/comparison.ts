@@ -26,7 +26,9 @@ export function drawComparison(page: ComparisonPage, theme: Theme): void {
   );
   const overview = section(`${page.criterion} of all jobs`, hintOf(page.seeds));
   fillSettings(overview, settings, theme);
-  const splits = settings.map(({ split }) => split);
+  const splits = settings.map(({ split, ...setting }) =>
+    split === undefined ? {} : { ...setting, waitSplit: split },
+  );
   const main = find("main");
   main.replaceChildren(
     verdict,
