@@ -61,7 +61,7 @@ export class JobHistory<Owner extends JobSeen> {
       reason,
       submittedAt,
       startedAt,
-      ...(startedAt !== null && this.clock.split(startedAt - submittedAt)),
+      ...(startedAt !== null && this.clock.causesOf(startedAt - submittedAt)),
       endedAt,
       attempts,
       timeouts,
