@@ -1,5 +1,4 @@
 import type { ClaimEntry, MemberEntry, NodeEntry, PartitionEntry } from "../../index/entries.js";
-import { retryUnitSearches } from "../../index/preemption/preemptor-rules.js";
 import { endClaim } from "../../ledger/claims.js";
 import { dropCapacity, withdrawNode } from "../../ledger/nodes.js";
 import type { View } from "../../ledger/view.js";
@@ -25,7 +24,7 @@ export function decommission(view: View, partition: PartitionEntry, node: NodeEn
   for (const member of moved) emitNewAllocation(view, member);
   dropCapacity(view, partition, node);
   // A queue that lost allocations may be within its guarantee again.
-  retryUnitSearches(partition);
+  partition.preemptionQueue.hasChanged = true;
 }
 
 /** A preemptor that loses its nominated node may preempt again. Source: C-68, C-187. */
