@@ -68,11 +68,12 @@ describe("the manifests", () => {
 describe("the page", () => {
   const rows = (title: string, of = page) => tableIn(sectionNamed(of, title), 0);
 
-  test("has each option, as the help has them", () => {
-    const options = renderHelp("kubernetes");
-    const names = [...options.matchAll(/^ {2}(--\S+)/gm)].map(([, name]) => name);
-    const onPage = rows("Settings").map(([option = ""]) => option.replace(/ .*/, ""));
-    expect(onPage.sort()).toEqual(names.sort());
+  // cli-reference.test.ts checks that the command reference has every option.
+  test("names only options of the command under its settings", () => {
+    const names = renderHelp("kubernetes").match(/(?<=^ {2})--\S+/gm);
+    const settings = /^## Settings$.*?^## /ms.exec(page.text)?.[0] ?? "";
+    expect(settings).toContain("(../reference/cli.md#ganger-kubernetes)");
+    expect(names).toEqual(expect.arrayContaining(settings.match(/--[a-z-]+/g) ?? ["none"]));
   });
 
   test("has each metric", () => {
