@@ -284,3 +284,13 @@ test("a Volcano Job is enqueued once its namespace has moved", async () => {
   await enqueuer.update(labelling(cluster).shim.book, 1000);
   expect(api.asked).toMatchObject([{ method: "GET" }, { body: { status: { phase: "Inqueue" } } }]);
 });
+
+test("under another scheduler's name, only a pod that has not moved to ganger is left behind", () => {
+  const pending = [pod("moved", { spec: { schedulerName: "ganger" } }), pod("left", ofVolcano)];
+  const cluster = new ObjectCluster(
+    [namespaceWith("default", {}, tenantLabel()), ...pending],
+    { schedulerName: "default-scheduler" },
+    queueFile,
+  );
+  expect(cluster.warnings).toEqual([expect.stringContaining('still waits for "volcano"')]);
+});
