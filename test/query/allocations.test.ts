@@ -109,3 +109,11 @@ test("pending asks, foreign allocations and unknown names are neither listed nor
   ])
     expect(findAllocation(state, member)).toBeUndefined();
 });
+
+test("an allocation with a flavor and a release with a grace period confirm without a warning", () => {
+  const { state } = advance(empty, { requests: job }, 0);
+  const release = { ...aRelease("job", "a"), ...findAllocation(state, aRelease("job", "a")) };
+  const optional = { flavor: "fast", gracePeriodMs: 1000 };
+  const requests = [{ ...release, ...optional, kind: "releaseAllocation" } as const];
+  expect(advance(state, { requests }, 1).response.warnings).toBeUndefined();
+});

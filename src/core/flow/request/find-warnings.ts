@@ -184,6 +184,8 @@ const effectFields: readonly string[] = [
   "taskGroupName",
   "placeholder",
   "originator",
+  "flavor",
+  "gracePeriodMs",
   "terminationType",
   "message",
   "state",
