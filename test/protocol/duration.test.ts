@@ -63,7 +63,19 @@ test("the Helm chart accepts the same durations as the option that it sets", () 
   const { properties } = JSON.parse(
     readFileSync("docs/kubernetes/chart/values.schema.json", "utf8"),
   );
-  expect(properties.autoscaling.properties.timeout.pattern).toBe(durationPattern);
+  const { pattern, not } = properties.autoscaling.properties.timeout;
+  expect(pattern).toBe(durationPattern);
+  // The scheduler would exit at its start with less than a second.
+  const isRefused = (text: string) => new RegExp(not.pattern).test(text);
+  expect(["0", "0s", "0.0h", "0.5s", "500ms", "9us"].filter((it) => !isRefused(it))).toEqual([]);
+  expect(["1s", "1000ms", "0.5m", "1.5h", "10m0s", "1d"].filter(isRefused)).toEqual([]);
+});
+
+test("a queue property in days is rounded as in 0.5, so that its traces replay", () => {
+  expect(["0.1d", "1.1d", "0.7d12h"].map(parseLongDuration)).toEqual(
+    ["2.4000000000000004h", "26.400000000000002h", "16.799999999999997h12h"].map(parseDelay),
+  );
+  expect(parseLongDuration("0.1d")).toBe(8_640_001);
 });
 
 test("1.5h means the same in queue files, scenarios, options and the pool", () => {
