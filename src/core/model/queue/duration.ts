@@ -24,8 +24,11 @@ export const durationPattern: string = `^(?:0|\\+?(?:${part})+)$`;
 export function readDuration(text: string): number | undefined {
   if (text.length > longestText || !new RegExp(durationPattern).test(text)) return undefined;
   let total = 0;
-  for (const [, amount, unit = ""] of text.matchAll(new RegExp(part, "g")))
-    total += Number(amount) * (units[unit] ?? 0);
+  for (const [, digits, unit = ""] of text.matchAll(new RegExp(part, "g"))) {
+    const amount = Number(digits);
+    // Days are converted by way of hours, because stored traces depend on that rounding.
+    total += unit === "d" ? amount * 24 * 3_600_000 : amount * (units[unit] ?? 0);
+  }
   return total;
 }
 
