@@ -78,8 +78,16 @@ export class GrowingCluster {
       await until(async () => expect(this.log()).toContain("is the leader"));
     });
     afterEach(({ task }) => {
-      if (task.result?.state === "fail")
-        console.error(this.log().slice(-4000), this.log("karpenter").slice(-8000));
+      if (task.result?.state !== "fail") return;
+      // These lines say for which pods each node was launched, also long before the failure.
+      const launches = this.log("karpenter").match(
+        /.*(provisionable|(created|registered) nodeclaim).*/g,
+      );
+      console.error(
+        this.log().slice(-4000),
+        launches?.join("\n"),
+        this.log("karpenter").slice(-8000),
+      );
     });
     afterAll(() => this.bed?.stop());
   }
