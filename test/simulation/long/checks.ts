@@ -18,6 +18,11 @@ function noStarvation(jobs: Jobs, verify: Verify) {
       ? ((other.spec.priority ?? 0) - (job.spec.priority ?? 0) || job.spec.at - other.spec.at) >=
           0 && competes(other, job)
       : jobs.isOwner(other);
+  // Under reclaim, smaller shares pass a job until it ages. It does not age while the earlier jobs
+  // of its leaf start, even on other nodes: those use the leaf's share, and they run out.
+  const reclaims = jobs.scenario.queues[0].properties?.["fairshare.reclaim"] === "enabled";
+  const usesItsShare = ({ spec: other }: Job, { spec }: Job) =>
+    reclaims && other.queue === spec.queue && other.at < spec.at;
   return () => {
     const withServices = jobs.freeBeside(jobs.running.filter(isService));
     const { waiting } = jobs;
@@ -27,7 +32,7 @@ function noStarvation(jobs: Jobs, verify: Verify) {
       if (
         stuck.includes(job.spec.queue) ||
         jobs.isShutOut(job) ||
-        jobs.started.some((other) => outranks(other, job))
+        jobs.started.some((other) => outranks(other, job) || usesItsShare(other, job))
       )
         outrankedAt.set(job, jobs.now);
       const waited = jobs.now - Math.max(job.askedAt, outrankedAt.get(job) ?? 0);
@@ -84,10 +89,11 @@ function dueBackfill(jobs: Jobs, verify: Verify) {
   /** By kind of job, the start times that the start of other work has postponed. */
   let passed: { kind: string; from: number; to: number }[] = [];
   /** What ran after the previous call. */
-  let before: { startedAt: number; endAt: number }[] = [];
+  let before: { job: Job; startedAt: number; endAt: number }[] = [];
   return () => {
     const { waiting, running, started, now } = jobs;
     const kinds = new Map(waiting.map((job) => [kindOf(job), job]));
+    const hasEvicted = now - jobs.lastEvictionAt <= graceCap + minute;
     passed = passed.filter(({ kind, to }) => kinds.has(kind) && now < to + hour);
     for (const [kind, job] of started.length > 0 ? kinds : []) {
       // Any start of the call may be the pass.
@@ -101,11 +107,16 @@ function dueBackfill(jobs: Jobs, verify: Verify) {
       // Work beyond its limit is expected to run on, at most for as long again. The start time from
       // before the pass may have waited for the pass's own victim.
       const overdue = before.filter(({ endAt }) => endAt <= now);
-      const to = Math.max(...earlier, ...overdue.map(({ startedAt }) => 2 * now - startedAt));
+      const victims = before.filter(({ job }) => hasEvicted && !running.includes(job));
+      const to = Math.max(
+        ...earlier,
+        ...overdue.map(({ startedAt }) => 2 * now - startedAt),
+        ...victims.map(({ endAt }) => endAt),
+      );
       if (earlier.length > 0) passed.push({ kind, from: earlier[0], to });
     }
-    before = running.map((job) => ({ startedAt: job.startedAt, endAt: endOf(job) }));
-    if (waiting.length === 0 || now - jobs.lastEvictionAt <= graceCap + minute) return;
+    before = running.map((job) => ({ job, startedAt: job.startedAt, endAt: endOf(job) }));
+    if (waiting.length === 0 || hasEvicted) return;
     const free = jobs.freeBeside(running);
     const fitting = waiting.filter((job) => fits(job, free) && !jobs.isShutOut(job));
     const ends = running.map(endOf).sort((a, b) => a - b);
