@@ -109,6 +109,8 @@ export function usefulEvictions(checker: Checker): Check {
     },
     start(pods) {
       const [{ job }] = pods;
+      // A required-node ask takes nominated capacity, also if the eviction has only just unblocked it.
+      if (job.requiredNode) open = open.filter(({ preemptor }) => preemptor.job === job);
       for (const _ of pods) {
         const served = open.find(({ preemptor }) => preemptor.job === job);
         if (served) checker.count("checked 5-starts");
