@@ -12,7 +12,9 @@ import { armHoldTimer, dropHeldPlace, holdPlace, keepQuotaOnly } from "../../led
 import { hasTimer, setTimer } from "../../ledger/timers.js";
 import { markApplicationDirty, type View } from "../../ledger/view.js";
 import type { Hold, HoldPurpose } from "../../model/application/held-place.js";
+import { isIdleState } from "../../model/profile/life-cycle.js";
 import { graceCapOf } from "../../model/queue/safeguards.js";
+import { timerKey } from "../../model/timer/timer.js";
 import { checkIdle } from "../application/check-idle.js";
 import { armGraceTimer, gracePeriodOf, noteLoss } from "../application/reconcile-gangs.js";
 import { instantAt } from "./open-nodes.js";
@@ -69,6 +71,21 @@ export function releaseHeldPlaces(view: View, members: Iterable<MemberEntry>): v
   for (const place of places.sort(ascending(({ order }) => order))) {
     dropHeldPlace(place);
     if (place.app.held === null) checkIdle(view, place.app, "ask");
+  }
+}
+
+/**
+ * Frees the held places among some victims. A replacement is still expected, so an application that
+ * has nothing else left does not complete before its place would have expired.
+ */
+export function reclaimHeldPlaces(view: View, victims: readonly MemberEntry[]): void {
+  const holds = victims.map((place) => ({ app: place.app, hold: place.app.held?.get(place) }));
+  releaseHeldPlaces(view, victims);
+  for (const { app, hold } of holds) {
+    if (hold?.purpose !== "replacement" || !isIdleState(app.life.state)) continue;
+    const timer = app.partition.timers.get(timerKey("state", app.submission.id));
+    if (timer !== undefined && timer.dueAt < hold.expiresAt)
+      setTimer(app.partition, { ...timer, dueAt: hold.expiresAt });
   }
 }
 

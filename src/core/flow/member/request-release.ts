@@ -11,7 +11,7 @@ import type { View } from "../../ledger/view.js";
 import type { TerminationType } from "../../model/application/allocation.js";
 import { noteLoss } from "../application/reconcile-gangs.js";
 import { emitReleased } from "../messages/release-messages.js";
-import { releaseHeldPlaces } from "./expected-members.js";
+import { reclaimHeldPlaces, releaseHeldPlaces } from "./expected-members.js";
 
 /**
  * Requests releases in one effect. The allocations count until they are confirmed. Source: G-54.
@@ -40,7 +40,7 @@ export function preempt(
   why: Preemption,
   message: string,
 ): void {
-  releaseHeldPlaces(view, chosen);
+  reclaimHeldPlaces(view, chosen);
   const victims = allocationsIn(chosen);
   countEvictions(view, victims);
   for (const victim of victims) {
