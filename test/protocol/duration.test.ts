@@ -67,8 +67,10 @@ test("the Helm chart accepts the same durations as the option that it sets", () 
   expect(pattern).toBe(durationPattern);
   // The scheduler would exit at its start with less than a second.
   const isRefused = (text: string) => new RegExp(not.pattern).test(text);
-  expect(["0", "0s", "0.0h", "0.5s", "500ms", "9us"].filter((it) => !isRefused(it))).toEqual([]);
-  expect(["1s", "1000ms", "0.5m", "1.5h", "10m0s", "1d"].filter(isRefused)).toEqual([]);
+  expect(
+    ["0", "0s", "0.0h", "0.5s", "500ms", "9us", "0.5ms", "0m0s"].filter((it) => !isRefused(it)),
+  ).toEqual([]);
+  expect(["1s", "1000ms", "0.5m", "1.5h", "10m0s", "1d", "1s500us"].filter(isRefused)).toEqual([]);
 });
 
 test("a queue property in days is rounded as in 0.5, so that its traces replay", () => {
