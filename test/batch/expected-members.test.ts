@@ -270,6 +270,37 @@ describe("a leader with minResources", () => {
     ]);
   });
 
+  describe("that waits for a total which fits only in sum", () => {
+    const closing = (window) => [
+      { kind: "node", action: "UPDATE", nodeID: "n3", windows: [window] },
+    ];
+    const refusing = (...ids) => ({
+      predicate: ({ applicationID }, { id }) =>
+        id !== "n3" || !ids.includes(applicationID) || "refused",
+    });
+    test.each([
+      ["drained", {}, [{ kind: "node", action: "DRAIN_NODE", nodeID: "n3" }], false],
+      ["closed", {}, closing({ startAt: 0, endAt: 100 * hour }), false],
+      ["about to close", {}, closing({ startAt: 2 * hour, endAt: 100 * hour }), false],
+      ["refused to both", refusing("leader", "long"), [], false],
+      ["refused to the leader", refusing("leader"), [], true],
+    ])("is not delayed by backfill if a third node is %s", (_, host, requests, backfills) => {
+      const cluster = new SharedCluster([...nodesOf(2, 8), { size: 16 }], { a: {} }, { host });
+      cluster.tasks("earlier", "a", 1, 8, { on: [1], limit: hour, runs: hour });
+      cluster.send(requests);
+      cluster.gang("leader", "a", [[1, 6]], {
+        spec: { minResources: { gpu: 15 } },
+        limit: 3 * hour,
+      });
+      cluster.wait(10 * minute);
+      expect(cluster.reservationOf("leader")).toMatchObject({ startAt: hour, isFirm: true });
+      cluster.tasks("long", "a", 1, 2, { limit: 20 * hour, runs: 20 * hour });
+      expect(cluster.running("long")).toBe(Number(backfills));
+      cluster.wait(30 * hour);
+      expect(cluster.waitOf("leader")).toBe(hour);
+    });
+  });
+
   test("frees the rest if no worker comes", () => {
     const cluster = new SharedCluster(nodesOf(3, 8));
     submit(cluster);

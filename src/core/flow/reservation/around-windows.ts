@@ -2,10 +2,10 @@ import type { Millis } from "../../base/time.js";
 import type { Demand } from "../../index/asks/demand.js";
 import { holdsWhenEmpty } from "../../index/nodes/node-pool.js";
 import type { Span } from "../../index/nodes/windows.js";
-import type { NodeTest } from "../../index/reservations/slot-forecast.js";
 import type { View } from "../../ledger/view.js";
 import type { Horizon } from "../../model/partition/reservation.js";
-import { openNodes, spanOf } from "../member/open-nodes.js";
+import { noSpan, openNodes, spanOf } from "../member/open-nodes.js";
+import { withAssumedMembers } from "../planner/assumed-members.js";
 import { eligibleNodes } from "../planner/feasibility.js";
 import { spareAt } from "./count-forecast.js";
 import type { Forecast } from "./forecast.js";
@@ -21,22 +21,27 @@ import { maxWindowForecasts } from "./tuning.js";
 export function forecastAroundWindows(
   demand: Demand,
   horizon: Horizon,
-  forecastOn: (isOpen: NodeTest) => Forecast | undefined,
+  forecastDuring: (span: Span) => Forecast | undefined,
 ): Forecast | undefined {
   const { app } = demand;
-  const openAt = (at: Millis): NodeTest => openNodes(demand, spanOf(app, at));
-  const isOpenAt = ({ placements }: Forecast, at: Millis): boolean =>
-    placements.map(({ node }) => node).every(openAt(at));
-  const earliest = forecastOn(() => true);
-  if (earliest === undefined || isOpenAt(earliest, earliest.startAt)) return earliest;
+  // A remainder that fits only in sum may count on any node that was open to its forecast.
+  const isInSum = demand.remainder !== undefined && withAssumedMembers(demand) === undefined;
+  const staysOpen = ({ placements }: Forecast, assumed: Span, at: Millis): boolean =>
+    (isInSum
+      ? [...app.partition.windows.nodes].filter(openNodes(demand, assumed))
+      : placements.map(({ node }) => node)
+    ).every(openNodes(demand, spanOf(app, at)));
+  const earliest = forecastDuring(noSpan);
+  if (earliest === undefined || staysOpen(earliest, noSpan, earliest.startAt)) return earliest;
   let from = earliest.startAt;
   for (let round = 0; round < maxWindowForecasts && Number.isFinite(from); round++) {
-    const found = forecastOn(openAt(from));
+    const assumed = spanOf(app, from);
+    const found = forecastDuring(assumed);
     const startAt = Math.max(from, found?.startAt ?? Number.POSITIVE_INFINITY);
     const mayStart = (span: Span, nextEnd: Millis): boolean =>
-      nextEnd > startAt || (forecastOn(openNodes(demand, span))?.startAt ?? nextEnd) < nextEnd;
-    from = Math.min(startAt, app.partition.windows.findEnd(spanOf(app, from), mayStart) ?? startAt);
-    if (found === undefined || from < startAt || !isOpenAt(found, startAt)) continue;
+      nextEnd > startAt || (forecastDuring(span)?.startAt ?? nextEnd) < nextEnd;
+    from = Math.min(startAt, app.partition.windows.findEnd(assumed, mayStart) ?? startAt);
+    if (found === undefined || from < startAt || !staysOpen(found, assumed, startAt)) continue;
     return startAt === found.startAt
       ? found
       : { ...found, startAt, spare: spareAt(demand, horizon, startAt) };
