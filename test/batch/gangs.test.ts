@@ -177,6 +177,21 @@ describeBothForms("B-03 to B-06 a started gang", (clusterOf) => {
   });
 });
 
+test.each([
+  [3, 2],
+  [2, 0],
+])("on %i nodes, a Hard gang whose member outgrows its placeholder runs %i", (nodes, count) => {
+  const cluster = new Cluster([...nodesOf(2, 4), ...nodesOf(nodes - 2, 8)], undefined, {
+    placeholders: true,
+  });
+  cluster.together(() => {
+    cluster.gang("g", "a", [[2, 4]]);
+    cluster.jobs.get("g").members[1].size = { gpu: 8 };
+  });
+  cluster.wait(day);
+  expect(cluster.running("g")).toBe(count);
+});
+
 describe("B-01, B-02 a declared gang", () => {
   const ofThree = { spec: { taskGroups: [{ name: "g0", minMember: 3 }] } };
 

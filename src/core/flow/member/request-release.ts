@@ -23,14 +23,23 @@ export function requestRelease(
   message: string,
 ): void {
   for (const member of members) {
-    if (type === "TIMEOUT" && member.shape.placeholder) {
-      // Where the placeholders set the minimum, one that was never used does not count.
-      if (member.app.submission.gang === undefined) member.app.gangState?.lowerMinimum(member);
-      else noteLoss(member, "timeout");
-    }
+    if (type === "TIMEOUT" && member.shape.placeholder) noteUnusedPlaceholder(member);
     markReleased(member, type, view.now);
   }
   emitReleased(view, members, type, message);
+}
+
+/**
+ * Where the placeholders set the minimum, one that was never used does not count. But in a gang that
+ * is useless below its minimum, it still stands for a pending ask that could not take it, such as a
+ * larger one, or one to which its node is closed.
+ */
+function noteUnusedPlaceholder(placeholder: MemberEntry): void {
+  const { gangState: gang, submission } = placeholder.app;
+  if (submission.gang !== undefined) return noteLoss(placeholder, "timeout");
+  const isWanted =
+    gang?.disruption === "gang" && gang.pendingSurplusOf(placeholder.shape.taskGroupName ?? "") > 0;
+  if (!isWanted) gang?.lowerMinimum(placeholder);
 }
 
 /** Requests the preemption of allocations in one effect. */

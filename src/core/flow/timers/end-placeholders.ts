@@ -1,4 +1,4 @@
-import type { ApplicationEntry, MemberEntry } from "../../index/entries.js";
+import type { ApplicationEntry } from "../../index/entries.js";
 import { refreshGangReserved } from "../../ledger/shortages.js";
 import { markApplicationDirty, type View } from "../../ledger/view.js";
 import { endWait } from "../application/await-start.js";
@@ -46,23 +46,6 @@ function findOut(view: View, app: ApplicationEntry): Finding {
 /** The gang was complete, so only its unused placeholders are released. Source: G-51. */
 function releaseLeftOvers(view: View, app: ApplicationEntry): void {
   const dropped = dropAsks(view, app, "placeholders");
-  const placeholders = freePlaceholders(app);
-  emitTimeoutReleases(view, placeholders, dropped, timeout);
-  keepWantedMinimum(app, placeholders);
+  emitTimeoutReleases(view, freePlaceholders(app), dropped, timeout);
   if (dropped.length > 0) checkIdle(view, app, "ask");
-}
-
-/**
- * Where placeholders set the minimum, their release has lowered it. But one that a pending ask could
- * not take, as on a closed node, stands for a missing member, so the gang is degraded without it.
- */
-function keepWantedMinimum(
-  { gangState: gang, submission }: ApplicationEntry,
-  released: readonly MemberEntry[],
-): void {
-  if (submission.gang !== undefined || gang?.disruption !== "gang") return;
-  for (const { shape } of released) {
-    const name = shape.taskGroupName ?? "";
-    if (gang.pendingSurplusOf(name) > 0) gang.setMinimum(name, gang.minimumOf(name) + 1);
-  }
 }
