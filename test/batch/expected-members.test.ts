@@ -151,6 +151,30 @@ test.each([
   expect([cluster.running("train"), cluster.running("rival")]).toEqual([plain ? 1 : 2, 0]);
 });
 
+test.each([
+  ["no other task", 1, false],
+  ["a task that ends later", 2, false],
+  ["a task that ends later, and a restart", 2, true],
+])("an application with %s awaits the replacement for a reclaimed place", (_, count, restarts) => {
+  const cluster = new SharedCluster(nodesOf(count, 8), tenants({ a: 8, b: 0 }));
+  cluster.tasks("sweep", "b", count, 8);
+  cluster.wait(hour);
+  cluster.fail("sweep");
+  cluster.tasks("owner", "a", 1, 8);
+  cluster.wait(minute);
+  expect([cluster.running("owner"), cluster.evicted]).toEqual([1, []]);
+  if (restarts) cluster.restart();
+  const release = { kind: "releaseAllocation", terminationType: "STOPPED_BY_RM", succeeded: true };
+  for (const allocationKey of [...cluster.jobs.get("sweep").live.keys()]) {
+    cluster.jobs.get("sweep").live.delete(allocationKey);
+    cluster.send([{ ...release, applicationID: "sweep", allocationKey }]);
+  }
+  cluster.wait(4 * minute - 1);
+  expect(cluster.partition.applications.has("sweep")).toBe(true);
+  cluster.wait(1);
+  expect(cluster.partition.applications.has("sweep")).toBe(false);
+});
+
 test("a task that was waiting before a failure does not take the place", () => {
   const cluster = new SharedCluster(nodesOf(1, 8), { a: {}, b: {} });
   cluster.gang(

@@ -1,3 +1,4 @@
+import type { Millis } from "../base/time.js";
 import type { PartitionEntry } from "../index/entries.js";
 import { type Timer, type TimerKind, timerKey } from "../model/timer/timer.js";
 
@@ -29,6 +30,15 @@ export function clearTimer(partition: PartitionEntry, kind: TimerKind, subject: 
 /** True while a timer is armed. */
 export function hasTimer(partition: PartitionEntry, kind: TimerKind, subject: string): boolean {
   return partition.timers.has(timerKey(kind, subject));
+}
+
+/** When a timer fires; undefined unless it is armed. */
+export function findDueTime(
+  partition: PartitionEntry,
+  kind: TimerKind,
+  subject: string,
+): Millis | undefined {
+  return partition.timers.get(timerKey(kind, subject))?.dueAt;
 }
 
 /** Many timers are armed and disarmed in one call, and then never written. */

@@ -1,7 +1,7 @@
 import type { Millis } from "../../base/time.js";
 import type { ApplicationEntry } from "../../index/entries.js";
 import { countState } from "../../ledger/count-state.js";
-import { setTimer } from "../../ledger/timers.js";
+import { findDueTime, setTimer } from "../../ledger/timers.js";
 import { markApplicationDirty, type View } from "../../ledger/view.js";
 import {
   type ApplicationState,
@@ -44,13 +44,17 @@ function enterState(view: View, app: ApplicationEntry, state: ApplicationState):
   app.life.state = state;
   countState(app, 1);
   markApplicationDirty(app);
-  const delay = delayOf(view, state);
-  if (delay === undefined) return;
+  const dueAt = endOf(view, app, state);
+  if (dueAt === undefined) return;
   const { id: subject, sequence } = app.submission;
-  setTimer(app.partition, { kind: "state", subject, dueAt: view.now + delay, sequence });
+  setTimer(app.partition, { kind: "state", subject, dueAt, sequence });
 }
 
-function delayOf(view: View, state: ApplicationState): Millis | undefined {
-  if (state === "Starting") return view.profile.timing.starting;
-  return isIdleState(state) ? view.profile.timing.waiting : undefined;
+/** When a transient state ends. An idle application waits for a replacement that was announced. */
+function endOf(view: View, app: ApplicationEntry, state: ApplicationState): Millis | undefined {
+  const { starting, waiting } = view.profile.timing;
+  if (state === "Starting") return view.now + starting;
+  if (!isIdleState(state)) return undefined;
+  const expectedUntil = findDueTime(app.partition, "replacement", app.submission.id) ?? 0;
+  return Math.max(view.now + waiting, expectedUntil);
 }

@@ -60,6 +60,7 @@ export function takeOut(view: View, app: ApplicationEntry): void {
   endAgedRun(app, view.now);
   forgetTurns(partition, view.now);
   clearTimer(partition, "crash-loop", submission.id);
+  clearTimer(partition, "replacement", submission.id);
   clearTimer(partition, "start", submission.id);
   app.partition.waiting.setBackoff(app, null);
   app.isRemoved = true;

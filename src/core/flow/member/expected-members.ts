@@ -9,12 +9,10 @@ import type {
 import { isClosed } from "../../index/nodes/windows.js";
 import { endClaim } from "../../ledger/claims.js";
 import { armHoldTimer, dropHeldPlace, holdPlace, keepQuotaOnly } from "../../ledger/held-places.js";
-import { hasTimer, setTimer } from "../../ledger/timers.js";
+import { findDueTime, hasTimer, setTimer } from "../../ledger/timers.js";
 import { markApplicationDirty, type View } from "../../ledger/view.js";
 import type { Hold, HoldPurpose } from "../../model/application/held-place.js";
-import { isIdleState } from "../../model/profile/life-cycle.js";
 import { graceCapOf } from "../../model/queue/safeguards.js";
-import { timerKey } from "../../model/timer/timer.js";
 import { checkIdle } from "../application/check-idle.js";
 import { armGraceTimer, gracePeriodOf, noteLoss } from "../application/reconcile-gangs.js";
 import { instantAt } from "./open-nodes.js";
@@ -75,18 +73,19 @@ export function releaseHeldPlaces(view: View, members: Iterable<MemberEntry>): v
 }
 
 /**
- * Frees the held places among some victims. A replacement is still expected, so an application that
- * has nothing else left does not complete before its place would have expired.
+ * Frees the held places among some victims. A replacement is still expected, so a timer keeps its
+ * application from completing before the place would have expired.
  */
 export function reclaimHeldPlaces(view: View, victims: readonly MemberEntry[]): void {
-  const holds = victims.map((place) => ({ app: place.app, hold: place.app.held?.get(place) }));
-  releaseHeldPlaces(view, victims);
-  for (const { app, hold } of holds) {
-    if (hold?.purpose !== "replacement" || !isIdleState(app.life.state)) continue;
-    const timer = app.partition.timers.get(timerKey("state", app.submission.id));
-    if (timer !== undefined && timer.dueAt < hold.expiresAt)
-      setTimer(app.partition, { ...timer, dueAt: hold.expiresAt });
+  for (const place of victims) {
+    const { held, partition, submission } = place.app;
+    const hold = held?.get(place);
+    if (hold?.purpose !== "replacement") continue;
+    const { id: subject, sequence } = submission;
+    const dueAt = Math.max(hold.expiresAt, findDueTime(partition, "replacement", subject) ?? 0);
+    setTimer(partition, { kind: "replacement", subject, dueAt, sequence });
   }
+  releaseHeldPlaces(view, victims);
 }
 
 /** Applies a reloaded `preemption.maxgraceperiod` to the holds and degraded gangs that exist. */

@@ -103,7 +103,8 @@ function fire(view: View, partition: PartitionEntry, timer: Timer): void {
     case "hold":
       return expireHeldPlaces(view, applicationOf(partition, timer));
     case "crash-loop":
-      // Only its presence matters.
+    case "replacement":
+      // These only record a time.
       return;
     case "search":
       partition.preemptionQueue.hasChanged = true;

@@ -17,7 +17,8 @@ export type TimerKind =
   | "hold"
   | "search"
   | "crash-loop"
-  | "window";
+  | "window"
+  | "replacement";
 
 /** A timer, stored in the state, that fires for its subject at `dueAt`. */
 export interface Timer {
@@ -45,6 +46,7 @@ const rank: Readonly<Record<TimerKind, number>> = {
   search: 12,
   "crash-loop": 13,
   window: 14,
+  replacement: 15,
 };
 
 /** The key of a timer in its table; a kind has no blank, so no two timers share one. */
