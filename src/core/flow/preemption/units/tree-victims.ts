@@ -1,19 +1,19 @@
 import type { Millis } from "../../../base/time.js";
 import { totalOf } from "../../../index/asks/demand.js";
 import type { GroupNode } from "../../../index/asks/tree/group-node.js";
-import type { GroupTree } from "../../../index/asks/tree/group-tree.js";
-import { type TreeLoss, TreeLosses } from "../../../index/asks/tree/tree-losses.js";
+import type { TreeLoss } from "../../../index/asks/tree/tree-losses.js";
 import type { ApplicationEntry, MemberEntry } from "../../../index/entries.js";
+import type { GangLosses } from "./gang-losses.js";
 import { groupCostOf } from "./victim-cost.js";
 import type { VictimUnit } from "./victim-unit.js";
 
 /** The victim units of group trees, which depend on the victims chosen so far. Source: B-54. */
 export class TreeVictims {
-  private readonly losses = new Map<GroupTree, TreeLosses>();
   private readonly groups = new Map<GroupNode, Omit<VictimUnit, "rule"> | null>();
 
   constructor(
     private readonly now: Millis,
+    private readonly losses: GangLosses,
     private readonly isCandidate: (member: MemberEntry) => boolean,
   ) {}
 
@@ -21,7 +21,7 @@ export class TreeVictims {
   findLoss({ app, shape, status }: MemberEntry): TreeLoss | undefined {
     const tree = app.gangState?.tree;
     const group = status === "held" ? undefined : tree?.find(shape.taskGroupName);
-    return tree && group && this.lossesOf(tree).findLoss(group);
+    return tree && group && this.losses.ofTree(tree).findLoss(group);
   }
 
   /** A group with its descendants. Null if one of their members may not be evicted. */
@@ -38,22 +38,5 @@ export class TreeVictims {
     }
     const unit = this.groups.get(group) ?? null;
     return unit && isSurplus ? { ...unit, cost: { ...unit.cost, isSurplus } } : unit;
-  }
-
-  /** Counts an allocation in or out of the victims. */
-  count(member: MemberEntry, one: 1 | -1): void {
-    const tree = member.app.gangState?.tree;
-    if (tree !== undefined) this.lossesOf(tree).count(member, one);
-  }
-
-  /** The surplus members that a tree has left. */
-  listSurplus(tree: GroupTree): MemberEntry[] {
-    return [...this.lossesOf(tree).surplus];
-  }
-
-  private lossesOf(tree: GroupTree): TreeLosses {
-    const losses = this.losses.get(tree) ?? new TreeLosses(tree);
-    this.losses.set(tree, losses);
-    return losses;
   }
 }
