@@ -24,7 +24,7 @@ import { brokenGroups, keepsUnits } from "./trees.js";
 /** Promise 5: the preemptor starts, every victim is needed, and none has only just started. */
 export function usefulEvictions(checker: Checker): Check {
   const { cluster, held } = checker;
-  let open: (Eviction & { at: number; nodes: Node[] })[] = [];
+  let open: (Eviction & { at: number; nodes: Node[]; takers: Pod[] })[] = [];
   /** When a release last became overdue. A preemptor may then give up its nominated nodes. */
   let overdueAt = -1;
 
@@ -76,6 +76,21 @@ export function usefulEvictions(checker: Checker): Check {
     );
   }
 
+  /** A required-node ask takes nominated capacity, also if the eviction has only just unblocked it. */
+  function isTakenBy(takers: Pod[], preemptor: Eviction["preemptor"]): boolean {
+    const fitsBeside = (pods: Pod[]) => fits(preemptor, openNodes(cluster, preemptor), pods);
+    const sharesQuota = ({ job }: Pod) =>
+      job.queues.some(
+        (queue) => (queue.max || queue.limits?.length) && preemptor.job.queues.includes(queue),
+      );
+    return (
+      takers.some(sharesQuota) ||
+      (takers.length > 0 &&
+        !fitsBeside(cluster.placed) &&
+        fitsBeside(without(cluster.placed, takers)))
+    );
+  }
+
   function checkNeed(eviction: Eviction): void {
     const { preemptor, victims, rules } = eviction;
     const { job } = preemptor;
@@ -105,12 +120,12 @@ export function usefulEvictions(checker: Checker): Check {
           ...eviction,
           at: cluster.now,
           nodes: nodesOpenTo(cluster, eviction.preemptor.job),
+          takers: [],
         });
     },
     start(pods) {
       const [{ job }] = pods;
-      // A required-node ask takes nominated capacity, also if the eviction has only just unblocked it.
-      if (job.requiredNode) open = open.filter(({ preemptor }) => preemptor.job === job);
+      for (const { takers } of job.requiredNode ? open : []) takers.push(...pods);
       for (const _ of pods) {
         const served = open.find(({ preemptor }) => preemptor.job === job);
         if (served) checker.count("checked 5-starts");
@@ -122,7 +137,7 @@ export function usefulEvictions(checker: Checker): Check {
         if (pod.overdueAt <= until) overdueAt = Math.max(overdueAt, pod.overdueAt);
       // A preemptor may also count on releases that were requested for other reasons.
       if (cluster.hasReleases) return;
-      for (const { preemptor, victims, at, nodes } of open.splice(0)) {
+      for (const { preemptor, victims, at, nodes, takers } of open.splice(0)) {
         const { job, asks } = preemptor;
         const isOutranked = [...cluster.jobs.values()].some(
           (other) =>
@@ -131,7 +146,7 @@ export function usefulEvictions(checker: Checker): Check {
         );
         const hasChanged = cluster.changedAt > at || job.changedAt > at || isOutranked;
         const isTooLate = nodes.some((node) => !nodesOpenTo(cluster, job).includes(node));
-        if (hasChanged || isTooLate || overdueAt > at) continue;
+        if (hasChanged || isTooLate || overdueAt > at || isTakenBy(takers, preemptor)) continue;
         const waits = asks.some((ask) => includes(cluster.pending, ask));
         checker.verify("5-starts", waits && `${job.id} evicted ${keysOf(victims)} and still waits`);
       }

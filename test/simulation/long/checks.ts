@@ -93,7 +93,6 @@ function dueBackfill(jobs: Jobs, verify: Verify) {
   return () => {
     const { waiting, running, started, now } = jobs;
     const kinds = new Map(waiting.map((job) => [kindOf(job), job]));
-    const hasEvicted = now - jobs.lastEvictionAt <= graceCap + minute;
     passed = passed.filter(({ kind, to }) => kinds.has(kind) && now < to + hour);
     for (const [kind, job] of started.length > 0 ? kinds : []) {
       // Any start of the call may be the pass.
@@ -107,7 +106,7 @@ function dueBackfill(jobs: Jobs, verify: Verify) {
       // Work beyond its limit is expected to run on, at most for as long again. The start time from
       // before the pass may have waited for the pass's own victim.
       const overdue = before.filter(({ endAt }) => endAt <= now);
-      const victims = before.filter(({ job }) => hasEvicted && !running.includes(job));
+      const victims = before.filter(({ job }) => job.isStopping && !running.includes(job));
       const to = Math.max(
         ...earlier,
         ...overdue.map(({ startedAt }) => 2 * now - startedAt),
@@ -116,7 +115,7 @@ function dueBackfill(jobs: Jobs, verify: Verify) {
       if (earlier.length > 0) passed.push({ kind, from: earlier[0], to });
     }
     before = running.map((job) => ({ job, startedAt: job.startedAt, endAt: endOf(job) }));
-    if (waiting.length === 0 || hasEvicted) return;
+    if (waiting.length === 0 || now - jobs.lastEvictionAt <= graceCap + minute) return;
     const free = jobs.freeBeside(running);
     const fitting = waiting.filter((job) => fits(job, free) && !jobs.isShutOut(job));
     const ends = running.map(endOf).sort((a, b) => a - b);
