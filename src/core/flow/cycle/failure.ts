@@ -51,6 +51,8 @@ export function blockAskClass(
   // A flavor stays fixed only while the members in it do.
   const { held, gangState } = askClass.askSets.first?.app ?? {};
   if (held || gangState?.flavors?.size) partition.waiting.waitFor("capacity", askClass);
+  // Once too few nodes are left for its assumed members, a remainder only has to fit in sum.
+  if (gangState?.minResources.types.length) partition.waiting.waitFor("cluster-change", askClass);
 }
 
 /** Adds a waiter to the wait list for a failure. */
