@@ -175,6 +175,23 @@ test.each([
   expect(cluster.partition.applications.has("sweep")).toBe(false);
 });
 
+test("an application whose reclaimed place has been asked for again completes in time", () => {
+  const cluster = new SharedCluster(nodesOf(1, 8), tenants({ a: 8, b: 0 }));
+  cluster.tasks("sweep", "b", 1, 8);
+  cluster.wait(hour);
+  const replace = cluster.fail("sweep");
+  cluster.tasks("owner", "a", 1, 8);
+  cluster.wait(minute);
+  cluster.end("owner");
+  replace();
+  const [allocationKey] = cluster.jobs.get("sweep").live.keys();
+  cluster.jobs.get("sweep").live.clear();
+  const release = { kind: "releaseAllocation", terminationType: "STOPPED_BY_RM", succeeded: true };
+  cluster.send([{ ...release, applicationID: "sweep", allocationKey }]);
+  cluster.wait(30 * second);
+  expect(cluster.partition.applications.has("sweep")).toBe(false);
+});
+
 test("a task that was waiting before a failure does not take the place", () => {
   const cluster = new SharedCluster(nodesOf(1, 8), { a: {}, b: {} });
   cluster.gang(
@@ -323,6 +340,23 @@ describe("a leader with minResources", () => {
       cluster.wait(30 * hour);
       expect(cluster.waitOf("leader")).toBe(hour);
     });
+  });
+
+  test("is not kept waiting by a later leader that a window lets reserve", () => {
+    const cluster = new SharedCluster(nodesOf(3, 8));
+    const windows = [{ startAt: 150 * minute, endAt: 5 * hour }];
+    cluster.send([{ kind: "node", action: "UPDATE", nodeID: "n1", windows }]);
+    cluster.tasks("long", "a", 1, 8, { on: [1], limit: 2 * hour, runs: 2 * hour });
+    cluster.tasks("small", "a", 1, 2, { on: [2], limit: 9 * hour });
+    cluster.tasks("short", "a", 1, 8, { on: [3], limit: hour, runs: hour });
+    cluster.gang("first", "a", [[1, 5]], { spec: { minResources: { gpu: 13 } }, limit: 2 * hour });
+    cluster.gang("second", "a", [[1, 3]], {
+      spec: { minResources: { gpu: 22 } },
+      limit: 30 * minute,
+    });
+    expect(cluster.reservationOf("second").startAt).toBe(2 * hour);
+    cluster.wait(10 * hour);
+    expect(cluster.waitOf("first")).toBe(hour);
   });
 
   test("frees the rest if no worker comes", () => {
