@@ -52,9 +52,9 @@ const pastHolders = new WeakMap<Checker, Set<string>>();
 
 /**
  * The exception to promise 8: the slots of a queue are full, and one is used by another holder or
- * by a job whose asks start one by one.
+ * by a job whose asks start one by one: a job that is no gang, or a gang that has just grown.
  */
-function mayLackSlot({ queues, jobs }: Scenario, holder, { applications }, holders: Set<string>) {
+function mayLackSlot({ queues, jobs }: Scenario, holder, { applications }, excused: Set<string>) {
   return queues.some(({ path, maxApplications }) => {
     const isInside = ({ queue }) => `${queue}.`.startsWith(`${path}.`);
     if (!maxApplications || !isInside(holder)) return false;
@@ -62,7 +62,7 @@ function mayLackSlot({ queues, jobs }: Scenario, holder, { applications }, holde
       (job) => isInside(job) && applications.get(job.id)?.allocations.size > 0,
     );
     const isExcuse = ({ id, gang, groups }) =>
-      holders.has(id) || (!gang && groups.reduce((sum, { count }) => sum + count, 0) > 1);
+      excused.has(id) || (!gang && groups.reduce((sum, { count }) => sum + count, 0) > 1);
     return running.length >= maxApplications && running.some(isExcuse);
   });
 }
@@ -79,6 +79,9 @@ export function checkFirmStarts(scenario: Scenario, call: Call, before, after, c
   pastHolders.set(checker, holders);
   for (const { applicationID, nodes } of old) if (nodes.length > 0) holders.add(applicationID);
   const started = call.effects.flatMap((each) => (each.kind === "newAllocation" ? [each] : []));
+  const grown = started
+    .map(({ applicationID }) => applicationID)
+    .filter((id) => before.partitions[0].applications.get(id)?.allocations.size > 0);
   // An earlier job of a leaf may take the nodes of a later holder if it then starts sooner.
   const gainsTime = (id: string) => {
     const hasStarted = started.some(({ applicationID }) => applicationID === id);
@@ -107,7 +110,8 @@ export function checkFirmStarts(scenario: Scenario, call: Call, before, after, c
     const renewed = nodesOf(current, id);
     checker.count(`checked 8-firm${old.length > 1 ? "-several" : ""}`);
     if (isPassed || renewed?.startAt <= startAt) continue;
-    if (mayLackSlot(scenario, jobs[position], after.partitions[0], holders)) continue;
+    const excused = new Set([...holders, ...grown]);
+    if (mayLackSlot(scenario, jobs[position], after.partitions[0], excused)) continue;
     const [from, to] = [startAt, renewed?.startAt].map((at) => (at ? `${at / 1000} s` : "none"));
     checker.fail("8-firm", `the firm start time of ${id} moves from ${from} to ${to}`, call.at);
   }
