@@ -15,8 +15,13 @@ test("a backlog starts in bounded calls, between which the event loop runs, and 
   const { pool } = await open({ machines: [], clock, start: hang, store: sqliteStore(file) });
   await pool.submit({ members: 130, gang: false, each: { vcore: 1 } });
   const events: unknown[] = [];
+  // The pool goes on after a timer or an immediate, whichever the event loop reaches first.
+  const noteTurn = () => events.includes("turn") || events.push("turn");
   pool.scheduler.on("response", ({ newAllocations }) => {
-    if (events.push(newAllocations.length) === 1) setImmediate(() => events.push("turn"));
+    if (events.push(newAllocations.length) === 1) {
+      setImmediate(noteTurn);
+      setTimeout(noteTurn);
+    }
     now += 100;
   });
   await pool.setMachine({ name: "m", capacity: { vcore: 130 } });
