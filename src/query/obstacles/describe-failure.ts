@@ -3,6 +3,7 @@ import { optional } from "../../core/base/optional.js";
 import { type Failure, isFailure } from "../../core/flow/cycle/failure.js";
 import { tryDemand } from "../../core/flow/cycle/try-demand.js";
 import { nodeFilterOf } from "../../core/flow/member/node-filter.js";
+import { during, noSpan } from "../../core/flow/member/open-nodes.js";
 import { fitsEmptyCluster, isInfeasible } from "../../core/flow/planner/feasibility.js";
 import { type Demand, demandOfAsk, type SlotBound } from "../../core/index/asks/demand.js";
 import { demandOf, eligibilityOf, needsNodesAtOnce } from "../../core/index/asks/eligibility.js";
@@ -53,7 +54,11 @@ function describeCause(view: View, ask: MemberEntry, failure: Failure): Obstacle
   const lacksNodes = cause.at === "nodes" || cause.at === "order";
   const closed = lacksNodes || cause.at === "host" ? describeWindows(view, demand) : undefined;
   if (closed !== undefined) return closed;
-  const claimed = lacksNodes || cause.at === "host" ? describeClaimedNodes(view, ask) : undefined;
+  // Windows alone are not the reason, but they may also close a node that is reserved.
+  const claimed =
+    lacksNodes || cause.at === "host"
+      ? during(view, noSpan, () => describeClaimedNodes(view, ask))
+      : undefined;
   const reserved = claimed ?? (lacksNodes ? describeHeld(view, demand) : undefined);
   if (reserved !== undefined) return reserved;
   if (lacksNodes || cause.at === "host" || isClusterFull(cause)) {
