@@ -175,20 +175,23 @@ test.each([
   expect(cluster.partition.applications.has("sweep")).toBe(false);
 });
 
-test("an application whose reclaimed place has been asked for again completes in time", () => {
-  const cluster = new SharedCluster(nodesOf(1, 8), tenants({ a: 8, b: 0 }));
-  cluster.tasks("sweep", "b", 1, 8);
+test("an application awaits its second replacement after the first has ended", () => {
+  const cluster = new SharedCluster(nodesOf(2, 8), tenants({ a: 16, b: 0 }));
+  cluster.tasks("sweep", "b", 2, 8);
   cluster.wait(hour);
-  const replace = cluster.fail("sweep");
-  cluster.tasks("owner", "a", 1, 8);
+  const replacements = [cluster.fail("sweep"), cluster.fail("sweep")];
+  cluster.tasks("owner", "a", 2, 8);
   cluster.wait(minute);
   cluster.end("owner");
-  replace();
-  const [allocationKey] = cluster.jobs.get("sweep").live.keys();
-  cluster.jobs.get("sweep").live.clear();
   const release = { kind: "releaseAllocation", terminationType: "STOPPED_BY_RM", succeeded: true };
-  cluster.send([{ ...release, applicationID: "sweep", allocationKey }]);
-  cluster.wait(30 * second);
+  for (const replace of replacements) {
+    replace();
+    expect(cluster.running("sweep")).toBe(1);
+    const [allocationKey] = cluster.jobs.get("sweep").live.keys();
+    cluster.jobs.get("sweep").live.clear();
+    cluster.send([{ ...release, applicationID: "sweep", allocationKey }]);
+    cluster.wait(2 * minute);
+  }
   expect(cluster.partition.applications.has("sweep")).toBe(false);
 });
 
