@@ -235,7 +235,11 @@ function renderOwnReservation({ nodeID, releases }: OfKind<"room-kept">): string
 }
 
 function renderReservedNodes({ nodes, applicationID, isOwn }: OfKind<"kept-for-others">): string {
-  const subject = `${count(nodes, "node")} with free capacity ${nodes === 1 ? "is" : "are"}`;
+  // A holder may also need capacity outside its nodes, as for the rest of its `minResources`.
+  const subject =
+    nodes === 0
+      ? "the free capacity is"
+      : `${count(nodes, "node")} with free capacity ${nodes === 1 ? "is" : "are"}`;
   if (isOwn) return `${subject} held for other members that its own application expects`;
   return `${subject} reserved for other work, such as ${quote(applicationID)}`;
 }

@@ -345,6 +345,20 @@ describe("a leader with minResources", () => {
     });
   });
 
+  test("on a node of its own leaves backfill what its remainder can spare, and says so", () => {
+    const predicate = ({ key }, { id }) => (key === "leader-0") === (id === "n3") || "refused";
+    const cluster = new SharedCluster(nodesOf(3, 8), { a: {} }, { host: { predicate } });
+    cluster.tasks("earlier", "a", 1, 8, { on: [1], limit: hour, runs: hour });
+    cluster.gang("leader", "a", [[1, 7]], { spec: { minResources: { gpu: 20 } }, limit: hour });
+    cluster.tasks("long", "a", 8, 1, { limit: 20 * hour });
+    expect(cluster.running("long")).toBe(3);
+    expect(renderObstacle(cluster.explain("long").obstacle)).toContain(
+      'the free capacity is reserved for other work, such as "leader"',
+    );
+    cluster.wait(2 * hour);
+    expect(cluster.waitOf("leader")).toBe(hour);
+  });
+
   test("is not kept waiting by a later leader that a window lets reserve", () => {
     const cluster = new SharedCluster(nodesOf(3, 8));
     const windows = [{ startAt: 150 * minute, endAt: 5 * hour }];

@@ -7,7 +7,7 @@ import type { NodeEntry } from "../../index/entries.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
 import type { NodeTest } from "../../index/reservations/slot-forecast.js";
 import type { View } from "../../ledger/view.js";
-import { amountIn, type Sum } from "../../model/resources/amounts.js";
+import { amountIn, emptySum, type Sum } from "../../model/resources/amounts.js";
 import { during, spanOf } from "../member/open-nodes.js";
 import { remainderFilterOf } from "../planner/assumed-members.js";
 import type { Placement } from "../planner/packing.js";
@@ -32,10 +32,15 @@ export function findShortNodes(
   const asks = placements.filter(({ node }) => usable.has(node)).map(({ ask }) => ask);
   if (asks.length === 0) return undefined;
   const taken = withOthers(totalOf(asks));
-  // The headroom of the cluster also includes the other nodes.
-  const others = nodes.filter((node) => !usable.has(node)).map((node) => holder.freeAt(node));
+  // The cluster's headroom includes the other nodes, where the holder only uses what it has reserved.
+  const others = nodes
+    .filter((node) => !usable.has(node))
+    .map((node) => ({ free: holder.freeAt(node), held: holder.nodes.get(node) ?? emptySum }));
   const amounts = taken.types.map((type) =>
-    others.reduce((sum, free) => sum + Math.max(0, free(type)), amountIn(taken, type)),
+    others.reduce(
+      (sum, { free, held }) => sum + Math.max(0, free(type) - amountIn(held, type)),
+      amountIn(taken, type),
+    ),
   );
   return holder.hasHeadroomFor(app.partition.root, { types: taken.types, amounts })
     ? undefined
