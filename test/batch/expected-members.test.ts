@@ -348,7 +348,7 @@ describe("a leader with minResources", () => {
   test("on a node of its own leaves backfill what its remainder can spare, and says so", () => {
     const predicate = ({ key }, { id }) => (key === "leader-0") === (id === "n3") || "refused";
     const cluster = new SharedCluster(nodesOf(3, 8), { a: {} }, { host: { predicate } });
-    cluster.tasks("earlier", "a", 1, 8, { on: [1], limit: hour, runs: hour });
+    cluster.tasks("earlier", "a", 2, 8, { on: [1, 3], limit: hour, runs: hour });
     cluster.gang("leader", "a", [[1, 7]], { spec: { minResources: { gpu: 20 } }, limit: hour });
     cluster.tasks("long", "a", 8, 1, { limit: 20 * hour });
     expect(cluster.running("long")).toBe(3);

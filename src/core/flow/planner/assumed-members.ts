@@ -95,11 +95,22 @@ export function remainderFilterOf(view: View, demand: Demand): (node: NodeEntry)
 
 /**
  * Whether the nodes have, in sum, enough free for the remainder of a demand whose asks are placed.
+ *
+ * @param isHypothetical  the asks ignored their filters, so they may really run on other nodes
  */
-export function remainderFits(view: View, { nodes }: Transaction, demand: Demand): boolean {
-  if (demand.remainder === undefined) return true;
-  const usable = [...nodes.everywhere.nodes].filter(isOpen).filter(remainderFilterOf(view, demand));
-  return holdsInSum(usable, demand.remainder, freeOn);
+export function remainderFits(
+  view: View,
+  { nodes }: Transaction,
+  demand: Demand,
+  isHypothetical = false,
+): boolean {
+  const { remainder } = demand;
+  if (remainder === undefined) return true;
+  const open = [...nodes.everywhere.nodes].filter(isOpen);
+  const usable = open.filter(remainderFilterOf(view, demand));
+  return isHypothetical
+    ? holdsInSum(usable, remainder, capacityOf) && holdsInSum(open, remainder, freeOn)
+    : holdsInSum(usable, remainder, freeOn);
 }
 
 function capacityOf({ total }: NodeEntry, type: number): number {

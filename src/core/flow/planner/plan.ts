@@ -66,7 +66,7 @@ export function planPlacement(
       ? packMixed(packing, demand)
       : pack(packing, demand.asks);
   const placements = [...packing.placements];
-  const isWhole = isPlaced && remainderFits(view, transaction, demand);
+  const isWhole = isPlaced && remainderFits(view, transaction, demand, options.isHypothetical);
   transaction.rollback(checkpoint);
   if (isPlaced) return isWhole ? placements : { at: "order" };
   const { refusals, isExhausted } = packing;
