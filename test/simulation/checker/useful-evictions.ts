@@ -83,11 +83,11 @@ export function usefulEvictions(checker: Checker): Check {
       job.queues.some(
         (queue) => (queue.max || queue.limits?.length) && preemptor.job.queues.includes(queue),
       );
+    // Once the nomination is broken, other work may take the rest of it.
+    const earlier = cluster.placed.filter(({ startedAt }) => startedAt < takers[0]?.startedAt);
     return (
       takers.some(sharesQuota) ||
-      (takers.length > 0 &&
-        !fitsBeside(cluster.placed) &&
-        fitsBeside(without(cluster.placed, takers)))
+      (takers.length > 0 && fitsBeside(earlier) && !fitsBeside([...earlier, ...takers]))
     );
   }
 
