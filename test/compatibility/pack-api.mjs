@@ -62,11 +62,17 @@ const help = (...words) =>
   spawnSync(process.execPath, [resolve(checkout, manifest.bin.ganger), ...words, "--help"], {
     encoding: "utf8",
   }).stdout;
-for (const [, command] of help().matchAll(/^ {2}([a-z-]+) {2,}/gm)) {
-  const text = help(command);
-  if (!text.includes(`ganger ${command}`)) continue;
-  facts.add(`command ${command}`);
-  for (const [, flag] of text.matchAll(/^ {2}(--[a-z-]+)/gm)) facts.add(`flag ${command} ${flag}`);
+function addCommands(parents, parentHelp) {
+  const [list = ""] = /^Commands:\n(.+\n)+/m.exec(parentHelp) ?? [];
+  for (const [, name] of list.matchAll(/^ {2}([a-z-]+) {2,}/gm)) {
+    const words = [...parents, name];
+    const [command, text] = [words.join(" "), help(...words)];
+    facts.add(`command ${command}`);
+    for (const [, flag] of text.matchAll(/^ {2}(--[a-z-]+)/gm))
+      facts.add(`flag ${command} ${flag}`);
+    addCommands(words, text);
+  }
 }
+addCommands([], help());
 
 writeFileSync(output, `${[...facts].sort().join("\n")}\n`, { flag: "wx" });

@@ -1,18 +1,20 @@
-import { cpSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { gunzipSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
 import { type Machine, type Member, openPool, Scheduler } from "../../src/host/index.js";
 import { advance, checkInvariants, createState, type SchedulerState } from "../../src/index.js";
+import { HistoryStore } from "../../src/kubernetes/control/history-store.js";
 import { decodeTrace, restore } from "../../src/protocol/index.js";
 import { Replayer } from "../../src/protocol/replay/replayer.js";
 import { sqliteStore } from "../../src/sqlite/index.js";
 import { aConfig, ManualClock } from "../../src/testing/index.js";
+import { fakeApi } from "../kubernetes/control/fake-api.js";
+import { ObjectCluster } from "../kubernetes/support/object-cluster.js";
 import { ganger, gangerLater } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
 import { slow } from "../support/tiers.js";
-import { readFixture, releases, releasesWith } from "./fixtures.js";
+import { readFixture, releasesWith, unpackRelease } from "./fixtures.js";
 import { expectPoolToResume } from "./resume-pool.js";
 
 const folder = new Folder();
@@ -20,10 +22,7 @@ const folder = new Folder();
 /** The path of a file in a fresh, decompressed copy of a release's folder. */
 function unpack(release: string, name: string): string {
   const copy = mkdtempSync(join(folder.path, release));
-  cpSync(join(releases, release), copy, { recursive: true });
-  for (const file of readdirSync(copy).filter((each) => each.endsWith(".gz"))) {
-    writeFileSync(join(copy, file.slice(0, -3)), gunzipSync(readFileSync(join(copy, file))));
-  }
+  unpackRelease(release, copy);
   return join(copy, name);
 }
 
@@ -79,6 +78,7 @@ describe.each([
   ["2f7e9ef", 4],
   ["bf6449f", 3],
   ["1f489e0", 4],
+  ["9a131b8", 2],
 ])("release %s", (release, waitingJobs) => {
   const expected = JSON.parse(readFixture(release, "expected.json"));
 
@@ -169,9 +169,10 @@ describe.each([
 
   test("its commands keep their flags", () => {
     const api = readFixture(release, "api.txt");
-    const flags = [...api.matchAll(/^flag (\S+) (\S+)$/gm)];
+    const flags = [...api.matchAll(/^flag (.+) (\S+)$/gm)];
     const lost = flags.filter(
-      ([, command = "", flag = ""]) => !ganger(command, "--help").stdout.includes(flag),
+      ([, command = "", flag = ""]) =>
+        !ganger(...command.split(" "), "--help").stdout.includes(flag),
     );
     expect([flags.length > 50, lost.map(([line]) => line)]).toEqual([true, []]);
   });
@@ -207,39 +208,40 @@ describe("what is new in release bf6449f", () => {
     }
     expect(checkInvariants(state)).toEqual([]);
   });
+});
 
-  test("its Kubernetes recording is replayed, explained and simulated", () => {
-    const recording = unpack("bf6449f", "recording");
+test.each(releasesWith("recording"))(
+  "the Kubernetes recording of release %s is replayed, explained and simulated",
+  (release) => {
+    const expected = JSON.parse(readFixture(release, "expected.json"));
+    const recording = unpack(release, "recording");
     const { stdout: replayed } = ganger("replay", recording);
     for (const pod of expected.recording.bound)
       expect(replayed).toMatch(new RegExp(`newAllocation \\S*${pod}`));
     const { stdout: explained } = ganger("explain", "--state", recording, "--json");
     for (const pod of expected.recording.pending) expect(explained).toContain(pod);
     expect(JSON.parse(ganger("simulate", recording, "--json").stdout).done).toBeGreaterThan(0);
-  });
-});
+  },
+);
 
-// Its PostgreSQL store needs a server: see test/machines/released-stores.test.ts.
-describe("what is new in release 1f489e0", () => {
-  const read = (name: string): string => readFixture("1f489e0", name);
-  const [expected, core] = ["expected.json", "core.json"].map((name) => JSON.parse(read(name)));
+/** The two ways to open the `core.*` files of a release. */
+const coresOf = (release: string): [string, () => SchedulerState][] => [
+  ["a snapshot", () => restore(readFixture(release, "core.jsonl")).state],
+  ["a killed store", () => recover(release, "core.db")],
+];
+
+// Their PostgreSQL stores need a server: see test/machines/released-stores.test.ts.
+describe.each(releasesWith("core.json"))("release %s", (release) => {
+  const [expected, core] = ["expected.json", "core.json"].map((name) =>
+    JSON.parse(readFixture(release, name)),
+  );
 
   test.each(["killed.db", "closed.db"])(
     "the pool in %s keeps the state of its jobs and machines",
-    (name) => expectPoolToResume(sqliteStore(unpack("1f489e0", name)), expected),
+    (name) => expectPoolToResume(sqliteStore(unpack(release, name)), expected),
   );
 
-  test("the scenario with flavors and maintenance finishes its jobs", () => {
-    const { stdout } = ganger("simulate", unpack("1f489e0", "scenario.yaml"), "--json");
-    expect(JSON.parse(stdout).done).toBe(6);
-  });
-
-  describe.each([
-    ["a snapshot", () => restore(read("core.jsonl")).state],
-    ["a killed store", () => recover("1f489e0", "core.db")],
-  ])("the core in %s", (_, open: () => SchedulerState) => {
-    const partition = (wanted: string) => open().partitions.find(({ name }) => name === wanted);
-
+  describe.each(coresOf(release))("the core in %s", (_, open) => {
     test("has its allocations", () => {
       const placed = open()
         .partitions.flatMap(({ applications }) => [...applications.rows()])
@@ -248,6 +250,35 @@ describe("what is new in release 1f489e0", () => {
         );
       expect(placed.sort()).toEqual(core.placed);
     });
+
+    test("decides by the state that was new in its release", () => {
+      let state = open();
+      for (const { name, at, requests, starts, evicts } of core.later) {
+        const { state: next, response } = advance(state, { requests }, at);
+        const started = response.newAllocations.map(
+          ({ applicationID, flavor }) => `${applicationID} ${flavor ?? "-"}`,
+        );
+        const victims = response.effects
+          .flatMap((effect) => ("releases" in effect ? effect.releases : []))
+          .filter(({ preemption }) => preemption);
+        expect([started.sort(), victims.length], name).toEqual([starts, evicts]);
+        state = next;
+      }
+      expect(checkInvariants(state)).toEqual([]);
+    });
+  });
+});
+
+describe("what is new in release 1f489e0", () => {
+  const core = JSON.parse(readFixture("1f489e0", "core.json"));
+
+  test("the scenario with flavors and maintenance finishes its jobs", () => {
+    const { stdout } = ganger("simulate", unpack("1f489e0", "scenario.yaml"), "--json");
+    expect(JSON.parse(stdout).done).toBe(6);
+  });
+
+  describe.each(coresOf("1f489e0"))("the core in %s", (_, open) => {
+    const partition = (wanted: string) => open().partitions.find(({ name }) => name === wanted);
 
     test("has a reservation in each flavor", () => {
       const { reservations } = partition("default");
@@ -267,21 +298,44 @@ describe("what is new in release 1f489e0", () => {
       });
       expect(partition("budget").queues.get("root.a").settings.lostWorkPercent).toBe(0.1);
     });
+  });
+});
 
-    test("decides by its reservations, lost-work balance and updated priority", () => {
-      let state = open();
-      for (const { name, at, requests, starts, evicts } of core.later) {
-        const { state: next, response } = advance(state, { requests }, at);
-        const started = response.newAllocations.map(
-          ({ applicationID, flavor }) => `${applicationID} ${flavor ?? "-"}`,
-        );
-        const victims = response.effects
-          .flatMap((effect) => ("releases" in effect ? effect.releases : []))
-          .filter(({ preemption }) => preemption);
-        expect([started.sort(), victims.length], name).toEqual([starts, evicts]);
-        state = next;
-      }
-      expect(checkInvariants(state)).toEqual([]);
-    });
+describe("what is new in release 9a131b8", () => {
+  const read = (name: string): string => readFixture("9a131b8", name);
+  const [core, kubernetes] = ["core.json", "kubernetes.json"].map((name) => JSON.parse(read(name)));
+
+  test.each(coresOf("9a131b8"))("the core in %s has the bottleneck of a mixed gang", (_, open) => {
+    const { reservations } = open().partitions.find(({ name }) => name === "mixed");
+    expect(reservations).toMatchObject([
+      { applicationID: "launched", bottleneck: core.bottleneck },
+    ]);
+  });
+
+  test("the killed store has the work budget of a call that ended early", () => {
+    const store = sqliteStore(unpack("9a131b8", "core.db"));
+    const budgets = store.load().calls.flatMap(({ maxAttempts }) => maxAttempts ?? []);
+    store.close();
+    expect(new Set(budgets)).toEqual(new Set([core.maxAttempts]));
+  });
+
+  test("its result files show the wait while both the quota and the cluster were full", async () => {
+    const { stdout } = await gangerLater("compare", "--from", unpack("9a131b8", "results"));
+    expect(stdout).toContain("queue quotas and a full cluster together");
+  });
+
+  test("a gang keeps its reservation under a Kubernetes leader that reads the history", async () => {
+    const { at, queues, objects, configMap } = kubernetes;
+    const store = new HistoryStore(
+      fakeApi(() => configMap),
+      "ganger",
+      "ganger",
+      expect.unreachable,
+    );
+    const cluster = new ObjectCluster([], {}, queues).wait(at);
+    cluster.unseen(() => cluster.add(...objects));
+    cluster.restart(await store.load()).wait(60_000);
+    expect(cluster.nodesOf("later")).toBe("");
+    expect(cluster.delete("Pod/long").nodesOf("wide")).toBe("a1 a2");
   });
 });

@@ -1,7 +1,7 @@
-// What the pool of release 1f489e0 must do when it is reopened, from SQLite or PostgreSQL.
+// What the pool of a release since 0.5 must do when it is reopened, from SQLite or PostgreSQL.
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "vitest";
-import { type Member, openPool } from "../../src/host/index.js";
+import { type Machine, type Member, openPool } from "../../src/host/index.js";
 import { checkInvariants } from "../../src/index.js";
 import { ManualClock } from "../../src/testing/index.js";
 
@@ -21,7 +21,24 @@ interface Expected {
   readonly startsOn: Record<string, string>;
   readonly notBefore: Record<string, number>;
   readonly order: [first: string, second: string][];
+  // The rest is new in 0.6.
+  readonly statuses?: Record<string, object>;
+  readonly processes?: Record<string, Pick<Member<unknown>, "cwd" | "env">>;
+  readonly unreachable?: string[];
+  /** The machines whose agents join after the restart. */
+  readonly joining?: Machine[];
+  readonly staysClosed?: string[];
+  /** What the loss of `spot` changes in `ends` and adds to `toStart`. */
+  readonly afterLoss?: {
+    readonly ends: Record<string, string>;
+    readonly starts: string[];
+    /** The job whose first new attempt fails. */
+    readonly failsOnce?: string;
+  };
 }
+
+/** In 0.5, `spot` is the fifth machine in a row that `unlucky` loses. */
+const fifthLoss: Expected["afterLoss"] = { ends: { unlucky: "failed" }, starts: [] };
 
 const runMs = 60_000;
 
@@ -30,6 +47,12 @@ export async function expectPoolToResume(
   store: Options["store"],
   expected: Expected,
 ): Promise<void> {
+  const {
+    unreachable = [],
+    joining = [],
+    staysClosed = ["drained"],
+    afterLoss = fifthLoss,
+  } = expected;
   const clock = new ManualClock(expected.at);
   const attached: Run[] = [];
   const started: Run[] = [];
@@ -38,6 +61,8 @@ export async function expectPoolToResume(
     list.push({ member, at: clock.now() });
     await new Promise<void>((done) => clock.after(runMs, done));
     member.signal.throwIfAborted();
+    if (member === started.find((each) => each.member.job === afterLoss.failsOnce)?.member)
+      throw new Error("this attempt fails");
   };
   const pool = await openPool({
     clock,
@@ -71,10 +96,14 @@ export async function expectPoolToResume(
         id,
       ).toEqual(results);
     }
+    for (const [id, status] of Object.entries(expected.statuses ?? {}))
+      expect(pool.job(id).toJSON(), id).toMatchObject(status);
     // Opening a pool ends a quarantine, but not a drain.
-    expect(closedMachines()).toEqual(["drained"]);
+    expect(closedMachines()).toEqual(["drained", ...unreachable]);
+    const silent = pool.machines.statuses.filter(({ state }) => state === "unreachable");
+    expect(silent.map(({ name }) => name)).toEqual(unreachable);
 
-    // This is the fifth machine in a row that `unlucky` loses.
+    for (const machine of joining) await pool.addAgent(machine);
     await pool.removeMachine("spot");
     for (let step = 0; step < 100 && pool.jobs.some(({ isOver }) => !isOver); step++) {
       clock.moveTo(clock.now() + runMs);
@@ -82,11 +111,15 @@ export async function expectPoolToResume(
     }
     expect(errors).toEqual([]);
     const ends = Object.fromEntries(pool.jobs.map(({ id, state }) => [id, state]));
-    expect(ends).toEqual({ ...expected.ends, unlucky: "failed" });
+    expect(ends).toEqual({ ...expected.ends, ...afterLoss.ends });
     const members = started.map(({ member }) => `${member.job}/${member.index}`);
-    expect(members.sort()).toEqual([...expected.toStart].sort());
+    expect(members.sort()).toEqual([...expected.toStart, ...afterLoss.starts].sort());
     expectSchedule([...attached, ...started], expected);
-    expect(closedMachines()).toEqual(["drained"]);
+    for (const { member } of [...attached, ...started]) {
+      const { job, cwd, env } = member;
+      expect({ cwd, env }, job).toEqual(expected.processes?.[job] ?? {});
+    }
+    expect(closedMachines()).toEqual(staysClosed);
     expect(checkInvariants(pool.scheduler.state)).toEqual([]);
   } finally {
     await pool.close();

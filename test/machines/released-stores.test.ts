@@ -1,18 +1,43 @@
 import pg from "pg";
-import { afterAll, test } from "vitest";
+import { afterAll, expect, test } from "vitest";
 // From the source, like the pool that the shared assertions open.
 import { postgresStore } from "../../src/postgres/index.js";
-import { readFixture } from "../compatibility/fixtures.js";
+import { readFixture, releasesWith, unpackRelease } from "../compatibility/fixtures.js";
 import { expectPoolToResume } from "../compatibility/resume-pool.js";
+import { Folder } from "../support/folder.js";
+import { poolCommand } from "./pool-command.js";
 import { startPostgres } from "./servers.mjs";
 
+const folder = new Folder();
 const server = await startPostgres();
 afterAll(() => server.remove());
 
-test("the killed pool of release 1f489e0 resumes from PostgreSQL", async () => {
-  const client = new pg.Client(server.url);
-  await client.connect();
-  await client.query(readFixture("1f489e0", "postgres.sql")).finally(() => client.end());
-  const expected = JSON.parse(readFixture("1f489e0", "postgres.json"));
-  await expectPoolToResume(await postgresStore(server.url, { schema: expected.schema }), expected);
+test.each(releasesWith("postgres.json"))(
+  "the killed pool of release %s resumes from PostgreSQL",
+  async (release) => {
+    const expected = JSON.parse(readFixture(release, "postgres.json"));
+    const client = new pg.Client(server.url);
+    await client.connect();
+    const reset = `DROP SCHEMA IF EXISTS ${expected.schema} CASCADE;`;
+    await client.query(reset + readFixture(release, "postgres.sql")).finally(() => client.end());
+    await expectPoolToResume(
+      await postgresStore(server.url, { schema: expected.schema }),
+      expected,
+    );
+  },
+);
+
+test("`ganger pool serve` continues in the folder of release 9a131b8, with its logs", async () => {
+  unpackRelease("9a131b8", folder.path);
+  const { start, run } = poolCommand(folder.path, { RESUMED: "again" });
+  const serve = start("serve --name desk --cpus 2 --gpus 0");
+  await expect.poll(() => serve.output).toContain("takes jobs");
+  await run("wait train");
+  expect(JSON.parse(await run("jobs --json"))).toMatchObject([
+    { name: "count", user: "user-a", state: "succeeded" },
+    { name: "train", user: "user-a", state: "succeeded" },
+  ]);
+  expect(await run("logs train --attempt 1")).toBe("grün in / at first\n");
+  expect(await run("logs train")).toBe("grün in / again\n");
+  expect(await run("logs count")).toMatch(/^1\n2\n.*\n\[3072 bytes omitted\]\n.*\n999\n1000\n$/s);
 });
