@@ -256,6 +256,16 @@ export class Cluster {
       this.send([{ ...this.ask(job, job.asked.get(allocationKey)), ...fields }]);
   }
 
+  /** Ends the running members of a job with success, and leaves its application in place. */
+  succeed(id) {
+    const { live } = this.jobs.get(id);
+    const release = { kind: "releaseAllocation", applicationID: id, succeeded: true };
+    for (const allocationKey of [...live.keys()]) {
+      live.delete(allocationKey);
+      this.send([{ ...release, allocationKey, terminationType: "STOPPED_BY_RM" }]);
+    }
+  }
+
   /** Sends all that `submit` sends in one call. */
   together(submit) {
     const requests = [];

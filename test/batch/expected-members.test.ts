@@ -164,11 +164,7 @@ test.each([
   cluster.wait(minute);
   expect([cluster.running("owner"), cluster.evicted]).toEqual([1, []]);
   if (restarts) cluster.restart();
-  const release = { kind: "releaseAllocation", terminationType: "STOPPED_BY_RM", succeeded: true };
-  for (const allocationKey of [...cluster.jobs.get("sweep").live.keys()]) {
-    cluster.jobs.get("sweep").live.delete(allocationKey);
-    cluster.send([{ ...release, applicationID: "sweep", allocationKey }]);
-  }
+  cluster.succeed("sweep");
   cluster.wait(4 * minute - 1);
   expect(cluster.partition.applications.has("sweep")).toBe(true);
   cluster.wait(1);
@@ -183,13 +179,10 @@ test("an application awaits its second replacement after the first has ended", (
   cluster.tasks("owner", "a", 2, 8);
   cluster.wait(minute);
   cluster.end("owner");
-  const release = { kind: "releaseAllocation", terminationType: "STOPPED_BY_RM", succeeded: true };
   for (const replace of replacements) {
     replace();
     expect(cluster.running("sweep")).toBe(1);
-    const [allocationKey] = cluster.jobs.get("sweep").live.keys();
-    cluster.jobs.get("sweep").live.clear();
-    cluster.send([{ ...release, applicationID: "sweep", allocationKey }]);
+    cluster.succeed("sweep");
     cluster.wait(2 * minute);
   }
   expect(cluster.partition.applications.has("sweep")).toBe(false);
