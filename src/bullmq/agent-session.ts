@@ -1,16 +1,17 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { AgentMembers } from "../agent/agent-members.js";
+import { atMost } from "../agent/at-most.js";
+import type { AgentMember } from "../agent/attempt.js";
+import { Lease, type LeaseTimes, monotonicNow } from "../agent/lease.js";
+import type { LogFiles } from "../agent/log-files.js";
 import type { Millis } from "../core/base/time.js";
 import { deferred } from "../host/deferred.js";
 import type { Machine } from "../host/pool/machines.js";
-import { AgentMembers } from "./agent-members.js";
 import type { ConnectionSettings } from "./connection-options.js";
-import { atMost, Database } from "./database.js";
+import { Database } from "./database.js";
 import { Endpoint } from "./endpoint.js";
-import { Lease, type LeaseTimes, monotonicNow } from "./lease.js";
-import type { LogFiles } from "./log-files.js";
 import { MemberLog } from "./member-log.js";
 import {
-  type AgentMember,
   type AgentRequest,
   type Checkpoint,
   type Heartbeat,

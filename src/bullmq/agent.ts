@@ -1,14 +1,14 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import type { AgentMember } from "../agent/attempt.js";
+import { leaseTimesOf } from "../agent/lease.js";
+import { LogFiles } from "../agent/log-files.js";
+import { runProcess } from "../agent/run-process.js";
 import type { Millis } from "../core/base/time.js";
 import { decodeMachine, type Machine } from "../host/pool/machines.js";
 import { checkOption, decodeDuration } from "../host/pool/option-checks.js";
 import { Warnings } from "../protocol/warnings.js";
 import { AgentSession, type AgentSettings } from "./agent-session.js";
 import { type ConnectionOptions, decodeConnection } from "./connection-options.js";
-import { leaseTimesOf } from "./lease.js";
-import { LogFiles } from "./log-files.js";
-import type { AgentMember } from "./messages.js";
-import { runProcess } from "./run-process.js";
 
 /** The options of `runAgent`. */
 export interface AgentOptions<Data> extends ConnectionOptions {

@@ -19,10 +19,11 @@
  * @module ganger/bullmq
  */
 
+export type { AgentMember } from "../agent/attempt.js";
+export { type ProcessOptions, runProcess } from "../agent/run-process.js";
 export type { MachineStatus } from "../host/pool/machine-registry.js";
 export { type Agent, type AgentOptions, runAgent } from "./agent.js";
 export { type ClientOptions, connectPool, type PoolClient } from "./client.js";
 export type { ConnectionOptions } from "./connection-options.js";
 export { bullmqExecutor, type ExecutorOptions } from "./executor.js";
-export type { AgentMember, JobFilter } from "./messages.js";
-export { type ProcessOptions, runProcess } from "./run-process.js";
+export type { JobFilter } from "./messages.js";

@@ -2,9 +2,9 @@ import { createHash } from "node:crypto";
 import { existsSync, readlinkSync } from "node:fs";
 import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
+import { findProcess, readSystemFile, stopOrphans } from "../agent/process-tree.js";
 import type { Database } from "./database.js";
 import type { AgentProcess, Heartbeat, Registration } from "./messages.js";
-import { findProcess, readSystemFile, stopOrphans } from "./process-tree.js";
 
 /** Undefined outside Linux. */
 export function describeProcess(): AgentProcess | undefined {

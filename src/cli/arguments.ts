@@ -3,7 +3,6 @@ import { readQuantity } from "../kubernetes/objects/parsing/read-quantity.js";
 import type { Origin } from "../report/page/page-data.js";
 import { type CompareArguments, compareArguments } from "./compare/arguments.js";
 import { findInfoRequest, type InfoRequest } from "./info.js";
-import { type LogSettings, logLevels } from "./kubernetes-log.js";
 import type { RunSpec } from "./load-run.js";
 import { choiceOf, listenOf, type Options, type OptionValues, UsageError } from "./options.js";
 import { originOf } from "./origin.js";
@@ -26,6 +25,7 @@ import type { ReplayArguments } from "./replay.js";
 import type { ReportArguments } from "./report.js";
 import { settingsFrom } from "./run-settings.js";
 import { schedulerNamesOption } from "./scheduler-names.js";
+import { type LogSettings, logLevels } from "./service-log.js";
 import { type SizeArguments, sizeArguments } from "./size/arguments.js";
 import { workloadArguments } from "./workload-arguments.js";
 

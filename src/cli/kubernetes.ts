@@ -6,7 +6,7 @@ import type { RunListener } from "../kubernetes/index.js";
 import type { KubernetesArguments } from "./arguments.js";
 import { reasonOf } from "./files.js";
 import { exitCodes, type Io, printError } from "./io.js";
-import { createLog } from "./kubernetes-log.js";
+import { createLog } from "./service-log.js";
 
 /** How long a gang waits for its next pod before placeholders are created for the missing ones. */
 const gatherMs = 2000;

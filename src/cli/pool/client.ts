@@ -6,7 +6,7 @@ import type { JobStatus } from "../../host/pool/job.js";
 import type { MachineStatus } from "../../host/pool/machine-registry.js";
 import { count } from "../../query/render-amount.js";
 import { exitCodes, type Io, printResult, warn } from "../io.js";
-import { escapeInJson } from "../kubernetes-log.js";
+import { escapeInJson } from "../service-log.js";
 import type { ClientArguments } from "./arguments.js";
 import { getJob } from "./find-job.js";
 import { printLogs } from "./logs.js";

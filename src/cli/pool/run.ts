@@ -1,7 +1,7 @@
 import { createRequire } from "node:module";
 import { renderError } from "../../host/pool/member-errors.js";
 import { exitCodes, type Io, printError } from "../io.js";
-import { createLog } from "../kubernetes-log.js";
+import { createLog } from "../service-log.js";
 import type { PoolArguments } from "./arguments.js";
 
 /** What `serve` and `agent` run with. */

@@ -1,9 +1,10 @@
+import { type Listening, listen } from "../../http/listen.js";
 import type { ClusterConfig } from "./access.js";
 import { connect, openConnections } from "./api.js";
 import { startBackupRenewer } from "./backup-renewer.js";
 import { Lease } from "./lease.js";
 import { Replica, type ReplicaSettings, type RunListener } from "./replica.js";
-import { type Listening, listen, serve } from "./serve.js";
+import { serve } from "./serve.js";
 import { whileLeading } from "./while-leading.js";
 
 /** The settings of the scheduler as a standalone program. */

@@ -1,4 +1,5 @@
-import http, { type RequestListener, type ServerResponse } from "node:http";
+import type { ServerResponse } from "node:http";
+import { type Listening, listen } from "../../http/listen.js";
 import { metricsContentType } from "../../watch/index.js";
 import type { Metrics } from "./metrics.js";
 
@@ -13,12 +14,6 @@ export interface ServeOptions {
   readonly metrics: Pick<Metrics, "render">;
 }
 
-/** A server that runs until it is stopped. */
-export interface Listening {
-  readonly port: number;
-  readonly stop: () => Promise<void>;
-}
-
 /** Answers `/healthz`, `/readyz` and `/metrics`. Rejects if the port is in use. */
 export function serve(options: ServeOptions): Promise<Listening> {
   return listen(options, (request, response) => {
@@ -30,26 +25,6 @@ export function serve(options: ServeOptions): Promise<Listening> {
       respond(response, 500, `${fault}\n`);
     }
   });
-}
-
-/** Starts a server with any handler. Rejects if the port is in use. */
-export async function listen(
-  options: Pick<ServeOptions, "address" | "port">,
-  handler: RequestListener,
-): Promise<Listening> {
-  const server = http.createServer(handler);
-  await new Promise<void>((resolve, reject) => {
-    server.once("error", reject);
-    server.listen(options.port, options.address, resolve);
-  });
-  const bound = server.address();
-  return {
-    port: typeof bound === "object" && bound !== null ? bound.port : options.port,
-    stop: () => {
-      server.closeAllConnections();
-      return new Promise((resolve) => server.close(() => resolve()));
-    },
-  };
 }
 
 function answer(response: ServerResponse, path: string, { isReady, metrics }: ServeOptions): void {

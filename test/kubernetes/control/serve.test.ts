@@ -1,9 +1,10 @@
 import { afterEach, describe, expect, test } from "vitest";
 import { advance } from "../../../src/core/advance.js";
 import { createState } from "../../../src/core/create-state.js";
+import type { Listening } from "../../../src/http/listen.js";
 import type { GaugeSource } from "../../../src/kubernetes/control/gauges.js";
 import { Metrics } from "../../../src/kubernetes/control/metrics.js";
-import { type Listening, serve } from "../../../src/kubernetes/control/serve.js";
+import { serve } from "../../../src/kubernetes/control/serve.js";
 import {
   aConfig,
   aGang,

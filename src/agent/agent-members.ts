@@ -3,8 +3,8 @@ import { type Deferred, deferred } from "../host/deferred.js";
 import { abortReasonOf, type StopCause } from "../host/pool/member.js";
 import { NonRetryableError, renderError } from "../host/pool/member-errors.js";
 import { DroppedResult, encodeResult, maxResultLength } from "../host/pool/member-records.js";
+import type { AgentMember, LogWriter, Outcome, SentMember, Start } from "./attempt.js";
 import { type Lease, monotonicNow } from "./lease.js";
-import type { AgentMember, AgentRequest, LogWriter, Outcome, SentMember } from "./messages.js";
 import { Ports } from "./ports.js";
 
 /** Where members run. */
@@ -21,8 +21,6 @@ export const runContexts = new WeakMap<
   AbortSignal,
   Pick<MemberHost, "owner" | "lease"> & { readonly port: () => Promise<number | undefined> }
 >();
-
-type Start = Omit<Extract<AgentRequest, { kind: "start" }>, "kind">;
 
 /** An attempt that a request has named. Its `start`, `stop` and `wait` come in any order. */
 interface Known {

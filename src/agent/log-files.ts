@@ -5,7 +5,7 @@ import type { Millis } from "../core/base/time.js";
 import { parseAmount } from "../host/pool/amounts.js";
 import { renderError } from "../host/pool/member-errors.js";
 import { checkOption, decodeDuration } from "../host/pool/option-checks.js";
-import type { LogPage, LogWriter } from "./messages.js";
+import type { LogPage, LogWriter } from "./attempt.js";
 
 const pageBytes = 1 << 19;
 const cleanupMs = 60 * 60_000;

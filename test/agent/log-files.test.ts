@@ -1,7 +1,7 @@
 import { readdirSync, statSync, utimesSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { LogFiles } from "../../src/bullmq/log-files.js";
+import { LogFiles } from "../../src/agent/log-files.js";
 import { Folder } from "../support/folder.js";
 
 const folder = new Folder();

@@ -1,5 +1,5 @@
 import { isStringArray } from "../host/pool/option-checks.js";
-import type { SentMember } from "./messages.js";
+import type { SentMember } from "./attempt.js";
 
 /** The variables that tell a process its place. The first five are those of `torch.distributed`. */
 export function environmentOf(member: SentMember, port: number): NodeJS.ProcessEnv {

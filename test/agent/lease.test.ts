@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import { Lease, leaseTimesOf, monotonicNow } from "../../src/bullmq/lease.js";
+import { Lease, leaseTimesOf, monotonicNow } from "../../src/agent/lease.js";
 
 test.each([
   ["by default", undefined, undefined, [330, 360, 390]],
