@@ -68,11 +68,14 @@ export function withLevels(
   return { kind: "configure", config: { partitions }, checksum: null };
 }
 
-/** The path of the only leaf that accepts jobs; undefined if there are several. */
+/**
+ * The path of the only configured leaf that accepts jobs; undefined if there are several or none.
+ * A dynamic leaf does not count, because a placement rule created it for another job.
+ */
 export function findOnlyLeaf(partition: Partition | undefined): string | undefined {
   let only: string | undefined;
   for (const { path, settings, state } of partition?.queues.rows() ?? []) {
-    if (settings.kind !== "leaf" || state === "Draining") continue;
+    if (settings.kind !== "leaf" || !settings.managed || state === "Draining") continue;
     if (only !== undefined) return undefined;
     only = path;
   }

@@ -1,0 +1,22 @@
+import { expect, test } from "vitest";
+import { each, open } from "./machines.js";
+
+const queuesWith = (placementrules: object[], queues: object[] = []) => ({
+  partitions: [
+    { name: "default", placementrules, queues: [{ name: "root", submitacl: "*", queues }] },
+  ],
+});
+
+test("the second user's job does not land in the first user's dynamic queue", async () => {
+  const queues = queuesWith([{ name: "provided" }, { name: "user", create: true }]);
+  const { pool } = await open({ queues });
+  for (const user of ["u1", "u2"])
+    expect((await pool.submit({ user, each })).toJSON().queue).toBe(`root.${user}`);
+});
+
+test("the only configured leaf stays the default beside a dynamic queue", async () => {
+  const queues = queuesWith([{ name: "provided", create: true }], [{ name: "jobs" }]);
+  const { pool } = await open({ queues });
+  await pool.submit({ queue: "root.trial", each });
+  expect((await pool.submit({ each })).toJSON().queue).toBe("root.jobs");
+});
