@@ -3,14 +3,21 @@ import type { SentMember } from "./attempt.js";
 
 /** The variables that tell a process its place. The first five are those of `torch.distributed`. */
 export function environmentOf(member: SentMember, port: number): NodeJS.ProcessEnv {
-  const { index, members, peers } = member;
+  const { index, members, peers, env = {} } = member;
+  // A rank tells Lightning that a launcher has started all workers, so it would wait for them.
+  const hasOwnWorkers = env["GANGER_OWN_WORKERS"] === "1";
+  const hasRank = !hasOwnWorkers || members > 1;
   return {
-    RANK: String(index),
-    WORLD_SIZE: String(members),
+    RANK: hasRank ? String(index) : undefined,
+    WORLD_SIZE: hasRank ? String(members) : undefined,
     MASTER_ADDR: peers[0],
     MASTER_PORT: String(port),
     // It sees only its own GPUs.
-    LOCAL_RANK: "0",
+    LOCAL_RANK: hasOwnWorkers ? undefined : "0",
+    NODE_RANK: process.env["NODE_RANK"] ?? String(index),
+    OMP_NUM_THREADS: process.env["OMP_NUM_THREADS"] ?? env["GANGER_THREADS"],
+    // The order of nvidia-smi. By default CUDA puts the fastest GPU first.
+    CUDA_DEVICE_ORDER: process.env["CUDA_DEVICE_ORDER"] ?? "PCI_BUS_ID",
     PYTHONUNBUFFERED: process.env["PYTHONUNBUFFERED"] ?? "1",
     ...torchrunDefaults(member, port),
     CUDA_VISIBLE_DEVICES: gpusOf(member).map(gpuAt).join(),

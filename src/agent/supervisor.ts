@@ -1,10 +1,13 @@
 // The parent process of one member. An agent that is killed or hangs cannot stop its members, and
 // they would keep their devices while the scheduler starts them elsewhere.
-import { spawn } from "node:child_process";
-import { statSync } from "node:fs";
+import { spawn, spawnSync } from "node:child_process";
+import { accessSync, closeSync, constants, openSync, unlinkSync } from "node:fs";
 import { Socket } from "node:net";
+import { tmpdir } from "node:os";
+import { resolve } from "node:path";
 import type { Readable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
+import { currentUser } from "./current-user.js";
 import { monotonicNow } from "./lease.js";
 import { ProcessTree, signalGroup, tagVariable, treePollMs } from "./process-tree.js";
 import type { Order, Report } from "./supervision.js";
@@ -48,21 +51,53 @@ function relay(output: Readable, fd: number): Promise<unknown> {
   return new Promise((resolve) => agent.on("close", () => resolve(output.resume())));
 }
 
+/**
+ * An unlinked FIFO for both streams, so that their lines keep their order. Node's own pipes are
+ * sockets, which Linux cannot open as `/dev/stderr`. Undefined if no folder takes a FIFO.
+ */
+function openPipe(): { reader: Socket; writer: number } | undefined {
+  const env = { PATH: `/usr/bin:/bin:${process.env["PATH"]}` };
+  for (const folder of [tmpdir(), "/dev/shm"]) {
+    const path = resolve(folder, `ganger-${crypto.randomUUID()}`);
+    if (spawnSync("mkfifo", ["-m", "600", path], { env }).status !== 0) continue;
+    const fd = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
+    const writer = openSync(path, constants.O_WRONLY);
+    unlinkSync(path);
+    return { reader: new Socket({ fd, writable: false }), writer };
+  }
+  return undefined;
+}
+
+/** `spawn` would blame the program for a directory that it cannot enter. */
+function findDirectoryError(cwd: string): string | undefined {
+  try {
+    accessSync(`${cwd}/.`, constants.X_OK);
+    return undefined;
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    return code === "ENOENT" || code === "ENOTDIR"
+      ? `there is no directory ${JSON.stringify(cwd)} on this machine (ENOENT)`
+      : `jobs run as the agent's user, ${currentUser()}, who cannot enter the directory ${JSON.stringify(cwd)} (${code})`;
+  }
+}
+
 function start({ command, env, cwd, killAfterMs, tag }: NonNullable<Order["start"]>): void {
   const [program = "", ...words] = command;
-  if (cwd && !statSync(cwd, { throwIfNoEntry: false })?.isDirectory())
-    return finish({
-      error: `there is no directory ${JSON.stringify(cwd)} on this machine (ENOENT)`,
-    });
+  const error = cwd && findDirectoryError(cwd);
+  if (error) return finish({ error });
+  const pipe = openPipe();
+  const output = pipe?.writer ?? "pipe";
   const child = spawn(program, words, {
     env: { ...env, [tagVariable]: tag },
     cwd,
     detached: true,
-    stdio: ["ignore", "pipe", "pipe"],
+    stdio: ["ignore", output, output],
   });
+  if (pipe) closeSync(pipe.writer);
   child.on("error", ({ code }: NodeJS.ErrnoException) => {
     const missing = program.includes("/") ? "was not found" : "is not on the PATH";
-    const problem = code === "ENOENT" ? missing : "cannot be run";
+    const problem =
+      code === "ENOENT" ? missing : `cannot be run by the agent's user, ${currentUser()}`;
     finish({ error: `the program ${JSON.stringify(program)} ${problem} (${code})` });
   });
   const { pid } = child;
@@ -71,7 +106,9 @@ function start({ command, env, cwd, killAfterMs, tag }: NonNullable<Order["start
   const tree = new ProcessTree(tag);
   tree.add(pid);
   member = { pid, tree, killAfterMs };
-  const relayed = Promise.all([relay(child.stdout, 1), relay(child.stderr, 2)]);
+  // The end of descriptor 2 is what the reason of a failure quotes.
+  const [stdout, stderr] = [child.stdout, pipe?.reader ?? child.stderr];
+  const relayed = Promise.all([stdout && relay(stdout, 1), stderr && relay(stderr, 2)]);
   child.on("exit", async (code, signal) => {
     // Its exit code does not show whether it finished or gave up.
     const exit = stopped === undefined ? (signal ?? code) : "after SIGTERM";
