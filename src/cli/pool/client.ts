@@ -4,17 +4,20 @@ import { decodeConnection } from "../../bullmq/connection-options.js";
 import type { JobFilter } from "../../bullmq/messages.js";
 import type { JobStatus } from "../../host/pool/job.js";
 import type { MachineStatus } from "../../host/pool/machine-registry.js";
+import { renderError } from "../../host/pool/member-errors.js";
 import { count } from "../../query/render-amount.js";
-import { exitCodes, type Io, printResult, warn } from "../io.js";
+import { exitCodes, type Io, printError, printResult, warn } from "../io.js";
 import { escapeInJson } from "../service-log.js";
 import type { ClientArguments } from "./arguments.js";
-import { getJob } from "./find-job.js";
+import { cancel, setPriority } from "./change-jobs.js";
+import { getJob, getJobs } from "./find-job.js";
 import { printLogs } from "./logs.js";
 import { socketChannel } from "./socket.js";
-import { submit } from "./submit.js";
+import { lastReplyMs, submit } from "./submit.js";
 import { renderJobs, renderMachines } from "./tables.js";
 
 const timeoutMs = 30_000;
+const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 /** Prints lines, or with `--json` the data. */
 type Print = (lines: readonly string[], data?: object) => void;
@@ -32,23 +35,34 @@ export async function runClient(args: ClientArguments, io: Io): Promise<number> 
       ? socketChannel(args.dir)
       : await openChannel(decodeConnection("pool", { connection, prefix, warn: report }, {}));
   const client = clientOf(channel, timeoutMs, report);
-  // Ctrl-C is how `logs --follow` usually ends, and would leave this client's queue in the database.
+  const stop = new AbortController();
+  /** Settles when `submit` has said what it has submitted. */
+  let submitted: Promise<void> | undefined;
+  // A signal is how `logs --follow` usually ends, and would leave this client's queue in the database.
   let interrupted: Promise<never> | undefined;
   const interrupt = (signal: NodeJS.Signals): void => {
-    interrupted = new Promise(
-      () => void client.close().then(() => process.kill(process.pid, signal)),
+    stop.abort(new Error(`interrupted by ${signal}`));
+    const reported = submitted?.catch((error) => printError(io, renderError(error)));
+    interrupted ??= new Promise(
+      () =>
+        void Promise.race([reported, sleep(lastReplyMs + 1000)])
+          .then(client.close)
+          .then(() => process.kill(process.pid, signal)),
     );
   };
-  process.once("SIGINT", interrupt).once("SIGTERM", interrupt);
+  const onBrokenOutput = (): void => stop.abort();
+  for (const signal of signals) process.once(signal, interrupt);
+  process.stdout.once("error", onBrokenOutput);
   try {
     switch (args.action) {
-      case "submit": {
-        const job = await submit(client, args.job, report);
-        print([job.id], job);
+      case "submit":
+        submitted = submit(client, args, report, stop.signal).then(({ id, status }) =>
+          print([id], status),
+        );
+        await submitted;
         break;
-      }
       case "jobs":
-        await listJobs(client, args.filter, print, io);
+        await listJobs(client, args, print, io);
         break;
       case "machines": {
         const machines = await client.machines();
@@ -56,24 +70,20 @@ export async function runClient(args: ClientArguments, io: Io): Promise<number> 
         break;
       }
       case "explain": {
-        const job = await getJob(client, args.target);
+        const job = await getJob(client, args.target, report);
         print(renderState(job, await client.explain(job.id)));
         break;
       }
       case "logs":
-        await printLogs(channel, await getJob(client, args.target), args, io);
+        await printLogs(channel, await getJob(client, args.target, report), args, io, stop.signal);
         break;
-      case "wait": {
-        const job = await client.ended((await getJob(client, args.target)).id);
-        print(renderState(job, job.why));
-        return exitCodeOf(job);
-      }
-      case "cancel": {
-        const { id, state, endedAt } = await getJob(client, args.target);
-        if (endedAt === undefined) await client.cancel(id);
-        else report(`job ${id} has already ended: ${state}`);
+      case "wait":
+        return await awaitJobs(client, await getJobs(client, args.target, report), print);
+      case "cancel":
+        return await cancel(client, args.targets, io);
+      case "priority":
+        await setPriority(client, args.target, args.priority, io);
         break;
-      }
       case "drain":
         await client.drainMachine(args.target);
         if (args.wait) await awaitEmpty(channel, args.target, print);
@@ -86,22 +96,47 @@ export async function runClient(args: ClientArguments, io: Io): Promise<number> 
     }
     return exitCodes.ok;
   } finally {
-    process.off("SIGINT", interrupt).off("SIGTERM", interrupt);
+    for (const signal of signals) process.off(signal, interrupt);
+    process.stdout.off("error", onBrokenOutput);
     await (interrupted ?? client.close());
   }
 }
 
 async function listJobs(
   client: PoolClient,
-  filter: JobFilter,
+  { filter, json }: { filter: JobFilter; json: boolean },
   print: Print,
   io: Io,
 ): Promise<void> {
   const { offset = 0, limit = 50 } = filter;
   const found = await client.jobs({ ...filter, limit: limit + 1 });
   const jobs = found.slice(-limit);
+  // A backlog must not hide what runs. Programs that page through the list get exact pages.
+  const isOverview = !json && (filter.limit ?? filter.offset) === undefined;
+  if (isOverview && found.length > limit && (filter.states?.includes("running") ?? true)) {
+    const running = await client.jobs({ ...filter, states: ["running"] });
+    jobs.unshift(...running.filter(({ id }) => !jobs.some((job) => job.id === id)));
+  }
   print(renderJobs(jobs, Date.now()), jobs);
   if (found.length > limit) io.stderr.write(`There are older jobs: --offset ${offset + limit}\n`);
+}
+
+/** Of several jobs, it prints only those that do not succeed, and a count. Returns the exit code. */
+async function awaitJobs(
+  client: PoolClient,
+  jobs: readonly JobStatus[],
+  print: Print,
+): Promise<number> {
+  const unsuccessful: JobStatus[] = [];
+  for (const known of jobs) {
+    const job = known.endedAt === undefined ? await client.ended(known.id) : known;
+    if (job.state !== "succeeded") unsuccessful.push(job);
+    if (job.state !== "succeeded" || jobs.length === 1) print(renderState(job, job.why));
+  }
+  if (jobs.length > 1)
+    print([`${jobs.length - unsuccessful.length} of ${jobs.length} jobs succeeded`]);
+  const first = unsuccessful.find(({ state }) => state === "failed") ?? unsuccessful[0];
+  return first === undefined ? exitCodes.ok : exitCodeOf(first);
 }
 
 /** The reason may end in several lines of a process's output. */
@@ -110,7 +145,6 @@ function renderState({ id, state }: JobStatus, why: string): string[] {
 }
 
 function exitCodeOf({ state, members }: JobStatus): number {
-  if (state === "succeeded") return exitCodes.ok;
   const failed = state === "failed" ? members.find((member) => member.state === state) : undefined;
   return Number(/^exit (\d+)/.exec(failed?.error ?? "")?.[1]) || exitCodes.incomplete;
 }

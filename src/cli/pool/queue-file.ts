@@ -5,6 +5,28 @@ import { readText } from "../files.js";
 
 const pollMs = 1000;
 
+/** A job's priority counts only within its queue. */
+const fenced = { properties: { "priority.policy": "fence" } };
+
+/** The queues of `--fair-share`. `root.jobs` stays for the jobs that were submitted without it. */
+export const fairShareQueues = {
+  partitions: [
+    {
+      name: "default",
+      placementrules: [{ name: "user", create: true }],
+      queues: [
+        {
+          name: "root",
+          submitacl: "*",
+          properties: { "fairshare.halflife": "7d" },
+          childtemplate: fenced,
+          queues: [{ name: "jobs", ...fenced }],
+        },
+      ],
+    },
+  ],
+};
+
 /** The file of `--queues`. It is read by its path, so it may be replaced or relinked. */
 export class QueueFile {
   /** The last content that was accepted. */

@@ -1,0 +1,62 @@
+import type { PoolClient } from "../../bullmq/client.js";
+import type { JobStatus } from "../../host/pool/job.js";
+import { exitCodes, type Io, printError, warn } from "../io.js";
+import { getJobs, NoJobError } from "./find-job.js";
+
+/** Requests in flight. Without a database, each needs a connection. */
+const batchSize = 50;
+
+/** Runs `ganger pool cancel`, and returns the exit code. An unknown target does not stop the rest. */
+export async function cancel(
+  client: PoolClient,
+  targets: readonly string[],
+  io: Io,
+): Promise<number> {
+  const jobs: JobStatus[] = [];
+  let code: number = exitCodes.ok;
+  for (const target of targets) {
+    try {
+      jobs.push(...(await getUnfinished(client, target, io)));
+    } catch (error) {
+      if (!(error instanceof NoJobError)) throw error;
+      code = printError(io, error.message);
+    }
+  }
+  // From the back of the queue, so that no job starts in the place of one that was just cancelled.
+  jobs.sort((a, b) => a.submittedAt - b.submittedAt).reverse();
+  for (const state of ["waiting", "running"])
+    await inBatches(
+      jobs.filter((job) => job.state === state),
+      client.cancel,
+    );
+  return code;
+}
+
+/** Runs `ganger pool priority`. */
+export async function setPriority(
+  client: PoolClient,
+  target: string,
+  priority: number,
+  io: Io,
+): Promise<void> {
+  const jobs = await getUnfinished(client, target, io);
+  await inBatches(jobs, (id) => client.setPriority(id, priority));
+}
+
+async function getUnfinished(client: PoolClient, target: string, io: Io): Promise<JobStatus[]> {
+  const jobs = await getJobs(client, target, (message) => {
+    throw new NoJobError(`${message}: to change it, give its id`);
+  });
+  const unfinished = jobs.filter(({ endedAt }) => endedAt === undefined);
+  const states = [...new Set(jobs.map(({ state }) => state))].join(", ");
+  if (unfinished.length === 0) warn(io, [`job ${target} has already ended: ${states}`]);
+  return unfinished;
+}
+
+async function inBatches(
+  jobs: readonly JobStatus[],
+  change: (id: string) => Promise<void>,
+): Promise<void> {
+  for (let at = 0; at < jobs.length; at += batchSize)
+    await Promise.all(jobs.slice(at, at + batchSize).map(({ id }) => change(id)));
+}

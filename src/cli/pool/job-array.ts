@@ -1,0 +1,35 @@
+import { UsageError } from "../options.js";
+
+// An array is a set of ordinary jobs, its runs. Only their ids connect them: run 17 of the array
+// 3fa9c04e1b is the job 3fa9c04e1b_17.
+
+/** Far below the 10,000 ended jobs that a pool retains, so that `wait` sees all runs. */
+const maxRuns = 1000;
+
+/** The id of the array of which this job is a run. */
+export function findArrayID(jobID: string): string | undefined {
+  return /^([0-9a-f]{10})_\d+$/.exec(jobID)?.[1];
+}
+
+/** Parses Slurm's `0-499`, `3,17` or `0-90:10` into distinct indexes in ascending order. */
+export function parseIndexes(text: string): number[] {
+  const indexes = new Set<number>();
+  for (const range of text.split(",")) {
+    const [, first, last = first, step = "1"] =
+      /^(\d{1,9})(?:-(\d{1,9})(?::([1-9]\d*))?)?$/.exec(range.trim()) ?? [];
+    if (first === undefined || Number(first) > Number(last))
+      throw new UsageError(`--array must be indexes such as 0-499, 3,17 or 0-90:10, not '${text}'`);
+    for (let index = Number(first); index <= Number(last); index += Number(step)) {
+      if (indexes.add(index).size > maxRuns)
+        throw new UsageError(`--array takes at most ${maxRuns} runs: submit several arrays`);
+    }
+  }
+  return [...indexes].sort((a, b) => a - b);
+}
+
+/** The inverse of `parseIndexes`: "0-2,17". */
+export function renderIndexes(indexes: readonly number[]): string {
+  const firsts = indexes.filter((index, at) => indexes[at - 1] !== index - 1);
+  const lasts = indexes.filter((index, at) => indexes[at + 1] !== index + 1);
+  return firsts.map((first, at) => (first === lasts[at] ? first : `${first}-${lasts[at]}`)).join();
+}

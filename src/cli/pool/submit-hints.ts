@@ -1,0 +1,46 @@
+import { closeSync, openSync, readSync, statSync } from "node:fs";
+import { basename, resolve } from "node:path";
+import type { JobOptions } from "../../host/pool/job-spec.js";
+
+/** Python modules and scripts that start the workers themselves, and set their ranks. */
+const launcher = /^(torch\.distributed|accelerate|deepspeed)(\.|$)|(^|\/)torchrun$/;
+
+/** Warnings about a job that is valid, but will not run as it does in this shell or under Slurm. */
+export function listHints(
+  { data = [], each, env = {}, cwd = "." }: JobOptions<readonly string[]>,
+  shell: NodeJS.ProcessEnv,
+): string[] {
+  const [program = "", ...words] = data;
+  const hints: string[] = [];
+  const isPython =
+    /^python[\d.]*$|\.py$/.test(basename(program)) && !words.some((word) => launcher.test(word));
+  if (isPython && Number(each["gpu"]) > 1 && !env["GANGER_OWN_WORKERS"])
+    hints.push(
+      "if this program starts a worker for each GPU, as Lightning does, it hangs without --own-workers",
+    );
+  const active = shell["VIRTUAL_ENV"] || shell["CONDA_PREFIX"];
+  if (active && env["PATH"] === undefined && !program.startsWith(`${active}/`))
+    hints.push(
+      `the job gets the agent's PATH, not that of ${active}: add --env PATH, or export GANGER_ENV=PATH`,
+    );
+  // The script is the program, or an argument of its interpreter, as in `bash -o pipefail job.sh`.
+  const script = data.slice(0, 5).find((word) => /^#SBATCH\s/m.test(readStart(resolve(cwd, word))));
+  if (script !== undefined)
+    hints.push(
+      `the #SBATCH lines of ${script} are ignored: give options such as --gpus and --time to submit`,
+    );
+  return hints;
+}
+
+/** The first 64 KiB of a regular file; empty for anything else. */
+function readStart(path: string): string {
+  try {
+    if (!statSync(path).isFile()) return "";
+    const [file, bytes] = [openSync(path, "r"), Buffer.alloc(1 << 16)];
+    const length = readSync(file, bytes);
+    closeSync(file);
+    return new TextDecoder().decode(bytes.subarray(0, length));
+  } catch {
+    return "";
+  }
+}
