@@ -126,7 +126,7 @@ test("serve reloads a valid queue file only, and has a status page and metrics",
   write("queues.yaml", queuesOf("new"));
   server.signal("SIGHUP");
   await expect.poll(() => server.output).toMatch(/reloaded \S+queues.yaml/);
-  await run("submit --queue new -- true");
+  await run("submit --queue new -- sleep 100");
   const [url] = /http:\/\/127.0.0.1:\d+\//.exec(server.output);
   for (const path of ["", "metrics"])
     expect(await (await fetch(url + path)).text()).toContain("root.new");
