@@ -4,6 +4,7 @@ import { chmodSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync } f
 import { fileURLToPath } from "node:url";
 import { build } from "vite";
 import { mergeCore } from "./merge-core.mjs";
+import { mergePoolClient } from "./merge-pool-client.mjs";
 import { withoutRuleIds } from "./rule-ids.mjs";
 
 // `typescript` is version 6, whose API TypeDoc and some tests import. Version 7 compiles faster.
@@ -16,7 +17,9 @@ for (const name of readdirSync("dist", { recursive: true })) {
   const file = `dist/${name}`;
   if (name.endsWith(".d.ts")) writeFileSync(file, withoutRuleIds(readFileSync(file, "utf8")));
 }
-await mergeCore(fileURLToPath(new URL("../dist", import.meta.url)));
+const dist = fileURLToPath(new URL("../dist", import.meta.url));
+await mergePoolClient(dist);
+await mergeCore(dist);
 for (const mode of ["report", "playground"])
   await build({ configFile: ".ci/vite.config.mjs", mode });
 cpSync("src/sim/data", "dist/sim/data", { recursive: true });

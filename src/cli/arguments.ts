@@ -6,7 +6,7 @@ import { findInfoRequest, type InfoRequest } from "./info.js";
 import type { RunSpec } from "./load-run.js";
 import { choiceOf, listenOf, type Options, type OptionValues, UsageError } from "./options.js";
 import { originOf } from "./origin.js";
-import { findCommand, parseOptions } from "./parse-options.js";
+import { type ArgumentsRead, readCommand } from "./parse-options.js";
 import type { PlaygroundArguments } from "./playground.js";
 import { type PoolArguments, poolArguments } from "./pool/arguments.js";
 import {
@@ -95,36 +95,19 @@ export interface KubernetesArguments extends LogSettings {
     | undefined;
 }
 
-/** A command, or a one-line usage error. */
-type ArgumentsRead =
-  | { readonly ok: true; readonly command: Command }
-  | { readonly ok: false; readonly message: string };
-
 const maxSeed = 2 ** 32 - 1;
 
 /** Reads the arguments that follow the program's name. */
-export function readArguments(args: readonly string[]): ArgumentsRead {
+export function readArguments(args: readonly string[]): ArgumentsRead<Command> {
   const info = findInfoRequest(args);
   if (info !== undefined) return { ok: true, command: info };
-  const { name, command, rest } = findCommand(args);
-  if (command === undefined) {
-    const group = /^pool( |$)/.test(name ?? "") ? "ganger pool" : "ganger";
-    const problem =
-      name === undefined || name === "pool" ? "missing command" : `unknown command '${name}'`;
-    return { ok: false, message: `${problem} (see ${group} --help)` };
-  }
-  try {
-    const options = parseOptions(command, rest);
-    if (command.parent?.name() === "pool")
-      return {
-        ok: true,
-        command: { kind: "pool", ...poolArguments(command.name(), options, process.env) },
-      };
-    return { ok: true, command: commandOf(command.name(), options) };
-  } catch (error) {
-    if (!(error instanceof UsageError)) throw error;
-    return { ok: false, message: `${error.message} (see ganger ${name} --help)` };
-  }
+  return readCommand(
+    args,
+    (command, options): Command =>
+      command.parent?.name() === "pool"
+        ? { kind: "pool", ...poolArguments(command.name(), options, process.env) }
+        : commandOf(command.name(), options),
+  );
 }
 
 function commandOf(name: string, { flags, texts, positionals: rest }: Options): Command {

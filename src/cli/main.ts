@@ -21,8 +21,8 @@ process.stderr.on("error", () => undefined);
 const args = process.argv.slice(2);
 const info = findInfoRequest(args);
 if (info === undefined) {
-  // Imported lazily: reading a command's arguments needs zod, which is slow to load.
-  const { main } = await import("./ganger.js");
+  // Imported lazily: reading most commands' arguments needs zod, which is slow to load.
+  const { main } = await (args[0] === "pool" ? import("./pool/main.js") : import("./ganger.js"));
   process.exitCode = await main(args, io);
 } else {
   process.exitCode = printInfo(info, io);

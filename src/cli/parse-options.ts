@@ -11,6 +11,31 @@ interface CommandLine {
   readonly rest: readonly string[];
 }
 
+/** A command, or a one-line usage error. */
+export type ArgumentsRead<Parsed> =
+  | { readonly ok: true; readonly command: Parsed }
+  | { readonly ok: false; readonly message: string };
+
+/** Parses a command line. `convert` makes typed arguments of it, or throws a `UsageError`. */
+export function readCommand<Parsed>(
+  args: readonly string[],
+  convert: (command: Command, options: Options) => Parsed,
+): ArgumentsRead<Parsed> {
+  const { name, command, rest } = findCommand(args);
+  if (command === undefined) {
+    const group = /^pool( |$)/.test(name ?? "") ? "ganger pool" : "ganger";
+    const problem =
+      name === undefined || name === "pool" ? "missing command" : `unknown command '${name}'`;
+    return { ok: false, message: `${problem} (see ${group} --help)` };
+  }
+  try {
+    return { ok: true, command: convert(command, parseOptions(command, rest)) };
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    return { ok: false, message: `${error.message} (see ganger ${name} --help)` };
+  }
+}
+
 /** Finds the command. Its options may precede its name, which commander alone does not allow. */
 export function findCommand(
   args: readonly string[],
@@ -38,7 +63,7 @@ const listOptions: ReadonlySet<string> = new Set([
 ]);
 
 /** Parses a command's arguments. Throws if any is unknown, repeated, missing or empty. */
-export function parseOptions(command: Command, args: readonly string[]): Options {
+function parseOptions(command: Command, args: readonly string[]): Options {
   const flags = new Set<string>();
   const texts = new Map<string, string>();
   const lists = new Map<string, string[]>();

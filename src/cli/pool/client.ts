@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Channel, clientOf, openChannel, type PoolClient } from "../../bullmq/client.js";
-import { decodeConnection } from "../../bullmq/connection-options.js";
+import { type Channel, clientOf, type PoolClient } from "../../bullmq/client.js";
 import type { JobFilter } from "../../bullmq/messages.js";
 import type { JobStatus } from "../../host/pool/job.js";
 import type { MachineStatus } from "../../host/pool/machine-registry.js";
@@ -29,11 +28,14 @@ export async function runClient(args: ClientArguments, io: Io): Promise<number> 
     if (!args.json) return printResult(io, false, {}, lines);
     io.stdout.write(`${JSON.stringify(data, null, 2).split("\n").map(escapeInJson).join("\n")}\n`);
   };
-  const { database: connection, pool: prefix } = args;
   const channel =
-    connection === undefined
+    args.database === undefined
       ? socketChannel(args.dir)
-      : await openChannel(decodeConnection("pool", { connection, prefix, warn: report }, {}));
+      : await (await import("./database-channel.js")).databaseChannel(
+          args.database,
+          args.pool,
+          report,
+        );
   const client = clientOf(channel, timeoutMs, report);
   const stop = new AbortController();
   /** Settles when `submit` has said what it has submitted. */
