@@ -1,0 +1,168 @@
+import { userInfo } from "node:os";
+import { setTimeout as sleep } from "node:timers/promises";
+import { connectPool } from "ganger/bullmq";
+import pg from "pg";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { parseIndexes } from "../../src/cli/pool/job-array.js";
+import { Folder } from "../support/folder.js";
+import { startPostgres } from "./servers.mjs";
+import { userPool } from "./user-pool.js";
+
+const folder = new Folder();
+
+test("wait and --after take all runs of an array, also one that has failed already", async () => {
+  const { run, exit, submit, write } = await userPool(folder);
+  const script =
+    "echo $GANGER_ARRAY_INDEX; [ $GANGER_ARRAY_INDEX = 3 ] && exit 7; until [ -e go ]; do sleep 0.1; done";
+  const id = await submit("--name sweep --array 3,17-18", script);
+  await exit(7, `wait ${id}_3`);
+  expect(await exit(1, "wait", await submit("--after sweep", "true"))).toContain(`${id}_3`);
+  write("go");
+  expect(await exit(7, "wait sweep")).toContain("2 of 3 jobs succeeded");
+  expect(await run(`logs ${id}_17`)).toBe("17\n");
+  expect(await exit(2, "logs sweep")).toContain(`${id}_17`);
+
+  // The name moves on to the repeated run, and the id stays with the first array.
+  await submit("--name sweep --array 3", "true");
+  await run("wait", await submit("--after sweep", "true"));
+  await exit(7, "wait", id);
+});
+
+test("cancelling an array starts none of its waiting runs", async () => {
+  const { run, exit, submit, read } = await userPool(folder, "--cpus 1");
+  await submit("--name sweep --array 0-119", "echo $GANGER_ARRAY_INDEX >> got; exec sleep 300");
+  await expect.poll(() => read("got")).toBe("0\n");
+  await run("cancel sweep");
+  expect(await exit(1, "wait sweep")).toContain("0 of 120");
+  expect(
+    JSON.parse(await run("jobs --json --limit 200")).filter((job) => job.startedAt),
+  ).toHaveLength(1);
+});
+
+test.each(["answers", "hangs"])(
+  "an interrupted submit says what is left if the scheduler %s",
+  async (mode) => {
+    const { run, start, server, read } = await userPool(folder, "--cpus 1");
+    const submit = start("submit --array 0-999 -- sh -c", "echo 1 > got; exec sleep 300");
+    await expect.poll(() => read("got"), { interval: 10 }).not.toBe("");
+    if (mode === "hangs") await sleep(200, server.signal("SIGSTOP"));
+    submit.signal("SIGINT");
+    expect(await submit.exited).toBe(null);
+    server.signal("SIGCONT");
+    const [, id, done, rest] = /array (\w+) .*submitted: (\S+); remaining: --array (\S+)\)/.exec(
+      submit.output,
+    );
+    const doubtful = /job "(\w+)" may yet/.exec(submit.output)?.[1];
+    const ids = JSON.parse(await run("jobs --json --limit 1000")).map((job) => job.id);
+    expect(ids.filter((it) => it !== doubtful)).toEqual(
+      parseIndexes(done).map((index) => `${id}_${index}`),
+    );
+    expect(parseIndexes(rest)).toHaveLength(1000 - parseIndexes(done).length);
+  },
+);
+
+test("cancel takes several jobs, past an unknown one, and priority reorders the rest", async () => {
+  const { run, exit, submit, read } = await userPool(folder, "--cpus 1");
+  const ids = [];
+  for (const name of "abcd")
+    ids.push(await submit(`--name ${name}`, `echo ${name} >> got; exec sleep 300`));
+  await expect.poll(() => read("got")).toBe("a\n");
+  await run("priority c -5");
+  expect(await exit(2, "cancel", ids[0], "typo", ids[1])).toContain('no job "typo"');
+  await expect.poll(() => read("got")).toBe("a\nd\n");
+});
+
+test("jobs shows what runs and where behind a backlog, and its pages stay exact", async () => {
+  const { run, submit } = await userPool(folder);
+  await submit("--name notebook --gpus 2", "exec sleep 300");
+  await submit("--array 1-60 --gpus 1", "true");
+  expect(await run("jobs")).toMatch(/notebook.*running.* m\[0,1\]/);
+  expect(await run("jobs")).not.toMatch(/not-reached|unknown-run-times/);
+  for (const options of ["--json", "--limit 50", "--state waiting"])
+    expect(await run(`jobs ${options}`)).not.toContain("notebook");
+});
+
+test("a mistyped --members is refused before it reaches the scheduler", async () => {
+  const { run, exit } = await userPool(folder);
+  for (const options of ["--members 999999", "--members 999 --array 1-999"])
+    expect(await exit(2, `submit ${options} -- true`)).toContain("check --members");
+  expect(await run("jobs --json")).toBe("[]\n");
+});
+
+test.each([
+  ["--cpus 1", "--fair-share"],
+  ["--cpus 1 --fair-share", ""],
+])("the jobs of serve %s still run after a change of queues", async (before, after) => {
+  const { run, submit, server, serve, write } = await userPool(folder, before);
+  await submit("--name first --array 0-1", "until [ -e go ]; do sleep 0.1; done");
+  await submit("--name second --after first", "true");
+  server.signal("SIGTERM");
+  await server.exited;
+  write("go");
+  await serve(after);
+  expect(await run("wait second")).toContain("succeeded");
+});
+
+describe("with several users", () => {
+  let postgres: Awaited<ReturnType<typeof startPostgres>>;
+  beforeAll(async () => {
+    postgres = await startPostgres();
+  });
+  afterAll(() => postgres.remove());
+
+  async function open() {
+    const pool = await userPool(folder, "--fair-share", { GANGER_DATABASE_URL: postgres.url });
+    const client = await connectPool({ connection: postgres.url, warn() {} });
+    onTestFinished(() => client.close());
+    // A killed leader's lease would delay the next test.
+    onTestFinished(async () => {
+      pool.server.signal("SIGTERM");
+      await pool.server.exited;
+    });
+    const submitAs = async (user: string, more = {}) =>
+      (await client.submit({ user, each: { vcore: 1 }, data: ["sleep", "300"], ...more })).id;
+    return { ...pool, submitAs, stateOf: async (id: string) => (await client.job(id)).state };
+  }
+
+  test("a name changes only one's own jobs", async () => {
+    const { run, exit, submitAs, stateOf } = await open();
+    const foreign = await submitAs("u1", { name: "train" });
+    for (const line of ["cancel train", "priority train 1"])
+      expect(await exit(2, line)).toContain("belongs to u1");
+    expect(await run("explain train")).toContain("belongs to u1");
+    const own = await submitAs(userInfo().username, { name: "train" });
+    await run("cancel train");
+    expect([await stateOf(own), await stateOf(foreign)]).toEqual(["cancelled", "waiting"]);
+    await run("cancel", foreign);
+    expect(await stateOf(foreign)).toBe("cancelled");
+  });
+
+  test("--fair-share lets a user pass another's backlog of higher priority", async () => {
+    const { run, start, submitAs, stateOf } = await open();
+    start("agent --name m --cpus 2 --gpus 0");
+    const backlog = [];
+    for (let n = 0; n < 5; n++) backlog.push(await submitAs("u1", { priority: 9 }));
+    await expect.poll(() => stateOf(backlog[1])).toBe("running");
+    const late = await submitAs("u2");
+    await run("cancel", backlog[0]);
+    await expect.poll(() => stateOf(late)).toBe("running");
+    expect(await run("submit --queue vision -- true")).toContain("not root.vision");
+  });
+
+  test("a client that gets SIGHUP deletes its queue", async () => {
+    const { start, submitAs } = await open();
+    const database = new pg.Client(postgres.url);
+    await database.connect();
+    onTestFinished(() => database.end());
+    const queues = async () =>
+      (await database.query("select distinct queue from bullmq.event where queue like '%client%'"))
+        .rowCount;
+    const id = await submitAs("u1", { each: { gpu: 1 } });
+    const before = await queues();
+    const waiter = start("wait", id);
+    await expect.poll(queues).toBe(before + 1);
+    waiter.signal("SIGHUP");
+    await waiter.exited;
+    expect(await queues()).toBe(before);
+  });
+});
