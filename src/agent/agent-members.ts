@@ -1,7 +1,12 @@
 import type { Millis } from "../core/base/time.js";
 import { type Deferred, deferred } from "../host/deferred.js";
 import { abortReasonOf, type StopCause } from "../host/pool/member.js";
-import { NonRetryableError, renderError } from "../host/pool/member-errors.js";
+import {
+  ExitError,
+  NonRetryableError,
+  parseOldExit,
+  renderError,
+} from "../host/pool/member-errors.js";
 import { DroppedResult, encodeResult, maxResultLength } from "../host/pool/member-records.js";
 import type { AgentMember, LogWriter, Outcome, SentMember, Start } from "./attempt.js";
 import { type Lease, monotonicNow } from "./lease.js";
@@ -113,7 +118,12 @@ export class AgentMembers {
       const { result, error } = encodeResult(value, maxResultLength);
       return { result, dropped: error };
     } catch (error) {
-      return { error: renderError(error), isRetryable: !(error instanceof NonRetryableError) };
+      const exit = error instanceof ExitError ? error.exit : undefined;
+      return {
+        error: renderError(error),
+        exit,
+        isRetryable: !(error instanceof NonRetryableError),
+      };
     } finally {
       for (const each of logs) await each.end();
     }
@@ -140,8 +150,10 @@ export function decodeOutcome<Result>({
   dropped,
   error,
   isRetryable = true,
+  exit = parseOldExit(error),
 }: Outcome): Result {
-  if (error !== undefined) throw isRetryable ? new Error(error) : new NonRetryableError(error);
+  if (error !== undefined)
+    throw isRetryable ? new ExitError(error, exit) : new NonRetryableError(error);
   if (dropped !== undefined) return new DroppedResult(dropped) as Result;
   return result === undefined ? (undefined as Result) : JSON.parse(result);
 }

@@ -1,5 +1,6 @@
 import type { Millis } from "../core/base/time.js";
 import type { Member } from "../host/pool/member.js";
+import type { Exit } from "../host/pool/member-errors.js";
 
 // What goes into an attempt and comes out of it. Processes of different releases exchange these, so only add to them.
 
@@ -30,6 +31,7 @@ export interface Outcome {
   /** Absent if it succeeded. */
   readonly error?: string;
   readonly isRetryable?: boolean;
+  readonly exit?: Exit | undefined;
 }
 
 /** The reply to `log`. */

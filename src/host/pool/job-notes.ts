@@ -16,7 +16,7 @@ interface JobNotes {
   readonly failures: FailureHistory;
   /** When the retry is due. */
   readonly backoff: Millis;
-  /** A member that has succeeded while its job goes on. */
+  /** An attempt of a job that has not ended. */
   readonly member: MemberRecord;
 }
 
@@ -27,7 +27,7 @@ export interface StoredJob {
   crashes?: CrashRecord;
   readonly failures: Map<string, FailureHistory>;
   readonly backoffs: Map<string, Millis>;
-  readonly succeeded: MemberRecord[];
+  readonly attempts: Map<string, MemberRecord>;
 }
 
 /** A note on a job. `path` is the job's id, followed by `/<scope>` for those on members. */
@@ -67,7 +67,7 @@ export function decodeJobs(notes: ReadonlyMap<string, string>): StoredJob[] {
   for (const [key, text] of notes) {
     if (!key.startsWith("plan/")) continue;
     const spec: JobSpec = { ...omitted, ...JSON.parse(text) };
-    const empty = { failures: new Map(), backoffs: new Map(), succeeded: [] };
+    const empty = { failures: new Map(), backoffs: new Map(), attempts: new Map() };
     jobs.set(spec.id, { spec, progress: noProgress, ...empty });
   }
   for (const [key, text] of notes) {
@@ -77,7 +77,7 @@ export function decodeJobs(notes: ReadonlyMap<string, string>): StoredJob[] {
     if (kind === "life") job.progress = JSON.parse(text);
     if (kind === "crashes") job.crashes = JSON.parse(text);
     if (kind === "failures") job.failures.set(scope, JSON.parse(text));
-    if (kind === "member") job.succeeded.push(JSON.parse(text));
+    if (kind === "member") job.attempts.set(scope, JSON.parse(text));
     if (kind === "backoff") job.backoffs.set(scope, JSON.parse(text));
   }
   return [...jobs.values()].sort((a, b) => a.spec.number - b.spec.number);

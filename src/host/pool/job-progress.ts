@@ -1,7 +1,7 @@
 import type { Millis } from "../../core/base/time.js";
 import type { JobState } from "./job.js";
 import type { StopCause } from "./member.js";
-import type { MemberRecord } from "./member-records.js";
+import type { EndedRecords } from "./member-records.js";
 
 /** The state that a job enters once all its members have stopped. */
 export interface Ending {
@@ -27,7 +27,7 @@ export interface RecentFailure {
 }
 
 /** What the scheduler's state does not record about a job. Persisted as JSON. */
-export interface JobProgress {
+export interface JobProgress extends EndedRecords {
   /** How often the whole job has been submitted. */
   readonly round: number;
   /** Failed attempts, over all members. */
@@ -47,8 +47,6 @@ export interface JobProgress {
   readonly losses?: Readonly<Record<string, number>>;
   /** From `setPriority`; replaces that of the spec. */
   readonly priority?: number;
-  /** Set when the job ends. Absent in stores of earlier versions. */
-  readonly members?: readonly MemberRecord[];
 }
 
 /** The progress of a new job. */

@@ -100,7 +100,11 @@ describe("data, members and results", () => {
     await quiet();
     await (await open({ store, attach: async () => "late" })).pool.idle();
     const job = (await open({ store })).pool.job("a");
-    const member = { state: "succeeded", attempt: 1, devices: {} };
+    const member = { state: "succeeded", attempt: 1, devices: {}, startedAt: 1000, endedAt: 1000 };
+    const members = [
+      { ...member, index: 0, machine: "m1", key: "a.0.1.1.1" },
+      { ...member, index: 1, machine: "m2", key: "a.1.1.1.1" },
+    ];
     expect(JSON.parse(JSON.stringify(job))).toEqual({
       id: "a",
       user: "somebody",
@@ -114,10 +118,8 @@ describe("data, members and results", () => {
       at: 1000,
       submittedAt: 1000,
       data: { epochs: 3 },
-      members: [
-        { ...member, index: 0, machine: "m1", key: "a.0.1.1.1" },
-        { ...member, index: 1, machine: "m2", key: "a.1.1.1.1" },
-      ],
+      members,
+      attempts: members,
       results: [{ loss: 0.5 }, "late"],
     });
     expect([...store.load().notes.keys()].sort()).toEqual(["life/a", "plan/a"]);
