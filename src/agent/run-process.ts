@@ -2,7 +2,7 @@ import { fork } from "node:child_process";
 import { once } from "node:events";
 import { resolve } from "node:path";
 import type { Millis } from "../core/base/time.js";
-import { NonRetryableError } from "../host/pool/member-errors.js";
+import { ExitError, NonRetryableError } from "../host/pool/member-errors.js";
 import { decodeDuration, isStringArray } from "../host/pool/option-checks.js";
 import { Warnings } from "../protocol/warnings.js";
 import { runContexts } from "./agent-members.js";
@@ -62,7 +62,10 @@ export async function runProcess(
   // A process that saves a checkpoint on SIGTERM and exits with 0 has not finished its work.
   member.signal.throwIfAborted();
   if (error !== undefined) throw new Error(error);
-  if (exit !== 0) throw new Error([`exit ${exit}`, tail.trim()].filter(Boolean).join(": "));
+  if (exit === 0) return;
+  const message = [`exit ${exit}`, tail.trim()].filter(Boolean).join(": ");
+  if (typeof exit === "number") throw new ExitError(message, { exitCode: exit });
+  throw new ExitError(message, exit?.startsWith("SIG") ? { signal: exit } : {});
 }
 
 async function supervise(

@@ -12,10 +12,14 @@ import { Database } from "./database.js";
 import { Endpoint } from "./endpoint.js";
 import { MemberLog } from "./member-log.js";
 import {
+  type AgentReplies,
   type AgentRequest,
   type Checkpoint,
+  dispatch,
+  type Handlers,
   type Heartbeat,
   newAgentAddress,
+  protocolVersion,
   type Registration,
   schedulerAddress,
 } from "./messages.js";
@@ -72,7 +76,12 @@ export class AgentSession {
     const database = await Database.connect(settings);
     const session = new AgentSession(database, settings);
     const { machine, intervalMs } = settings;
-    const registration: Registration = { machine, intervalMs, process: describeProcess() };
+    const registration: Registration = {
+      machine,
+      version: protocolVersion,
+      intervalMs,
+      process: describeProcess(),
+    };
     const register = (jobId: string, entry: Registration): Promise<unknown> =>
       database.machines.add("machine", { json: JSON.stringify(entry) }, { jobId });
     try {
@@ -114,18 +123,18 @@ export class AgentSession {
     this.done.resolve();
   }
 
-  private async handle(request: AgentRequest): Promise<unknown> {
+  private handle(request: AgentRequest): unknown {
+    const { members, settings } = this;
+    const handlers: Handlers<AgentRequest, AgentReplies> = {
+      ping: () => undefined,
+      port: ({ key }) => members.reservePort(key),
+      log: ({ key, offset }) => settings.logFiles?.read(key, offset),
+      start: (start) => members.start(start, () => this.reportCheckpoint(start.member.key)),
+      stop: ({ key, cause }) => members.stop(key, cause),
+      wait: ({ key }) => members.wait(key).finally(() => this.checkLease()),
+    };
     // After a pause of the process, a request can precede the timer of the lease.
-    if (!this.checkLease()) return undefined;
-    if (request.kind === "port") return this.members.reservePort(request.key);
-    if (request.kind === "log") return this.settings.logFiles?.read(request.key, request.offset);
-    if (request.kind === "start")
-      this.members.start(request, () => this.reportCheckpoint(request.member.key));
-    if (request.kind === "stop") this.members.stop(request.key, request.cause);
-    if (request.kind !== "wait") return undefined;
-    const outcome = await this.members.wait(request.key);
-    this.checkLease();
-    return outcome;
+    return this.checkLease() ? dispatch(handlers, request) : undefined;
   }
 
   /** The scheduler dates it on arrival, so it is not repeated for long. A loss costs no work. */

@@ -1,14 +1,12 @@
 import type { Millis } from "../core/base/time.js";
 import { type Deferred, deferred } from "../host/deferred.js";
-import { renderError } from "../host/pool/member-errors.js";
 import type { Database } from "./database.js";
+import { type Answer, decodeError, encodeError } from "./messages.js";
 
 /** A request, or the reply with the same id. */
-interface Message {
+interface Message extends Answer {
   readonly id: string;
   readonly request?: unknown;
-  readonly value?: unknown;
-  readonly error?: string;
 }
 
 /** When a call gives up, and with which message. */
@@ -97,10 +95,10 @@ export class Endpoint<Incoming> {
 
   private receive(json: string): void {
     const { from, messages }: { from: string; messages: readonly Message[] } = JSON.parse(json);
-    for (const { id, request, value, error } of this.isClosed ? [] : messages) {
+    for (const { id, request, ...answer } of this.isClosed ? [] : messages) {
       if (request !== undefined) void this.answer(from, id, request as Incoming);
-      else if (error === undefined) this.calls.get(id)?.resolve(value);
-      else this.calls.get(id)?.reject(new Error(error));
+      else if (answer.error === undefined) this.calls.get(id)?.resolve(answer.value);
+      else this.calls.get(id)?.reject(decodeError(answer));
     }
   }
 
@@ -111,7 +109,7 @@ export class Endpoint<Incoming> {
     try {
       reply = JSON.stringify({ id, value: await this.handle(request) } satisfies Message);
     } catch (error) {
-      reply = JSON.stringify({ id, error: renderError(error) } satisfies Message);
+      reply = JSON.stringify({ id, ...encodeError(error) } satisfies Message);
     }
     this.handling.delete(id);
     if (!this.isClosed) this.post(from, reply);

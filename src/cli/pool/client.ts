@@ -2,8 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type Channel, clientOf, type PoolClient } from "../../bullmq/client.js";
 import type { JobFilter } from "../../bullmq/messages.js";
 import type { JobStatus } from "../../host/pool/job.js";
-import type { MachineStatus } from "../../host/pool/machine-registry.js";
-import { renderError } from "../../host/pool/member-errors.js";
+import { parseOldExit, renderError } from "../../host/pool/member-errors.js";
 import { count } from "../../query/render-amount.js";
 import { exitCodes, type Io, printError, printResult, warn } from "../io.js";
 import { escapeInJson } from "../service-log.js";
@@ -148,12 +147,12 @@ function renderState({ id, state }: JobStatus, why: string): string[] {
 
 function exitCodeOf({ state, members }: JobStatus): number {
   const failed = state === "failed" ? members.find((member) => member.state === state) : undefined;
-  return Number(/^exit (\d+)/.exec(failed?.error ?? "")?.[1]) || exitCodes.incomplete;
+  return (failed?.exitCode ?? parseOldExit(failed?.error).exitCode) || exitCodes.incomplete;
 }
 
 async function awaitEmpty(channel: Channel, name: string, print: Print): Promise<void> {
   for (let known = 0; ; await sleep(1000)) {
-    const machines = await channel.call<MachineStatus[]>({ kind: "machines" });
+    const machines = await channel.call({ kind: "machines" });
     const { members = 0, isDrained = false } = machines.find((each) => each.name === name) ?? {};
     if (!isDrained) throw new Error(`machine "${name}" was resumed or removed meanwhile`);
     if (members === 0) return;
