@@ -1,6 +1,6 @@
-import { appendFileSync, mkdirSync, rmSync, utimesSync } from "node:fs";
+import { appendFileSync, existsSync, mkdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { open, readdir, rm, stat } from "node:fs/promises";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import type { Millis } from "../core/base/time.js";
 import { parseAmount } from "../host/pool/amounts.js";
 import { renderError } from "../host/pool/member-errors.js";
@@ -40,43 +40,15 @@ export class LogFiles {
   /** Starts the log of an attempt. A full disk loses output, and does not stop the member. */
   create(key: string): LogWriter {
     const folder = this.folderOf(key);
-    const starts: number[] = [];
-    let [length, left, hasWarned] = [0, 0, false];
-    const write = (bytes: Buffer): void => {
-      if (starts.length === 0) {
-        // A pool whose store was deleted repeats its keys.
-        rmSync(folder, { recursive: true, force: true });
-        mkdirSync(folder, { recursive: true });
-      }
-      for (let rest = bytes; rest.length > 0; ) {
-        const part = wholeCharacters(rest, left);
-        if (part.length === 0) {
-          left = this.quarterBytes * (starts.push(length) === 1 ? 2 : 1);
-          for (const start of starts.splice(1, starts.length - 3)) rmSync(fileAt(folder, start));
-          continue;
-        }
-        appendFileSync(fileAt(folder, starts.at(-1) ?? 0), part);
-        [length, left, rest] = [
-          length + part.length,
-          left - part.length,
-          rest.subarray(part.length),
-        ];
-      }
-    };
-    const attempt = (step: () => void): void => {
-      try {
-        step();
-      } catch (error) {
-        if (!hasWarned) this.warn(`the log file of ${key} is incomplete: ${renderError(error)}`);
-        hasWarned = true;
-      }
-    };
+    const warn = (error: unknown): void =>
+      this.warn(`the log file of ${key} is incomplete: ${renderError(error)}`);
+    const writer = new FileWriter(folder, this.quarterBytes, warn);
     this.writing.add(folder);
     this.cleanUp().catch((error) => this.warn(`cannot delete old logs: ${renderError(error)}`));
     return {
-      append: (text) => attempt(() => write(Buffer.from(text))),
+      append: (text) => writer.append(text),
       end: () => {
-        if (length > 0) attempt(() => utimesSync(folder, new Date(), new Date()));
+        writer.end();
         this.writing.delete(folder);
       },
     };
@@ -86,7 +58,7 @@ export class LogFiles {
   async read(key: string, offset: number): Promise<LogPage | undefined> {
     const folder = this.folderOf(key);
     const names = (await readdir(folder).catch(() => [])).filter((name) => /^\d+\.log$/.test(name));
-    if (names.length === 0 && !this.writing.has(folder)) return undefined;
+    if (names.length === 0) return undefined;
     const starts = names.sort().map((name) => Number.parseInt(name, 10));
     for (const start of starts) {
       if (start > offset)
@@ -121,6 +93,85 @@ export class LogFiles {
         paths.map(async (path) => Date.now() - (await stat(path)).mtimeMs),
       );
       if (Math.min(...ages) > this.keepMs) await rm(folder, { recursive: true });
+    }
+  }
+}
+
+/**
+ * Writes one log. After a failed write or a deletion, it goes on in a new file at the true offset,
+ * so that the reader sees the gap.
+ */
+class FileWriter implements LogWriter {
+  /** The files of the first half and of the last two quarters: one each, unless there are gaps. */
+  private readonly parts: string[][] = [[]];
+  /** Undefined if the next write needs a new one. */
+  private file: string | undefined;
+  /** Of all output, including what was lost. */
+  private length = 0;
+  /** The bytes that the last part still takes. */
+  private left: number;
+  private hasWarned = false;
+
+  constructor(
+    private readonly folder: string,
+    private readonly quarterBytes: number,
+    private readonly warn: (error: unknown) => void,
+  ) {
+    this.left = 2 * quarterBytes;
+    // A pool whose store was deleted repeats its keys.
+    this.attempt(() => rmSync(folder, { recursive: true, force: true }));
+    // An empty file tells a silent attempt from a missing log.
+    this.attempt(() => this.write(Buffer.alloc(0)));
+  }
+
+  append(text: string): void {
+    for (let rest: Buffer = Buffer.from(text); rest.length > 0; ) {
+      const bytes = wholeCharacters(rest, this.left);
+      this.attempt(() => (bytes.length === 0 ? this.rotate() : this.write(bytes)));
+      this.length += bytes.length;
+      rest = rest.subarray(bytes.length);
+    }
+  }
+
+  end(): void {
+    // This marks a gap at the very end.
+    this.attempt(() => this.write(Buffer.alloc(0)));
+    this.attempt(() => utimesSync(this.folder, new Date(), new Date()));
+  }
+
+  private write(bytes: Buffer): void {
+    if (this.file !== undefined && existsSync(this.file)) appendFileSync(this.file, bytes);
+    else this.startFile(bytes);
+    this.left -= bytes.length;
+  }
+
+  private startFile(bytes: Buffer): void {
+    this.file = fileAt(this.folder, this.length);
+    mkdirSync(dirname(this.folder), { recursive: true, mode: 0o700 });
+    mkdirSync(this.folder, { recursive: true });
+    try {
+      writeFileSync(this.file, bytes);
+    } catch (error) {
+      // A full disk would collect an empty file for each line.
+      rmSync(this.file, { force: true });
+      throw error;
+    }
+    this.parts.at(-1)?.push(this.file);
+  }
+
+  private rotate(): void {
+    [this.file, this.left] = [undefined, this.quarterBytes];
+    this.parts.push([]);
+    for (const file of this.parts.splice(1, this.parts.length - 3).flat())
+      rmSync(file, { force: true });
+  }
+
+  private attempt(step: () => void): void {
+    try {
+      step();
+    } catch (error) {
+      if (!this.hasWarned) this.warn(error);
+      [this.file, this.hasWarned] = [undefined, true];
     }
   }
 }
