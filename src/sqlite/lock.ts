@@ -13,18 +13,19 @@ import { sidecarOf } from "./store-files.js";
  * owner file also names the process, and counts for as long as that process lives.
  */
 export function lockStore(path: string): () => void {
-  const inUse = `${path} is in use by another scheduler`;
+  const inUse = (pid = findOwner(path)): StoreFault =>
+    new StoreFault(`${path} is in use by another scheduler${pid ? ` (process ${pid})` : ""}`);
   const ownerFile = sidecarOf(path, "-owner");
   const lock = new (loadSqlite())(sidecarOf(path, "-lock"), { timeout: 0 });
   try {
     lock.exec("BEGIN EXCLUSIVE");
-    if (hasLiveOwner(path, ownerFile)) throw new StoreFault(inUse);
+    if (findOwner(path) !== undefined) throw inUse();
     if (statSync(path).nlink > 1) expectNoConnection(path);
     rmSync(ownerFile, { force: true });
     writeFileSync(ownerFile, describeOwner(path, process.pid) ?? "");
   } catch (error) {
     lock.close();
-    throw errorCode(error) === "SQLITE_BUSY" ? new StoreFault(inUse) : error;
+    throw errorCode(error) === "SQLITE_BUSY" ? inUse() : error;
   }
   return () => {
     if (!lock.open) return;
@@ -50,11 +51,14 @@ function expectNoConnection(path: string): void {
   }
 }
 
-function hasLiveOwner(path: string, ownerFile: string): boolean {
+/** The id of the other process that has a store open. */
+export function findOwner(path: string): number | undefined {
+  if (!existsSync(path)) return undefined;
+  const ownerFile = sidecarOf(path, "-owner");
   const owner = existsSync(ownerFile) ? readFileSync(ownerFile, "utf8") : "";
   const pid = Number.parseInt(owner, 10);
   // Within one process, SQLite tracks its locks itself.
-  return pid > 0 && pid !== process.pid && owner === describeOwner(path, pid);
+  return pid > 0 && pid !== process.pid && owner === describeOwner(path, pid) ? pid : undefined;
 }
 
 /** The start time rules out a reused pid, and the inode a copy of the store. */

@@ -53,7 +53,9 @@ test("a host that copies its folder keeps its lock and its later writes", slow, 
   const scheduler = open(path, "n1");
   const env = { ...process.env, NODE_PATH: join(import.meta.dirname, "../../node_modules") };
   const output = execFileSync(process.execPath, [program, path, copyOf(path)], { env });
-  expect(String(output)).toBe(`StoreFault: ${path} is in use by another scheduler\nopened\n`);
+  expect(String(output)).toBe(
+    `StoreFault: ${path} is in use by another scheduler (process ${process.pid})\nopened\n`,
+  );
   scheduler.submit([aNode("n2", "m=1")]);
   expect(nodesIn(copyOf(path))).toEqual(["n1", "n2"]);
   scheduler.stop();

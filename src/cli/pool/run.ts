@@ -38,6 +38,8 @@ function expectPackages(...names: readonly string[]): void {
 
 function startService(io: Io): Service {
   const log = createLog(io, { logLevel: "info", logFormat: "text" });
+  // A closed terminal sends it, and Node does not inherit the setting of `nohup`.
+  process.on("SIGHUP", () => undefined);
   const stop = new AbortController();
   const stopped = new Promise<void>((resolve) => {
     for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => resolve(stop.abort()));
