@@ -26,6 +26,11 @@ export class LogicalTime {
     return Math.max(latest, clockAt + this.offsetMs);
   }
 
+  /** What `fromClock` would return, without recording the reading. */
+  peek(reading: number, latest: Millis): Millis {
+    return Object.assign(new LogicalTime(), this).fromClock(reading, latest);
+  }
+
   /** What the clock will read at a logical time. */
   toClock(at: Millis): Millis {
     return at - this.offsetMs;

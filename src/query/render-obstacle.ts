@@ -26,12 +26,20 @@ export function renderObstacle(obstacle: Obstacle): string {
   return renderObstacleAt(obstacle, undefined);
 }
 
-/** Like `renderObstacle`, with times relative to `now` if that is given. */
-export function renderObstacleAt(obstacle: Obstacle, now: Millis | undefined): string {
+/**
+ * Like `renderObstacle`, with times relative to `now` if that is given.
+ *
+ * @param aheadMs  how far the obstacle's times are ahead of the clock, for dates
+ */
+export function renderObstacleAt(
+  obstacle: Obstacle,
+  now: Millis | undefined,
+  aheadMs: Millis = 0,
+): string {
   const { reservation, backfillUntil, releaseAt } = obstacle;
   const when = (at: Millis): string =>
     now === undefined
-      ? `at ${renderTime(at)}`
+      ? `at ${renderTime(at - aheadMs)}`
       : at > now
         ? `in ${renderDuration(at - now)}`
         : "shortly";
@@ -55,7 +63,9 @@ export function renderObstacleAt(obstacle: Obstacle, now: Millis | undefined): s
     clauses.push(`it holds a reservation${start}${awaited}`);
   }
   if (backfillUntil !== undefined)
-    clauses.push(`it would start now with a run-time limit ${renderLimit(backfillUntil, now)}`);
+    clauses.push(
+      `it would start now with a run-time limit ${renderLimit(backfillUntil, now, aheadMs)}`,
+    );
   if (obstacle.isLimitDistrusted)
     clauses.push("its run-time limit does not count, because overruns have postponed that job");
   if (releaseAt !== undefined)
@@ -77,10 +87,10 @@ function renderFlavors(obstacle: Obstacle, render: (reason: Obstacle) => string)
 }
 
 /** Rounds down, so that the limit shown is short enough. */
-function renderLimit(endAt: Millis, now: Millis | undefined): string {
+function renderLimit(endAt: Millis, now: Millis | undefined, aheadMs: Millis): string {
   const floor = (ms: Millis): Millis => (ms < 1000 ? ms : ms - (ms % 1000));
   return now === undefined
-    ? `that ends by ${renderTime(floor(endAt))}`
+    ? `that ends by ${renderTime(floor(endAt - aheadMs))}`
     : `of at most ${renderDuration(floor(endAt - now))}`;
 }
 
