@@ -1,8 +1,9 @@
-import { mkdirSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
+import { mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { gunzipSync } from "node:zlib";
 import ts from "typescript";
 import { expect, test } from "vitest";
+import { releasesWith } from "../compatibility/fixtures.js";
 import { Folder } from "../support/folder.js";
 import { BreakingChanges } from "./breaking-changes.js";
 
@@ -37,7 +38,7 @@ function breakingChanges(modules: readonly (readonly [string, string])[]): strin
   return new BreakingChanges(ts.createProgram(modules.flat(), options)).between(modules);
 }
 
-const names = readdirSync(releases).filter((name) => name !== "README.md");
+const names = releasesWith("declarations.json.gz");
 
 test.each(names)("the public signatures of %s still hold", (release) => {
   const packed = gunzipSync(readFileSync(join(releases, release, "declarations.json.gz")));

@@ -1,0 +1,137 @@
+import { mkdirSync, symlinkSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { createPostgresBackend, withBackend } from "bullmq";
+import pg from "pg";
+import { afterAll, expect, onTestFinished, test } from "vitest";
+import { readFixture, unpackRelease } from "../compatibility/fixtures.js";
+import { Folder } from "../support/folder.js";
+import { poolCommand } from "./pool-command.js";
+import { startPostgres } from "./servers.mjs";
+
+const release = "564dbe3";
+const folder = new Folder();
+const server = await startPostgres();
+afterAll(() => server.remove());
+
+function unpack(name: string, url = "") {
+  const cwd = join(folder.path, name);
+  unpackRelease(release, cwd);
+  const expected = JSON.parse(readFixture(release, `${name}.json`));
+  // Names mean the jobs of the user who runs the test.
+  const idOf = (job: string) => expected.jobs.find((it) => it.name === job).id;
+  return { ...poolCommand(cwd, { GANGER_DATABASE_URL: url }), expected, idOf };
+}
+
+async function expectToResume({ run, exit, expected, idOf }: ReturnType<typeof unpack>) {
+  await expect.poll(() => run("machines")).toMatch(/box +drained/);
+  const jobs = JSON.parse(await run("jobs --json"));
+  expect(jobs).toMatchObject(
+    expected.jobs.map(({ why, at, endedAt, forecast, members, startedAt, ...kept }) =>
+      endedAt
+        ? {
+            ...kept,
+            members,
+            ...(startedAt && { startedAt }),
+            endedAt: expect.closeTo(endedAt, -3),
+          }
+        : { ...kept, state: "waiting" },
+    ),
+  );
+  expect(jobs.find(({ name }) => name === "broken").attempts).toMatchObject([{ exitCode: 7 }]);
+  await exit(7, "wait", idOf("broken"));
+  await run("resume box");
+  await run("wait", idOf("report"));
+  for (const { words, parts } of [
+    ...expected.logs,
+    { words: ["train"], parts: [expected.lastLine] },
+  ]) {
+    const log = await run("logs", idOf(words[0]), ...words.slice(1));
+    for (const part of parts) expect(log).toContain(part);
+  }
+}
+
+/** The paths in a JSON value with their types, such as `jobs[].at number`. */
+function keysOf(path: string, value: unknown): string[] {
+  if (value === null) return [`${path} null`];
+  if (typeof value !== "object") return [`${path} ${typeof value}`];
+  return Object.entries(value).flatMap(([key, item]) =>
+    keysOf(Array.isArray(value) ? `${path}[]` : `${path}.${key}`, item),
+  );
+}
+
+test("the folder of 0.6.0 opens whole, and --json keeps its keys", async () => {
+  const pool = unpack("local");
+  const { start, run, expected } = pool;
+  start("serve --queues queues.yaml --keep-logs 3650d", ...expected.machine);
+  await expectToResume(pool);
+  const submit = (gpus: number) =>
+    run(`submit --json --name n --gpus ${gpus} --memory 1Gi --time 1h -- sleep 300`);
+  const keys = keysOf("submit", JSON.parse(await submit(2)));
+  for (const gpus of [2, 99]) await submit(gpus);
+  const findMissing = async () => {
+    for (const list of ["jobs", "machines"])
+      keys.push(...keysOf(list, JSON.parse(await run(list, "--json"))));
+    return readFixture(release, "json-keys.txt")
+      .split("\n")
+      .filter((key) => key && !keys.includes(key));
+  };
+  await expect.poll(findMissing).toEqual([]);
+});
+
+test("the database of 0.6.0 opens whole, with the log files of its agent", async () => {
+  const pool = unpack("machines", server.url);
+  const client = new pg.Client(server.url);
+  await client.connect();
+  await client.query(readFixture(release, "machines.sql")).finally(() => client.end());
+  const serve = pool.start("serve --queues queues.yaml");
+  await expect.poll(() => serve.output).toContain("takes jobs");
+  // Without their text, so that the tails only name the machine that has the files.
+  const tails = new (withBackend(createPostgresBackend).Queue)("ganger.logs", {
+    connection: server.url,
+  });
+  for (const { id, name, data } of pool.expected.tails) await tails.add(name, data, { jobId: id });
+  await tails.close();
+  pool.start("agent --keep-logs 3650d", ...pool.expected.machine);
+  await expectToResume(pool);
+});
+
+test("an agent and a client of 0.6.0 work with this leader, also in a gang with a new agent", async () => {
+  // In a folder of this name, Node loads the files itself.
+  mkdirSync(join(folder.path, "dist"));
+  for (const [name, code] of Object.entries(JSON.parse(readFixture(release, "bullmq.json"))))
+    folder.file(`dist/${name}`, code);
+  folder.file("package.json", '{ "type": "module" }');
+  symlinkSync(resolve("node_modules"), join(folder.path, "node_modules"));
+  const old = await import(join(folder.path, "dist/index.js"));
+  const options = { connection: server.url, prefix: "mixed" };
+  const { start, run, exit } = poolCommand(folder.path, { GANGER_DATABASE_URL: server.url });
+  const agent = await old.runAgent({
+    ...options,
+    machine: { name: "old", capacity: { gpu: 1 } },
+    logFolder: join(folder.path, "old-logs"),
+  });
+  const client = await old.connectPool(options);
+  onTestFinished(() => Promise.all([agent.close(), client.close()]));
+  start("serve --pool mixed");
+
+  const each = { gpu: 1 };
+  await client.submit({
+    id: "bad",
+    each,
+    retries: 1,
+    data: ["sh", "-c", "echo $GANGER_ATTEMPT; exit 7"],
+  });
+  expect((await client.ended("bad")).attempts).toMatchObject(
+    Array(2).fill({ machine: "old", exitCode: 7 }),
+  );
+  await exit(7, "wait --pool mixed bad");
+  expect(await run("logs --pool mixed bad --attempt 1")).toBe("1\n");
+
+  start("agent --pool mixed --name new --gpus 1");
+  await client.submit({ id: "pair", each, members: 2, data: ["printenv", "MASTER_PORT"] });
+  expect((await client.ended("pair")).state).toBe("succeeded");
+  expect(await client.logs("pair", 0)).toMatch(/^\d+\n$/);
+  expect(await client.logs("pair", 1)).toBe(await client.logs("pair", 0));
+  await client.drainMachine("old");
+  expect(await client.machines()).toMatchObject([{ state: "open" }, { state: "drained" }]);
+});
