@@ -1,4 +1,6 @@
+import { closeSync } from "node:fs";
 import { createRequire } from "node:module";
+import { isatty } from "node:tty";
 import { renderError } from "../../host/pool/member-errors.js";
 import { exitCodes, type Io, printError } from "../io.js";
 import { createLog } from "../service-log.js";
@@ -39,7 +41,12 @@ function expectPackages(...names: readonly string[]): void {
 function startService(io: Io): Service {
   const log = createLog(io, { logLevel: "info", logFormat: "text" });
   // A closed terminal sends it, and Node does not inherit the setting of `nohup`.
-  process.on("SIGHUP", () => undefined);
+  process.on("SIGHUP", () =>
+    log("info", "ignoring SIGHUP, as from a closed terminal; SIGTERM stops this process"),
+  );
+  // At its exit, Node restores the settings of an open terminal, and aborts if that has hung up.
+  for (const fd of [0, 1, 2].filter(isatty))
+    process.once("exit", () => isatty(fd) || closeSync(fd));
   const stop = new AbortController();
   const stopped = new Promise<void>((resolve) => {
     for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => resolve(stop.abort()));
