@@ -9,6 +9,7 @@ import {
 } from "../host/pool/member-errors.js";
 import { DroppedResult, encodeResult, maxResultLength } from "../host/pool/member-records.js";
 import type { AgentMember, LogWriter, Outcome, SentMember, Start } from "./attempt.js";
+import type { GpuWatch } from "./gpu-watch.js";
 import { type Lease, monotonicNow } from "./lease.js";
 import { Ports } from "./ports.js";
 
@@ -18,6 +19,7 @@ export interface MemberHost {
   /** Tags their processes, for `stopOrphans`. */
   readonly owner: string;
   readonly lease?: Lease;
+  readonly gpus: GpuWatch;
   readonly openLogs: (member: SentMember) => readonly LogWriter[];
 }
 
@@ -114,7 +116,9 @@ export class AgentMembers {
     });
     try {
       logs = this.host.openLogs(member);
-      const value = await this.host.run({ ...member, peers, signal, checkpointed, log });
+      const value = await this.host.gpus.during(member, () =>
+        this.host.run({ ...member, peers, signal, checkpointed, log }),
+      );
       const { result, error } = encodeResult(value, maxResultLength);
       return { result, dropped: error };
     } catch (error) {

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { AgentMembers } from "../agent/agent-members.js";
 import { atMost } from "../agent/at-most.js";
 import type { AgentMember } from "../agent/attempt.js";
+import type { GpuWatch } from "../agent/gpu-watch.js";
 import { Lease, type LeaseTimes, monotonicNow } from "../agent/lease.js";
 import type { LogFiles } from "../agent/log-files.js";
 import type { Millis } from "../core/base/time.js";
@@ -32,6 +33,7 @@ export interface AgentSettings extends ConnectionSettings, LeaseTimes {
   /** The time between two heartbeats. */
   readonly intervalMs: Millis;
   readonly logFiles: LogFiles | undefined;
+  readonly gpus: GpuWatch;
 }
 
 /** BullMQ's code for a job that does not exist. */
@@ -58,9 +60,10 @@ export class AgentSession {
   ) {
     this.address = newAgentAddress(settings.timeoutMs);
     this.lease = new Lease(settings);
-    const { run, logFiles } = settings;
+    const { run, logFiles, gpus } = settings;
     this.members = new AgentMembers({
       run,
+      gpus,
       owner: this.address,
       lease: this.lease,
       openLogs: (member) => [
@@ -79,6 +82,7 @@ export class AgentSession {
     const registration: Registration = {
       machine,
       version: protocolVersion,
+      gpus: settings.gpus.report,
       intervalMs,
       process: describeProcess(),
     };
@@ -131,7 +135,12 @@ export class AgentSession {
       log: ({ key, offset }) => settings.logFiles?.read(key, offset),
       start: (start) => members.start(start, () => this.reportCheckpoint(start.member.key)),
       stop: ({ key, cause }) => members.stop(key, cause),
-      wait: ({ key }) => members.wait(key).finally(() => this.checkLease()),
+      gpus: ({ after }) => settings.gpus.after(after),
+      wait: async ({ key }) => {
+        const outcome = await members.wait(key);
+        this.checkLease();
+        return { ...outcome, gpus: settings.gpus.report };
+      },
     };
     // After a pause of the process, a request can precede the timer of the lease.
     return this.checkLease() ? dispatch(handlers, request) : undefined;

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { AgentMember } from "../agent/attempt.js";
+import { GpuWatch } from "../agent/gpu-watch.js";
 import { leaseTimesOf } from "../agent/lease.js";
 import { LogFiles } from "../agent/log-files.js";
 import { runProcess } from "../agent/run-process.js";
@@ -27,6 +28,8 @@ export interface AgentOptions<Data> extends ConnectionOptions {
   readonly heartbeatTimeout?: string | Millis;
   /** @internal The time that an aborted member needs to stop, for the default timeout. */
   readonly stopMs?: Millis;
+  /** @internal Withholds the GPUs that are in use outside the pool. */
+  readonly gpus?: GpuWatch;
   /** Keeps each attempt's log in files below this folder. Default: only its tail, in the database. */
   readonly logFolder?: string;
   /** The size of those files per attempt. A longer log loses its middle. Default `"64Mi"`. */
@@ -55,6 +58,7 @@ export async function runAgent<Data = unknown>(options: AgentOptions<Data>): Pro
     run: true,
     heartbeatTimeout: true,
     stopMs: true,
+    gpus: true,
     logFolder: true,
     maxLogSize: true,
     keepLogs: true,
@@ -85,6 +89,7 @@ export async function runAgent<Data = unknown>(options: AgentOptions<Data>): Pro
     ...times,
     intervalMs,
     logFiles,
+    gpus: options.gpus ?? new GpuWatch(0),
     run: run as AgentSettings["run"],
   };
 

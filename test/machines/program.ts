@@ -29,6 +29,10 @@ export class Program {
     return this.exit.then(([code]) => code);
   }
 
+  get pid(): number | undefined {
+    return this.child.pid;
+  }
+
   signal(signal: NodeJS.Signals): void {
     this.child.kill(signal);
   }

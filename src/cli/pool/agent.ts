@@ -3,7 +3,7 @@ import { runAgent } from "../../bullmq/agent.js";
 import { optional } from "../../core/base/optional.js";
 import type { AgentArguments } from "./arguments.js";
 import type { Service } from "./run.js";
-import { detectMachine, renderOffer, runnerOf } from "./this-machine.js";
+import { detectMachine, gpuWatchOf, renderOffer, runnerOf } from "./this-machine.js";
 
 /** Runs `ganger pool agent` until it is stopped. */
 export async function offerMachine(args: AgentArguments, { log, stopped }: Service): Promise<void> {
@@ -14,11 +14,14 @@ export async function offerMachine(args: AgentArguments, { log, stopped }: Servi
   const machine = detectMachine(args.machine, log);
   // Machines may share a home directory.
   const logFolder = join(args.dir, "logs", `${args.pool}.${encodeURIComponent(machine.name)}`);
+  const gpus = gpuWatchOf(machine, args.machine);
+  await gpus.open();
   const agent = await runAgent({
     connection: args.database,
     prefix: args.pool,
     warn: log,
     machine,
+    gpus,
     run: runnerOf(args.machine),
     stopMs: args.machine.killAfter,
     logFolder,
@@ -27,5 +30,6 @@ export async function offerMachine(args: AgentArguments, { log, stopped }: Servi
   });
   log(`${renderOffer(machine)}; logs are in ${logFolder}`);
   await stopped;
+  gpus.close();
   await agent.close();
 }

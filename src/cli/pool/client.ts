@@ -12,7 +12,7 @@ import { getJob, getJobs } from "./find-job.js";
 import { printLogs } from "./logs.js";
 import { socketChannel } from "./socket.js";
 import { lastReplyMs, submit } from "./submit.js";
-import { renderJobs, renderMachines } from "./tables.js";
+import { renderJobs, renderMachines, renderWithheld } from "./tables.js";
 
 const timeoutMs = 30_000;
 const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
@@ -90,7 +90,7 @@ export async function runClient(args: ClientArguments, io: Io): Promise<number> 
         if (args.wait) await awaitEmpty(channel, args.target, print);
         break;
       case "resume":
-        await client.reopenMachine(args.target);
+        await resume(client, args.target, report);
         break;
       case "remove":
         await removeDeadMachine(client, args.target);
@@ -159,6 +159,17 @@ async function awaitEmpty(channel: Channel, name: string, print: Print): Promise
     if (members !== known) print([`waiting for ${count(members, "member")} on ${name}`]);
     known = members;
   }
+}
+
+async function resume(
+  client: PoolClient,
+  name: string,
+  report: (message: string) => void,
+): Promise<void> {
+  await client.reopenMachine(name);
+  const { withheld = [] } = (await client.machines()).find((each) => each.name === name) ?? {};
+  for (const device of withheld.filter(({ cause }) => cause === "occupied"))
+    report(`${renderWithheld(device)}; it returns by itself once it is free`);
 }
 
 async function removeDeadMachine(client: PoolClient, name: string): Promise<void> {

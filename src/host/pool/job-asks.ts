@@ -31,6 +31,15 @@ export function fitsOutsideQuarantine(job: JobController): boolean {
   return partition !== undefined && fitsElsewhere(avoided, demandOf(job, false), partition);
 }
 
+/** Whether a job of equal members fits the pool only with machines or devices that take no work. */
+export function needsClosedCapacity(job: JobController): boolean {
+  const partition = job.context.partition();
+  if (!partition || job.spec.taskGroups || !job.application?.asks.size) return false;
+  const fits = (isAllOpen: boolean): boolean =>
+    fitsElsewhere(new Set(), demandOf(job, false), partition, isAllOpen);
+  return !fits(false) && fits(true);
+}
+
 function demandOf({ spec, attempts, remaining }: JobController, mayWait: boolean): RetryDemand {
   const runningOn = spec.gang ? [...attempts.values()].map(({ machine }) => machine) : [];
   return { spec, members: spec.gang ? remaining : 1, runningOn, mayWait };

@@ -2,9 +2,11 @@ import { emptyTable, type Table } from "../../core/base/table.js";
 import type { Millis } from "../../core/base/time.js";
 import type { Node } from "../../core/model/node/node.js";
 import { keepWindows, type NodeWindow } from "../../core/model/node/window.js";
+import { quote, renderSome } from "../../query/render-amount.js";
 import type { JobContext } from "./job-context.js";
 import { capacityOf, type MachineSpec, nodeRequest, type Room, register } from "./machines.js";
 import { quarantineNote } from "./quarantine.js";
+import type { WithheldDevice } from "./withheld-devices.js";
 
 /** The note that lists the machines drained by `close`, which the next `openPool` reopens. */
 const drainedNote = "drained-by-close";
@@ -27,6 +29,8 @@ export interface MachineStatus extends Room {
   readonly labels: Readonly<Record<string, string>>;
   /** How many run on it. */
   readonly members: number;
+  /** The devices that get no work. They count in `total`, and not in `free`. Absent: none. */
+  readonly withheld?: readonly WithheldDevice[];
 }
 
 /** What an executor has learned of its agents. It is applied at once, in this order. */
@@ -49,7 +53,7 @@ export class MachineRegistry {
   constructor(
     private readonly context: Pick<
       JobContext,
-      "outbox" | "partition" | "quarantine" | "timers" | "warn"
+      "outbox" | "partition" | "quarantine" | "timers" | "warn" | "withheld"
     >,
     private readonly onRemoved: (name: string, isPlanned: boolean) => number,
   ) {}
@@ -57,6 +61,7 @@ export class MachineRegistry {
   /** In name order. */
   get statuses(): MachineStatus[] {
     const partition = this.context.partition();
+    const { withheld } = this.context;
     const rooms = new Map(capacityOf(partition).machines.map((room) => [room.name, room]));
     const members = new Map<string, number>();
     for (const { allocations } of partition?.applications.rows() ?? [])
@@ -70,7 +75,20 @@ export class MachineRegistry {
       members: members.get(name) ?? 0,
       total: rooms.get(name)?.total ?? {},
       free: rooms.get(name)?.free ?? {},
+      ...(withheld.on(name).size > 0 && { withheld: [...withheld.on(name).values()] }),
     }));
+  }
+
+  /** Clauses such as `drained: "m1", "m2"`, for the reasons of waiting jobs. */
+  get outOfService(): string[] {
+    const inState = (state: string): string[] =>
+      [...this.records.keys()].filter((name) => this.stateOf(name) === state).map(quote);
+    return Object.entries({
+      drained: inState("drained"),
+      unreachable: inState("unreachable"),
+      "in quarantine": this.context.quarantine.machines.map(quote),
+      withheld: this.context.withheld.names,
+    }).flatMap(([state, names]) => (names.length > 0 ? `${state}: ${renderSome(names, 5)}` : []));
   }
 
   isUnreachable(name: string): boolean {
@@ -86,6 +104,7 @@ export class MachineRegistry {
     for (const [key, text] of notes)
       if (key.startsWith(recordPrefix))
         this.records.set(key.slice(recordPrefix.length), JSON.parse(text));
+    this.context.withheld.recover();
     const paused = new Set<string>();
     for (const note of [drainedNote, quarantineNote]) {
       for (const name of JSON.parse(notes.get(note) ?? "[]")) paused.add(name);
@@ -118,11 +137,16 @@ export class MachineRegistry {
   }
 
   /** Adds an agent's machine, with the stored windows beside those that the agent declares. */
-  join(machine: MachineSpec): void {
+  join(machine: MachineSpec, occupied: readonly WithheldDevice[]): void {
     const all = [...(this.records.get(machine.name)?.windows ?? []), ...(machine.windows ?? [])];
     const distinct = new Map(all.map((window) => [JSON.stringify(window), window]));
     const windows = keepWindows([...distinct.values()], this.context.timers.now());
     this.register({ ...machine, windows: windows ?? machine.windows });
+    this.context.withheld.setOccupied(machine.name, occupied, machine.labels ?? {});
+  }
+
+  setOccupied(name: string, devices: readonly WithheldDevice[]): void {
+    if (this.nodes.get(name) !== undefined) this.context.withheld.setOccupied(name, devices);
   }
 
   /** The scheduler refuses a name that has neither a node nor a record. */
@@ -130,6 +154,7 @@ export class MachineRegistry {
     const [hasNode, hasRecord] = [this.nodes.get(name) !== undefined, this.records.has(name)];
     if (hasNode || hasRecord) this.update(name, { isDrained: isDrained || undefined });
     if (hasNode || !hasRecord) this.sendState(name);
+    if (!isDrained) this.context.quarantine.devices.forget(name);
   }
 
   /** Removes a machine with its record. Returns how many members ran on it. */
@@ -175,7 +200,8 @@ export class MachineRegistry {
 
   private register(machine: MachineSpec): void {
     const node = this.nodes.get(machine.name);
-    this.context.outbox.send(register(machine, node));
+    const labels = machine.labels && this.context.withheld.withLabel(machine.name, machine.labels);
+    this.context.outbox.send(register({ ...machine, labels }, node));
     if (node === undefined && this.records.get(machine.name)?.isDrained)
       this.sendState(machine.name);
   }
@@ -186,6 +212,8 @@ export class MachineRegistry {
       ? isDrained
       : this.nodes.get(name)?.schedulable === false;
     this.context.quarantine.forget(name);
+    this.context.withheld.forget(name);
+    this.context.quarantine.devices.forget(name);
     this.context.outbox.send([nodeRequest(name, "DECOMISSION")]);
     const lost = this.onRemoved(name, isPlanned || wasDrained);
     this.update(name, { unreachableSince: undefined });

@@ -4,6 +4,7 @@ import { amountOf, type Resources } from "../../core/model/resources/resources.j
 import { avoidanceConditions, avoidTag } from "./avoid-machines.js";
 import type { JobSpec } from "./job-spec.js";
 import { findMismatch, selectorTag } from "./selector.js";
+import { marksOf } from "./withheld-devices.js";
 
 /** A machine with more of a resource counts shares or bytes of it, not devices. */
 const maxDevices = 256;
@@ -36,16 +37,19 @@ export function poolCallbacks(
   };
 }
 
-/** The free devices with the lowest indexes. */
+/** The free devices with the lowest indexes. Suspect ones come last, and the capacity leaves out the withheld. */
 function chooseDevices(types: readonly string[], needed: Resources, site: Site): DeviceAssignment {
   const numbered = types.filter((type) => amountOf(site.total, type) <= maxDevices);
   return Object.fromEntries(
     numbered.map((type) => {
       const taken = new Set(site.members.flatMap(({ devices }) => devices?.[type] ?? []));
-      const chosen: number[] = [];
-      for (let index = 0; chosen.length < amountOf(needed, type); index++)
-        if (!taken.has(index)) chosen.push(index);
-      return [type, chosen];
+      const ranks = new Map<number, number>();
+      for (const { resource, index, cause } of marksOf(site.attributes))
+        if (resource === type) ranks.set(index, cause === "suspect" ? 1 : 2);
+      const free = Array.from({ length: amountOf(site.total, type) }, (_, index) => index)
+        .filter((index) => !taken.has(index))
+        .sort((a, b) => (ranks.get(a) ?? 0) - (ranks.get(b) ?? 0));
+      return [type, free.slice(0, amountOf(needed, type)).sort((a, b) => a - b)];
     }),
   );
 }

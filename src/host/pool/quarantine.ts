@@ -1,24 +1,17 @@
 import type { Millis } from "../../core/base/time.js";
 import { renderDuration } from "../../query/render-amount.js";
 import { encodePreference } from "./avoid-machines.js";
+import { DeviceQuarantine } from "./device-quarantine.js";
 import type { JobContext } from "./job-context.js";
 import { nodeRequest } from "./machines.js";
 import type { Attempt } from "./member.js";
+import { drainAt, longMs, observationMs, pauseAfter, quickFailureMs } from "./quarantine-policy.js";
 
 /** The note that lists the machines in quarantine, which the next `openPool` reopens. */
 export const quarantineNote = "quarantined";
 
-/** A later failure says little about the machine. */
-const quickFailureMs = 60_000;
-/** A member that has run for this long has worked, and a failure is forgotten after it. */
-const longMs = 10 * 60_000;
 /** After quick failures of this many jobs in a row, new jobs prefer other machines. */
 const avoidAt = 2;
-const drainAt = 3;
-/** Long enough to see whether the members on other machines fail as well. */
-const observationMs = 10_000;
-const firstPauseMs = 60_000;
-const maxPauseMs = 30 * 60_000;
 
 /** A machine on which nothing has worked since a quick failure. */
 interface Suspect {
@@ -38,30 +31,46 @@ interface Suspect {
  * Once three jobs in a row have failed on a machine at once, it is drained for ten seconds, and
  * then given a trial. If that fails too, while the work on another machine has gone on, the pause
  * becomes a minute and doubles with each further trial. Nothing is drained while more than half of
- * the machines fail, because the jobs are then the likelier cause.
+ * the machines fail, because the jobs are then the likelier cause. A failure that one device
+ * explains does not count against its machine.
  */
 export class Quarantine {
   /** The value of `avoidTag` for first attempts, which tests whether jobs fail elsewhere too. */
   preference: string | undefined;
+  readonly devices: DeviceQuarantine;
   private readonly suspects = new Map<string, Suspect>();
   /** The machines on which a member has worked since the last quick failure there. */
   private readonly working = new Set<string>();
   private isClosed = false;
 
   constructor(
-    private readonly context: Pick<JobContext, "outbox" | "timers" | "partition" | "warn">,
-  ) {}
+    private readonly context: Pick<
+      JobContext,
+      "outbox" | "timers" | "partition" | "warn" | "withheld"
+    >,
+    running: () => Iterable<Attempt>,
+  ) {
+    this.devices = new DeviceQuarantine(context, running);
+  }
 
   /** The machines that are drained. */
   get machines(): string[] {
     return [...this.suspects].filter(([, it]) => it.cancelTimer).map(([name]) => name);
   }
 
-  /** Records an exit. Returns true for a failed trial, which is the machine's fault. */
+  /** Records an exit. Returns true for a failed trial, which is not the job's fault. */
   recordExit(attempt: Attempt, failure: string | null): boolean {
     const { machine, spec, placedAt, stopReason, isRetryable } = attempt;
     const now = this.context.timers.now();
     if (this.isClosed || stopReason !== undefined || !isRetryable) return false;
+    const { withheld } = this.context;
+    if (failure !== null && withheld.find(attempt)?.cause === "occupied") return false;
+    const wasDrained = Boolean(this.suspects.get(machine)?.pauses);
+    const isTrial = this.devices.recordExit(attempt, failure, wasDrained);
+    if (failure !== null && withheld.find(attempt) !== undefined) {
+      if (this.suspects.get(machine)?.cancelTimer === undefined) this.clear(machine);
+      return isTrial;
+    }
     if (failure === null || now - placedAt >= longMs) {
       // During a pause, a member that was running all along does not show that new ones can start.
       if (this.suspects.get(machine)?.cancelTimer !== undefined) return false;
@@ -69,7 +78,7 @@ export class Quarantine {
       this.clear(machine);
       return false;
     }
-    if (now - placedAt >= quickFailureMs && !this.suspects.get(machine)?.pauses) return false;
+    if (now - placedAt >= quickFailureMs && !wasDrained) return false;
     if (this.working.delete(machine)) this.acquit(spec.number);
     const suspect = this.suspects.get(machine) ?? { jobs: [], failedAt: now, pauses: 0 };
     this.suspects.set(machine, suspect);
@@ -83,6 +92,7 @@ export class Quarantine {
 
   /** Ends the pauses if jobs wait while nothing runs, since they need those very machines. */
   endIfStalled(): void {
+    if (!this.isClosed) this.devices.review();
     if (this.isClosed || this.suspects.size === 0) return;
     const partition = this.context.partition();
     if (partition?.allocationCount !== 0) return;
@@ -135,8 +145,7 @@ export class Quarantine {
   private drain(machine: string, suspect: Suspect, failure: string): void {
     const { outbox, timers, warn } = this.context;
     const { pauses } = suspect;
-    const ms = pauses === 0 ? observationMs : Math.min(firstPauseMs << (pauses - 1), maxPauseMs);
-    if (ms < maxPauseMs) suspect.pauses += 1;
+    const ms = pauseAfter(suspect.pauses++);
     suspect.cancelTimer = timers.after(ms, () => this.reopen(machine, suspect));
     outbox.send([nodeRequest(machine, "DRAIN_NODE")]);
     this.persist();

@@ -1,0 +1,104 @@
+import { execFile } from "node:child_process";
+import { promisify } from "node:util";
+import { groupBy } from "../core/base/group-by.js";
+import { deferred } from "../host/deferred.js";
+import type { WithheldDevice } from "../host/pool/withheld-devices.js";
+import { atMost } from "./at-most.js";
+import type { SentMember } from "./attempt.js";
+
+const pollMs = 5000;
+const timeoutMs = 10_000;
+/** Meant to ignore a desktop, and a process that has only initialized CUDA. */
+const minMiB = 500;
+
+/** The GPUs of a machine that are in use outside the pool. A later report has a higher number. */
+export interface GpuReport {
+  readonly number: number;
+  readonly occupied: readonly WithheldDevice[];
+}
+
+/**
+ * Finds the GPUs on which `nvidia-smi` shows processes although no member has them. Jobs would run
+ * out of memory there. While `nvidia-smi` is missing, fails or hangs, the last report stands.
+ */
+export class GpuWatch {
+  report: GpuReport = { number: 0, occupied: [] };
+  private changed = deferred<GpuReport>();
+  /** By index, when a member last had the GPU; Infinity while it does. */
+  private readonly usedUntil = new Map<number, number>();
+  /** By index. */
+  private uuids: readonly (string | undefined)[] | undefined;
+  private lastCheck: Promise<void> = Promise.resolve();
+  private isCheckQueued = false;
+  private timer: NodeJS.Timeout | undefined;
+
+  /** @param count  how many GPUs the machine offers; 0 turns the watch off */
+  constructor(private readonly count: number) {}
+
+  /** Resolves once the first report is there. */
+  async open(): Promise<void> {
+    if (this.count === 0) return;
+    this.timer = setInterval(() => this.check(), pollMs).unref();
+    await this.check();
+  }
+
+  close(): void {
+    clearInterval(this.timer);
+  }
+
+  /** Resolves to the first report with a higher number. */
+  async after(number: number): Promise<GpuReport> {
+    return this.report.number > number ? this.report : this.changed.promise;
+  }
+
+  /** Runs a member, and checks its GPUs before the pool can give them to the next. */
+  async during({ devices }: SentMember, run: () => unknown): Promise<unknown> {
+    const indexes = (this.count > 0 && devices["gpu"]) || [];
+    for (const index of indexes) this.usedUntil.set(index, Infinity);
+    try {
+      return await run();
+    } finally {
+      for (const index of indexes) this.usedUntil.set(index, performance.now());
+      if (indexes.length > 0) await this.check();
+    }
+  }
+
+  /** Only one `nvidia-smi` runs at a time, since with a broken driver it cannot even be killed. */
+  private check(): Promise<unknown> {
+    if (!this.isCheckQueued)
+      this.lastCheck = this.lastCheck.then(() => this.read()).catch(() => undefined);
+    this.isCheckQueued = true;
+    return atMost(timeoutMs, this.lastCheck);
+  }
+
+  private async read(): Promise<void> {
+    this.isCheckQueued = false;
+    const startedAt = performance.now();
+    this.uuids ??= (await listVisibleGpus()).slice(0, this.count);
+    const byGpu = groupBy(await query("compute-apps=gpu_uuid,pid,used_memory"), ([uuid]) => uuid);
+    const occupied = this.uuids.flatMap((uuid, index): WithheldDevice[] => {
+      const processes = byGpu.get(uuid) ?? [];
+      const usedMiB = processes.reduce((sum, [, , mib]) => sum + (Number(mib) || 0), 0);
+      if (usedMiB < minMiB || (this.usedUntil.get(index) ?? 0) > startedAt) return [];
+      const why = `it is in use outside the pool (process ${processes.map(([, pid]) => pid).join(", ")})`;
+      return [{ resource: "gpu", index, cause: "occupied", why }];
+    });
+    if (JSON.stringify(occupied) === JSON.stringify(this.report.occupied)) return;
+    this.report = { number: this.report.number + 1, occupied };
+    this.changed.resolve(this.report);
+    this.changed = deferred();
+  }
+}
+
+/** The UUID of each GPU that the agent numbers. `CUDA_VISIBLE_DEVICES` has indexes or prefixes of UUIDs. */
+async function listVisibleGpus(): Promise<(string | undefined)[]> {
+  const all = (await query("gpu=uuid")).map(([uuid]) => uuid);
+  const visible = process.env["CUDA_VISIBLE_DEVICES"]?.match(/[^,\s]+/g);
+  return visible?.map((name) => all[Number(name)] ?? all.find((it) => it?.startsWith(name))) ?? all;
+}
+
+async function query(what: string): Promise<string[][]> {
+  const words = [`--query-${what}`, "--format=csv,noheader,nounits"];
+  const { stdout } = await promisify(execFile)("nvidia-smi", words, { timeout: timeoutMs });
+  return stdout.match(/^GPU-.*/gm)?.map((line) => line.split(/, */)) ?? [];
+}
