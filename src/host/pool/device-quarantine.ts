@@ -132,13 +132,20 @@ export class DeviceQuarantine {
       kinds.size === members.size &&
       failing.every((it) => it.pause || it.failures.includes(attempt));
     const since = failures[0]?.placedAt ?? now;
-    return [...this.lastSuccesses.values(), ...this.running()].some(
+    const working = [...this.lastSuccesses.values(), ...this.running()].filter(
       (other) =>
         other.devices[device.resource] !== undefined &&
         hasDoneWell(other, since, now) &&
         ![...devicesOf(other).keys()].some((name) => this.isFailing(this.suspects.get(name))) &&
         !(other.spec.gang && failures.some(({ spec }) => spec === other.spec)) &&
         (areUnrelated || kinds.has(kindOf(other.spec))),
+    );
+    // In a large pool, a few members of a bad sweep are always slow to fail.
+    const failingElsewhere = [...this.suspects.values()].filter(
+      (it) => !it.pause && this.isFailing(it) && !it.failures.includes(attempt),
+    );
+    return (
+      working.length >= Math.max(1, new Set(failingElsewhere.map((it) => it.failures.at(-1))).size)
     );
   }
 
