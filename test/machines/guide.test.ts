@@ -8,7 +8,7 @@ import { startPostgres, startRedis } from "./servers.mjs";
 const project = new Folder();
 mkdirSync(join(project.path, "node_modules"));
 symlinkSync(resolve("."), join(project.path, "node_modules/ganger"));
-const page = readFileSync("docs/guides/several-machines.md", "utf8");
+const page = readFileSync("docs/guides/pool-from-a-program.md", "utf8");
 for (const [, code, name] of page.matchAll(/```js\n(\/\/ (\S+)\n.*?)```/gs))
   project.file(name, code);
 const [, shown] = /```text\n(.*?)```/s.exec(page) ?? [];
