@@ -13,9 +13,9 @@ has() { command -v "$1" > /dev/null; }
 # within SECONDS COMMAND... keeps the command in our process group, where Ctrl-C reaches it.
 within() { timeout --foreground -k 10 "$@"; }
 
-# from_conda FOLDER PACKAGE
+# from_conda FOLDER PACKAGE...
 from_conda() {
-  has micromamba && within 600 micromamba create -q -y -p "$work/$1" -c conda-forge "$2"
+  has micromamba && within 600 micromamba create -q -y -p "$work/$1" -c conda-forge "${@:2}"
 }
 
 from_apt() {
@@ -98,8 +98,9 @@ step_machines() {
 
 step_pytorch() {
   need_postgres
-  [ -n "${PYTORCH_BIN:-}" ] || from_conda pytorch pytorch-cpu || lacks "PyTorch (PYTORCH_BIN)"
-  PYTORCH_BIN=${PYTORCH_BIN:-$work/pytorch/bin} npm run test:machines -- training
+  [ -n "${PYTORCH_BIN:-}" ] || from_conda pytorch pytorch-cpu lightning ||
+    lacks "PyTorch and Lightning (PYTORCH_BIN)"
+  PYTORCH_BIN=${PYTORCH_BIN:-$work/pytorch/bin} npm run test:machines -- training lightning
 }
 
 step_cluster() { build_programs; }

@@ -4,6 +4,8 @@ import { defineConfig } from "vitest/config";
 export default defineConfig({
   test: {
     include: ["test/machines/**/*.test.ts"],
+    // It belongs to the step `pytorch` of `.ci/run --full`.
+    exclude: process.env["PYTORCH_BIN"] ? [] : ["**/lightning.test.ts"],
     // Leases are real time, so the files must not compete for processors.
     fileParallelism: false,
     testTimeout: 240_000,
