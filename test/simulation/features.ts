@@ -1,4 +1,5 @@
 import { capacityFeatureOdds } from "./generate-capacity.js";
+import { driverFeatureOdds } from "./generate-drivers.js";
 import { evictionFeatureOdds } from "./generate-evictions.js";
 import { treeFeatureOdds } from "./generate-trees.js";
 
@@ -66,6 +67,7 @@ export const featureOdds = {
   forcedTriggers: 25,
   nodeReservations: 30,
   similarSizes: 30,
+  ...driverFeatureOdds,
 };
 
 export const batchOnly = [

@@ -14,6 +14,7 @@ const postponingFeatures = [
   ..."failures replacements placeholders minResources edits stoppingMembers modern".split(" "),
   "nodeReservations",
   "updates",
+  "drivers",
 ];
 
 /** Their searches are expensive among many jobs, so a dense seed has one of them at most. */

@@ -3,6 +3,7 @@ import { baseOdds, batchOnly, featureOdds } from "./features.js";
 import { focusedKinds } from "./focused/kinds.js";
 import { addCapacityFeatures, capacityFeatureOdds } from "./generate-capacity.js";
 import { listDropped, makeDense, varySizes } from "./generate-dense.js";
+import { addDrivers, driverFeatureOdds } from "./generate-drivers.js";
 import { addDynamicQueues } from "./generate-dynamic.js";
 import { addEvictionFeatures, evictionFeatureOdds } from "./generate-evictions.js";
 import { addTreeFeatures, treeFeatureOdds } from "./generate-trees.js";
@@ -47,12 +48,13 @@ function draw(seed: number, on: string[], off: string[]) {
   // With dice of their own, features leave the rest of a seed's scenario as it is.
   const [random, forTrees, others] = [dice(seed), dice(-seed), dice(~seed)];
   const [forEvictions, forSizes] = [dice(seed + 2 ** 20), dice(seed + 2 ** 21)];
-  const forCapacity = dice(seed + 2 ** 22);
+  const [forCapacity, forDrivers] = [dice(seed + 2 ** 22), dice(seed + 2 ** 27)];
   const drawn = Object.keys(featureOdds).filter((name) => {
     const own = name in treeFeatureOdds ? forTrees : name in evictionFeatureOdds && forEvictions;
     const rest =
       name === "similarSizes" ? forSizes : name in capacityFeatureOdds ? forCapacity : others;
-    const roll = (name in baseOdds ? random : own || rest).int(1, 100);
+    const later = name in driverFeatureOdds ? forDrivers : own || rest;
+    const roll = (name in baseOdds ? random : later).int(1, 100);
     return (roll <= featureOdds[name] || on.includes(name)) && !off.includes(name);
   });
   const isDense = drawn.includes("dense");
@@ -64,13 +66,14 @@ function draw(seed: number, on: string[], off: string[]) {
   const isBatch = !kept.includes("modern") && !kept.includes("nodeReservations");
   const features = kept
     .filter((name) => !kept.includes("modern") || !batchOnly.includes(name))
-    .filter((name) => isBatch || !(name in capacityFeatureOdds));
+    .filter((name) => isBatch || !(name in capacityFeatureOdds || name in driverFeatureOdds));
   const scenario = new Generator(random, features).scenario();
   addTreeFeatures(scenario, forTrees, features);
   if (isDense) makeDense(scenario, others, features);
   if (features.includes("similarSizes")) varySizes(scenario, forSizes);
   addEvictionFeatures(scenario, forEvictions, features);
   addCapacityFeatures(scenario, seed, features);
+  if (features.includes("drivers")) addDrivers(scenario, forDrivers);
   for (const kind of ["idleCalls", "forcedTriggers"] as const)
     if (features.includes(kind)) scenario.replays.push({ kind, every: 1 });
   return { features, scenario };

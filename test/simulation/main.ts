@@ -1,4 +1,5 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { Totals } from "./counters.js";
 import { featureOdds } from "./features.js";
 import { featureNames, generate } from "./generate.js";
 import { type Plan, seedSets } from "./plans.js";
@@ -85,28 +86,23 @@ function printExample(seed: number, check: string, options: Options): void {
 }
 
 function runMany(allSeeds: number[], options: Options): number {
-  const totals = new Map(Object.keys(featureOdds).map((name) => [`features ${name}`, 0]));
-  const add = (name: string, count: number) => totals.set(name, (totals.get(name) ?? 0) + count);
+  const totals = new Totals();
+  for (const name in featureOdds) totals.add({ [`features ${name}`]: 0 });
   const failures: Record<string, number[]> = {};
   const startUsage = process.cpuUsage();
   for (const seed of allSeeds) {
     const { features, scenario } = generate(seed, options.with, options.without);
     const { violations, counters, calls } = run(scenario, options.only);
-    for (const name of features) add(`features ${name}`, 1);
-    for (const name in counters) add(name, counters[name]);
-    add("events call", calls.length);
+    for (const name of features) totals.add({ [`features ${name}`]: 1 });
+    totals.add({ ...counters, "events call": calls.length });
     for (const { check } of violations) failures[check] = [...(failures[check] ?? []), seed];
     // A long run shows its failures early, and does not lose them if it is interrupted.
     for (const { check } of violations) console.log(`seed ${seed} fails ${check}`);
     if (seed % 500 === 0) console.log(`seed ${seed} is done`);
   }
   const { compare } = new Intl.Collator("en", { numeric: true });
-  for (const title of ["features", "events", "evictions", "checked"]) {
-    const names = [...totals.keys()].filter((name) => name.startsWith(title)).sort(compare);
-    console.log(
-      `${title}:${names.map((name) => `${name.slice(title.length)} ${totals.get(name)}`)}\n`,
-    );
-  }
+  for (const kind of ["features", "events", "evictions"]) console.log(`${totals.render(kind)}\n`);
+  console.log(`${totals.renderChecks()}\n`);
   for (const check of Object.keys(failures).sort(compare)) {
     const seeds = failures[check];
     console.log(`FAILS ${check} in ${seeds.length} seeds: ${seeds.slice(0, 10).join(" ")}`);

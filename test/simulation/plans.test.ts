@@ -22,6 +22,7 @@ test("a plan fails if a rule never applies, and still runs its later sets", () =
     "NEVER APPLIED window: npm run test:simulation -- --seeds 1-1 --with victims",
     expect.stringMatching(/^FAIL .* --seeds 1-1 --with victims$/),
     expect.stringMatching(/^pass .* --seeds 1-1 --with victims$/),
+    expect.stringMatching(/^check +asserted +excused\n.*\n9-idle +[1-9]\d* +[1-9]/s),
     expect.stringMatching(/^FAIL .* --plan ci$/),
   ]);
 });

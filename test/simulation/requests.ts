@@ -109,11 +109,20 @@ export function addNode({ id, size, rack, model, windows }: NodeSpec) {
 
 export const groupName = ({ prefix = "g" }: JobSpec, group: number) => `${prefix}${group}`;
 
+const statesTotal = ({ gang, driver }: JobSpec) =>
+  gang?.workersAfter || (driver && !gang?.placeholdersFor);
+
+/** The size that a gang announces for the members of a group. */
+function statedSize({ groups, driver, gang }: JobSpec, group: number): Size {
+  const gpu = group === 1 && gang?.placeholdersFor && driver?.statedGpu;
+  return { ...groups[group].size, ...(gpu && { gpu }) };
+}
+
 function taskGroupsOf(job: JobSpec) {
   const { inner } = job.gang ?? {};
   const own = job.groups.map(({ count, minMember = count, isInner, disruption, topology }, i) => ({
     name: groupName(job, i),
-    minMember,
+    minMember: job.driver && i === 1 && statesTotal(job) ? 0 : minMember,
     ...(isInner && inner && { parent: "inner" }),
     ...(disruption && { disruption }),
     ...(topology && { topology }),
@@ -125,9 +134,9 @@ export function addApplication(job: JobSpec) {
   const { id, queue, user = "ada", limit, gang, groups } = job;
   const { placeholdersFor, workersAfter, surplus = 0, inner: _, ...spec } = gang ?? {};
   const total: Size = {};
-  for (const { count, size } of groups)
-    for (const type in size)
-      total[type] = (total[type] ?? 0) + size[type] * (count + (workersAfter ? surplus : 0));
+  for (const [i, { count }] of groups.entries())
+    for (const [type, amount] of Object.entries(statedSize(job, i)))
+      total[type] = (total[type] ?? 0) + amount * (count + (workersAfter ? surplus : 0));
   const taskGroups = taskGroupsOf(job);
   const isDeclared = gang && (!placeholdersFor || isSet(spec));
   return {
@@ -138,7 +147,7 @@ export function addApplication(job: JobSpec) {
     ...(limit && { runTimeLimitMs: limit * 1000 }),
     ...(placeholdersFor && { placeholderAsk: total, gangSchedulingStyle: "Hard" }),
     ...(isDeclared && {
-      gang: { taskGroups, ...spec, ...(workersAfter && { minResources: total }) },
+      gang: { taskGroups, ...spec, ...(statesTotal(job) && { minResources: total }) },
     }),
   };
 }
@@ -151,7 +160,8 @@ export function askFor(job: JobSpec, allocationKey: string, group: number, place
     kind: "ask",
     applicationID: job.id,
     allocationKey,
-    resourceAsk: job.groups[group].size,
+    resourceAsk: placeholder ? statedSize(job, group) : job.groups[group].size,
+    ...(job.driver && group === 0 && !placeholder && { originator: true }),
     priority: job.priority ?? 0,
     preemptionPolicy: { allowPreemptSelf: true, allowPreemptOther: true, ...job.policy },
     ...(job.grace && { terminationGracePeriodMs: job.grace * 1000 }),

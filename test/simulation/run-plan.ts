@@ -1,3 +1,4 @@
+import { Totals } from "./counters.js";
 import { generate } from "./generate.js";
 import type { Plan, SeedSet } from "./plans.js";
 import { simulate } from "./simulate.js";
@@ -11,19 +12,26 @@ interface PlanOptions {
 /** Prints a line for each set and a command for each failure. Returns the exit code. */
 export function runPlan(sets: SeedSet[], options: PlanOptions, print = console.log): number {
   const totalTime = startTimer();
+  const totals = new Totals();
   let hasFailed = false;
   for (const set of sets) {
     const time = startTimer();
-    const passes = runSet(set, options, print);
+    const passes = runSet(set, options, totals, print);
     print(`${passes ? "pass" : "FAIL"} ${time()}  ${renderSet(set, options.plan)}`);
     hasFailed ||= !passes;
     if (hasFailed && options.bail) break;
   }
+  print(totals.renderChecks());
   print(`${hasFailed ? "FAIL" : "pass"} ${totalTime()}  --plan ${options.plan}`);
   return Number(hasFailed);
 }
 
-function runSet(set: SeedSet, { plan, build }: PlanOptions, print: typeof console.log): boolean {
+function runSet(
+  set: SeedSet,
+  { plan, build }: PlanOptions,
+  totals: Totals,
+  print: typeof console.log,
+): boolean {
   let passes = true;
   const fail = (problem: string, selection: string) => {
     passes = false;
@@ -33,6 +41,7 @@ function runSet(set: SeedSet, { plan, build }: PlanOptions, print: typeof consol
   let unreached = set.reaches.split(" ");
   for (let seed = set.seeds.first; seed <= set.seeds[plan]; seed++) {
     const { violations, counters } = simulate(generate(seed, features).scenario);
+    totals.add(counters);
     const checks = violations.map(({ check }) => check).join(", ");
     if (checks) fail(`FAILS ${checks}`, `--seed ${seed}${renderFeatures(set)}`);
     // An endless loop would cost each further seed its whole timeout.

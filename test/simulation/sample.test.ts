@@ -15,7 +15,7 @@ const rare = [
 ];
 
 const treeFeatures = Object.keys(treeFeatureOdds);
-const afterTrees = Object.keys({ ...evictionFeatureOdds, ...capacityFeatureOdds });
+const afterTrees = [...Object.keys({ ...evictionFeatureOdds, ...capacityFeatureOdds }), "drivers"];
 const later = [...treeFeatures, ...afterTrees];
 
 testMany(rare)(`the promises hold: --seed %i --without ${later}`, (seed) => {
@@ -71,13 +71,24 @@ test("wakeAt does not depend on the victims that a search has read: --seed 111",
   expect(simulate(generate(111, [], afterTrees).scenario).violations).toEqual([]);
 });
 
-test.each([921, 1054, 1363])("holders in several flavors: --seed %i --with dense", slow, (seed) => {
-  expect(simulate(generate(seed, ["dense"]).scenario).violations).toEqual([]);
-});
+test.each([921, 1054, 1363])(
+  "holders in several flavors: --seed %i --with dense --without drivers",
+  slow,
+  (seed) => {
+    expect(simulate(generate(seed, ["dense"], ["drivers"]).scenario).violations).toEqual([]);
+  },
+);
 
 testMany(
-  Object.entries({ dynamicQueues: 3, bursts: 3, postponed: 3, victims: 5, knownEnds: 5 }).flatMap(
-    ([feature, count]) => seeds(count).map((seed): [number, string] => [seed + 1, feature]),
+  Object.entries({
+    dynamicQueues: 3,
+    bursts: 3,
+    postponed: 3,
+    victims: 5,
+    knownEnds: 5,
+    spark: 10,
+  }).flatMap(([feature, count]) =>
+    seeds(count).map((seed): [number, string] => [seed + 1, feature]),
   ),
 )("the promises hold: --seed %i --with %s", (seed, feature) => {
   expect(simulate(generate(seed, [feature]).scenario).violations).toEqual([]);

@@ -1,6 +1,13 @@
 import type { Effect, Release, Request } from "../../src/index.js";
 import { addApplication, addNode, askFor, configOf, groupName, windowsOf } from "./requests.js";
-import { type ClusterEvent, calmUntil, type JobSpec, minute, type Scenario } from "./scenario.js";
+import {
+  type ClusterEvent,
+  calmUntil,
+  hour,
+  type JobSpec,
+  minute,
+  type Scenario,
+} from "./scenario.js";
 
 interface Member {
   key: string;
@@ -18,6 +25,8 @@ interface Job {
   askCount: number;
   /** Placeholder gangs and leaders ask for their remaining members only after their start. */
   hasAskedAll: boolean;
+  /** Its driver has begun to ask for workers. */
+  hasWorkers?: boolean;
   /** Identifies the current run. A job that loses all its members starts from the beginning. */
   run?: object;
 }
@@ -96,13 +105,15 @@ export class Shim {
   }
 
   private askMinimum(job: Job, isPlaceholder: boolean): Request[] {
+    if (job.spec.driver && !isPlaceholder) return [this.ask(job, 0)];
     return job.spec.groups.flatMap(({ count }, group) =>
       Array.from({ length: count }, () => this.ask(job, group, isPlaceholder)),
     );
   }
 
   private askSurplus(job: Job): Request[] {
-    const { gang, groups } = job.spec;
+    const { gang, groups, driver } = job.spec;
+    if (driver) return [];
     return Array.from({ length: gang?.surplus ?? 0 }, () => this.ask(job, groups.length - 1));
   }
 
@@ -113,16 +124,28 @@ export class Shim {
   }
 
   private started(job: Job, { allocationKey: key, nodeID }): void {
-    const { gang, runs } = job.spec;
+    const { gang, runs, driver, groups } = job.spec;
     const member = job.members.get(key);
     Object.assign(member, { phase: "running", nodeID });
     if (!job.hasAskedAll)
       this.later(job, gang.placeholdersFor ?? gang.workersAfter, () => this.askRest(job));
     if (member.isPlaceholder || job.run) return;
+    if (driver && !job.hasWorkers) this.startDriver(job);
+    const working = runningIn(job).filter(({ isPlaceholder }) => !isPlaceholder);
+    if (driver && working.length <= groups[1].count) return;
     const run = {};
     job.run = run;
     const duration = runs ?? Math.max(calmUntil - this.nowMs / 1000, 10 * minute);
     this.later(job, duration, () => (job.run === run ? this.end(job) : []));
+  }
+
+  /** A driver that never gets all its workers, which may not fit at all, gives up in the end. */
+  private startDriver(job: Job): void {
+    const { driver, groups, gang } = job.spec;
+    job.hasWorkers = true;
+    for (let i = 0; i < groups[1].count + (gang?.surplus ?? 0); i++)
+      this.later(job, driver.after + i * driver.every, () => [this.ask(job, 1)]);
+    this.later(job, Math.max(calmUntil - this.nowMs / 1000, 3 * hour), () => this.end(job));
   }
 
   private askRest(job: Job): Request[] {

@@ -3,7 +3,7 @@ import type { Scenario } from "./scenario.js";
 /** Fields that a scenario cannot do without, and names that only make sense as they are. */
 const required = new Set([
   ..."nodes queues jobs events replays id at path queue".split(" "),
-  ..."groups count size kind node job every takes large dense shortcutsOff".split(" "),
+  ..."groups count size kind node job every after takes large dense shortcutsOff".split(" "),
 ]);
 
 /** Drops parts of a scenario and lowers its numbers for as long as it still fails. */
@@ -70,6 +70,7 @@ function isValid({ nodes, queues, jobs, events, flavors }: Scenario): boolean {
     queues.every(({ path }) => has(path.replace(/\.\w+$/, ""))) &&
     nodes.every((node) => node.rack && hasSize(node)) &&
     jobs.every(({ queue, groups }) => has(queue) && groups.length > 0 && groups.every(hasSize)) &&
+    jobs.every(({ driver, groups }) => !driver || (groups[1]?.size.gpu && groups[0].size.gpu)) &&
     jobs.every(({ gang, groups }) => !gang?.inner || groups.some(({ isInner }) => isInner))
   );
 }

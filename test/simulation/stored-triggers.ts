@@ -52,9 +52,17 @@ const pastHolders = new WeakMap<Checker, Set<string>>();
 
 /**
  * The exception to promise 8: the slots of a queue are full, and one is used by another holder or
- * by a job whose asks start one by one: a job that is no gang, or a gang that has just grown.
+ * by a job whose asks start one by one: a job that is no gang, or a gang that has just grown. The
+ * holder may then start later. It may lose its nodes only if the slot has no known time, because the
+ * running jobs all have asks that have yet to start.
  */
-function mayLackSlot({ queues, jobs }: Scenario, holder, { applications }, excused: Set<string>) {
+function mayLackSlot(
+  { queues, jobs }: Scenario,
+  holder,
+  { applications },
+  excused: Set<string>,
+  hasNodes: boolean,
+) {
   return queues.some(({ path, maxApplications }) => {
     const isInside = ({ queue }) => `${queue}.`.startsWith(`${path}.`);
     if (!maxApplications || !isInside(holder)) return false;
@@ -63,7 +71,9 @@ function mayLackSlot({ queues, jobs }: Scenario, holder, { applications }, excus
     );
     const isExcuse = ({ id, gang, groups }) =>
       excused.has(id) || (!gang && groups.reduce((sum, { count }) => sum + count, 0) > 1);
-    return running.length >= maxApplications && running.some(isExcuse);
+    const hasKnownEnd = ({ id, gang }) => gang || applications.get(id).asks.size === 0;
+    const isAllowed = hasNodes || !running.some(hasKnownEnd);
+    return running.length >= maxApplications && running.some(isExcuse) && isAllowed;
   });
 }
 
@@ -108,10 +118,14 @@ export function checkFirmStarts(scenario: Scenario, call: Call, before, after, c
       .slice(0, position)
       .some((job) => job.queue === jobs[position].queue && gainsTime(job.id));
     const renewed = nodesOf(current, id);
-    checker.count(`checked 8-firm${old.length > 1 ? "-several" : ""}`);
-    if (isPassed || renewed?.startAt <= startAt) continue;
+    const isKept = renewed?.startAt <= startAt;
     const excused = new Set([...holders, ...grown]);
-    if (mayLackSlot(scenario, jobs[position], after.partitions[0], excused)) continue;
+    const isExcused =
+      !isKept &&
+      (isPassed ||
+        mayLackSlot(scenario, jobs[position], after.partitions[0], excused, Boolean(renewed)));
+    checker.count(`${isExcused ? "excused" : "checked"} 8-firm${old.length > 1 ? "-several" : ""}`);
+    if (isKept || isExcused) continue;
     const [from, to] = [startAt, renewed?.startAt].map((at) => (at ? `${at / 1000} s` : "none"));
     checker.fail("8-firm", `the firm start time of ${id} moves from ${from} to ${to}`, call.at);
   }

@@ -6,6 +6,7 @@ import { flavorChoice } from "./flavor-choice.js";
 import { inFlavor, variantsOf } from "./flavors.js";
 import { guarantees } from "./guarantees.js";
 import { HeldCapacity } from "./held-capacity.js";
+import { laterMembers } from "./later-members.js";
 import { windowEdges } from "./open-times.js";
 import { optionalEvictions } from "./optional-evictions.js";
 import { noIdling, noStarvation, stability, trueReasons } from "./progress.js";
@@ -69,6 +70,7 @@ export class Checker {
       victimOrder,
       optionalEvictions,
       noIdling,
+      laterMembers,
       windows,
       updates,
       startTimes,
@@ -81,6 +83,12 @@ export class Checker {
 
   get isLooping(): boolean {
     return this.violations.some(({ check }) => check === "4-loop");
+  }
+
+  /** Whether releases, held capacity or a rate limit may keep a due eviction from happening. */
+  mayDelayEvictions(at: number): boolean {
+    const { hasReleases, evictionLimits } = this.cluster;
+    return hasReleases || this.held.pods(at).length > 0 || "perQueueAndMinute" in evictionLimits;
   }
 
   count(name: string): void {
@@ -98,6 +106,11 @@ export class Checker {
     if (complaint) this.fail(check, complaint);
   }
 
+  /** Counts that checks were due, but that an exception or a blind spot kept them from asserting. */
+  excuse(...checks: string[]): undefined {
+    for (const check of checks) this.count(`excused ${check}`);
+  }
+
   observe({ at, requests, effects }: Call): void {
     this.restUntil(at);
     this.cluster.now = at;
@@ -106,10 +119,12 @@ export class Checker {
       this.notify("request", request);
       this.cluster.apply(request);
     }
+    this.cluster.updateMinimums();
     for (const decision of decisionsIn(effects)) {
       if (decision[0].kind === "newAllocation") this.start(decision);
       else if (decision[0].preemption) this.evict(decision);
       else this.applyOther(decision[0]);
+      this.cluster.updateMinimums();
     }
   }
 

@@ -37,6 +37,10 @@ export interface Job {
   queues: Queue[];
   /** By task group; empty for independent tasks. */
   minimum: Record<string, number>;
+  /** Without a declaration: the minimums that its placeholders have stated. */
+  announced?: Record<string, number>;
+  /** Set once its driver has asked: how many workers have. */
+  workersAsked?: number;
   /** It has `disruption: gang`. */
   isIndivisible: boolean;
   /** Since when it has had running pods other than placeholders. */
@@ -73,6 +77,9 @@ export interface Pod {
   group?: string;
   size: Size;
   isPlaceholder: boolean;
+  isDriver?: boolean;
+  /** It stands for a rest of `minResources` that only has to fit in sum. */
+  isSum?: boolean;
   /** Its node selector. */
   rack?: string;
   /** Those that it accepts, best first. Absent: it has no flavor. */
@@ -212,7 +219,8 @@ export class Cluster {
     const missing = (group) => (job.minimum[group] ?? 0) - countIn(running, job, group);
     const position = (pod, i) => countIn(pending.slice(0, i), job, pod.group);
     const singly = (pods) => pods.map((pod) => ({ job, asks: [pod] }));
-    const firsts = pending.filter((pod, i) => position(pod, i) === 0);
+    const isAlike = (a: Pod, b: Pod) => a.group === b.group && a.isDriver === b.isDriver;
+    const firsts = pending.filter((pod) => pod === pending.find((other) => isAlike(pod, other)));
     if (hasMinimum(job, running)) return singly(firsts);
     if (!job.isIndivisible && this.runs(job))
       return singly(firsts.filter(({ group }) => missing(group) > 0));
@@ -243,6 +251,22 @@ export class Cluster {
     this.placed = [...this.placed, pod];
     pod.startedAt = this.now;
     pod.job.hasStarted = true;
+  }
+
+  /** The workers for which a gang was admitted are in its minimum once they have asked. */
+  updateMinimums(): void {
+    const { running, pending } = this;
+    for (const job of this.jobs.values()) {
+      if (!job.workersAsked) continue;
+      const pods = [...running, ...pending].filter((pod) => pod.job === job);
+      const workers = pods.filter(({ group }) => group === "g1");
+      if (job.announced && !workers.some(({ isPlaceholder }) => isPlaceholder))
+        job.minimum.g1 = Math.min(job.announced.g1, job.workersAsked);
+      if (!job.gang?.minResources || job.isIndivisible) continue;
+      const left = job.gang.minResources.gpu - sumOf(pods, "gpu", ({ isDriver }) => isDriver);
+      const admitted = workers.filter(({ size }, i) => (i + 1) * size.gpu <= left).length;
+      job.minimum.g1 = this.runs(job) ? Math.max(job.minimum.g1, admitted) : 0;
+    }
   }
 
   removeJob(id: string): void {
@@ -385,11 +409,16 @@ export class Cluster {
     job.racks = new Set(job.racks).add(rack);
     job.requiredNode = tags["yunikorn.apache.org/requiredNode"];
     job.changedAt = this.now;
-    if (isPlaceholder && !job.gang && !job.hasStarted)
+    if (isPlaceholder && !job.gang && !job.hasStarted) {
       job.minimum[group] = (job.minimum[group] ?? 0) + 1;
+      job.announced = { ...job.minimum };
+    }
+    const { originator: isDriver, resourceAsk: size } = ask;
+    if (isDriver) job.workersAsked ??= 0;
+    else if (job.workersAsked !== undefined) job.workersAsked += 1;
     const accepted = ask.flavors?.length > 0 ? ask.flavors : this.flavorNames;
     const flavors = this.flavors.length > 0 && ask.resourceAsk.gpu ? accepted : undefined;
-    this.pending.push({ key, job, group, size: ask.resourceAsk, isPlaceholder, rack, flavors });
+    this.pending.push({ key, job, group, size, isPlaceholder, isDriver, rack, flavors });
   }
 }
 

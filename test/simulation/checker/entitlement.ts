@@ -157,7 +157,7 @@ export function searchVictims(
   const search = (left: Pod[]) => {
     const open = candidates.filter((pod) => left.includes(pod));
     const key = open
-      .map(({ job, group, node }) => job.id + group + node.id)
+      .map(({ job, group, isDriver, node }) => job.id + group + isDriver + node.id)
       .sort()
       .join();
     if (seen.has(key)) return undefined;

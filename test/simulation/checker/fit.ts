@@ -8,6 +8,7 @@ import {
   sumOf,
   typesOf,
 } from "./cluster.js";
+import { charge } from "./flavors.js";
 import { rackMatesOf } from "./trees.js";
 
 export const deviceSize = 1000;
@@ -66,6 +67,11 @@ export const hasSlot = ({ jobs }: Cluster, job: Job) =>
 function canAssign(asks: Pod[], nodes: Node[], pods: Pod[], accepts): boolean {
   const [ask, ...rest] = asks;
   if (ask === undefined) return true;
+  if (ask.isSum) {
+    const usable = nodes.filter((node) => !node.isDraining && selects(ask, node));
+    const free = (type) => usable.reduce((n, node) => n + Math.max(0, freeOn(node, pods, type)), 0);
+    return typesOf([ask]).every((type) => free(type) >= ask.size[type]);
+  }
   return nodes.some(
     (node) =>
       !node.isDraining &&
@@ -113,8 +119,17 @@ export function lacks(demand: Demand, type: string, nodes: Node[], pods: Pod[]):
   );
 }
 
-/** Adds the members that `minResources` announces. In scenarios they have the leader's size. */
+/** Adds the rest of `minResources`: members of the leader's size if that divides it, or else a sum. */
 export function withRest({ job, asks }: Demand): Pod[] {
-  const [type, total] = Object.entries(job.gang?.minResources ?? {})[0] ?? [];
-  return type ? Array(total / asks[0].size[type]).fill(asks[0]) : asks;
+  const [leader] = asks;
+  const total = job.gang?.minResources;
+  if (!total || (job.workersAsked !== undefined && !leader.isDriver)) return asks;
+  const counts = Object.keys(total).map((type) => total[type] / leader.size[type]);
+  if (counts.every((count) => count === Math.floor(counts[0])))
+    return Array(counts[0]).fill(leader);
+  const rest = Object.keys(total).map((type) => [type, total[type] - (leader.size[type] ?? 0)]);
+  return [
+    leader,
+    { ...leader, size: charge(Object.fromEntries(rest), leader.flavor), isSum: true },
+  ];
 }

@@ -57,6 +57,7 @@ export function flavorChoice(checker: Checker): Check {
       const [{ job }] = pods;
       // A placeholder or a held place stays on its node if that is relabelled.
       const mayInherit = job.isRelabelled && (replacing.has(job.id) || held.expects(job));
+      if (mayInherit) checker.excuse("2-flavor");
       for (const [i, pod] of mayInherit ? [] : pods.entries()) {
         const taken = flavorsOfMates(pod, [
           ...cluster.running,
@@ -68,9 +69,11 @@ export function flavorChoice(checker: Checker): Check {
         checker.verify("2-flavor", isApart && `${pod.key} takes ${pod.flavor} beside ${taken}`);
       }
       if (isSettled() && !job.isTree) checkChoice(pods);
+      else checker.excuse("6-flavor");
     },
     assess({ preemptor, victims, rules }) {
-      if (!preemptor?.variants || !isSettled() || preemptor.job.requiredNode) return;
+      if (!preemptor?.variants || preemptor.job.requiredNode) return;
+      if (!isSettled()) return checker.excuse("5-flavor", "5-flavor-order");
       const evicts = `${preemptor.job.id} evicts ${keysOf(victims)} for ${preemptor.flavor}`;
       const reclaims = [...rules.values()].includes("guarantee");
       const mayBeLimited =

@@ -33,7 +33,7 @@ export function guarantees(checker: Checker): Check {
       .flatMap((demand) => guarantorsOf(demand, cluster.placed).map((queue) => ({ demand, queue })))
       .filter(({ demand }) => hasSlot(cluster, demand.job));
 
-  function checkBorrower(pods: Pod[]): void {
+  function checkBorrower(pods: Pod[], isExcused: boolean): void {
     const [{ job }] = pods;
     const { placed, running } = cluster;
     // The first demand among the starts decides: surplus members may follow a guaranteed minimum.
@@ -52,14 +52,16 @@ export function guarantees(checker: Checker): Check {
         const borrows = !branchOf(job, demand.job).some((own) => mayCover(own, step, counted));
         const couldStart = borrows && fits(demand, nodes, before);
         before = [...before, ...step];
+        if (!couldStart) continue;
         // A holder in its own leaf yields only to a search, which may be up to 15 s away.
-        if (!couldStart || rivalsOf(cluster, demand, queue, -Infinity).some((r) => r.job !== job))
-          continue;
-        checker.verify(
-          "6-borrower",
-          !mayFit(demand, nodes, before) &&
-            `${keysOf(step)} borrows what ${demand.job.id} could start on`,
-        );
+        if (isExcused || rivalsOf(cluster, demand, queue, -Infinity).some((r) => r.job !== job))
+          checker.excuse("6-borrower");
+        else
+          checker.verify(
+            "6-borrower",
+            !mayFit(demand, nodes, before) &&
+              `${keysOf(step)} borrows what ${demand.job.id} could start on`,
+          );
       }
     }
   }
@@ -71,19 +73,19 @@ export function guarantees(checker: Checker): Check {
     start(pods) {
       const [{ job }] = pods;
       const isRepair = cluster.runs(job) && !hasMinimum(job, cluster.running);
-      if (isRepair || job.requiredNode || replacing.size > 0 || cluster.hasReleases) return;
-      if (held.pods().length === 0) checkBorrower(pods);
+      const isUnsettled = replacing.size + held.pods().length > 0 || cluster.hasReleases;
+      checkBorrower(pods, isRepair || Boolean(job.requiredNode) || isUnsettled);
     },
     rest(until) {
       replacing.clear();
       const at = until - retryMs;
-      if (at < cluster.now || cluster.hasReleases || held.pods(at).length > 0) return;
-      if (cluster.evictionLimits.perQueueAndMinute) return;
+      if (at < cluster.now) return;
       const isDue = ({ job }: Demand) =>
         job.changedAt + durationOf(job, "preemption.delay", 30 * second) <= at;
       let entitled = owners()
         .filter(({ demand }) => isDue(demand))
         .flatMap(({ demand, queue }) => {
+          if (checker.mayDelayEvictions(at)) return checker.excuse("6-reclaim") ?? [];
           checker.count("checked 6-reclaim");
           const victims = findReclaim(cluster, demand, queue, at);
           return victims

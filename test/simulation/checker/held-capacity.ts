@@ -21,7 +21,7 @@ import { within } from "./trees.js";
 
 /** Capacity for a member that has no ask yet. */
 interface Hold {
-  kind: "replacement" | "moved" | "workers";
+  kind: "replacement" | "moved" | "workers" | "outgrown";
   pod: Pod;
   /** It may be held until then. */
   until: number;
@@ -37,6 +37,10 @@ interface Hold {
 const longestHoldMs = 30 * minute;
 /** After so many failures of one job, idle capacity counts as held indefinitely. */
 const maxFailures = 25;
+
+/** What is held for the workers of a driver is an amount, and no place of their size. */
+const isAmount = ({ kind, pod }: Pick<Hold, "kind" | "pod">) =>
+  kind === "outgrown" || (kind === "workers" && pod.isDriver);
 
 /** A moved job may change its flavor. */
 const withoutFlavor = (pod: Pod) => ({
@@ -112,6 +116,7 @@ export class HeldCapacity implements Check {
       this.holds = this.holds.filter(({ pod }) => pod.job.id !== applicationID);
     if (terminationType === "STOPPED_BY_RM")
       this.loosen(({ id }) => id === applicationID, replacementExpected);
+    if (terminationType === "TIMEOUT") this.noteCancelled(cluster.find(allocationKey));
     const pod = replacementExpected && cluster.find(allocationKey);
     if (!pod) return;
     const count = (this.failures.get(pod.job) ?? 0) + 1;
@@ -133,8 +138,11 @@ export class HeldCapacity implements Check {
     this.loosen((holder) => holder !== job && mayPreempt(job, holder));
     // A gang without a running member gives way to one that has places too.
     if (this.expects(job)) this.loosen((holder) => holder !== job && !this.cluster.runs(holder));
-    for (const { group } of pods) {
-      const own = this.holds.filter(({ pod }) => pod.job === job && pod.group === group);
+    for (const { group, size } of pods) {
+      const own = this.holds.filter(
+        (hold) => hold.pod.job === job && hold.pod.group === group && !isAmount(hold),
+      );
+      if (own.length === 0) this.useAmounts(job, size);
       const taken = own.find(({ kind }) => kind !== "workers") ?? own[0];
       for (const hold of own) hold.onNodeUntil = 0;
       if (taken) this.checker.count(`checked 7-${taken.kind}`);
@@ -176,10 +184,24 @@ export class HeldCapacity implements Check {
       this.nominated = [];
       this.checkStalled();
       for (const { kind, pod, firmUntil, isQuotaOnly } of this.holds) {
-        if (cluster.now >= firmUntil) continue;
+        if (cluster.now >= firmUntil) {
+          this.checker.excuse(`7-${kind}`);
+          continue;
+        }
         if (isQuotaOnly) {
           const full = findFullQuota({ job: pod.job, asks: [pod] }, cluster.placed);
           this.checker.verify("7-quota", full && `${full.name} holds no quota for ${pod.job.id}`);
+          continue;
+        }
+        if (isAmount({ kind, pod })) {
+          const own = this.holds.filter(
+            (hold) => hold.pod.job === pod.job && hold.firmUntil > cluster.now,
+          );
+          const isLost = !isFreeInSum(
+            cluster,
+            own.map((hold) => hold.pod),
+          );
+          this.checker.verify(`7-${kind}`, isLost && `too little is held for ${pod.job.id}`);
           continue;
         }
         // A group of a tree that starts anew may need more members than it has held places.
@@ -196,6 +218,32 @@ export class HeldCapacity implements Check {
       }
     }
     this.holds = this.holds.filter((hold) => hold.until >= until);
+  }
+
+  /** A placeholder that was too small for a worker leaves its capacity to the workers. */
+  private noteCancelled(pod: Pod | undefined): void {
+    const { cluster } = this;
+    if (!pod?.job.workersAsked) return;
+    const { job, node, startedAt } = pod;
+    const hasWorkers = cluster.placed.some((p) => p.job === job && !p.isPlaceholder && !p.isDriver);
+    const isUnchanged = cluster.changedAt <= startedAt && node.windows.length === 0;
+    const isFirm = isUnchanged && !hasWorkers && cluster.now < startedAt + gracePeriodMs;
+    this.add("outgrown", pod, longestHoldMs, isFirm && cluster.runs(job));
+  }
+
+  /** A worker uses up as much of what is held for its driver as it needs. */
+  private useAmounts(job: Job, size: Pod["size"]): void {
+    const due = { ...size };
+    for (const hold of this.holds.filter((each) => each.pod.job === job && isAmount(each))) {
+      const left = { ...hold.pod.size };
+      for (const type in left) {
+        const taken = Math.min(left[type], due[type] ?? 0);
+        left[type] -= taken;
+        due[type] &&= due[type] - taken;
+      }
+      hold.pod = { ...hold.pod, size: left };
+    }
+    this.holds = this.holds.filter(({ pod }) => Object.values(pod.size).some(Boolean));
   }
 
   /** Gangs without a running member must not each hold a part of what one of them needs. */

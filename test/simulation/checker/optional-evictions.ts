@@ -41,7 +41,7 @@ const rateOf = ({ queues }: Job) =>
 
 /** Promise 4: they keep to the budget of lost work, and within it, those that are due happen. */
 export function optionalEvictions(checker: Checker): Check {
-  const { cluster, held } = checker;
+  const { cluster } = checker;
   /** By leaf, at least what its jobs have wasted; and at most what all have. */
   const charged = new Map<Queue, number>();
   let spent = 0;
@@ -64,7 +64,8 @@ export function optionalEvictions(checker: Checker): Check {
         !pod.job.isTree &&
         !pod.isPlaceholder &&
         hasMinimum(pod.job, placed) &&
-        (!pod.group || placed.filter((each) => each.job === pod.job).length === 1) &&
+        (!(pod.group || pod.isDriver) ||
+          placed.filter((each) => each.job === pod.job).length === 1) &&
         !findProtection(cluster, pod, job, at) &&
         cluster.shareOf([pod]) <= cluster.shareOf(asks)
       );
@@ -174,13 +175,16 @@ export function optionalEvictions(checker: Checker): Check {
     },
     rest(until) {
       const at = until - retryMs;
-      if (at < cluster.now || cluster.hasReleases || held.pods(at).length > 0) return;
-      if (cluster.evictionLimits.perQueueAndMinute) return;
+      if (at < cluster.now) return;
       // Node filters may refuse a new place, or need victims of their own.
       const hasFilters = [...cluster.jobs.values()].some(
         ({ filters = {} }) => filters.avoids || filters.port || filters.together,
       );
-      for (const demand of hasFilters ? [] : cluster.demands().filter((each) => isDue(each, at))) {
+      for (const demand of cluster.demands().filter((each) => isDue(each, at))) {
+        if (hasFilters || checker.mayDelayEvictions(at)) {
+          checker.excuse("4-consolidation", "4-fair-share");
+          continue;
+        }
         const [moved, unfair] = [findMove(demand, at), findUnfair(demand, at)];
         const waits = `${keysOf(demand.asks)} waits, and could`;
         checker.verify("4-consolidation", moved && `${waits} move ${keysOf(moved)}`);

@@ -54,11 +54,12 @@ export function noStarvation(checker: Checker): Check {
         const isExcused = cluster.placed.some((pod) => mayPrecede(pod.job, job));
         const count = isExcused ? 0 : (overtakers.get(job) ?? 0) + 1;
         overtakers.set(job, count);
-        if (isExcused) continue;
-        checker.verify(
-          "8-overtaken",
-          count > maxOvertakers && `${count} later jobs ran before ${job.id}`,
-        );
+        if (isExcused) checker.excuse("8-overtaken");
+        else
+          checker.verify(
+            "8-overtaken",
+            count > maxOvertakers && `${count} later jobs ran before ${job.id}`,
+          );
       }
     },
     finish() {
@@ -81,8 +82,7 @@ export function noIdling(checker: Checker): Check {
   let hasSeenEnds = false;
   let hasSeenOverrun = false;
 
-  function isIdling(demand: Demand): boolean {
-    if (!fitsNow(cluster, demand)) return false;
+  function delaysNoHolder(demand: Demand): boolean {
     const others = possibleHolders(cluster, demand);
     // Jobs that all fit cannot be waiting for each other.
     const fitsAny = (other: Demand) => (other.variants ?? [other]).some((v) => fitsNow(cluster, v));
@@ -119,9 +119,12 @@ export function noIdling(checker: Checker): Check {
       // With known ends, a blocked job reserves without waiting for `gangPatienceMs`.
       hasSeenEnds ||= cluster.placed.some(({ job, stopping }) => job.limitMs || stopping);
       hasSeenEnds ||= windowEdges(cluster).length > 0;
-      if (cluster.hasReleases || held.pods().length > 0) return;
-      for (const demand of cluster.demands())
-        checker.verify("9-idle", isIdling(demand) && `${keysOf(demand.asks)} fits and waits`);
+      const isUnsettled = cluster.hasReleases || held.pods().length > 0;
+      for (const demand of cluster.demands()) {
+        const isFitting = !isUnsettled && fitsNow(cluster, demand);
+        if (isUnsettled || (isFitting && !delaysNoHolder(demand))) checker.excuse("9-idle");
+        else checker.verify("9-idle", isFitting && `${keysOf(demand.asks)} fits and waits`);
+      }
     },
   };
 }
@@ -187,14 +190,16 @@ export function trueReasons(checker: Checker): Check {
       for (const { key, job } of cluster.pending)
         if (replacing.every((pod) => pod.job !== job))
           checker.verify("10-missing", !reasons.get(key) && `${key} has no pending reason`);
-      if (!checker.isBatch || cluster.hasReleases || held.pods().length > 0) return;
+      if (!checker.isBatch) return;
       for (const demand of cluster.demands()) {
         const [{ key }] = demand.asks;
         const reason = reasons.get(key);
-        checker.verify(
-          "10-false",
-          reason && isFalse(demand, reason) && `${key}: ${JSON.stringify(reason)}`,
-        );
+        if (cluster.hasReleases || held.pods().length > 0) checker.excuse("10-false");
+        else
+          checker.verify(
+            "10-false",
+            reason && isFalse(demand, reason) && `${key}: ${JSON.stringify(reason)}`,
+          );
       }
     },
   };

@@ -35,12 +35,13 @@ export function startTimes(checker: Checker): Check {
   return {
     forecast(query) {
       if (cluster.flavors.length + windowEdges(cluster).length === 0) return;
-      if (cluster.hasReleases || held.pods().length > 0) return;
       if (!cluster.placed.every((pod) => endOf(pod) > cluster.now && !pod.isPlaceholder)) return;
       const demands = cluster.demands();
       if (demands.length !== (demands[0]?.variants?.length ?? 1)) return;
       const [{ job, asks }] = demands;
-      if (job.isTree || job.requiredNode || job.hasStarted || scopesOf(job).length > 0) return;
+      const isPlain = !job.isTree && !job.requiredNode && !job.hasStarted && !scopesOf(job).length;
+      if (!isPlain || cluster.hasReleases || held.pods().length > 0)
+        return checker.excuse("8-earliest");
       const latest = findStart(demands, false);
       const reason = query().find(({ allocationKey }) => allocationKey === asks[0].key)?.obstacle;
       if (latest === undefined || !reason) return;

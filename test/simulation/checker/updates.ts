@@ -32,18 +32,24 @@ export function updates(checker: Checker): Check {
   return {
     start([pod]) {
       const { job } = pod;
-      if (pod.group || job.requiredNode || held.pods().some((each) => each.job === job)) return;
-      if (cluster.hasReleases) return;
+      if (pod.group || job.requiredNode) return;
+      // A worker may pass a reservation that holds back an equal task.
+      const isExcused =
+        cluster.hasReleases || job.workersAsked || held.pods().some((each) => each.job === job);
       for (const ask of cluster.pending) {
         if (ask.group || ask.job === job || !isUpdated(job, ask.job)) continue;
         if (kindOf(ask) !== kindOf(pod) || !hasSlot(cluster, ask.job)) continue;
-        checker.verify("8-order", precedes(ask.job, job) && `${pod.key} starts before ${ask.key}`);
+        if (isExcused) checker.excuse("8-order");
+        else
+          checker.verify(
+            "8-order",
+            precedes(ask.job, job) && `${pod.key} starts before ${ask.key}`,
+          );
       }
     },
     rest(until) {
       const at = until - retryMs;
-      if (at < cluster.now || cluster.hasReleases || held.pods(at).length > 0) return;
-      if (cluster.evictionLimits.perQueueAndMinute || !isUpdated(...cluster.jobs.values())) return;
+      if (at < cluster.now || !isUpdated(...cluster.jobs.values())) return;
       const { placed } = cluster;
       for (const demand of cluster.demands()) {
         const { job, asks } = demand;
@@ -65,7 +71,12 @@ export function updates(checker: Checker): Check {
             !findProtection(cluster, pod, job, at) &&
             fits(demand, nodes, without(placed, [pod])),
         );
-        checker.verify("6-priority", victim && `${asks[0].key} waits, and outranks ${victim.key}`);
+        if (checker.mayDelayEvictions(at)) checker.excuse("6-priority");
+        else
+          checker.verify(
+            "6-priority",
+            victim && `${asks[0].key} waits, and outranks ${victim.key}`,
+          );
       }
     },
   };

@@ -95,15 +95,16 @@ export function usefulEvictions(checker: Checker): Check {
     const { preemptor, victims, rules } = eviction;
     const { job } = preemptor;
     const isMoving = [...rules.values()].includes("consolidation");
-    if (held.pods().length > 0 || isMoving || job.gang?.topology?.preferred) return;
+    if (held.pods().length > 0 || isMoving || job.gang?.topology?.preferred)
+      return checker.excuse("5-spared", "5-surplus");
     // Victims in its own leaf may serve to bring the preemptor within its guarantee.
     const isOwn = (pod: Pod) => pod.job.queues[0] === job.queues[0];
     const isByPriority = victims.every((pod) => isOwn(pod) && outranks(job, pod.job));
     const candidates = victims.filter((pod) => isByPriority || !isOwn(pod));
     const spared = findSpared(eviction, candidates);
     checker.verify("5-spared", spared && `${job.id} would fit beside ${keysOf(spared)}`);
-    if (spared || candidates.length === 0 || cluster.hasReleases) return;
-    if (cluster.evictionLimits.perQueueAndMinute) return;
+    if (spared || candidates.length === 0) return;
+    if (checker.mayDelayEvictions(cluster.now)) return checker.excuse("5-surplus");
     const surplus = findSurplus(eviction);
     checker.verify("5-surplus", surplus && `the surplus members ${keysOf(surplus)} would suffice`);
   }
@@ -146,7 +147,10 @@ export function usefulEvictions(checker: Checker): Check {
         );
         const hasChanged = cluster.changedAt > at || job.changedAt > at || isOutranked;
         const isTooLate = nodes.some((node) => !nodesOpenTo(cluster, job).includes(node));
-        if (hasChanged || isTooLate || overdueAt > at || isTakenBy(takers, preemptor)) continue;
+        if (hasChanged || isTooLate || overdueAt > at || isTakenBy(takers, preemptor)) {
+          checker.excuse("5-starts");
+          continue;
+        }
         const waits = asks.some((ask) => includes(cluster.pending, ask));
         checker.verify("5-starts", waits && `${job.id} evicted ${keysOf(victims)} and still waits`);
       }

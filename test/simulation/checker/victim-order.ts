@@ -45,7 +45,10 @@ export function victimOrder(checker: Checker): Check {
 
   /** Its cost is its priority and its lost work, and nothing else. */
   const isPlain = (pod: Pod) =>
-    !pod.job.isTree && hasMinimum(pod.job, cluster.placed) && !isSurplus(pod, cluster.placed);
+    !pod.isDriver &&
+    !pod.job.isTree &&
+    hasMinimum(pod.job, cluster.placed) &&
+    !isSurplus(pod, cluster.placed);
   const mayEvictInTurn = ({ policy, queues: [leaf] }: Job) =>
     policy.allowPreemptOther && "preemption.withinqueue" in leaf.properties;
 
@@ -163,7 +166,7 @@ export function victimOrder(checker: Checker): Check {
       const { preemptor, victims, rules } = eviction;
       if (!preemptor || preemptor.job.requiredNode || victims.length === 0) return;
       if (cluster.hasReleases || held.pods().length > 0 || cluster.evictionLimits.perQueueAndMinute)
-        return;
+        return checker.excuse("5-wait", "5-price", "5-cheapest", "12-victim");
       checkWait(eviction);
       checkPrice(eviction);
       const isOwnAndEqual = ({ job }: Pod) =>

@@ -100,7 +100,7 @@ export function wholeGangs(checker: Checker): Check {
       if (
         job.isIndivisible ? cluster.runs(job) && held.expects(job) : hasMembers || held.expects(job)
       )
-        return;
+        return checker.excuse("2-start");
       checker.verify("2-start", !isWhole && `${job.id} starts below its minimum`);
       if (!job.gang?.minResources || job.hasStarted) return;
       const asks = withRest({ job, asks: pods });

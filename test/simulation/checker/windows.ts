@@ -30,17 +30,19 @@ export function windows(checker: Checker): Check {
     },
     start(pods) {
       for (const { key, job, node } of pods) {
-        if (node.windows.length === 0 || replacing.has(job.id)) continue;
+        if (node.windows.length === 0) continue;
         const isClosed = held.mayHold(job, node)
           ? windowsAgainst(job, node, cluster.now).length > 0
           : !nodesOpenTo(cluster, job).includes(node);
-        checker.verify("1-window", isClosed && `${key} runs into a window of ${node.id}`);
+        if (replacing.has(job.id)) checker.excuse("1-window");
+        else checker.verify("1-window", isClosed && `${key} runs into a window of ${node.id}`);
       }
     },
     assess({ preemptor, victims }) {
-      if (!preemptor || held.expects(preemptor.job)) return;
+      if (!preemptor) return;
       const nodes = nodesOpenTo(cluster, preemptor.job);
       if (nodes.length === cluster.nodes.length) return;
+      if (held.expects(preemptor.job)) return checker.excuse("5-window");
       const isUseless = !mayFit(preemptor, nodes, without(cluster.running, victims));
       checker.verify("5-window", isUseless && `${keysOf(victims)} is evicted for closed nodes`);
     },

@@ -2,20 +2,24 @@ import { generateLong } from "../long/generate.js";
 import type { Scenario } from "../scenario.js";
 import { generateBursts } from "./bursts.js";
 import { generateKnownEnds } from "./known-ends.js";
+import { generateOvertaken } from "./overtaken.js";
 import { generatePassed } from "./passed.js";
 import { generatePostponed } from "./postponed.js";
 import { generatePredicted } from "./predicted.js";
 import { generateRepairs } from "./repairs.js";
+import { generateSpark } from "./spark.js";
 import { generateVictims } from "./victims.js";
 
 /** Generators of situations that ordinary seeds rarely reach, by their name in `--with`. */
 export const focusedKinds: Record<string, (seed: number) => Scenario> = {
   bursts: generateBursts,
   knownEnds: generateKnownEnds,
+  overtaken: generateOvertaken,
   passed: generatePassed,
   postponed: generatePostponed,
   predicted: generatePredicted,
   repairs: generateRepairs,
   saturated: (seed) => generateLong(seed, 24, ["saturated"]).scenario,
+  spark: generateSpark,
   victims: generateVictims,
 };

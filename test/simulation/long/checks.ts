@@ -4,6 +4,7 @@ import { graceCap } from "./generate.js";
 import { competes, fits, type Job, type Jobs, kindOf } from "./jobs.js";
 
 type Verify = (check: string, complaint: string | false) => void;
+type Excuse = (check: string) => void;
 const inHours = (seconds: number) => `${(seconds / hour).toFixed(1)} h`;
 const isService = ({ spec }: Job) => spec.limit === undefined;
 
@@ -11,7 +12,7 @@ const isService = ({ spec }: Job) => spec.limit === undefined;
 const longestWait = 60 * hour;
 
 /** Promise 8: a job starts within a bound after the last start of work that outranks it. */
-function noStarvation(jobs: Jobs, verify: Verify) {
+function noStarvation(jobs: Jobs, verify: Verify, excuse: Excuse) {
   const outrankedAt = new Map<Job, number>();
   const outranks = (other: Job, job: Job) =>
     other.spec.queue === job.spec.queue
@@ -42,6 +43,7 @@ function noStarvation(jobs: Jobs, verify: Verify) {
         !waiting.some((other) => other !== job && outranks(other, job))
       )
         verify("8-starved", waited > longestWait && `${job.spec.id} has waited ${inHours(waited)}`);
+      else if (jobs.now - job.askedAt > longestWait / 2) excuse("8-starved");
     }
   };
 }
@@ -76,7 +78,7 @@ function noLockedCapacity(jobs: Jobs, verify: Verify) {
  * Promises 9 and 12: a job that ends before any holder could start is backfilled. A start time that
  * a pass has postponed still counts, until an hour after it.
  */
-function dueBackfill(jobs: Jobs, verify: Verify) {
+function dueBackfill(jobs: Jobs, verify: Verify, excuse: Excuse) {
   // Only a leaf's own overruns may cost it that.
   const honest = ({ spec: { queue } }: Job) =>
     jobs.scenario.jobs.every((spec) => spec.queue !== queue || !(spec.limit < spec.runs));
@@ -115,7 +117,8 @@ function dueBackfill(jobs: Jobs, verify: Verify) {
       if (earlier.length > 0) passed.push({ kind, from: earlier[0], to });
     }
     before = running.map((job) => ({ job, startedAt: job.startedAt, endAt: endOf(job) }));
-    if (waiting.length === 0 || now - jobs.lastEvictionAt <= graceCap + minute) return;
+    if (waiting.length === 0) return;
+    if (now - jobs.lastEvictionAt <= graceCap + minute) return excuse("9-backfill");
     const free = jobs.freeBeside(running);
     const fitting = waiting.filter((job) => fits(job, free) && !jobs.isShutOut(job));
     const ends = running.map(endOf).sort((a, b) => a - b);

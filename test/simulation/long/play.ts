@@ -17,7 +17,7 @@ export function playLong(scenario: Scenario, calls: Call[], checker: Checker): v
     checker.count(`checked ${check}`);
     if (complaint) checker.fail(check, complaint, jobs.now * 1000);
   };
-  const afterCall = checks.map((create) => create(jobs, verify));
+  const afterCall = checks.map((create) => create(jobs, verify, (check) => checker.excuse(check)));
   const reference = new Reference(scenario, checker);
   for (const [call, result] of run(scenario)) {
     calls.push(call);
