@@ -45,6 +45,11 @@ export function withAssumedMembers(
     : undefined;
 }
 
+/** Whether a demand has a remainder that is planned on no node, and only has to fit in sum. */
+export function fitsOnlyInSum(demand: Demand): boolean {
+  return demand.remainder !== undefined && withAssumedMembers(demand) === undefined;
+}
+
 /** How node filters see a part of a remainder. Its key is empty, as no ask's can be. */
 export function remainderShapeOf(
   { shape: { rank, ...shape } }: MemberEntry,

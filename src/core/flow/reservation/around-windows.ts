@@ -5,7 +5,7 @@ import type { Span } from "../../index/nodes/windows.js";
 import type { View } from "../../ledger/view.js";
 import type { Horizon } from "../../model/partition/reservation.js";
 import { noSpan, openNodes, spanOf } from "../member/open-nodes.js";
-import { withAssumedMembers } from "../planner/assumed-members.js";
+import { fitsOnlyInSum } from "../planner/assumed-members.js";
 import { eligibleNodes } from "../planner/feasibility.js";
 import { spareAt } from "./count-forecast.js";
 import type { Forecast } from "./forecast.js";
@@ -25,7 +25,7 @@ export function forecastAroundWindows(
 ): Forecast | undefined {
   const { app } = demand;
   // A remainder that fits only in sum may count on any node that was open to its forecast.
-  const isInSum = demand.remainder !== undefined && withAssumedMembers(demand) === undefined;
+  const isInSum = fitsOnlyInSum(demand);
   const staysOpen = ({ placements }: Forecast, assumed: Span, at: Millis): boolean =>
     (isInSum
       ? [...app.partition.windows.nodes].filter(openNodes(demand, assumed))
