@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { slow } from "../support/tiers.js";
 import { describeBothForms, expectStart } from "./both-forms.js";
-import { day, hour, minute, nodesOf, owner, range, second, selecting } from "./cluster.js";
+import { Cluster, day, hour, minute, nodesOf, owner, range, second, selecting } from "./cluster.js";
 
 describeBothForms("B-20 to B-25 reservations", (clusterOf) => {
   test("C1 a gang blocked by its own maximum idles no nodes", () => {
@@ -196,4 +196,22 @@ describeBothForms("B-30 to B-33 backfill", (clusterOf) => {
     cluster.wait(59 * minute);
     expect(cluster.running(first)).toBe(1);
   });
+});
+
+test("a holder keeps its nodes when an elastic job frees the application slot an hour late", () => {
+  const cluster = new Cluster(nodesOf(4, 8), { a: { maxApplications: 2 }, b: {} });
+  const lasting = (hours, on?) => ({ limit: hours * hour, runs: hours * hour, on });
+  cluster.tasks("service", "a", 1, 4, lasting(99, [4]));
+  cluster.tasks("brief", "b", 1, 4, lasting(2, [4]));
+  cluster.tasks("half", "b", 1, 4, lasting(4, [1]));
+  cluster.tasks("whole", "b", 2, 8, lasting(4, [2, 3]));
+  cluster.gang("wide", "a", [[3, 8]], lasting(1));
+  cluster.gang("elastic", "a", [[1, 4]], { extra: 1, limit: 3 * hour, runs: 5 * hour });
+  cluster.wait(170 * minute);
+  cluster.tasks("long", "b", 3, 4, lasting(10));
+  cluster.wait(10 * minute);
+  const first = { applicationID: "elastic", allocationKey: "elastic-0", succeeded: true };
+  cluster.send([{ kind: "releaseAllocation", ...first, terminationType: "STOPPED_BY_RM" }]);
+  cluster.wait(20 * hour);
+  expect(cluster.waitOf("wide")).toBe(5 * hour);
 });
