@@ -248,6 +248,13 @@ describe.each([
     expect(bound(cluster.delete(`Pod/${cluster.evicted[0]}`), "owner")).toBe(1);
   });
 
+  test("the queue that a binding would record counts for nothing on an adopted pod", () => {
+    const forged = annotated({ "ganger/requested-queue": "root.org.prod" });
+    const members = running(1, inVolcano, inQueue("small"), forged);
+    const cluster = move(clusterOf(64, [volcanoGroup({ minMember: 1 }), ...members]));
+    expect(usageOf(cluster)).toEqual({ "root.small": 8 });
+  });
+
   const annOnly = queueFile.replace('submitacl: "*"', "submitacl: ann");
 
   test("an adopted pod gets the user of its namespace, and never its own", () => {
