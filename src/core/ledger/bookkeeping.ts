@@ -233,6 +233,8 @@ function track(member: MemberEntry, one: 1 | -1): void {
   member.app.gangState?.count(member, one);
   const { app, node, released } = member;
   if (!app.partition.windows.isEmpty) app.partition.ends.unchecked.add(member);
+  if (member.shape.originator && member.status !== "removed")
+    app.partition.reservations.countOriginator(member, one);
   if (member.status !== "allocated") return;
   app.partition.ends.count(member, one);
   if (released !== null && node !== null) noteReleaseOn(app.partition, node);

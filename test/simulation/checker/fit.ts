@@ -64,7 +64,7 @@ export const hasSlot = ({ jobs }: Cluster, job: Job) =>
     [...jobs.values()].filter(({ hasStarted }) => hasStarted),
   );
 
-function canAssign(asks: Pod[], nodes: Node[], pods: Pod[], accepts): boolean {
+function canAssign(asks: Pod[], nodes: Node[], pods: Pod[], accepts, last?: Pod): boolean {
   const [ask, ...rest] = asks;
   if (ask === undefined) return true;
   if (ask.isSum) {
@@ -72,19 +72,19 @@ function canAssign(asks: Pod[], nodes: Node[], pods: Pod[], accepts): boolean {
     const free = (type) => usable.reduce((n, node) => n + Math.max(0, freeOn(node, pods, type)), 0);
     return typesOf([ask]).every((type) => free(type) >= ask.size[type]);
   }
-  return nodes.some(
-    (node) =>
-      !node.isDraining &&
-      selects(ask, node) &&
-      rackMatesOf(ask, pods)
-        .flat()
-        .every((mate) => mate.node.rack === node.rack) &&
-      !(
-        needsOneRack(ask.job) && pods.some((p) => p.job === ask.job && p.node.rack !== node.rack)
-      ) &&
-      accepts(ask, node, pods) &&
-      canAssign(rest, nodes, [...pods, { ...ask, node }], accepts),
-  );
+  const isUsable = (node: Node) =>
+    !node.isDraining &&
+    selects(ask, node) &&
+    rackMatesOf(ask, pods)
+      .flat()
+      .every((mate) => mate.node.rack === node.rack) &&
+    !(needsOneRack(ask.job) && pods.some((p) => p.job === ask.job && p.node.rack !== node.rack)) &&
+    accepts(ask, node, pods);
+  const isEnough = (node: Node) =>
+    canAssign(rest, nodes, [...pods, { ...ask, node }], accepts, ask);
+  // The copies of a leader can be dozens. The first fixes the rack, and then any node is as good.
+  if (ask === last) return nodes.filter(isUsable).slice(0, 1).some(isEnough);
+  return nodes.some((node) => isUsable(node) && isEnough(node));
 }
 
 function hasCapacity({ size, job }: Pod, node: Node, pods: Pod[]): boolean {

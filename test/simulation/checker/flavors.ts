@@ -27,7 +27,9 @@ export function variantsOf(demand: Demand, running: Pod[]): Demand[] {
   if (demand.asks.every(({ flavors }) => !flavors)) return [demand];
   const free = demand.asks.find(({ flavors }) => flavors?.length > 1);
   const taken = free ? flavorsOfMates(free, running) : [];
-  const isFixed = taken.length === 1 && free.flavors.includes(taken[0]);
+  // Capacity that is held for workers may be on a relabelled node, which gives a second flavor.
+  const maySpread = demand.job.isRelabelled && demand.job.workersAsked;
+  const isFixed = !maySpread && taken.length === 1 && free.flavors.includes(taken[0]);
   const variants: Demand[] = [];
   for (const flavor of isFixed ? taken : (free?.flavors ?? [undefined])) {
     const asks = demand.asks.map((ask) => ({

@@ -210,7 +210,9 @@ export class HeldCapacity implements Check {
           .demandsOf(pod.job)
           .some(
             ({ asks, subgang }) =>
-              asks[0].group === pod.group && !(subgang && asks.length > places),
+              asks[0].group === pod.group &&
+              asks[0].isDriver === pod.isDriver &&
+              !(subgang && asks.length > places),
           );
         const isLost = !isFreeInSum(cluster, [pod]);
         if (waits || isLost)

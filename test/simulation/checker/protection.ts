@@ -95,7 +95,7 @@ export function protection(checker: Checker): Check {
         job.isTree && hasMinimum(job, unit) && !hasMinimum(job, without(left, unit));
       const minimums = isWholeTree
         ? minimalSets(job, job.gang, unit, []).map((set) => withWholeUnits(set, unit))
-        : [job.isTree ? unit : withoutSurplus(unit)];
+        : [job.isTree || unit.length === 1 ? unit : withoutSurplus(unit)];
       return minimums.some((minimum) => {
         const counted = [...without(left, unit), ...minimum];
         return branchOf(job, preemptor.job).every(

@@ -15,6 +15,7 @@ import { forecastEvictions } from "../../ledger/window-evictions.js";
 import { defaultGracePeriodMs, type GangLoss } from "../../model/application/gang.js";
 import { graceCapOf } from "../../model/queue/safeguards.js";
 import { awaitStarvation, endStarvation } from "./await-start.js";
+import { admitLaterMembers, dropLaterMembers } from "./later-members.js";
 import { noteGroupLoss, reconcileGroups, reconcileSubgangs } from "./reconcile-trees.js";
 
 /** Brings forecasts, timers, reservations and nominations in line with the changed members. */
@@ -27,18 +28,30 @@ export function reconcileGangs(view: View, partition: PartitionEntry): void {
     // Its declaration may have been removed since.
     if (gang === null) continue;
     if (!app.isRemoved) {
+      if (gang.live === 0) dropLaterMembers(app);
+      if (gang.hasNewMembers) admitLaterMembers(view, app, gang);
       if (gang.tree === undefined) reconcileWait(view, app, gang);
       else reconcileSubgangs(view, app, gang.tree);
       reconcileDegradation(view, app, gang);
       reconcileStart(app, gang);
-      // Without a leader, no ask for the rest of the gang will come.
-      if (gang.live + app.nominatedCount === 0 && heldPlacesOf(app, "replacement").length === 0)
-        for (const place of heldPlacesOf(app, "remainder")) dropHeldPlace(place);
+      reconcileRemainder(app, gang);
       markApplicationDirty(app);
     }
     gang.isUnreconciled = false;
+    gang.hasNewMembers = false;
   }
   changed.length = 0;
+}
+
+/**
+ * Without a leader, no ask for the rest of the gang will come. But a gang whose members have outgrown
+ * all its placeholders is about to start on their places, which have keys.
+ */
+function reconcileRemainder(app: ApplicationEntry, gang: GangState): void {
+  if (gang.live + app.nominatedCount > 0 || heldPlacesOf(app, "replacement").length > 0) return;
+  const isStarting = app.pendingCount > 0 && (gang.lostTo ?? "timeout") === "timeout";
+  for (const place of heldPlacesOf(app, "remainder"))
+    if (!isStarting || place.shape.key === "") dropHeldPlace(place);
 }
 
 function reconcileWait(view: View, app: ApplicationEntry, gang: GangState): void {

@@ -53,7 +53,9 @@ function applyAndWake(view: View, partition: PartitionEntry, decision: Decision)
   const served = decision.kind === "nominate" ? decision.nomination.demand : started;
   if (served !== undefined) makeDue(listSuccessors(view, baseOf(served)));
   applyDecision(view, decision);
-  if (weakensHolder) waiting.notify("holder-weakened");
+  // A holder that had space beside a driver may have to wait for it after a start.
+  if (weakensHolder || (started && reservations.waitingDrivers.size > 0))
+    waiting.notify("holder-weakened");
   if (weakensHolder && !partition.flavors.isEmpty) reviewPrecedence(partition);
   // Backfill asks a holder to spare the nodes that the node order prefers, which a start changes.
   if (started !== undefined && reservations.all.some(({ row }) => row.spare > 0))

@@ -47,8 +47,27 @@ export function expectReplacement(view: View, member: MemberEntry): void {
   for (const { claim } of [...node.claims])
     if (claim?.kind === "reservation" && claim.ask.app === app) endClaim(claim);
   const hold = { ...holdUntil("replacement", now + graceMs, failures), sequence: view.sequence };
-  const isOpen = node.schedulable && !isClosed(node, app.queue.path, instantAt(now));
-  holdPlace({ app, shape, size, node: isOpen ? node : null, hold });
+  holdPlace({ app, shape, size, node: findOpenNode(member, now), hold });
+}
+
+/**
+ * Holds the capacity of a placeholder that was cancelled as too small, until it would have timed
+ * out. The first large ask cancels all placeholders of its group, before the others have asked.
+ */
+export function keepCancelledPlace({ now }: View, placeholder: MemberEntry): void {
+  const { app, shape, size } = placeholder;
+  const { life, partition, submission } = app;
+  const node = findOpenNode(placeholder, now);
+  const timeoutAt = findDueTime(partition, "placeholder", submission.id) ?? now;
+  const expiresAt = Math.min(timeoutAt, now + graceCapOf(app.queue));
+  const isActive = !life.doomed && (life.state === "Accepted" || life.state === "Running");
+  if (!partition.choices.gangDisruption || !isActive || node === null || expiresAt <= now) return;
+  const hold = holdUntil("remainder", expiresAt);
+  holdPlace({ app, shape: Object.freeze({ ...shape, placeholder: false }), size, node, hold });
+}
+
+function findOpenNode({ app, node }: MemberEntry, now: Millis): NodeEntry | null {
+  return node?.schedulable && !isClosed(node, app.queue.path, instantAt(now)) ? node : null;
 }
 
 /** Ends the places on a node that closes or is removed. Those of replacements keep their quota. */

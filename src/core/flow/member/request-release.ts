@@ -7,7 +7,7 @@ import { countTurn } from "../../ledger/entitlement/contention.js";
 import { allocationsIn, countEvictions } from "../../ledger/evictions.js";
 import { heldPlacesOf } from "../../ledger/held-places.js";
 import { noteRequest } from "../../ledger/notes.js";
-import type { View } from "../../ledger/view.js";
+import { groupOf, type View } from "../../ledger/view.js";
 import type { TerminationType } from "../../model/application/allocation.js";
 import { noteLoss } from "../application/reconcile-gangs.js";
 import { emitReleased } from "../messages/release-messages.js";
@@ -40,6 +40,8 @@ function noteUnusedPlaceholder(placeholder: MemberEntry): void {
   const isWanted =
     gang?.disruption === "gang" && gang.pendingSurplusOf(placeholder.shape.taskGroupName ?? "") > 0;
   if (!isWanted) gang?.lowerMinimum(placeholder);
+  // Without the last one, the asks that were to replace them are members of their own.
+  if (groupOf(placeholder).free.size === 1) gang?.noteNewMembers();
 }
 
 /** Requests the preemption of allocations in one effect. */

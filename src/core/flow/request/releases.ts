@@ -8,7 +8,11 @@ import { ignore, type View } from "../../ledger/view.js";
 import { isIdleState } from "../../model/profile/life-cycle.js";
 import { checkIdle } from "../application/check-idle.js";
 import { recordRun } from "../application/run-history.js";
-import { expectReplacement, releaseHeldPlaces } from "../member/expected-members.js";
+import {
+  expectReplacement,
+  keepCancelledPlace,
+  releaseHeldPlaces,
+} from "../member/expected-members.js";
 import { membersIn } from "../member/members-in.js";
 import { removeAllocation, removeAsk, removeMember } from "../member/remove-member.js";
 import { confirmReplacement } from "../member/replacement.js";
@@ -27,6 +31,7 @@ export function releaseAllocation(view: View, request: ReleaseAllocation): void 
   if (member === undefined) return releaseHeldPlace(view, app, request);
   if (member.status !== "allocated") return releasePendingAsk(view, member, request);
   noteOutcome(view, member, request);
+  if (member.released === "TIMEOUT" && member.shape.placeholder) keepCancelledPlace(view, member);
   switch (type) {
     case "PLACEHOLDER_REPLACED":
       if (member.releasedFor?.kind === "replacement") return confirmReplacement(view, member);

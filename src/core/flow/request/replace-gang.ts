@@ -15,6 +15,7 @@ import { markApplicationDirty, type View } from "../../ledger/view.js";
 import type { Submission } from "../../model/application/application.js";
 import { topologyTextOf } from "../../model/application/topology-scope.js";
 import { endWait } from "../application/await-start.js";
+import { dropLaterMembers } from "../application/later-members.js";
 import { endDegradation, trackDegradation } from "../application/reconcile-gangs.js";
 import { releaseHeldPlaces } from "../member/expected-members.js";
 import { countEnd } from "../member/remove-member.js";
@@ -36,6 +37,7 @@ export function replaceGang(
   const isRegrouped =
     moves.size > 0 || topologyTextOf(app.submission.gang) !== topologyTextOf(submission.gang);
   endSplitReplacements(moves);
+  dropLaterMembers(app);
   if (submission.gang === undefined && !staysUndeclared) {
     endWait(app);
     endDegradation(app);
@@ -52,7 +54,7 @@ export function replaceGang(
   endInvalidClaims(app, isRegrouped);
   // What is known about the demands of a tree is filed under its application.
   if (app.gangState?.tree !== undefined) partition.emptyCluster = null;
-  app.gangState?.noteChange();
+  app.gangState?.noteNewMembers();
   // The new declaration may turn its members into victims.
   retryUnitSearches(partition);
   retryUnitSearches(app);

@@ -71,6 +71,7 @@ export function holdOf(app: ApplicationEntry, group: GroupEntry): GroupEntry["ho
 /** An application's eligibility flags. Its asks need reindexing only when these change. */
 export function eligibilityFlagsOf(app: ApplicationEntry): number {
   const isAccepted = app.life.state === "Accepted";
+  const hasDriver = hasRunningDriver(app);
   return (
     Number(app.life.doomed || app.life.announced !== null) +
     2 * Number(isBeforeGate(app)) +
@@ -80,8 +81,10 @@ export function eligibilityFlagsOf(app: ApplicationEntry): number {
     32 * Number(isAccepted) +
     64 * Number(app.partition.choices.startGate !== "off" && isBuilding(app)) +
     128 * Number(isInBackoff(app)) +
-    // With held places or a fixed flavor it is equivalent to no other application.
-    (app.held === null && !app.gangState?.flavors?.size ? 0 : 4096 * app.submission.sequence) +
+    512 * Number(hasDriver) +
+    // With held places, a fixed flavor or a driver it is equivalent to no other application.
+    (app.held || app.gangState?.flavors?.size || hasDriver ? 8192 * app.submission.sequence : 0) +
+    4096 * Number(app.held !== null) +
     2048 * Number(isRestarting(app)) +
     1024 * Number(app.sharesSlot) +
     256 * Number(app.gangState?.isBelowMinimum === true)
@@ -99,6 +102,19 @@ function waitsToStart(app: ApplicationEntry): boolean {
     app.pendingPlaceholders > 0 &&
     app.gang.types.length > 0
   );
+}
+
+/**
+ * Whether running members may be waiting for the application's asks: an originator, or the leader of
+ * a gang with `minResources`. Not while it asks for another originator.
+ */
+export function hasRunningDriver(app: ApplicationEntry): boolean {
+  const { choices, reservations } = app.partition;
+  if (app.realCount === 0 || !choices.backfill) return false;
+  const originators = reservations.originators.get(app);
+  if (originators === undefined) return Boolean(app.gangState?.minResources.types.length);
+  for (const { status } of originators) if (status === "pending") return false;
+  return true;
 }
 
 /** Whether the pending asks complete the gang. Source: L-13. */

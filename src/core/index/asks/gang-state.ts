@@ -78,6 +78,8 @@ export class GangState {
   /** Its members changed since it was last indexed, and since it was last reconciled. */
   needsReindex = false;
   isUnreconciled = false;
+  /** Since it was last reconciled, it has started, been edited, or gained a member. */
+  hasNewMembers = false;
   private readonly groups = new Map<string, GroupCount>();
   private knownDemand: Demand | null = null;
   private knownSurplus: MemberEntry[][] | null = null;
@@ -300,6 +302,11 @@ export class GangState {
       this.live += one;
       this.trackSurplus(group);
     }
+    this.noteChange();
+  }
+
+  noteNewMembers(): void {
+    this.hasNewMembers = true;
     this.noteChange();
   }
 

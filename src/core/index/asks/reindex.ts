@@ -4,7 +4,7 @@ import { noPriority } from "../collections/priority-count.js";
 import type { ApplicationEntry, MemberEntry, PartitionEntry, QueueEntry } from "../entries.js";
 import { listCandidate } from "../reservations/holder-candidates.js";
 import { addToAskSet, indexAskSets, requeueApplication, unindex } from "./ask-set.js";
-import { eligibilityFlagsOf, isBeforeGate } from "./eligibility.js";
+import { eligibilityFlagsOf, hasRunningDriver, isBeforeGate } from "./eligibility.js";
 import type { GroupTree } from "./tree/group-tree.js";
 
 /** Marks an application for reindexing. */
@@ -62,6 +62,7 @@ function reindexApplication(app: ApplicationEntry): void {
   app.eligibilityFlags = eligibilityFlags;
   indexAskSets(app);
   listCandidate(app);
+  app.partition.reservations.waitingDrivers[rank && hasRunningDriver(app) ? "add" : "delete"](app);
   requeueApplication(app);
   if (old?.since !== rank?.since && app.partition.options.tiesByArrival)
     propagateAge(queue, old, rank);

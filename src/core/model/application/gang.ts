@@ -51,8 +51,8 @@ export interface GangSpec {
   readonly allowPartialSegments?: boolean;
   /**
    * Its total size, including members that are created only after the start, such as the executors
-   * of a driver. It starts only if this fits. The rest is held for its later asks until its
-   * placeholder timeout.
+   * of a driver. It starts only if this fits in sum. The rest is held for its later asks until its
+   * placeholder timeout. With `disruption: member`, those within it join the minimum.
    */
   readonly minResources?: Resources;
   /** How many of the task groups without a parent must be satisfied. Default: all. Source: B-50. */

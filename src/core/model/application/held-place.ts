@@ -5,7 +5,8 @@ import type { MemberShape } from "./ask.js";
 
 /**
  * Why capacity is held: for the replacement of a member that ended, for a member that consolidation
- * has moved, or for the part of `minResources` that has no asks yet.
+ * has moved, or for members that have yet to ask: the rest of `minResources`, and the capacity of
+ * placeholders that were too small.
  */
 export type HoldPurpose = "replacement" | "move" | "remainder";
 

@@ -271,3 +271,11 @@ export const emptySum: Sum = Object.freeze({ types: [], amounts: [] });
 export function requestedOf(size: Size): Size {
   return size.requested ?? size;
 }
+
+/** Whether a size has a type that a total names, and fits in what `used` leaves of that total. */
+export function isWithin({ types, amounts }: Sum, used: Amounts, size: Sum): boolean {
+  return (
+    types.some((type) => amountIn(size, type) > 0) &&
+    types.every((type, i) => (used[type] ?? 0) + amountIn(size, type) <= (amounts[i] ?? 0))
+  );
+}

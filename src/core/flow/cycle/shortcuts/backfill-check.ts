@@ -1,5 +1,5 @@
 import type { Demand } from "../../../index/asks/demand.js";
-import { demandOf } from "../../../index/asks/eligibility.js";
+import { demandOf, hasRunningDriver } from "../../../index/asks/eligibility.js";
 import { variantIn } from "../../../index/asks/variants.js";
 import type { AskSet } from "../../../index/entries.js";
 import type { ReservationEntry } from "../../../index/reservations/reservation-entry.js";
@@ -96,6 +96,8 @@ export class BackfillCheck {
     const { askSets } = askClass;
     const { first } = askSets;
     if (first === undefined || !this.blocks(first, grouped)) return false;
+    // Its run time does not say whether a holder waits for its driver.
+    if (hasRunningDriver(first.app)) return true;
     askClass.shortest = this.denied.map(([holder]) => {
       const runTime = runTimeAgainst(this.view, holder);
       return { runTime, ms: runTime(askSets.findLeast(runTime) ?? first) };

@@ -1,0 +1,68 @@
+// A driver ends only after its executors have run. If a holder needs the driver's capacity and kept
+// the executors out, each would wait for the other while the reserved nodes idle. So the asks of
+// such an application pass the reservation. A holder that fits beside the driver keeps its nodes.
+//
+// A tenant can call any pod a driver, so two rules bound the delay. An application that asks for a
+// further driver does not pass. And once workers have postponed a holder by an hour, it distrusts
+// their user as after an overrun, and drivers that this user starts afterwards do not count.
+// Source: B-23.
+
+import type { Demand } from "../../index/asks/demand.js";
+import { totalOf } from "../../index/asks/demand.js";
+import { hasRunningDriver } from "../../index/asks/eligibility.js";
+import { isLive } from "../../index/asks/member-status.js";
+import type { MemberEntry, QuotaScope } from "../../index/entries.js";
+import { expectedEndOf } from "../../index/reservations/expected-ends.js";
+import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
+import { amountIn, isWithin, type Sum } from "../../model/resources/amounts.js";
+import { fitsOnlyInSum } from "../planner/assumed-members.js";
+import { distrusts } from "./run-time.js";
+
+/** Whether a holder cannot start before the driver of a demand has ended. */
+export function waitsForDriverOf(holder: ReservationEntry, { app, total }: Demand): boolean {
+  if (app === holder.app || !hasRunningDriver(app)) return false;
+  const { originators } = app.partition.reservations;
+  const isAwaited = (member: MemberEntry): boolean =>
+    isLive(member) && expectedEndOf(member, holder.row) <= holder.startAt;
+  // The holder could not keep out a driver that started while it had no reservation.
+  const isTrusted = ({ placedAt }: MemberEntry): boolean =>
+    placedAt <= holder.row.madeAt || !distrusts(holder, app, placedAt);
+  // All members of a gang wait for the rest of its `minResources`, as a driver does.
+  const isAdmitted = app.gangState && isWithin(app.gangState.minResources, app.allocated, total);
+  const own = [...(isAdmitted ? app.members.values() : (originators.get(app) ?? []))].filter(
+    (member) => isAwaited(member) && isTrusted(member),
+  );
+  if (own.length === 0) return false;
+  // A holder may fit beside any one driver, and not beside all of them.
+  const withOtherDrivers = (members: MemberEntry[], others: MemberEntry[]): Sum => {
+    const drivers = others.filter(
+      (each) => each.shape.originator && each.app !== app && isAwaited(each),
+    );
+    const [{ types }, all] = [totalOf(members), totalOf([...members, ...drivers])];
+    return { types, amounts: types.map((type) => amountIn(all, type)) };
+  };
+  const needsNode = ({ node }: MemberEntry): boolean => {
+    const held = node && holder.nodes.get(node);
+    if (!node || !held) return false;
+    const used = withOtherDrivers(
+      own.filter((each) => each.node === node),
+      [...node.members],
+    );
+    const free = holder.freeAt(node);
+    // The host does not say for which neighbour it refuses a node.
+    return (
+      holder.row.refused > 0 ||
+      used.types.some((type) => free(type) - amountIn(used, type) < amountIn(held, type))
+    );
+  };
+  const needsQuota = (scope: QuotaScope): boolean => {
+    if (holder.slotScopes.includes(scope)) return true;
+    if (!holder.scopes.includes(scope) || (scope.isCluster && !fitsOnlyInSum(holder.demand)))
+      return false;
+    const others = [...originators].flatMap(([{ scopes }, all]) =>
+      scopes.includes(scope) ? [...all] : [],
+    );
+    return !holder.hasHeadroomFor(scope, withOtherDrivers(own, others));
+  };
+  return own.some(needsNode) || app.scopes.some(needsQuota);
+}

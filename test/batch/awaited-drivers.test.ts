@@ -1,0 +1,91 @@
+import { describe, expect, test } from "vitest";
+import { day, hour, minute, range, second } from "./cluster.js";
+import { SparkCluster, size } from "./spark-cluster.js";
+
+const [runs, after] = [10 * minute, 20 * minute];
+
+describe("B-23 a reservation that waits for a driver", () => {
+  test.each([
+    ["without a limit", { after }],
+    ["with a limit", { after: 20 * second, limit: 4 * hour }],
+  ])("lets its executors start, and no equal task: %s", (_, options) => {
+    const cluster = new SparkCluster(4);
+    cluster.spark("spark", 2, size(4), { runs, ...options });
+    cluster.gang("wide", "b", [[4, size(16)]]);
+    cluster.wait(options.after - second);
+    cluster.tasks("other", "a", 1, size(4), { limit: 2 * day });
+    cluster.wait(hour);
+    expect([cluster.waitOf("wide"), cluster.running("other")]).toEqual([options.after + runs, 0]);
+  });
+
+  test.each([
+    ["node", 4, {}],
+    ["quota", 8, { max: size(58, 999) }],
+  ])("lets them start if only several drivers together fill its %s", (_, nodes, a) => {
+    const cluster = new SparkCluster(nodes, size(16, 64), { a });
+    for (const i of range(3)) cluster.spark(`spark${i}`, 7, size(2), { runs, after });
+    cluster.gang("wide", "a", [[4, size(14)]], { priority: 1 });
+    cluster.wait(hour);
+    expect(cluster.waitOf("wide")).toBe(after + second + runs);
+  });
+
+  test("lets them start if the driver was backfilled", () => {
+    const cluster = new SparkCluster(4);
+    cluster.tasks("old", "b", 1, size(16), { limit: 9 * hour, runs });
+    cluster.gang("wide", "b", [[4, size(16)]]);
+    cluster.spark("spark", 2, size(4), { runs, after, limit: 4 * hour });
+    cluster.wait(hour);
+    expect(cluster.waitOf("wide")).toBe(after + runs);
+  });
+
+  test("lets all of them start, although the first have postponed it by hours", () => {
+    const cluster = new SparkCluster(4);
+    cluster.spark("spark", 12, size(4), { runs, after: 3 * hour });
+    cluster.gang("wide", "b", [[4, size(16)]]);
+    cluster.wait(4 * hour);
+    expect(cluster.waitOf("wide")).toBe(3 * hour + 2 * second + runs);
+  });
+});
+
+test("B-23 a holder that fits beside a driver keeps its nodes", () => {
+  const cluster = new SparkCluster(4);
+  cluster.tasks("old", "b", 1, size(16), { runs: hour });
+  cluster.spark("spark", 4, size(4), { after });
+  cluster.gang("wide", "b", [[4, size(14)]]);
+  cluster.wait(2 * hour);
+  expect(cluster.waitOf("wide")).toBe(hour);
+});
+
+describe.each([hour, undefined])("B-27 a tenant whose pods overlap, with the limit %s", (limit) => {
+  /** Each of the tenant's pods runs for 50 minutes. Returns how long another's gang waits. */
+  function waitBeside(submit) {
+    const cluster = new SparkCluster(4);
+    cluster.observe = (_, { response }) => {
+      for (const { kind, applicationID: id, allocationKey } of response.effects)
+        if (kind === "newAllocation" && id !== "wide")
+          cluster.later(50 * minute, () => cluster.release(id, allocationKey));
+    };
+    for (const i of range(72)) {
+      submit(cluster, i);
+      if (i === 0) cluster.gang("wide", "b", [[4, size(16)]], { user: "bob" });
+      cluster.wait(10 * minute);
+      if (cluster.running("wide") > 0) break;
+    }
+    return cluster.waitOf("wide");
+  }
+
+  test("gains nothing if it calls all pods of an application drivers", () => {
+    const wait = waitBeside((cluster, i) => {
+      if (i === 0)
+        return cluster.tasks("all", "a", 1, size(1), { limit, ask: { originator: true } });
+      cluster.send([cluster.ask(cluster.jobs.get("all"), { size: size(1) })]);
+    });
+    expect(wait).toBeLessThanOrEqual(hour);
+  });
+
+  test("cannot backfill ever new drivers into the time of its last executors", () => {
+    const options = { limit, after: 40 * minute };
+    const wait = waitBeside((cluster, i) => cluster.spark(`spark${i}`, 1, size(1), options));
+    expect(wait).toBeLessThan(4 * hour);
+  });
+});
