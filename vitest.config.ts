@@ -10,7 +10,7 @@ export default defineConfig({
     include: ["test/**/*.test.ts"],
     exclude: [
       "test/browser/**",
-      "test/kubernetes/{autoscaling,live,operations}/**",
+      "test/kubernetes/{autoscaling,live,operations,spark}/**",
       "test/{machines,package}/**",
     ],
     // test/support/tiers.ts sets them, and the scripts `test` and `test:long` filter by them.

@@ -128,3 +128,9 @@ step_operations() {
   need_chromium
   need_cluster && npm run test:operations
 }
+
+step_spark() {
+  need java openjdk=17
+  [ -n "${SPARK_BIN:-}" ] || from_conda spark pyspark=4.1.2 || lacks "Spark (SPARK_BIN)"
+  need_cluster && SPARK_BIN=${SPARK_BIN:-$work/spark/bin} npm run test:spark
+}
