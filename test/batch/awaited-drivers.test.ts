@@ -56,9 +56,24 @@ test("B-23 a holder that fits beside a driver keeps its nodes", () => {
   expect(cluster.waitOf("wide")).toBe(hour);
 });
 
+test("B-27 a holder denies its spare capacity only to the drivers of a user whom it distrusts", () => {
+  const cluster = new SparkCluster(2);
+  cluster.spark("first", 2, size(4), { driver: size(4), after: 2 * hour, runs: hour });
+  cluster.gang("wide", "b", [[2, size(13)]], { runs });
+  cluster.wait(2 * hour + minute);
+  cluster.together(() => {
+    cluster.spark("second", 2, size(4));
+    cluster.spark("colleague", 2, size(4), { user: "bob", runs });
+    cluster.tasks("task", "a", 1, size(1));
+  });
+  expect(["second", "colleague", "task"].map((id) => cluster.running(id))).toEqual([0, 1, 1]);
+  cluster.wait(2 * hour);
+  expect([cluster.waitOf("wide"), cluster.running("second")]).toEqual([3 * hour, 3]);
+});
+
 describe.each([hour, undefined])("B-27 a tenant whose pods overlap, with the limit %s", (limit) => {
   /** Each of the tenant's pods runs for 50 minutes. Returns how long another's gang waits. */
-  function waitBeside(submit) {
+  function waitBeside(submit, cores = 16) {
     const cluster = new SparkCluster(4);
     cluster.observe = (_, { response }) => {
       for (const { kind, applicationID: id, allocationKey } of response.effects)
@@ -67,7 +82,7 @@ describe.each([hour, undefined])("B-27 a tenant whose pods overlap, with the lim
     };
     for (const i of range(72)) {
       submit(cluster, i);
-      if (i === 0) cluster.gang("wide", "b", [[4, size(16)]], { user: "bob" });
+      if (i === 0) cluster.gang("wide", "b", [[4, size(cores)]], { user: "bob" });
       cluster.wait(10 * minute);
       if (cluster.running("wide") > 0) break;
     }
@@ -81,6 +96,12 @@ describe.each([hour, undefined])("B-27 a tenant whose pods overlap, with the lim
       cluster.send([cluster.ask(cluster.jobs.get("all"), { size: size(1) })]);
     });
     expect(wait).toBeLessThanOrEqual(hour);
+  });
+
+  test("cannot start ever new drivers on the capacity that the gang leaves", () => {
+    const options = (i) => ({ limit, after: 40 * minute, driver: size(i === 0 ? 2 : 1) });
+    const submit = (cluster, i) => cluster.spark(`spark${i}`, 1, size(4), options(i));
+    expect(waitBeside(submit, 15)).toBeLessThan(4 * hour);
   });
 
   test("cannot backfill ever new drivers into the time of its last executors", () => {

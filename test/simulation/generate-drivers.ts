@@ -26,7 +26,7 @@ export function drawDriver({ int, pick }: Dice, size: Size) {
   return {
     groups,
     ...pick(
-      { driver: { ...driver, after: pick(20, 20 * minute) }, gang: undefined },
+      { driver: { ...driver, after: pick(20, 20 * minute, 80 * minute) }, gang: undefined },
       { driver, gang: { disruption, surplus: pick(undefined, 1) } },
       { driver: { ...driver, statedGpu }, gang: { disruption, placeholdersFor: 1 } },
     ),

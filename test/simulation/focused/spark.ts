@@ -20,8 +20,17 @@ export function generateSpark(seed: number): Scenario {
   const jobs = [
     ...range(pick(0, count)).map((i) => job(`old${i}`, 0, { gpu: 5 })),
     ...range(int(1, 2)).map((i) => job(`spark${i}`, 1, drawDriver(random, { gpu: int(3, 4) }))),
-    ...range(pick(0, 1, 1)).map(() => job("wide", 5, { count, priority: pick(0, 0, 2) })),
+    ...range(pick(0, 1, 1)).map(() =>
+      job("wide", 5, { count, gpu: pick(8, 8, 7), priority: pick(0, 0, 2) }),
+    ),
     ...range(pick(0, 3, 6)).map((i) => job(`later${i}`, 8 + i, { gpu: int(2, 4) })),
+    // By then, late workers may have cost their user the gang's trust.
+    ...range(pick(0, 3)).map((i) =>
+      job(`next${i}`, 85 * minute, {
+        ...drawDriver(random, { gpu: 2 }),
+        user: pick("spark0", "bob"),
+      }),
+    ),
   ];
   return {
     nodes: equalNodes(count + Number(hasQuota)),

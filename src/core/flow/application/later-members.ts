@@ -29,7 +29,7 @@ export function admitLaterMembers(view: View, app: ApplicationEntry, gang: GangS
     const count = counts.get(name) ?? 0;
     counts.set(name, count + 1);
     if (count < gang.minimumOf(name)) addTo(used, admittedSizeOf(view, member));
-    else surplus.push(member);
+    else if (!member.shape.originator || !app.submission.gang) surplus.push(member);
   }
   for (const member of surplus) {
     const [name, size] = [member.shape.taskGroupName, admittedSizeOf(view, member)];

@@ -4,7 +4,7 @@
 //
 // A tenant can call any pod a driver, so two rules bound the delay. An application that asks for a
 // further driver does not pass. And once workers have postponed a holder by an hour, it distrusts
-// their user as after an overrun, and drivers that this user starts afterwards do not count.
+// their user as after an overrun, and keeps that user's new drivers off its nodes and quota.
 // Source: B-23.
 
 import type { Demand } from "../../index/asks/demand.js";
@@ -24,13 +24,10 @@ export function waitsForDriverOf(holder: ReservationEntry, { app, total }: Deman
   const { originators } = app.partition.reservations;
   const isAwaited = (member: MemberEntry): boolean =>
     isLive(member) && expectedEndOf(member, holder.row) <= holder.startAt;
-  // The holder could not keep out a driver that started while it had no reservation.
-  const isTrusted = ({ placedAt }: MemberEntry): boolean =>
-    placedAt <= holder.row.madeAt || !distrusts(holder, app, placedAt);
   // All members of a gang wait for the rest of its `minResources`, as a driver does.
   const isAdmitted = app.gangState && isWithin(app.gangState.minResources, app.allocated, total);
   const own = [...(isAdmitted ? app.members.values() : (originators.get(app) ?? []))].filter(
-    (member) => isAwaited(member) && isTrusted(member),
+    isAwaited,
   );
   if (own.length === 0) return false;
   // A holder may fit beside any one driver, and not beside all of them.
@@ -65,4 +62,15 @@ export function waitsForDriverOf(holder: ReservationEntry, { app, total }: Deman
     return !holder.hasHeadroomFor(scope, withOtherDrivers(own, others));
   };
   return own.some(needsNode) || app.scopes.some(needsQuota);
+}
+
+/**
+ * Whether a holder denies a new driver even its spare capacity. A later plan may come to wait for
+ * that driver, whose workers would then postpone the holder once more. A placeholder may stand for one.
+ */
+export function refusesDriver(holder: ReservationEntry, { app, asks, remainder }: Demand): boolean {
+  return (
+    distrusts(holder, app) &&
+    (remainder !== undefined || asks.some(({ shape }) => shape.originator || shape.placeholder))
+  );
 }
