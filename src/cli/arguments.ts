@@ -85,6 +85,8 @@ export interface KubernetesArguments extends LogSettings {
   readonly namespace: string | undefined;
   readonly startGate: "quota" | "fit";
   readonly autoscaling: { readonly timeoutMs: number | undefined } | undefined;
+  /** 0: off. */
+  readonly podStartTimeoutMs: number | undefined;
   readonly placeholderImage: string | undefined;
   readonly sharedApplicationIDs: boolean;
   readonly listen: { readonly address: string; readonly port: number };
@@ -157,6 +159,7 @@ function kubernetesCommand(texts: OptionValues, flags: ReadonlySet<string>): Com
     namespace: texts.get("namespace"),
     startGate: choiceOf("--start-gate", ["quota", "fit"], texts.get("start-gate") ?? "fit"),
     autoscaling: autoscalingOf(flags.has("autoscaling"), texts.get("scale-up-timeout")),
+    podStartTimeoutMs: podStartTimeoutOf(texts.get("pod-start-timeout")),
     placeholderImage: texts.get("placeholder-image"),
     sharedApplicationIDs: flags.has("shared-application-ids"),
     listen: listenOf("--listen", texts.get("listen") ?? "127.0.0.1:9180"),
@@ -176,6 +179,12 @@ function autoscalingOf(
   if (!isOn) throw new UsageError("--scale-up-timeout needs --autoscaling");
   if (timeoutMs >= 1000) return { timeoutMs };
   throw new UsageError(`--scale-up-timeout must be at least 1s, not '${timeout}'`);
+}
+
+function podStartTimeoutOf(text: string | undefined): number | undefined {
+  const timeoutMs = text === "off" ? 0 : durationOption("pod-start-timeout", text);
+  if (!timeoutMs || timeoutMs >= 1000) return timeoutMs;
+  throw new UsageError(`--pod-start-timeout must be at least 1s or off, not '${text}'`);
 }
 
 function recordOf(

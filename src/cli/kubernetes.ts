@@ -43,6 +43,7 @@ export async function runKubernetes(settings: KubernetesArguments, io: Io): Prom
       {
         ...{ schedulerName, startGate, gatherMs, listen, placeholderImage, sharedApplicationIDs },
         additionalSchedulerNames,
+        podStartTimeoutMs: settings.podStartTimeoutMs,
         autoscaling: settings.autoscaling,
         ...optional("record", settings.record),
         ...optional("status", settings.status),

@@ -313,6 +313,10 @@ function addKubernetesCommand(program: Command): void {
       "--scale-up-timeout <duration>",
       "the longest that such a request lasts, and that the requested nodes idle (default: 15m)",
     )
+    .option(
+      "--pod-start-timeout <duration>",
+      "evict a gang member that fails to start for this long, or off (default: 30m)",
+    )
     .option("--placeholder-image <image>", "image of placeholder pods (default: the pause image)")
     .option(
       "--shared-application-ids",

@@ -54,8 +54,14 @@ export type Action =
     }
   /** Marks an unbound pod as Failed because its gang has failed. */
   | { readonly kind: "fail"; readonly pod: PodFacts; readonly reason: string }
-  /** Records a warning event about a setting that is ignored. */
-  | { readonly kind: "warn"; readonly about: Subject; readonly message: string }
+  /** Records a warning event. */
+  | {
+      readonly kind: "warn";
+      readonly about: Subject;
+      readonly message: string;
+      /** The reason of the event. Default: `Misunderstood`, for a setting that is ignored. */
+      readonly eventReason?: string;
+    }
   /** Logs a problem that the administrator must fix. */
   | { readonly kind: "report"; readonly about: ReportSubject; readonly reason: string };
 

@@ -91,8 +91,8 @@ export const resources: readonly Resource[] = [
     keyOf: ({ metadata }) => metadata?.uid ?? "",
     changed: (object, uid) => {
       const pod = readPod(object);
-      // Finished pods matter only to gangs, and a cluster can have very many.
-      return pod.hasEnded && pod.taskGroupName === null && !pod.isRejected
+      // Finished pods matter only to gangs or if they failed to start, and there can be very many.
+      return pod.hasEnded && pod.taskGroupName === null && !pod.startFailure
         ? { kind: "podGone", uid }
         : { kind: "pod", pod };
     },

@@ -7,6 +7,8 @@ import type { PodFacts } from "../objects/pods/read-pod.js";
 
 /** One submission of an application to the core. */
 export interface Submission {
+  /** After a member has failed to start: when the gang must have its minimum. @internal */
+  runDeadline?: Millis | undefined;
   /** Null once it has placed a member or lost a placeholder: a new attempt is submitted anew. */
   request: AddApplication | null;
   /** Null: its pods are scheduled one by one. */

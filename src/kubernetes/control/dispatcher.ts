@@ -5,8 +5,8 @@ import { findRemainder } from "../cache/devices/claim-writes.js";
 import { isWanted } from "../cache/is-wanted.js";
 import { MultiMap } from "../cache/multi-map.js";
 import { noteSentPlaceholder } from "../cache/sent-placeholders.js";
-import { findDeniedNodes } from "../filters/denied-nodes.js";
 import { stillFits } from "../filters/recheck-node.js";
+import { listRefusals } from "../filters/refused-nodes.js";
 import { type Api, ApiError, defaultConnections } from "./api.js";
 import { BackOff } from "./back-off.js";
 import { execute } from "./execute.js";
@@ -166,7 +166,7 @@ export class Dispatcher {
     noteSentPlaceholder(this.book, action, false);
     if (action.kind === "bind") this.dryRunUntil = performance.now() + dryRunPeriodMs;
     const pod = "pod" in action ? this.book.pods.get(action.pod.uid) : undefined;
-    const denials = (pod && findDeniedNodes(this.book, pod)?.size) ?? 0;
+    const denials = pod ? listRefusals(this.book, pod.facts).length : 0;
     await pauseFor(Math.min(5000, 50 * denials), this.options.signal);
     return { action, reason: message };
   }

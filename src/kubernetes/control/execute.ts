@@ -52,7 +52,7 @@ export async function execute(api: Api, action: Action, isDryRun = false): Promi
       return;
     }
     case "warn":
-      return await warn(api, action.about, "Misunderstood", action.message);
+      return await warn(api, action.about, action.eventReason ?? "Misunderstood", action.message);
     case "report":
       return;
   }

@@ -3,6 +3,7 @@ import type { Queue } from "../../core/model/queue/queue.js";
 import { amountOf, isZero, type Resources, typesOf } from "../../core/model/resources/resources.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import { ownMax, type Sample, Tally } from "../../watch/index.js";
+import type { NodeRefusal } from "../cache/node-refusals.js";
 
 /** What the gauges are computed from at each scrape. */
 export interface GaugeSource {
@@ -14,6 +15,21 @@ export interface GaugeSource {
   readonly hasRejectedQueues?: boolean;
   /** Whether a recording was requested and cannot be written. */
   readonly hasRecordingStopped?: boolean;
+  /** Those that are in force. @internal */
+  readonly refusals?: readonly NodeRefusal[];
+}
+
+/** The refusals after failed starts, by node, the kubelet's reason and what they cover. */
+export function nodeRefusals({ refusals = [] }: GaugeSource): readonly Sample[] {
+  const tally = new Tally();
+  for (const { nodeName: node, reason, scope } of refusals)
+    if (reason)
+      tally.add({
+        node,
+        reason,
+        scope: scope.startsWith("application") ? "application" : "namespace",
+      });
+  return tally.read();
 }
 
 /** Pending pods by queue and pending reason. */

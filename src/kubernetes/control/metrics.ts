@@ -1,5 +1,12 @@
 import { Histogram, type Metric, renderMetrics, type Sample, Tally } from "../../watch/index.js";
-import { type GaugeSource, pendingPods, queueMax, queueUse, waitingGangs } from "./gauges.js";
+import {
+  type GaugeSource,
+  nodeRefusals,
+  pendingPods,
+  queueMax,
+  queueUse,
+  waitingGangs,
+} from "./gauges.js";
 
 /** The gauges, which are computed at each scrape. */
 const gauges: readonly (readonly [
@@ -12,6 +19,12 @@ const gauges: readonly (readonly [
   ["ganger_gangs_waiting", "Gangs that have not started", ["queue"], waitingGangs],
   ["ganger_queue_used", "Queue usage in cores, bytes or units", ["queue", "resource"], queueUse],
   ["ganger_queue_max", "Queue maximum", ["queue", "resource"], queueMax],
+  [
+    "ganger_node_refusals",
+    "Refusals of a node on which pods failed to start",
+    ["node", "reason", "scope"],
+    nodeRefusals,
+  ],
   [
     "ganger_queues_rejected",
     "1 while the queue file is invalid",

@@ -10,11 +10,10 @@ import { type ClusterBook, findMember } from "../cache/cluster-book.js";
 import { attachLimitHost } from "./attach-limits.js";
 import { cordonHost } from "./cordoned-nodes.js";
 import { featureHost } from "./declared-features.js";
-import { denialHost } from "./denied-nodes.js";
 import { deviceHost } from "./devices/device-host.js";
 import { podFinder } from "./expected-pods.js";
 import { nominationHost } from "./nominations.js";
-import { rejectionHost } from "./rejecting-nodes.js";
+import { refusalHost } from "./refused-nodes.js";
 import { volumeHost } from "./volume-host.js";
 
 /** The callbacks through which the core filters and scores nodes, and ranks victims. */
@@ -27,8 +26,7 @@ export function clusterHost(book: ClusterBook): ConditionsHost & HostCallbacks {
       volumeHost(book),
       attachLimitHost(book),
       nominationHost(book),
-      denialHost(book),
-      rejectionHost(book),
+      refusalHost(book),
       deviceHost(book),
     ),
     budgetViolations: (victims) =>

@@ -24,7 +24,7 @@ export function featureHost(book: ClusterBook): ConditionsHost {
 }
 
 /** The pod that will run in an ask's place. For a placeholder, a member of its task group. */
-function findFuturePod(book: ClusterBook, ask: AskedMember): PodFacts | undefined {
+export function findFuturePod(book: ClusterBook, ask: AskedMember): PodFacts | undefined {
   const pod = findMember(book, ask)?.facts;
   if (pod?.isPlaceholder === false) return pod;
   const app = book.applications.get(ask.applicationID);

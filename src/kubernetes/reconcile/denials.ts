@@ -3,7 +3,7 @@ import { type ClusterBook, markDirty, markStale } from "../cache/cluster-book.js
 import { nothing, type Pod } from "../cache/entries.js";
 import { isWanted } from "../cache/is-wanted.js";
 import { isBinding } from "../cache/pod-state.js";
-import { findDeniedNodes, scopeOf } from "../filters/denied-nodes.js";
+import { scopesOf } from "../filters/refused-nodes.js";
 import { release } from "./pod-requests.js";
 
 /** What was denied is tried again this long after the latest denial. */
@@ -57,9 +57,13 @@ function backOff(book: ClusterBook, applicationID: string, message: string): voi
 export function avoidNode(book: ClusterBook, pod: Pod, nodeName: string, reason: string): void {
   const { application: app } = pod;
   if (app === null) return;
-  const reasons = findDeniedNodes(book, pod) ?? new Map<string, string>();
+  const { refusals } = book.internal;
+  const scope = scopesOf(book, pod.facts).binding;
+  const denied = refusals.entry(pod.facts.namespace, scope, nodeName, book.now);
+  denied.text = reason;
   const until = book.now + retryMs;
-  book.deniedNodes.set(scopeOf(pod), { reasons: reasons.set(nodeName, reason), until });
+  for (const each of refusals.of(scope).values())
+    if (each === denied || refusals.isActive(each)) refusals.enforce(each, until);
   book.timers.add(app, until);
   if (app.isGang) markStale(book, app.members);
 }

@@ -11,6 +11,7 @@ import { beginStart, enforceStartDeadline } from "./gangs/start-deadline.js";
 import { hasFinishedRun, mayHaveHeldPlaces, reviewHeldPlaces } from "./held-places.js";
 import { placeholderAsk } from "./pod-requests.js";
 import { reviewPredecessors } from "./rolling-updates.js";
+import { enforceRunDeadline } from "./start-timeouts.js";
 import { type PlannedSubmission, planSubmission } from "./submission.js";
 import { canUpdate, setBlocker, updateSubmission } from "./update-submission.js";
 
@@ -27,6 +28,7 @@ export function reconcileApplication(book: ClusterBook, app: Application): reado
   if (current?.refusal !== undefined) app.isStale = true;
   if (current !== null && !app.isGang && !app.isStale) return withdrawals;
   enforceStartDeadline(book, app);
+  enforceRunDeadline(book, app);
   // A replacement, or the end of its gang, frees the quota of a member on a dead node.
   for (const pod of app.members)
     if (pod.held.as === "allocation" && Number.isFinite(abandonedAt(book, pod)))

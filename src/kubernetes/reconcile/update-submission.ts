@@ -73,14 +73,14 @@ export function updateSubmission(
     current.plan?.gang.style !== next.plan?.gang.style ||
     members.some(({ facts }) => taskGroupOf(current, facts) !== taskGroupOf(next, facts));
   setBlocker(book, app, current, next.blocker);
-  const { placeholders, hasBound, isFinishing } = current;
+  const { placeholders, hasBound, isFinishing, runDeadline } = current;
   app.submission = {
     ...next,
     request: current.request && next.request,
     queueName: current.queueName,
     user: current.user,
     placeholders: placeholders ?? (keepsSlots || next.placeholders === null ? null : new Map()),
-    ...(isUnderWay && { hasBound, isFinishing }),
+    ...(isUnderWay && { hasBound, isFinishing, runDeadline }),
   };
   const update: UpdateGang = {
     kind: "updateGang",

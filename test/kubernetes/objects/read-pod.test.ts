@@ -25,6 +25,7 @@ const plain: PodObject = {
 test("a plain pod", () => {
   expect(readPod(plain)).toEqual({
     uid: "u-1",
+    program: expect.any(Number),
     namespace: "lab",
     name: "train-0",
     nodeName: null,

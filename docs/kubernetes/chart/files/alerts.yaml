@@ -13,6 +13,13 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: The queue file is invalid. After a change of leader, no pod will be scheduled.
+      - alert: GangerNodeFailsPods
+        expr: sum by (node, reason) (ganger_node_refusals{scope="namespace"}) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Pods fail to start on {{ $labels.node }} ({{ $labels.reason }}), so ganger avoids it."
+          description: Cordon the node and repair it. After the uncordon, ganger uses it again at once.
       - alert: GangerGuaranteeNotMet
         expr: max by (queue) (ganger_guarantee_longest_wait_seconds) > 900
         labels: { severity: warning }

@@ -70,11 +70,21 @@ export function enforceStartDeadline(book: ClusterBook, app: Application): void 
   if (isTree && hasRunningMinimum(book, app)) return endStart(book, app, start);
   if (start.deadline > book.now) return;
   book.starts.delete(app);
-  app.evictedAt = book.now;
   const count = isTree ? "some" : start.remaining;
   const reason = `${count} of its gang's members could not be bound in time`;
+  evictMembers(book, app, app.members, reason);
+}
+
+/** Evicts the placed ones among some members of a gang, after a timeout. */
+export function evictMembers(
+  book: ClusterBook,
+  app: Application,
+  pods: Iterable<Pod>,
+  reason: string,
+): void {
+  app.evictedAt = book.now;
   reportTimeout(book, app.id, `${reason}, so it is evicted`);
-  for (const pod of app.members) {
+  for (const pod of pods) {
     if (!isPlaced(book, pod)) continue;
     pod.releaseType = "PREEMPTED_BY_SCHEDULER";
     book.actions.push({ kind: "evict", pod: pod.facts, cause: "GangFailed", reason });

@@ -1,0 +1,61 @@
+import type { ConditionsHost } from "../../constraints/index.js";
+import { amountOf, type Resources, typesOf } from "../../core/model/resources/resources.js";
+import { type ClusterBook, findMember } from "../cache/cluster-book.js";
+import type { NodeRefusal } from "../cache/node-refusals.js";
+import type { PodFacts } from "../objects/pods/read-pod.js";
+import { findFuturePod } from "./declared-features.js";
+
+type Scope = "binding" | "application" | "program" | "size" | "devices";
+
+/**
+ * The keys of the sets of pods that a refusal can cover together with this one. None goes beyond
+ * its namespace, because a tenant can provoke a failure.
+ */
+export function scopesOf(book: ClusterBook, pod: PodFacts): Readonly<Record<Scope, string>> {
+  const { namespace, applicationID, uid, resources, program } = pod;
+  const isGang = book.applications.get(applicationID)?.isGang;
+  const devices = deviceTypesOf(resources);
+  return {
+    binding: `binding ${namespace} ${isGang ? applicationID : uid}`,
+    application: `application ${namespace} ${applicationID}`,
+    program: `program ${namespace} ${devices} ${program}`,
+    size: `size ${namespace} ${typesOf(resources).map((type) => [type, amountOf(resources, type)])}`,
+    devices: `devices ${namespace} ${devices}`,
+  };
+}
+
+/** The extended resources and device classes in a request. */
+export function deviceTypesOf(resources: Resources): readonly string[] {
+  return typesOf(resources).filter((type) => type.includes("/") && amountOf(resources, type) > 0);
+}
+
+/** The refusals that are in force for a pod. */
+export function listRefusals(book: ClusterBook, pod: PodFacts): readonly NodeRefusal[] {
+  const { refusals } = book.internal;
+  if (refusals.active.get(pod.namespace).size === 0) return [];
+  const scopes = scopesOf(book, pod);
+  // A DaemonSet has a backoff of its own, and its pod may be the one that repairs the node.
+  return (pod.requiredNode === null ? Object.values(scopes) : [scopes.binding])
+    .flatMap((scope) => [...refusals.of(scope).values()])
+    .filter((refusal) => refusals.isActive(refusal));
+}
+
+/** Filters out the nodes that are refused to a pod, or to the pod that a placeholder stands for. */
+export function refusalHost(book: ClusterBook): ConditionsHost {
+  return {
+    conditionsOf: (ask) => {
+      if (book.internal.refusals.active.size === 0) return null;
+      const [member = findMember(book, ask)] =
+        book.applications.get(ask.applicationID)?.members ?? [];
+      const pod =
+        findFuturePod(book, ask) ?? (member && { ...member.facts, resources: ask.resources });
+      const refusals = pod ? listRefusals(book, pod) : [];
+      if (refusals.length === 0) return null;
+      const texts = new Map(refusals.map(({ nodeName, text }) => [nodeName, text]));
+      const key = JSON.stringify([...texts]);
+      // Refusals end scope by scope, so a pod may answer only for those with the same scopes.
+      const cacheKey = `${[...new Set(refusals.map(({ scope }) => scope))]} ${key}`;
+      return { key, cacheKey, ignoresMembers: true, refuse: ({ id }) => texts.get(id) };
+    },
+  };
+}
