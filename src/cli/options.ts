@@ -31,9 +31,10 @@ export function quote(word: string): string {
   return /^[\w./][\w+=:,./-]*$|^--[\w-]*$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }
 
-/** Parses `host:port`. */
+/** Parses `host:port`. An IPv6 address may be in brackets, as in `[::]:9180`. */
 export function listenOf(option: string, text: string): { address: string; port: number } {
-  const [, address, digits] = /^(.+):([0-9]{1,5})$/.exec(text) ?? [];
+  const [, inBrackets, address = inBrackets, digits] =
+    /^(?:\[([^[\]]+)\]|([^[\]]+)):([0-9]{1,5})$/.exec(text) ?? [];
   const port = Number(digits);
   if (address !== undefined && port <= 65_535) return { address, port };
   throw new UsageError(

@@ -1,5 +1,6 @@
 import type { Millis } from "../../core/base/time.js";
 import type { ClusterBook } from "../cache/cluster-book.js";
+import { isBinding } from "../cache/pod-state.js";
 import type { PodGroupFacts } from "../objects/declarations/read-pod-group.js";
 import type { WaitingPod } from "../reconcile/waiting-pods.js";
 import { type Api, ApiError, mergePatch, orElse } from "./api.js";
@@ -65,6 +66,13 @@ export class PodGroupPhaseWriter {
       const last = this.written.get(key);
       if (phases[group.format ?? ""] === undefined) continue;
       const progress = progressOf(book, key, reasons);
+      // A Volcano Job may have a policy that restarts it in the phase Unknown.
+      if (
+        group.format === "volcano" &&
+        progress.stage === "incomplete" &&
+        !isBlocked(book, key, reasons)
+      )
+        continue;
       // A group without pods may be another scheduler's, and a finished one stays finished.
       const isLeftAlone = last === undefined || last.progress?.stage === "finished";
       if ((progress.stage === "empty" && isLeftAlone) || !isDue(last, progress, now)) continue;
@@ -111,7 +119,9 @@ function progressOf(
   reasons: ReadonlyMap<string, string>,
 ): Progress {
   let [running, succeeded, pending, message] = [0, 0, 0, ""];
-  for (const { facts } of book.podsByGroup.get(key)) {
+  const own = [...book.podsByGroup.get(key)].map(({ facts }) => facts);
+  const foreign = own[0] ? book.internal.foreignMembers.listBeside(own[0]) : [];
+  for (const facts of [...own, ...foreign]) {
     if (facts.hasEnded) succeeded += 1;
     else if (facts.isLeaving) continue;
     else if (facts.nodeName !== null) running += 1;
@@ -125,6 +135,13 @@ function progressOf(
   const idle = pending > 0 ? "pending" : hasMinimum ? "finished" : "empty";
   const stage = running === 0 ? idle : hasMinimum ? "running" : "incomplete";
   return { stage, running, succeeded, message: stage === "running" ? "" : message };
+}
+
+/** Whether a member cannot be scheduled, and the start of the others is not still in progress. */
+function isBlocked(book: ClusterBook, key: string, reasons: ReadonlyMap<string, string>): boolean {
+  const pods = [...book.podsByGroup.get(key)];
+  const isStarting = pods.some((pod) => isBinding(pod) || pod.application?.placeholders.size);
+  return !isStarting && pods.some(({ facts }) => facts.nodeName === null && reasons.has(facts.uid));
 }
 
 function statusOf(

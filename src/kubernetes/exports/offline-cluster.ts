@@ -6,6 +6,7 @@ import type { Action } from "../cache/action.js";
 import type { Change } from "../cache/change.js";
 import { groupKeyOf } from "../cache/cluster-book.js";
 import { schedulerNamesOf } from "../cache/scheduler-names.js";
+import { quote } from "../objects/parsing/quote.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
 import type { NodeObject } from "../objects/read-node.js";
 import { Shim } from "../reconcile/shim.js";
@@ -115,6 +116,7 @@ export class OfflineCluster {
     this.warnings = [
       ...this.react(changes),
       ...this.warnOfMissingGroups(pods),
+      ...this.warnOfJobsWithoutPods(pods),
       ...(options.isComplete ? this.warnOfOtherSchedulers() : warnOfMissingDevices(objects)),
       ...(options.localQueues ? warnOfLocalQueues(pods) : []),
       ...warnOfMissingClasses(objects, options.localQueues),
@@ -189,6 +191,20 @@ export class OfflineCluster {
     const kinds = ["pods", ...podGroupResources(formats)].join(",");
     const command = `kubectl get ${kinds} --all-namespaces -o yaml`;
     return [`some pods name a PodGroup that is not in the export; use: ${command}`];
+  }
+
+  /** Volcano keeps its backlog as Pending PodGroups, whose controllers create no pods. */
+  private warnOfJobsWithoutPods(pods: readonly PodFacts[]): readonly string[] {
+    const withPods = new Set(pods.filter(({ hasEnded }) => !hasEnded).map(groupKeyOf));
+    const names = [...this.shim.book.podGroups].flatMap(([key, { namespace, pendingOwner }]) =>
+      pendingOwner && !withPods.has(key) ? quote(`${namespace}/${pendingOwner.name}`) : [],
+    );
+    if (names.length === 0) return [];
+    const listed = names.slice(0, 5).join(", ") + (names.length > 5 ? " and more" : "");
+    const jobs = names.length === 1 ? "1 job has" : `${names.length} jobs have`;
+    return [
+      `${jobs} a Pending PodGroup but no pods yet; such jobs are left out here, and may start after a move: ${listed}`,
+    ];
   }
 
   /** Under a wrong scheduler name, every queue would seem idle. */

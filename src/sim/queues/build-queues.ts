@@ -1,5 +1,6 @@
 import type { SchedulerConfig } from "../../core/model/config.js";
 import { amountOf, type Resources } from "../../core/model/resources/resources.js";
+import { fieldKeys } from "../../kubernetes/objects/parsing/field-keys.js";
 import { decodeConfig } from "../../protocol/config/index.js";
 import { withoutFlavor } from "../../query/render-amount.js";
 import { InputError } from "../logs/input-error.js";
@@ -67,6 +68,7 @@ export function buildQueues(source: QueueSource, types: readonly string[] = []):
   const parent = isMixed && { name: "fixed", value: home };
   const placementrules = [
     ...(isMixed ? [{ name: "provided" }] : []),
+    ...defaultQueueRules(tree),
     ...(hasNamespaces ? [compact({ name: "tag", value: "namespace", create: true, parent })] : []),
     { name: "provided", create: true },
   ];
@@ -87,6 +89,14 @@ export function buildQueues(source: QueueSource, types: readonly string[] = []):
   const decoded = decodeConfig(file);
   if (decoded.ok) return { file, config: decoded.config, leaves: tree.leaves };
   throw new InputError(`the queues cannot be imported: ${decoded.issues[0]?.message}`);
+}
+
+/** Volcano runs a job that names no queue in `default`, whose limits must still apply to it. */
+function defaultQueueRules({ leaves }: Tree): readonly object[] {
+  const above = leaves.get("queue/default")?.replace(/\.[^.]+$/, "");
+  if (above === undefined) return [];
+  const parent = above !== "root" && { name: "fixed", value: above };
+  return [compact({ name: "tag", value: fieldKeys.defaultQueue, parent })];
 }
 
 /** Writes sibling queues and their subtrees as in a queues.yaml, and records the leaves. */

@@ -39,7 +39,8 @@ spec:
           args:
             - kubernetes
             - --scheduler-name={{ join "," .Values.schedulerNames }}
-            - --listen=0.0.0.0:9180
+            - --listen={{ .Values.listenAddress | default "0.0.0.0" }}:9180
+            - --pod-start-timeout={{ .Values.podStartTimeout | default "30m" }}
             - --start-gate={{ .Values.startGate }}
             - --log-level={{ .Values.logLevel }}
             - --log-format={{ .Values.logFormat }}
