@@ -30,6 +30,7 @@ spec:
             - kubernetes
             - --scheduler-name=ganger
             - --listen=0.0.0.0:9180
+            - --pod-start-timeout=30m
             - --start-gate=fit
             - --log-level=info
             - --log-format=text

@@ -93,7 +93,7 @@ function replay(recording: Recording, until: Moment | undefined): Replayed {
       for (const effect of recorded) emitted.push({ at, effect });
     });
     [state, cluster] = [replayed.state, segment.cluster];
-    if (segment.cluster?.hasClaims) isUnchecked ||= replayed.difference !== null;
+    if (segment.cluster?.hasHiddenFilters) isUnchecked ||= replayed.difference !== null;
     else difference ??= replayed.difference;
   }
   if (state === undefined) throw new Error("a recording has a beginning");

@@ -88,7 +88,7 @@ function report(
     const replayed = replaySegment({ ...segment, start: () => state }, (call, next) =>
       followed.hear(call, next),
     );
-    if (!segment.cluster?.hasClaims) difference ??= replayed.difference;
+    if (!segment.cluster?.hasHiddenFilters) difference ??= replayed.difference;
   }
   if (follower === undefined) throw new Error("a recording has a beginning");
   const run = follower.record(name, null);

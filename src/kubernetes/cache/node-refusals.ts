@@ -22,6 +22,9 @@ export interface NodeRefusal {
   earlyEnds: number;
 }
 
+/** The `nodeName` of a refusal that no other node would help. */
+export const everyNode = "*";
+
 /** A refusal that has ended is remembered for its backoff, within these limits. */
 const [memoryMs, maxEnded] = [24 * 3_600_000, 10_000];
 

@@ -19,7 +19,7 @@ export interface DispatchOptions {
   readonly mayAct: () => boolean;
   readonly onDone: (action: Action) => void;
   readonly onFault: (fault: ApiError, action: Action) => void;
-  /** An action is not retried, and the shim must plan again. */
+  /** An action is denied, and the shim must plan again. */
   readonly onDenied: (denial: Denial) => void;
   /** What must complete before pods of an application take capacity. */
   readonly beforeBinding?: ((applicationID: string) => Promise<void> | undefined) | undefined;
@@ -35,10 +35,16 @@ const maxInternalErrors = 5;
 /** The node of a binding that has waited this long is checked again. Each retry waits longer. */
 const recheckAfterMs = 100;
 
+/** Other actions have no alternative, and are retried even after a denial. */
+const replannedKinds = ["bind", "bindClaim", "reserveDevices", "createPlaceholder"];
+/** A slow webhook in one namespace must leave some connections to the others. */
+const connectionsPerNamespace = defaultConnections - 2;
+
 /** Executes actions concurrently, and retries each until it is done, denied or no longer wanted. */
 export class Dispatcher {
   /** Unlike the queue of the HTTP agent, this allows a last check before a request is sent. */
   private readonly semaphore = new Semaphore(defaultConnections);
+  private readonly byNamespace = new Map<string, Semaphore>();
   private dryRunUntil = 0;
 
   constructor(
@@ -108,7 +114,9 @@ export class Dispatcher {
     const backOff = new BackOff();
     for (let attempt = 1; !signal.aborted; attempt++) {
       try {
-        const outcome = await this.semaphore.take(() => this.attempt(action, plannedAt, isDryRun));
+        const outcome = await this.withConnection(action, () =>
+          this.attempt(action, plannedAt, isDryRun),
+        );
         if (outcome === "done") break;
         if (outcome === "outdated")
           return { action, reason: "the pod no longer fits its node", isOutdated: true };
@@ -118,11 +126,29 @@ export class Dispatcher {
         if (fault.status === 409 && action.kind === "createPlaceholder") break;
         // The object has changed or is gone. The watch shows whether the action is still wanted.
         if (fault.status !== 404 && fault.status !== 409) onFault(fault, action);
-        if (isDenial(action, fault, attempt)) return await this.giveUp(action, fault);
+        if (isDenial(fault, attempt)) {
+          if (replannedKinds.includes(action.kind)) return await this.giveUp(action, fault);
+          if (action.kind === "delete") this.deny([{ action, reason: fault.message }], []);
+        }
         await pauseFor(backOff.fail(fault.retryAfterMs), signal);
       }
     }
     return undefined;
+  }
+
+  private async withConnection<Result>(
+    action: Action,
+    send: () => Promise<Result>,
+  ): Promise<Result> {
+    const pod = "pod" in action ? action.pod : "owner" in action ? action.owner : undefined;
+    const namespace = pod?.namespace ?? "";
+    const own = this.byNamespace.get(namespace) ?? new Semaphore(connectionsPerNamespace);
+    this.byNamespace.set(namespace, own);
+    try {
+      return await own.take(() => this.semaphore.take(send));
+    } finally {
+      if (own.isIdle) this.byNamespace.delete(namespace);
+    }
   }
 
   /** `postponed`: the lease has lapsed for now. The action is kept in case it is renewed. */
@@ -172,8 +198,7 @@ export class Dispatcher {
   }
 }
 
-function isDenial({ kind }: Action, { status }: ApiError, attempt: number): boolean {
-  if (!["bind", "bindClaim", "reserveDevices", "createPlaceholder"].includes(kind)) return false;
+function isDenial({ status }: ApiError, attempt: number): boolean {
   return (
     [400, 401, 403, 413, 422].includes(status ?? 0) ||
     (status === 500 && attempt >= maxInternalErrors)

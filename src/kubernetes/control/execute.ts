@@ -9,6 +9,9 @@ import { releaseDevices, reserveDevices } from "./write-claims.js";
 
 type Eviction = Extract<Action, { readonly kind: "evict" }>;
 
+/** A webhook may take 30 s to time out. Without the answer, the outcome of a write stays unknown. */
+const pastWebhooks = { timeoutMs: 35_000 };
+
 /**
  * Sends the requests of one action. Throws an `ApiError`.
  *
@@ -22,7 +25,12 @@ export async function execute(api: Api, action: Action, isDryRun = false): Promi
       const { name, namespace, uid } = pod;
       const metadata = { name, namespace, uid, ...(annotations && { annotations }) };
       const binding = { apiVersion: "v1", kind: "Binding", metadata, target };
-      await api.request("POST", `${pathOf(pod)}/binding${isDryRun ? "?dryRun=All" : ""}`, binding);
+      await api.request(
+        "POST",
+        `${pathOf(pod)}/binding${isDryRun ? "?dryRun=All" : ""}`,
+        binding,
+        pastWebhooks,
+      );
       return;
     }
     case "bindClaim":
@@ -36,7 +44,7 @@ export async function execute(api: Api, action: Action, isDryRun = false): Promi
       const group = gang.taskGroups.find(({ name }) => name === seat.taskGroupName);
       if (group === undefined) return;
       const pod = placeholderPod(owner, gang, group, seat.name, nodeName, image);
-      await api.request("POST", `/api/v1/namespaces/${owner.namespace}/pods`, pod);
+      await api.request("POST", `/api/v1/namespaces/${owner.namespace}/pods`, pod, pastWebhooks);
       return;
     }
     case "delete": {
@@ -115,7 +123,7 @@ async function bindClaim(
 async function deletePod(api: Api, pod: PodFacts, options: object = {}): Promise<void> {
   const preconditions = { uid: pod.uid };
   const how = { apiVersion: "v1", kind: "DeleteOptions", preconditions, ...options };
-  await api.request("DELETE", pathOf(pod), how);
+  await api.request("DELETE", pathOf(pod), how, pastWebhooks);
 }
 
 /** Best effort. The name is deterministic, so a restart does not repeat the event. */

@@ -1,11 +1,18 @@
 import type { ConditionsHost } from "../../constraints/index.js";
 import { amountOf, type Resources, typesOf } from "../../core/model/resources/resources.js";
 import { type ClusterBook, findMember } from "../cache/cluster-book.js";
-import type { NodeRefusal } from "../cache/node-refusals.js";
+import { everyNode, type NodeRefusal } from "../cache/node-refusals.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
 import { findFuturePod } from "./declared-features.js";
 
-type Scope = "binding" | "application" | "program" | "size" | "devices";
+type Scope =
+  | "binding"
+  | "application"
+  | "program"
+  | "size"
+  | "devices"
+  | "placeholders"
+  | "namespace";
 
 /**
  * The keys of the sets of pods that a refusal can cover together with this one. None goes beyond
@@ -21,6 +28,8 @@ export function scopesOf(book: ClusterBook, pod: PodFacts): Readonly<Record<Scop
     program: `program ${namespace} ${devices} ${program}`,
     size: `size ${namespace} ${typesOf(resources).map((type) => [type, amountOf(resources, type)])}`,
     devices: `devices ${namespace} ${devices}`,
+    placeholders: `placeholders ${namespace}`,
+    namespace: `namespace ${namespace}`,
   };
 }
 
@@ -33,11 +42,20 @@ export function deviceTypesOf(resources: Resources): readonly string[] {
 export function listRefusals(book: ClusterBook, pod: PodFacts): readonly NodeRefusal[] {
   const { refusals } = book.internal;
   if (refusals.active.get(pod.namespace).size === 0) return [];
-  const scopes = scopesOf(book, pod);
+  const { placeholders, ...others } = scopesOf(book, pod);
+  const scopes = needsPlaceholders(book, pod) ? { ...others, placeholders } : others;
   // A DaemonSet has a backoff of its own, and its pod may be the one that repairs the node.
   return (pod.requiredNode === null ? Object.values(scopes) : [scopes.binding])
     .flatMap((scope) => [...refusals.of(scope).values()])
     .filter((refusal) => refusals.isActive(refusal));
+}
+
+function needsPlaceholders({ applications }: ClusterBook, { applicationID }: PodFacts): boolean {
+  const app = applications.get(applicationID);
+  if (app === undefined || app.hasStarted) return false;
+  for (const { isVirtual } of app.submission?.placeholders?.values() ?? [])
+    if (!isVirtual) return true;
+  return false;
 }
 
 /** Filters out the nodes that are refused to a pod, or to the pod that a placeholder stands for. */
@@ -55,7 +73,12 @@ export function refusalHost(book: ClusterBook): ConditionsHost {
       const key = JSON.stringify([...texts]);
       // Refusals end scope by scope, so a pod may answer only for those with the same scopes.
       const cacheKey = `${[...new Set(refusals.map(({ scope }) => scope))]} ${key}`;
-      return { key, cacheKey, ignoresMembers: true, refuse: ({ id }) => texts.get(id) };
+      return {
+        key,
+        cacheKey,
+        ignoresMembers: true,
+        refuse: ({ id }) => texts.get(id) ?? texts.get(everyNode),
+      };
     },
   };
 }

@@ -2,12 +2,17 @@ import type { Denial } from "../cache/change.js";
 import { type ClusterBook, markDirty, markStale } from "../cache/cluster-book.js";
 import { nothing, type Pod } from "../cache/entries.js";
 import { isWanted } from "../cache/is-wanted.js";
+import { everyNode } from "../cache/node-refusals.js";
 import { isBinding } from "../cache/pod-state.js";
 import { scopesOf } from "../filters/refused-nodes.js";
+import type { PodFacts } from "../objects/pods/read-pod.js";
 import { release } from "./pod-requests.js";
 
 /** What was denied is tried again this long after the latest denial. */
-const retryMs = 30_000;
+const [retryMs, retryMsPerJob] = [30_000, 10_000];
+
+/** A pause doubles this often, to 8 minutes. */
+const maxDoublings = 4;
 
 const refusedWrites = {
   bind: "bind it",
@@ -17,20 +22,89 @@ const refusedWrites = {
 
 /** Gives back what the core allocated for a denied action, so that it can plan again. */
 export function applyDenial(book: ClusterBook, denial: Denial): void {
-  const { action, reason, unsent, isOutdated } = denial;
-  if (!isOutdated && isWanted(book, action)) {
-    if (action.kind === "createPlaceholder") backOff(book, action.owner.applicationID, reason);
-    if (action.kind === "bind" || action.kind === "bindClaim" || action.kind === "reserveDevices") {
-      const pod = book.pods.get(action.pod.uid);
-      const what = refusedWrites[action.kind];
-      if (pod !== undefined)
-        avoidNode(book, pod, action.nodeName, `the API server refuses to ${what}: ${reason}`);
-    }
-  }
+  const { action, unsent, isOutdated } = denial;
+  if (!isOutdated && isWanted(book, action)) avoidRepeat(book, denial);
   for (const each of [action, ...unsent]) {
     const pod = "pod" in each && isWanted(book, each) && book.pods.get(each.pod.uid);
     if (pod) unplace(book, pod);
   }
+}
+
+/**
+ * A webhook that is down fails slowly and on every node. Each job of a backlog would hold capacity
+ * for that long, so from the second job on its whole namespace pauses.
+ */
+function avoidRepeat(book: ClusterBook, { action, reason }: Denial): void {
+  const isDown = reason.includes("failed calling webhook");
+  if (action.kind === "createPlaceholder") {
+    const text = `the API server refuses a placeholder pod of its gang: ${reason}`;
+    backOff(book, action.owner.applicationID, text);
+    if (isDown) pause(book, action.owner, "placeholders", text);
+  } else if (action.kind === "delete") {
+    // Further gangs would get placeholders that their members can never replace.
+    pause(
+      book,
+      action.pod,
+      "placeholders",
+      `the API server refuses to delete a placeholder pod of its namespace: ${reason}`,
+    );
+  } else if (
+    action.kind === "bind" ||
+    action.kind === "bindClaim" ||
+    action.kind === "reserveDevices"
+  ) {
+    const pod = book.pods.get(action.pod.uid);
+    if (pod === undefined) return;
+    const text = `the API server refuses to ${refusedWrites[action.kind]}: ${reason}`;
+    if (!isDown) return avoidNode(book, pod, action.nodeName, text);
+    pause(book, pod.facts, "binding", text);
+    if (action.kind === "bind" && countDenied(book, pod.facts, everyNode) > 1)
+      pause(
+        book,
+        pod.facts,
+        "namespace",
+        `the API server fails to bind the pods of its namespace: ${reason}`,
+      );
+  }
+}
+
+/** Keeps some pods off all nodes, each time for twice as long. */
+function pause(
+  book: ClusterBook,
+  pod: PodFacts,
+  scope: "binding" | "placeholders" | "namespace",
+  text: string,
+): void {
+  const { refusals } = book.internal;
+  const refusal = refusals.entry(pod.namespace, scopesOf(book, pod)[scope], everyNode, book.now);
+  if (!refusals.isActive(refusal)) refusal.step += 1;
+  refusal.text = text;
+  // A job pauses longer than its namespace, so that the next attempt is that of another job.
+  const doublings = Math.min(refusal.step, maxDoublings) + (scope === "binding" ? 1 : 0);
+  refusals.enforce(refusal, book.now + retryMs * 2 ** doublings);
+}
+
+/** A binding that succeeds suggests a repair, so the long waits of its namespace end. */
+export function resumeNamespace(book: ClusterBook, pod: PodFacts): void {
+  const { refusals } = book.internal;
+  for (const each of refusals.active.get(pod.namespace))
+    if (each.scope.startsWith("binding") && [everyNode, pod.nodeName].includes(each.nodeName))
+      refusals.enforce(each, Math.min(each.until, book.now + retryMs));
+  if (refusals.byNode.get(everyNode).size === 0) return;
+  const paused = refusals.of(scopesOf(book, pod).namespace).get(everyNode);
+  if (paused !== undefined) refusals.forget(paused);
+}
+
+/** How many gangs and single pods of a namespace stay off a node because of their bindings. */
+function countDenied(
+  { internal: { refusals } }: ClusterBook,
+  { namespace }: PodFacts,
+  nodeName: string,
+): number {
+  return [...refusals.byNode.get(nodeName)].filter(
+    (each) =>
+      each.namespace === namespace && each.scope.startsWith("binding") && refusals.isActive(each),
+  ).length;
 }
 
 /** Releases the allocation of a pod that will not be bound. The pod then asks again. */
@@ -45,10 +119,9 @@ export function askAnew(book: ClusterBook, pod: Pod): void {
   markDirty(book, pod);
 }
 
-function backOff(book: ClusterBook, applicationID: string, message: string): void {
+function backOff(book: ClusterBook, applicationID: string, reason: string): void {
   const app = book.applications.get(applicationID);
   if (app === undefined) return;
-  const reason = `the API server refuses a placeholder pod of its gang: ${message}`;
   book.backoffs.set(app, { reason, until: book.now + retryMs });
   book.dirty.applications.add(app);
 }
@@ -61,7 +134,9 @@ export function avoidNode(book: ClusterBook, pod: Pod, nodeName: string, reason:
   const scope = scopesOf(book, pod.facts).binding;
   const denied = refusals.entry(pod.facts.namespace, scope, nodeName, book.now);
   denied.text = reason;
-  const until = book.now + retryMs;
+  // Otherwise a long backlog would take turns on a free node without end, and keep other work off it.
+  const until =
+    book.now + Math.max(retryMs, retryMsPerJob * countDenied(book, pod.facts, nodeName));
   for (const each of refusals.of(scope).values())
     if (each === denied || refusals.isActive(each)) refusals.enforce(each, until);
   book.timers.add(app, until);

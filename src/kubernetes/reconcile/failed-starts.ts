@@ -38,45 +38,66 @@ export function refuseNodeOf(
   const { refusals } = book.internal;
   const { namespace, nodeName, program } = facts;
   if (nodeName === null || facts.requiredNode !== null) return;
-  const scopes = scopesOf(book, facts);
   const runsElsewhere = ({ facts: other }: Pod): boolean =>
     other.hasStarted === true && other.program === program && other.nodeName !== nodeName;
-  let isNewEvidence = refusals.of(scopes.application).size === 0;
   const isOutlier = hasTimedOut && [...(application?.members ?? [])].some(runsElsewhere);
+  const nodes = countCapableNodes(book, facts);
+  const shared = findBlamedScopes(book, facts, { kind, reason, nodes, isOutlier });
+  const own = refusals.entry(namespace, scopesOf(book, facts).application, nodeName, book.now);
+  // The members of a gang share their Job's retries, so after a second loss it waits for another node.
+  const isCostly =
+    application?.isGang && own.step > 0 && nodes > 1 && (hasTimedOut ? isOutlier : kind !== "size");
   const firstStep = Number(hasTimedOut) + Number(isOutlier);
-  const entryOf = (scope: string) => refusals.entry(namespace, scope, nodeName, book.now);
   const lackedTypes = kind === "size" ? lackedTypesOf(facts, reason) : undefined;
-  const begun: NodeRefusal[] = [];
-  const begin = (refusal: NodeRefusal): void => {
+  const text = `a pod failed to start there (${reason})`;
+  let outcome: string | undefined;
+  for (const refusal of [own, ...shared]) {
+    const leastStep = isCostly && refusal === own ? backoffMinutes.length : firstStep;
     // Pods that were bound together are one attempt.
-    if (refusals.isActive(refusal)) return;
-    const step = Math.max(refusal.step, firstStep);
-    const text = `a pod failed to start there (${reason})`;
-    begun.push(Object.assign(refusal, { reason, text, lackedTypes, step: step + 1 }));
+    if (refusals.isActive(refusal) && refusal.step > leastStep) continue;
+    const step = Math.max(refusal.step, leastStep);
+    Object.assign(refusal, { reason, text, lackedTypes, step: step + 1 });
     refusals.enforce(refusal, book.now + 60_000 * (backoffMinutes[step] ?? longestMinutes));
-  };
-  begin(entryOf(scopes.application));
-  // What fails on most nodes says nothing about this one.
-  const half = countCapableNodes(book, facts) / 2;
-  if (refusals.of(scopes.application).size > Math.max(1, half)) return;
-  let isCertain = kind === "node" || kind === "size" || (isOutlier && isNewEvidence);
-  const similar = kind === "node" ? [] : [kind === "size" ? scopes.size : scopes.program];
-  for (const scope of [...similar, scopes.devices]) {
-    const isFirst = refusals.of(scope).size === 0;
-    const refusal = entryOf(scope);
-    const isSuspect = isNewEvidence && ++refusal.suspicions > maxSuspicions;
-    const isRelapse = refusal.reason === reason;
-    if (isCertain || ((isSuspect || isRelapse) && refusals.of(scope).size <= half)) begin(refusal);
-    [isCertain, isNewEvidence] = [false, isFirst];
+    const pods = refusal === own ? "The pods of its application" : "Similar pods of its namespace";
+    outcome = `${pods} stay off this node until ${new Date(refusal.until).toISOString()}.`;
   }
-  const widest = begun.at(-1);
-  if (widest === undefined) return;
-  const pods =
-    widest.scope === scopes.application
-      ? "The pods of its application"
-      : "Similar pods of its namespace";
-  const outcome = `${pods} stay off this node until ${new Date(widest.until).toISOString()}.`;
-  warnOfFailedStart(book, facts, reason, outcome);
+  if (outcome !== undefined) warnOfFailedStart(book, facts, reason, outcome);
+}
+
+interface Evidence extends StartFailure {
+  /** How many nodes have the pod's kinds of device. */
+  readonly nodes: number;
+  /** The same program runs on the other nodes of its gang. */
+  readonly isOutlier: boolean;
+}
+
+/**
+ * Counts a failure against its node, and returns the refusals beyond its application that follow.
+ * Three applications implicate their program, and three programs or sizes their kind of device.
+ * Only the first failure of each counts, and what fails on most nodes says nothing about this one.
+ */
+function findBlamedScopes(
+  book: ClusterBook,
+  pod: PodFacts,
+  { kind, reason, nodes, isOutlier }: Evidence,
+): readonly NodeRefusal[] {
+  const { refusals } = book.internal;
+  const [scopes, nodeName] = [scopesOf(book, pod), pod.nodeName ?? ""];
+  const earlier = refusals.of(scopes.application);
+  if (earlier.size - Number(earlier.has(nodeName)) >= Math.max(1, nodes / 2)) return [];
+  let isNew = earlier.size === 0;
+  let isCertain = kind === "node" || kind === "size" || (isOutlier && isNew);
+  const similar = kind === "node" ? [] : [kind === "size" ? scopes.size : scopes.program];
+  const blamed: NodeRefusal[] = [];
+  for (const scope of [...similar, scopes.devices]) {
+    if (!isCertain && !isNew && !refusals.of(scope).has(nodeName)) continue;
+    const isFirst = refusals.of(scope).size === 0;
+    const refusal = refusals.entry(pod.namespace, scope, nodeName, book.now);
+    const isSuspect = refusal.reason === reason || (isNew && ++refusal.suspicions > maxSuspicions);
+    if (isCertain || (isSuspect && refusals.of(scope).size <= nodes / 2)) blamed.push(refusal);
+    [isCertain, isNew] = [false, isFirst];
+  }
+  return blamed;
 }
 
 function lackedTypesOf({ resources }: PodFacts, reason: string): readonly string[] {

@@ -50,6 +50,8 @@ export interface Notes {
   readonly pods?: readonly PodNote[];
   readonly taints?: readonly (readonly [node: string, taints: readonly Taint[]])[];
   readonly namespaces?: readonly (readonly [name: string, labels: Texts])[];
+  /** Pods stay off nodes after failed starts or bindings, in a way that is not recorded. */
+  readonly hasRefusals?: true;
   readonly reasons?: readonly ReasonNote[];
 }
 

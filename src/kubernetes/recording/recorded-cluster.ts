@@ -16,8 +16,8 @@ export class RecordedCluster {
   readonly host: HostCallbacks;
   /** By application ID. */
   readonly reasons = new Map<string, NonNullable<ReasonNote["reason"]>>();
-  /** Whether a pod has had volumes or devices, so that a replay may place it elsewhere. */
-  hasClaims = false;
+  /** Whether a pod has had volumes, devices or refused nodes, so that a replay may differ. */
+  hasHiddenFilters = false;
   /** The scheduler was recording until at least this time. */
   recordedUntil: Millis = 0;
   private readonly pods = new Map<string, PodNote>();
@@ -54,9 +54,10 @@ export class RecordedCluster {
       this.updateNode(id, { labels: attributes });
   }
 
-  applyNotes({ pods = [], taints = [], namespaces = [], reasons = [] }: Notes): void {
+  applyNotes({ pods = [], taints = [], namespaces = [], reasons = [], hasRefusals }: Notes): void {
+    this.hasHiddenFilters ||= hasRefusals === true;
     for (const pod of pods) {
-      this.hasClaims ||= pod.hasClaims === true;
+      this.hasHiddenFilters ||= pod.hasClaims === true;
       const { applicationID, key, nodeName } = pod;
       this.pods.set(`${applicationID} ${key}`, pod);
       if (nodeName !== undefined) this.foreignPods.set(nodeName, [...this.othersThan(pod), pod]);

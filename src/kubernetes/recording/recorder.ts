@@ -6,6 +6,7 @@ import { snapshot } from "../../protocol/snapshot.js";
 import { type ClusterBook, findPod } from "../cache/cluster-book.js";
 import { type Application, keyOf, type Pod } from "../cache/entries.js";
 import { podFinder } from "../filters/expected-pods.js";
+import { listRefusals } from "../filters/refused-nodes.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
 import type { NamespaceFacts } from "../objects/read-namespace.js";
 import type { NodeFacts } from "../objects/read-node.js";
@@ -81,7 +82,7 @@ export class Recorder {
   addCall({ input, now: at, response: { effects } }: CoreCall): void {
     if (this.segment === undefined) return;
     const { requests = [], maxSteps = 0, maxAttempts } = input;
-    const { applications, holding } = this.shim.book;
+    const { applications, holding, internal } = this.shim.book;
     const declared = requests.flatMap((request) =>
       request.kind === "addApplication" || request.kind === "updateGang"
         ? (applications.get(request.applicationID) ?? [])
@@ -92,6 +93,7 @@ export class Recorder {
       ...[...declared, ...holding].flatMap((app) => this.notesOnExpected(app)),
     ];
     if (pods.length > 0) this.add({ at, pods });
+    if (internal.refusals.active.size > 0) this.add({ at, hasRefusals: true });
     const budgets = { maxSteps, ...(maxAttempts && { maxAttempts }) };
     this.add({ at, requests, ...budgets, effects } satisfies CallEntry);
   }
@@ -115,7 +117,9 @@ export class Recorder {
     const { pods, now: at } = this.shim.book;
     const own = waiting.filter(
       ({ uid, kind }) =>
-        kind === "refused" || kind.startsWith("scale-up") || isBeyondCore(pods.get(uid)),
+        kind === "refused" ||
+        kind.startsWith("scale-up") ||
+        isBeyondCore(this.shim.book, pods.get(uid)),
     );
     const before = this.reasons;
     const reasons: ReasonNote[] = [];
@@ -245,8 +249,11 @@ export class Recorder {
   }
 }
 
-function isBeyondCore(pod: Pod | undefined): boolean {
-  return pod !== undefined && (pod.held.as !== "ask" || hasClaims(pod.facts));
+function isBeyondCore(book: ClusterBook, pod: Pod | undefined): boolean {
+  return (
+    pod !== undefined &&
+    (pod.held.as !== "ask" || hasClaims(pod.facts) || listRefusals(book, pod.facts).length > 0)
+  );
 }
 
 /** Volumes and devices are filtered by objects that are not recorded. */

@@ -4,7 +4,7 @@ import * as make from "../support/objects.js";
 
 const { boundClaim, container, mounting, node, nodes, object, pod } = make;
 
-test("a node that rejects a pod is the last choice of that namespace for five minutes", () => {
+test("a node that rejects a pod is closed to that namespace for a minute", () => {
   const cluster = new ObjectCluster([...nodes("a1 a2"), pod("first")]);
   const nodeOfNext = (...more) => {
     const name = cluster.add(pod("next", ...more)).nodesOf("next");
@@ -15,7 +15,7 @@ test("a node that rejects a pod is the last choice of that namespace for five mi
   cluster.patch("Pod/first", { status: { phase: "Failed", reason: "UnexpectedAdmissionError" } });
   expect(nodeOfNext()).toBe("a2");
   expect(nodeOfNext({ metadata: { namespace: "other" } })).toBe("a1");
-  cluster.wait(300_000);
+  cluster.wait(60_000);
   expect(nodeOfNext()).toBe("a1");
 });
 

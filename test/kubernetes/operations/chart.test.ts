@@ -57,6 +57,11 @@ test("one value turns on autoscaling and its permissions", async () => {
   expect(text).toContain("capacitybuffers");
 });
 
+test("the address and the timeout for a pod's start are values", async () => {
+  const text = JSON.stringify(await render("listenAddress=::", "podStartTimeout=off"));
+  expect(text).toContain('"--listen=:::9180","--pod-start-timeout=off"');
+});
+
 test("the ServiceMonitor selects a Service with the port of the metrics", async () => {
   const objects = await render(
     "serviceMonitor.enabled=true",
@@ -73,12 +78,15 @@ test("the ServiceMonitor selects a Service with the port of the metrics", async 
   expect(JSON.parse(dashboard.data["ganger.json"]).title).toBe("ganger");
 });
 
-test.each(["schedulerName=volcano", "schedulerNames={a'b}", "startGate=off"])(
-  "the value %s is refused",
-  async (setting) => {
-    await expect(render(setting)).rejects.toThrow(/schema/);
-  },
-);
+test.each([
+  "schedulerName=volcano",
+  "schedulerNames={a'b}",
+  "startGate=off",
+  "podStartTimeout=soon",
+  "listenAddress=127.0.0.1:80",
+])("the value %s is refused", async (setting) => {
+  await expect(render(setting)).rejects.toThrow(/schema/);
+});
 
 test("an upgrade keeps the queues, unless their value changes", async () => {
   const path = "/api/v1/namespaces/batch/configmaps/yunikorn-configs";

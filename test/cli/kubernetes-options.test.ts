@@ -1,0 +1,21 @@
+import { expect, test } from "vitest";
+import { readArguments } from "../../src/cli/arguments.js";
+import { ganger } from "../support/cli.js";
+
+test.each([
+  ["--listen=[::1]:9180", { listen: { address: "::1", port: 9180 } }],
+  ["--listen=::1:9180", { listen: { address: "::1", port: 9180 } }],
+  ["--pod-start-timeout=1h", { podStartTimeoutMs: 3_600_000 }],
+  ["--pod-start-timeout=off", { podStartTimeoutMs: 0 }],
+])("%s is read", (option, settings) => {
+  expect(readArguments(["kubernetes", option])).toMatchObject({ command: settings });
+});
+
+test.each([
+  ["--listen=[::1:9180", "an address and a port"],
+  ["--listen=[]:9180", "an address and a port"],
+  ["--pod-start-timeout=30ms", "at least 1s or off"],
+  ["--pod-start-timeout=soon", "must be a duration"],
+])("%s is refused", (option, message) => {
+  expect(ganger("kubernetes", "--kubeconfig=missing", option).stderr).toContain(message);
+});

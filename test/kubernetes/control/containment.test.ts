@@ -1,0 +1,161 @@
+// Promise 13 by examples, with kubelets and controllers that react. See also `fault-drill.test.ts`.
+
+import { expect, test } from "vitest";
+import { ApiError } from "../../../src/kubernetes/control/api.js";
+import { pendingReasons } from "../../../src/kubernetes/reconcile/waiting-pods.js";
+import { slow } from "../../support/tiers.js";
+import type { Json } from "../bed/api.js";
+import { exits, rejects, runs, waits } from "../support/kubelet-statuses.js";
+import {
+  hour,
+  type Job,
+  minute,
+  SimulatedCluster,
+  tenantQueues,
+} from "../support/simulated-cluster.js";
+
+const { run } = SimulatedCluster;
+const statuses = {
+  rejection: rejects(),
+  StartError: exits(128, "StartError"),
+  ImagePullBackOff: waits("ImagePullBackOff"),
+};
+
+function breakNode(cluster: SimulatedCluster, status: Json): void {
+  cluster.kubelet = ({ spec }) => (spec.nodeName === "n0" ? status : runs);
+}
+
+function submitMany(cluster: SimulatedCluster, count: number, job: Partial<Job> = {}): Job[] {
+  return Array.from({ length: count }, (_, i) => cluster.submit("lab", `job${i}`, job));
+}
+
+const firstReason = ({ shim }: SimulatedCluster) => pendingReasons(shim, Date.now())[0]?.sentence;
+
+test.each(Object.entries(statuses))("after one %s, a member moves to an idle node", (_, status) =>
+  run(4, async (cluster) => {
+    breakNode(cluster, status);
+    const job = cluster.submit("lab", "train", { members: 3 });
+    for (const ms of [35 * minute, 5 * hour]) {
+      await cluster.wait(ms);
+      expect([cluster.running(job), job.losses]).toEqual([3, 1]);
+    }
+  }),
+);
+
+test.each(Object.entries(statuses))(
+  "after a %s, a gang with no other node frees the rest",
+  (_, status) =>
+    run(3, async (cluster) => {
+      breakNode(cluster, status);
+      cluster.submit("lab", "train", { members: 3 });
+      await cluster.wait(minute);
+      const next = cluster.submit("lab", "next", { members: 2 });
+      await cluster.wait(3 * hour);
+      expect(cluster.running(next)).toBe(2);
+    }),
+);
+
+test.for([
+  ["rejection", {}, 0],
+  ["rejection", { members: 4 }, 0],
+  ["rejection", { members: 4, gpus: 2 }, 0],
+  ["rejection", { retries: 0 }, 16],
+  ["rejection", { members: 4, retries: 0 }, 24],
+  ["StartError", { members: 4 }, 0],
+  ["StartError", { retries: 0 }, 24],
+  ["ImagePullBackOff", { members: 4 }, 0],
+] as const)(
+  "with %s on one node of 16, of 100 Jobs like %j, %i fail",
+  slow,
+  ([fault, job, failed]) =>
+    run(16, async (cluster) => {
+      breakNode(cluster, statuses[fault]);
+      for (let i = 0; i < 100; i++)
+        cluster.submit(`team${i % 4}`, `job${i}`, {
+          ...job,
+          runMs: hour + ((i * 37) % 1800) * 1000,
+        });
+      await cluster.wait(60 * hour);
+      expect(cluster.jobs.filter(({ outcome }) => outcome !== "succeeded").length).toBe(failed);
+    }),
+);
+
+test("a ReplicaSet does not loop, the cause is named, and the node is used after its repair", () =>
+  run(1, async (cluster) => {
+    breakNode(cluster, rejects("TopologyAffinityError"));
+    const set = cluster.submit("lab", "serve", { gpus: 2, retries: Infinity });
+    await cluster.wait(5 * minute);
+    expect(set.losses).toBe(2);
+    expect(cluster.messages).toContainEqual(expect.stringMatching(/^FailedStart n0.*Topology/));
+    expect(firstReason(cluster)).toMatch(/"n0".*TopologyAffinityError/);
+    breakNode(cluster, runs);
+    await cluster.wait(12 * minute);
+    expect(cluster.running(set)).toBe(1);
+  }));
+
+test.each([
+  ["a gang with a wrong image", 1, { members: 4, status: statuses.ImagePullBackOff }],
+  ["a sweep with a wrong command", 30, { image: "typo", status: statuses.StartError }],
+  ["a ReplicaSet that every node rejects", 1, { retries: Infinity, status: statuses.rejection }],
+])("%s leaves the cluster to the next job of its namespace", (_, count, job) =>
+  run(4, async (cluster) => {
+    submitMany(cluster, count, job);
+    await cluster.wait(20 * minute);
+    const next = cluster.submit("lab", "next", { members: 4 });
+    await cluster.wait(11 * minute);
+    expect(cluster.running(next)).toBe(4);
+  }),
+);
+
+test.each([
+  ["is empty", "", "no partitions"],
+  ["renames the partition", tenantQueues.replace("default", "gpus"), 'a partition named "default"'],
+])("a queue file that %s is rejected, and scheduling goes on", (_, text, message) =>
+  run(3, async (cluster) => {
+    for (const [i, file] of [tenantQueues, text, tenantQueues].entries()) {
+      cluster.setQueues(file);
+      cluster.submit("lab", `job${i}`);
+      await cluster.wait(minute);
+      expect(cluster.jobs.every((job) => job.work)).toBe(true);
+    }
+    expect(cluster.messages).toEqual([expect.stringContaining(message)]);
+  }),
+);
+
+test.each([
+  ["binding", {}],
+  ["placeholder", { members: 2, hasDriver: true }],
+  ["eviction", { members: 2, hasDriver: true }],
+])(
+  "while a webhook is down for each %s, a backlog leaves nodes free, and runs after the repair",
+  (write, job) =>
+    run(6, async (cluster) => {
+      cluster.admit = async (asked, namespace) => {
+        if (asked !== write || namespace !== "lab") return;
+        await new Promise((resolve) => setTimeout(resolve, 10_000));
+        throw new ApiError(500, 'failed calling webhook "guard"');
+      };
+      for (let i = 0; i < 12; i++) {
+        cluster.submit("lab", `job${i}`, { ...job, runMs: minute });
+        await cluster.wait(2 * minute);
+      }
+      const other = cluster.submit("other", "other", { members: 4, runMs: minute });
+      await cluster.wait(3 * minute);
+      expect(other.outcome).toBe("succeeded");
+      expect(pendingReasons(cluster.shim, Date.now()).at(-1)?.sentence).toContain("guard");
+      cluster.admit = () => {};
+      await cluster.wait(20 * minute);
+      expect(cluster.jobs.filter(({ outcome }) => outcome !== "succeeded").length).toBe(0);
+    }),
+);
+
+test("the slow bindings of one namespace do not delay those of another", () =>
+  run(4, async (cluster) => {
+    cluster.admit = (_, namespace) =>
+      namespace === "lab" && new Promise((resolve) => setTimeout(resolve, 10_000));
+    submitMany(cluster, 100, { gpus: 0 });
+    await cluster.wait(1000);
+    const other = cluster.submit("other", "other");
+    await cluster.wait(2000);
+    expect(cluster.running(other)).toBe(1);
+  }));

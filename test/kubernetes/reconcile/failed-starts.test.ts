@@ -1,0 +1,218 @@
+import { describe, expect, test } from "vitest";
+import { Metrics } from "../../../src/kubernetes/control/metrics.js";
+import { ganger } from "../../support/cli.js";
+import { Folder } from "../../support/folder.js";
+import type { Json } from "../bed/api.js";
+import {
+  cannotMount,
+  exits,
+  rejects,
+  restartsAfter,
+  runs,
+  waits,
+} from "../support/kubelet-statuses.js";
+import { ObjectCluster } from "../support/object-cluster.js";
+import * as make from "../support/objects.js";
+import { record } from "../support/recording.js";
+
+const { container, inGang, node, nodes, pod, pods, runningOn, selecting } = make;
+const [minute, hour] = [60_000, 3_600_000];
+const folder = new Folder();
+const startError = exits(128, "StartError");
+
+/** Whether a pod of a new application gets the node a1, whose kubelet then reports a status. */
+function attempt(cluster: ObjectCluster, status: Json, ...more: Json[]): boolean {
+  cluster.isSlow = ({ kind }) => kind === "bind";
+  const isPlaced =
+    cluster
+      .wait(1)
+      .add(pod("p", selecting("a1"), ...more))
+      .pending("p") === undefined;
+  if (isPlaced) cluster.patch("Pod/p", runningOn("a1", "Pending")).patch("Pod/p", { status });
+  cluster.delete("Pod/p");
+  return isPlaced;
+}
+const isOpen = (cluster: ObjectCluster, ...more: Json[]) => attempt(cluster, {}, ...more);
+
+function clusterAfter(status: Json, ...more: Json[]): ObjectCluster {
+  const cluster = new ObjectCluster(nodes("a1 a2"));
+  expect(attempt(cluster, status, ...more)).toBe(true);
+  return cluster;
+}
+
+describe("a refusal", () => {
+  test.each([
+    ["a fault of the node", rejects(), [false, false, false]],
+    ["a pod that does not fit", rejects("OutOfcpu"), [false, false, true]],
+    ["another rejection", rejects("SysctlForbidden"), [false, true, true]],
+    ["StartError", startError, [false, true, true]],
+    ["StartError with restarts", restartsAfter("StartError"), [false, true, true]],
+    ["a crash", exits(1, "Error"), [true, true, true]],
+    ["an eviction by the kubelet", { phase: "Failed", reason: "Evicted" }, [true, true, true]],
+    ["a first failed pull", waits("ErrImagePull"), [true, true, true]],
+  ])("after %s covers no more pods than it must", (_, status, open) => {
+    const own = make.labelled({ applicationId: "own" });
+    const cluster = clusterAfter(status, own);
+    expect([own, {}, container(1)].map((each) => isOpen(cluster, each))).toEqual(open);
+    expect(isOpen(cluster, container(0))).toBe(true);
+    expect(isOpen(cluster, own, make.inNamespace("other"))).toBe(true);
+  });
+
+  test("grows with each failure, until a pod starts", () => {
+    const cluster = clusterAfter(rejects());
+    for (const minutes of [1, 15, 240, 720, 720]) {
+      expect(isOpen(cluster.wait(minutes * minute - 10))).toBe(false);
+      expect(attempt(cluster.wait(10), rejects())).toBe(true);
+    }
+    attempt(cluster.wait(12 * hour), runs);
+    attempt(cluster, rejects());
+    expect([isOpen(cluster), isOpen(cluster.wait(minute))]).toEqual([false, true]);
+  });
+
+  test("spreads from three applications to their image, and from three images to the namespace", () => {
+    const image = (name: string) => container(8, { image: name });
+    const cluster = new ObjectCluster(nodes("a1 a2"));
+    const placed = [..."aaaabcd"].map((name) => attempt(cluster, startError, image(name)));
+    expect(placed).toEqual([true, true, true, false, true, true, false]);
+  });
+
+  test("does not spread on the only node", () => {
+    const cluster = new ObjectCluster(nodes("a1"));
+    for (let i = 0; i < 6; i++) expect(attempt(cluster, startError)).toBe(true);
+  });
+
+  test("ends with the first two changes of its node, and with every uncordon", () => {
+    const cluster = clusterAfter(rejects());
+    expect(isOpen(cluster.patch("Node/a1", make.labelled({ any: "label" })))).toBe(false);
+    const change = (cpu: string) =>
+      attempt(cluster.patch("Node/a1", { status: { allocatable: { cpu } } }), rejects());
+    expect(["31", "32", "31"].map(change)).toEqual([true, true, false]);
+    expect(isOpen(cluster.add(node("a1", { spec: { unschedulable: true } }), node("a1")))).toBe(
+      true,
+    );
+  });
+
+  test("for NUMA alignment ends when a pod frees GPUs", () => {
+    const cluster = clusterAfter(rejects("TopologyAffinityError"), container(2));
+    cluster.add(
+      pod("cpu", container(0), runningOn("a1")),
+      pod("gpu", container(3), runningOn("a1")),
+    );
+    expect(isOpen(cluster.delete("Pod/cpu"), container(2))).toBe(false);
+    expect(isOpen(cluster.delete("Pod/gpu"), container(2))).toBe(true);
+  });
+
+  test("keeps placeholder pods off the node", () => {
+    const cluster = clusterAfter(rejects()).add(node("a3"), make.driver("spark", 2)).wait(5000);
+    const workers = [...cluster.objects.values()].filter(({ metadata }) =>
+      metadata.name.includes("workers"),
+    );
+    expect(workers.map(({ spec }) => spec.nodeName).sort()).toEqual(["a2", "a3"]);
+  });
+
+  test("is explained by a recording, and is no difference in its replay", async () => {
+    const cluster = clusterAfter(rejects());
+    const recording = record(cluster, folder.path);
+    cluster.add(...pods("next", 2)).completeSlowActions();
+    await recording.flush();
+    expect(ganger("replay", folder.path).code).toBe(0);
+    expect(ganger("explain", "--state", folder.path).stdout).toContain("UnexpectedAdmissionError");
+  });
+
+  test("is a metric while it lasts", () => {
+    const cluster = clusterAfter(rejects());
+    const { state, book } = cluster.shim;
+    const metrics = new Metrics(() => ({
+      state,
+      waiting: [],
+      isLeader: true,
+      refusals: book.internal.refusals.listActive(),
+    }));
+    expect(metrics.render()).toContain(
+      'ganger_node_refusals{node="a1",reason="UnexpectedAdmissionError",scope="namespace"} 1',
+    );
+    cluster.wait(minute);
+    expect(metrics.render()).not.toContain('node="a1"');
+  });
+});
+
+describe("a member that does not start", () => {
+  const gangWith = (status: Json, settings = {}) =>
+    new ObjectCluster([...nodes("a1 a2"), ...pods("g", 2, inGang("g", 2))], settings).patch(
+      "Pod/g-0",
+      { status },
+    );
+  const noImage = waits("ImagePullBackOff");
+
+  test.each([
+    ["a missing image", noImage, 30],
+    ["a missing Secret", waits("CreateContainerConfigError"), 30],
+    [
+      "an init container's image",
+      { phase: "Pending", initContainerStatuses: noImage.containerStatuses },
+      30,
+    ],
+    ["StartError with restarts", restartsAfter("StartError"), 30],
+    ["a volume", { ...cannotMount, startTime: new Date(0).toISOString() }, 120],
+  ])("for %s is evicted in time, also by a new leader", (_, status, minutes) => {
+    const cluster = gangWith(status)
+      .wait(minutes * minute - 1)
+      .restart();
+    expect(cluster.evicted).toEqual([]);
+    expect(cluster.wait(1).evicted).toEqual(["g-0"]);
+  });
+
+  test.each([
+    ["it pulls slowly", () => gangWith(waits("ContainerCreating"))],
+    ["its init container runs", () => gangWith(waits("PodInitializing"))],
+    ["it crashes after its start", () => gangWith(restartsAfter("Error"))],
+    [
+      "the error passes",
+      () =>
+        gangWith(noImage)
+          .wait(29 * minute)
+          .patch("Pod/g-0", { status: runs }),
+    ],
+    ["the timeout is off", () => gangWith(noImage, { podStartTimeoutMs: 0 })],
+  ])("stays if %s", (_, create) => {
+    expect(create().wait(24 * hour).evicted).toEqual([]);
+  });
+
+  test("gets the whole timeout after a long init container", () => {
+    const conditions = [{ type: "Initialized", lastTransitionTime: new Date(hour).toISOString() }];
+    const cluster = gangWith(waits("PodInitializing")).wait(hour);
+    cluster.patch("Pod/g-0", {
+      status: { ...noImage, conditions, startTime: new Date(0).toISOString() },
+    });
+    expect(cluster.wait(29 * minute).evicted).toEqual([]);
+    expect(cluster.wait(minute).evicted).toEqual(["g-0"]);
+  });
+
+  const ofVolcano = make.merge(inGang("g", 2), { spec: { schedulerName: "volcano" } });
+  test.each([
+    ["is adopted", ofVolcano, {}],
+    ["has moved by its scheduler's name", ofVolcano, { additionalSchedulerNames: ["volcano"] }],
+    ["is in no gang", {}, {}],
+  ])("is only reported if it %s", (_, kind, settings) => {
+    const stuck = pod("p", kind, runningOn("a1"), { status: noImage });
+    const cluster = new ObjectCluster(
+      [node("a1"), make.namespaceWith("default", {}, make.tenantLabel())],
+      settings,
+    );
+    cluster
+      .wait(1)
+      .add(stuck)
+      .wait(hour)
+      .patch("Pod/p", { status: waits("ErrImagePull") });
+    expect(cluster.wait(24 * hour).evicted).toEqual([]);
+    expect(cluster.warnings).toEqual([expect.stringContaining("It stays bound")]);
+  });
+
+  test("does not take down a gang that has run", () => {
+    const cluster = gangWith(runs)
+      .wait(hour)
+      .delete("Pod/g-0")
+      .add(pod("new", inGang("g", 2)));
+    expect(cluster.patch("Pod/new", { status: noImage }).wait(24 * hour).evicted).toEqual(["new"]);
+  });
+});

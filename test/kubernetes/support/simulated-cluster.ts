@@ -1,0 +1,276 @@
+import { setMaxListeners } from "node:events";
+import { syncBuiltinESMExports } from "node:module";
+import { Readable } from "node:stream";
+import timers from "node:timers/promises";
+import { vi } from "vitest";
+import { ApiError } from "../../../src/kubernetes/control/api.js";
+import { scheduleCluster } from "../../../src/kubernetes/control/schedule-cluster.js";
+import { Shim } from "../../../src/kubernetes/reconcile/shim.js";
+import { defaultConfig } from "../../../src/protocol/config/index.js";
+import type { Json } from "../bed/api.js";
+import { type Asked, fakeApi } from "../control/fake-api.js";
+import { exits, runs } from "./kubelet-statuses.js";
+import * as make from "./objects.js";
+import { randomOf } from "./random.js";
+
+export const [minute, hour] = [60_000, 3_600_000];
+
+/** A Job, which is a gang if it has several members. */
+export interface Job {
+  name: string;
+  namespace: string;
+  members: number;
+  gpus: number;
+  /** The time that all its members must run together. */
+  runMs: number;
+  /** Infinite: like a ReplicaSet, it replaces a pod at once. */
+  retries: number;
+  image: string;
+  /** Its first pod creates the others once it runs, so the gang needs placeholder pods. */
+  hasDriver?: boolean;
+  /** What every kubelet reports for its pods. */
+  status?: Json;
+  losses: number;
+  outcome?: "succeeded" | "failed";
+  pods: Set<Json>;
+  /** Set while all its members run. */
+  work?: { since: number; timer: NodeJS.Timeout };
+}
+
+export type Write = "binding" | "eviction" | "placeholder";
+
+export const tenantQueues = `
+partitions:
+  - name: default
+    placementrules: [{ name: tag, value: namespace, create: true }]
+    queues:
+      - name: root
+        submitacl: "*"
+        properties: { submit.namespaces: $own, preemption.maxgraceperiod: 10m }
+        childtemplate: { properties: { priority.policy: fence } }`;
+
+const timeOf = (afterMs = 0): string => new Date(Date.now() + afterMs).toISOString();
+
+/**
+ * An in-memory API server with kubelets and a Job controller. The scheduler runs on it from its
+ * watches to its writes, in virtual time.
+ */
+export class SimulatedCluster {
+  readonly jobs: Job[] = [];
+  /** The warning events and the errors in the log. */
+  readonly messages: string[] = [];
+  /** The status that a kubelet gives a new pod. */
+  kubelet: (pod: Json) => Json = () => runs;
+  /** Whether a deleted pod ever goes away. */
+  terminates: (pod: Json) => boolean = () => true;
+  /** An admission webhook, which may wait and may throw an `ApiError`. */
+  admit: (write: Write, namespace: string) => unknown = () => {};
+  readonly shim = new Shim(
+    { schedulerName: "ganger", gatherMs: 2000, startGate: "fit" },
+    defaultConfig(),
+  );
+  private readonly objects = new Map<string, Json>();
+  private readonly owners = new WeakMap<Json, Job>();
+  private readonly watches = new Map<string, Readable>();
+  private serial = 0;
+
+  /** Runs a scenario on the nodes `n0`, `n1` and so on, with 8 GPUs each. */
+  static async run<Result>(
+    nodes: number,
+    scenario: (cluster: SimulatedCluster) => Promise<Result>,
+  ): Promise<Result> {
+    const restoreTime = useVirtualTime();
+    const cluster = new SimulatedCluster();
+    for (let i = 0; i < nodes; i++) cluster.put(make.node(`n${i}`));
+    cluster.setQueues(tenantQueues);
+    const stop = new AbortController();
+    setMaxListeners(0, stop.signal);
+    const api = fakeApi(
+      (asked) => cluster.answer(asked),
+      async (path) => cluster.watch(path, stop.signal),
+    );
+    const scheduling = scheduleCluster(api, cluster.shim, {
+      queues: { namespace: "ganger", names: ["queues"] },
+      mayAct: () => true,
+      onReport: (reason) => cluster.messages.push(reason),
+      onFault: ({ message }) => cluster.messages.push(message),
+      signal: stop.signal,
+    });
+    try {
+      await cluster.wait(1000);
+      return await scenario(cluster);
+    } finally {
+      stop.abort();
+      await cluster.wait(2 * minute);
+      restoreTime();
+      await scheduling;
+    }
+  }
+
+  async wait(ms: number): Promise<void> {
+    await vi.advanceTimersByTimeAsync(ms);
+  }
+
+  put(object: Json, type = "MODIFIED"): void {
+    const plural = `${object.kind.toLowerCase()}s`;
+    const key = `${plural}/${object.metadata.name}`;
+    object.metadata.uid ??= `uid-${this.serial++}`;
+    object.metadata.creationTimestamp ??= timeOf();
+    if (type === "DELETED") this.objects.delete(key);
+    else this.objects.set(key, object);
+    const watch = this.watches.get(`${object.apiVersion} ${plural}`);
+    watch?.push(`${JSON.stringify({ type, object })}\n`);
+  }
+
+  setQueues(text: string): void {
+    this.put(make.object("v1", "ConfigMap", "queues", { data: { "queues.yaml": text } }));
+  }
+
+  submit(namespace: string, name: string, options: Partial<Job> = {}): Job {
+    const defaults = { members: 1, gpus: 8, runMs: 100 * hour, retries: 6, image: "train" };
+    const job: Job = { namespace, name, ...defaults, losses: 0, pods: new Set(), ...options };
+    this.jobs.push(job);
+    if (job.members > 1 && !job.hasDriver)
+      this.put(
+        make.merge(make.volcanoGroup({ minMember: job.members }), {
+          metadata: { namespace, name },
+        }),
+      );
+    for (let i = 0; i < (job.hasDriver ? 1 : job.members); i++) this.createPod(job);
+    return job;
+  }
+
+  running({ pods }: Job): number {
+    return [...pods].filter(({ status }) => status.phase === "Running").length;
+  }
+
+  deletePod(pod: Json, graceMs = 30_000): void {
+    if (pod.metadata.deletionTimestamp) return;
+    pod.metadata.deletionTimestamp = timeOf(graceMs);
+    const isInstant = graceMs === 0 || !pod.spec.nodeName;
+    this.put(pod, isInstant ? "DELETED" : "MODIFIED");
+    if (!isInstant && this.terminates(pod)) setTimeout(() => this.put(pod, "DELETED"), 5000);
+    this.replace(pod);
+  }
+
+  private watch(path: string, signal: AbortSignal): Readable {
+    const stream = new Readable({ read: () => {}, signal });
+    this.watches.set(collectionOf(path), stream);
+    return stream;
+  }
+
+  private async answer({ method, path, body }: Asked & { body: Json }): Promise<Json> {
+    if (method === "GET") {
+      const isListed = ({ apiVersion, kind }: Json) =>
+        `${apiVersion} ${kind.toLowerCase()}s` === collectionOf(path);
+      return { items: [...this.objects.values()].filter(isListed) };
+    }
+    const [namespace, plural, name, part] = path.split(/[/?]/).slice(4);
+    if (plural === "events") {
+      if (body.type === "Warning")
+        this.messages.push(`${body.reason} ${body.involvedObject.name}: ${body.message}`);
+      return {};
+    }
+    if (method !== "PATCH")
+      await this.admit(
+        method === "DELETE" ? "eviction" : name ? "binding" : "placeholder",
+        namespace,
+      );
+    const pod = this.objects.get(`pods/${name ?? body.metadata.name}`);
+    if (name === undefined) {
+      if (pod) throw new ApiError(409, "it exists");
+      return this.bind(structuredClone(body), body.spec.nodeName);
+    }
+    if (pod?.metadata.uid !== (body.metadata ?? body.preconditions).uid)
+      throw new ApiError(404, "it is gone");
+    if (method === "DELETE") return this.deletePod(pod, 1000 * (body.gracePeriodSeconds ?? 30));
+    if (part === "status") return this.report(pod, { ...pod.status, ...body.status });
+    if (pod.spec.nodeName) throw new ApiError(409, "it is bound");
+    if (path.includes("dryRun")) return {};
+    pod.metadata.annotations = { ...pod.metadata.annotations, ...body.metadata.annotations };
+    return this.bind(pod, body.target.name);
+  }
+
+  private bind(pod: Json, nodeName: string): void {
+    pod.spec.nodeName = nodeName;
+    pod.status = { phase: "Pending", startTime: timeOf() };
+    this.put(pod);
+    setTimeout(() => this.report(pod, this.owners.get(pod)?.status ?? this.kubelet(pod)), 1000);
+  }
+
+  private report(pod: Json, status: Json): void {
+    if (pod.metadata.deletionTimestamp) return;
+    pod.status = { startTime: pod.status.startTime, ...status };
+    this.put(pod);
+    const job = this.owners.get(pod);
+    if (status.phase === "Failed") this.replace(pod);
+    if (status.phase !== "Running" || !job || job.work) return;
+    if (job.hasDriver) for (let i = 1; i < job.members; i++) this.createPod(job);
+    if (this.running(job) === job.members)
+      job.work = {
+        since: Date.now(),
+        timer: setTimeout(() => this.end(job, "succeeded"), job.runMs),
+      };
+  }
+
+  private createPod(job: Job): void {
+    const { name, namespace, members, gpus, image, retries, hasDriver } = job;
+    if (job.outcome || job.pods.size === members) return;
+    const kind = Number.isFinite(retries) ? "Job" : "ReplicaSet";
+    const ownerReferences = [{ kind, name, uid: name, controller: true }];
+    const gang = hasDriver
+      ? make.inGang(name, members)
+      : make.annotated({ "scheduling.k8s.io/group-name": name });
+    const pod = make.pod(
+      `${name}-${this.serial++}`,
+      make.container(gpus, { image }),
+      members > 1 ? gang : {},
+      {
+        metadata: { namespace, ownerReferences },
+        status: { phase: "Pending" },
+      },
+    );
+    job.pods.add(pod);
+    this.owners.set(pod, job);
+    this.put(pod);
+  }
+
+  /** A job resumes from a checkpoint. A preempted one restarts all its pods, without using a retry. */
+  private replace(pod: Json): void {
+    const job = this.owners.get(pod);
+    if (!job?.pods.delete(pod) || job.outcome) return;
+    clearTimeout(job.work?.timer);
+    job.runMs -= Date.now() - (job.work?.since ?? Date.now());
+    job.work = undefined;
+    if (pod.status.conditions?.[0]?.reason !== "PreemptionByScheduler") job.losses += 1;
+    else for (const other of job.pods) this.deletePod(Object.assign(other, { status: pod.status }));
+    const backoffMs = Number.isFinite(job.retries) ? 5000 * 2 ** job.losses : 0;
+    if (job.losses > job.retries) this.end(job, "failed");
+    else setTimeout(() => this.createPod(job), backoffMs);
+  }
+
+  private end(job: Job, outcome: Job["outcome"]): void {
+    Object.assign(job, { outcome, work: undefined });
+    for (const pod of job.pods)
+      if (outcome === "failed") this.deletePod(pod);
+      else this.report(pod, exits(0, "Completed"));
+  }
+}
+
+function collectionOf(path: string): string {
+  return path.replace(/\?.*/, "").replace(/^\/apis?\/(.+?)(\/namespaces\/\w+)?\/(\w+)$/, "$1 $3");
+}
+
+/** Also seeds the jitter of retries. Returns a function that undoes both. */
+function useVirtualTime(): () => void {
+  const [sleep, random] = [timers.setTimeout, Math.random];
+  vi.useFakeTimers({ now: Date.UTC(2026, 0, 1) });
+  timers.setTimeout = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
+  Math.random = randomOf(1);
+  syncBuiltinESMExports();
+  return () => {
+    vi.useRealTimers();
+    [timers.setTimeout, Math.random] = [sleep, random];
+    syncBuiltinESMExports();
+  };
+}
