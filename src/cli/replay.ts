@@ -63,7 +63,9 @@ export function runReplay({ file, until, snapshot, json, force }: ReplayArgument
     renderReplay(emitted, overview, calendarStartAt),
   );
   if (isUnchecked)
-    warn(io, ["volumes and devices are not recorded, so not every decision was checked"]);
+    warn(io, [
+      "refused nodes, volumes and devices are not recorded, so not every decision was checked",
+    ]);
   if (difference === null) return exitCodes.ok;
   printError(io, renderDifference(difference));
   return exitCodes.incomplete;

@@ -5,7 +5,7 @@ import type { Millis } from "../../core/base/time.js";
 import { namesOtherScheduler } from "../cache/adoption.js";
 import { type ClusterBook, markDirty } from "../cache/cluster-book.js";
 import type { Application, Pod } from "../cache/entries.js";
-import { isInGang, isRunning } from "../cache/pod-state.js";
+import { isInGang, isPlaced, isRunning } from "../cache/pod-state.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
 import type { StartFailure } from "../objects/pods/start-failure.js";
 import { noteStarted, refuseNodeOf, warnOfFailedStart } from "./failed-starts.js";
@@ -80,7 +80,7 @@ function isMoved(book: ClusterBook, pod: PodFacts): boolean {
 function setGangDeadline(book: ClusterBook, { application: app, facts: failed }: Pod): void {
   const deadline = book.now + longWaitFactor * timeoutOf(book);
   if (app?.submission?.plan?.gang.style !== "Hard" || !Number.isFinite(deadline)) return;
-  if (app.submission.runDeadline !== undefined || failed.hasStarted) return;
+  if (app.submission.runDeadline !== undefined || failed.hasStarted || failed.isPlaceholder) return;
   for (const { facts } of app.members) {
     if (facts.nodeName === null) continue;
     if (isMoved(book, facts) || startTimeOf(book, facts) < failed.createdAt) return;
@@ -93,7 +93,7 @@ function setGangDeadline(book: ClusterBook, { application: app, facts: failed }:
 export function enforceRunDeadline(book: ClusterBook, app: Application): void {
   const { submission } = app;
   if (submission?.runDeadline === undefined || !submission.plan) return;
-  const bound = [...app.members].filter((pod) => isRunning(book, pod));
+  const bound = [...app.members].filter((pod) => isPlaced(book, pod));
   const { taskGroups, minTotalMembers = 0 } = submission.plan.declaration;
   const minimum = Math.max(
     minTotalMembers,

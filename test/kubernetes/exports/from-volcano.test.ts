@@ -55,7 +55,9 @@ test("a maximum of 0 GPUs pauses a queue", () => {
   const setMax = (max: number) =>
     cluster.tell({
       kind: "queues",
-      request: configureRequest(make.queueFile.replace(`${gpu}: 8`, `${gpu}: ${max}`)),
+      request: configureRequest(
+        make.queueFile.replace(`${gpu}: 8`, `${gpu}: ${max}, pods: 100000`),
+      ),
     });
   setMax(16);
   setMax(0)
