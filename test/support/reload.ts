@@ -22,7 +22,12 @@ export function partitionOf(name: string, queues: string, more = ""): string {
 }
 
 /** The request that brings a queues.yaml, whatever is wrong with it. */
-export const reload: (text: string) => Request = configureRequest;
+export function reload(text: string): Request {
+  const decoded = decodeConfig(text);
+  // The core accepts a configuration without partitions, although `configureRequest` does not.
+  if (!decoded.ok || decoded.config.partitions.length > 0) return configureRequest(text);
+  return { kind: "configure", config: decoded.config, checksum: decoded.checksum };
+}
 
 /** The same in the form of the core, without a checksum: it is never the one in force. */
 export function reloadWithoutChecksum(text: string): Request {

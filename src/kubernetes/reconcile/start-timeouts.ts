@@ -15,11 +15,11 @@ import { hasRunningMinimum } from "./trees/tree-start.js";
 
 const defaultTimeoutMs = 30 * 60_000;
 
-/**
- * Waits that show no error get this many timeouts: that of a gang for another node, and that of a
- * pod for its sandbox, which older kubelets also report as missing during a slow pull.
- */
-const longWaitFactor = 4;
+/** A sandbox gets this many timeouts, as older kubelets also report none during a slow pull. */
+const sandboxFactor = 2;
+
+/** A gang gets this many to find another node. Evicting it costs its Job a retry for each pod. */
+const gangFactor = 4;
 
 function timeoutOf({ settings, isOffline }: ClusterBook): Millis {
   return (!isOffline && (settings.podStartTimeoutMs ?? defaultTimeoutMs)) || Infinity;
@@ -47,7 +47,7 @@ function isFinal(failure: StartFailure | undefined): boolean {
 export function startTimeoutOf(book: ClusterBook, pod: PodFacts): Millis {
   if (pod.startFailure === undefined) return Infinity;
   const { kind, since = 0 } = pod.startFailure;
-  const waitMs = timeoutOf(book) * (kind === "sandbox" ? longWaitFactor : 1);
+  const waitMs = timeoutOf(book) * (kind === "sandbox" ? sandboxFactor : 1);
   return Math.max(since, startTimeOf(book, pod)) + waitMs;
 }
 
@@ -78,7 +78,7 @@ function isMoved(book: ClusterBook, pod: PodFacts): boolean {
 
 /** Only for a gang's first pods. Once it has run, its disruption mode decides. */
 function setGangDeadline(book: ClusterBook, { application: app, facts: failed }: Pod): void {
-  const deadline = book.now + longWaitFactor * timeoutOf(book);
+  const deadline = book.now + gangFactor * timeoutOf(book);
   if (app?.submission?.plan?.gang.style !== "Hard" || !Number.isFinite(deadline)) return;
   if (app.submission.runDeadline !== undefined || failed.hasStarted || failed.isPlaceholder) return;
   for (const { facts } of app.members) {

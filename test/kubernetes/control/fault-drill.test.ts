@@ -142,8 +142,7 @@ const faults: [string, Inject, number, RegExp?][] = [
     1,
     /^FailedStart n0.*ImagePullBackOff/,
   ],
-  // It looks like a slow pull, so each gang that reveals it idles its other nodes for two hours.
-  ["a node cannot mount volumes", brokenNode(cannotMount), 2, /^FailedStart n0.*Sandbox/],
+  ["a node cannot mount volumes", brokenNode(cannotMount), 1, /^FailedStart n0.*Sandbox/],
   ["a node keeps becoming NotReady", flapping(notReady, runs), 1],
   [
     "a node's GPUs come and go",

@@ -153,7 +153,7 @@ describe("a member that does not start", () => {
       30,
     ],
     ["StartError with restarts", restartsAfter("StartError"), 30],
-    ["a volume", { ...cannotMount, startTime: new Date(0).toISOString() }, 120],
+    ["a volume", { ...cannotMount, startTime: new Date(0).toISOString() }, 60],
   ])("for %s is evicted in time, also by a new leader", (_, status, minutes) => {
     const cluster = gangWith(status)
       .wait(minutes * minute - 1)
