@@ -37,7 +37,9 @@ test("`ganger pool serve` continues in the folder of release 9a131b8, with its l
     { name: "count", user: "user-a", state: "succeeded" },
     { name: "train", user: "user-a", state: "succeeded" },
   ]);
-  expect(await run("logs train --attempt 1")).toBe("grün in / at first\n");
-  expect(await run("logs train")).toBe("grün in / again\n");
-  expect(await run("logs count")).toMatch(/^1\n2\n.*\n\[3072 bytes omitted\]\n.*\n999\n1000\n$/s);
+  const logs = async (line: string) =>
+    (await run(`logs ${line}`)).replace(/^ganger: warning: .* belongs to user-a\n/m, "");
+  expect(await logs("train --attempt 1")).toBe("grün in / at first\n");
+  expect(await logs("train")).toBe("grün in / again\n");
+  expect(await logs("count")).toMatch(/^1\n2\n.*\n\[3072 bytes omitted\]\n.*\n999\n1000\n$/s);
 });
