@@ -28,7 +28,14 @@ export class ForcedTriggers {
   /** @param nextAt  the time of the next call */
   check(state, nextAt: number): void {
     const [{ reservations, applications }] = state.partitions;
-    if (reservations && this.left.stale-- > 0) {
+    // A held place is expected to start at the time of the plan, so a later plan has a later start.
+    const mayMove =
+      reservations?.some(({ plannedAt }) => plannedAt < state.now) &&
+      [...applications.rows()].some(({ held }) =>
+        held?.some(({ purpose }) => purpose === "remainder"),
+      );
+    if (mayMove) this.checker.excuse("9-stale");
+    else if (reservations && this.left.stale-- > 0) {
       const stale = reservations.map((row) => ({ ...row, isStale: true }));
       this.expectNothing("9-stale", state, { reservations: stale }, state.now);
     }

@@ -1,0 +1,27 @@
+// Bounded delays that are accepted by "When to stop" in README.md. None may grow.
+import { readdirSync, readFileSync } from "node:fs";
+import { expect, test } from "vitest";
+import { minute } from "./scenario.js";
+import { simulate } from "./simulate.js";
+
+const folder = new URL("deviations/", import.meta.url);
+
+const deviations = [
+  // Flavors, limits and a lost node. At minute 13 a second job could reserve the other flavor, after
+  // which the ask could start. No call is due until the hour after a pass is over.
+  { file: "second-holder-after-a-pass.json", check: "9-wake", ask: "j6-1", startsBy: 62 * minute },
+];
+
+test("each saved deviation has its delay", () => {
+  expect(deviations.map(({ file }) => file).sort()).toEqual(readdirSync(folder).sort());
+});
+
+test.each(deviations)("$file fails only $check, and no worse", ({ file, check, ask, startsBy }) => {
+  const { calls, violations } = simulate(JSON.parse(readFileSync(new URL(file, folder), "utf8")));
+  const start = calls.find(({ effects }) =>
+    effects.some((each) => each.kind === "newAllocation" && each.allocationKey === ask),
+  );
+  // Once the case passes, it belongs in `cases/`.
+  expect(violations.map((each) => each.check)).toEqual([check]);
+  expect(start.at).toBeLessThanOrEqual(startsBy * 1000);
+});
