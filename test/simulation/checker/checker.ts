@@ -244,7 +244,9 @@ export class Checker {
 function decisionsIn(effects) {
   const items = effects
     .flatMap((effect) => effect.releases?.map((one) => ({ kind: effect.kind, ...one })) ?? [effect])
-    .filter(({ kind, state }) => (state ? state === "Failing" : !kind.startsWith("accepted")))
+    .filter(({ kind, state }) =>
+      state ? ["Failing", "Completed"].includes(state) : !kind.startsWith("accepted"),
+    )
     .filter(({ terminationType }) => terminationType !== "STOPPED_BY_RM");
   const keyOf = (item) =>
     item.kind === "newAllocation"
