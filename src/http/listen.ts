@@ -3,6 +3,7 @@ import http, { type RequestListener } from "node:http";
 /** A server that runs until it is stopped. */
 export interface Listening {
   readonly port: number;
+  readonly url: string;
   readonly stop: () => Promise<void>;
 }
 
@@ -17,8 +18,11 @@ export async function listen(
     server.listen(options.port, options.address, resolve);
   });
   const bound = server.address();
+  const port = typeof bound === "object" && bound !== null ? bound.port : options.port;
+  const host = options.address.includes(":") ? `[${options.address}]` : options.address;
   return {
-    port: typeof bound === "object" && bound !== null ? bound.port : options.port,
+    port,
+    url: `http://${host}:${port}/`,
     stop: () => {
       server.closeAllConnections();
       return new Promise((resolve) => server.close(() => resolve()));

@@ -1,8 +1,10 @@
 import type { NewConfig } from "../../core/contract/input.js";
-import { findPartition, type Partition } from "../../core/model/partition/partition.js";
+import type { ConfigFault } from "../../core/model/config-fault.js";
+import type { Partition } from "../../core/model/partition/partition.js";
 import { decodeConfig } from "../../protocol/config/decode-config.js";
 import { decodeConfigFile } from "../../protocol/config/decode-file.js";
 import type { ConfigIssue, ConfigWarning } from "../../protocol/config/issue.js";
+import { refuseEmpty, refuseWithoutDefault } from "../../protocol/config/missing-partition.js";
 
 /** One leaf. It is not named `default`, so that a job with a misspelled queue is rejected. */
 export const defaultQueues = {
@@ -18,10 +20,7 @@ export function decodeQueues(source: string | object, warn?: (message: string) =
     const hint = renderHint(source, decoded.issues);
     throw new Error(`invalid queue configuration: ${decoded.issues.map(render).join("; ")}${hint}`);
   }
-  // Applying a truncated file would remove every job from the store.
-  if (decoded.config.partitions.length === 0) {
-    throw new Error("invalid queue configuration: it is empty or has no partitions");
-  }
+  throwIfRefused(refuseEmpty(decoded.config));
   for (const warning of decoded.warnings) warn?.(`queues: ${render(warning)}`);
   return { kind: "configure", config: decoded.config, checksum: decoded.checksum };
 }
@@ -32,8 +31,12 @@ export function decodePoolQueues(
   warn: (message: string) => void,
 ): NewConfig {
   const queues = decodeQueues(source, warn);
-  if (findPartition(queues.config, undefined) !== undefined) return queues;
-  throw new Error('invalid queue configuration: a pool needs a partition named "default"');
+  throwIfRefused(refuseWithoutDefault(queues.config, "a pool"));
+  return queues;
+}
+
+function throwIfRefused(fault: ConfigFault | undefined): void {
+  if (fault !== undefined) throw new Error(`invalid queue configuration: ${fault.message}`);
 }
 
 /** Tells the name of a queue file from its text. */

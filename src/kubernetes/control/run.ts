@@ -75,8 +75,7 @@ async function serveStatus(
   if (status === undefined) return undefined;
   try {
     const page = await listen(status, replica.createStatusHandler(status.hosts));
-    const host = status.address.includes(":") ? `[${status.address}]` : status.address;
-    onNotice?.(`the status page is at http://${host}:${page.port}/`, "info");
+    onNotice?.(`the status page is at ${page.url}`, "info");
     return page;
   } catch (fault) {
     onNotice?.(`there is no status page: ${fault instanceof Error ? fault.message : fault}`);

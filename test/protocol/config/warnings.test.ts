@@ -296,7 +296,7 @@ test("warnings are bounded, and an object has them without positions", () => {
   });
 });
 
-test("Q-31 a file without partitions is good, and would stop everything", () => {
+test("Q-31 a file without partitions decodes, with a warning", () => {
   const warning = { code: "WARN_NO_PARTITIONS", message: expect.any(String), path: "" };
   for (const text of ["", "# nothing\n", "\n\npartitions:", "partitions: []"]) {
     expect(warningsOf(text), text).toEqual([{ ...warning, line: 1, column: 1 }]);

@@ -40,7 +40,7 @@ export function findWarnings(
   const warnings: ConfigWarning[] = [];
   const warn = collector(warnings);
   if (partitions.length === 0) {
-    warn("WARN_NO_PARTITIONS", whole, "no partitions: a reload with it would stop everything");
+    warn("WARN_NO_PARTITIONS", whole, "no partitions: a reload with it is rejected");
   }
   for (const partition of partitions) {
     const submitters = new Submitters();
