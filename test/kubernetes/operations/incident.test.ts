@@ -97,7 +97,7 @@ async function checkQueries(prometheus): Promise<void> {
   const query = async (expr) =>
     (await prometheus(`query?query=${encodeURIComponent(expr)}`)).result;
   const { rules } = (await prometheus("rules")).groups[0];
-  expect(rules.map(({ health }) => health)).toEqual(Array(9).fill("ok"));
+  expect(rules.map(({ health }) => health)).toEqual(Array(10).fill("ok"));
   const described = Object.keys(await prometheus("metadata"));
   for (const expr of [...queries, ...rules.map((rule) => rule.query)]) {
     for (const name of expr.match(/(ganger|yunikorn)_\w+/g))
