@@ -68,6 +68,8 @@ export function renderObstacleAt(
     );
   if (obstacle.isLimitDistrusted)
     clauses.push("its run-time limit does not count, because overruns have postponed that job");
+  if (obstacle.isDriverRefused)
+    clauses.push("new drivers wait for that job, because executors of earlier ones have passed it");
   if (releaseAt !== undefined)
     clauses.push(
       `its gang is below its minimum and is released ${when(releaseAt)} unless repaired`,

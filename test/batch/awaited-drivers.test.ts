@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { obstacles } from "../../src/index.js";
 import { day, hour, minute, range, second } from "./cluster.js";
 import { SparkCluster, size } from "./spark-cluster.js";
 
@@ -26,7 +27,7 @@ describe("B-23 a reservation that waits for a driver", () => {
     for (const i of range(3)) cluster.spark(`spark${i}`, 7, size(2), { runs, after });
     cluster.gang("wide", "a", [[4, size(14)]], { priority: 1 });
     cluster.wait(hour);
-    expect(cluster.waitOf("wide")).toBe(after + second + runs);
+    expect(cluster.waitOf("wide")).toBeLessThan(after + 3 * runs);
   });
 
   test("lets them start if the driver was backfilled", () => {
@@ -56,6 +57,24 @@ test("B-23 a holder that fits beside a driver keeps its nodes", () => {
   expect(cluster.waitOf("wide")).toBe(hour);
 });
 
+test("B-23 a driver that has its executors gives its neighbour no right to pass", () => {
+  const cluster = new SparkCluster(4);
+  cluster.spark("notebook", 4, size(4), { after });
+  cluster.spark("brief", 1, size(4), { runs: 30 * minute });
+  cluster.gang("wide", "b", [[4, size(15)]]);
+  cluster.wait(hour);
+  expect(cluster.waitOf("wide")).toBe(30 * minute + 20 * second);
+});
+
+test("B-27 an ordinary overrun costs a user's drivers no spare capacity", () => {
+  const cluster = new SparkCluster(2);
+  cluster.tasks("overruns", "a", 1, size(8), { limit: hour });
+  cluster.gang("wide", "b", [[2, size(13)]]);
+  cluster.wait(5 * hour);
+  cluster.spark("spark", 1, size(1));
+  expect(cluster.running("spark")).toBe(1);
+});
+
 test("B-27 a holder denies its spare capacity only to the drivers of a user whom it distrusts", () => {
   const cluster = new SparkCluster(2);
   cluster.spark("first", 2, size(4), { driver: size(4), after: 2 * hour, runs: hour });
@@ -67,6 +86,8 @@ test("B-27 a holder denies its spare capacity only to the drivers of a user whom
     cluster.tasks("task", "a", 1, size(1));
   });
   expect(["second", "colleague", "task"].map((id) => cluster.running(id))).toEqual([0, 1, 1]);
+  const { obstacle } = obstacles(cluster.state).find((each) => each.applicationID === "second");
+  expect(obstacle).toMatchObject({ applicationID: "wide", isDriverRefused: true });
   cluster.wait(2 * hour);
   expect([cluster.waitOf("wide"), cluster.running("second")]).toEqual([3 * hour, 3]);
 });

@@ -72,6 +72,35 @@ describe("B-05 executors within minResources", () => {
     expect(cluster.running("spark")).toBe(1);
   });
 
+  test("leave the minimum with their end, so larger ones are counted anew", () => {
+    const cluster = new SparkCluster(4);
+    const job = cluster.spark("spark", 8, size(1), { total: 8 });
+    cluster.wait(minute);
+    for (const key of [...job.live.keys()].slice(1)) cluster.release("spark", key);
+    cluster.together(() => {
+      cluster.tasks("later", "a", 16, size(4));
+      cluster.send(range(8).map(() => cluster.ask(job, { ...job.worker, size: size(4) })));
+    });
+    expect(cluster.running("spark")).toBe(3);
+  });
+
+  test.each(["member", "gang"])(
+    "do not let a work queue starve a gang: disruption %s",
+    (disruption) => {
+      const cluster = new SparkCluster(4);
+      const spec = { minResources: size(16), disruption };
+      cluster.gang("queue", "a", [[1, size(4)]], { spec, extra: 3, limit: hour });
+      cluster.gang("wide", "b", [[4, size(16)]]);
+      const job = cluster.jobs.get("queue");
+      for (let i = 0; i < 30 && job.live.size > 0; i++) {
+        cluster.wait(10 * minute);
+        cluster.release("queue", [...job.live.keys()][0], { succeeded: true });
+        cluster.send([cluster.ask(job, job.members[0])]);
+      }
+      expect(cluster.waitOf("wide")).toBeLessThan(2 * hour);
+    },
+  );
+
   testMany(range(10))("a stream of jobs that need all of them ends: seed %i", (seed) => {
     const { int, pick } = dice(seed);
     const cluster = new SparkCluster(6, size(31, 120));

@@ -57,9 +57,9 @@ export class SparkCluster extends Cluster {
   }
 
   /** Ends one running member. */
-  release(id, allocationKey) {
+  release(id, allocationKey, more = {}) {
     this.jobs.get(id).live.delete(allocationKey);
-    const named = { applicationID: id, allocationKey };
+    const named = { applicationID: id, allocationKey, ...more };
     this.send([{ kind: "releaseAllocation", ...named, terminationType: "STOPPED_BY_RM" }]);
   }
 }

@@ -73,7 +73,8 @@ export function hasRunEnough(view: View, member: MemberEntry): boolean {
 export function protectedUntil({ app, placedAt, status }: MemberEntry): Millis {
   const runMs = minimumRunOf(app);
   if (runMs === 0) return 0;
-  const startedAt = app.gangState?.startedAt ?? (status === "held" ? null : placedAt);
+  const unit = app.gangState?.disruption === "gang" ? app.gangState : undefined;
+  const startedAt = unit?.startedAt ?? (status === "held" ? null : placedAt);
   return startedAt === null ? 0 : startedAt + runMs;
 }
 

@@ -35,6 +35,8 @@ interface Details {
   readonly backfillUntil?: Millis;
   /** The holder does not trust its run-time limit, after overruns by its user or queue. */
   readonly isLimitDistrusted?: true;
+  /** It may start a driver, and the workers of earlier drivers have postponed the holder. */
+  readonly isDriverRefused?: true;
   /** Its gang is degraded, and is released whole at this time unless repaired. Source: B-06. */
   readonly releaseAt?: Millis;
   /**

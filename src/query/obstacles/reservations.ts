@@ -4,6 +4,7 @@ import type { Millis } from "../../core/base/time.js";
 import { isFailure } from "../../core/flow/cycle/failure.js";
 import { tryDemand } from "../../core/flow/cycle/try-demand.js";
 import { eligibleNodes, isInfeasible } from "../../core/flow/planner/feasibility.js";
+import { refusesDriver } from "../../core/flow/reservation/awaited-drivers.js";
 import {
   blockingAnyVariant,
   blockingReservations,
@@ -59,7 +60,10 @@ export function describeReserved(
 ): Obstacle {
   const { applicationID } = reservation.row;
   const backfill = distrusts(reservation, demand.app)
-    ? { isLimitDistrusted: true as const }
+    ? {
+        isLimitDistrusted: true as const,
+        ...(refusesDriver(reservation, demand) && { isDriverRefused: true as const }),
+      }
     : optional("backfillUntil", findBackfillEnd(view, demand));
   if (scope !== null)
     return { kind: "kept-for-gang", at: accountName(scope), applicationID, ...backfill };
@@ -84,7 +88,10 @@ function findBackfillEnd(view: View, demand: Demand): Millis | undefined {
 /** Equal for demands that the same reservations may block. */
 export function reservationsKey(view: View, demand: Demand): string {
   return blockingAnyVariant(view, demand)
-    .map((entry) => `${entry.seniority} ${distrusts(entry, demand.app)}`)
+    .map(
+      (entry) =>
+        `${entry.seniority} ${distrusts(entry, demand.app)} ${refusesDriver(entry, demand)}`,
+    )
     .join();
 }
 

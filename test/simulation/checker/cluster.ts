@@ -263,9 +263,13 @@ export class Cluster {
       if (job.announced && !workers.some(({ isPlaceholder }) => isPlaceholder))
         job.minimum.g1 = Math.min(job.announced.g1, job.workersAsked);
       if (!job.gang?.minResources || job.isIndivisible) continue;
-      const left = job.gang.minResources.gpu - sumOf(pods, "gpu", ({ isDriver }) => isDriver);
+      const left =
+        job.gang.minResources.gpu - sumOf(running, "gpu", (pod) => pod.job === job && pod.isDriver);
       const admitted = workers.filter(({ size }, i) => (i + 1) * size.gpu <= left).length;
-      job.minimum.g1 = this.runs(job) ? Math.max(job.minimum.g1, admitted) : 0;
+      const hasLeader = running.some(
+        (pod) => pod.job === job && (pod.isDriver || pod.startedAt <= job.runningSince),
+      );
+      job.minimum.g1 = hasLeader ? admitted : 0;
     }
   }
 

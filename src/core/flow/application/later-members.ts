@@ -4,85 +4,80 @@
 // two executors of 4 join, and a third is surplus. Members that never ask degrade nothing.
 // Source: B-05.
 
-import { ascending } from "../../base/order.js";
-import type { Millis } from "../../base/time.js";
+import { ascending, inOrder } from "../../base/order.js";
 import type { GangState } from "../../index/asks/gang-state.js";
 import { isLive } from "../../index/asks/member-status.js";
-import { selectionOrder } from "../../index/asks/rank-order.js";
 import type { ApplicationEntry, MemberEntry } from "../../index/entries.js";
+import { slotsIn } from "../../index/nodes/node-pool.js";
 import type { View } from "../../ledger/view.js";
-import { addTo, isWithin, newAmounts, type Sum } from "../../model/resources/amounts.js";
+import { addTo, amountIn, isWithin, newAmounts } from "../../model/resources/amounts.js";
 import { fits } from "../../model/resources/resources.js";
 
-/** Adds the members for which a gang was admitted to its minimum, running ones first. */
-export function admitLaterMembers(view: View, app: ApplicationEntry, gang: GangState): void {
-  const total = findAdmittedTotal(app, gang);
-  if (total === undefined) return;
-  const all = [...app.members.values()];
-  const live = all.filter(isLive).sort(ascending(({ order }) => order));
-  const pending = all.filter(isNewMember).sort(selectionOrder);
-  const used = newAmounts();
-  const counts = new Map<string | null, number>();
-  const surplus: MemberEntry[] = [];
-  for (const member of [...live, ...pending]) {
-    const { taskGroupName: name } = member.shape;
-    const count = counts.get(name) ?? 0;
-    counts.set(name, count + 1);
-    if (count < gang.minimumOf(name)) addTo(used, admittedSizeOf(view, member));
-    else if (!member.shape.originator || !app.submission.gang) surplus.push(member);
-  }
-  for (const member of surplus) {
-    const [name, size] = [member.shape.taskGroupName, admittedSizeOf(view, member)];
-    const mayJoin =
-      app.submission.gang || outgrowsPlaceholder(member, live[0]?.placedAt ?? view.now);
-    if (!mayJoin || !isWithin(total, used, size)) continue;
-    addTo(used, size);
-    gang.setMinimum(name, gang.minimumOf(name) + 1);
+/**
+ * Sets the minimums to the members within `minResources`, while a leader runs. Not with
+ * `disruption: gang`: the total is checked only in sum, so a worker that fits on no node would have
+ * its leader released and started again without end.
+ */
+export function admitWithinTotal({ submission }: ApplicationEntry, gang: GangState): void {
+  if (gang.bySize === undefined || gang.disruption === "gang" || gang.isDeclaredTree) return;
+  const declared = new Map(submission.gang?.taskGroups.map((each) => [each.name, each.minMember]));
+  const [leader] = gang.listLeaders();
+  const counts = leader && countWithinTotal(gang, declared);
+  for (const [name, minMember] of declared) {
+    const current = gang.minimumOf(name);
+    // Victims stay missing, or their replacements would count as new members and go first.
+    const kept = leader && gang.lostTo === "preemption" ? current : Math.min(current, minMember);
+    const minimum = Math.max(kept, counts?.get(name) ?? 0);
+    if (minimum !== current) gang.setMinimum(name, minimum);
   }
 }
 
-/** Returns to the declared minimums. A leader that starts again has no workers yet. */
-export function dropLaterMembers({ gangState: gang, submission }: ApplicationEntry): void {
-  if (!gang?.minResources.types.length) return;
-  for (const { name, minMember } of submission.gang?.taskGroups ?? [])
-    if (gang.minimumOf(name) > minMember) gang.setMinimum(name, minMember);
+/** By task group. Running members use the total first, and among them the declared ones. */
+function countWithinTotal(
+  { bySize, minResources: total }: GangState,
+  declared: ReadonlyMap<string | null, number>,
+): Map<string | null, number> {
+  const kinds = [...(bySize ?? [])].flatMap(([key, members]) => {
+    const [first] = members;
+    return first === undefined ? [] : { key, first, count: members.size };
+  });
+  kinds.sort(
+    inOrder(
+      ascending(({ first }) => Number(!isLive(first))),
+      ascending(({ first }) => Number(!declared.get(first.shape.taskGroupName))),
+      ascending(({ key }) => key),
+    ),
+  );
+  const [used, counts] = [newAmounts(), new Map<string | null, number>()];
+  const left = (type: number): number =>
+    total.types.includes(type)
+      ? amountIn(total, type) - (used[type] ?? 0)
+      : Number.POSITIVE_INFINITY;
+  for (const { first, count } of kinds) {
+    const { size, shape } = first;
+    // A further driver would prolong the admission.
+    if (shape.originator && !isLive(first)) continue;
+    const within = isWithin(total, used, size) ? Math.min(count, slotsIn(left, size)) : 0;
+    addTo(used, size, isLive(first) ? count : within);
+    counts.set(shape.taskGroupName, (counts.get(shape.taskGroupName) ?? 0) + within);
+  }
+  return counts;
 }
 
 /**
- * Undefined: no member can join. `minResources` is checked only in sum, so with `disruption: gang`
- * a worker that fits on no node would have its leader released and started again without end.
+ * Without a declaration, a cancelled placeholder leaves the minimum. A new ask takes its part if it
+ * is too large for that placeholder, and comes before the placeholder would have timed out.
  */
-function findAdmittedTotal(app: ApplicationEntry, gang: GangState): Sum | undefined {
-  if (!gang.keepsMinimum || gang.isDeclaredTree || app.life.timedOut) return undefined;
-  if (app.submission.gang === undefined) {
-    const hasUnused = [...app.groups.values()].some(
-      (each) => gang.minimumOf(each.name) < each.count,
-    );
-    return app.life.started && hasUnused ? app.wholeGang : undefined;
-  }
-  const { live, disruption, minResources } = gang;
-  return live > 0 && disruption === "member" && minResources.types.length > 0
-    ? minResources
-    : undefined;
-}
-
-/** Whether an ask adds a member, instead of replacing a placeholder. */
-function isNewMember({ app, status, shape }: MemberEntry): boolean {
-  return status === "pending" && !app.groups.get(shape.taskGroupName ?? "")?.free.size;
-}
-
-/** A member counts with the size of its placeholder, if its task group has had any. */
-function admittedSizeOf({ names }: View, { app, shape, size }: MemberEntry): Sum {
-  const group = app.groups.get(shape.taskGroupName ?? "");
-  return group === undefined ? size : names.sizeOf(group.minResource);
-}
-
-/** Whether it is too large for a placeholder that would still have been waiting for it. */
-function outgrowsPlaceholder({ app, shape, size }: MemberEntry, startedAt: Millis): boolean {
-  const group = app.groups.get(shape.taskGroupName ?? "");
-  return (
-    group !== undefined &&
-    !fits(group.minResource, size.resources) &&
-    shape.createdAt < startedAt + app.submission.placeholderTimeoutMs
-  );
+export function admitOutgrown({ names, now }: View, { app, shape, size }: MemberEntry): void {
+  const { gangState: gang, submission, life, groups } = app;
+  const group = groups.get(shape.taskGroupName ?? "");
+  if (!gang || submission.gang || !life.started || life.timedOut || group?.free.size !== 0) return;
+  if (fits(group.minResource, size.resources) || gang.pendingSurplusOf(group.name) === 0) return;
+  const used = newAmounts();
+  for (const { name, minResource } of groups.values())
+    addTo(used, names.sizeOf(minResource), gang.minimumOf(name));
+  if (!isWithin(app.wholeGang, used, names.sizeOf(group.minResource))) return;
+  for (const member of app.members.values())
+    if (isLive(member) && member.placedAt + submission.placeholderTimeoutMs <= now) return;
+  gang.setMinimum(group.name, gang.minimumOf(group.name) + 1);
 }

@@ -15,7 +15,7 @@ import { forecastEvictions } from "../../ledger/window-evictions.js";
 import { defaultGracePeriodMs, type GangLoss } from "../../model/application/gang.js";
 import { graceCapOf } from "../../model/queue/safeguards.js";
 import { awaitStarvation, endStarvation } from "./await-start.js";
-import { admitLaterMembers, dropLaterMembers } from "./later-members.js";
+import { admitWithinTotal } from "./later-members.js";
 import { noteGroupLoss, reconcileGroups, reconcileSubgangs } from "./reconcile-trees.js";
 
 /** Brings forecasts, timers, reservations and nominations in line with the changed members. */
@@ -28,17 +28,15 @@ export function reconcileGangs(view: View, partition: PartitionEntry): void {
     // Its declaration may have been removed since.
     if (gang === null) continue;
     if (!app.isRemoved) {
-      if (gang.live === 0) dropLaterMembers(app);
-      if (gang.hasNewMembers) admitLaterMembers(view, app, gang);
+      reconcileStart(app, gang);
+      admitWithinTotal(app, gang);
       if (gang.tree === undefined) reconcileWait(view, app, gang);
       else reconcileSubgangs(view, app, gang.tree);
       reconcileDegradation(view, app, gang);
-      reconcileStart(app, gang);
       reconcileRemainder(app, gang);
       markApplicationDirty(app);
     }
     gang.isUnreconciled = false;
-    gang.hasNewMembers = false;
   }
   changed.length = 0;
 }
@@ -105,10 +103,12 @@ export function armGraceTimer({ now }: View, app: ApplicationEntry): void {
   else clearTimer(app.partition, "grace", subject);
 }
 
-/** Placeholders do no work, so the minimum run time starts with the first real member. */
+/** The start of its first real member, which decides its minimum run time and its leaders. */
 function reconcileStart(app: ApplicationEntry, gang: GangState): void {
   const isTimed = gang.keepsMinimum && gang.disruption === "gang" && minimumRunOf(app) > 0;
-  const running = isTimed ? [...app.members.values()].filter(isLive) : [];
+  const isNeeded = isTimed || gang.bySize !== undefined;
+  if (isNeeded && gang.startedAt !== null && gang.live > app.placeholderCount) return;
+  const running = isNeeded ? [...app.members.values()].filter(isLive) : [];
   const starts = running.flatMap(({ shape, placedAt }) => (shape.placeholder ? [] : placedAt));
   if (starts.length === 0) gang.startedAt = null;
   else gang.startedAt ??= starts.reduce((earliest, at) => Math.min(earliest, at));

@@ -7,7 +7,7 @@ import { countTurn } from "../../ledger/entitlement/contention.js";
 import { allocationsIn, countEvictions } from "../../ledger/evictions.js";
 import { heldPlacesOf } from "../../ledger/held-places.js";
 import { noteRequest } from "../../ledger/notes.js";
-import { groupOf, type View } from "../../ledger/view.js";
+import type { View } from "../../ledger/view.js";
 import type { TerminationType } from "../../model/application/allocation.js";
 import { noteLoss } from "../application/reconcile-gangs.js";
 import { emitReleased } from "../messages/release-messages.js";
@@ -30,18 +30,18 @@ export function requestRelease(
 }
 
 /**
- * Where the placeholders set the minimum, one that was never used does not count. But in a gang that
- * is useless below its minimum, it still stands for a pending ask that could not take it, such as a
- * larger one, or one to which its node is closed.
+ * Where the placeholders set the minimum, one that was never used does not count. But it still stands
+ * for a pending ask that could not take it: a larger one or, in a gang that is useless below its
+ * minimum, one to which its node is closed.
  */
 function noteUnusedPlaceholder(placeholder: MemberEntry): void {
-  const { gangState: gang, submission } = placeholder.app;
+  const { gangState: gang, submission, life } = placeholder.app;
   if (submission.gang !== undefined) return noteLoss(placeholder, "timeout");
   const isWanted =
-    gang?.disruption === "gang" && gang.pendingSurplusOf(placeholder.shape.taskGroupName ?? "") > 0;
+    gang &&
+    (gang.disruption === "gang" || !life.timedOut) &&
+    gang.pendingSurplusOf(placeholder.shape.taskGroupName ?? "") > 0;
   if (!isWanted) gang?.lowerMinimum(placeholder);
-  // Without the last one, the asks that were to replace them are members of their own.
-  if (groupOf(placeholder).free.size === 1) gang?.noteNewMembers();
 }
 
 /** Requests the preemption of allocations in one effect. */

@@ -15,7 +15,6 @@ import { markApplicationDirty, type View } from "../../ledger/view.js";
 import type { Submission } from "../../model/application/application.js";
 import { topologyTextOf } from "../../model/application/topology-scope.js";
 import { endWait } from "../application/await-start.js";
-import { dropLaterMembers } from "../application/later-members.js";
 import { endDegradation, trackDegradation } from "../application/reconcile-gangs.js";
 import { releaseHeldPlaces } from "../member/expected-members.js";
 import { countEnd } from "../member/remove-member.js";
@@ -31,13 +30,12 @@ export function replaceGang(
   submission: Submission,
   moves: Moves,
 ): void {
-  const { gangState: old, partition } = app;
+  const { gangState: old, partition, submission: before } = app;
   // A gang of placeholders that gets no declaration stays what it is.
   const staysUndeclared = (app.submission.gang ?? submission.gang) === undefined;
   const isRegrouped =
     moves.size > 0 || topologyTextOf(app.submission.gang) !== topologyTextOf(submission.gang);
   endSplitReplacements(moves);
-  dropLaterMembers(app);
   if (submission.gang === undefined && !staysUndeclared) {
     endWait(app);
     endDegradation(app);
@@ -50,11 +48,11 @@ export function replaceGang(
     clearTimer(partition, "asks", submission.id);
     app.gangState = newGangState(view.names, app);
   });
-  if (old !== null && !staysUndeclared) carryOver(view, app, old);
+  if (old !== null && !staysUndeclared) carryOver(view, app, old, before);
   endInvalidClaims(app, isRegrouped);
   // What is known about the demands of a tree is filed under its application.
   if (app.gangState?.tree !== undefined) partition.emptyCluster = null;
-  app.gangState?.noteNewMembers();
+  app.gangState?.noteChange();
   // The new declaration may turn its members into victims.
   retryUnitSearches(partition);
   retryUnitSearches(app);
@@ -82,7 +80,7 @@ function moveToGroup(member: MemberEntry, taskGroupName: string | null): void {
 }
 
 /** Keeps what the old gang has lost, and frees the places that a lower minimum no longer needs. */
-function carryOver(view: View, app: ApplicationEntry, old: GangState): void {
+function carryOver(view: View, app: ApplicationEntry, old: GangState, before: Submission): void {
   const { gangState: gang } = app;
   if (gang === null) return;
   gang.lostTo = old.lostTo;
@@ -96,7 +94,9 @@ function carryOver(view: View, app: ApplicationEntry, old: GangState): void {
   trackDegradation(view, app);
   const held = groupBy(heldPlacesOf(app, "replacement"), ({ shape }) => shape.taskGroupName);
   for (const [name, places] of held) {
-    if (gang.minimumOf(name) < old.minimumOf(name))
+    // Members within `minResources` have raised the old minimum, and will raise the new one.
+    const declared = before.gang?.taskGroups.find((each) => each.name === name)?.minMember;
+    if (gang.minimumOf(name) < Math.min(old.minimumOf(name), declared ?? Number.POSITIVE_INFINITY))
       releaseHeldPlaces(view, places.slice(Math.max(0, -gang.surplusOf(name))));
   }
 }

@@ -14,6 +14,7 @@ import { isLive } from "../../index/asks/member-status.js";
 import type { MemberEntry, QuotaScope } from "../../index/entries.js";
 import { expectedEndOf } from "../../index/reservations/expected-ends.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
+import { findPostponement } from "../../ledger/reservations.js";
 import { amountIn, isWithin, type Sum } from "../../model/resources/amounts.js";
 import { fitsOnlyInSum } from "../planner/assumed-members.js";
 import { distrusts } from "./run-time.js";
@@ -24,16 +25,17 @@ export function waitsForDriverOf(holder: ReservationEntry, { app, total }: Deman
   const { originators } = app.partition.reservations;
   const isAwaited = (member: MemberEntry): boolean =>
     isLive(member) && expectedEndOf(member, holder.row) <= holder.startAt;
-  // All members of a gang wait for the rest of its `minResources`, as a driver does.
-  const isAdmitted = app.gangState && isWithin(app.gangState.minResources, app.allocated, total);
-  const own = [...(isAdmitted ? app.members.values() : (originators.get(app) ?? []))].filter(
-    isAwaited,
-  );
+  // The leaders of a gang wait for the rest of its `minResources`, as a driver does.
+  const { gangState: gang } = app;
+  const leaders =
+    gang && isWithin(gang.minResources, app.allocated, total) ? gang.listLeaders() : [];
+  const own = [...new Set([...leaders, ...(originators.get(app) ?? [])])].filter(isAwaited);
   if (own.length === 0) return false;
-  // A holder may fit beside any one driver, and not beside all of them.
+  // A holder may fit beside any one driver, and not beside all that wait for members.
   const withOtherDrivers = (members: MemberEntry[], others: MemberEntry[]): Sum => {
     const drivers = others.filter(
-      (each) => each.shape.originator && each.app !== app && isAwaited(each),
+      (each) =>
+        each.shape.originator && each.app !== app && each.app.pendingCount > 0 && isAwaited(each),
     );
     const [{ types }, all] = [totalOf(members), totalOf([...members, ...drivers])];
     return { types, amounts: types.map((type) => amountIn(all, type)) };
@@ -70,6 +72,7 @@ export function waitsForDriverOf(holder: ReservationEntry, { app, total }: Deman
  */
 export function refusesDriver(holder: ReservationEntry, { app, asks, remainder }: Demand): boolean {
   return (
+    findPostponement(holder.demand)?.hasLateWorkers === true &&
     distrusts(holder, app) &&
     (remainder !== undefined || asks.some(({ shape }) => shape.originator || shape.placeholder))
   );

@@ -16,6 +16,7 @@ import {
   topologyTextOf,
 } from "../../model/application/topology-scope.js";
 import type { Sum } from "../../model/resources/amounts.js";
+import { renderResources } from "../../model/resources/resources.js";
 import type { ApplicationEntry, MemberEntry } from "../entries.js";
 import { noteVictimChange } from "../preemption/victim-list.js";
 import { queuesUp } from "../queues/find-up.js";
@@ -69,6 +70,8 @@ export class GangState {
   live = 0;
   /** By flavor, its live and nominated members that do not list exactly one. Source: K-04. */
   flavors: Map<string, number> | undefined;
+  /** With `minResources`: its live and its pending members, in sets of equal ones. */
+  readonly bySize: Map<string, Set<MemberEntry>> | undefined;
   lostTo: GangLoss | null = null;
   degradedSince: Millis | null = null;
   /** As in `GangStatus`. */
@@ -78,8 +81,6 @@ export class GangState {
   /** Its members changed since it was last indexed, and since it was last reconciled. */
   needsReindex = false;
   isUnreconciled = false;
-  /** Since it was last reconciled, it has started, been edited, or gained a member. */
-  hasNewMembers = false;
   private readonly groups = new Map<string, GroupCount>();
   private knownDemand: Demand | null = null;
   private knownSurplus: MemberEntry[][] | null = null;
@@ -94,6 +95,7 @@ export class GangState {
     const { gangDisruption = false } = app.partition.choices;
     this.keepsMinimum = gang !== undefined || gangDisruption;
     this.disruption = gang?.disruption ?? (gangDisruption && style === "Hard" ? "gang" : "member");
+    this.bySize = minResources.types.length > 0 ? new Map() : undefined;
     const hasTopology = gang?.topology ?? gang?.taskGroups.find(({ topology }) => topology);
     this.isDeclaredTree = gang !== undefined && isGroupTree(gang);
     this.tree =
@@ -219,6 +221,16 @@ export class GangState {
     return this.knownSurplus;
   }
 
+  /** With `minResources`: its running originators, and the members with which it started. */
+  *listLeaders(): Generator<MemberEntry> {
+    for (const members of this.bySize?.values() ?? []) {
+      for (const member of members) {
+        if (!isLive(member)) break;
+        if (member.shape.originator || member.placedAt === this.startedAt) yield member;
+      }
+    }
+  }
+
   /** Adds the rest of `minResources` to the demand with which it starts anew. */
   withRemainder(demand: Demand): Demand {
     return this.startsAnew ? withRemainder(demand, this.minResources) : demand;
@@ -285,6 +297,7 @@ export class GangState {
     const group = this.findGroup(member.shape.taskGroupName);
     if (group === undefined) return;
     this.tree?.count(member, one);
+    this.countBySize(member, one);
     const { rank, placeholder } = member.shape;
     if (
       this.topologyKey !== "" &&
@@ -305,11 +318,6 @@ export class GangState {
     this.noteChange();
   }
 
-  noteNewMembers(): void {
-    this.hasNewMembers = true;
-    this.noteChange();
-  }
-
   noteChange(): void {
     this.knownDemand = null;
     this.conditions = "";
@@ -317,6 +325,17 @@ export class GangState {
     noteVictimChange(this.app, "gang");
     if (!this.isUnreconciled) this.app.partition.gangs.changed.push(this.app);
     this.isUnreconciled = true;
+  }
+
+  private countBySize(member: MemberEntry, one: 1 | -1): void {
+    const { status, shape, size } = member;
+    if (this.bySize === undefined || (status !== "pending" && !isLive(member))) return;
+    const role = shape.originator ? "driver" : "worker";
+    const key = `${role} ${status} ${renderResources(size.resources)} ${shape.taskGroupName}`;
+    const equal = this.bySize.get(key) ?? new Set();
+    equal[one > 0 ? "add" : "delete"](member);
+    if (equal.size > 0) this.bySize.set(key, equal);
+    else this.bySize.delete(key);
   }
 
   private countFlavor(member: MemberEntry, flavor: string, one: 1 | -1): void {

@@ -71,7 +71,10 @@ export interface GangStatus {
   /** Why it is below its minimum; null: it is not, or the shim released the members. */
   readonly lostTo: GangLoss | null;
   readonly degradedSince: Millis | null;
-  /** Since when real members have been running. Absent: it has none, or no minimum run time. */
+  /**
+   * Since when real members have been running. Absent: it has none, or neither a minimum run time
+   * nor `minResources`.
+   */
   readonly startedAt?: Millis;
   /** Of a tree: how many members of each task group have succeeded. */
   readonly succeeded?: readonly { readonly name: string; readonly count: number }[];
