@@ -1,15 +1,32 @@
+import type { AllocationAsk } from "../../core/contract/input.js";
 import type { Ask } from "../../core/model/application/ask.js";
 import { avoidTag, encodeAvoidance, fitsElsewhere, type RetryDemand } from "./avoid-machines.js";
 import type { JobController } from "./job-controller.js";
-import { ask, withdraw } from "./job-requests.js";
+import { ask, attemptOf, withdraw } from "./job-requests.js";
 import type { JobSpec } from "./job-spec.js";
+import { sweepOf, sweepTag, sweepTagOf } from "./sweeps.js";
 
 /** Asks for attempts of members that share their failure history. */
 export function sendAsks(job: JobController, keys: readonly string[]): void {
   const avoidance = avoidanceOf(job, keys[0] ?? "") ?? job.context.quarantine.preference;
-  const tags = avoidance === undefined ? undefined : { [avoidTag]: avoidance };
-  const { outbox, launcher } = job.context;
-  outbox.send(keys.map((key) => ask(currentSpecOf(job), key, tags, launcher.gracePeriodMs)));
+  job.context.outbox.send(keys.map((key) => askOf(job, key, avoidance)));
+}
+
+/** Gives the pending asks their `sweepTag`, once a device bars the job's sweep. */
+export function tagWithSweep(job: JobController): void {
+  if (job.progress.ending !== null) return;
+  for (const { key, shape } of job.application?.asks.rows() ?? []) {
+    if (shape.placeholder || sweepTag in shape.tags) continue;
+    job.context.outbox.send([withdraw(job.spec, key), askOf(job, key, shape.tags[avoidTag])]);
+  }
+}
+
+function askOf(job: JobController, key: string, avoidance: string | undefined): AllocationAsk {
+  const { quarantine, launcher } = job.context;
+  let tags: AllocationAsk["tags"] = avoidance === undefined ? undefined : { [avoidTag]: avoidance };
+  if (quarantine.devices.bars(job.spec))
+    tags = { ...tags, [sweepTag]: sweepTagOf(sweepOf(job.spec), attemptOf(key) === 1) };
+  return ask(currentSpecOf(job), key, tags, launcher.gracePeriodMs);
 }
 
 function currentSpecOf({ spec, progress: { priority } }: JobController): JobSpec {
@@ -53,8 +70,6 @@ export function reviewAvoidance(job: JobController, asks?: Iterable<Ask>): void 
   for (const { key, shape } of asks ?? job.application?.asks.rows() ?? []) {
     if (avoidance === undefined || !spec.gang) avoidance = avoidanceOf(job, key);
     if (avoidance === undefined || avoidance === shape.tags[avoidTag]) continue;
-    const tags = { [avoidTag]: avoidance };
-    const again = ask(currentSpecOf(job), key, tags, context.launcher.gracePeriodMs);
-    context.outbox.send([withdraw(spec, key), again]);
+    context.outbox.send([withdraw(spec, key), askOf(job, key, avoidance)]);
   }
 }

@@ -29,7 +29,7 @@ export interface MachineStatus extends Room {
   readonly labels: Readonly<Record<string, string>>;
   /** How many run on it. */
   readonly members: number;
-  /** The devices that get no work. They count in `total`, and not in `free`. Absent: none. */
+  /** They count in `total`, and only `suspect` ones in `free`. Absent: none. */
   readonly withheld?: readonly WithheldDevice[];
 }
 

@@ -4,13 +4,14 @@ import { amountOf, type Resources } from "../../core/model/resources/resources.j
 import { avoidanceConditions, avoidTag } from "./avoid-machines.js";
 import type { JobSpec } from "./job-spec.js";
 import { findMismatch, selectorTag } from "./selector.js";
+import { sweepTag } from "./sweeps.js";
 import { marksOf } from "./withheld-devices.js";
 
 /** A machine with more of a resource counts shares or bytes of it, not devices. */
 const maxDevices = 256;
 
 /**
- * Makes the scheduler honor selectors and `avoidTag`, and assign devices. The assignment is part of
+ * Makes the scheduler honor selectors, `avoidTag` and `sweepTag`, and assign devices. The assignment is part of
  * the allocation, so it is persisted with it and freed with it.
  *
  * @param deviceTypes  the resources whose units are numbered
@@ -20,32 +21,64 @@ export function poolCallbacks(
 ): Required<Pick<HostCallbacks, "conditionsOf">> {
   return {
     conditionsOf: ({ tags, resources }) => {
-      const { [avoidTag]: avoid = "", [selectorTag]: selection = "" } = tags;
+      const {
+        [avoidTag]: avoid = "",
+        [selectorTag]: selection = "",
+        [sweepTag]: sweep = "",
+      } = tags;
       const types = deviceTypes.filter((type) => amountOf(resources, type) > 0);
       if (avoid === "" && selection === "" && types.length === 0) return null;
       const avoidance = avoid === "" ? undefined : avoidanceConditions(avoid);
       const selector: JobSpec["selector"] = selection === "" ? undefined : JSON.parse(selection);
       return {
-        key: selection + avoid || "any machine",
-        cacheKey: `pool ${selection} ${avoid}`,
-        ignoresMembers: true,
-        refuse: (site) => findMismatch(selector, site.attributes) ?? avoidance?.refuse(site),
+        key: selection + avoid + sweep || "any machine",
+        cacheKey: sweep === "" ? `pool ${selection} ${avoid}` : undefined,
+        ignoresMembers: sweep === "",
+        refuse: (site) =>
+          findMismatch(selector, site.attributes) ??
+          avoidance?.refuse(site) ??
+          refuseSweep(sweep, resources, site),
         score: avoidance?.score,
-        assign: types.length === 0 ? undefined : (site) => chooseDevices(types, resources, site),
+        assign:
+          types.length === 0 ? undefined : (site) => chooseDevices(types, resources, site, sweep),
       };
     },
   };
 }
 
+/** Refuses a machine on which the member would get a device that bars its sweep. */
+function refuseSweep(sweep: string, needed: Resources, site: Site): string | undefined {
+  if (sweep === "") return undefined;
+  const unusable = marksOf(site.attributes).filter(
+    ({ resource, index, cause, barred }) =>
+      (cause !== "suspect" || barred?.includes(sweep)) &&
+      !site.members.some(({ devices }) => devices?.[resource]?.includes(index)),
+  );
+  for (const { resource, index, cause } of unusable) {
+    if (cause !== "suspect" || amountOf(needed, resource) === 0) continue;
+    const used = site.members.reduce((sum, it) => sum + amountOf(it.resources, resource), 0);
+    const lost = new Set(unusable.flatMap((it) => (it.resource === resource ? it.index : [])));
+    if (used + lost.size + amountOf(needed, resource) > amountOf(site.total, resource))
+      return `jobs like this one keep failing on ${resource} ${index}`;
+  }
+  return undefined;
+}
+
 /** The free devices with the lowest indexes. Suspect ones come last, and the capacity leaves out the withheld. */
-function chooseDevices(types: readonly string[], needed: Resources, site: Site): DeviceAssignment {
+function chooseDevices(
+  types: readonly string[],
+  needed: Resources,
+  site: Site,
+  sweep: string,
+): DeviceAssignment {
   const numbered = types.filter((type) => amountOf(site.total, type) <= maxDevices);
   return Object.fromEntries(
     numbered.map((type) => {
       const taken = new Set(site.members.flatMap(({ devices }) => devices?.[type] ?? []));
       const ranks = new Map<number, number>();
-      for (const { resource, index, cause } of marksOf(site.attributes))
-        if (resource === type) ranks.set(index, cause === "suspect" ? 1 : 2);
+      for (const { resource, index, cause, barred } of marksOf(site.attributes))
+        if (resource === type)
+          ranks.set(index, cause === "suspect" && !barred?.includes(sweep) ? 1 : 2);
       const free = Array.from({ length: amountOf(site.total, type) }, (_, index) => index)
         .filter((index) => !taken.has(index))
         .sort((a, b) => (ranks.get(a) ?? 0) - (ranks.get(b) ?? 0));

@@ -3,6 +3,7 @@ import { renderDuration } from "../../query/render-amount.js";
 import { encodePreference } from "./avoid-machines.js";
 import { DeviceQuarantine } from "./device-quarantine.js";
 import type { JobContext } from "./job-context.js";
+import type { JobController } from "./job-controller.js";
 import { nodeRequest } from "./machines.js";
 import type { Attempt } from "./member.js";
 import { drainAt, longMs, observationMs, pauseAfter, quickFailureMs } from "./quarantine-policy.js";
@@ -48,9 +49,9 @@ export class Quarantine {
       JobContext,
       "outbox" | "timers" | "partition" | "warn" | "withheld"
     >,
-    running: () => Iterable<Attempt>,
+    activeJobs: () => Iterable<JobController>,
   ) {
-    this.devices = new DeviceQuarantine(context, running);
+    this.devices = new DeviceQuarantine(context, activeJobs);
   }
 
   /** The machines that are drained. */
@@ -67,7 +68,7 @@ export class Quarantine {
     if (failure !== null && withheld.find(attempt)?.cause === "occupied") return false;
     const wasDrained = Boolean(this.suspects.get(machine)?.pauses);
     const isTrial = this.devices.recordExit(attempt, failure, wasDrained);
-    if (failure !== null && withheld.find(attempt) !== undefined) {
+    if (failure !== null && this.devices.explains(attempt)) {
       if (this.suspects.get(machine)?.cancelTimer === undefined) this.clear(machine);
       return isTrial;
     }

@@ -16,16 +16,23 @@ export interface Device {
   readonly index: number;
 }
 
-/** A device that gets no new members. */
+/** A device that is kept from new members. */
 export interface WithheldDevice extends Device {
-  /** `occupied`: a process outside the pool uses it. `quarantined`: jobs keep failing on it. */
-  readonly cause: "occupied" | "quarantined";
+  /**
+   * `occupied`: a process outside the pool uses it. `quarantined`: jobs keep failing on it.
+   * `suspect`: one sweep keeps failing on it, and other jobs can still have it.
+   */
+  readonly cause: "occupied" | "quarantined" | "suspect";
   /** Text for people; do not parse it. */
   readonly why: string;
 }
 
-/** A withheld device, or a `suspect` one, which is only chosen last. */
-export type DeviceMark = WithheldDevice | (Device & { readonly cause: "suspect" });
+/** A device that is chosen last, if at all. Users see only the marks that have a `why`. */
+export interface DeviceMark extends Omit<WithheldDevice, "why"> {
+  readonly why?: string;
+  /** The values of `sweepTag` that do not get a `suspect` device. */
+  readonly barred?: readonly string[];
+}
 
 /** The marks in a node's labels. */
 export function marksOf(labels: Node["attributes"]): DeviceMark[] {
@@ -62,7 +69,9 @@ export class WithheldDevices {
 
   /** The withheld devices of a machine, by `deviceName`. */
   on(machine: string): Map<string, WithheldDevice> {
-    const withheld = this.marks.get(machine)?.filter((mark) => mark.cause !== "suspect");
+    const withheld = this.marks
+      .get(machine)
+      ?.flatMap(({ barred: _barred, why, ...device }) => (why ? { ...device, why } : []));
     return new Map(withheld?.map((device) => [deviceName(machine, device), device]));
   }
 
@@ -133,12 +142,14 @@ export class WithheldDevices {
   ): void {
     if (!labels || JSON.stringify(marks) === JSON.stringify(this.marks.get(nodeID) ?? [])) return;
     const { outbox } = this.context;
-    const before = this.on(nodeID);
+    const closed = (): [string, Device][] =>
+      [...this.on(nodeID)].filter(([, { cause }]) => cause !== "suspect");
+    const before = new Map(closed());
     if (marks.length === 0) this.marks.delete(nodeID);
     else this.marks.set(nodeID, marks);
     outbox.send([{ ...nodeRequest(nodeID, "UPDATE"), attributes: this.withLabel(nodeID, labels) }]);
     const foreign = { applicationID: "", nodeID, allocationTags: { foreign: "static" } };
-    for (const [allocationKey, { resource }] of this.on(nodeID)) {
+    for (const [allocationKey, { resource }] of closed()) {
       if (before.delete(allocationKey)) continue;
       const resourcePerAlloc = resourcesOf([[resource, 1]]);
       outbox.send([{ kind: "allocation", ...foreign, allocationKey, resourcePerAlloc }]);

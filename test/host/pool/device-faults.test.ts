@@ -2,6 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { Member, PoolOptions } from "../../../src/host/index.js";
 import { checkInvariants } from "../../../src/index.js";
 import { ManualClock, MemoryStore } from "../../../src/testing/index.js";
+import { testMany } from "../../support/tiers.js";
 import { delayed, minute, open, pass, quiet } from "./machines.js";
 
 const occupied = (index: number) =>
@@ -10,7 +11,14 @@ const each = { gpu: 1 };
 
 /** Members run for `runMs`. They fail after `failMs` on a `broken` GPU, or if their data says "typo". */
 async function lab(
-  { broken = [] as string[], gpus = 4, count = 1, runMs = 5000, failMs = 1000 },
+  {
+    broken = [] as string[],
+    gpus = 4,
+    count = 1,
+    runMs = 5000,
+    failMs = 1000,
+    extraMs = (): number => 0,
+  },
   more: Partial<PoolOptions<unknown>> = {},
 ) {
   const clock = new ManualClock(1000);
@@ -22,7 +30,7 @@ async function lab(
         `${data}`.includes("typo") ||
         devices.gpu?.some((gpu) => broken.includes(`${machine}:${gpu}`));
       if (isBad && failMs === 0) fail();
-      else if (isBad) clock.after(failMs, fail);
+      else if (isBad) clock.after(failMs + extraMs(), fail);
       else if (data !== "long") clock.after(runMs, () => resolve(null));
     });
   const machines = Array.from({ length: count }, (_, i) => ({
@@ -47,7 +55,7 @@ async function lab(
 }
 
 describe("a GPU that fails every job", () => {
-  test.each([
+  testMany([
     { broken: ["m1:0"] },
     { broken: ["m1:3"], failMs: 0 },
     { broken: ["m1:1"], gpus: 2, runMs: 2000 },
@@ -87,30 +95,68 @@ describe("a GPU that fails every job", () => {
     expect(inState("succeeded")).toBeGreaterThan(0);
   });
 
+  test.each([
+    [{}, 3, 3],
+    [{ retries: 2 }, 3, 0],
+    [{ members: 2 }, 2, 3],
+    [{ each: { gpu: 2 } }, 2, 3],
+  ])("spares a backlog of %j if long jobs hold the other GPUs", async (options, held, failed) => {
+    const { pool, sweep, seconds, inState, withheld, warnings } = await lab(
+      { broken: ["m1:3"], runMs: 1000 },
+      { store: delayed(new MemoryStore()) },
+    );
+    const long = await sweep(held, { data: "long" });
+    const runs = await sweep(12, options);
+    await seconds(20).then(() => seconds(600, 20));
+    expect([inState("failed"), withheld().at(-1)]).toEqual([failed, "m1:3"]);
+    expect(warnings.at(-1)).toMatch(/gpu 3 of "m1" is suspect.*CUDA error/);
+    expect(runs.at(-1)?.why).toContain('gpu 3 of "m1"');
+    for (const job of long) await job.cancel();
+    await seconds(20);
+    expect(inState("succeeded")).toBe(12 - failed);
+    expect(checkInvariants(pool.scheduler.state)).toEqual([]);
+  });
+
+  test("costs three runs each if most GPUs of a lone machine are broken", async () => {
+    const { pool, sweep, seconds, inState } = await lab({
+      broken: ["m1:0", "m1:1", "m1:2"],
+      runMs: 4000,
+    });
+    await sweep(25);
+    await seconds(70);
+    expect([inState("failed"), inState("succeeded")]).toEqual([9, 16]);
+    // Each GPU has had one trial.
+    expect(pool.jobs.flatMap(({ attempts }) => attempts)).toHaveLength(25 + 3);
+  });
+
   test("fails only the first of the jobs that arrive at an idle machine", async () => {
     const { sweep, seconds, inState } = await lab({ broken: ["m1:0"] });
     for (let n = 0; n < 4; n++) await sweep(1).then(() => seconds(6));
     expect([inState("failed"), inState("succeeded")]).toEqual([1, 3]);
   });
 
-  test.each(["a trial", "reopenMachine", "a restart"])(
-    "returns after its repair by %s",
-    async (way) => {
-      const [broken, store] = [["m1:0"], new MemoryStore()];
-      let it = await lab({ broken, runMs: 60 * minute }, { store });
-      await it.sweep(10);
-      await it.seconds(5);
-      await it.pool.setMachine({ name: "m1", capacity: { gpu: 4 }, labels: { rack: "r1" } });
-      expect([it.withheld(), it.inState("running")]).toEqual([broken.splice(0), 3]);
-      if (way === "reopenMachine") await it.pool.reopenMachine("m1");
-      if (way === "a restart") it = await it.pool.close().then(() => lab({}, { store }));
-      await it.seconds(way === "a trial" ? 10 : 1);
-      expect([it.withheld(), it.inState("running")]).toEqual([[], 4]);
-    },
-  );
+  test.each(
+    ["a trial", "reopenMachine", "a restart"].flatMap((way) => [
+      [way, "suspect"],
+      [way, "quarantined"],
+    ]),
+  )("returns after its repair by %s, if it was %s", async (way, cause) => {
+    const [broken, store] = [["m1:0"], new MemoryStore()];
+    let it = await lab({ broken, runMs: 60 * minute }, { store });
+    await it.sweep(10);
+    await it.seconds(15);
+    if (cause === "quarantined") await it.seconds(20 * 60, 40);
+    expect(it.pool.machines.statuses[0]?.withheld).toMatchObject([{ cause }]);
+    await it.pool.setMachine({ name: "m1", capacity: { gpu: 4 }, labels: { rack: "r1" } });
+    expect([it.withheld(), it.inState("running")]).toEqual([broken.splice(0), 3]);
+    if (way === "reopenMachine") await it.pool.reopenMachine("m1");
+    if (way === "a restart") it = await it.pool.close().then(() => lab({}, { store }));
+    await it.seconds(way === "a trial" ? 16 * 60 : 1, 1);
+    expect([it.withheld(), it.inState("running")]).toEqual([[], 4]);
+  });
 });
 
-test.each([0, 1, 2, 3])(
+test.each([0, 1, 2])(
   "a sweep that fails everywhere closes no GPU, beside %i long jobs",
   async (long) => {
     for (const retries of [0, 2]) {
@@ -123,6 +169,63 @@ test.each([0, 1, 2, 3])(
     }
   },
 );
+
+test.each([1, 2, 3])("nor does one whose runs fail after uneven times (seed %i)", async (seed) => {
+  let state = seed;
+  const extraMs = () => {
+    state = (state * 48_271) % 65_537;
+    return state % 4 === 0 ? 90_000 : 0;
+  };
+  const { sweep, seconds, inState, warnings, withheld } = await lab({ extraMs });
+  await sweep(24, {}, (n) => `typo ${n}`);
+  await seconds(500, 100);
+  expect([inState("failed"), withheld()]).toEqual([24, []]);
+  expect(warnings.join()).not.toContain("quarantined");
+});
+
+describe("a sweep that fails on the only free GPU", () => {
+  async function failingSweep(command = (n: number) => `typo ${n}`, broken: string[] = []) {
+    const it = await lab({ broken });
+    const long = await it.sweep(3, { data: "long" });
+    const runs = await it.sweep(12, {}, command);
+    await it.seconds(20);
+    expect(it.inState("failed")).toBe(3);
+    return { ...it, long, runs };
+  }
+
+  test("leaves it open to other jobs", async () => {
+    const { pool, seconds } = await failingSweep();
+    const other = await pool.submit({ each, data: "notebook" });
+    await seconds(1);
+    expect(other.members).toMatchObject([{ state: "running", devices: { gpu: [3] } }]);
+  });
+
+  test("fails to its end once it has failed on a second GPU", async () => {
+    const { long, seconds, inState, warnings, withheld } = await failingSweep();
+    await long[0]?.cancel();
+    await seconds(15);
+    expect([inState("failed"), withheld()]).toEqual([12, []]);
+    expect(warnings.join()).not.toContain("quarantined");
+  });
+
+  test("starts at once if it is cancelled, corrected and submitted again", async () => {
+    const broken = ["m1:3"];
+    const { runs, sweep, seconds, inState } = await failingSweep(
+      (n) => `train --seed ${n}`,
+      broken,
+    );
+    for (const run of runs) await run.cancel();
+    broken.pop();
+    await sweep(2).then(() => seconds(11));
+    expect(inState("succeeded")).toBe(2);
+  });
+
+  test("tries a new run each time, since the first ones may be the only bad ones", async () => {
+    const { runs, seconds } = await failingSweep();
+    await seconds(200, 40);
+    expect(runs.slice(3, 7).map(({ attempts }) => attempts.length)).toEqual([1, 1, 1, 0]);
+  });
+});
 
 test("a machine whose GPUs all fail is quarantined as a whole, and its later trials fail no job", async () => {
   const broken = [0, 1, 2, 3].map((gpu) => `m2:${gpu}`);
