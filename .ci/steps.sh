@@ -93,7 +93,7 @@ step_machines() {
   need_postgres
   need redis-server
   has pgbouncer || has /usr/sbin/pgbouncer || from_apt pgbouncer || lacks PgBouncer
-  npm run test:machines
+  ALL_PAIRS=$full npm run test:machines
 }
 
 step_pytorch() {

@@ -58,12 +58,15 @@ async function open(store: string, { flags = [] as string[], processes = [] as s
   };
 }
 
-test.each([
-  ["SQLite", 0],
+/** The first two cover each store and each number of retries; `.ci/run --full` runs all pairs. */
+const pairs = [
   ["SQLite", 2],
   ["PostgreSQL", 0],
+  ["SQLite", 0],
   ["PostgreSQL", 2],
-])(
+] as const;
+
+test.each(process.env["ALL_PAIRS"] ? pairs : pairs.slice(0, 2))(
   "a sweep beside a long job survives four accidents on %s, with %i retries",
   async (store, retries) => {
     const { run, exit, json, touch, lines, smi, host, serve } = await open(store);
@@ -78,7 +81,7 @@ test.each([
       [ $n -lt 20 ] || until [ -e broken ]; do sleep 0.2; done
       if grep -q GPU-$gpu gpu-processes; then echo out of memory; exit 1; fi
       if [ -e broken ] && [ $gpu = 2 ]; then echo ECC error; exit 1; fi
-      sleep 0.2; echo $n >> done`;
+      echo $n >> done`;
     await run(`submit --name sweep --array 0-99 --gpus 1 --retries ${retries} -- sh -c`, script);
     await expect.poll(() => lines("done").length).toBe(10);
     await expect.poll(() => run("logs long")).toContain("step");

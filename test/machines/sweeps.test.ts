@@ -1,9 +1,11 @@
+import { mkdirSync } from "node:fs";
 import { userInfo } from "node:os";
-import { setTimeout as sleep } from "node:timers/promises";
+import { join } from "node:path";
 import { connectPool } from "ganger/bullmq";
 import pg from "pg";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { parseIndexes } from "../../src/cli/pool/job-array.js";
+import { localFolderOf, serveSocket, socketChannel } from "../../src/cli/pool/socket.js";
 import { Folder } from "../support/folder.js";
 import { startPostgres } from "./servers.mjs";
 import { userPool } from "./user-pool.js";
@@ -42,17 +44,23 @@ test("cancelling an array starts none of its waiting runs", async () => {
 test.each(["answers", "hangs"])(
   "an interrupted submit says what is left if the scheduler %s",
   async (mode) => {
-    const { run, start, server, read } = await userPool(folder, "--cpus 1");
-    const submit = start("submit --array 0-999 -- sh -c", "echo 1 > got; exec sleep 300");
-    await expect.poll(() => read("got"), { interval: 10 }).not.toBe("");
-    if (mode === "hangs") await sleep(200, server.signal("SIGSTOP"));
-    submit.signal("SIGINT");
+    const { run, dir, shellWith } = await userPool(folder, "--cpus 1");
+    // A relay sends the signal during the fifth request, so the array is never complete before it.
+    const relay = join(dir, "relay");
+    mkdirSync(localFolderOf(relay), { recursive: true });
+    const close = await serveSocket(relay, async (request) => {
+      const isFifth = request.kind === "submit" && request.job.id.endsWith("_4");
+      if (isFifth) submit.signal("SIGINT");
+      return isFifth && mode === "hangs" ? submit.exited : socketChannel(dir).call(request);
+    });
+    onTestFinished(close);
+    const submit = shellWith({ GANGER_DIR: relay }).start("submit --array 0-999 -- sleep 300");
     expect(await submit.exited).toBe(null);
-    server.signal("SIGCONT");
     const [, id, done, rest] = /array (\w+) .*submitted: (\S+); remaining: --array (\S+)\)/.exec(
       submit.output,
     );
     const doubtful = /job "(\w+)" may yet/.exec(submit.output)?.[1];
+    if (mode === "hangs") expect(doubtful).toBe(`${id}_4`);
     const ids = JSON.parse(await run("jobs --json --limit 1000")).map((job) => job.id);
     expect(ids.filter((it) => it !== doubtful)).toEqual(
       parseIndexes(done).map((index) => `${id}_${index}`),
