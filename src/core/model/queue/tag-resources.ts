@@ -8,14 +8,15 @@ const int64 = /^-?(?:0|[1-9][0-9]{0,18})$/;
 /**
  * Reads `{"resources":{"memory":{"value":10}}}`, amounts in base units without a suffix, as
  * numbers or as text. Undefined for any other form, and where an amount is no exact integer.
- * Source: Q-23.
+ * Go omits a zero, so `{}` is the amount 0. Source: Q-23.
  */
 export function parseTagResources(text: string): SparseResources | undefined {
   const resources = fieldOf(parseJson(text), "resources");
   if (!isRecord(resources)) return undefined;
   const amounts = new Map<string, Quantity>();
   for (const [type, wanted] of Object.entries(resources)) {
-    const amount = int64Of(fieldOf(wanted, "value"));
+    const isZero = isRecord(wanted) && Object.keys(wanted).length === 0;
+    const amount = isZero ? 0 : int64Of(fieldOf(wanted, "value"));
     if (amount === undefined) return undefined;
     amounts.set(type, amount);
   }
