@@ -93,7 +93,7 @@ export function anAllocation(
 export function aRelease(
   applicationID: string,
   allocationKey: string,
-  terminationType: TerminationType = "STOPPED_BY_RM",
+  terminationType: ReleaseAllocation["terminationType"] = "STOPPED_BY_RM",
 ): ReleaseAllocation {
   return { kind: "releaseAllocation", applicationID, allocationKey, terminationType };
 }

@@ -1,5 +1,4 @@
-import type { NodeAction } from "../core/contract/input.js";
-import type { TerminationType } from "../core/model/application/allocation.js";
+import type { NodeAction, ReleaseAllocation } from "../core/contract/input.js";
 
 /** Termination types, by enum number. Source: S-50. */
 export const terminationTypes = [
@@ -8,7 +7,8 @@ export const terminationTypes = [
   "TIMEOUT",
   "PREEMPTED_BY_SCHEDULER",
   "PLACEHOLDER_REPLACED",
-] as const satisfies readonly TerminationType[];
+  "SCHEDULING_FAILED_ON_RM",
+] as const satisfies readonly ReleaseAllocation["terminationType"][];
 
 /** Node actions, by enum number. The first is a no-op. Source: C-104. */
 export const nodeActions = [

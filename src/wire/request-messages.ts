@@ -55,12 +55,15 @@ export interface Allocation {
   readonly allocationTags?: Readonly<Record<string, string>>;
 }
 
+/** A release that a shim sends. */
+export type ShimRelease = AllocationRelease<TerminationType | "SCHEDULING_FAILED_ON_RM">;
+
 /** Requests or confirms a release. Sent in both directions. */
-export interface AllocationRelease {
+export interface AllocationRelease<Type = TerminationType> {
   readonly applicationID: string;
   readonly partitionName?: string;
   readonly allocationKey?: string;
-  readonly terminationType: TerminationType;
+  readonly terminationType: Type;
   /** An extension that YuniKorn does not have. */
   readonly succeeded?: boolean;
   /** Also an extension. */
@@ -90,7 +93,7 @@ export type RequestEnvelope =
       readonly call: "allocation";
       readonly message: {
         readonly allocations?: readonly Allocation[];
-        readonly releases?: { readonly allocationsToRelease: readonly AllocationRelease[] };
+        readonly releases?: { readonly allocationsToRelease: readonly ShimRelease[] };
         readonly rmID: string;
       };
     }

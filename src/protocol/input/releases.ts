@@ -32,6 +32,7 @@ export const releaseAsk = strict({
 export const releaseAllocation = strict({
   ...release,
   kind: z.literal("releaseAllocation"),
+  terminationType: z.enum([...terminationType.options, "SCHEDULING_FAILED_ON_RM"]),
   succeeded: z.boolean().optional(),
   replacementExpected: z.boolean().optional(),
 } satisfies Fields<ReleaseAllocation>) satisfies z.ZodType<ReleaseAllocation, unknown>;

@@ -46,7 +46,11 @@ const released = release.transform(({ allocationKey = "", message: why = "", ...
   applicationID: rest.applicationID,
   ...optional("partitionName", rest.partitionName),
   allocationKey,
-  terminationType: rest.terminationType,
+  // Only a shim sends this type.
+  terminationType:
+    rest.terminationType === "SCHEDULING_FAILED_ON_RM"
+      ? "UNKNOWN_TERMINATION_TYPE"
+      : rest.terminationType,
   message: why,
 }));
 

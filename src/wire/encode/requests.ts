@@ -11,9 +11,9 @@ import { nodePartition } from "../enums.js";
 import type {
   AddApplicationRequest,
   Allocation,
-  AllocationRelease,
   NodeInfo,
   RemoveApplicationRequest,
+  ShimRelease,
 } from "../request-messages.js";
 import { encodeResource } from "./resource.js";
 
@@ -59,7 +59,7 @@ export function encodeMember(request: AllocationAsk | PlacedAllocation): Allocat
 }
 
 /** Writes a release. */
-export function encodeRelease({ kind: _, ...request }: ReleaseAllocation): AllocationRelease {
+export function encodeRelease({ kind: _, ...request }: ReleaseAllocation): ShimRelease {
   return request;
 }
 

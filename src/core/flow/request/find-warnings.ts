@@ -14,6 +14,7 @@ import {
   inputFields,
   type KnownFields,
   nodeActions,
+  releaseTypes,
   requestFields,
   terminationTypes,
 } from "../../contract/request-fields.js";
@@ -56,8 +57,9 @@ class InputCheck {
       case "allocation":
         return this.taskGroup(request);
       case "releaseAsk":
-      case "releaseAllocation":
         return this.oneOf("terminationType", request.terminationType, terminationTypes);
+      case "releaseAllocation":
+        return this.oneOf("terminationType", request.terminationType, releaseTypes);
       case "addApplication":
         this.gang(request);
         return this.ungroupedAsks(request);

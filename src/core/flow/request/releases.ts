@@ -1,5 +1,6 @@
-import { unreachable } from "../../base/fail.js";
+import { argumentError } from "../../base/fail.js";
 import type { ReleaseAllocation, ReleaseAsk } from "../../contract/input.js";
+import { releaseTypes } from "../../contract/request-fields.js";
 import type { ApplicationEntry, MemberEntry } from "../../index/entries.js";
 import { endClaim } from "../../ledger/claims.js";
 import { forgetTurns } from "../../ledger/entitlement/contention.js";
@@ -17,6 +18,7 @@ import { membersIn } from "../member/members-in.js";
 import { removeAllocation, removeAsk, removeMember } from "../member/remove-member.js";
 import { confirmReplacement } from "../member/replacement.js";
 import { emitDroppedAsks, emitReleased } from "../messages/release-messages.js";
+import { requeue } from "./add-member.js";
 import { findApplication } from "./find-application.js";
 
 const byShim = "allocation remove as per RM request";
@@ -30,6 +32,12 @@ export function releaseAllocation(view: View, request: ReleaseAllocation): void 
   const member = app.members.get(allocationKey);
   if (member === undefined) return releaseHeldPlace(view, app, request);
   if (member.status !== "allocated") return releasePendingAsk(view, member, request);
+  if (type === "SCHEDULING_FAILED_ON_RM") {
+    if (member.released === null && !isIdleState(app.life.state)) return requeue(view, member);
+    // A member that was to be released anyway, or a left-over placeholder, is not placed again.
+    const terminationType = member.released ?? "STOPPED_BY_RM";
+    return releaseAllocation(view, { ...request, terminationType });
+  }
   noteOutcome(view, member, request);
   if (member.released === "TIMEOUT" && member.shape.placeholder) keepCancelledPlace(view, member);
   switch (type) {
@@ -46,7 +54,7 @@ export function releaseAllocation(view: View, request: ReleaseAllocation): void 
       removeAllocation(view, member, "STOPPED_BY_RM");
       return emitReleased(view, [member], "STOPPED_BY_RM", byShim);
     default:
-      return unreachable(type);
+      throw argumentError("advance", "terminationType", `one of ${releaseTypes.join(", ")}`, type);
   }
 }
 
@@ -96,6 +104,7 @@ function confirmed(type: ReleaseAsk["terminationType"]): ReleaseAsk["termination
 /** A release whose key is only an ask: where asks have no message of their own, it is dropped. */
 function releasePendingAsk(view: View, member: MemberEntry, request: ReleaseAllocation): void {
   const { terminationType: type } = request;
+  if (type === "SCHEDULING_FAILED_ON_RM") return ignore(view, request, "NO_CHANGE");
   const confirmation = type === "TIMEOUT" || type === "PLACEHOLDER_REPLACED";
   if (confirmation || view.profile.choices.askReleases === "apart") {
     return ignore(view, request, "UNKNOWN_KEY");
@@ -110,6 +119,11 @@ function releasePendingAsk(view: View, member: MemberEntry, request: ReleaseAllo
 function releaseEverything(view: View, app: ApplicationEntry, request: ReleaseAllocation): void {
   const members = [...app.members.values()];
   const placed = membersIn(members, "allocated");
+  if (request.terminationType === "SCHEDULING_FAILED_ON_RM") {
+    for (const { shape } of placed)
+      releaseAllocation(view, { ...request, allocationKey: shape.key });
+    return;
+  }
   recordRun(view, app, placed);
   for (const member of placed) noteOutcome(view, member, request);
   for (const { claim } of membersIn(members, "replacing")) if (claim !== null) endClaim(claim);
