@@ -1,3 +1,4 @@
+import { castDraft, current, isDraft } from "./base/edit.js";
 import { argumentError } from "./base/fail.js";
 import { asDouble, type Millis } from "./base/time.js";
 import { collect } from "./contract/collect.js";
@@ -46,8 +47,10 @@ export function advance(
   now: Millis,
   host: HostCallbacks = {},
 ): Advance {
+  // The result shares rows with `state`, and immer revokes a draft when its recipe ends.
+  const plain = isDraft(state) ? current<SchedulerState>(castDraft(state)) : state;
   // `policyOf` fills in the flags that a submitted request may omit.
-  return advanceWith(allShortcuts, state, input as Input, now, host);
+  return advanceWith(allShortcuts, plain, input as Input, now, host);
 }
 
 /** `advance` with only some shortcuts, for tests. The package does not export it. */

@@ -54,7 +54,7 @@ export function explain(
   });
 }
 
-function explainAsk(view: View, ask: MemberEntry, askSet: AskSet): Explanation {
+function explainAsk(view: View, ask: MemberEntry, askSet: AskSet | null): Explanation {
   const { app, shape } = ask;
   const obstacle = obstacleOf(view, askSet, ask) ?? null;
   const others = obstacle === null ? [] : otherConsumers(app);

@@ -20,7 +20,7 @@ export function heldPlaceFinder(view: View): (question: Question) => string | un
   const byKind = new Map<string | AskSet, string | undefined>();
   return (question) => {
     const found = findAsk(view, question);
-    if (found === undefined || found.ask.app.partition.holding.size === 0) return undefined;
+    if (!found?.askSet || found.ask.app.partition.holding.size === 0) return undefined;
     const { ask, askSet } = found;
     if (!bySet.has(askSet)) {
       const demand = demandFor(view, ask);

@@ -131,8 +131,8 @@ function findWaits(
 
 function findWait(view: View, app: NamedApplication): WaitingAsk | undefined {
   const found = findAsk(view, app);
-  const obstacle = found && obstacleOf(view, found.askSet, found.ask);
-  if (found === undefined || obstacle === undefined) return undefined;
+  const obstacle = found?.askSet && obstacleOf(view, found.askSet, found.ask);
+  if (!found || !obstacle) return undefined;
   const { key: allocationKey } = found.ask.shape;
   return Object.freeze({ ...app, allocationKey, obstacle: Object.freeze(obstacle) });
 }

@@ -1,6 +1,6 @@
 import { type Draft, Immer } from "immer";
 
-export { castDraft, type Draft } from "immer";
+export { castDraft, current, type Draft, isDraft } from "immer";
 
 const immer = new Immer({ autoFreeze: true });
 

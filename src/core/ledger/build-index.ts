@@ -59,10 +59,14 @@ import { refreshGangReserved } from "./shortages.js";
 import { clearTimer } from "./timers.js";
 import { forecastEvictions } from "./window-evictions.js";
 
+const copiedState =
+  "`state` does not survive JSON or structuredClone; use snapshot and restore from ganger/protocol";
+
 /** Builds the index from a state, linking every entry and recomputing every total. */
 export function buildIndex(state: SchedulerState): Index {
   const names = new TypeNames();
   const partitions = state.partitions.map((row) => {
+    if (typeof row.nodes.rows !== "function") throw new RangeError(copiedState);
     const partition = buildPartition(names, state, row);
     loadUsageHistories(partition, row, state.now);
     return partition;

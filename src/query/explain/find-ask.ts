@@ -1,3 +1,4 @@
+import { membersIn } from "../../core/flow/member/members-in.js";
 import { type Eligibility, eligibilityOf } from "../../core/index/asks/eligibility.js";
 import type { ApplicationEntry, AskSet, MemberEntry } from "../../core/index/entries.js";
 import type { View } from "../../core/ledger/view.js";
@@ -5,19 +6,20 @@ import type { Obstacle } from "../../core/model/obstacle.js";
 import { findPartition } from "../../core/model/partition/partition.js";
 import type { Question } from "../explain.js";
 
-/** The pending ask that a query names, with its set of equivalent asks. */
+/** The pending ask that a query names, with its equivalent asks; null during a replacement. */
 export function findAsk(
   view: View,
   { applicationID, allocationKey, partitionName }: Question,
-): { readonly ask: MemberEntry; readonly askSet: AskSet } | undefined {
+): { readonly ask: MemberEntry; readonly askSet: AskSet | null } | undefined {
   const app = findPartition(view, partitionName)?.applications.get(applicationID);
   const ask = allocationKey === undefined ? firstAsk(app) : app?.members.get(allocationKey);
-  const askSet = ask?.askSet ?? null;
-  return ask === undefined || askSet === null ? undefined : { ask, askSet };
+  return ask?.askSet || ask?.status === "replacing" ? { ask, askSet: ask.askSet } : undefined;
 }
 
 function firstAsk(app: ApplicationEntry | undefined): MemberEntry | undefined {
   if (app === undefined) return undefined;
+  if (app.pendingCount === 0 && app.replacingCount > 0)
+    return membersIn(app.members.values(), "replacing")[0];
   const askSets = [...app.askSets.values()].filter(({ asks }) => asks.size > 0);
   askSets.sort(app.queue.order);
   // A tree does not wait for a group that it can do without.

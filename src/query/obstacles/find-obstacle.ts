@@ -40,7 +40,13 @@ import { findSubgangFailure } from "./likeliest-choice.js";
 import { describeReservation, reservationsKey } from "./reservations.js";
 
 /** The pending reason of one ask; undefined: it, or a gang ahead of it, is schedulable. */
-export function obstacleOf(view: View, askSet: AskSet, ask: MemberEntry): Obstacle | undefined {
+export function obstacleOf(
+  view: View,
+  askSet: AskSet | null,
+  ask: MemberEntry,
+): Obstacle | undefined {
+  if (askSet === null)
+    return { kind: "confirmation", taskGroupName: ask.shape.taskGroupName ?? "" };
   const { partition, queue } = askSet.app;
   const held = isGated(askSet) ? runStartGateFor(view, askSet.app) : undefined;
   return findCommon(partition, queue) ?? new ObstacleFinder(view).find(askSet, ask, held);

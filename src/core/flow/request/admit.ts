@@ -1,8 +1,10 @@
+import { describe } from "../../base/fail.js";
 import type { AddApplication } from "../../contract/input.js";
-import type { PartitionEntry } from "../../index/entries.js";
+import type { ApplicationEntry, PartitionEntry } from "../../index/entries.js";
 import type { View } from "../../ledger/view.js";
 import { isUserName } from "../../model/queue/names.js";
 import { areExact, hasNegative, noResources, typesIn } from "../../model/resources/resources.js";
+import { membersIn } from "../member/members-in.js";
 import { type Refusal, refusal } from "../messages/refusal.js";
 import { refuseTypes } from "../queue/caps.js";
 import { inexact } from "./check-amounts.js";
@@ -34,23 +36,32 @@ export function admit(view: View, request: AddApplication): Admitted | Refusal {
   const unresolved = refuseUser(applicant.user);
   if (unresolved !== undefined) return unresolved;
   if (partition.state !== "Active") return stopped(partition);
-  if (partition.applications.has(applicationID)) {
-    return refusal("APP_EXISTS", `already existed in partition ${partition.name}`);
-  }
+  const existing = partition.applications.get(applicationID);
+  if (existing !== undefined) return refuseDuplicate(existing);
   const path = decideLeaf(partition, applicant);
   if (typeof path !== "string") return path;
   if (hasNegative(placeholderAsk)) {
     return refusal("INVALID_RESOURCE", "the placeholder ask has a negative amount");
   }
-  if (!areExact(placeholderAsk)) return inexact;
+  if (!areExact(placeholderAsk)) return inexact(placeholderAsk);
   if (!Number.isInteger(timeout))
-    return refusal("INVALID_RESOURCE", `invalid timeout of ${timeout} ms`);
+    return refusal(
+      "INVALID_RESOURCE",
+      `invalid timeout of ${describe(timeout)} ms: use an integer`,
+    );
   if (!Number.isInteger(deadline)) {
-    return refusal("INVALID_RESOURCE", `invalid start deadline of ${deadline} ms`);
+    return refusal("INVALID_RESOURCE", `invalid start deadline of ${describe(deadline)} ms`);
   }
   const refused =
     refuseBatchFields(partition, request) ?? refuseTypes(view, partition, typesIn(placeholderAsk));
   return refused ?? { partition, applicant, path };
+}
+
+/** An application that has ended keeps its id until its last release is confirmed. */
+function refuseDuplicate({ partition, members }: ApplicationEntry): Refusal {
+  const due = membersIn(members.values(), "allocated").find(({ released }) => released !== null);
+  const hint = due ? `; confirm the ${due.released} release of ${describe(due.shape.key)}` : "";
+  return refusal("APP_EXISTS", `already existed in partition ${partition.name}${hint}`);
 }
 
 /** Why the user or the placement rules would reject an application; undefined if neither does. */

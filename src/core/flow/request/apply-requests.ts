@@ -1,5 +1,6 @@
 import { argumentError } from "../../base/fail.js";
 import type { Request } from "../../contract/input.js";
+import { requestFields } from "../../contract/request-fields.js";
 import type { PartitionEntry } from "../../index/entries.js";
 import { refreshFairBase } from "../../index/queues/fair-base.js";
 import type { View } from "../../ledger/view.js";
@@ -55,8 +56,13 @@ const requiredFields: Partial<Record<Request["kind"], readonly string[]>> = {
 function checkRequiredFields(request: Request): void {
   if (request == null) throw argumentError("advance", "request", "an object", request);
   const missing = requiredFields[request.kind]?.find((name) => Reflect.get(request, name) == null);
-  if (missing === undefined) return;
-  throw argumentError("advance", request.kind, `a request with ${missing}`, request);
+  if (missing) throw argumentError("advance", request.kind, `a request with ${missing}`, request);
+  if (request.kind === "node" && !Array.isArray(request.existingAllocations ?? []))
+    throw argumentError("advance", "existingAllocations", "an array", request.existingAllocations);
+  if (request.kind !== "addApplication") return;
+  const { user, groups = [] } = request.ugi;
+  if (typeof user !== "string") throw argumentError("advance", "ugi.user", "a string", user);
+  if (!Array.isArray(groups)) throw argumentError("advance", "ugi.groups", "an array", groups);
 }
 
 function apply(view: View, request: Request): void {
@@ -89,7 +95,8 @@ function apply(view: View, request: Request): void {
       if (Array.isArray(request)) {
         throw argumentError("advance", "request", "one request (spread a list with ...)", request);
       }
-      throw argumentError("advance", "request.kind", "a known kind of request", kind);
+      const kinds = Object.keys(requestFields).join(", ");
+      throw argumentError("advance", "request.kind", `one of ${kinds}`, kind);
     }
   }
 }

@@ -1,8 +1,14 @@
+import { describe } from "../../base/fail.js";
 import type { Resources } from "../../model/resources/resources.js";
 import { type Refusal, refusal } from "../messages/refusal.js";
 
 /** The rejection of a quantity that is not a safe integer. Source: Q-06, L-20. */
-export const inexact = refusal("QUANTITY_OVERFLOW", "a quantity is not an integer up to 2^53 - 1");
+export function inexact(resources: Resources): Refusal {
+  const [type, value] = Object.entries(resources).find(([, n]) => !Number.isSafeInteger(n)) ?? [];
+  const problem = `${describe(type)} is ${describe(value)}, not an integer up to 2^53 - 1`;
+  const remedy = "use base units (millicores, bytes), as in { vcore: 500, memory: 1073741824 }";
+  return refusal("QUANTITY_OVERFLOW", `${problem}; ${remedy}`);
+}
 
 /** Rejects an invalid member size. */
 export function refuseSize(resources: Resources): Refusal | undefined {
@@ -22,5 +28,5 @@ export function refuseAmounts(resources: Resources): Refusal | undefined {
   if (amounts.some((amount) => amount < 0)) {
     return refusal("NEGATIVE_RESOURCES", "allocation contains negative resources");
   }
-  return amounts.every(Number.isSafeInteger) ? undefined : inexact;
+  return amounts.every(Number.isSafeInteger) ? undefined : inexact(resources);
 }

@@ -102,7 +102,7 @@ function refuseNode(
   }
   const total = request.schedulableResource ?? noResources;
   if (hasNegative(total)) return refusal("NEGATIVE_RESOURCES", "the capacity is negative");
-  if (!areExact(total)) return inexact;
+  if (!areExact(total)) return inexact(total);
   return (
     refuseNodeTypes(view, partition, total) ??
     refuseWindows(partition, request) ??
