@@ -21,7 +21,13 @@ const modules = entryPoints.map((path) => {
 const concepts = readdirSync(join(root, "docs/concepts")).map((name) => `concepts/${name}`);
 const guides = ["embedding", "node-filters", "simulation"].map((name) => `guides/${name}.md`);
 /** The examples of the manual. The expected output is in the text block after each. */
-const manual = ["../README.md", "internals/planner.md", ...guides, ...concepts].flatMap((page) =>
+const manual = [
+  "../README.md",
+  "internals/planner.md",
+  "reference/wire.md",
+  ...guides,
+  ...concepts,
+].flatMap((page) =>
   readPage(page).sections.flatMap(({ title, blocks }) =>
     blocks.flatMap(({ language, text: code }, index) => {
       const next = blocks[index + 1];
@@ -36,7 +42,14 @@ const shims = readPage("guides/testing.md").sections.flatMap(({ title, blocks })
     .filter(({ language }) => language === "ts")
     .map(({ text: code }) => ({ title: `guides/testing.md: ${title}`, code, output: undefined })),
 );
-const examples = [...modules, ...manual, ...shims];
+/** The blocks of this page form one program. */
+const flows = (language: string) =>
+  readPage("guides/placeholder-gangs.md")
+    .sections.flatMap(({ blocks }) => blocks.filter((block) => block.language === language))
+    .map(({ text }) => text.trimEnd())
+    .join("\n");
+const design = { title: "guides/placeholder-gangs.md", code: flows("ts"), output: flows("text") };
+const examples = [...modules, ...manual, ...shims, design];
 
 test("every entry point is in the API reference, with an example", () => {
   const exported = Object.keys(JSON.parse(read("package.json")).exports)
