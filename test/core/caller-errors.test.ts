@@ -89,6 +89,11 @@ test("the id of a completed application is free after the confirmation that its 
   expect(again.response.acceptedApplications).toHaveLength(1);
 });
 
+test("a number as a key gives a warning", () => {
+  const { warnings } = send({ ...real, allocationKey: 1 }).response;
+  expect(warnings).toMatchObject([{ message: "allocationKey must be a string, got 1" }]);
+});
+
 test("a copied state points to snapshot and restore", () => {
   for (const copy of [JSON.parse(JSON.stringify(reserved)), structuredClone(reserved)]) {
     expect(() => advance(copy, {}, 0)).toThrow("snapshot and restore");

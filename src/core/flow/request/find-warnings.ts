@@ -24,6 +24,7 @@ import { findPartition } from "../../model/partition/partition.js";
 import { readConfig } from "../../model/read-config.js";
 import { amountOf, isPositive, noResources } from "../../model/resources/resources.js";
 
+const idFields: readonly string[] = ["applicationID", "allocationKey", "nodeID"];
 const maxWarnings = 100;
 /** A node with less than this was probably described in cores. */
 const minPlausibleMillicores = 500;
@@ -52,6 +53,10 @@ class InputCheck {
   request(request: Request): void {
     this.current = request;
     this.fields(request, requestFields[request.kind], request.kind);
+    for (const name of idFields) {
+      const id: unknown = Reflect.get(request, name);
+      if (typeof id === "number") this.warn("INVALID_VALUE", `${name} must be a string, got ${id}`);
+    }
     switch (request.kind) {
       case "ask":
       case "allocation":
