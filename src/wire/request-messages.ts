@@ -56,14 +56,16 @@ export interface Allocation {
 }
 
 /** A release that a shim sends. */
-export type ShimRelease = AllocationRelease<TerminationType | "SCHEDULING_FAILED_ON_RM">;
+interface ShimRelease extends Omit<AllocationRelease, "terminationType"> {
+  readonly terminationType: TerminationType | "SCHEDULING_FAILED_ON_RM";
+}
 
 /** Requests or confirms a release. Sent in both directions. */
-export interface AllocationRelease<Type = TerminationType> {
+export interface AllocationRelease {
   readonly applicationID: string;
   readonly partitionName?: string;
   readonly allocationKey?: string;
-  readonly terminationType: Type;
+  readonly terminationType: TerminationType;
   /** An extension that YuniKorn does not have. */
   readonly succeeded?: boolean;
   /** Also an extension. */

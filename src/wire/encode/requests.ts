@@ -13,7 +13,6 @@ import type {
   Allocation,
   NodeInfo,
   RemoveApplicationRequest,
-  ShimRelease,
 } from "../request-messages.js";
 import { encodeResource } from "./resource.js";
 
@@ -59,7 +58,10 @@ export function encodeMember(request: AllocationAsk | PlacedAllocation): Allocat
 }
 
 /** Writes a release. */
-export function encodeRelease({ kind: _, ...request }: ReleaseAllocation): ShimRelease {
+export function encodeRelease({
+  kind: _,
+  ...request
+}: ReleaseAllocation): Omit<ReleaseAllocation, "kind"> {
   return request;
 }
 
