@@ -11,6 +11,7 @@ import { resources } from "../../src/testing/index.js";
 import { hostOf } from "../reference/run.js";
 import { scripts } from "../reference/script.js";
 import { applyRemedy } from "../support/apply-remedy.js";
+import { pendingAsks } from "../support/explain-all.js";
 import { checkProperty, sampled } from "../support/tiers.js";
 
 const settings = {
@@ -49,7 +50,9 @@ test("L-02 the ask reported as next is placed next", sampled, () => {
         const next = nextOf(state, hostOf(script.world));
         ({ state } = script.advance(state, { maxSteps: 1 }, at));
         // Who was placed, or takes over a placeholder, is not pending any more.
-        expect(next.filter((question) => explain(state, question) !== undefined)).toEqual([]);
+        const pending = pendingAsks(state).map((names) => JSON.parse(names).slice(1));
+        for (const { applicationID, allocationKey } of next)
+          expect(pending).not.toContainEqual([applicationID, allocationKey]);
       }
     }),
     settings,
