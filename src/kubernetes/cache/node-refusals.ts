@@ -14,7 +14,7 @@ export interface NodeRefusal {
   /** If the pod did not fit: the resources whose release on the node ends the refusal. */
   lackedTypes?: readonly string[] | undefined;
   until: Millis;
-  /** The failures that were tolerated before its first period. */
+  /** How many applications, programs or sizes of its scope have failed there. */
   suspicions: number;
   /** The step of the backoff that its next period takes. */
   step: number;
@@ -36,6 +36,8 @@ export class NodeRefusals {
   readonly byNode = new MultiMap<string, NodeRefusal>();
   /** No refusal ends before this. */
   nextEndAt: Millis = Number.POSITIVE_INFINITY;
+  /** Changes whenever a refusal begins, is renewed or ends. */
+  version = 0;
   private readonly byScope = new Map<string, Map<string, NodeRefusal>>();
   /** Oldest first. */
   private readonly ended = new Set<NodeRefusal>();
@@ -63,6 +65,7 @@ export class NodeRefusals {
 
   /** Puts a refusal in force, or moves its end. */
   enforce(refusal: NodeRefusal, until: Millis): void {
+    this.version += 1;
     refusal.until = until;
     this.ended.delete(refusal);
     this.active.add(refusal.namespace, refusal);
@@ -72,6 +75,7 @@ export class NodeRefusals {
   /** Ends a refusal, and resets its backoff. */
   forget(refusal: NodeRefusal): void {
     const { namespace, scope, nodeName } = refusal;
+    this.version += 1;
     this.active.delete(namespace, refusal);
     this.byNode.delete(nodeName, refusal);
     this.ended.delete(refusal);
@@ -86,6 +90,7 @@ export class NodeRefusals {
       this.forget(refusal);
     }
     if (this.nextEndAt > now) return;
+    this.version += 1;
     this.nextEndAt = Number.POSITIVE_INFINITY;
     for (const refusal of this.listActive()) {
       if (refusal.until > now) this.nextEndAt = Math.min(this.nextEndAt, refusal.until);

@@ -1,4 +1,5 @@
 import type { ConditionsHost } from "../../constraints/index.js";
+import type { Conditions } from "../../core/contract/host.js";
 import { amountOf, type Resources, typesOf } from "../../core/model/resources/resources.js";
 import { type ClusterBook, findMember } from "../cache/cluster-book.js";
 import { everyNode, type NodeRefusal } from "../cache/node-refusals.js";
@@ -41,13 +42,22 @@ export function deviceTypesOf(resources: Resources): readonly string[] {
 /** The refusals that are in force for a pod. */
 export function listRefusals(book: ClusterBook, pod: PodFacts): readonly NodeRefusal[] {
   const { refusals } = book.internal;
-  if (refusals.active.get(pod.namespace).size === 0) return [];
-  const { placeholders, ...others } = scopesOf(book, pod);
-  const scopes = needsPlaceholders(book, pod) ? { ...others, placeholders } : others;
-  // A DaemonSet has a backoff of its own, and its pod may be the one that repairs the node.
-  return (pod.requiredNode === null ? Object.values(scopes) : [scopes.binding])
+  return listFailedScopes(book, pod)
     .flatMap((scope) => [...refusals.of(scope).values()])
     .filter((refusal) => refusals.isActive(refusal));
+}
+
+/** The scopes of a pod that may have a refusal in force. */
+function listFailedScopes(book: ClusterBook, pod: PodFacts): readonly string[] {
+  const { refusals } = book.internal;
+  if (refusals.active.get(pod.namespace).size === 0) return [];
+  const scopes = scopesOf(book, pod);
+  // A DaemonSet has a backoff of its own, and its pod may be the one that repairs the node.
+  return (pod.requiredNode === null ? Object.values(scopes) : [scopes.binding]).filter(
+    (scope) =>
+      refusals.of(scope).size > 0 &&
+      (scope !== scopes.placeholders || needsPlaceholders(book, pod)),
+  );
 }
 
 function needsPlaceholders({ applications }: ClusterBook, { applicationID }: PodFacts): boolean {
@@ -60,25 +70,37 @@ function needsPlaceholders({ applications }: ClusterBook, { applicationID }: Pod
 
 /** Filters out the nodes that are refused to a pod, or to the pod that a placeholder stands for. */
 export function refusalHost(book: ClusterBook): ConditionsHost {
+  const { refusals } = book.internal;
+  // A whole backlog has the same few scopes, and the core asks for each of its pods.
+  const byScopes = new Map<string, Conditions | null>();
+  let version = refusals.version;
   return {
     conditionsOf: (ask) => {
-      if (book.internal.refusals.active.size === 0) return null;
+      if (refusals.active.size === 0) return null;
       const [member = findMember(book, ask)] =
         book.applications.get(ask.applicationID)?.members ?? [];
       const pod =
         findFuturePod(book, ask) ?? (member && { ...member.facts, resources: ask.resources });
-      const refusals = pod ? listRefusals(book, pod) : [];
-      if (refusals.length === 0) return null;
-      const texts = new Map(refusals.map(({ nodeName, text }) => [nodeName, text]));
-      const key = JSON.stringify([...texts]);
-      // Refusals end scope by scope, so a pod may answer only for those with the same scopes.
-      const cacheKey = `${[...new Set(refusals.map(({ scope }) => scope))]} ${key}`;
-      return {
-        key,
-        cacheKey,
-        ignoresMembers: true,
-        refuse: ({ id }) => texts.get(id) ?? texts.get(everyNode),
-      };
+      if (!pod) return null;
+      if (version !== refusals.version) byScopes.clear();
+      version = refusals.version;
+      const scopes = listFailedScopes(book, pod).join("\n");
+      if (!byScopes.has(scopes)) byScopes.set(scopes, filterOf(listRefusals(book, pod)));
+      return byScopes.get(scopes) ?? null;
     },
+  };
+}
+
+function filterOf(refusals: readonly NodeRefusal[]): Conditions | null {
+  if (refusals.length === 0) return null;
+  const texts = new Map(refusals.map(({ nodeName, text }) => [nodeName, text]));
+  const key = JSON.stringify([...texts]);
+  // Refusals end scope by scope, so a pod may answer only for those with the same scopes.
+  const cacheKey = `${[...new Set(refusals.map(({ scope }) => scope))]} ${key}`;
+  return {
+    key,
+    cacheKey,
+    ignoresMembers: true,
+    refuse: ({ id }) => texts.get(id) ?? texts.get(everyNode),
   };
 }
