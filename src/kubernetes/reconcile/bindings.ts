@@ -20,6 +20,7 @@ import { protectionOf } from "./scale-up/protect.js";
 import { recordQueue } from "./started-queue.js";
 import { requestedQueueOf } from "./submission.js";
 import { selectFirstBindings } from "./trees/tree-start.js";
+import { beginTrial, endTrials, findAwaitedTrial } from "./trial-pods.js";
 
 type Progress = "ready" | "waiting" | "failed";
 
@@ -31,6 +32,7 @@ const volumeTimeoutMs = 600_000;
  * members of a gang wait for each other, and all give up their nodes if one of them has to.
  */
 export function flushBindings(book: ClusterBook): void {
+  const passed = endTrials(book);
   const plan = new VolumePlan(book);
   const batches = new MultiMap<Application | Pod, readonly [Pod, PendingBinding]>();
   for (const [pod, binding] of book.bindings) {
@@ -52,7 +54,18 @@ export function flushBindings(book: ClusterBook): void {
       [...batch].some(
         ([pod, { nodeName, isDelayed }]) => isDelayed && !stillFits(book, pod, nodeName),
       );
-    for (const [pod, { nodeName }] of batch) {
+    if (!hasFailed && "members" in owner && !passed.has(owner))
+      beginTrial(
+        book,
+        owner,
+        [...batch].map(([pod]) => pod),
+      );
+    for (const [pod, binding] of batch) {
+      const { nodeName } = binding;
+      if (!hasFailed && findAwaitedTrial(book, pod) !== undefined) {
+        binding.isDelayed = true;
+        continue;
+      }
       if (!hasFailed && first?.has(pod.facts) === false) continue;
       book.bindings.delete(pod);
       if (hasFailed) unplace(book, pod);
@@ -153,6 +166,9 @@ export function findBindingDelay(
 ): string | undefined {
   const binding = book.bindings.get(pod);
   if (binding === undefined) return undefined;
+  const onTrial = findAwaitedTrial(book, pod);
+  if (onTrial !== undefined)
+    return `waiting for one pod of its gang to start on ${onTrial}, where an earlier pod failed`;
   if (findUnwantedPlaceholder(book, binding.nodeName) !== undefined)
     return `waiting for a placeholder pod to be deleted from ${binding.nodeName}`;
   if (binding.awaitsDetachment)

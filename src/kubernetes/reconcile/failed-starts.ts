@@ -21,6 +21,9 @@ const [backoffMinutes, longestMinutes] = [[1, 15, 240], 720];
 /** So many applications, programs or sizes may fail on a node before it is blamed. */
 const maxSuspicions = 2;
 
+/** These nearly always mean a mistake in the pod, such as a Secret that does not exist. */
+const manifestErrors = /^(CreateContainerConfigError|InvalidImageName)$/;
+
 /** A node that keeps changing must not get new pods to fail each time. */
 const maxEarlyEnds = 2;
 
@@ -38,6 +41,7 @@ export function refuseNodeOf(
   const { refusals } = book.internal;
   const { namespace, nodeName, program } = facts;
   if (nodeName === null || facts.requiredNode !== null) return;
+  book.internal.suspectNodes.add(nodeName, `${deviceTypesOf(facts.resources)}`);
   const runsElsewhere = ({ facts: other }: Pod): boolean =>
     other.hasStarted === true && other.program === program && other.nodeName !== nodeName;
   const isOutlier = hasTimedOut && [...(application?.members ?? [])].some(runsElsewhere);
@@ -85,19 +89,21 @@ function findBlamedScopes(
   const [scopes, nodeName] = [scopesOf(book, pod), pod.nodeName ?? ""];
   const earlier = refusals.of(scopes.application);
   if (earlier.size - Number(earlier.has(nodeName)) >= Math.max(1, nodes / 2)) return [];
-  let isNew = earlier.size === 0;
-  let isCertain = kind === "node" || kind === "size" || (isOutlier && isNew);
-  const similar = kind === "node" ? [] : [kind === "size" ? scopes.size : scopes.program];
-  const blamed: NodeRefusal[] = [];
-  for (const scope of [...similar, scopes.devices]) {
-    if (!isCertain && !isNew && !refusals.of(scope).has(nodeName)) continue;
-    const isFirst = refusals.of(scope).size === 0;
-    const refusal = refusals.entry(pod.namespace, scope, nodeName, book.now);
-    const isSuspect = refusal.reason === reason || (isNew && ++refusal.suspicions > maxSuspicions);
-    if (isCertain || (isSuspect && refusals.of(scope).size <= nodes / 2)) blamed.push(refusal);
-    [isCertain, isNew] = [false, isFirst];
-  }
-  return blamed;
+  const entryOf = (scope: string): NodeRefusal =>
+    refusals.entry(pod.namespace, scope, nodeName, book.now);
+  if (kind === "node") return [entryOf(scopes.devices)];
+  const isEvidence = earlier.size === 0 && (isOutlier || !manifestErrors.test(reason));
+  if (kind !== "size" && !isEvidence) return [];
+  const suspect = (scope: string): readonly NodeRefusal[] => {
+    const refusal = entryOf(scope);
+    refusal.suspicions += 1;
+    return refusal.suspicions > maxSuspicions && refusals.of(scope).size <= nodes / 2
+      ? [refusal]
+      : [];
+  };
+  const similar = kind === "size" ? scopes.size : scopes.program;
+  const wider = refusals.of(similar).size === 0 ? suspect(scopes.devices) : [];
+  return [...(kind === "size" || isOutlier ? [entryOf(similar)] : suspect(similar)), ...wider];
 }
 
 function lackedTypesOf({ resources }: PodFacts, reason: string): readonly string[] {
@@ -125,7 +131,9 @@ export function warnOfFailedStart(
 
 /** A pod that starts resets the backoff, unless one that was bound with it has failed. */
 export function noteStarted(book: ClusterBook, pod: PodFacts): void {
-  const { refusals } = book.internal;
+  const { refusals, suspectNodes } = book.internal;
+  if (suspectNodes.size > 0)
+    suspectNodes.delete(pod.nodeName ?? "", `${deviceTypesOf(pod.resources)}`);
   if (refusals.byNode.get(pod.nodeName ?? "").size === 0) return;
   for (const scope of Object.values(scopesOf(book, pod))) {
     const refusal = refusals.of(scope).get(pod.nodeName ?? "");
@@ -147,7 +155,9 @@ export function noteLeft(
 
 /** An uncordon says that a node is repaired. Other taints or resources suggest it, as after a reboot. */
 export function noteNodeChange(book: ClusterBook, old: NodeFacts, node: NodeFacts | null): void {
-  const { refusals } = book.internal;
+  const { refusals, suspectNodes } = book.internal;
+  if (node === null)
+    for (const types of suspectNodes.get(old.name)) suspectNodes.delete(old.name, types);
   for (const refusal of refusals.byNode.get(old.name)) {
     if (node === null || (node.isSchedulable && !old.isSchedulable)) refusals.forget(refusal);
     else if (

@@ -15,8 +15,11 @@ import { hasRunningMinimum } from "./trees/tree-start.js";
 
 const defaultTimeoutMs = 30 * 60_000;
 
-/** A sandbox gets this many timeouts, as older kubelets also report none during a slow pull. */
-const sandboxFactor = 2;
+/**
+ * A sandbox gets this many timeouts, as older kubelets also report none during a slow pull. That is
+ * the likely cause if the pod has nothing to mount.
+ */
+const sandboxFactors = { withMounts: 2, without: 12 };
 
 /** A gang gets this many to find another node. Evicting it costs its Job a retry for each pod. */
 const gangFactor = 4;
@@ -46,7 +49,8 @@ function isFinal(failure: StartFailure | undefined): boolean {
 /** When a pod's start times out. It follows from the pod alone, so a new leader agrees. */
 export function startTimeoutOf(book: ClusterBook, pod: PodFacts): Millis {
   if (pod.startFailure === undefined) return Infinity;
-  const { kind, since = 0 } = pod.startFailure;
+  const { kind, since = 0, hasMounts } = pod.startFailure;
+  const sandboxFactor = hasMounts ? sandboxFactors.withMounts : sandboxFactors.without;
   const waitMs = timeoutOf(book) * (kind === "sandbox" ? sandboxFactor : 1);
   return Math.max(since, startTimeOf(book, pod)) + waitMs;
 }
@@ -76,13 +80,16 @@ function isMoved(book: ClusterBook, pod: PodFacts): boolean {
   );
 }
 
-/** Only for a gang's first pods. Once it has run, its disruption mode decides. */
+/** Only for a gang's first pods, and not if it states that it works without some members. */
 function setGangDeadline(book: ClusterBook, { application: app, facts: failed }: Pod): void {
   const deadline = book.now + gangFactor * timeoutOf(book);
   if (app?.submission?.plan?.gang.style !== "Hard" || !Number.isFinite(deadline)) return;
+  if (app.submission.plan.gang.disruption === "member") return;
   if (app.submission.runDeadline !== undefined || failed.hasStarted || failed.isPlaceholder) return;
   for (const { facts } of app.members) {
     if (facts.nodeName === null) continue;
+    // A driver works with the executors that it gets.
+    if (facts.isOriginator && facts.uid !== failed.uid) return;
     if (isMoved(book, facts) || startTimeOf(book, facts) < failed.createdAt) return;
   }
   app.submission.runDeadline = deadline;
@@ -100,9 +107,9 @@ export function enforceRunDeadline(book: ClusterBook, app: Application): void {
     taskGroups.reduce((sum, { minMember }) => sum + minMember, 0),
   );
   const isWhole = submission.plan.isTree ? hasRunningMinimum(book, app) : bound.length >= minimum;
-  const isWorking =
-    book.succeeded.get(app.id).size > 0 ||
-    (isWhole && bound.every(({ facts }) => facts.hasStarted));
+  const started = bound.filter(({ facts }) => facts.hasStarted).length;
+  const needed = submission.plan.isTree ? bound.length : minimum;
+  const isWorking = book.succeeded.get(app.id).size > 0 || (isWhole && started >= needed);
   if (!isWorking && bound.length > 0 && submission.runDeadline > book.now) return;
   submission.runDeadline = undefined;
   if (!isWorking && !isWhole && bound.length > 0)

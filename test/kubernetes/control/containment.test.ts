@@ -5,7 +5,8 @@ import { ApiError } from "../../../src/kubernetes/control/api.js";
 import { pendingReasons } from "../../../src/kubernetes/reconcile/waiting-pods.js";
 import { slow } from "../../support/tiers.js";
 import type { Json } from "../bed/api.js";
-import { exits, rejects, runs, waits } from "../support/kubelet-statuses.js";
+import { cannotMount, exits, rejects, runs, waits } from "../support/kubelet-statuses.js";
+import { namespaceWith, node } from "../support/objects.js";
 import {
   hour,
   type Job,
@@ -64,6 +65,9 @@ test.for([
   ["StartError", { members: 4 }, 0],
   ["StartError", { retries: 0 }, 24],
   ["ImagePullBackOff", { members: 4 }, 0],
+  ["ImagePullBackOff", { members: 4, gpus: 2 }, 0],
+  ["StartError", { members: 4, annotations: { "ganger/disruption": "gang" } }, 0],
+  ["rejection", { members: 8, gpus: 1 }, 1],
 ] as const)(
   "with %s on one node of 16, of 100 Jobs like %j, %i fail",
   slow,
@@ -78,6 +82,90 @@ test.for([
       await cluster.wait(60 * hour);
       expect(cluster.jobs.filter(({ outcome }) => outcome !== "succeeded").length).toBe(failed);
     }),
+);
+
+/** Another tenant's pod fails on n0. */
+async function discreditNode(cluster: SimulatedCluster): Promise<void> {
+  cluster.submit("other", "first", { retries: 0, status: statuses.StartError });
+  await cluster.wait(minute);
+}
+
+test.each(Object.entries(statuses))(
+  "a gang risks one pod for a %s on a suspect node, and still starts all at once",
+  (_, status) =>
+    run(2, async (cluster) => {
+      await discreditNode(cluster);
+      breakNode(cluster, status);
+      const job = cluster.submit("lab", "train", { members: 16, gpus: 1 });
+      for (let i = 0; i < 40; i++) {
+        await cluster.wait(minute);
+        expect(cluster.running(job)).toBe(0);
+      }
+      expect(job.losses).toBeLessThanOrEqual(3);
+      cluster.put(node("n2"));
+      await cluster.wait(minute);
+      expect(cluster.running(job)).toBe(16);
+    }),
+);
+
+test.each([
+  ["runs", runs, 5000],
+  ["waits for its gang in an init container", waits("PodInitializing"), 65_000],
+  ["pulls slowly", cannotMount, 65_000],
+])("a gang is bound soon after a trial pod that %s", (_, status, ms) =>
+  run(2, async (cluster) => {
+    await discreditNode(cluster);
+    const annotations = { "ganger/grace-period-seconds": "20" };
+    const job = cluster.submit("lab", "train", { members: 16, gpus: 1, status, annotations });
+    await cluster.wait(ms / 2);
+    if (status !== runs) expect(firstReason(cluster)).toContain("to start on n0");
+    await cluster.wait(ms / 2);
+    expect([...job.pods].filter(({ spec }) => spec.nodeName).length).toBe(16);
+    await cluster.wait(10 * minute);
+    expect(job.losses).toBe(0);
+  }),
+);
+
+test.each(["preemption", "cordon"])(
+  "a %s during a trial costs a gang only its trial pod",
+  (event) =>
+    run(2, async (cluster) => {
+      cluster.put(namespaceWith("owner", { guaranteed: 8 }));
+      await discreditNode(cluster);
+      breakNode(cluster, statuses.ImagePullBackOff);
+      const job = cluster.submit("lab", "train", { members: 16, gpus: 1 });
+      await cluster.wait(12 * minute);
+      breakNode(cluster, runs);
+      if (event === "cordon") cluster.put(node("n1", { spec: { unschedulable: true } }));
+      else cluster.submit("owner", "urgent", { gpus: 1 });
+      await cluster.wait(3 * minute);
+      expect([...job.pods].filter(({ spec }) => spec.nodeName)).toEqual([]);
+      cluster.put(node("n2"));
+      await cluster.wait(10 * minute);
+      expect([cluster.running(job), job.losses]).toEqual([16, 1]);
+    }),
+);
+
+test.each([
+  ["three wrong images", 3, statuses.ImagePullBackOff],
+  ["a sweep without its Secret", 6, waits("CreateContainerConfigError")],
+])("the retries of %s do not close the only free node to colleagues", (_, count, status) =>
+  run(2, async (cluster) => {
+    cluster.submit("other", "busy");
+    await cluster.wait(minute);
+    for (let i = 0; i < count; i++)
+      cluster.submit("lab", `typo${i}`, {
+        members: 2,
+        gpus: 4,
+        retries: 3,
+        image: `typo${i}`,
+        status,
+      });
+    await cluster.wait((count + 1) * hour);
+    const next = cluster.submit("lab", "next");
+    await cluster.wait(minute);
+    expect(cluster.running(next)).toBe(1);
+  }),
 );
 
 test("a ReplicaSet does not loop, the cause is named, and the node is used after its repair", () =>

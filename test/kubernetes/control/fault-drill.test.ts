@@ -143,7 +143,7 @@ const faults: [string, Inject, number, RegExp?][] = [
     /^FailedStart n0.*ImagePullBackOff/,
   ],
   ["a node cannot mount volumes", brokenNode(cannotMount), 1, /^FailedStart n0.*Sandbox/],
-  ["a node keeps becoming NotReady", flapping(notReady, runs), 1],
+  ["a node keeps becoming NotReady", flapping(notReady, runs), 1, /^NodeFlapping n0/],
   [
     "a node's GPUs come and go",
     flapping({ status: { allocatable: { [gpu]: "0" } } }, rejects()),

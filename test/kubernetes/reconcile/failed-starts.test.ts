@@ -136,9 +136,23 @@ describe("a refusal", () => {
   });
 });
 
+test.each([
+  [10, 1],
+  [40, 0],
+])("five outages of a node, %i minutes apart, give %i warnings", (minutes, count) => {
+  const cluster = new ObjectCluster(nodes("a1"));
+  const taints = [{ key: "node.kubernetes.io/not-ready", effect: "NoSchedule" }];
+  for (let i = 0; i < 5; i++)
+    cluster
+      .add(node("a1", { spec: { taints } }))
+      .add(node("a1"))
+      .wait(minutes * minute);
+  expect(cluster.warnings).toEqual(Array(count).fill(expect.stringContaining("NotReady 3 times")));
+});
+
 describe("a member that does not start", () => {
-  const gangWith = (status: Json, settings = {}) =>
-    new ObjectCluster([...nodes("a1 a2"), ...pods("g", 2, inGang("g", 2))], settings).patch(
+  const gangWith = (status: Json, settings = {}, more: Json = {}) =>
+    new ObjectCluster([...nodes("a1 a2"), ...pods("g", 2, inGang("g", 2), more)], settings).patch(
       "Pod/g-0",
       { status },
     );
@@ -153,13 +167,34 @@ describe("a member that does not start", () => {
       30,
     ],
     ["StartError with restarts", restartsAfter("StartError"), 30],
-    ["a volume", { ...cannotMount, startTime: new Date(0).toISOString() }, 60],
   ])("for %s is evicted in time, also by a new leader", (_, status, minutes) => {
     const cluster = gangWith(status)
       .wait(minutes * minute - 1)
       .restart();
     expect(cluster.evicted).toEqual([]);
     expect(cluster.wait(1).evicted).toEqual(["g-0"]);
+  });
+
+  test.each([
+    [1, { name: "data", nfs: {} }],
+    [6, { name: "shm", emptyDir: {} }],
+    [6, { name: "kube-api-access-x7k2p", projected: {} }],
+  ])("gets %i h for its sandbox with the volume %j, also from a new leader", (hours, volume) => {
+    const status = { ...cannotMount, startTime: new Date(0).toISOString() };
+    const cluster = gangWith(status, {}, { spec: { volumes: [volume] } });
+    expect(cluster.wait(hours * hour - 1).restart().evicted).toEqual([]);
+    expect(cluster.wait(1).evicted).toEqual(["g-0"]);
+  });
+
+  test.each([
+    ["no disruption mode", {}, ["g-1"]],
+    ["disruption: member", make.annotated({ "ganger/disruption": "member" }), []],
+    ["a driver", make.labelled({ "spark-role": "driver" }), []],
+  ])("and is never replaced, in a gang with %s", (_, more, evicted) => {
+    const cluster = gangWith(waits("ContainerCreating"), {}, more);
+    expect(cluster.patch("Pod/g-0", { status: rejects() }).wait(24 * hour).evicted).toEqual(
+      evicted,
+    );
   });
 
   test.each([

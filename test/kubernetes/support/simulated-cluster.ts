@@ -26,6 +26,7 @@ export interface Job {
   /** Infinite: like a ReplicaSet, it replaces a pod at once. */
   retries: number;
   image: string;
+  annotations?: Record<string, string>;
   /** Its first pod creates the others once it runs, so the gang needs placeholder pods. */
   hasDriver?: boolean;
   /** What every kubelet reports for its pods. */
@@ -226,7 +227,8 @@ export class SimulatedCluster {
       make.container(gpus, { image }),
       members > 1 ? gang : {},
       {
-        metadata: { namespace, ownerReferences },
+        metadata: { namespace, ownerReferences, annotations: job.annotations ?? {} },
+        spec: { volumes: [{ name: "data", nfs: {} }] },
         status: { phase: "Pending" },
       },
     );

@@ -16,6 +16,8 @@ export interface StartFailure {
   readonly kind: "node" | "size" | "error" | "waiting" | "sandbox";
   /** Until when the pod was still working, for example in its init containers. */
   readonly since?: Millis;
+  /** For `sandbox`: it has volumes or claimed devices that may never become ready. */
+  readonly hasMounts?: boolean;
 }
 
 const nodeFaults = /^(UnexpectedAdmissionError|NodeShutdown)$/;
@@ -25,7 +27,7 @@ const retriedErrors =
   /^(ErrImage.*|Image(PullBackOff|InspectError)|InvalidImageName|RegistryUnavailable|SignatureValidationFailed|(CreateContainer.*|Pre(Create|Start)Hook)Error)$/;
 
 /** Undefined for a pod that runs, pulls an image, or has crashed after its start. */
-export function readStartFailure(status: PodStatus): StartFailure | undefined {
+export function readStartFailure(status: PodStatus, spec: PodSpec): StartFailure | undefined {
   const { phase, conditions, initContainerStatuses, containerStatuses } = status;
   if (phase === "Failed") {
     const reason = status.reason || "Rejected";
@@ -49,8 +51,19 @@ export function readStartFailure(status: PodStatus): StartFailure | undefined {
     if (phase === "Pending" && retriedErrors.test(reason)) return failure(reason, "waiting");
   }
   return phase === "Pending" && conditionOf("PodReadyToStartContainers")?.status === "False"
-    ? failure("PodSandboxNotReady", "sandbox")
+    ? { ...failure("PodSandboxNotReady", "sandbox"), hasMounts: hasMounts(spec) }
     : undefined;
+}
+
+/** Nearly every pod has the volume of its service account, and many an `emptyDir` for `/dev/shm`. */
+function hasMounts({ volumes, resourceClaims }: PodSpec): boolean {
+  const canFail = (volume: { readonly name?: string }): boolean =>
+    !(
+      "emptyDir" in volume ||
+      "downwardAPI" in volume ||
+      `${volume.name}`.startsWith("kube-api-access-")
+    );
+  return Boolean(resourceClaims?.length || volumes?.some(canFail));
 }
 
 /** A hash of a pod's images and executables. Pods that share it also share a misspelling in them. */

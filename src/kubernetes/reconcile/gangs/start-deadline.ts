@@ -1,3 +1,4 @@
+import type { Millis } from "../../../core/base/time.js";
 import { namesOtherScheduler } from "../../cache/adoption.js";
 import { type ClusterBook, groupKeyOf } from "../../cache/cluster-book.js";
 import type { Application, Pod } from "../../cache/entries.js";
@@ -57,6 +58,14 @@ export function noteBound(book: ClusterBook, { application: app, facts }: Pod): 
   if (start.remaining <= 0) endStart(book, app, start);
 }
 
+/** The time for which ganger itself has held back a gang's bindings does not count. */
+export function extendStart(book: ClusterBook, app: Application, delayMs: Millis): void {
+  const start = book.starts.get(app);
+  if (start === undefined) return;
+  book.starts.set(app, { ...start, deadline: start.deadline + delayMs });
+  book.timers.add(app, start.deadline + delayMs);
+}
+
 function endStart(book: ClusterBook, app: Application, { deadline }: GangStart): void {
   book.starts.delete(app);
   book.timers.delete(app, deadline);
@@ -68,7 +77,7 @@ export function enforceStartDeadline(book: ClusterBook, app: Application): void 
   if (start === undefined) return;
   const isTree = start.remaining === Number.POSITIVE_INFINITY;
   if (isTree && hasRunningMinimum(book, app)) return endStart(book, app, start);
-  if (start.deadline > book.now) return;
+  if (start.deadline > book.now || book.internal.trials.has(app)) return;
   book.starts.delete(app);
   const count = isTree ? "some" : start.remaining;
   const reason = `${count} of its gang's members could not be bound in time`;
