@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { Metrics } from "../../../src/kubernetes/control/metrics.js";
+import { readPod } from "../../../src/kubernetes/objects/pods/read-pod.js";
 import { ganger } from "../../support/cli.js";
 import { Folder } from "../../support/folder.js";
 import type { Json } from "../bed/api.js";
@@ -148,6 +149,11 @@ test.each([
       .add(node("a1"))
       .wait(minutes * minute);
   expect(cluster.warnings).toEqual(Array(count).fill(expect.stringContaining("NotReady 3 times")));
+});
+
+test("a pod without a sandbox is read even if its volume is malformed", () => {
+  const facts = readPod(pod("p", { spec: { volumes: ["data"] }, status: cannotMount }));
+  expect(facts.startFailure?.kind).toBe("sandbox");
 });
 
 describe("a member that does not start", () => {

@@ -1,6 +1,6 @@
 import { hashOf } from "../../../core/base/hash.js";
 import type { Millis } from "../../../core/base/time.js";
-import type { PodSpec, PodStatus } from "../parsing/pod-object.js";
+import type { PodSpec, PodStatus, VolumeObject } from "../parsing/pod-object.js";
 
 /** Why a kubelet has not started a pod. */
 export interface StartFailure {
@@ -57,12 +57,8 @@ export function readStartFailure(status: PodStatus, spec: PodSpec): StartFailure
 
 /** Nearly every pod has the volume of its service account, and many an `emptyDir` for `/dev/shm`. */
 function hasMounts({ volumes, resourceClaims }: PodSpec): boolean {
-  const canFail = (volume: { readonly name?: string }): boolean =>
-    !(
-      "emptyDir" in volume ||
-      "downwardAPI" in volume ||
-      `${volume.name}`.startsWith("kube-api-access-")
-    );
+  const canFail = ({ name, emptyDir, downwardAPI }: VolumeObject): boolean =>
+    !(emptyDir || downwardAPI || `${name}`.startsWith("kube-api-access-"));
   return Boolean(resourceClaims?.length || volumes?.some(canFail));
 }
 
