@@ -20,9 +20,9 @@ export interface GaugeSource {
 }
 
 /** The refusals after failed starts, by node, the kubelet's reason and what they cover. */
-export function nodeRefusals({ refusals = [] }: GaugeSource): readonly Sample[] {
+export function nodeRefusals(source: GaugeSource): readonly Sample[] {
   const tally = new Tally();
-  for (const { nodeName: node, reason, scope } of refusals)
+  for (const { nodeName: node, reason, scope } of source.refusals ?? [])
     if (reason)
       tally.add({
         node,

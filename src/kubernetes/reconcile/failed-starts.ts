@@ -142,10 +142,8 @@ export function noteStarted(book: ClusterBook, pod: PodFacts): void {
 }
 
 /** What did not fit a node, or one of its NUMA zones, may fit once a running pod has left. */
-export function noteLeft(
-  { internal: { refusals }, now }: ClusterBook,
-  pod: PodFacts | undefined,
-): void {
+export function noteLeft(book: ClusterBook, pod: PodFacts | undefined): void {
+  const [{ refusals }, { now }] = [book.internal, book];
   if (!pod?.hasStarted) return;
   for (const refusal of refusals.byNode.get(pod.nodeName ?? "")) {
     const isRelieved = refusal.lackedTypes?.some((type) => amountOf(pod.resources, type) > 0);
