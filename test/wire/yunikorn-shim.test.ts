@@ -133,6 +133,28 @@ test("a gang whose unbound member finds no other node is released after its grac
   expect(send([], 3_600_000).releasedAllocations).toMatchObject([{ allocationKey: "1" }]);
 });
 
+test.each([
+  ["batch", {}, "a"],
+  ["batch", { replacementExpected: false }, "b"],
+  ["modern", {}, "b"],
+  ["modern", { replacementExpected: true }, "a"],
+  ["classic", { replacementExpected: true }, "a"],
+] as const)(
+  "in %s, a failed binding with %j leaves its capacity to %s",
+  (profile, fields, applicationID) => {
+    const { send } = open(profile, declared);
+    send([anApplication("b"), anAsk("b", "k", "gpu=1", { priority: 9 })]);
+    expect(send([{ ...failed("0"), ...fields }]).newAllocations).toMatchObject([{ applicationID }]);
+  },
+);
+
+test("a member whose binding keeps failing loses its held place", () => {
+  const { send } = open("batch", declared);
+  send([anApplication("b"), anAsk("b", "k", "gpu=1", { priority: 9 })]);
+  const starts = Array.from({ length: 6 }, () => send([failed("0")]).newAllocations).flat();
+  expect(starts.map(({ applicationID }) => applicationID).join("")).toBe("aaaaab");
+});
+
 test.each([5, "SCHEDULING_FAILED_ON_RM"])("the wire carries the type %s", (terminationType) => {
   const allocationsToRelease = [{ applicationID: "a", allocationKey: "k", terminationType }];
   const message = { releases: { allocationsToRelease } };

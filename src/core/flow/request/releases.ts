@@ -33,7 +33,12 @@ export function releaseAllocation(view: View, request: ReleaseAllocation): void 
   if (member === undefined) return releaseHeldPlace(view, app, request);
   if (member.status !== "allocated") return releasePendingAsk(view, member, request);
   if (type === "SCHEDULING_FAILED_ON_RM") {
-    if (member.released === null && !isIdleState(app.life.state)) return requeue(view, member);
+    if (member.released === null && !isIdleState(app.life.state)) {
+      // Otherwise waiting work takes the capacity, and one failed binding ends the whole gang.
+      if (request.replacementExpected ?? app.partition.choices.gangDisruption)
+        expectReplacement(view, member);
+      return requeue(view, member);
+    }
     // A member that was to be released anyway, or a left-over placeholder, is not placed again.
     const terminationType = member.released ?? "STOPPED_BY_RM";
     return releaseAllocation(view, { ...request, terminationType });
