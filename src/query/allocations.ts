@@ -5,7 +5,7 @@ import type { Application } from "../core/model/application/application.js";
 import { flavorOfNode } from "../core/model/partition/flavor.js";
 import { findPartition, type Partition } from "../core/model/partition/partition.js";
 import { amountOf } from "../core/model/resources/resources.js";
-import type { SchedulerState } from "../core/model/state.js";
+import { checkNotCopied, type SchedulerState } from "../core/model/state.js";
 
 /** An allocation as it is now, in the form of the effect that announced it. */
 export interface CurrentAllocation extends NewAllocation {
@@ -21,6 +21,7 @@ export interface CurrentAllocation extends NewAllocation {
  * with what really runs. Foreign allocations are left out.
  */
 export function listAllocations(state: SchedulerState): readonly CurrentAllocation[] {
+  checkNotCopied(state);
   const all = state.partitions.flatMap((partition) =>
     [...partition.applications.rows()].flatMap((app) =>
       [...app.allocations.rows()].map((allocation) => describe(partition, app, allocation)),
@@ -45,6 +46,7 @@ export function findAllocation(
     readonly arrival?: number;
   },
 ): CurrentAllocation | undefined {
+  checkNotCopied(state);
   const partition = findPartition(state, member.partitionName);
   const app = partition?.applications.get(member.applicationID);
   const allocation = app?.allocations.get(member.allocationKey);

@@ -9,7 +9,7 @@ import { wildcard } from "../core/model/queue/limit.js";
 import { batchPropertiesOf } from "../core/model/queue/properties.js";
 import type { QueueSettings } from "../core/model/queue/queue.js";
 import type { Resources } from "../core/model/resources/resources.js";
-import type { SchedulerState } from "../core/model/state.js";
+import { checkNotCopied, type SchedulerState } from "../core/model/state.js";
 
 /** A configuration with all defaults filled in. */
 export interface ConfigInForce {
@@ -36,8 +36,9 @@ export interface QueueInForce extends Required<Omit<QueueConfig, "template">> {
  * The effective configuration of a state: reloading it changes nothing. Unknown properties, dynamic
  * queues and draining queues are omitted. Source: Q-105.
  */
-export function configInForce({ partitions }: SchedulerState): ConfigInForce {
-  return { partitions: partitions.map(partitionConfig) };
+export function configInForce(state: SchedulerState): ConfigInForce {
+  checkNotCopied(state);
+  return { partitions: state.partitions.map(partitionConfig) };
 }
 
 function partitionConfig(partition: Partition): PartitionInForce {

@@ -4,7 +4,7 @@ import { weightedShare } from "../core/index/queues/weighted-share.js";
 import { findPartition, type Partition } from "../core/model/partition/partition.js";
 import type { Resources } from "../core/model/resources/resources.js";
 import type { Sparse, SparseResources } from "../core/model/resources/sparse/sparse.js";
-import type { SchedulerState } from "../core/model/state.js";
+import { checkNotCopied, type SchedulerState } from "../core/model/state.js";
 import { chargedPartition } from "./charged-partition.js";
 import { type FairShare, listFairShares } from "./entitlement/fair-shares.js";
 import { type LimitStanding, listLimits } from "./entitlement/list-limits.js";
@@ -51,6 +51,7 @@ export function entitlement(
   state: SchedulerState,
   { queuePath, partitionName, user, groups = [] }: QueueQuestion,
 ): Entitlement | undefined {
+  checkNotCopied(state);
   const row = findPartition(state, partitionName);
   const partition = row && chargedPartition(row);
   const queue = partition?.queues.get(queuePath);

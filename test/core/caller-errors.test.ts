@@ -2,8 +2,11 @@ import { castDraft, produce } from "immer";
 import { expect, test } from "vitest";
 import {
   advance,
+  configInForce,
   createState,
+  entitlement,
   explain,
+  findAllocation,
   listAllocations,
   nextWake,
   renderExplanation,
@@ -60,9 +63,27 @@ test.each([
   [{ ...aGang("h", ""), placeholderAsk: { vcore: 0.5 } }, /"vcore" is 0.5.*millicores/],
   [{ ...aNode("n2", ""), schedulableResource: { gpu: "8" } }, /"gpu" is "8"/],
   [{ ...anAllocation("g", "r", "", "n1"), resourcePerAlloc: { gpu: 0.5 } }, /"gpu" is 0.5/],
+  [{ ...real, resourceAsk: { memory: 1, gpu: -1 } }, /"gpu" is -1/],
+  [{ ...aGang("h", ""), placeholderAsk: { gpu: -2 } }, /"gpu" is -2/],
+  [{ ...aNode("n2", ""), schedulableResource: { gpu: -3 } }, /"gpu" is -3/],
+  [
+    {
+      ...aNode("n2", ""),
+      existingAllocations: [{ ...anAllocation("g", "r", "gpu=1", "n2"), nodeID: undefined }],
+    },
+    /needs the nodeID n2/,
+  ],
   [{ ...real, priority: "1" }, /priority "1" is not/],
 ])("a rejection shows the value as it was sent (%#)", (request, message) => {
   expect(send(request).response.effects[0].reason).toMatch(message);
+});
+
+test.each([
+  ["1Gi", /^QUANTITY_OVERFLOW: node n1: "memory" is "1Gi".*base units/],
+  [-1, /^NEGATIVE_RESOURCES: node n1: .*"memory" is -1/],
+])("a node update to %s is ignored with a reason", (memory, message) => {
+  const update = { ...node, action: "UPDATE", schedulableResource: { memory } };
+  expect(send(update).response.ignored[0].reason).toMatch(message);
 });
 
 test.each(["classic", "modern", "batch"] as const)(
@@ -97,7 +118,10 @@ test("a number as a key gives a warning", () => {
 test("a copied state points to snapshot and restore", () => {
   for (const copy of [JSON.parse(JSON.stringify(reserved)), structuredClone(reserved)]) {
     expect(() => advance(copy, {}, 0)).toThrow("snapshot and restore");
-    expect(() => nextWake(copy)).toThrow("snapshot and restore");
+    for (const query of [nextWake, listAllocations, configInForce])
+      expect(() => query(copy)).toThrow("snapshot and restore");
+    expect(() => findAllocation(copy, real)).toThrow("snapshot and restore");
+    expect(() => entitlement(copy, { queuePath: "root" })).toThrow("snapshot and restore");
   }
 });
 

@@ -189,7 +189,7 @@ export interface Ignored {
   /** The caller's own object, as it was given. */
   readonly request: Request;
   readonly code: IgnoredCode;
-  /** For `INVALID_UPDATE` and `INVALID_WINDOW`: what is wrong. It starts with a code. */
+  /** For an invalid update, window or quantity: what is wrong. It starts with a code. */
   readonly reason?: string;
 }
 

@@ -45,7 +45,7 @@ import { deriveOptions } from "../model/profile/derived-options.js";
 import type { Choices, Profile } from "../model/profile/profile.js";
 import { rootPath } from "../model/queue/tree.js";
 import { addTo, listOf, newAmounts, shift, TypeNames } from "../model/resources/amounts.js";
-import type { SchedulerState } from "../model/state.js";
+import { checkNotCopied, type SchedulerState } from "../model/state.js";
 import { nodeScore, type Weights } from "../policy/node-order/index.js";
 import { acceleratorScore } from "../policy/node-order/pack-accelerators.js";
 import { joinApplication, registerApplication } from "./applications.js";
@@ -59,14 +59,11 @@ import { refreshGangReserved } from "./shortages.js";
 import { clearTimer } from "./timers.js";
 import { forecastEvictions } from "./window-evictions.js";
 
-const copiedState =
-  "`state` does not survive JSON or structuredClone; use snapshot and restore from ganger/protocol";
-
 /** Builds the index from a state, linking every entry and recomputing every total. */
 export function buildIndex(state: SchedulerState): Index {
+  checkNotCopied(state);
   const names = new TypeNames();
   const partitions = state.partitions.map((row) => {
-    if (typeof row.nodes.rows !== "function") throw new RangeError(copiedState);
     const partition = buildPartition(names, state, row);
     loadUsageHistories(partition, row, state.now);
     return partition;

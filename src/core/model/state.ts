@@ -14,3 +14,12 @@ export interface SchedulerState {
   /** Ascending by name. */
   readonly partitions: readonly Partition[];
 }
+
+const copiedState =
+  "`state` does not survive JSON or structuredClone; use snapshot and restore from ganger/protocol";
+
+/** Throws if the state is a plain copy, whose tables have lost their methods. */
+export function checkNotCopied({ partitions }: SchedulerState): void {
+  if (partitions.some(({ nodes }) => typeof nodes.rows !== "function"))
+    throw new RangeError(copiedState);
+}

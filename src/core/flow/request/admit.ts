@@ -7,7 +7,7 @@ import { areExact, hasNegative, noResources, typesIn } from "../../model/resourc
 import { membersIn } from "../member/members-in.js";
 import { type Refusal, refusal } from "../messages/refusal.js";
 import { refuseTypes } from "../queue/caps.js";
-import { inexact } from "./check-amounts.js";
+import { describeNegative, inexact } from "./check-amounts.js";
 import { type Applicant, decideLeaf, type QueueTree } from "./decide-leaf.js";
 import { refuseBatchFields } from "./gang-spec.js";
 import { partitionFor, stopped } from "./partition-for.js";
@@ -41,7 +41,10 @@ export function admit(view: View, request: AddApplication): Admitted | Refusal {
   const path = decideLeaf(partition, applicant);
   if (typeof path !== "string") return path;
   if (hasNegative(placeholderAsk)) {
-    return refusal("INVALID_RESOURCE", "the placeholder ask has a negative amount");
+    return refusal(
+      "INVALID_RESOURCE",
+      `the placeholder ask has a negative amount: ${describeNegative(placeholderAsk)}`,
+    );
   }
   if (!areExact(placeholderAsk)) return inexact(placeholderAsk);
   if (!Number.isInteger(timeout))

@@ -10,6 +10,12 @@ export function inexact(resources: Resources): Refusal {
   return refusal("QUANTITY_OVERFLOW", `${problem}; ${remedy}`);
 }
 
+/** Names the first negative quantity, as in `"gpu" is -1`. */
+export function describeNegative(resources: Resources): string {
+  const [type, value] = Object.entries(resources).find(([, n]) => n < 0) ?? [];
+  return `${describe(type)} is ${describe(value)}`;
+}
+
 /** Rejects an invalid member size. */
 export function refuseSize(resources: Resources): Refusal | undefined {
   const types = Object.keys(resources);
@@ -26,7 +32,10 @@ export function refuseSize(resources: Resources): Refusal | undefined {
 export function refuseAmounts(resources: Resources): Refusal | undefined {
   const amounts = Object.values(resources);
   if (amounts.some((amount) => amount < 0)) {
-    return refusal("NEGATIVE_RESOURCES", "allocation contains negative resources");
+    return refusal(
+      "NEGATIVE_RESOURCES",
+      `allocation contains negative resources: ${describeNegative(resources)}`,
+    );
   }
   return amounts.every(Number.isSafeInteger) ? undefined : inexact(resources);
 }

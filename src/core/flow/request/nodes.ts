@@ -27,7 +27,7 @@ import {
 import { emitAcceptedNode, emitRejectedNode } from "../messages/node-messages.js";
 import { type Refusal, reasonFor, refusal } from "../messages/refusal.js";
 import { refuseNodeTypes } from "../queue/caps.js";
-import { inexact } from "./check-amounts.js";
+import { describeNegative, inexact } from "./check-amounts.js";
 import { decommission } from "./decommission.js";
 import { followFlavor } from "./flavors.js";
 import { partitionFor, stopped } from "./partition-for.js";
@@ -101,13 +101,17 @@ function refuseNode(
     return refusal("NODE_EXISTS", `partition ${partition.name} has an existing node of that name`);
   }
   const total = request.schedulableResource ?? noResources;
-  if (hasNegative(total)) return refusal("NEGATIVE_RESOURCES", "the capacity is negative");
+  if (hasNegative(total)) return negativeCapacity(total);
   if (!areExact(total)) return inexact(total);
   return (
     refuseNodeTypes(view, partition, total) ??
     refuseWindows(partition, request) ??
     refuseAll(partition, request)
   );
+}
+
+function negativeCapacity(total: Resources): Refusal {
+  return refusal("NEGATIVE_RESOURCES", `the capacity is negative: ${describeNegative(total)}`);
 }
 
 /** Changes capacity, attributes and windows; allocations stay. Source: C-69, C-111, C-112. */
@@ -117,9 +121,9 @@ function updateNode(
   known: NodeEntry,
   request: NodeRequest,
 ): void {
+  const reason = (why: Refusal): string => reasonFor(`node ${known.id}`, why);
   const refused = refuseWindows(partition, request);
-  if (refused !== undefined)
-    return ignore(view, request, "INVALID_WINDOW", reasonFor(`node ${known.id}`, refused));
+  if (refused !== undefined) return ignore(view, request, "INVALID_WINDOW", reason(refused));
   const { schedulableResource: total = known.capacity, windows } = request;
   const hasNewWindows =
     windows !== undefined && !isSameData(keepWindows(windows, view.now), known.windows);
@@ -129,8 +133,9 @@ function updateNode(
     : undefined;
   if (!isResized && !hasNewWindows && attributes === undefined)
     return ignore(view, request, "NO_CHANGE");
-  if (hasNegative(total)) return ignore(view, request, "NEGATIVE_RESOURCES");
-  if (!areExact(total)) return ignore(view, request, "QUANTITY_OVERFLOW");
+  if (hasNegative(total))
+    return ignore(view, request, "NEGATIVE_RESOURCES", reason(negativeCapacity(total)));
+  if (!areExact(total)) return ignore(view, request, "QUANTITY_OVERFLOW", reason(inexact(total)));
   if (refuseNodeTypes(view, partition, total, known) !== undefined) {
     return ignore(view, request, "TOO_MANY_RESOURCE_TYPES");
   }

@@ -41,6 +41,8 @@ function refuseOne(
   if (existing.partitionName !== undefined && partitionNameOf(existing) !== partition.name) {
     return refusal("PARTITION_UNKNOWN", "it names another partition than the node");
   }
+  if (existing.nodeID === undefined)
+    return refusal("NODE_UNKNOWN", `it needs the nodeID ${nodeID}`);
   if (existing.nodeID !== nodeID) {
     return refusal("NODE_UNKNOWN", `it is allocated on another node, ${existing.nodeID}`);
   }
