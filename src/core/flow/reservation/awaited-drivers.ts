@@ -7,8 +7,7 @@
 // their user as after an overrun, and keeps that user's new drivers off its nodes and quota.
 // Source: B-23.
 
-import type { Demand } from "../../index/asks/demand.js";
-import { totalOf } from "../../index/asks/demand.js";
+import { type Demand, totalOf } from "../../index/asks/demand.js";
 import { hasRunningDriver } from "../../index/asks/eligibility.js";
 import { isLive } from "../../index/asks/member-status.js";
 import type { MemberEntry, QuotaScope } from "../../index/entries.js";
