@@ -32,6 +32,7 @@ test("--full runs every step, and the default leaves out those with add-ons and 
     "operators",
     "autoscaling",
     "operations",
+    "spark",
     "pytorch",
   ]);
 });
