@@ -138,3 +138,16 @@ test("advance works on the drafts of an immer recipe", () => {
   expect(listAllocations(store.state)).toMatchObject([{ allocationKey: "r" }]);
   expect(() => JSON.stringify(store.state)).not.toThrow();
 });
+
+test("a numeric user rejects only its application, and allocations may be any iterable", () => {
+  const requests = [
+    { ...aGang("h", ""), ugi: { user: 1000 } },
+    { ...aNode("n2", "gpu=1"), existingAllocations: new Set() },
+  ];
+  expect(
+    advance(createState({ config: aConfig() }), { requests }, 0).response.effects,
+  ).toMatchObject([
+    { kind: "rejectedApplication", code: "USER_UNRESOLVED" },
+    { kind: "acceptedNode" },
+  ]);
+});

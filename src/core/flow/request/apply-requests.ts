@@ -57,11 +57,12 @@ function checkRequiredFields(request: Request): void {
   if (request == null) throw argumentError("advance", "request", "an object", request);
   const missing = requiredFields[request.kind]?.find((name) => Reflect.get(request, name) == null);
   if (missing) throw argumentError("advance", request.kind, `a request with ${missing}`, request);
-  if (request.kind === "node" && !Array.isArray(request.existingAllocations ?? []))
+  if (request.kind === "node" && !(request.existingAllocations ?? [])[Symbol.iterator])
     throw argumentError("advance", "existingAllocations", "an array", request.existingAllocations);
   if (request.kind !== "addApplication") return;
   const { user, groups = [] } = request.ugi;
-  if (typeof user !== "string") throw argumentError("advance", "ugi.user", "a string", user);
+  // Any other invalid user rejects only its own application.
+  if (user == null) throw argumentError("advance", "ugi.user", "a string", user);
   if (!Array.isArray(groups)) throw argumentError("advance", "ugi.groups", "an array", groups);
 }
 
