@@ -4,6 +4,7 @@ import { withoutPriorityClass } from "../kubernetes/exports/local-queues.js";
 import { configuredLevels } from "../report/topology.js";
 import { flavorsOf, warnOfUnusedFlavors } from "../sim/flavors.js";
 import { withoutKueue } from "../sim/logs/manifests.js";
+import { namesNodes } from "../sim/logs/nodes.js";
 import { describeResize } from "../sim/resize-cluster.js";
 import { defaultSettings, type SimulationSettings } from "../sim/settings.js";
 import { warnOfExcessGuarantees } from "../sim/share-quotas.js";
@@ -111,10 +112,11 @@ function findConflict(workload: Workload, profile: string): string | undefined {
 
 /** The files that a run needs, which no output of it may overwrite. */
 export function sourcesOf({ workload, settings }: Omit<RunSpec, "seed">): Sources {
+  const fileOf = (nodes?: string) => (nodes && namesNodes(nodes) ? undefined : nodes);
   return [
     ["the scenario", sourceOf(workload.file ?? defaultWorkload)],
-    ["the nodes", workload.nodes],
-    ["the nodes", settings.nodes],
+    ["the nodes", fileOf(workload.nodes)],
+    ["the nodes", fileOf(settings.nodes)],
     ["the queues", settings.queues],
   ];
 }

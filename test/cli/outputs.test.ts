@@ -38,6 +38,19 @@ test("the result of a run never overwrites its workload", () => {
   expect(readFileSync(path, "utf8")).toBe(scenario);
 });
 
+test.each([
+  ["simulate", "--csv", "gpu"],
+  ["simulate", "--trace", "nvidia.com/gpu"],
+  ["simulate --seed 1", "--out", "gpu"],
+  ["compare as-is sort=due --seeds 1 --threads 1 --workload", "--csv", "gpu"],
+])("%s writes %s although --nodes is too long for a file name", async (command, option, type) => {
+  const nodes = `1x${type}=8${"+2xgpu=8".repeat(40)}`;
+  const log = [folder.file("log.csv", "at,run\n0,60\n"), "--columns=submit=at,run=run,gpu=1"];
+  const path = folder.file("long-nodes", "");
+  const { code } = await gangerLater(...command.split(" "), ...log, "--nodes", nodes, option, path);
+  expect([code, readFileSync(path, "utf8").length > 0]).toEqual([0, true]);
+});
+
 test("--out does not replace a device", () => {
   const device = join(folder.path, "device");
   symlinkSync("/dev/null", device);
