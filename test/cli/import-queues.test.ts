@@ -164,6 +164,31 @@ describe("Kueue", () => {
     expect(run(manifests(objects)).waits).toEqual([0, 0]);
   });
 
+  const unnamed = 'the jobs that name no queue in namespace "ml"';
+  const vision = kai("vision", {
+    resources: { gpu: { quota: 4, limit: 4 }, cpu: open, memory: open },
+  });
+  const hard = { [`requests.${gpu}`]: 4 };
+  test.each<[string, object[], string[]]>([
+    [
+      "an unknown label",
+      [vision, aJob("a", {}, { labels: { "runai/queue": "vision" } })],
+      [unnamed],
+    ],
+    ["another namespace's quota", [quota("q", { hard }, { namespace: "x" }), aJob("a")], [unnamed]],
+    [
+      "a missing queue and no label",
+      [kueue("y", {}, { nominalQuota: 4 }), aJob("a", inKueue("x")), aJob("b")],
+      [`the jobs of "x" and ${unnamed}`],
+    ],
+    ["their namespace's quota", [quota("q", { hard }), aJob("a")], []],
+    ["a default queue", [volcano("default", {}), aJob("a")], []],
+  ])("only jobs outside all imported queues are named: %s", (_, objects, subjects) => {
+    expect(run(manifests(objects)).warnings).toEqual(
+      subjects.map((subject) => expect.stringContaining(`${subject} run without a quota`)),
+    );
+  });
+
   test("missing queues give one warning", () => {
     const jobs = [aJob("a", inKueue("x")), aJob("b", inKueue("x"))];
     expect(run(manifests(jobs)).warnings).toEqual([expect.stringContaining("are not applied")]);

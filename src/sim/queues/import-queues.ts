@@ -93,7 +93,7 @@ export function queuesIn(objects: readonly KubernetesObject[]): QueueSource {
 
 /**
  * Replaces the queue configuration, and sends each job to the queue that the other scheduler would
- * use. A job whose queue is missing runs without a quota. Throws `InputError`.
+ * use. A job that matches no queue runs without a quota, with a warning. Throws `InputError`.
  */
 export function putOnImportedQueues(
   workload: Workload,
@@ -107,7 +107,7 @@ export function putOnImportedQueues(
     byName.set(queueNameFor(name), path);
     if (kind === "account") byGroup.set(nameOf("group", name), path);
   }
-  const missing = new Set<string>();
+  const [missing, namespaces] = [new Set<string>(), new Set<string>()];
   const place = (job: Job): Job => {
     const { tags = {}, userGroups: [account = ""] = [] } = job;
     const { namespace, [kueueQueueKey]: label } = tags;
@@ -121,15 +121,20 @@ export function putOnImportedQueues(
         ? byName.get(queueNameFor(name))
         : leaves.get(`queue/${target ?? name}`));
     if (queue !== undefined) return { ...job, queue };
-    if (requested !== "" && !leaves.has(`namespace/${namespace}`))
-      missing.add((byGroup.size > 0 && account) || requested);
+    if (leaves.has(`namespace/${namespace}`)) return job;
+    if (requested === "" && namespace !== undefined) namespaces.add(namespace);
+    else missing.add((byGroup.size > 0 && account) || requested || name);
     return job;
   };
   const { jobs, warnings: ofClasses } = withPriorities(workload.jobs.map(place), source);
   const levels = workload.config.partitions[0]?.topologyLevels;
-  const unplaced = `the jobs of ${listNames(missing)} run without a quota: no queue matches`;
+  const outside = [
+    missing.size > 0 && `the jobs of ${listNames(missing)}`,
+    namespaces.size > 0 && `the jobs that name no queue in namespace ${listNames(namespaces)}`,
+  ].filter(Boolean);
+  const unplaced = `${outside.join(" and ")} run without a quota: no queue matches`;
   const placed = { ...workload, config: withTopologyLevels(config, levels), jobs };
-  const warnings = [...source.warnings(), ...ofClasses, ...(missing.size > 0 ? [unplaced] : [])];
+  const warnings = [...source.warnings(), ...ofClasses, ...(outside.length > 0 ? [unplaced] : [])];
   if (source.flavors.flavors === undefined) return { workload: placed, warnings };
   const isLabelled = [...workload.nodes, workload.autoscaler].some(
     (node) =>
