@@ -1,4 +1,5 @@
 import type { Millis } from "../core/base/time.js";
+import { findTag } from "../core/flow/request/tags.js";
 import type { QueueConfig } from "../core/model/config.js";
 import { amountOf } from "../core/model/resources/resources.js";
 import { findDisplayName } from "./display-names.js";
@@ -7,6 +8,7 @@ import { hasUnrequestedGpus } from "./main-resource.js";
 import { plural } from "./row-account.js";
 import type { JobRecord, RunRecord } from "./run/run-record.js";
 import { listNames } from "./scenario/messages.js";
+import { guaranteeTag, maxTag } from "./share-quotas.js";
 import { capacityOf, type Job, runTimeOf, type Workload } from "./workload.js";
 
 const minute = 60_000;
@@ -38,10 +40,13 @@ export function calibratedFrom({ jobs, window }: Pick<RunRecord, "jobs" | "windo
 export function findCalibrationNote({ rows, jobs, config }: Workload): string | undefined {
   if (rows === undefined || jobs.some((job) => job.recordedWaitMs !== undefined)) return undefined;
   const isLimited = (queue: QueueConfig): boolean =>
-    [queue, queue.template].some((bounds) => bounds?.max ?? bounds?.maxApplications) ||
-    Boolean(queue.limits?.length || queue.queues?.some(isLimited));
+    [queue, queue.template].some(
+      (each) => each?.max ?? each?.guaranteed ?? each?.maxApplications,
+    ) || Boolean(queue.limits?.length || queue.queues?.some(isLimited));
+  const hasQuotaTag = ({ tags = {} }: Job): boolean =>
+    [maxTag, guaranteeTag, "namespace.resourcemaxapps"].some((name) => findTag(tags, name));
   const note = "The workload has no recorded waits to check these figures against.";
-  return config.partitions.some(({ root }) => isLimited(root))
+  return config.partitions.some(({ root }) => isLimited(root)) || jobs.some(hasQuotaTag)
     ? note
     : `${note} No quotas or limits were assumed; give any real ones in a queue file.`;
 }

@@ -80,6 +80,37 @@ test("a job that was held since before the export is reported apart", slow, asyn
   expect(ganger("simulate", ...args).stdout).toMatch(/recorded before the window +1 +89 d/);
 });
 
+test.each([
+  ["a guarantee", "{ name: a, resources: { guaranteed: { gpu: 4 } } }", "as-is"],
+  ["a shared maximum", "{ name: a, resources: { max: { gpu: 4 } } }", "quotas=shared"],
+  [
+    "a template's guarantee",
+    "{ name: a }, { name: b, parent: true, childtemplate: { resources: { guaranteed: { gpu: 4 } } } }",
+    "as-is",
+  ],
+])("%s counts as a quota", (_, children, setting) => {
+  const text = `partitions: [{ queues: [{ name: root, submitacl: "*", queues: [${children}] }] }]`;
+  const queues = ["--queues", folder.file("queues.yaml", text), "--set", setting];
+  expect(simulate(...log([[0, 0, 60]], ""), ...queues).calibrationNote).toMatch(/against\.$/);
+});
+
+test.each([
+  ["quota", '{"cpu":"1"}', false],
+  ["guaranteed", '{"cpu":"1"}', false],
+  ["maxApps", "1", false],
+  ["unknown", "1", true],
+])("the note on missing quotas, with the annotation namespace.%s", (key, value, isGiven) => {
+  const annotations = { [`yunikorn.apache.org/namespace.${key}`]: value };
+  const spec = { containers: [{ name: "c", resources: { requests: { cpu: 1 } } }] };
+  const items = [
+    { apiVersion: "v1", kind: "Namespace", metadata: { name: "ml", annotations } },
+    { apiVersion: "v1", kind: "Pod", metadata: { name: "a", namespace: "ml" }, spec },
+  ];
+  const file = folder.file("pods.json", JSON.stringify({ apiVersion: "v1", kind: "List", items }));
+  const { calibrationNote } = simulate(file, "--nodes=1xvcore=8", "--run-time=1h");
+  expect(calibrationNote.includes("No quotas")).toBe(isGiven);
+});
+
 test("a log without waits is called unchecked, and missing quotas are named", slow, async () => {
   const args = log(exact, "");
   expect((await compare(...args)).verdict).toMatch(/^.*no recorded waits.*No quotas or limits/);
