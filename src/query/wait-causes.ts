@@ -84,11 +84,11 @@ function causeOfFailure(view: View, demand: Demand, failure: Failure): WaitCause
     case "quota": {
       const { scope, resource } = failure;
       if (resource === "start" || resource === "gang") return "other";
-      if (scope.kind !== "queue") return "userLimit";
       if (scope.isCluster && typeof resource === "number") return "clusterFull";
       const cluster = demand.app.scopes.filter(({ isCluster }) => isCluster);
       const isFull = findFull(cluster, demand.total) !== undefined || lacksNodes(view, demand);
-      return isFull ? "quotaAndCluster" : "quota";
+      if (isFull) return "quotaAndCluster";
+      return scope.kind === "queue" ? "quota" : "userLimit";
     }
     case "nodes":
     case "order":

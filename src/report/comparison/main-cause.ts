@@ -7,7 +7,7 @@ import { totalCausesOf, waitIn } from "../metrics/wait-split.js";
 /** The cause with the largest share of some waits. */
 export interface MainCause {
   readonly cause: keyof WaitSplit;
-  /** Set if the cause is a quota that was reached while the cluster was full too. */
+  /** Set if the cause is a quota or a limit that was reached while the cluster was full too. */
   readonly clusterFullToo?: true;
   /** Such as `90 % of the wait is due to queue quotas, most of it in queue root.a`. */
   readonly text: string;
@@ -15,7 +15,7 @@ export interface MainCause {
 
 const phrases: Readonly<Record<WaitCause, string>> = {
   quota: "queue quotas",
-  quotaAndCluster: "queue quotas and a full cluster together",
+  quotaAndCluster: "user or queue quotas and a full cluster together",
   userLimit: "user or group limits",
   clusterFull: "a full cluster",
   fragmentation: "fragmentation",

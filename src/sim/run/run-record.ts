@@ -7,9 +7,9 @@ export type JobOutcome = "done" | "rejected" | "unfinished";
 
 /** Waiting time by cause, in ms. The parts add up to the wait. */
 export interface WaitSplit {
-  /** A queue's `max` or `maxapplications` was reached, whether or not the cluster was full too. */
+  /** A queue's `max` or `maxapplications` was reached. Includes all of `quotaAndClusterMs`. */
   readonly quota: Millis;
-  /** The same for a user or group limit. */
+  /** A user or group limit was reached, and the cluster was not full. */
   readonly userLimit: Millis;
   /** The nodes that the job may use had too little free capacity in total. */
   readonly clusterFull: Millis;
@@ -25,7 +25,10 @@ export interface WaitSplit {
 export interface WaitCauses {
   /** Absent if no job started, and in results of releases before 0.5.0. */
   readonly waitSplit?: WaitSplit;
-  /** The part of `waitSplit.quota` in which the cluster was full too. Absent: 0, or not measured. */
+  /**
+   * The part of `waitSplit.quota` in which the cluster was full, and a queue's quota or a user or
+   * group limit was reached too. Absent: 0, or not measured.
+   */
   readonly quotaAndClusterMs?: Millis;
 }
 

@@ -103,18 +103,30 @@ test.each<[string, Job[], NodePlan[] | undefined, number | undefined]>([
   },
 );
 
+test.each([
+  ["root.a limit users=ann gpu=2"],
+  ["root.a limit groups=lab gpu=2"],
+  ["root limit users=ann gpu=2", "root.a"],
+])("%s is the sole cause only while the cluster is not full", (...lines) => {
+  const [ann, bob] = [{ userGroups: ["lab"] }, { user: "bob" }];
+  const jobs = [task("a", 2, 0, 10, ann), task("b", 2, 0, 5, bob), task("c", 2, 1, 10, ann)];
+  const last = simulate(aWorkload(jobs, { config: aConfig(...lines) }), batch).jobs.at(-1);
+  expect(last?.waitSplit).toEqual({ ...none, quota: minutes(4), userLimit: minutes(5) });
+  expect(last?.quotaAndClusterMs).toBe(minutes(4));
+});
+
 test("placeholder replacement is other, and a job that never starts has no split", () => {
   const workload = aWorkload([aJob("gang", { members: 2 }), task("huge", 9, 0, 1)]);
   const { jobs } = simulate(workload, { ...promptly, createDelay: { min: 3000, max: 3000 } });
   expect(jobs.map(({ waitSplit }) => waitSplit)).toEqual([{ ...none, other: 3000 }, undefined]);
 });
 
-function causeOf(obstacle: Obstacle | undefined): keyof WaitSplit {
+function causeOf(obstacle: Obstacle | undefined, isClusterFull: boolean): keyof WaitSplit {
   switch (obstacle?.kind) {
     case "account-full":
     case "start-gate":
     case "applications-full":
-      if (obstacle.at.kind !== "queue") return "userLimit";
+      if (obstacle.at.kind !== "queue") return isClusterFull ? "quota" : "userLimit";
       return obstacle.at.path === "root" ? "clusterFull" : "quota";
     case "no-node":
     case "gang-does-not-pack":
@@ -150,8 +162,13 @@ test("the split equals the pending reasons, summed over time", slow, () => {
           for (const [index, split] of expected.entries()) {
             const obstacle = obstacleFor(state, { applicationID: `job-${index}` }, host);
             if (obstacle === undefined) continue;
-            split[causeOf(obstacle)] += (nextAt ?? now) - now;
-            seen.add(causeOf(obstacle));
+            const used = state.partitions[0].queues.get("root").allocated["gpu"] ?? 0;
+            const cause = causeOf(
+              obstacle,
+              used + plans[index].members * plans[index].size.gpu > 12,
+            );
+            split[cause] += (nextAt ?? now) - now;
+            seen.add(cause);
           }
         },
       });
