@@ -189,6 +189,29 @@ describe("Kueue", () => {
     );
   });
 
+  test.each([
+    ["runai/queue", true],
+    ["kai.scheduler/queue", false],
+  ])("a dry run warns of pods outside the imported queues: %s", (label, warns) => {
+    const spec = { schedulerName: "ganger", containers: [{ resources: { limits: { [gpu]: 4 } } }] };
+    const pod = kindOf("v1", "Pod")("a", spec, { labels: { [label]: "vision" } });
+    const node = {
+      ...kindOf("v1", "Node")("n", {}),
+      status: { allocatable: { [gpu]: 8, pods: 9 } },
+    };
+    const [nodes, pods, queues] = [node, pod, vision].map((each) => write(textOf([each])));
+    const { code, stderr } = ganger(
+      "explain",
+      "--nodes",
+      nodes,
+      "--pods",
+      pods,
+      "--queues",
+      queues,
+    );
+    expect([code, stderr.includes('"root.namespaces.ml" run without a quota')]).toEqual([0, warns]);
+  });
+
   test("missing queues give one warning", () => {
     const jobs = [aJob("a", inKueue("x")), aJob("b", inKueue("x"))];
     expect(run(manifests(jobs)).warnings).toEqual([expect.stringContaining("are not applied")]);
