@@ -69,6 +69,7 @@ export function loadRun(spec: RunSpec): RunLoaded {
     requested.quotas === "shared";
   // Imported queues may bring what the workload's own file lacks.
   const outdated = queues?.source ? [withoutKueue, withoutPriorityClass] : [];
+  if (queues !== undefined) outdated.push("no queue matches");
   const ofWorkload = (loaded.warnings ?? []).filter(
     (text) => !outdated.some((end) => text.endsWith(end)),
   );

@@ -229,6 +229,13 @@ test("--queues replaces a ResourceQuota, and jobs keep the queue that they name"
   expect(run(workload, queues).waits).toEqual([0, 0]);
 });
 
+test("the warning of jobs outside the queues is dropped with the queues that it is about", () => {
+  const queues = write(`partitions: [{ queues: [{ name: default, submitacl: "*" }] }]`);
+  const workload = manifests([volcano("other", {}), aJob("a")]);
+  expect(run(workload).warnings).toEqual([expect.stringContaining("without a quota")]);
+  expect(run(workload, queues).warnings).toEqual([]);
+});
+
 test("KAI counts millicores and megabytes, and guarantees fit their parent's", () => {
   const child = {
     gpu: { quota: 6, limit: -1, overQuotaWeight: 3 },
