@@ -157,14 +157,23 @@ const someSettings: fc.Arbitrary<SimulationSettings> = fc.record({
 /** Far more than any of these needs. */
 const mostCalls = 20_000;
 
+/**
+ * A holder is checked once a minute while it waits for a release, and 20 attempts with
+ * confirmations that take two days last for months. Such calls have a limit of their own.
+ */
+const mostRechecks = 365 * 24 * 60;
+
 function playChecked(workload: Workload, settings: SimulationSettings): RunRecord {
   let state = startOf(workload, settings);
-  let calls = 0;
+  let [calls, rechecks, lastAt] = [0, 0, 0];
   const host = callbacksFor(workload);
   return simulate(workload, settings, {
     onCall(at, requests, response) {
-      calls += 1;
-      if (calls > mostCalls) throw new Error(`no end is in sight at ${at}`);
+      if (at - lastAt === minute && requests.length + response.effects.length === 0) rechecks += 1;
+      else calls += 1;
+      lastAt = at;
+      if (calls > mostCalls || rechecks > mostRechecks)
+        throw new Error(`no end is in sight at ${at}`);
       const next = advance(state, { requests }, at, host);
       expect(next.response).toEqual(response);
       const complaints = [
@@ -209,4 +218,46 @@ test("any workload comes to an end, and every step on the way is sound", {
     }),
     { numRuns },
   );
+});
+
+test("a preemptor with a short limit does not wake the scheduler while its victims stop", () => {
+  const aJob = (id, queue, members) => ({
+    id,
+    queue,
+    user: "ann",
+    priority: 0,
+    submitAt: 0,
+    gang: true,
+    placeholderTimeoutMs: null,
+    style: "Hard",
+    topology: { required: "rack" },
+    groups: [{ name: "g", members, size: { gpu: 1 }, runsForMs: 1 }],
+  });
+  const workload = {
+    name: "slow victims",
+    config: aConfig("root.p max gpu=6", "root.p.a", "root.p.b guaranteed gpu=6"),
+    resource: "gpu",
+    nodes: [{ id: "n", capacity: { gpu: 4 }, attributes: { rack: "r" } }],
+    jobs: [
+      { ...aJob("job-0", "root.p.b", 3), runTimeLimitMs: second },
+      aJob("job-1", "root.p.a", 4),
+    ],
+    faults: [],
+  };
+  const settings = {
+    profile: "classic",
+    startGate: null,
+    seed: 579,
+    confirmDelay: { min: 24 * 60 * minute, max: 48 * 60 * minute },
+    createDelay: { min: 0, max: 3 * minute },
+    backOff: { min: 0, max: 0 },
+    maxAttempts: 1,
+    placeholderTimeoutMs: minute,
+    memberFailures: 0,
+    lostConfirmations: 0,
+  };
+  const times = [];
+  const run = simulate(workload, settings, { onCall: (at) => times.push(at) });
+  expect(run.jobs.map(({ outcome }) => outcome)).toEqual(["done", "done"]);
+  expect(times.length).toBeLessThan(times.at(-1) / minute);
 });
