@@ -1,7 +1,22 @@
 // The cases of `npm run bench`. Each is a list of parts, and each part runs in a process of its own:
 // the function `run` of `file`, with `args`.
+import { irregularities } from "./full-cluster/irregularities.mjs";
 
 const count = (value) => value.toLocaleString("en");
+
+const ordinary = Object.keys(irregularities);
+
+/** With the Kubernetes scheduler's work budget. It has no CPU limit, so it always runs to the end. */
+function liveCluster(name, nodes, irregular, seed) {
+  const budget = { maxSteps: 20, maxAttempts: 40 };
+  return {
+    title: `${name}, ${count(nodes)} GPU nodes, ${count(nodes)} jobs`,
+    file: "full-cluster/full-cluster.mjs",
+    run: "fullCluster",
+    args: { mode: "realistic", nodes, jobsPerNode: 1, seed, irregular, ...budget },
+    cpuSeconds: Number.MAX_SAFE_INTEGER,
+  };
+}
 
 /** By name, functions from the options of the command line to parts. */
 export const cases = {
@@ -14,11 +29,14 @@ export const cases = {
         args: { mode, nodes: nodeCount, jobsPerNode, seed, maxAttempts, flavors },
       })),
     ),
-  // The figure in the README. It has no CPU limit, so it always covers the same work.
-  headline: ({ seed, maxAttempts }) =>
-    cases
-      .full({ modes: ["realistic"], nodes: [500, 2000], jobsPerNode: 1, seed, maxAttempts })
-      .map((part) => ({ ...part, cpuSeconds: Number.MAX_SAFE_INTEGER })),
+  // The figure in the README.
+  headline: ({ seed }) =>
+    [500, 2000].map((nodes) => liveCluster("ordinary", nodes, ordinary, seed)),
+  irregular: ({ seed }) => [
+    liveCluster("uniform", 400, [], seed),
+    ...ordinary.map((name) => liveCluster(name, 400, [name], seed)),
+    liveCluster("ordinary", 400, ordinary, seed),
+  ],
   placements: ({ nodes }) =>
     nodes.map((nodeCount) => ({
       title: `CPU per placement, 10,000 asks on ${count(nodeCount)} empty nodes`,

@@ -2,6 +2,7 @@
 import { advance, createState, dist, ofBuild } from "../built.mjs";
 import { EventHeap } from "../event-heap.mjs";
 import { cpuMsSince, isOverBudget, startBudget, stoppedAfter } from "../measure.mjs";
+import { extraNodeOf, irregularities } from "./irregularities.mjs";
 import {
   domainsOf,
   gpusPerNode,
@@ -28,21 +29,22 @@ const launcher = {
 const names = { gpu: "gpu", block: "block", rack: "rack" };
 
 /** Fills the cluster, which is not timed, and runs until `jobsPerNode` jobs per node have ended. */
-export function fullCluster({ mode, nodes, jobsPerNode, seed, maxAttempts, flavors }) {
-  const features = { ...modes[mode], flavors };
+export function fullCluster({ mode, nodes, jobsPerNode, seed, maxAttempts, maxSteps, ...rest }) {
+  const features = { ...modes[mode], ...rest };
   // Warms up the compiler, which would otherwise weigh most on the small cluster.
   new Cluster(200, features, seed).run(600);
   const cluster = new Cluster(nodes, features, seed);
-  cluster.budget = maxAttempts && { maxAttempts };
+  cluster.budget = { ...(maxAttempts && { maxAttempts }), ...(maxSteps && { maxSteps }) };
   const wanted = jobsPerNode * nodes;
   startBudget();
   cluster.run(wanted);
-  const { finished, evicted, cpuMs, slowestMs, usedGpuMs, now } = cluster;
+  const { finished, evictedGpus, reclaimedGpus, cpuMs, slowestMs, usedGpuMs, now } = cluster;
   const figures = [
     { name: "CPU per job", value: cpuMs / finished, unit: "ms" },
     { name: "slowest call", value: slowestMs, unit: "ms" },
     { name: "GPUs in use", value: (100 * usedGpuMs) / (now * nodes * gpusPerNode), unit: "%" },
-    { name: "evictions per 1,000 jobs", value: (1000 * evicted) / finished, unit: "" },
+    { name: "GPUs evicted", value: evictedGpus, unit: "" },
+    { name: "GPUs evicted per GPU reclaimed", value: evictedGpus / reclaimedGpus, unit: "" },
     { name: "peak memory", value: process.resourceUsage().maxRSS / 1024, unit: "MiB" },
   ];
   const stopped = finished < wanted ? stoppedAfter(finished, wanted, "jobs") : undefined;
@@ -50,10 +52,12 @@ export function fullCluster({ mode, nodes, jobsPerNode, seed, maxAttempts, flavo
 }
 
 /** A core with a shim that submits a job whenever one ends, and resubmits evicted jobs. */
-class Cluster {
+export class Cluster {
   now = 0;
   finished = 0;
-  evicted = 0;
+  evictedGpus = 0;
+  /** Those of the jobs that started after evicting others. */
+  reclaimedGpus = 0;
   cpuMs = 0;
   slowestMs = 0;
   usedGpuMs = 0;
@@ -77,6 +81,7 @@ class Cluster {
     this.#arrivals = jobsOf(nodeCount, features, seed);
     if (features.returningTeams) this.#planReturns(config.partitions[0].root.queues);
     this.#send(Array.from({ length: nodeCount }, (_, i) => nodeAt(i)));
+    for (const name of features.irregular ?? []) this.#send(irregularities[name](nodeCount));
     this.#send(this.#submissions());
     this.cpuMs = 0;
     this.slowestMs = 0;
@@ -127,8 +132,10 @@ class Cluster {
   #receive(effect) {
     if (effect.kind.startsWith("rejected")) throw new Error(JSON.stringify(effect));
     if (effect.kind === "newAllocation") this.#start(this.#jobs.get(effect.applicationID));
-    for (const { applicationID, terminationType } of effect.releases ?? []) {
-      if (terminationType === "PREEMPTED_BY_SCHEDULER") this.#evict(this.#jobs.get(applicationID));
+    for (const { applicationID, terminationType, preemption } of effect.releases ?? []) {
+      if (terminationType !== "PREEMPTED_BY_SCHEDULER") continue;
+      this.#evict(this.#jobs.get(applicationID));
+      if (preemption?.ask) this.#jobs.get(preemption.ask.applicationID).hasPreempted = true;
     }
   }
 
@@ -144,7 +151,9 @@ class Cluster {
   }
 
   #start(job) {
-    if (job.isRunning) return;
+    if (job === undefined || job.isRunning) return;
+    if (job.hasPreempted) this.reclaimedGpus += job.members * job.gpus;
+    job.hasPreempted = false;
     job.isRunning = true;
     this.#usedGpus += job.members * job.gpus;
     const { attempt } = job;
@@ -164,7 +173,7 @@ class Cluster {
   #evict(job) {
     if (!job.isRunning) return;
     job.isRunning = false;
-    this.evicted += 1;
+    this.evictedGpus += job.members * job.gpus;
     this.#usedGpus -= job.members * job.gpus;
     const resubmit = () => {
       const confirmations = releasesOf(job, { terminationType: "PREEMPTED_BY_SCHEDULER" });
@@ -182,7 +191,7 @@ function bookOf(nodeCount, { podSpecs }) {
     const labels = { model: modelOf(i), "kubernetes.io/hostname": `n${i}` };
     machines.set(`n${i}`, { labels, taints: taintsOf(i) });
   }
-  return { ...podsInTags(), nodeOf: (id) => machines.get(id) };
+  return { ...podsInTags(), nodeOf: (id) => machines.get(id) ?? extraNodeOf(id) };
 }
 
 function nodeAt(i) {
