@@ -1,4 +1,5 @@
 import { expect, test, vi } from "vitest";
+import { Packing } from "../../src/core/flow/planner/packing.js";
 import { CountForecast } from "../../src/core/flow/reservation/count-forecast.js";
 import { HolderScan } from "../../src/core/flow/reservation/holder-scan.js";
 import { affinity, hour, minute, nodesOf, range, selecting } from "./cluster.js";
@@ -123,4 +124,27 @@ test("anti-affinity costs a check only for backfill that it selects", () => {
   expect(countForecasts(backfill("selected", apart))).toBeGreaterThan(0);
   cluster.wait(5 * hour);
   expect(["plain", "selected", "gang"].map((id) => cluster.waitOf(id))).toEqual([0, 0, 4 * hour]);
+});
+
+test("tasks that would take the only slot of a holder's launcher are ruled out without a plan", () => {
+  const nodes = [...nodesOf(1, worker), ...nodesOf(1, { cpu: 4 }), ...nodesOf(2, { disk: 1 })];
+  const cluster = new SharedCluster(nodes, { a: {} }, { constraints: true });
+  cluster.tasks("running", "a", 1, worker, { limit: hour });
+  cluster.tasks("disks", "a", 2, { disk: 1 }, { limit: hour });
+  cluster.gang(
+    "gang",
+    "a",
+    [
+      [1, worker],
+      [1, { cpu: 4 }],
+    ],
+    { limit: hour },
+  );
+  cluster.tasks("other", "a", 1, { disk: 1 }, { limit: hour });
+  expect(cluster.partition.reservations.map(({ spare }) => spare)).toEqual([0, 1]);
+  const countPlans = counting(Packing.prototype, "shapesOf");
+  expect(countPlans(() => cluster.gang("long", "a", [[2, { cpu: 1 }]], { limit: 9 * hour }))).toBe(
+    0,
+  );
+  expect(cluster.running("long")).toBe(0);
 });

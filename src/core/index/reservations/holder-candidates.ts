@@ -1,6 +1,31 @@
 import { OrderedList } from "../collections/ordered.js";
-import type { ApplicationEntry, HolderCandidates, PartitionEntry, QueueEntry } from "../entries.js";
+import type {
+  ApplicationEntry,
+  HolderCandidates,
+  MemberEntry,
+  NodeEntry,
+  PartitionEntry,
+  QueueEntry,
+} from "../entries.js";
+import type { EmptyCluster } from "../nodes/node-pool.js";
+import type { NodeSet } from "../nodes/node-set.js";
 import { findStopped } from "../queues/find-up.js";
+
+/** The nodes that the candidates of a leaf could use; see flow/reservation/usable-nodes.ts. */
+export interface UsableNodes {
+  cluster: EmptyCluster<NodeEntry>;
+  nodes: NodeSet<NodeEntry> | undefined;
+  /** The asks that have added to `nodes`. */
+  readonly witnesses: MemberEntry[];
+  /** By the cache key of a node filter, the first ask that had it, and the first of each size. */
+  readonly filters: Map<
+    string | undefined,
+    { readonly witness: MemberEntry; readonly bySize: Map<string, MemberEntry> }
+  >;
+  /** The candidates that `nodes` does not include yet, and those that could never start. */
+  readonly unseen: Set<ApplicationEntry>;
+  readonly infeasible: Set<ApplicationEntry>;
+}
 
 /** The applications of a leaf that may get a reservation. The list is built on first use. */
 export function candidatesOf(leaf: QueueEntry): HolderCandidates {
@@ -15,6 +40,8 @@ export function listCandidate(app: ApplicationEntry): void {
   const { candidates } = app.queue;
   if (candidates === null) return;
   const rank = app.partition.choices.backfill || app.life.impatientSince !== null ? app.rank : null;
+  app.queue.usableNodes?.unseen[rank === null ? "delete" : "add"](app);
+  app.queue.usableNodes?.infeasible.delete(app);
   if (app.candidate !== null) app.candidate.kind = null;
   if (rank === (app.candidate?.rank ?? null)) return;
   if (app.candidate !== null) candidates.remove(app.candidate);
