@@ -6,7 +6,7 @@ import { findSuspension } from "../core/flow/reservation/postponement.js";
 import type { Demand } from "../core/index/asks/demand.js";
 import { mayPreemptOthers } from "../core/index/asks/demand.js";
 import { baseOf, variantsOf } from "../core/index/asks/variants.js";
-import type { ApplicationEntry, AskSet, MemberEntry } from "../core/index/entries.js";
+import type { ApplicationEntry, MemberEntry } from "../core/index/entries.js";
 import { usesGangPreemption } from "../core/index/preemption/preemptor-rules.js";
 import { isGuaranteedAgainst } from "../core/ledger/entitlement/guarantees.js";
 import type { View } from "../core/ledger/view.js";
@@ -21,6 +21,7 @@ import { findRemedies } from "./explain/find-remedies.js";
 import { findPreemptionTime } from "./explain/preemption-time.js";
 import { findPropertyRemedies } from "./explain/property-remedies.js";
 import { tallyNodes } from "./explain/tally-nodes.js";
+import type { ExplainView } from "./explain/verify-remedy.js";
 import { lookInto } from "./look-into.js";
 import { demandFor } from "./obstacles/describe-failure.js";
 import { obstacleOf } from "./obstacles/find-obstacle.js";
@@ -48,13 +49,17 @@ export function explain(
   question: Question,
   host: HostCallbacks = {},
 ): Explanation | undefined {
-  return lookInto(state, host, (view) => {
-    const found = findAsk(view, question);
-    return found === undefined ? undefined : explainAsk(view, found.ask, found.askSet);
-  });
+  return lookInto(state, host, (view) => explainIn({ ...view, entryBudget: 20_000 }, question));
 }
 
-function explainAsk(view: View, ask: MemberEntry, askSet: AskSet | null): Explanation {
+/** `explain` for a running scheduler, which places nothing meanwhile. It verifies fewer remedies. */
+export const explainLive: typeof explain = (state, question, host = {}) =>
+  lookInto(state, host, (view) => explainIn({ ...view, entryBudget: 1000 }, question));
+
+function explainIn(view: ExplainView, question: Question): Explanation | undefined {
+  const found = findAsk(view, question);
+  if (found === undefined) return undefined;
+  const { ask, askSet } = found;
   const { app, shape } = ask;
   const obstacle = obstacleOf(view, askSet, ask) ?? null;
   const others = obstacle === null ? [] : otherConsumers(app);

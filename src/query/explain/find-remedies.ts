@@ -12,13 +12,23 @@ import { enlarge } from "./enlarge.js";
 import type { Change, Remedy } from "./explanation.js";
 import { findAhead, findApplicationToStop } from "./find-blockers.js";
 import { otherConsumers } from "./find-consumers.js";
-import { isUncontended, type Propose, remedyOf, verifyRemedy } from "./verify-remedy.js";
+import {
+  type ExplainView,
+  isUncontended,
+  type Propose,
+  remedyOf,
+  verifyRemedy,
+} from "./verify-remedy.js";
 
 /**
  * The smallest changes that remove an obstacle: more capacity or quota, or less other work.
  * Source: L-02.
  */
-export function findRemedies(view: View, ask: MemberEntry, obstacle: Obstacle): readonly Remedy[] {
+export function findRemedies(
+  view: ExplainView,
+  ask: MemberEntry,
+  obstacle: Obstacle,
+): readonly Remedy[] {
   switch (obstacle.kind) {
     case "never":
     case "unknown-level":
@@ -80,7 +90,7 @@ function partial(...changes: readonly Change[]): Remedy {
   return remedyOf(changes, false);
 }
 
-function checked(view: View, ask: MemberEntry, propose: Propose): Remedy[] {
+function checked(view: ExplainView, ask: MemberEntry, propose: Propose): Remedy[] {
   const changes = propose(view, ask);
   if (changes === undefined || changes.length === 0) return [];
   return isUncontended(view, ask)
@@ -89,7 +99,7 @@ function checked(view: View, ask: MemberEntry, propose: Propose): Remedy[] {
 }
 
 /** Backoff began because no node had capacity, so time alone may not help. Source: C-38. */
-function afterBackoff(view: View, ask: MemberEntry, until: Millis): Remedy[] {
+function afterBackoff(view: ExplainView, ask: MemberEntry, until: Millis): Remedy[] {
   const changes = enlarge(view, ask);
   return changes === undefined
     ? []
@@ -117,7 +127,7 @@ function stopApplication(applicationID: string): Change {
 }
 
 /** Stopping the applications that hold a reservation or block the start gate. */
-function stopping(view: View, ask: MemberEntry, ids: readonly string[]): Remedy[] {
+function stopping(view: ExplainView, ask: MemberEntry, ids: readonly string[]): Remedy[] {
   const others = ids.filter((id) => id !== ask.app.submission.id);
   return others.length === 0
     ? []

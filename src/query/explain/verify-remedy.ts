@@ -13,8 +13,12 @@ import { findAsk } from "./find-ask.js";
 /** Changes with which an ask would fit if no other work took the capacity; undefined: none. */
 export type Propose = (view: View, ask: MemberEntry) => readonly Change[] | undefined;
 
-/** How many nodes, asks and allocations the simulations for one remedy may index in total. */
-const entryBudget = 20_000;
+/** The view of one explanation. */
+export interface ExplainView extends View {
+  /** Each round of simulations for a remedy spends one per node, ask and allocation of the state. */
+  readonly entryBudget: number;
+}
+
 /** In a larger state, an ask with more than `maxRounds` jobs ahead is not simulated. */
 const smallState = 200;
 const maxRounds = 8;
@@ -26,7 +30,7 @@ const maxStopped = 5;
  * much, the first proposal is returned without `isEnough`. Source: L-02.
  */
 export function verifyRemedy(
-  view: View,
+  view: ExplainView,
   ask: MemberEntry,
   first: readonly Change[],
   propose: Propose,
@@ -104,7 +108,7 @@ export function isUncontended(view: View, ask: MemberEntry): boolean {
   );
 }
 
-function affordableRounds({ partitions }: View, { app }: MemberEntry): number {
+function affordableRounds({ partitions, entryBudget }: ExplainView, { app }: MemberEntry): number {
   let entries = 0;
   for (const { nodes, allocationCount, root } of partitions)
     entries += nodes.size + allocationCount + root.pendingCount;

@@ -7,7 +7,7 @@ import { findPartition } from "../../core/model/partition/partition.js";
 import type { Resources } from "../../core/model/resources/resources.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import { pendingOrder, queueOrder } from "../../core/policy/queue-order/queue-order.js";
-import { explain } from "../../query/explain.js";
+import { explainLive } from "../../query/explain.js";
 import type { StartForecast } from "../../query/forecast/start-forecast.js";
 import { lookInto } from "../../query/look-into.js";
 import { obstacleFor } from "../../query/obstacle-for.js";
@@ -93,7 +93,7 @@ export function explainJobs(
       const obstacle = obstacleFor(state, question, callbacks);
       return obstacle ? `Pending: ${renderObstacleAt(obstacle, state.now)}.` : "Schedulable.";
     }
-    const found = explain(state, question, callbacks);
+    const found = explainLive(state, question, callbacks);
     if (found === undefined) return "Its asks are about to be allocated.";
     return renderExplanation({ ...found, allocationKey: nameOf?.(found) ?? found.allocationKey });
   };
