@@ -27,7 +27,7 @@ const maxWorkMs = 10_000;
 /** A forecast is renewed after the first time, and no longer shown after the second. */
 const [keepMs, expiryMs] = [10_000, 15 * 60_000];
 /** Short calls of the core, so that a slice can end in time. */
-const budget = { maxSteps: 20, maxAttempts: 40 };
+const budget = { maxSteps: 2, maxAttempts: 4, maxRequests: 200 };
 
 const background = daemonClock(() => false);
 
@@ -54,7 +54,7 @@ export class Forecaster {
     return this.kept?.of(question) ?? notReached;
   }
 
-  /** Resolves once the forecast for all waiting jobs is complete, or has to pause for its budget. */
+  /** Resolves once the forecast is complete, or has to pause for its budget. */
   async prepare(): Promise<void> {
     this.renew(listWaiting(this.source.state()));
     const { running } = this;
@@ -92,7 +92,7 @@ export class Forecaster {
     const begunAt = performance.now();
     let isOver = true;
     try {
-      const options = { now: this.now, isFirstEnough: true, budget };
+      const options = { now: this.now, isFirstEnough: true, onlyFirstJobs: true, budget };
       this.running ??= { forecast: new Forecast(state(), callbacks(), options), workMs: 0 };
       isOver = this.running.forecast.run(() => performance.now() - begunAt > lengthMs);
     } catch (error) {

@@ -3,6 +3,9 @@ import type { Millis } from "../core/base/time.js";
 import type { HostCallbacks } from "../core/contract/host.js";
 import type { Input, ReleaseAllocation, Request } from "../core/contract/input.js";
 import type { UpdateResponse } from "../core/contract/response.js";
+import { reindexMarked } from "../core/index/asks/reindex.js";
+import { cacheIndex } from "../core/index/index-cache.js";
+import { buildIndexInSteps } from "../core/ledger/build-index.js";
 import { findPartition } from "../core/model/partition/partition.js";
 import type { SchedulerState } from "../core/model/state.js";
 import type { NamedMember } from "./what-if/outcome.js";
@@ -13,8 +16,11 @@ export type ResponseHandler = (
   state: SchedulerState,
 ) => readonly Request[];
 
-/** Bounds on one call of the core. They change no decision. */
-export type CallBudget = Pick<Input, "maxSteps" | "maxAttempts">;
+/** Bounds on one call of the core. */
+export interface CallBudget extends Pick<Input, "maxSteps" | "maxAttempts"> {
+  /** More requests are split over several calls, of which only the last schedules. */
+  readonly maxRequests?: number;
+}
 
 /**
  * Simulates on a copy of a state; the original keeps its index. Releases are confirmed at once.
@@ -34,6 +40,19 @@ export class Branch {
     this.state = Object.freeze({ ...start });
   }
 
+  /** Indexes the copy with pauses. Otherwise the first call does it at once, whatever its budget. */
+  *indexInSteps(): Generator<void, void> {
+    const index = yield* buildIndexInSteps(this.state);
+    for (const partition of index.partitions) {
+      const { toReindex } = partition.waiting;
+      for (const app of toReindex.splice(0)) {
+        toReindex.push(app);
+        yield reindexMarked(partition);
+      }
+    }
+    cacheIndex(this.state, index);
+  }
+
   /** Applies requests and schedules until nothing is left to do at that time. */
   settle(requests: readonly Request[], at: Millis): void {
     for (const _ of this.settleInSteps(requests, at));
@@ -41,12 +60,18 @@ export class Branch {
 
   /** `settle`, with a pause after each call of the core. */
   *settleInSteps(requests: readonly Request[], at: Millis): Generator<void, void> {
+    const { maxRequests = Number.POSITIVE_INFINITY, ...budget } = this.budget;
     for (let pending = requests, isOver = false; !isOver; ) {
-      const input = { requests: pending, ...this.budget };
+      const [first, later] = [pending.slice(0, maxRequests), pending.slice(maxRequests)];
+      const input = { requests: first, ...(later.length > 0 ? { maxSteps: 0 } : budget) };
       const { state, response } = advance(this.state, input, at, this.host);
       this.state = state;
       this.wakeAt = response.wakeAt;
-      pending = [...confirmationsOf(response, state), ...this.onResponse(response, state)];
+      pending = [
+        ...later,
+        ...confirmationsOf(response, state),
+        ...this.onResponse(response, state),
+      ];
       isOver = pending.length === 0 && !response.more;
       yield;
     }

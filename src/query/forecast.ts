@@ -15,6 +15,7 @@ import type { SchedulerState } from "../core/model/state.js";
 import type { CallBudget } from "./branch.js";
 import type { Question } from "./explain.js";
 import { FastForward, releaseOf } from "./forecast/fast-forward.js";
+import { withFirstJobs } from "./forecast/first-jobs.js";
 import { learnedRunTimes, type RunTimeOf } from "./forecast/learned-run-times.js";
 import { resolutionFor } from "./forecast/resolution.js";
 import {
@@ -44,6 +45,8 @@ export interface ForecastOptions {
   /** Goes on at least until this time, and until no ask is pending. */
   readonly until?: Millis;
   readonly budget?: CallBudget;
+  /** Instead of `questions`: jobs far back in a backlog are left out, and stay `not-reached`. */
+  readonly onlyFirstJobs?: boolean;
   readonly onResponse?: (response: UpdateResponse, at: Millis) => void;
 }
 
@@ -64,14 +67,15 @@ export class Forecast {
   private emptied: SchedulerState | undefined;
 
   constructor(
-    start: SchedulerState,
+    whole: SchedulerState,
     private readonly host: HostCallbacks,
     private readonly options: ForecastOptions = {},
   ) {
+    const start = options.onlyFirstJobs ? lookInto(whole, {}, withFirstJobs) : whole;
     const { questions = listWaiting(start), isFirstEnough = false, budget } = options;
     this.starts = new Starts(Math.max(start.now, options.now ?? start.now));
     // Without callbacks, the index of the state is used as it is.
-    lookInto(start, {}, (view) => {
+    lookInto(whole, {}, (view) => {
       for (const question of questions) {
         const target = findTarget(view, question, isFirstEnough);
         if (target === undefined) continue;
@@ -89,7 +93,7 @@ export class Forecast {
       endOf: (member, submission, placedAt) => this.endOf(runTimeOf, member, submission, placedAt),
       onResponse: (response, at) => this.onResponse(response, at),
     });
-    this.steps = this.simulate();
+    this.steps = this.simulate(whole);
   }
 
   /** The state that the simulation has reached. */
@@ -100,22 +104,24 @@ export class Forecast {
   /**
    * Simulates on, and returns whether the forecast is complete.
    *
-   * @param shouldPause  polled after each call of the core
+   * @param shouldPause  polled while the state is indexed, and after each call of the core
    */
   run(shouldPause = (): boolean => false): boolean {
     while (!this.steps.next().done) if (shouldPause()) return false;
     return true;
   }
 
-  private *simulate(): Generator<void, void> {
+  private *simulate(whole: SchedulerState): Generator<void, void> {
     const { simulation, options, starts } = this;
     if (this.targets.size === 0 && options.until === undefined) return;
+    if (options.onlyFirstJobs)
+      for (const job of listWaiting(whole)) yield starts.set(job, notReached);
     yield* simulation.begin(starts.now);
     let hasEvents = true;
     for (const target of this.targets.values()) {
       while (hasEvents && this.isWaiting(target)) hasEvents = yield* simulation.step();
       if (starts.of(target) !== notReached) continue;
-      starts.set(target, { likelyAt: null, reason: this.findReason(target) });
+      starts.set(target, { likelyAt: null, reason: yield* this.findReason(target) });
       yield;
     }
     const { until } = options;
@@ -131,11 +137,11 @@ export class Forecast {
   }
 
   /** Why a job has not started by the end of the simulation. */
-  private findReason(target: Target): NoStartReason {
+  private *findReason(target: Target): Generator<void, NoStartReason> {
     if (!this.isWaiting(target)) return "timeout";
     if (this.endless.size === 0) return "never";
     // While the cluster is full, that hides what else is wrong, such as a mistyped node selector.
-    this.emptied ??= withoutAllocations(this.state, this.host);
+    this.emptied ??= yield* withoutAllocations(this.state, this.host, this.options.budget);
     const obstacle = obstacleFor(this.emptied, target, this.host);
     const isNever = obstacle && (isInfeasible(obstacle) || misfits.includes(obstacle.kind));
     return isNever ? "never" : "unknown-run-times";
@@ -172,7 +178,12 @@ export function isInfeasible(obstacle: Obstacle): boolean {
 }
 
 /** The state in which all members have ended, and nothing has taken their place yet. */
-function withoutAllocations(state: SchedulerState, host: HostCallbacks): SchedulerState {
+function* withoutAllocations(
+  start: SchedulerState,
+  host: HostCallbacks,
+  { maxRequests = Number.POSITIVE_INFINITY }: CallBudget = {},
+): Generator<void, SchedulerState> {
+  let state = start;
   const requests = state.partitions.flatMap(({ name: partitionName, applications }) =>
     [...applications.rows()].flatMap(({ id: applicationID, allocations }) =>
       [...allocations.keys()].map((allocationKey) =>
@@ -180,7 +191,12 @@ function withoutAllocations(state: SchedulerState, host: HostCallbacks): Schedul
       ),
     ),
   );
-  return advance(state, { requests, maxSteps: 0 }, state.now, host).state;
+  while (requests.length > 0) {
+    const input = { requests: requests.splice(0, maxRequests), maxSteps: 0 };
+    ({ state } = advance(state, input, state.now, host));
+    yield;
+  }
+  return state;
 }
 
 function hasPending({ queues }: Partition): boolean {

@@ -61,24 +61,31 @@ import { forecastEvictions } from "./window-evictions.js";
 
 /** Builds the index from a state, linking every entry and recomputing every total. */
 export function buildIndex(state: SchedulerState): Index {
+  const steps = buildIndexInSteps(state);
+  for (let step = steps.next(); ; step = steps.next()) if (step.done) return step.value;
+}
+
+/** `buildIndex`, with a pause after each ask and allocation. */
+export function* buildIndexInSteps(state: SchedulerState): Generator<void, Index> {
   checkNotCopied(state);
   const names = new TypeNames();
-  const partitions = state.partitions.map((row) => {
-    const partition = buildPartition(names, state, row);
+  const partitions: PartitionEntry[] = [];
+  for (const row of state.partitions) {
+    const partition = yield* buildPartition(names, state, row);
     loadUsageHistories(partition, row, state.now);
-    return partition;
-  });
+    partitions.push(partition);
+  }
   const { sequence: initialSequence } = state;
   const initialTypeCount = names.count;
   const [conditionsOf, blockTrackers] = [undefined, new WeakMap()];
   return { names, partitions, conditionsOf, blockTrackers, initialTypeCount, initialSequence };
 }
 
-function buildPartition(
+function* buildPartition(
   names: TypeNames,
   { profile, now }: SchedulerState,
   row: Partition,
-): PartitionEntry {
+): Generator<void, PartitionEntry> {
   const partition = emptyPartition(names, profile, row);
   for (const queue of partition.queues.values()) countQueue(partition, queue, 1);
   for (const node of row.nodes.rows()) {
@@ -91,7 +98,7 @@ function buildPartition(
     addTo(partition.flavors.capacity, listOf(entry.total));
   }
   const applications = [...row.applications.rows()];
-  for (const app of applications) buildApplication(names, partition, app);
+  for (const app of applications) yield* buildApplication(names, partition, app);
   for (const app of applications) linkClaims(partition, app);
   partition.gangs.changed.length = 0;
   sortTurns(partition);
@@ -255,7 +262,11 @@ function buildQueues(
   return { queues, root, total };
 }
 
-function buildApplication(names: TypeNames, partition: PartitionEntry, row: Application): void {
+function* buildApplication(
+  names: TypeNames,
+  partition: PartitionEntry,
+  row: Application,
+): Generator<void, void> {
   const queue = must(partition.queues.get(row.submission.queue), "an application has its queue");
   const life = { ...lifeOf(row), counted: false, pausedUntil: null };
   const app = newApplication(names, partition, queue, row.submission, life);
@@ -272,8 +283,8 @@ function buildApplication(names: TypeNames, partition: PartitionEntry, row: Appl
   if (row.impatientSince !== null) partition.reservations.starvingGangs += 1;
   app.partition.waiting.setBackoff(app, row.pausedUntil);
   for (const group of row.taskGroups.rows()) app.groups.set(group.name, newGroup(group));
-  for (const allocation of row.allocations.rows()) buildAllocation(names, app, allocation);
-  for (const ask of row.asks.rows()) buildAsk(names, app, ask);
+  for (const allocation of row.allocations.rows()) yield buildAllocation(names, app, allocation);
+  for (const ask of row.asks.rows()) yield buildAsk(names, app, ask);
   for (const { shape, resources, nodeID, ...hold } of row.held ?? []) {
     const node = hold.quotaOnly
       ? null

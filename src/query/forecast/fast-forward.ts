@@ -61,7 +61,8 @@ export class FastForward {
 
   /** Schedules what can be placed at the given time. It must precede the first step. */
   *begin(at: Millis): Generator<void, void> {
-    const requests = [...missingConfirmations(this.state), ...this.planRunning()];
+    yield* this.branch.indexInSteps();
+    const requests = [...missingConfirmations(this.state), ...(yield* this.planRunning())];
     yield;
     yield* this.branch.settleInSteps(requests, at);
   }
@@ -90,16 +91,18 @@ export class FastForward {
   }
 
   /** Schedules the end of each allocation, and requests members for placed placeholders. */
-  private planRunning(): Request[] {
-    return this.branch.state.partitions.flatMap(({ name: partitionName, applications }) =>
-      [...applications.rows()].flatMap((app) => {
+  private *planRunning(): Generator<void, Request[]> {
+    const requests: Request[][] = [];
+    for (const { name: partitionName, applications } of this.state.partitions) {
+      for (const app of applications.rows()) {
         for (const { key: allocationKey, shape, placedAt } of app.allocations.rows()) {
           if (shape.placeholder) continue;
-          this.planEnd({ partitionName, applicationID: app.id, allocationKey }, placedAt);
+          yield this.planEnd({ partitionName, applicationID: app.id, allocationKey }, placedAt);
         }
-        return missingMembers(partitionName, app);
-      }),
-    );
+        requests.push(missingMembers(partitionName, app));
+      }
+    }
+    return requests.flat();
   }
 
   private onResponse(response: UpdateResponse, state: SchedulerState): Request[] {
