@@ -1,5 +1,5 @@
 import type { ServerResponse } from "node:http";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import {
   domainsOf,
   gpusPerNode,
@@ -24,6 +24,8 @@ export interface FullClusterOptions {
   /** Divides run times and their limits. */
   readonly speed: number;
   readonly seed: number;
+  /** The `dist/cli/main.js` of another build, which is measured instead. */
+  readonly baseline?: string;
 }
 
 /** One set of pods of a job. An evicted job gets a new one. */
@@ -50,11 +52,15 @@ const reloads: readonly Json[] = [
   { properties: { "preemption.delay": "40s" } },
 ];
 
-const withForecastProbe: GangerSide = {
-  name: "ganger",
-  start: async (bed) =>
-    startGanger({ ...bed, program: join(import.meta.dirname, "forecast-probe.mjs") }),
-};
+function withForecastProbe(
+  main = join(import.meta.dirname, "../../../dist/cli/main.js"),
+): GangerSide {
+  const program = join(import.meta.dirname, "forecast-probe.mjs");
+  return {
+    name: "ganger",
+    start: async (bed) => startGanger({ ...bed, program }, "ganger", resolve(main)),
+  };
+}
 
 /** Prints what the scheduler did on a full cluster. Fails if it lost its lease, or missed a reload or forecasts. */
 export async function measureFullCluster(options: FullClusterOptions): Promise<void> {
@@ -71,7 +77,8 @@ export async function measureFullCluster(options: FullClusterOptions): Promise<v
     };
     setTimeout(reload, options.seconds * 1000 * (0.5 + 0.2 * i)).unref();
   }
-  const run = await runOnMock(cluster, () => elapsed() > options.seconds, withForecastProbe);
+  const side = withForecastProbe(options.baseline);
+  const run = await runOnMock(cluster, () => elapsed() > options.seconds, side);
   report("end");
   const countOf = (text: string) => run.log.split(text).length - 1;
   const [loaded, lost] = [countOf("queues-loaded"), countOf("lost the lease")];
@@ -109,15 +116,15 @@ class FullCluster implements MockCluster {
 
   findCollection(path: string, query: URLSearchParams): Collection | undefined {
     const { nodes } = this.options;
-    if (path === "/api/v1/nodes") return { total: nodes, itemAt: nodeAt };
-    if (selectsQueues(query)) return { total: 1, itemAt: () => this.queueMap() };
+    if (path === "/api/v1/nodes") return { total: nodes, textAt: (i) => JSON.stringify(nodeAt(i)) };
+    if (selectsQueues(query)) return { total: 1, textAt: () => JSON.stringify(this.queueMap()) };
     if (path !== "/api/v1/pods") return undefined;
     if (!query.get("continue")) {
       this.listed = [...this.pods.values()].map(({ object }) => object);
       this.unsent = [];
       this.stream = undefined;
     }
-    return { total: this.listed.length, itemAt: (i) => this.listed[i] };
+    return { total: this.listed.length, textAt: (i) => JSON.stringify(this.listed[i]) };
   }
 
   watch(path: string, query: URLSearchParams, stream: ServerResponse): void {

@@ -19,12 +19,12 @@ const command = new Command("npm run bench:kubernetes --")
   .option("--claims", "pods with a ResourceClaim each, instead of those cases")
   .option("--devices", "planning time and memory with devices, without an API server")
   .option("--observed", "also with a debug log, a recording and an open status page")
-  .option("--baseline <file>", "also the dist/cli/main.js of another build")
+  .option("--baseline <file>", "also the dist/cli/main.js of another build; with --full, only that")
   .optionsGroup("Lease renewals and memory on a mock API server, instead:")
-  .option("--startup", "a start with 150,000 pods")
+  .option("--startup", "a start with 30 pods per node")
   .addOption(new Option("--full", "a full cluster with a backlog and reloads").conflicts("startup"))
-  .option("--nodes <count>", "the size of the full cluster", positiveInteger, 5000)
-  .option("--seconds <count>", "how long it runs", positiveInteger, 150)
+  .option("--nodes <count>", "the size of the cluster", positiveInteger, 5000)
+  .option("--seconds <count>", "how long the full cluster runs", positiveInteger, 150)
   .option("--speed <factor>", "divides its run times of two hours on average", positiveInteger, 10)
   .option("--seed <number>", "varies its jobs", positiveInteger, 1);
 
@@ -46,7 +46,7 @@ function positiveInteger(text: string): number {
 /** Prints the pods bound per second in each case. */
 export async function main(args: string[]): Promise<void> {
   const values = command.parse(args, { from: "user" }).opts<Options>();
-  if (values.startup) return measureStartup(gangerSides(values));
+  if (values.startup) return measureStartup(gangerSides(values), values.nodes);
   if (values.full) return measureFullCluster(values);
   const chosen = sidesOf(values).filter(({ name }) => name.includes(values.only));
   if (values.claims) return measureClaims(chosen, values.runs);

@@ -8,10 +8,11 @@ import type { Json } from "../bed/api.js";
 import { findPorts, openProcesses } from "../bed/processes.js";
 import { plain } from "./sides.js";
 
-/** The objects of a list, made on demand. */
+/** The objects of a list. */
 export interface Collection {
   readonly total: number;
-  readonly itemAt: (i: number) => Json;
+  /** One object as JSON. The scheduler waits meanwhile. */
+  readonly textAt: (i: number) => string;
 }
 
 /** The contents of a mock API server. */
@@ -111,9 +112,9 @@ class MockServer {
     const total = list?.total ?? 0;
     const from = Number(query.get("continue"));
     const to = Math.min(total, from + Number(query.get("limit") ?? total));
-    const items = Array.from({ length: to - from }, (_, i) => list?.itemAt(from + i));
+    const items = Array.from({ length: to - from }, (_, i) => list?.textAt(from + i));
     const metadata = { resourceVersion: "1", continue: to < total ? `${to}` : "" };
-    return response.end(JSON.stringify({ metadata, items }));
+    return response.end(`{"metadata":${JSON.stringify(metadata)},"items":[${items.join(",")}]}`);
   }
 
   private async answerLease(request: IncomingMessage, response: ServerResponse): Promise<unknown> {

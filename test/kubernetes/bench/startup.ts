@@ -1,9 +1,9 @@
 import type { Json } from "../bed/api.js";
 import { container, inTaskGroups, node, pod, runningOn } from "../support/objects.js";
-import { type MockCluster, renderRun, runOnMock } from "./mock-server.js";
+import { type Collection, type MockCluster, renderRun, runOnMock } from "./mock-server.js";
 import type { GangerSide } from "./sides.js";
 
-const [podCount, nodeCount] = [150_000, 5000];
+const podsPerNode = 30;
 
 const uidOf = (text: string) => text.padStart(36, "0");
 
@@ -17,7 +17,8 @@ function jobAt(i: number, jobSize: number): Json {
 }
 
 /** A pod of about 5.5 kB. A third are finished, and the last one is pending. */
-function podAt(i: number, jobSize: number): Json {
+function podAt(i: number, jobSize: number, nodeCount: number): Json {
+  const podCount = podsPerNode * nodeCount;
   const job = `job-${Math.floor(i / jobSize)}`;
   const env = Array.from({ length: 48 }, (_, n) => ({
     name: `SETTING_${n}`,
@@ -42,39 +43,50 @@ function podAt(i: number, jobSize: number): Json {
   return pod(`pod-${i}`, container(0, { env }), { metadata }, gang, state);
 }
 
-function clusterOf(jobSize: number, onBound: () => void): MockCluster {
-  const collections = new Map([
-    ["/api/v1/pods", { total: podCount, itemAt: (i: number) => podAt(i, jobSize) }],
-    ["/api/v1/nodes", { total: nodeCount, itemAt: (i: number) => node(`n${i}`) }],
-    [
-      "/apis/batch/v1/jobs",
-      { total: podCount / jobSize, itemAt: (i: number) => jobAt(i, jobSize) },
-    ],
-  ]);
-  return {
-    findCollection: (path) => collections.get(path),
-    write(_method, path) {
-      if (path.endsWith("/binding")) onBound();
-    },
-  };
+/** Serializes all objects now, so that the measured start does not include that. */
+function prepare(total: number, itemAt: (i: number) => Json): Collection {
+  // Buffers are outside the heap, whose default limit the pods could exceed.
+  const items = Array.from({ length: total }, (_, i) => Buffer.from(JSON.stringify(itemAt(i))));
+  return { total, textAt: (i) => String(items[i]) };
 }
 
-/** Prints the peak memory and the longest gap between lease renewals. */
-export async function measureStartup(sides: readonly GangerSide[]): Promise<void> {
-  for (const [jobSize, side] of [10, 1].flatMap((size) => sides.map((each) => [size, each]))) {
-    let boundAt: number | undefined;
-    let endAt = performance.now() + 300_000;
-    const cluster = clusterOf(jobSize, () => {
+/** Prints the time to the first binding, the peak memory and the longest gap between lease renewals. */
+export async function measureStartup(
+  sides: readonly GangerSide[],
+  nodeCount: number,
+): Promise<void> {
+  const podCount = podsPerNode * nodeCount;
+  for (const jobSize of [10, 1]) {
+    const pods = prepare(podCount, (i) => podAt(i, jobSize, nodeCount));
+    const collections = new Map([
+      ["/api/v1/pods", pods],
+      ["/api/v1/nodes", prepare(nodeCount, (i) => node(`n${i}`))],
+      ["/apis/batch/v1/jobs", prepare(podCount / jobSize, (i) => jobAt(i, jobSize))],
+    ]);
+    for (const side of sides) {
+      console.log(
+        `${side.name}: ${podCount} pods of ${pods.textAt(0).length} bytes in jobs of ${jobSize}:`,
+        await measureSide(side, collections),
+      );
+    }
+  }
+}
+
+async function measureSide(
+  side: GangerSide,
+  collections: ReadonlyMap<string, Collection>,
+): Promise<string> {
+  let boundAt: number | undefined;
+  let endAt = performance.now() + 300_000;
+  const cluster: MockCluster = {
+    findCollection: (path) => collections.get(path),
+    write(_method, path) {
+      if (!path.endsWith("/binding")) return;
       boundAt ??= performance.now();
       endAt = boundAt + 10_000;
-    });
-    const run = await runOnMock(cluster, () => performance.now() > endAt, side);
-    if (boundAt === undefined) throw new Error("no pod was bound");
-    console.log(
-      `${side.name}: ${podCount} pods of ${JSON.stringify(podAt(0, jobSize)).length} bytes`,
-      `in jobs of ${jobSize}:`,
-      `first binding after ${((boundAt - run.startedAt) / 1000).toFixed(0)} s,`,
-      renderRun(run),
-    );
-  }
+    },
+  };
+  const run = await runOnMock(cluster, () => performance.now() > endAt, side);
+  if (boundAt === undefined) throw new Error("no pod was bound");
+  return `first binding after ${((boundAt - run.startedAt) / 1000).toFixed(0)} s, ${renderRun(run)}`;
 }
