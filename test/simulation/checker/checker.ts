@@ -203,9 +203,9 @@ export class Checker {
       this.verify("12-cap", !isCapped && `${key} is given ${gracePeriodMs} ms to stop`);
     }
     const ask = cluster.find(releases[0].preemption.ask?.allocationKey);
-    // The asks of a task group are equal, so it does not matter which of them a tree chooses.
-    const isNamed = (pod: Pod) =>
-      pod.key === ask.key || (pod.job.isTree && pod.group === ask.group);
+    // The asks of a task group are equal, so it does not matter which of them a gang chooses.
+    const isNamed = (pod: Pod, _, asks: Pod[]) =>
+      pod.key === ask.key || ((pod.job.isTree || asks.length > 1) && pod.group === ask.group);
     const demands = ask ? cluster.demandsOf(ask.job).filter(({ asks }) => asks.some(isNamed)) : [];
     if (ask && demands.length === 0)
       demands.push(...variantsOf({ job: ask.job, asks: [ask] }, cluster.running));
