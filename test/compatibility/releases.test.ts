@@ -3,7 +3,13 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { type Machine, type Member, openPool, Scheduler } from "../../src/host/index.js";
-import { advance, checkInvariants, createState, type SchedulerState } from "../../src/index.js";
+import {
+  advance,
+  checkInvariants,
+  createState,
+  listAllocations,
+  type SchedulerState,
+} from "../../src/index.js";
 import { HistoryStore } from "../../src/kubernetes/control/history-store.js";
 import { decodeTrace, restore } from "../../src/protocol/index.js";
 import { Replayer } from "../../src/protocol/replay/replayer.js";
@@ -79,6 +85,7 @@ describe.each([
   ["bf6449f", 3],
   ["1f489e0", 4],
   ["9a131b8", 2],
+  ["564dbe3", 4],
 ])("release %s", (release, waitingJobs) => {
   const expected = JSON.parse(readFixture(release, "expected.json"));
 
@@ -338,4 +345,52 @@ describe("what is new in release 9a131b8", () => {
     expect(cluster.nodesOf("later")).toBe("");
     expect(cluster.delete("Pod/long").nodesOf("wide")).toBe("a1 a2");
   });
+});
+
+describe("what is new in release 564dbe3", () => {
+  const read = (name: string): string => readFixture("564dbe3", name);
+  const [core, kubernetes] = ["new.json", "kubernetes.json"].map((name) => JSON.parse(read(name)));
+
+  test.each([
+    ["a snapshot", () => restore(read("new.jsonl")).state],
+    ["a killed store", () => recover("564dbe3", "new.db")],
+  ])("run histories, passed holders and timers continue from %s", (_, open) => {
+    let state = open();
+    const placed = listAllocations(state).map((each) => `${each.applicationID} ${each.nodeID}`);
+    expect(placed.sort()).toEqual(core.placed);
+    for (const { name, at, requests, starts } of core.later) {
+      const next = advance(state, { requests }, at);
+      const started = next.response.newAllocations.map(({ applicationID }) => applicationID);
+      expect(started.sort(), name).toEqual(starts);
+      state = next.state;
+    }
+    expect(checkInvariants(state)).toEqual([]);
+  });
+
+  test.each(Object.entries(kubernetes.clusters))(
+    "a new Kubernetes leader decides by the saved %s",
+    async (_, { lists, binds }) => {
+      const { at, queues, configMap, schedulerName } = kubernetes;
+      const store = new HistoryStore(
+        fakeApi(() => configMap),
+        "ganger",
+        schedulerName,
+        expect.unreachable,
+      );
+      const objects = ["Node", "Pod"].flatMap((kind) =>
+        lists[`/api/v1/${kind.toLowerCase()}s`].map((item) => ({
+          apiVersion: "v1",
+          kind,
+          ...item,
+        })),
+      );
+      const pending = objects
+        .filter(({ kind, spec }) => kind === "Pod" && !spec.nodeName)
+        .map(({ metadata }) => metadata.name);
+      const cluster = new ObjectCluster([], { schedulerName }, queues).wait(at);
+      cluster.unseen(() => cluster.add(...objects));
+      cluster.restart(await store.load()).wait(3000);
+      expect(pending.filter((name) => cluster.nodesOf(name) !== "").sort()).toEqual(binds);
+    },
+  );
 });
