@@ -2,6 +2,7 @@ import type { Millis } from "../../base/time.js";
 import type { Sum } from "../../model/resources/amounts.js";
 import type { VictimCost } from "../../policy/victim-order/unit-order.js";
 import type { ApplicationEntry, Domain, MemberEntry } from "../entries.js";
+import type { KeyedSum } from "../nodes/node-pool.js";
 
 /** An allocation with its cost, and what is needed to price and count it without visiting it. */
 export interface ListedVictim extends VictimCost {
@@ -10,6 +11,8 @@ export interface ListedVictim extends VictimCost {
   /** The ordinal of its node; -1 for a held place without one. */
   readonly ordinal: number;
   readonly size: Sum;
+  /** The size of its unit; null: that depends on the other victims. */
+  readonly unitSize: KeyedSum | null;
   /** The work that is lost per ms of its run time. */
   readonly share: number;
   /** Its start, or a later checkpoint. */
@@ -32,6 +35,8 @@ export class VictimList {
   victims: ListedVictim[] = [];
   /** The same without regard to priorities and opt-outs; null: not sorted yet. */
   behindFence: ListedVictim[] | null = null;
+  /** The different sizes of their units. */
+  unitSizes: readonly (Sum | null)[] = [];
   /** Null: a change may have reordered them. */
   at: Millis | null = null;
   readonly byApplication = new Map<ApplicationEntry, readonly ListedVictim[]>();

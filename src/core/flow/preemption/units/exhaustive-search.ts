@@ -115,7 +115,7 @@ function withGang(member: MemberEntry): MemberEntry[] {
 function listFew(victims: VictimSet, limit: number): MemberEntry[] | undefined {
   const members: MemberEntry[] = [];
   for (const leaf of victims.rules.leaves.keys()) {
-    for (const { member } of victims.listReachable(leaf))
+    for (const { member } of victims.refusesAll(leaf) ? [] : victims.listReachable(leaf))
       if (victims.unitOf(member) !== undefined && members.push(member) > limit) return undefined;
   }
   return members;

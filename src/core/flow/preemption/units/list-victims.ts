@@ -1,4 +1,6 @@
 import type { Millis } from "../../../base/time.js";
+import { keyedSum, totalOf } from "../../../index/asks/demand.js";
+import { isLive } from "../../../index/asks/member-status.js";
 import type { ApplicationEntry, PartitionEntry, QueueEntry } from "../../../index/entries.js";
 import { type ListedVictim, VictimList } from "../../../index/preemption/victim-list.js";
 import { unsavedSince } from "../../../ledger/entitlement/lost-work-budget.js";
@@ -63,6 +65,8 @@ function update(list: VictimList, now: Millis): void {
   const victims = list.victims.filter(({ isReplaced }) => !isReplaced).concat(added.flat());
   for (const victim of victims) victim.lostWork = lostWorkOf(victim, now);
   list.victims = victims.sort(costOrderInLeaf);
+  if (changed.size > 0)
+    list.unitSizes = [...new Map(victims.map(({ unitSize: size }) => [size?.key, size])).values()];
   list.at = now;
   list.behindFence = null;
   changed.clear();
@@ -88,6 +92,8 @@ function listApplication(app: ApplicationEntry, now: Millis): ListedVictim[] {
     : gangState.tree
       ? surplusOfTree(gangState.tree)
       : new Set(gangState.listSurplus().flat());
+  const live = gangState && totalOf([...members.values()].filter(isLive));
+  const whole = live && keyedSum(live.types, live.amounts);
   return own.map((member) => {
     const { shape, size, status, node } = member;
     const around = surplusAround(member);
@@ -108,6 +114,7 @@ function listApplication(app: ApplicationEntry, now: Millis): ListedVictim[] {
       member,
       ordinal: node?.ordinal ?? -1,
       size,
+      unitSize: surplus || gangState?.tree ? null : isWhole ? whole : size,
       // The list is kept while the tasks of an originator end. A held place has no rate.
       share:
         status === "held"

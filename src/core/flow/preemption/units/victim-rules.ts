@@ -30,6 +30,8 @@ export interface VictimRules {
   readonly stopsWithinMs?: Millis;
   /** The rule by which a unit may be evicted now; undefined: it may not. */
   readonly ruleFor: (unit: Candidate) => Preemption["rule"] | undefined;
+  /** True if a leaf can lose no unit of this size now, except by a move. */
+  readonly refusesSize?: (leaf: QueueEntry, size: Sum) => boolean;
   /** True if a leaf that has lost this much or more can lose nothing else, except by a move. */
   readonly refusesAfter?: (leaf: QueueEntry, lost: Sum) => boolean;
   /** Whether a victim may serve only to bring the preemptor within its guarantee. */
@@ -89,9 +91,11 @@ export function victimRulesFor(
   }
   if (preemptsWithinQueue && preemptionPolicy !== "disabled") leaves.set(ownLeaf, highestSurplus);
   const types = borrowing.extended.length > 0 ? borrowing.extended : total.types;
+  const refusesSize = (leaf: QueueEntry, size: Sum): boolean =>
+    leaf !== ownLeaf && !fairShares.isNested && claimOn(leaf, { ...noLoss, size }) === undefined;
   const refusesAfter = (leaf: QueueEntry, lost: Sum): boolean =>
     leaf !== ownLeaf && !isOwed(leaf) && !fairShares.mayStayAhead(topOfBranch(leaf, ownLeaf), lost);
-  return { leaves, preemptor: app, types, ruleFor, refusesAfter, fairShares };
+  return { leaves, preemptor: app, types, ruleFor, refusesSize, refusesAfter, fairShares };
 }
 
 function fairShareClaim(
