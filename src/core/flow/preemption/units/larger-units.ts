@@ -20,6 +20,7 @@ import {
   type VictimCost,
 } from "../../../policy/victim-order/unit-order.js";
 import { eligibleNodes } from "../../planner/feasibility.js";
+import { findFence } from "./fences.js";
 import type { OtherPreemptors } from "./other-preemptors.js";
 import { maxPricedUnits } from "./tuning.js";
 import type { VictimSet } from "./victim-set.js";
@@ -70,14 +71,17 @@ export function listLargerUnits(
   );
   const eligible = eligibleNodes(victims.view, demand);
   const sorted = listed
-    .map(({ member, lostWork, share }) => ({ member, price: perWanted(lostWork, share) }))
-    .filter(
-      ({ member: { node }, price }) => price <= dearest && node !== null && eligible.has(node),
-    )
-    .sort((a, b) => a.price - b.price || b.member.order - a.member.order);
+    .map(({ member, order, lostWork, share }) => ({
+      member,
+      order,
+      price: perWanted(lostWork, share),
+    }))
+    .filter(({ price }) => price <= dearest)
+    .sort((a, b) => a.price - b.price || b.order - a.order);
   const seen = new Set<ApplicationEntry | MemberEntry>();
   const units: VictimUnit[] = [];
   for (const { member } of sorted) {
+    if (member.node === null || !eligible.has(member.node)) continue;
     const key = member.app.gangState?.disruption === "gang" ? member.app : member;
     if (seen.has(key) || !victims.isCandidate(member)) continue;
     if (seen.add(key).size > maxPricedUnits + spared.length) break;
@@ -104,18 +108,18 @@ function listCheaper(
   const { scope, rules } = victims;
   return [...rules.leaves.keys()]
     .filter((leaf) => contains(scope, leaf))
-    .flatMap((leaf) =>
-      victims
-        .listOf(leaf)
-        .victims.filter(
-          ({ share, lostWork, isSurplus, priority, member }) =>
-            share > smallest &&
-            (lostWork < cost.lostWork || lostWork < share * (oldestMs + 1)) &&
-            (isSurplus || !cost.isSurplus) &&
-            priorityAgainst(priority, leaf, scope) <= cost.priority &&
-            mayBeReclaimed(member),
-        ),
-    );
+    .flatMap((leaf) => {
+      const [offset, fence] = [priorityAgainst(0, leaf, scope), findFence(leaf, scope)];
+      const { victims: listed } = victims.listOf(leaf);
+      return listed.filter(
+        ({ share, lostWork, isSurplus, priority, member }) =>
+          share > smallest &&
+          (lostWork < cost.lostWork || lostWork < share * (oldestMs + 1)) &&
+          (isSurplus || !cost.isSurplus) &&
+          offset + (fence ? 0 : priority) <= cost.priority &&
+          mayBeReclaimed(member),
+      );
+    });
 }
 
 /** Evicts larger units of a lower price until they free as much as some spared ones. False: none. */
