@@ -1,5 +1,6 @@
 // B-13: lost work is compared for the capacity that the entitled waiting jobs can use.
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
+import { VictimSet } from "../../src/core/flow/preemption/units/victim-set.js";
 import { guaranteed, hour, minute, nodesOf, racks, range, second, selecting } from "./cluster.js";
 import { fairShare, fence, SharedCluster } from "./shared-cluster.js";
 
@@ -122,4 +123,55 @@ test("jobs of different sizes count while their repeated searches are deferred",
   const { config } = new SharedCluster([], { a: guaranteed(32), b: {} });
   cluster.send([{ kind: "configure", config }]);
   expect([losses(cluster), waiting(cluster).length]).toEqual([[0, 1], 0]);
+});
+
+describe("a young gang whose eviction takes its queue below the guarantee", () => {
+  function evicted({ ageMs = 240 * hour, tasks = 1, b = {}, queue = "b", young = {}, root = {} }) {
+    const own = guaranteed(queue === "b" ? 9 : 0);
+    const queues = { a: guaranteed(8), b: { ...own, ...b }, c: guaranteed(7) };
+    const cluster = new SharedCluster(nodesOf(3, { gpu: 8 }), queues, { root });
+    cluster.tasks("old", "b", tasks, 8 / tasks, { on: range(tasks).map(() => 1), retry: false });
+    cluster.wait(ageMs);
+    cluster.gang("young", queue, [[2, 8]], young);
+    cluster.wait(6 * minute);
+    cluster.tasks("owner", "a", 1, 8, { priority: 1 });
+    cluster.wait(hour);
+    expect(cluster.jobs.get("owner").live.size).toBe(1);
+    return [...new Set(cluster.evicted)];
+  }
+
+  test.each([
+    ["ten days of that queue's work", {}],
+    ["several old tasks", { tasks: 4 }],
+    ["just over four times its lost work", { ageMs: 75 * minute }],
+    ["old work behind a fence", { b: { properties: fence } }],
+    ["old work under fair share", { root: fairShare }],
+  ])("goes before %s", (_, options) => expect(evicted(options)).toEqual(["young"]));
+
+  test.each([
+    ["it would lose over a quarter as much", { ageMs: 70 * minute }],
+    ["it has a higher priority", { young: { priority: 1 } }],
+    [
+      "it has a higher priority behind a fence",
+      { young: { priority: 1 }, b: { properties: fence } },
+    ],
+    ["it has opted out", { young: { policy: { allowPreemptSelf: false } } }],
+    ["the old work is in another queue", { queue: "c" }],
+  ])("stays if %s", (_, options) => expect(evicted(options)).toEqual(["old"]));
+});
+
+test("a queue whose fair share protects all its jobs is not priced job by job", () => {
+  const cluster = new SharedCluster(nodesOf(81, { gpu: 8 }), { a: {}, b: {} }, { root: fairShare });
+  cluster.tasks("theirs", "b", 41, 8);
+  cluster.tasks("ours", "a", 40, 8);
+  cluster.wait(hour);
+  const unitOf = vi.spyOn(VictimSet.prototype, "unitOf");
+  sweep(cluster, 1, { size: 6 });
+  cluster.wait(minute);
+  const { length: priced } = unitOf.mock.calls;
+  unitOf.mockRestore();
+  expect(cluster.evicted).toEqual([]);
+  expect(priced).toBeGreaterThan(0);
+  // One pass over the 41 jobs finds the first refusal.
+  expect(priced).toBeLessThan(2 * 41);
 });
