@@ -18,18 +18,24 @@ const hour = 3_600_000;
 const range = (length) => Array.from({ length }, (_, i) => i);
 const anApp = (id, queueName = "root.b") => anApplication(id, { queueName, runTimeLimitMs: hour });
 const running = (id, size, node) => [anApp(id, "root.c"), anAllocation(id, "k", size, node)];
-const waiting = (id, size, queue) => [anApp(id, queue), anAsk(id, "k", size)];
+const waiting = (id, size, queue, more) => [anApp(id, queue), anAsk(id, "k", size, more)];
+const withOldFlavor = {
+  flavorResources: ["gpu"],
+  flavors: [{ name: "old", nodeLabels: { model: "old" } }],
+};
 
 /** Four full nodes and a backlog in two queues. Only the job `admin` tolerates a taint. */
-function aCluster(extra, backlog = 40) {
-  const cluster = { tainted: "tainted", questions: 0, now: 0 };
+function aCluster(extra, backlog = 40, flavors = undefined) {
+  const cluster = { tolerant: "admin", tainted: "tainted", questions: 0, now: 0 };
   const conditionsOf = ({ applicationID }) => {
     cluster.questions += 1;
-    const key = applicationID === "admin" ? "tolerant" : "plain";
+    const key = applicationID === cluster.tolerant ? "tolerant" : "plain";
     const refuse = ({ id }) => (key === "plain" && id === cluster.tainted ? "taint" : undefined);
     return { key, cacheKey: `${key} ${cluster.tainted}`, ignoresMembers: true, refuse };
   };
-  let state = createState({ config: aConfig("root.a", "root.b", "root.c"), profile: "batch" });
+  const config = aConfig("root.a", "root.b", "root.c");
+  if (flavors) Object.assign(config.partitions[0], withOldFlavor);
+  let state = createState({ config, profile: "batch" });
   cluster.send = (...requests) => {
     state = advance(state, { requests }, ++cluster.now, { conditionsOf }).state;
   };
@@ -42,7 +48,12 @@ function aCluster(extra, backlog = 40) {
     ]),
     ...extra,
     ...range(backlog).flatMap((i) =>
-      waiting(`j${i}`, `gpu=8 cpu=${1 + (i % 20)}`, i % 2 ? "root.b" : "root.a"),
+      waiting(
+        `j${i}`,
+        `gpu=8 cpu=${1 + (i % 20)}`,
+        i % 2 ? "root.b" : "root.a",
+        flavors && { flavors },
+      ),
     ),
   );
   return cluster;
@@ -99,6 +110,29 @@ test("a job reserves a node whose taint was removed", () => {
   expect(cluster.holderOf("tainted")).toBe("late");
 });
 
+test("a node of a flavor that no job accepts adds nothing to the search", () => {
+  const old = aNode("old", "gpu=8 cpu=64", { attributes: { model: "old" } });
+  const uniform = countConsidered(aCluster([], 40, ["other"]));
+  expect(uniform).toBeGreaterThan(0);
+  expect(countConsidered(aCluster([old], 40, ["other"]))).toBe(uniform);
+});
+
+test("a job that is sent again with a toleration gets a reservation", () => {
+  const cluster = aCluster(busyTaintedNode);
+  cluster.tolerant = "j10";
+  cluster.send(anAsk("j10", "k", "gpu=8 cpu=11"));
+  expect(["n0", "n1", "n2", "n3", "tainted"].map(cluster.holderOf)).toContain("j10");
+});
+
+test("a job gets a reservation for a new node after its equal was resized", () => {
+  const cluster = aCluster(busyCpuNode);
+  cluster.send(...waiting("resized", "gpu=4"));
+  cluster.send(...waiting("late", "gpu=4"));
+  cluster.send(anAsk("resized", "k", "gpu=8"));
+  cluster.send(aNode("small", "gpu=4"), ...running("r4", "gpu=4", "small"));
+  expect(["n0", "n1", "n2", "n3", "small"].map(cluster.holderOf)).toContain("late");
+});
+
 test("a job that could never start reserves a node that has grown", () => {
   const cluster = aCluster(busyCpuNode);
   cluster.send(...waiting("late", "cpu=100"));
@@ -115,4 +149,19 @@ test("a pod of another scheduler costs the same with ten times the backlog", () 
     return cluster.questions;
   });
   expect(many).toBe(few);
+});
+
+test("a borrower that may not displace an owner of its leaf hides no earlier owner", () => {
+  const config = aConfig("root.a", "root.b guaranteed gpu=4", "root.c");
+  let state = createState({ config, profile: "batch" });
+  const holdersAfter = (...requests) => {
+    state = advance(state, { requests }, state.now + 1).state;
+    return state.partitions[0].reservations.map(({ applicationID }) => applicationID);
+  };
+  const nodes = [aNode("n", "gpu=8"), ...running("r", "gpu=8", "n"), ...busyCpuNode];
+  const job = (id, size, queue, priority) => waiting(id, size, queue, { priority });
+  expect(holdersAfter(...nodes, ...job("displaced", "gpu=8", "root.a", 2))).toEqual(["displaced"]);
+  expect(holdersAfter(...job("owner", "gpu=4", "root.b", 0))).toEqual(["owner"]);
+  expect(holdersAfter(...job("borrower", "gpu=8", "root.b", 2))).toEqual(["owner"]);
+  expect(holdersAfter(...job("urgent", "gpu=4", "root.b", 1))).toEqual(["urgent"]);
 });

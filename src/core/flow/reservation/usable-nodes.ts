@@ -14,8 +14,13 @@ import type {
   QueueEntry,
 } from "../../index/entries.js";
 import type { NodeSet } from "../../index/nodes/node-set.js";
-import { candidatesOf, type UsableNodes } from "../../index/reservations/holder-candidates.js";
+import {
+  candidatesOf,
+  type SizedAsk,
+  type UsableNodes,
+} from "../../index/reservations/holder-candidates.js";
 import type { View } from "../../ledger/view.js";
+import type { Size } from "../../model/resources/amounts.js";
 import { type NodeFilter, nodeFilterOf } from "../member/node-filter.js";
 import { during, noSpan } from "../member/open-nodes.js";
 import {
@@ -101,8 +106,9 @@ function addAsks(view: View, usable: UsableNodes, asks: Iterable<MemberEntry>): 
     const known = usable.filters.get(key) ?? { witness: ask, bySize: new Map() };
     if (known.bySize.has(ask.size.key)) continue;
     usable.filters.set(key, known);
-    known.bySize.set(ask.size.key, ask);
-    addNodes(view, usable, filter, [ask]);
+    const sized = { ask, size: ask.size };
+    known.bySize.set(ask.size.key, sized);
+    addNodes(view, usable, filter, [sized]);
   }
 }
 
@@ -111,17 +117,26 @@ function addNodes(
   view: View,
   usable: UsableNodes,
   filter: NodeFilter,
-  asks: Iterable<MemberEntry>,
+  asks: Iterable<SizedAsk>,
 ): void {
   const isKnown = (nodes: NodeSet<NodeEntry>): boolean =>
     usable.nodes !== undefined && nodes.isCoveredBy([usable.nodes]);
-  for (const ask of asks) {
+  for (const { ask, size } of asks) {
     const accepted = findKeptAnswers(view, ask.app.partition, filter);
     if (accepted !== undefined && isKnown(accepted)) return;
-    const holding = nodesHolding(ask.app.partition, ask.size);
+    const holding = nodesInAcceptedFlavors(ask, size);
     const nodes = accepted?.intersection(holding) ?? holding;
     if (isKnown(nodes)) continue;
     usable.nodes = usable.nodes?.union(nodes) ?? nodes;
     usable.witnesses.push(ask);
   }
+}
+
+/** The nodes that are large enough for an ask, and have a flavor that it accepts. */
+function nodesInAcceptedFlavors({ app, shape }: MemberEntry, size: Size): NodeSet<NodeEntry> {
+  const { partition } = app;
+  if (size.wanted === undefined || !shape.flavors?.length) return nodesHolding(partition, size);
+  return shape.flavors
+    .map((flavor) => nodesHolding(partition, partition.flavors.sizeIn(size, flavor)))
+    .reduce((all, nodes) => all.union(nodes));
 }

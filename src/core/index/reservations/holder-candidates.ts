@@ -1,3 +1,4 @@
+import type { Size } from "../../model/resources/amounts.js";
 import { OrderedList } from "../collections/ordered.js";
 import type {
   ApplicationEntry,
@@ -11,6 +12,9 @@ import type { EmptyCluster } from "../nodes/node-pool.js";
 import type { NodeSet } from "../nodes/node-set.js";
 import { findStopped } from "../queues/find-up.js";
 
+/** An ask with the size that it stands for. Its own changes if it is resized or gets a flavor. */
+export type SizedAsk = { readonly ask: MemberEntry; readonly size: Size };
+
 /** The nodes that the candidates of a leaf could use; see flow/reservation/usable-nodes.ts. */
 export interface UsableNodes {
   cluster: EmptyCluster<NodeEntry>;
@@ -20,7 +24,7 @@ export interface UsableNodes {
   /** By the cache key of a node filter, the first ask that had it, and the first of each size. */
   readonly filters: Map<
     string | undefined,
-    { readonly witness: MemberEntry; readonly bySize: Map<string, MemberEntry> }
+    { readonly witness: MemberEntry; readonly bySize: Map<string, SizedAsk> }
   >;
   /** The candidates that `nodes` does not include yet, and those that could never start. */
   readonly unseen: Set<ApplicationEntry>;
