@@ -18,8 +18,8 @@ export interface ForecastSource {
   readonly onError?: (error: unknown) => void;
 }
 
-/** The share of the thread that forecasts may take, and how much of it may be saved up. */
-const [timeShare, burstMs] = [0.03, 500];
+/** The share of the thread that forecasts may take, that of previews in it, and what may be saved up. */
+const [timeShare, previewShare, burstMs] = [0.03, 0.006, 500];
 /** The first slice runs within the question, so that a short backlog gets its answer at once. */
 const [firstSliceMs, sliceMs] = [100, 20];
 /** A forecast that has computed for this long leaves out the rest of the backlog. */
@@ -28,6 +28,8 @@ const maxWorkMs = 10_000;
 const [keepMs, expiryMs] = [10_000, 15 * 60_000];
 /** Short calls of the core, so that a slice can end in time. */
 const budget = { maxSteps: 2, maxAttempts: 4, maxRequests: 200 };
+/** Later jobs backfill and compete with the first ones, so a smaller depth costs accuracy. */
+const depths = { full: [100, 2000], preview: [20, 0] } as const;
 
 const background = daemonClock(() => false);
 
@@ -37,6 +39,8 @@ const background = daemonClock(() => false);
  */
 export class Forecaster {
   private kept: Starts | undefined;
+  private preview: Starts | undefined;
+  private nextPreviewAt = Number.NEGATIVE_INFINITY;
   private running: { readonly forecast: Forecast; workMs: number } | undefined;
   /** By `performance.now`: when the time that was spent has been paid for. */
   private resumeAt = Number.NEGATIVE_INFINITY;
@@ -49,9 +53,10 @@ export class Forecaster {
     const { applications } = findPartition(this.source.state(), question.partitionName) ?? {};
     if (!applications?.get(question.applicationID)?.asks.size) return undefined;
     this.renew([question]);
-    const fresh = this.running?.forecast.starts.of(question) ?? notReached;
-    if (fresh !== notReached || this.ageMs >= expiryMs) return fresh;
-    return this.kept?.of(question) ?? notReached;
+    const fresh = this.running?.forecast.starts.of(question);
+    if (this.running !== undefined && fresh === undefined) this.renewPreview(question);
+    const earlier = [this.kept, this.preview].map((each) => this.find(each, question, expiryMs));
+    return [fresh, ...earlier].find((start) => start && start !== notReached) ?? notReached;
   }
 
   /** Resolves once the forecast is complete, or has to pause for its budget. */
@@ -65,12 +70,12 @@ export class Forecaster {
   /** Drops what is kept and what is in progress. */
   clear(): void {
     this.cancelSlice?.();
-    [this.kept, this.running] = [undefined, undefined];
+    [this.kept, this.preview, this.running] = [undefined, undefined, undefined];
   }
 
-  /** A clock that was set back makes it outdated too. */
-  private get ageMs(): Millis {
-    return Math.abs(this.now - (this.kept?.now ?? Number.POSITIVE_INFINITY));
+  /** The answer of a forecast that is recent enough. A clock that was set back outdates it too. */
+  private find(from: Starts | undefined, job: Question, ageMs: Millis): StartForecast | undefined {
+    return from && Math.abs(this.now - from.now) < ageMs ? from.of(job) : undefined;
   }
 
   private get now(): Millis {
@@ -83,24 +88,33 @@ export class Forecaster {
 
   private renew(questions: readonly Question[]): void {
     if (this.running !== undefined || this.pauseMs > 0) return;
-    const kept = this.ageMs < keepMs ? this.kept : undefined;
-    if (questions.some((each) => kept?.of(each) === undefined)) this.runSlice(firstSliceMs);
+    if (questions.some((each) => !this.find(this.kept, each, keepMs))) this.runSlice(firstSliceMs);
   }
 
-  private runSlice(lengthMs: Millis): void {
+  /** A forecast can run for minutes, so jobs that arrive meanwhile get one slice of a shallow one. */
+  private renewPreview(job: Question): void {
+    if (performance.now() < this.nextPreviewAt || this.find(this.preview, job, keepMs)) return;
+    this.runSlice(firstSliceMs, "preview");
+  }
+
+  private runSlice(lengthMs: Millis, kind: keyof typeof depths = "full"): void {
     const { state, callbacks, onError } = this.source;
     const begunAt = performance.now();
     let isOver = true;
     try {
-      const options = { now: this.now, isFirstEnough: true, onlyFirstJobs: true, budget };
-      this.running ??= { forecast: new Forecast(state(), callbacks(), options), workMs: 0 };
-      isOver = this.running.forecast.run(() => performance.now() - begunAt > lengthMs);
+      const options = { now: this.now, isFirstEnough: true, depth: depths[kind], budget };
+      const resumed = kind === "full" ? this.running?.forecast : undefined;
+      const forecast = resumed ?? new Forecast(state(), callbacks(), options);
+      if (kind === "preview") this.preview = forecast.starts;
+      else this.running ??= { forecast, workMs: 0 };
+      isOver = forecast.run(() => performance.now() - begunAt > lengthMs);
     } catch (error) {
       onError?.(error);
     }
     const tookMs = performance.now() - begunAt;
     this.resumeAt = Math.max(this.resumeAt, begunAt - burstMs / timeShare) + tookMs / timeShare;
-    if (this.running === undefined) return;
+    if (kind === "preview") this.nextPreviewAt = begunAt + tookMs / previewShare;
+    if (kind === "preview" || this.running === undefined) return;
     this.running.workMs += tookMs;
     if (isOver || this.running.workMs >= maxWorkMs)
       [this.kept, this.running] = [this.running.forecast.starts, undefined];

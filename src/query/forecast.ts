@@ -15,7 +15,7 @@ import type { SchedulerState } from "../core/model/state.js";
 import type { CallBudget } from "./branch.js";
 import type { Question } from "./explain.js";
 import { FastForward, releaseOf } from "./forecast/fast-forward.js";
-import { withFirstJobs } from "./forecast/first-jobs.js";
+import { type Depth, withFirstJobs } from "./forecast/first-jobs.js";
 import { learnedRunTimes, type RunTimeOf } from "./forecast/learned-run-times.js";
 import { resolutionFor } from "./forecast/resolution.js";
 import {
@@ -46,7 +46,7 @@ export interface ForecastOptions {
   readonly until?: Millis;
   readonly budget?: CallBudget;
   /** Instead of `questions`: jobs far back in a backlog are left out, and stay `not-reached`. */
-  readonly onlyFirstJobs?: boolean;
+  readonly depth?: Depth;
   readonly onResponse?: (response: UpdateResponse, at: Millis) => void;
 }
 
@@ -71,12 +71,12 @@ export class Forecast {
     private readonly host: HostCallbacks,
     private readonly options: ForecastOptions = {},
   ) {
-    const start = options.onlyFirstJobs ? lookInto(whole, {}, withFirstJobs) : whole;
-    const { questions = listWaiting(start), isFirstEnough = false, budget } = options;
+    const { depth, isFirstEnough = false, budget } = options;
+    const start = depth ? lookInto(whole, {}, (view) => withFirstJobs(view, depth)) : whole;
     this.starts = new Starts(Math.max(start.now, options.now ?? start.now));
     // Without callbacks, the index of the state is used as it is.
     lookInto(whole, {}, (view) => {
-      for (const question of questions) {
+      for (const question of options.questions ?? listWaiting(start)) {
         const target = findTarget(view, question, isFirstEnough);
         if (target === undefined) continue;
         this.targets.set(jobKeyOf(target), target);
@@ -114,8 +114,7 @@ export class Forecast {
   private *simulate(whole: SchedulerState): Generator<void, void> {
     const { simulation, options, starts } = this;
     if (this.targets.size === 0 && options.until === undefined) return;
-    if (options.onlyFirstJobs)
-      for (const job of listWaiting(whole)) yield starts.set(job, notReached);
+    if (options.depth) for (const job of listWaiting(whole)) yield starts.set(job, notReached);
     yield* simulation.begin(starts.now);
     let hasEvents = true;
     for (const target of this.targets.values()) {

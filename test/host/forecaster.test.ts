@@ -5,7 +5,8 @@ import { advance, createState } from "../../src/index.js";
 import { aConfig } from "../../src/testing/index.js";
 
 const hour = 3_600_000;
-const job = (id: string) => jobRequests({ id, each: { gpu: 1 }, runTimeLimit: "1h" });
+const job = (id: string, priority = 0) =>
+  jobRequests({ id, priority, each: { gpu: 1 }, runTimeLimit: "1h" });
 
 /** The time that computations have taken, which passes without any timer firing. */
 let spentMs = 0;
@@ -74,6 +75,33 @@ test("a long backlog gets its first starts early, and the rest within the budget
   }
   expect(startOf("j44")?.likelyAt).toBe(44 * hour);
   expect(spentMs / performance.now()).toBeLessThan(0.05);
+});
+
+test("a new job at the head of the queue does not wait for the forecast in progress", () => {
+  const { startOf, send } = backlog(200, 5);
+  startOf("j1");
+  for (const priority of [1, 2]) {
+    vi.advanceTimersByTime(20_000);
+    send(job(`urgent${priority}`, priority));
+    expect(startOf(`urgent${priority}`)?.likelyAt).toBe(hour);
+  }
+  expect(startOf("j199")?.likelyAt).toBeNull();
+});
+
+test("a stream of new jobs delays the forecast in progress only a little", () => {
+  const [quiet, busy] = [false, true].map((hasArrivals) => {
+    const { startOf, send, forecaster } = backlog(30, 5);
+    let seconds = 0;
+    for (; seconds < 600 && startOf("j29")?.likelyAt === null; seconds++) {
+      if (hasArrivals) send(job(`new${seconds}`));
+      startOf(`new${seconds}`);
+      vi.advanceTimersByTime(1000);
+    }
+    forecaster.clear();
+    return seconds;
+  });
+  expect(busy).toBeGreaterThan(quiet);
+  expect(busy).toBeLessThan(1.4 * quiet);
 });
 
 test("a forecast that is too long ends, and keeps the starts that it has found", () => {

@@ -5,17 +5,16 @@ import type { View } from "../../core/ledger/view.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import { bisect } from "../bisect.js";
 
-/** Later jobs backfill and compete with the first ones, so a smaller depth costs accuracy. */
-const minDepth = 100;
-/** The depth grows while a partition keeps at most this many waiting jobs. */
-const maxJobs = 2000;
+/** How many waiting jobs each leaf keeps: `minDepth`, or more while a partition keeps at most `maxJobs`. */
+export type Depth = readonly [minDepth: number, maxJobs: number];
 
 /**
  * A state without the jobs that only wait behind the first ones of their leaf. It is fit only for a
  * simulation: the totals in its rows still include them, until an index recomputes those.
  */
-export function withFirstJobs({ state, partitions }: View): SchedulerState {
-  const omitted = new Set(partitions.flatMap(listLater).map((app) => app.submission.sequence));
+export function withFirstJobs({ state, partitions }: View, depth: Depth): SchedulerState {
+  const later = partitions.flatMap((partition) => listLater(partition, depth));
+  const omitted = new Set(later.map((app) => app.submission.sequence));
   if (omitted.size === 0) return state;
   const isKept = ({ sequence }: { readonly sequence: number }): boolean => !omitted.has(sequence);
   const rows = state.partitions.map((row) => ({
@@ -26,7 +25,7 @@ export function withFirstJobs({ state, partitions }: View): SchedulerState {
   return { ...state, partitions: rows };
 }
 
-function listLater({ queues }: PartitionEntry): ApplicationEntry[] {
+function listLater({ queues }: PartitionEntry, [minDepth, maxJobs]: Depth): ApplicationEntry[] {
   const backlogs = [...queues.values()].map(({ applications, rankOrder }) =>
     [...applications]
       .filter(onlyWaits)

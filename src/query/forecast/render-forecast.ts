@@ -7,7 +7,7 @@ const reasons: Record<NoStartReason, string> = {
   "unknown-run-times": "it waits for work that has neither a run-time limit nor a run history",
   never: "it cannot start even after this scheduler's other jobs end",
   timeout: "it is likely to time out before it starts",
-  "not-reached": "the forecast has not got that far in the backlog",
+  "not-reached": "it is still being computed, or the job is too far back in its queue",
 };
 
 /** "Likely to start in 50m (13m to 2h 40m).", or the reason why there is no forecast. */

@@ -20,9 +20,9 @@ function cpuMs() {
 const { runSlice } = Forecaster.prototype;
 let [spentMs, longestMs, starts] = [0, 0, undefined];
 
-Forecaster.prototype.runSlice = function (lengthMs) {
+Forecaster.prototype.runSlice = function (...args) {
   const [cpuBefore, threadBefore] = [cpuMs(), threadMs()];
-  runSlice.call(this, lengthMs);
+  runSlice.call(this, ...args);
   spentMs += cpuMs() - cpuBefore;
   longestMs = Math.max(longestMs, threadMs() - threadBefore);
   starts = this.kept ?? this.running?.forecast.starts;
