@@ -165,3 +165,30 @@ test("a borrower that may not displace an owner of its leaf hides no earlier own
   expect(holdersAfter(...job("borrower", "gpu=8", "root.b", 2))).toEqual(["owner"]);
   expect(holdersAfter(...job("urgent", "gpu=4", "root.b", 1))).toEqual(["urgent"]);
 });
+
+test("in a due leaf, a holder starts behind an equal job that cannot use its node", () => {
+  const refuse = ({ id }) => (id === "tainted" ? "taint" : undefined);
+  const conditionsOf = ({ applicationID }) =>
+    applicationID.startsWith("admin") ? null : { key: "plain", ignoresMembers: true, refuse };
+  let state = createState({ config: aConfig("root.a sort=due", "root.c"), profile: "batch" });
+  const startedBy = (now, ...requests) => {
+    const result = advance(state, { requests }, now, { conditionsOf });
+    state = result.state;
+    return result.response.effects.flatMap((it) =>
+      it.kind === "newAllocation" ? it.applicationID : [],
+    );
+  };
+  const job = (id, hours, size = "gpu=8") => [
+    anApplication(id, { runTimeLimitMs: hours * hour }),
+    anAsk(id, "k", size),
+  ];
+  startedBy(0, aNode("tainted", "gpu=8"), ...running("etcd", "gpu=8", "tainted"));
+  startedBy(
+    1,
+    aNode("n", "gpu=8 cpu=1"),
+    ...running("r", "gpu=8", "n"),
+    ...job("first", 5, "gpu=8 cpu=1"),
+  );
+  startedBy(2, ...job("equal", 5), ...job("admin", 5), ...job("admin-short", 4));
+  expect(startedBy(3, aRelease("etcd", "k"))).toEqual(["admin"]);
+});

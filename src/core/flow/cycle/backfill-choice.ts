@@ -1,10 +1,11 @@
 import type { AskClass } from "../../index/asks/ask-class.js";
 import { demandOf } from "../../index/asks/eligibility.js";
 import type { AskSet, QueueEntry } from "../../index/entries.js";
+import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
 import { WaitList } from "../../index/waiting/wait-list.js";
 import type { View } from "../../ledger/view.js";
 import { shareOf } from "../../policy/node-order/packing.js";
-import { findOwnReservation, reservationsAhead } from "../reservation/precedence.js";
+import { reservationsAhead } from "../reservation/precedence.js";
 import { likelyRunTime } from "../reservation/run-time.js";
 import type { Decision } from "./decision.js";
 import { type Placeable, type SharedAttempts, tryAskClass } from "./try-ask-class.js";
@@ -40,10 +41,12 @@ export class BackfillChoice {
   consider(askClass: AskClass, first: AskSet): void {
     const isByArea = this.isDue && reservationsAhead(demandOf(first)).length > 0;
     // A holder whose start time has come would block a shorter job, and with it its own class.
-    const own = isByArea ? findOwnReservation(demandOf(first)) : undefined;
-    const isReady = own !== undefined && own.nodes.size > 0 && own.startAt <= this.view.now;
-    const shortest =
-      isByArea && !isReady ? (askClass.askSets.findLeast(likelyRunTime) ?? first) : first;
+    const isReady = ({ app, nodes, startAt }: ReservationEntry): boolean =>
+      nodes.size > 0 &&
+      startAt <= this.view.now &&
+      [...app.askSets.values()].some((each) => each.askClass === askClass);
+    const mayReorder = isByArea && !first.app.partition.root.reservations.some(isReady);
+    const shortest = mayReorder ? (askClass.askSets.findLeast(likelyRunTime) ?? first) : first;
     const askSet = this.priorityOf(shortest) === this.priorityOf(first) ? shortest : first;
     const areaOf = (each: AskSet): number =>
       isByArea ? likelyRunTime(each) * shareOf(demandOf(each).total, each.app.partition.total) : 0;
