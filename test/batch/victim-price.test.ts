@@ -145,11 +145,13 @@ describe("a young gang whose eviction takes its queue below the guarantee", () =
     ["several old tasks", { tasks: 4 }],
     ["just over four times its lost work", { ageMs: 75 * minute }],
     ["old work behind a fence", { b: { properties: fence } }],
+    ["old work of a higher priority", { young: { priority: -1 } }],
     ["old work under fair share", { root: fairShare }],
   ])("goes before %s", (_, options) => expect(evicted(options)).toEqual(["young"]));
 
   test.each([
     ["it would lose over a quarter as much", { ageMs: 70 * minute }],
+    ["a lower priority is all that it offers", { ageMs: 70 * minute, young: { priority: -1 } }],
     ["it has a higher priority", { young: { priority: 1 } }],
     [
       "it has a higher priority behind a fence",
