@@ -10,6 +10,21 @@ const deviations = [
   // Flavors, limits and a lost node. At minute 13 a second job could reserve the other flavor, after
   // which the ask could start. No call is due until the hour after a pass is over.
   { file: "second-holder-after-a-pass.json", check: "9-wake", ask: "j6-1", startsBy: 62 * minute },
+  // Limits and one application per user. A backfilled job takes the holder's slot and still has a
+  // pending ask, so its end is unknown. The holder loses its firm start time, yet starts on time.
+  {
+    file: "slot-taken-by-a-partly-started-job.json",
+    check: "8-firm",
+    ask: "j26-0",
+    startsBy: 60 * minute,
+  },
+  // The same, but the holder keeps its nodes until its next plan, ten minutes later.
+  {
+    file: "nodes-kept-after-the-slot-is-taken.json",
+    check: "9-stale",
+    ask: "j18-0",
+    startsBy: 30 * minute + 1,
+  },
 ];
 
 test("each saved deviation has its delay", () => {
