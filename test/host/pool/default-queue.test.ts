@@ -20,3 +20,11 @@ test("the only configured leaf stays the default beside a dynamic queue", async 
   await pool.submit({ queue: "root.trial", each });
   expect((await pool.submit({ each })).toJSON().queue).toBe("root.jobs");
 });
+
+test("a job that is cancelled while it waits keeps the queue of its placement rule", async () => {
+  const queues = queuesWith([{ name: "user", create: true }], [{ name: "jobs" }]);
+  const { pool } = await open({ queues, machines: [] });
+  const job = await pool.submit({ user: "u1", each });
+  await job.cancel();
+  expect(job.toJSON()).toMatchObject({ state: "cancelled", queue: "root.u1" });
+});
