@@ -25,6 +25,22 @@ const deviations = [
     ask: "j18-0",
     startsBy: 30 * minute + 1,
   },
+  // Shared devices, mixed sizes, a priority and a lost node. The plan after a pass keeps the node
+  // that the holder had collected, and a surplus member waits until that hour is over.
+  {
+    file: "shared-devices-after-a-pass.json",
+    check: "9-stale",
+    ask: "j1-4",
+    startsBy: 79 * minute,
+  },
+  // A driver, mixed sizes, anti-affinity and preemption. The kept plan fits beside the driver, so its
+  // evicted worker waits for the holder. A new plan would need the driver's node, and let it pass.
+  {
+    file: "holder-fits-beside-a-driver.json",
+    check: "9-stale",
+    ask: "j2-0",
+    startsBy: 20 * 60 * minute,
+  },
 ];
 
 test("each saved deviation has its delay", () => {
