@@ -190,6 +190,8 @@ export class Cluster {
   /** Notes that a release has begun. */
   stop(pod: Pod, type: string, takesMs = pod.job.graceMs): void {
     pod.stopping = type;
+    // A gang that is evicted whole restarts whole, so these placeholders do not lower its minimum.
+    if (pod.isPlaceholder && type === "PREEMPTED_BY_SCHEDULER") pod.job.announced = undefined;
     pod.overdueAt = this.now + takesMs + 2 * minute;
   }
 

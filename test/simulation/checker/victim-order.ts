@@ -99,7 +99,12 @@ export function victimOrder(checker: Checker): Check {
       const hasItsTurn = unit.some(
         ({ startedAt }) => cluster.now - startedAt < startedAt - job.submittedAt,
       );
-      if (hasItsTurn && rules.get(victims[0]) === "fair-share") continue;
+      // And a gang, unlike a task, is legal only if its queue is ahead without its surplus members.
+      const mayBeSpared =
+        job.isIndivisible &&
+        !victims[0].job.isIndivisible &&
+        placed.some((pod) => pod.job.queues[0] === job.queues[0] && isSurplus(pod, placed));
+      if ((hasItsTurn || mayBeSpared) && rules.get(victims[0]) === "fair-share") continue;
       // With several types, what is lacking, and so what is legal, differs from node to node.
       if (plainTypesOf([...preemptor.asks, ...unit, ...victims]).join() !== "gpu") continue;
       const isFirstOnNodes = without(legal, unit)
