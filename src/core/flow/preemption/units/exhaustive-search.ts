@@ -20,6 +20,7 @@ import {
   maxSetsWithMoves,
   maxSmallCluster,
 } from "./tuning.js";
+import { surplusAround } from "./victim-cost.js";
 import type { VictimSet } from "./victim-set.js";
 import { isMoved } from "./victim-unit.js";
 
@@ -62,7 +63,20 @@ export class ExhaustiveSearch {
         ];
       }),
     );
-    return this.trySetsOf(useful.sort(ascending((member) => shares.get(member) ?? 0)), new Set());
+    const bySize = useful.sort(ascending((member) => shares.get(member) ?? 0));
+    return this.trySetsOf(bySize, new Set()) || this.tryTasksLast(bySize);
+  }
+
+  /**
+   * A gang's minimum is judged without its queue's surplus members, so it becomes safe before a
+   * task does. A queue that borrows 6 GPUs, 4 of them for surplus members that cannot be evicted,
+   * can lose a gang of 2 and then a task of 2, but not the reverse.
+   */
+  private tryTasksLast(bySize: readonly MemberEntry[]): boolean {
+    if (this.demand.app.partition.root.surplusGangs.size === 0) return false;
+    const isTask = (member: MemberEntry): boolean => !Number.isFinite(surplusAround(member));
+    const members = [...bySize].sort(ascending((member) => Number(isTask(member))));
+    return members.some((member, i) => member !== bySize[i]) && this.trySetsOf(members, new Set());
   }
 
   /** @param used  the nodes of the single victims so far, all of which the demand has to use */
