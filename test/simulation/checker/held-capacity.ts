@@ -60,6 +60,8 @@ export function isFreeInSum({ nodes, placed }: Cluster, pods: Pod[]): boolean {
 export class HeldCapacity implements Check {
   private holds: Hold[] = [];
   private nominated: Pod[] = [];
+  /** Workers that may have exchanged their held places for nominations, which do not expire. */
+  private nominatedWorkers: Pod[] = [];
   private readonly failures = new Map<Job, number>();
   private readonly cluster: Cluster;
 
@@ -94,6 +96,10 @@ export class HeldCapacity implements Check {
       ({ kind, pod, isQuotaOnly }) =>
         pod.job === job && (kind !== "replacement" || isQuotaOnly || pod.node === node),
     );
+  }
+
+  mayHaveExchangedPlace(ask: Pod): boolean {
+    return includes(this.nominatedWorkers, ask);
   }
 
   expects(job: Job): boolean {
@@ -180,8 +186,14 @@ export class HeldCapacity implements Check {
       this.nominated = cluster.pending
         .filter(({ job }) => job.policy.allowPreemptOther || job.requiredNode)
         .flatMap((ask) => withRest({ job: ask.job, asks: [ask] }));
+      this.nominatedWorkers = this.nominated.filter(
+        (ask) =>
+          this.mayHaveExchangedPlace(ask) ||
+          this.holds.some(({ kind, pod }) => kind === "workers" && pod.job === ask.job),
+      );
     } else {
       this.nominated = [];
+      this.nominatedWorkers = [];
       this.checkStalled();
       for (const { kind, pod, firmUntil, isQuotaOnly } of this.holds) {
         if (cluster.now >= firmUntil) {

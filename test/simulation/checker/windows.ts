@@ -29,11 +29,13 @@ export function windows(checker: Checker): Check {
       noteExcluded();
     },
     start(pods) {
-      for (const { key, job, node } of pods) {
+      for (const pod of pods) {
+        const { key, job, node } = pod;
         if (node.windows.length === 0) continue;
-        const isClosed = held.mayHold(job, node)
-          ? windowsAgainst(job, node, cluster.now).length > 0
-          : !nodesOpenTo(cluster, job).includes(node);
+        const isClosed =
+          held.mayHold(job, node) || held.mayHaveExchangedPlace(pod)
+            ? windowsAgainst(job, node, cluster.now).length > 0
+            : !nodesOpenTo(cluster, job).includes(node);
         if (replacing.has(job.id)) checker.excuse("1-window");
         else checker.verify("1-window", isClosed && `${key} runs into a window of ${node.id}`);
       }
