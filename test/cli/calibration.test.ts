@@ -120,6 +120,9 @@ test("a log without waits is called unchecked, and missing quotas are named", sl
   const queues = JSON.stringify({ partitions: [{ name: "default", queues: [root] }] });
   const { calibrationNote } = simulate(...args, "--queues", folder.file("queues.yaml", queues));
   expect(calibrationNote).toMatch(/no recorded waits[^.]*\.$/);
+  const withQuotas = await compare(...args, `queues=${folder.file("queues.yaml", queues)}`);
+  expect(withQuotas.calibrationNote).toBe(calibrationNote);
+  expect(withQuotas.verdict).not.toContain("No quotas");
   expect(simulate(...log(exact))).not.toHaveProperty("calibrationNote");
   expect(simulate("knavigator")).not.toHaveProperty("calibrationNote");
 });

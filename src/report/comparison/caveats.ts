@@ -16,9 +16,16 @@ export function findCalibrationWarning(contenders: readonly Contender[]): string
   return run && warnOfGap("The baseline", run.calibration, run.queues ?? [], run.gapCause);
 }
 
+/** The note on a log without waits. It ends with the missing quotas only if no setting has any. */
+export function findComparisonNote(contenders: readonly Contender[]): string | undefined {
+  const base = calibratedOf(contenders)?.runs[0]?.calibrationNote;
+  const notes = contenders.flatMap(({ runs }) => runs[0]?.calibrationNote ?? []);
+  return notes.find((note) => note !== base && base?.startsWith(note)) ?? base;
+}
+
 /** The reasons to distrust a comparison, which come before its findings. */
 export function caveatsOf(contenders: readonly Contender[]): string[] {
-  const note = calibratedOf(contenders)?.runs[0]?.calibrationNote;
+  const note = findComparisonNote(contenders);
   const caveats = [findCalibrationWarning(contenders) ?? note ?? []].flat();
   const runs = contenders.flatMap((contender) => contender.runs);
   if (runs.some(isFromEarlierRelease) && !runs.every(isFromEarlierRelease)) {

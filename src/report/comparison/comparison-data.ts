@@ -1,5 +1,5 @@
 import type { Waiting } from "../waiting.js";
-import { calibratedOf, findCalibrationWarning } from "./caveats.js";
+import { findCalibrationWarning, findComparisonNote } from "./caveats.js";
 import type { Comparison } from "./compare-runs.js";
 import { type Contender, differenceTo, eligibleOf, meanOf } from "./contender.js";
 import type { Difference } from "./difference.js";
@@ -40,7 +40,7 @@ export function comparisonData(comparison: Comparison): object {
     Object.fromEntries(statistics.map((name) => [name, figureOf(contender, measureOf(name))]));
   return {
     calibrationWarning: findCalibrationWarning(contenders),
-    calibrationNote: calibratedOf(contenders)?.runs[0]?.calibrationNote,
+    calibrationNote: findComparisonNote(contenders),
     ...whole,
     verdict: verdictOf(comparison),
     winner: findWinner(comparison)?.settings ?? null,
