@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import type { LogFault } from "../sim/logs/input-error.js";
 import { readNodes } from "../sim/logs/manifest-nodes.js";
 import { isManifest } from "../sim/logs/manifests.js";
@@ -16,7 +17,7 @@ export type NodesLoaded =
  * list of Alibaba's GPU trace of 2023.
  */
 export function loadNodes(given: string): NodesLoaded {
-  if (namesNodes(given)) return loaded("--nodes", parseCluster(given));
+  if (describesNodes(given)) return loaded("--nodes", parseCluster(given));
   const read = readText(given, { mayBeLatin1: isSlurmConf });
   if (!read.ok) return read;
   const { text } = read;
@@ -39,4 +40,9 @@ function loaded(source: string, cluster: ClusterPlan | LogFault): NodesLoaded {
   if ("message" in cluster) return { ok: false, message: `${source}: ${cluster.message}` };
   const warnings = (cluster.warnings ?? []).map((warning) => `${source}: ${warning}`);
   return { ok: true, ...cluster, warnings };
+}
+
+/** Whether a `--nodes` value is a description. A file such as `8xh100.json` only starts like one. */
+export function describesNodes(given: string): boolean {
+  return namesNodes(given) && (given.includes("=") || !existsSync(given));
 }

@@ -4,7 +4,6 @@ import { withoutPriorityClass } from "../kubernetes/exports/local-queues.js";
 import { configuredLevels } from "../report/topology.js";
 import { flavorsOf, warnOfUnusedFlavors } from "../sim/flavors.js";
 import { withoutKueue } from "../sim/logs/manifests.js";
-import { namesNodes } from "../sim/logs/nodes.js";
 import { describeResize } from "../sim/resize-cluster.js";
 import { defaultSettings, type SimulationSettings } from "../sim/settings.js";
 import { warnOfExcessGuarantees } from "../sim/share-quotas.js";
@@ -12,6 +11,7 @@ import { warnOfUnusedQuotas } from "../sim/unused-quotas.js";
 import type { Workload } from "../sim/workload.js";
 import { applySettings } from "./apply-settings.js";
 import { sourceOf } from "./input-files.js";
+import { describesNodes } from "./load-nodes.js";
 import { type LoadError, loadQueues } from "./load-queues.js";
 import { defaultWorkload, loadWorkload } from "./load-workload.js";
 import type { Sources } from "./output-file.js";
@@ -113,7 +113,7 @@ function findConflict(workload: Workload, profile: string): string | undefined {
 
 /** The files that a run needs, which no output of it may overwrite. */
 export function sourcesOf({ workload, settings }: Omit<RunSpec, "seed">): Sources {
-  const fileOf = (nodes?: string) => (nodes && namesNodes(nodes) ? undefined : nodes);
+  const fileOf = (nodes?: string) => (nodes && describesNodes(nodes) ? undefined : nodes);
   return [
     ["the scenario", sourceOf(workload.file ?? defaultWorkload)],
     ["the nodes", fileOf(workload.nodes)],

@@ -1,6 +1,6 @@
 import { chmodSync, lstatSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import { openOutput } from "../../src/cli/output-file.js";
 import { ganger, gangerLater } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
@@ -49,6 +49,18 @@ test.each([
   const path = folder.file("long-nodes", "");
   const { code } = await gangerLater(...command.split(" "), ...log, "--nodes", nodes, option, path);
   expect([code, readFileSync(path, "utf8").length > 0]).toEqual([0, true]);
+});
+
+test("a file of nodes whose name starts like a description is read, and protected", () => {
+  const before = process.cwd();
+  onTestFinished(() => process.chdir(before));
+  folder.file("8xh100.conf", "NodeName=n[1-3] CPUs=4 Gres=gpu:8\n");
+  const log = [folder.file("log.csv", "at,run\n0,60\n"), "--columns=submit=at,run=run,gpu=1"];
+  process.chdir(folder.path);
+  const simulate = (...args) => ganger("simulate", ...log, ...args);
+  expect(JSON.parse(simulate("--nodes=8xh100.conf", "--json").stdout).nodes).toBe(3);
+  expect(simulate("--nodes=8xh100.conf", "--csv=8xh100.conf").stderr).toContain("would overwrite");
+  expect(simulate("--nodes=8xh100").stderr).toContain("nodes are written like");
 });
 
 test("--out does not replace a device", () => {
