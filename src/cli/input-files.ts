@@ -1,5 +1,6 @@
 // All that `loadRun` needs from Node.js. The playground's build replaces this module.
 
+import { existsSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { findQueueFile } from "../kubernetes/control/queue-file.js";
 import { type KubernetesObject, readObjects } from "../kubernetes/exports/read-objects.js";
@@ -16,6 +17,11 @@ const builtIn: ReadonlyMap<string, string> = new Map([
   ["philly", "philly-2017-11-30.csv"],
   ["knavigator", "knavigator-gang.yaml"],
 ]);
+
+/** Whether a path names something, even if it cannot be read. */
+export function exists(path: string): boolean {
+  return existsSync(path);
+}
 
 /** Resolves a built-in name or a path. */
 export function sourceOf(file: string): string | URL {

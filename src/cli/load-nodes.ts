@@ -1,11 +1,10 @@
-import { existsSync } from "node:fs";
 import type { LogFault } from "../sim/logs/input-error.js";
 import { readNodes } from "../sim/logs/manifest-nodes.js";
 import { isManifest } from "../sim/logs/manifests.js";
 import { type ClusterPlan, namesNodes, parseCluster } from "../sim/logs/nodes.js";
 import { isOpenbNodes, readOpenbNodes } from "../sim/logs/openb-nodes.js";
 import { isSlurmConf, readSlurmConf } from "../sim/logs/slurm/slurm-conf.js";
-import { readInclude, readText } from "./input-files.js";
+import { exists, readInclude, readText } from "./input-files.js";
 
 /** The nodes of a simulated cluster, or an error in one line. */
 export type NodesLoaded =
@@ -44,5 +43,5 @@ function loaded(source: string, cluster: ClusterPlan | LogFault): NodesLoaded {
 
 /** Whether a `--nodes` value is a description. A file such as `8xh100.json` only starts like one. */
 export function describesNodes(given: string): boolean {
-  return namesNodes(given) && (given.includes("=") || !existsSync(given));
+  return namesNodes(given) && (given.includes("=") || !exists(given));
 }

@@ -33,6 +33,9 @@ async function readBytes(file: File): Promise<Uint8Array> {
   return new Uint8Array(await new Blob(chunks).arrayBuffer());
 }
 
+/** Whether a file is mounted. */
+export const exists: typeof disk.exists = (path) => contents.has(path);
+
 /** Decodes a mounted file. */
 export const readText: typeof disk.readText = (path, { mayBeLatin1 } = {}) => {
   const bytes = contents.get(String(path));
