@@ -1,4 +1,3 @@
-import { ascending } from "../../../base/order.js";
 import { type Demand, totalOf } from "../../../index/asks/demand.js";
 import { isLive } from "../../../index/asks/member-status.js";
 import type { MemberEntry, NodeEntry } from "../../../index/entries.js";
@@ -6,13 +5,13 @@ import { fitsOn } from "../../../index/nodes/capacity.js";
 import { headroomAt } from "../../../index/queues/headroom.js";
 import { findFull } from "../../../ledger/shortages.js";
 import { amountIn } from "../../../model/resources/amounts.js";
-import { shareOf } from "../../../policy/node-order/packing.js";
 import { allowedDomains, cohortOf } from "../../planner/cohort.js";
 import { eligibleNodes } from "../../planner/feasibility.js";
 import { mayHold } from "../../planner/place-cohort.js";
 import { dependsOnNeighbours, findShortBound } from "../../planner/plan.js";
 import { areStillRefused, findRefusals } from "../shortcuts/filter-bound.js";
 import { exceedsShares } from "../shortcuts/share-bound.js";
+import { listEvictionOrders } from "./legal-orders.js";
 import {
   maxCountedCandidates,
   maxExhaustiveCandidates,
@@ -20,14 +19,10 @@ import {
   maxSetsWithMoves,
   maxSmallCluster,
 } from "./tuning.js";
-import { surplusAround } from "./victim-cost.js";
 import type { VictimSet } from "./victim-set.js";
 import { isMoved } from "./victim-unit.js";
 
-/**
- * Tries every legal set of a few candidates. A queue that borrows 3 GPUs can lose a task of 2 and
- * then one of 4, but not the reverse, so a greedy search may miss the only set that works.
- */
+/** Tries every legal set of a few candidates, since a greedy search may miss the only one. */
 export class ExhaustiveSearch {
   private setsLeft: number;
   /** On how many nodes victims can be of use: one for each ask, unless more than space matters. */
@@ -49,34 +44,7 @@ export class ExhaustiveSearch {
     if (useful === undefined || useful.length > maxExhaustiveCandidates) return false;
     if (!victims.rules.evictsForGuarantee && needsOnlySpace(victims, this.demand))
       this.maxNodes = this.demand.asks.length;
-    // Only the last victim may take a queue below its guarantee, so the largest come last.
-    const { types } = victims.rules;
-    const shares = new Map(
-      useful.map((member) => {
-        const { size } = victims.unitOf(member) ?? member;
-        return [
-          member,
-          shareOf(
-            { types, amounts: types.map((type) => amountIn(size, type)) },
-            member.app.partition.total,
-          ),
-        ];
-      }),
-    );
-    const bySize = useful.sort(ascending((member) => shares.get(member) ?? 0));
-    return this.trySetsOf(bySize, new Set()) || this.tryTasksLast(bySize);
-  }
-
-  /**
-   * A gang's minimum is judged without its queue's surplus members, so it becomes safe before a
-   * task does. A queue that borrows 6 GPUs, 4 of them for surplus members that cannot be evicted,
-   * can lose a gang of 2 and then a task of 2, but not the reverse.
-   */
-  private tryTasksLast(bySize: readonly MemberEntry[]): boolean {
-    if (this.demand.app.partition.root.surplusGangs.size === 0) return false;
-    const isTask = (member: MemberEntry): boolean => !Number.isFinite(surplusAround(member));
-    const members = [...bySize].sort(ascending((member) => Number(isTask(member))));
-    return members.some((member, i) => member !== bySize[i]) && this.trySetsOf(members, new Set());
+    return listEvictionOrders(victims, useful).some((order) => this.trySetsOf(order, new Set()));
   }
 
   /** @param used  the nodes of the single victims so far, all of which the demand has to use */
