@@ -44,3 +44,24 @@ test("a gang goes before a task if the queue keeps a surplus member", () => {
   };
   expect(reclaim(4, [1, 4], fill)).toEqual([1, ["gang", "task"]]);
 });
+
+test("such victims for one member do not take away those of the next", () => {
+  const cluster = new SharedCluster(
+    nodesOf(nodes, 8),
+    tenants({ a: 12, b: 8 * nodes - 18, c: 3, d: 3 }),
+  );
+  for (const queue of ["c", "d"]) {
+    cluster.tasks(`tiny-${queue}`, "b", 1, 1);
+    cluster.tasks(`wide-${queue}`, queue, 1, 5);
+    cluster.tasks(`urgent-${queue}`, queue, 1, 2, { priority: 5 });
+  }
+  cluster.wait(hour);
+  for (const i of range(nodes - 2)) {
+    cluster.tasks(`large${i}`, "b", 1, 4);
+    cluster.tasks(`small${i}`, "b", 2, 2);
+  }
+  cluster.gang("owner", "a", [[2, 6]]);
+  cluster.wait(hour);
+  expect(cluster.evicted.sort()).toEqual(["tiny-c", "tiny-d", "wide-c", "wide-d"]);
+  expect(cluster.running("owner")).toBe(2);
+});

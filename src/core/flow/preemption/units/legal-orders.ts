@@ -14,8 +14,9 @@ import type { VictimSet } from "./victim-set.js";
 /**
  * The orders in which to try subsets of some candidates. Only the last victim may take a queue below
  * its guarantee, so the largest come last. A gang's minimum is judged without the queue's surplus
- * members and becomes safe sooner, so a second order starts with the minimums: a queue that borrows
- * 6 GPUs, 4 of them for surplus members, can lose a gang of 2 and then a task of 2.
+ * members and becomes safe sooner: a queue that borrows 6 GPUs, 4 of them for surplus members, can
+ * lose a gang of 2 and then a task of 2. So a second order puts all gangs before the tasks, and a
+ * third only the gangs at their minimum, because a surplus member is judged like a task.
  */
 export function listEvictionOrders(
   victims: VictimSet,
@@ -34,10 +35,14 @@ export function listEvictionOrders(
   );
   const bySize = [...members].sort(ascending((member) => shares.get(member) ?? 0));
   if (root.surplusGangs.size === 0) return [bySize];
-  const minimumsFirst = [...bySize].sort(ascending((member) => Number(surplusAround(member) > 0)));
-  return minimumsFirst.every((member, i) => member === bySize[i])
-    ? [bySize]
-    : [bySize, minimumsFirst];
+  const orders = [bySize];
+  for (const lastFrom of [Number.POSITIVE_INFINITY, 1]) {
+    const order = [...bySize].sort(
+      ascending((member) => Number(surplusAround(member) >= lastFrom)),
+    );
+    if (orders.every((other) => other.some((member, i) => member !== order[i]))) orders.push(order);
+  }
+  return orders;
 }
 
 /**

@@ -46,6 +46,8 @@ export function findOffer(
   if (offer !== undefined) return offer;
   // Only a guarantee is promised its victims, and so is worth a search for their order.
   if (local.filter(({ rule }) => rule === "guarantee").length < 2) return undefined;
+  victims.mayNeedOtherOrder = true;
+  if (!victims.triesOtherOrders) return undefined;
   const members = local.map(({ member }) => member);
   const order = findLegalOrder(victims, node, size, members);
   return order && clearInOrder(victims, node, size, [...order, ...members], fits);
