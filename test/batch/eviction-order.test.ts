@@ -1,5 +1,6 @@
 // Victims that are legal in only one order, on more nodes than the exhaustive search covers.
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { GangLosses } from "../../src/core/flow/preemption/units/gang-losses.js";
 import { hour, minute, nodesOf, range } from "./cluster.js";
 import { SharedCluster, tenants } from "./shared-cluster.js";
 
@@ -64,4 +65,17 @@ test("such victims for one member do not take away those of the next", () => {
   cluster.wait(hour);
   expect(cluster.evicted.sort()).toEqual(["tiny-c", "tiny-d", "wide-c", "wide-d"]);
   expect(cluster.running("owner")).toBe(2);
+});
+
+test("a failed search does not sum the surplus members again for each candidate", () => {
+  const listSurplus = vi.spyOn(GangLosses.prototype, "listSurplus");
+  onTestFinished(() => listSurplus.mockRestore());
+  const fill = (cluster, i) => {
+    cluster.gang(`elastic${i}`, "b", [[1, 2]], { extra: 1, priority: 5 });
+    for (const id of ["x", "y"]) cluster.gang(`${id}${i}`, "b", [[1, 2]]);
+  };
+  expect(reclaim(2 * nodes + 2, [1, 4], fill)).toEqual([0, []]);
+  const sums = listSurplus.mock.calls.length / nodes;
+  expect(sums).toBeGreaterThan(0);
+  expect(sums).toBeLessThan(10);
 });
