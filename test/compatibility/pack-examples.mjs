@@ -10,6 +10,14 @@ const docs = readdirSync(join(checkout, "docs"), { recursive: true }).map((name)
 const examples = [];
 for (const page of ["README.md", ...docs.filter((name) => name.endsWith(".md")).sort()]) {
   const blocks = [...read(page).matchAll(/^```(\w+)\n(.*?)^```$/gms)];
+  // The blocks of this page form one program.
+  if (page === "docs/guides/placeholder-gangs.md") {
+    const [code, text] = ["ts", "text"].map((wanted) =>
+      blocks.flatMap(([, language, body]) => (language === wanted ? body : [])).join(""),
+    );
+    examples.push({ page, code, output: text.trimEnd() });
+    continue;
+  }
   for (const [i, [, language, code]] of blocks.entries()) {
     const [, next, text] = blocks[i + 1] ?? [];
     if (language === "ts" && next === "text") examples.push({ page, code, output: text.trimEnd() });

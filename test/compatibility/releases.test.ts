@@ -86,6 +86,7 @@ describe.each([
   ["1f489e0", 4],
   ["9a131b8", 2],
   ["564dbe3", 4],
+  ["e4be8a1", 3],
 ])("release %s", (release, waitingJobs) => {
   const expected = JSON.parse(readFixture(release, "expected.json"));
 
@@ -393,4 +394,10 @@ describe("what is new in release 564dbe3", () => {
       expect(pending.filter((name) => cluster.nodesOf(name) !== "").sort()).toEqual(binds);
     },
   );
+});
+
+test("the recording of release e4be8a1 has a node that was refused after a failed start", () => {
+  const recording = unpack("e4be8a1", "recording");
+  expect(ganger("replay", recording).code).toBe(0);
+  expect(ganger("explain", "--state", recording).stdout).toContain("UnexpectedAdmissionError");
 });

@@ -95,43 +95,47 @@ test("the database of 0.6.0 opens whole, with the log files of its agent", async
   await expectToResume(pool);
 });
 
-test("an agent and a client of 0.6.0 work with this leader, also in a gang with a new agent", async () => {
-  // In a folder of this name, Node loads the files itself.
-  mkdirSync(join(folder.path, "dist"));
-  for (const [name, code] of Object.entries(JSON.parse(readFixture(release, "bullmq.json"))))
-    folder.file(`dist/${name}`, code);
-  folder.file("package.json", '{ "type": "module" }');
-  symlinkSync(resolve("node_modules"), join(folder.path, "node_modules"));
-  const old = await import(join(folder.path, "dist/index.js"));
-  const options = { connection: server.url, prefix: "mixed" };
-  const { start, run, exit } = poolCommand(folder.path, { GANGER_DATABASE_URL: server.url });
-  const agent = await old.runAgent({
-    ...options,
-    machine: { name: "old", capacity: { gpu: 1 } },
-    logFolder: join(folder.path, "old-logs"),
-  });
-  const client = await old.connectPool(options);
-  onTestFinished(() => Promise.all([agent.close(), client.close()]));
-  start("serve --pool mixed");
+test.each([release, "e4be8a1"])(
+  "an agent and a client of %s work with this leader, also in a gang with a new agent",
+  async (commit) => {
+    const [cwd, prefix] = [join(folder.path, commit), `mixed_${commit}`];
+    // In a folder of this name, Node loads the files itself.
+    mkdirSync(join(cwd, "dist"), { recursive: true });
+    for (const [name, code] of Object.entries(JSON.parse(readFixture(commit, "bullmq.json"))))
+      folder.file(`${commit}/dist/${name}`, code);
+    folder.file(`${commit}/package.json`, '{ "type": "module" }');
+    symlinkSync(resolve("node_modules"), join(cwd, "node_modules"));
+    const old = await import(join(cwd, "dist/index.js"));
+    const options = { connection: server.url, prefix };
+    const { start, run, exit } = poolCommand(cwd, { GANGER_DATABASE_URL: server.url });
+    const agent = await old.runAgent({
+      ...options,
+      machine: { name: "old", capacity: { gpu: 1 } },
+      logFolder: join(cwd, "old-logs"),
+    });
+    const client = await old.connectPool(options);
+    onTestFinished(() => Promise.all([agent.close(), client.close()]));
+    start(`serve --pool ${prefix}`);
 
-  const each = { gpu: 1 };
-  await client.submit({
-    id: "bad",
-    each,
-    retries: 1,
-    data: ["sh", "-c", "echo $GANGER_ATTEMPT; exit 7"],
-  });
-  expect((await client.ended("bad")).attempts).toMatchObject(
-    Array(2).fill({ machine: "old", exitCode: 7 }),
-  );
-  await exit(7, "wait --pool mixed bad");
-  expect(await run("logs --pool mixed bad --attempt 1")).toBe("1\n");
+    const each = { gpu: 1 };
+    await client.submit({
+      id: "bad",
+      each,
+      retries: 1,
+      data: ["sh", "-c", "echo $GANGER_ATTEMPT; exit 7"],
+    });
+    expect((await client.ended("bad")).attempts).toMatchObject(
+      Array(2).fill({ machine: "old", exitCode: 7 }),
+    );
+    await exit(7, `wait --pool ${prefix} bad`);
+    expect(await run(`logs --pool ${prefix} bad --attempt 1`)).toBe("1\n");
 
-  start("agent --pool mixed --name new --gpus 1");
-  await client.submit({ id: "pair", each, members: 2, data: ["printenv", "MASTER_PORT"] });
-  expect((await client.ended("pair")).state).toBe("succeeded");
-  expect(await client.logs("pair", 0)).toMatch(/^\d+\n$/);
-  expect(await client.logs("pair", 1)).toBe(await client.logs("pair", 0));
-  await client.drainMachine("old");
-  expect(await client.machines()).toMatchObject([{ state: "open" }, { state: "drained" }]);
-});
+    start(`agent --pool ${prefix} --name new --gpus 1`);
+    await client.submit({ id: "pair", each, members: 2, data: ["printenv", "MASTER_PORT"] });
+    expect((await client.ended("pair")).state).toBe("succeeded");
+    expect(await client.logs("pair", 0)).toMatch(/^\d+\n$/);
+    expect(await client.logs("pair", 1)).toBe(await client.logs("pair", 0));
+    await client.drainMachine("old");
+    expect(await client.machines()).toMatchObject([{ state: "open" }, { state: "drained" }]);
+  },
+);

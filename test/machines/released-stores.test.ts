@@ -1,3 +1,4 @@
+import { join } from "node:path";
 import pg from "pg";
 import { afterAll, expect, test } from "vitest";
 // From the source, like the pool that the shared assertions open.
@@ -42,4 +43,25 @@ test("`ganger pool serve` continues in the folder of release 9a131b8, with its l
   expect(await logs("train --attempt 1")).toBe("grün in / at first\n");
   expect(await logs("train")).toBe("grün in / again\n");
   expect(await logs("count")).toMatch(/^1\n2\n.*\n\[3072 bytes omitted\]\n.*\n999\n1000\n$/s);
+});
+
+test("the folder of release e4be8a1 keeps its attempts, its array and its user's queue", async () => {
+  const cwd = join(folder.path, "array");
+  unpackRelease("e4be8a1", cwd);
+  const { start, run, exit } = poolCommand(cwd);
+  const serve = start("serve --name desk --cpus 2 --gpus 0 --fair-share --keep-logs 3650d");
+  await expect.poll(() => serve.output).toContain("takes jobs");
+  const { jobs } = JSON.parse(readFixture("e4be8a1", "local.json"));
+  expect(JSON.parse(await run("jobs --json"))).toMatchObject(
+    jobs.map(({ why, at, endedAt, forecast, ...kept }) => kept),
+  );
+  const [broken, firstRun] = jobs;
+  await exit(7, "wait", broken.id);
+  expect(await run("logs --attempt 1", broken.id)).toContain("attempt 1\n");
+  const [array] = firstRun.id.split("_");
+  await run("resume desk");
+  await run("wait", array);
+  // A member gets no RANK with --own-workers.
+  for (const index of [3, 17])
+    expect(await run(`logs ${array}_${index}`)).toContain(`run ${index} rank none\n`);
 });
