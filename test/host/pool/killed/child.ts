@@ -1,10 +1,15 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { type JobOptions, openPool } from "../../../../src/host/index.js";
+import { Quarantine } from "../../../../src/host/pool/quarantine.js";
 import { checkInvariants, type SchedulerState } from "../../../../src/index.js";
 import { Random } from "../../../../src/sim/random.js";
 import { sqliteStore } from "../../../../src/sqlite/index.js";
 import { FileMachine, type Task } from "./file-machine.js";
+
+// These jobs fail on purpose, and timing decides whether several do so in a row on one machine. Its
+// quarantine would then warn and grant a free retry, so that two runs could rightly differ.
+Quarantine.prototype.recordExit = () => false;
 
 /** The same jobs for the same seed. */
 function jobsOf(seed: number, count: number): JobOptions<Task>[] {
