@@ -39,11 +39,12 @@ export function slotFreedAt(
 ): Millis {
   const ended = new Map<ApplicationEntry, number>();
   let freed = 0;
-  for (const { at, member } of ends.inOrder(horizon)) {
+  const inScope = ends.inOrder(horizon, ({ member }) => member.app.scopes.includes(scope));
+  for (const { at, member } of inScope) {
     if (at > until) break;
     const { app } = member;
     // An evicted member asks again, so its application keeps the slot.
-    if (!app.scopes.includes(scope) || member.evictsAt !== undefined) continue;
+    if (member.evictsAt !== undefined) continue;
     const count = (ended.get(app) ?? 0) + 1;
     const surplus = app.gangState?.wantsOnlySurplus ? app.pendingCount : 0;
     if (count === app.members.size - surplus && ++freed === slots) return at;

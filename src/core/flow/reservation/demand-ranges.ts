@@ -1,3 +1,4 @@
+import { groupBy } from "../../base/group-by.js";
 import { type Demand, demandOfGang, lowerBoundOf } from "../../index/asks/demand.js";
 import { isBeforeGate, isBuilding, isRestarting } from "../../index/asks/eligibility.js";
 import { hasAlternatives } from "../../index/asks/tree/subgang-demand.js";
@@ -18,15 +19,12 @@ import { demandsOf } from "./candidate-demands.js";
  */
 export function rangesOf(app: ApplicationEntry, view?: View): DemandRange[] | undefined {
   if (keepsSlotToPreempt(app) || app.gangState?.isUnderRepair || isBuilding(app)) return undefined;
-  const byTypes = new Map<string, Demand[]>();
-  for (const first of demandsOf(app)) {
-    if (hasAlternatives(first) && !app.partition.flavors.isEmpty) return undefined;
-    for (const demand of hasAlternatives(first) ? extremeChoicesOf(first) : variantsOf(first)) {
-      const key = typesOf(demand);
-      if (!byTypes.get(key)?.push(demand)) byTypes.set(key, [demand]);
-    }
-  }
-  return Array.from(byTypes.values(), (demands) => ({
+  const firsts = [...demandsOf(app)];
+  if (!app.partition.flavors.isEmpty && firsts.some(hasAlternatives)) return undefined;
+  const all = firsts.flatMap((each) =>
+    hasAlternatives(each) ? extremeChoicesOf(each) : variantsOf(each),
+  );
+  return Array.from(groupBy(all, typesOf).values(), (demands) => ({
     ...demands
       .map((least): DemandRange => ({ least, most: least.total, members: [] }))
       .reduce(widen),

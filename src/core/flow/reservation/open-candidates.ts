@@ -64,8 +64,9 @@ function joinsBehindHolders(view: View, groups: DeniedGroups, job: HolderCandida
   const ranges = rangesOf(app);
   if (ranges === undefined) return false;
   if (joinsWith(view, groups, job, ranges)) return true;
+  if (view.host.conditionsOf === undefined) return false;
   const onNoNodes = ranges.map((range) => ({ ...range, members: [] }));
-  if (view.host.conditionsOf === undefined || !areBehind(view, onNoNodes)) return false;
+  if (!areBehind(view, onNoNodes)) return false;
   const filtered = during(view, noSpan, () => rangesOf(app, view));
   return filtered !== undefined && joinsWith(view, groups, job, filtered);
 }
