@@ -35,3 +35,24 @@ test("the free amounts by ordinal follow allocations, and added and removed node
   expect(free()).toEqual([2, 1]);
   expect([...pool.freeAmounts(1)]).toEqual([0, 0]);
 });
+
+test("the node that last fitted counts once, and only while it fits", () => {
+  const pool = new NodePool<PooledNode>(() => 0);
+  const [a, b] = [aNode("a", 4), aNode("b", 2)];
+  const size = { key: "4", types: [0], amounts: [4] };
+  const change = (fields) => pool.refresh(Object.assign(a, fields));
+  pool.insert(a);
+  pool.insert(b);
+  for (const [before, after] of [
+    [{ allocated: [0] }, { allocated: [1] }],
+    [{ schedulable: true }, { schedulable: false }],
+  ]) {
+    expect([pool.holds(size, 1), pool.holds(size, 2)]).toEqual([true, false]);
+    expect(pool.anyFit(size, (node) => node !== a)).toBe(false);
+    change(after);
+    expect(pool.holds(size, 1)).toBe(false);
+    change(before);
+  }
+  pool.remove(a);
+  expect(pool.holds(size, 1)).toBe(false);
+});
