@@ -23,7 +23,7 @@ export function applyRemedy(
 ): SchedulerState {
   return changes.reduce((before, change) => {
     if (change.kind === "raise-max" || change.kind === "raise-max-applications") {
-      return withQueue(before, change.at.path, (queue) => raised(queue, change));
+      return reloaded(withQueue(before, change.at.path, (queue) => raised(queue, change)));
     }
     if (change.kind === "start-queue") return started(before, change.path);
     const now = change.kind === "wait" ? change.until : before.now;
@@ -82,6 +82,14 @@ function raised(queue: Queue, change: Raise): Queue {
   const limit = find(settings.limits, at.name ?? "");
   const limits = settings.limits.map((one) => (one === limit ? raisedLimit(one, change) : one));
   return { ...queue, settings: { ...settings, limits } };
+}
+
+/** A reload that changes a quota also releases the reserved quotas, and plans each holder again. */
+function reloaded(state: SchedulerState): SchedulerState {
+  const release = (row) => ({ ...row, accounts: [], places: [], isStale: true });
+  return eachPartition(state, (one) =>
+    one.reservations ? { ...one, reservations: one.reservations.map(release) } : one,
+  );
 }
 
 function raisedLimit(limit: Limit, change: Raise): Limit {
