@@ -315,7 +315,7 @@ function addKubernetesCommand(program: Command): void {
     )
     .option(
       "--pod-start-timeout <duration>",
-      "evict a gang member that fails to start for this long, or off (default: 30m)",
+      "after this long, evict a stuck gang member if it helps, or off (default: 30m)",
     )
     .option("--node-refusals <on|off>", "avoid nodes on which pods fail to start (default: on)")
     .option("--placeholder-image <image>", "image of placeholder pods (default: the pause image)")
