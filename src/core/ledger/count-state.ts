@@ -1,5 +1,5 @@
 import type { ApplicationEntry, QueueEntry, QuotaScope } from "../index/entries.js";
-import { usesGangPreemption } from "../index/preemption/preemptor-rules.js";
+import { retryUnitSearches, usesGangPreemption } from "../index/preemption/preemptor-rules.js";
 import { markScopesFreed } from "../index/waiting/mark-freed.js";
 import { isRunningState } from "../model/profile/life-cycle.js";
 import { markQueueDirty, markUsageDirty } from "./view.js";
@@ -12,6 +12,8 @@ export function countState(app: ApplicationEntry, one: 1 | -1): void {
   if (one < 0) markScopesFreed(app);
   if (app.life.state === "Starting") app.queue.starting += one;
   if (!occupiesSlot(app)) return;
+  // A preemptor may lack only this slot, and no freed node would wake it.
+  if (one < 0 && app.realCount + app.placeholderCount === 0) retryUnitSearches(app.partition);
   const running = isRunningState(app.life.state);
   for (let queue: QueueEntry | null = app.queue; queue !== null; queue = queue.parent) {
     if (!app.sharesSlot) queue.slotsTaken += one;
