@@ -49,6 +49,14 @@ const deviations = [
     ask: "j2-0",
     startsBy: 20 * 60 * minute,
   },
+  // A required node, a maximum, priorities and preemption within the queue. While the victim stops,
+  // another job takes the quota, so the preemptor waits for that job's end.
+  {
+    file: "required-node-holds-no-quota.json",
+    check: "5-starts",
+    ask: "j2-1",
+    startsBy: 75 * minute,
+  },
 ];
 
 test("each saved deviation has its delay", () => {
