@@ -57,6 +57,14 @@ const deviations = [
     ask: "j2-1",
     startsBy: 75 * minute,
   },
+  // Flavors, a driver, a maximum and a lowered priority. Of two equal tasks, only the less urgent one
+  // is predicted to end before a holder starts. It backfills, and the other evicts it.
+  {
+    file: "shorter-prediction-goes-first.json",
+    check: "8-order",
+    ask: "equal6-0",
+    startsBy: (42 * 60 + 15) * minute + 25,
+  },
 ];
 
 test("each saved deviation has its delay", () => {
