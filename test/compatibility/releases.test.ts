@@ -88,6 +88,7 @@ describe.each([
   ["564dbe3", 4],
   ["e4be8a1", 3],
   ["3beb28d", 4],
+  ["374d92d", 5],
 ])("release %s", (release, waitingJobs) => {
   const expected = JSON.parse(readFixture(release, "expected.json"));
 
@@ -377,7 +378,7 @@ describe.each([
   });
 });
 
-describe.each(["564dbe3", "3beb28d"])("the ConfigMap of release %s", (release) => {
+describe.each(["564dbe3", "3beb28d", "374d92d"])("the ConfigMap of release %s", (release) => {
   const kubernetes = JSON.parse(readFixture(release, "kubernetes.json"));
 
   test.each(Object.entries(kubernetes.clusters))(
@@ -431,4 +432,29 @@ test("of the GPUs that release 3beb28d has withheld, only the occupied one stays
     jobs.map(({ state }) => (state === "failed" ? state : "succeeded")),
   );
   await pool.close();
+});
+
+describe("what is new in release 374d92d", () => {
+  test("its recording has a service, and a node that a job avoids after a crash", () => {
+    const recording = unpack("374d92d", "recording");
+    expect(ganger("replay", recording).code).toBe(0);
+    expect(ganger("explain", "--state", recording).stdout).toContain("EarlyCrash");
+  });
+
+  test("its result files keep the wait at a user limit on a full cluster", async () => {
+    const { metrics } = JSON.parse(readFixture("374d92d", "results/1.json"));
+    const results = unpack("374d92d", "results");
+    const { stdout } = await gangerLater("compare", "--from", results, "--json");
+    expect(stdout).toContain(`"userLimitAndClusterMs": ${metrics.userLimitAndClusterMs}`);
+  });
+
+  test("compare tells its result files from one that names no release", async () => {
+    const results = unpack("374d92d", "results");
+    const compare = async () => (await gangerLater("compare", "--from", results)).stdout;
+    expect(await compare()).not.toContain("earlier release");
+    const { gangerVersion, ...rest } = JSON.parse(readFixture("374d92d", "results/1.json"));
+    expect(gangerVersion).toBe("0.8.0");
+    writeFileSync(join(results, "1.json"), JSON.stringify(rest));
+    expect(await compare()).toContain("earlier release");
+  });
 });

@@ -21,7 +21,7 @@ interface Expected {
   readonly startsOn: Record<string, string>;
   readonly notBefore: Record<string, number>;
   readonly order: [first: string, second: string][];
-  // The rest is new in 0.6.
+  // The rest is new in 0.6 or later.
   readonly statuses?: Record<string, object>;
   readonly processes?: Record<string, Pick<Member<unknown>, "cwd" | "env">>;
   readonly unreachable?: string[];
@@ -35,6 +35,10 @@ interface Expected {
     /** The job whose first new attempt fails. */
     readonly failsOnce?: string;
   };
+  /** The devices that stay withheld, each as its machine, index and cause. */
+  readonly withheld?: string[];
+  /** Failed jobs that have a copy, so that a rerun makes no other. */
+  readonly alreadyRerun?: string[];
 }
 
 /** In 0.5, `spot` is the fifth machine in a row that `unlucky` loses. */
@@ -102,6 +106,12 @@ export async function expectPoolToResume(
     expect(closedMachines()).toEqual(["drained", ...unreachable]);
     const silent = pool.machines.statuses.filter(({ state }) => state === "unreachable");
     expect(silent.map(({ name }) => name)).toEqual(unreachable);
+    const devices = pool.machines.statuses.flatMap(({ name, withheld = [] }) =>
+      withheld.map(({ index, cause }) => `${name} ${index} ${cause}`),
+    );
+    if (expected.withheld) expect(devices).toEqual(expected.withheld);
+    for (const id of expected.alreadyRerun ?? [])
+      expect(await pool.rerun(id, "second-copy"), id).toBeUndefined();
 
     for (const machine of joining) await pool.addAgent(machine);
     await pool.removeMachine("spot");

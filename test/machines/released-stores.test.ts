@@ -65,3 +65,19 @@ test("the folder of release e4be8a1 keeps its attempts, its array and its user's
   for (const index of [3, 17])
     expect(await run(`logs ${array}_${index}`)).toContain(`run ${index} rank none\n`);
 });
+
+test("the folder of release 374d92d remembers which run of an array was rerun", async () => {
+  const cwd = join(folder.path, "rerun");
+  unpackRelease("374d92d", cwd);
+  const { start, run, exit } = poolCommand(cwd, { REPAIRED: "yes" });
+  const serve = start("serve --name desk --cpus 2 --gpus 0 --keep-logs 3650d");
+  await expect.poll(() => serve.output).toContain("takes jobs");
+  const { jobs, array, copy } = JSON.parse(readFixture("374d92d", "local.json"));
+  expect(JSON.parse(await run("jobs --json"))).toMatchObject(
+    jobs.map(({ why, at, endedAt, forecast, ...kept }) => kept),
+  );
+  expect(await exit(2, "rerun", array)).toContain("done already");
+  await run("resume desk");
+  await run("wait", copy);
+  for (const id of [array, copy]) expect(await run(`logs ${id}_1`)).toContain("run 1\n");
+});
