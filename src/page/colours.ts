@@ -1,8 +1,20 @@
+import type { WaitCause } from "../query/wait-causes.js";
 import type { Columns } from "../report/page/page-data.js";
 import type { Theme } from "./theme.js";
 
 /** The number of distinct colours. Further series are grey. */
 export const hues = 8;
+
+/** The hue of each cause of a wait, in every chart. */
+export const causeHues: Readonly<Record<WaitCause, number>> = {
+  quota: 1,
+  quotaAndCluster: 3,
+  userLimit: 5,
+  clusterFull: 0,
+  fragmentation: 2,
+  reserved: 4,
+  other: hues,
+};
 
 /** Shades keep adjacent jobs of one queue distinguishable. */
 const shades = 3;

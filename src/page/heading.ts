@@ -8,6 +8,8 @@ interface Heading {
   readonly facts: readonly string[];
   /** Reasons to distrust the whole page. */
   readonly caveats: readonly string[];
+  /** What the figures assume, which is no fault. */
+  readonly note?: string | undefined;
   readonly warnings: readonly string[];
 }
 
@@ -15,7 +17,7 @@ interface Heading {
 export function fillHeading(
   host: HTMLElement,
   kind: "report" | "comparison",
-  { workload, origin, facts, caveats, warnings }: Heading,
+  { workload, origin, facts, caveats, note = "", warnings }: Heading,
   theme: Theme,
 ): void {
   const list = (texts: readonly string[]): HTMLElement[] =>
@@ -35,6 +37,7 @@ export function fillHeading(
     command &&
       make("pre", { class: "command", title: "The command that writes this page" }, command),
     ...caveats.map((text) => make("p", { class: "caveat", role: "alert" }, text)),
+    note && make("p", { class: "hint", role: "note" }, note),
   );
   if (warnings.length === 0) return;
   const title = make("summary", {}, "Warnings about the input");

@@ -10,7 +10,8 @@ import type { Theme } from "./theme.js";
 export function fillHeader(host: HTMLElement, head: PageHead, theme: Theme): void {
   const { summary, beginsAt, origin, warnings = [] } = head;
   const { workload, nodes, capacity, resource, profile, startGate, seed } = summary;
-  const caveats = [summary.calibrationWarning ?? summary.calibrationNote ?? []].flat();
+  const caveats = [summary.calibrationWarning ?? []].flat();
+  const note = summary.calibrationNote;
   const facts = [
     `${renderPlural(nodes, "node")} with ${renderCount(capacity)} ${resource}`,
     `profile ${profile}`,
@@ -18,7 +19,7 @@ export function fillHeader(host: HTMLElement, head: PageHead, theme: Theme): voi
     ...(beginsAt === null ? [] : [`from ${renderDate(beginsAt)} UTC`]),
     ...(seed === null ? [] : [`seed ${seed}`]),
   ];
-  fillHeading(host, "report", { workload, origin, facts, caveats, warnings }, theme);
+  fillHeading(host, "report", { workload, origin, facts, caveats, note, warnings }, theme);
   host.append(make("dl", { class: "figures" }, ...figuresOf(summary)));
 }
 

@@ -319,3 +319,16 @@ test("it fits 390 px and follows the colour scheme", async () => {
   await press(".theme");
   expect(await page.getAttribute("html", "data-theme")).toBe("light");
 });
+
+test("at 1,366 px, no heading of the causes breaks inside a word", async () => {
+  await open("#preset=topology");
+  await page.setViewportSize({ width: 1366, height: 768 });
+  const extraLines = await page.locator("#causes thead th").evaluateAll((headings) =>
+    headings.map((heading) => {
+      const range = document.createRange();
+      range.selectNodeContents(heading);
+      return range.getClientRects().length - heading.textContent.split(" ").length;
+    }),
+  );
+  expect(Math.max(...extraLines)).toBe(0);
+});

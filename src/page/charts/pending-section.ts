@@ -1,11 +1,18 @@
-import type { PageData } from "../../report/page/page-data.js";
-import { hueName, hues } from "../colours.js";
+import type { PageData, PageReason } from "../../report/page/page-data.js";
+import { causeHues, hueName, hues } from "../colours.js";
 import { make } from "../dom.js";
 import { renderCount } from "../format.js";
 import type { ChartContext } from "../time/time-chart.js";
 import { reasonLabels } from "./reason-labels.js";
 import { type Layer, stackChart } from "./stack-chart.js";
 import { Steps } from "./steps.js";
+
+const reasonHues: Partial<Record<PageReason, number>> = {
+  "account-full": causeHues.quota,
+  "cluster-full": causeHues.clusterFull,
+  "no-node": causeHues.fragmentation,
+  "kept-for-gang": causeHues.reserved,
+};
 
 /** Draws the number of pending asks over time, by reason. */
 export function fillPendingReasons(
@@ -23,9 +30,13 @@ export function fillPendingReasons(
     columns.waiting.subarray(kind * at.length, (kind + 1) * at.length);
   // A Slurm partition is a node filter: it refuses the free nodes outside a full partition.
   const hasPartitions = head.queues.some(({ partition }) => partition !== undefined);
-  const layers: Layer[] = head.obstacles.slice(0, hues).map((kind, rank) => ({
+  const shown = head.obstacles.slice(0, hues);
+  const spareHues = [...Array(hues).keys()].filter((hue) =>
+    shown.every((kind) => reasonHues[kind] !== hue),
+  );
+  const layers: Layer[] = shown.map((kind, rank) => ({
     name: hasPartitions && kind === "refused" ? "partition full" : reasonLabels[kind],
-    colour: hueName(rank),
+    colour: hueName(reasonHues[kind] ?? spareHues.pop() ?? hues),
     steps: new Steps(at, valuesOf(rank)),
   }));
   const others = head.obstacles.slice(hues).map((_, i) => valuesOf(hues + i));

@@ -4,7 +4,7 @@ import type { Columns } from "../../report/page/page-data.js";
 import type { Summary } from "../../report/summary.js";
 import type { WaitCauses } from "../../sim/run/run-record.js";
 import { timeIn } from "../../sim/run/wait-split.js";
-import { hueName, hues } from "../colours.js";
+import { causeHues, hueName } from "../colours.js";
 import { make } from "../dom.js";
 import { renderPercent, renderQueue, renderTime } from "../format.js";
 import { plainTable } from "../tables/plain-table.js";
@@ -15,7 +15,7 @@ const hint =
   "lost to another: test a remedy with ganger compare. Fragmented capacity was free but did not " +
   "fit; reserved capacity was kept for other jobs.";
 
-const colours = [1, 3, 5, 0, 2, 4, hues].map(hueName);
+const colours = waitCauses.map((cause) => hueName(causeHues[cause]));
 
 /** A table of the causes of waits, with a stacked bar after each row's name. */
 export function causeChart(
