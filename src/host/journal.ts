@@ -9,7 +9,7 @@ import { countSoundCalls } from "../protocol/replay/sound-calls.js";
 import { applyChanges, encodeChanges } from "../protocol/replay/state-changes.js";
 import { restore } from "../protocol/restore.js";
 import { snapshot } from "../protocol/snapshot.js";
-import { checkSettings } from "./storable.js";
+import { asApplied, checkSettings } from "./storable.js";
 import { type Call, isPromiseLike, type Notes, type Store } from "./store.js";
 import { StoreFault } from "./store-fault.js";
 
@@ -154,7 +154,7 @@ export class Journal {
   private replay(replayer: Replayer, call: Call): UpdateResponse {
     let response: UpdateResponse;
     try {
-      response = replayer.apply(call).response;
+      response = replayer.apply(asApplied(call)).response;
     } catch (cause) {
       throw this.damaged(`the call at ${call.at} is malformed`, { cause });
     }

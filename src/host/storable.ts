@@ -16,10 +16,29 @@ export function storableCall(requests: readonly Request[], { state, response }: 
     if (problem === undefined) continue;
     throw new TypeError(`submit: request ${index} (${request.kind}) cannot be stored: ${problem}`);
   }
-  const call = { at: state.now, requests, effects: response.effects };
+  // `asApplied` relies on this.
+  const applied = [...requests];
+  for (const { request, code } of response.ignored)
+    if (code === "ALREADY_RELEASED") applied.splice(applied.lastIndexOf(request), 1);
+  const call = { at: state.now, requests: applied, effects: response.effects };
   if (isLossless) return call;
   // JSON would turn Infinity into null, which the core reads as 0. As text it is rejected again.
   return JSON.parse(JSON.stringify(call, (_, value) => (isLossy(value) ? String(value) : value)));
+}
+
+/**
+ * A stored call for a replay, in which releases go by key alone. Up to 0.8 they all did, and later
+ * versions do not store those that named another attempt.
+ */
+export function asApplied(call: Call): Call {
+  // The replay reports a damaged call.
+  if (!Array.isArray(call.requests)) return call;
+  const requests = call.requests.map((request: Request) => {
+    if (request?.kind !== "releaseAllocation" && request?.kind !== "releaseAsk") return request;
+    const { arrival: _, ...byKey } = request;
+    return byKey;
+  });
+  return { ...call, requests };
 }
 
 /** Throws a `TypeError` if `restore` would refuse the profile or the queues of a state. */

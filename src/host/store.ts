@@ -6,6 +6,7 @@ import type { Effect } from "../core/contract/response.js";
 /** One call of the scheduler: its requests and effects. It survives `JSON.stringify`. */
 export interface Call {
   readonly at: Millis;
+  /** Without the releases that were ignored because they named another attempt. */
   readonly requests: readonly Request[];
   readonly effects: readonly Effect[];
   /**
