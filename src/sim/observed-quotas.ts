@@ -13,12 +13,12 @@ export function withObservedQuotas(workload: Workload): Workload | undefined {
   const { resource } = workload;
   const amountIn = (job: Job): number => amountOf(jobSize(job), resource);
   const byQueue = new Map<string, Job[]>();
-  for (const job of workload.jobs) once(byQueue, job.queue, () => []).push(job);
+  for (const job of workload.jobs) once(byQueue, job.queue.toLowerCase(), () => []).push(job);
   let isChanged = false;
   const visit = (queue: QueueConfig, path: string): QueueConfig => {
     if (queue.queues?.length)
       return { ...queue, queues: queue.queues.map((each) => visit(each, `${path}.${each.name}`)) };
-    const jobs = byQueue.get(path) ?? [];
+    const jobs = byQueue.get(path.toLowerCase()) ?? [];
     const runs = jobs.flatMap((job) => {
       if (job.recordedWaitMs === undefined) return [];
       const startAt = job.submitAt + job.recordedWaitMs;

@@ -37,3 +37,7 @@ test("placement rules decide for themselves", () => {
   const rule = { name: "provided", create: true, filter: null, parent: null, value: "" } as const;
   expect(moved(["root.vision"], [rule])).toEqual(["root.vision"]);
 });
+
+test("the name of the leaf is case-insensitive", () => {
+  expect(moved(["root.Vision"])).toEqual(["root.research.vision"]);
+});

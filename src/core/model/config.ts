@@ -28,7 +28,7 @@ export interface PartitionConfig extends FlavorSettings {
 
 /** One queue as configured, with every inherited property already filled in. */
 export interface QueueConfig {
-  /** Lower case, without dots. */
+  /** Case-insensitive, without dots. */
   readonly name: string;
   /** Makes a queue without children a parent. */
   readonly parent?: boolean;

@@ -10,7 +10,7 @@ export function queueBounds(
 ): ReadonlyMap<string, PageQueue> {
   const found = new Map<string, PageQueue>();
   const visit = (queue: QueueConfig, above: PageQueue | undefined): void => {
-    const path = above === undefined ? queue.name : `${above.path}.${queue.name}`;
+    const path = (above ? `${above.path}.${queue.name}` : queue.name).toLowerCase();
     // `quotas=shared` writes the largest amount for a type that is unlimited.
     const own = queue.max?.[resource] ?? Number.MAX_SAFE_INTEGER;
     const bounds = {

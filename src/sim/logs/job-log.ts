@@ -79,8 +79,8 @@ export const maxJobs = 2_000_000;
 export const tooManyJobs = `has more than ${maxJobs} jobs; simulate a shorter period`;
 
 /**
- * A valid user or group name: a leading digit gets a prefix, and a forbidden character becomes `_`
- * and its code point. Source: Q-60.
+ * A name in YuniKorn's pattern: a leading digit gets a prefix, and a forbidden character becomes
+ * `_` and its code point. Source: Q-60.
  */
 export function nameOf(kind: "user" | "group", text: string): string {
   const forbidden = kind === "user" ? /[^a-zA-Z0-9:#/_.@-]/gu : /[^a-zA-Z0-9:_.-]/gu;

@@ -87,7 +87,7 @@ export function listApplications(
   if (partition === undefined) return [];
   const meant = [...partition.applications.rows()].filter(
     ({ id, submission: { queue } }) =>
-      id === (applicationID ?? id) && queue === (queuePath ?? queue),
+      id === (applicationID ?? id) && queue === (queuePath?.toLowerCase() ?? queue),
   );
   return applicationRecords(state, partition, meant.map(({ id }) => id).sort(compare), context);
 }

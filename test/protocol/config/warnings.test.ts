@@ -93,7 +93,7 @@ const wildcards: readonly Row[] = [
     "submitacl",
     '"*" is not a wildcard inside a list',
   ],
-  [queue('adminacl: "b!b,bob"'), "WARN_ACL_NAME", "adminacl", '"b!b" is not a valid name'],
+  [queue('adminacl: "b*b,bob"'), "WARN_ACL_NAME", "adminacl", '"b*b" is not a valid name'],
   [
     queue('submitacl: "ann, bob,al"'),
     "WARN_ACL_NAME",
@@ -306,7 +306,7 @@ test("Q-31 a file without partitions decodes, with a warning", () => {
 
 test("Q-127 each partition without an ACL gets a warning", () => {
   const partitions = [
-    'queues: [{name: a, submitacl: "b!b", queues: [{name: b}]}]',
+    'queues: [{name: a, submitacl: "b*b", queues: [{name: b}]}]',
     "queues: []",
     'queues: [{name: root, adminacl: "*"}]',
     'queues: [{name: a}, {name: b, parent: true, queues: [{name: c, submitacl: " dev"}]}]',

@@ -1,4 +1,4 @@
-import { isGroupName, isUserName } from "../queue/names.js";
+import { isGroupName, isUserName, isYuniKornUserName } from "../queue/names.js";
 import { compileExpression, matches } from "./expression.js";
 import type { PlacementFilter } from "./placement-rule.js";
 
@@ -24,6 +24,8 @@ export function passesFilter(
   const isForAll = filter.users.length === 0 && filter.groups.length === 0;
   const meant =
     isForAll ||
+    // As an expression, `builder[bot]` would not match itself. For `host$`, see Q-174.
+    (!isYuniKornUserName(user) && isUserName(user) && filter.users.includes(user)) ||
     isListed(filter.users, isUserName, [user]) ||
     isListed(filter.groups, isGroupName, groups);
   return meant === (filter.type === "allow");

@@ -32,7 +32,7 @@ export const ruleKinds: Readonly<Record<PlacementRule["name"], RuleKind>> = {
   provided: { findValue: (_, { queueName }) => unlessEmpty(queueName), read: readPathOrName },
   user: { findValue: (_, { user }) => user, read: readName },
   tag: { findValue: ({ value }, { findTag }) => unlessEmpty(findTag(value)), read: readPathOrName },
-  fixed: { findValue: ({ value }) => value, read: readPath },
+  fixed: { findValue: ({ value }) => value.toLowerCase(), read: readPath },
 };
 
 function unlessEmpty(value: string | undefined): string | undefined {

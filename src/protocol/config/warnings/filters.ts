@@ -1,5 +1,5 @@
 import { isExpression } from "../../../core/model/partition/placement-filter.js";
-import { isGroupName, isUserName } from "../../../core/model/queue/names.js";
+import { isGroupName, isUserName, isYuniKornUserName } from "../../../core/model/queue/names.js";
 import { clip } from "../../issue.js";
 import type { FilterDraft, RuleDraft, TextDraft } from "../draft.js";
 import type { Warn } from "../issue.js";
@@ -8,7 +8,8 @@ import type { Warn } from "../issue.js";
 export function warnOfFilters({ filter, parent }: RuleDraft, warn: Warn): void {
   if (parent !== undefined) warnOfFilters(parent, warn);
   if (filter === undefined) return;
-  warnOfEntries(filter.users, isUserName, warn);
+  // Most expressions are valid user names too.
+  warnOfEntries(filter.users, filter.users.length > 1 ? isUserName : isYuniKornUserName, warn);
   warnOfEntries(filter.groups, isGroupName, warn);
   warnOfNobody(filter, warn);
 }

@@ -20,7 +20,10 @@ const inOrder: readonly (readonly [code: string, submission: AddApplication])[] 
   ["PARTITION_UNKNOWN", anApplication("", { partitionName: "x", queueName: "x y", ...nobody })],
   ["APP_ID_MISSING", anApplication("", { queueName: "x y", ...nobody, ...negative })],
   ["USER_UNRESOLVED", anApplication("old", { queueName: "x y", ...nobody, ...negative })],
-  ["USER_UNRESOLVED", anApplication("old", { queueName: "x y", ugi: { user: "1a" }, ...negative })],
+  [
+    "USER_UNRESOLVED",
+    anApplication("old", { queueName: "x y", ugi: { user: "a b" }, ...negative }),
+  ],
   ["APP_EXISTS", anApplication("old", { queueName: "x y", ...negative })],
   ["PLACEMENT_FAILED", anApplication("x", { queueName: "x y", ...negative })],
   ["INVALID_RESOURCE", anApplication("x", { queueName: "root.a.b", ...negative })],

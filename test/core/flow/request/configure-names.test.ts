@@ -8,7 +8,7 @@ describe.each(profiles)("%s", (profile) => {
     ["a dot", "CFG_QUEUE_NAME", { name: "a.b" }],
     ["a dot and a child", "CFG_QUEUE_NAME", { name: "a.b", queues: [{ name: "c" }] }],
     ["nothing", "CFG_QUEUE_NAME", { name: "" }],
-    ["a capital letter", "CFG_QUEUE_NAME", { name: "A" }],
+    ["the reserved name in capitals", "CFG_QUEUE_RESERVED", { name: "@RECOVERY@" }],
     ["65 letters", "CFG_QUEUE_NAME", { name: "x".repeat(65) }],
     ["the reserved name", "CFG_QUEUE_RESERVED", { name: "@recovery@", parent: true }],
   ])("Q-46, Q-52 in the form of the core, a queue that is called by %s", (_, code, queue) => {

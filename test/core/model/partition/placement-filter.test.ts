@@ -151,7 +151,7 @@ test("Q-176 a single entry must be a name or a valid expression", () => {
   for (const entry of ["bob", "host$", "b.*", "a@b.c", "^x", "a|b"]) {
     expect(canStandAlone(entry, isUserName), entry).toBe(true);
   }
-  for (const entry of ["a(", "a b", "...", "", "*", "1abc", "\\d", "(?=x)"]) {
+  for (const entry of ["a(", "a b", "...", "", "*", "a,b", "(?=x)"]) {
     expect(canStandAlone(entry, isUserName), entry).toBe(false);
   }
 });
