@@ -18,6 +18,8 @@ const modules = entryPoints.map((path) => {
   return { title: /@module (.*)/.exec(text)?.[1] ?? "", path, code, output };
 });
 
+/** The blocks of each of these pages form one program. */
+const wholePages = ["guides/placeholder-gangs.md", "concepts/state.md"];
 const concepts = readdirSync(join(root, "docs/concepts")).map((name) => `concepts/${name}`);
 const guides = ["embedding", "node-filters", "simulation"].map((name) => `guides/${name}.md`);
 /** The examples of the manual. The expected output is in the text block after each. */
@@ -26,7 +28,7 @@ const manual = [
   "internals/planner.md",
   "reference/wire.md",
   ...guides,
-  ...concepts,
+  ...concepts.filter((page) => !wholePages.includes(page)),
 ].flatMap((page) =>
   readPage(page).sections.flatMap(({ title, blocks }) =>
     blocks.flatMap(({ language, text: code }, index) => {
@@ -42,14 +44,17 @@ const shims = readPage("guides/testing.md").sections.flatMap(({ title, blocks })
     .filter(({ language }) => language === "ts")
     .map(({ text: code }) => ({ title: `guides/testing.md: ${title}`, code, output: undefined })),
 );
-/** The blocks of this page form one program. */
-const flows = (language: string) =>
-  readPage("guides/placeholder-gangs.md")
+const joinBlocks = (page: string, language: string) =>
+  readPage(page)
     .sections.flatMap(({ blocks }) => blocks.filter((block) => block.language === language))
     .map(({ text }) => text.trimEnd())
     .join("\n");
-const design = { title: "guides/placeholder-gangs.md", code: flows("ts"), output: flows("text") };
-const examples = [...modules, ...manual, ...shims, design];
+const programs = wholePages.map((title) => ({
+  title,
+  code: joinBlocks(title, "ts"),
+  output: joinBlocks(title, "text"),
+}));
+const examples = [...modules, ...manual, ...shims, ...programs];
 
 test("every entry point is in the API reference, with an example", () => {
   const exported = Object.keys(JSON.parse(read("package.json")).exports)

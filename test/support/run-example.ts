@@ -1,7 +1,9 @@
+import assert from "node:assert/strict";
 import * as childProcess from "node:child_process";
 import http from "node:http";
 import * as util from "node:util";
 import * as fastCheck from "fast-check";
+import * as immer from "immer";
 import ts from "typescript";
 import * as constraints from "../../src/constraints/index.js";
 import * as host from "../../src/host/index.js";
@@ -30,6 +32,8 @@ const modules = {
   "ganger/testing/arbitraries": arbitraries,
   "ganger/watch": watch,
   "ganger/wire": wire,
+  immer,
+  "node:assert/strict": assert,
   "node:child_process": childProcess,
   "node:http": http,
   "node:util": util,
