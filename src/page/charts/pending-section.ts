@@ -9,6 +9,7 @@ import { Steps } from "./steps.js";
 
 const reasonHues: Partial<Record<PageReason, number>> = {
   "account-full": causeHues.quota,
+  "start-gate": causeHues.quotaAndCluster,
   "cluster-full": causeHues.clusterFull,
   "no-node": causeHues.fragmentation,
   "kept-for-gang": causeHues.reserved,
