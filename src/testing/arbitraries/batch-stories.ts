@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { jobRequests, machineRequest } from "../../host/requests.js";
 import { aConfig } from "../a-config.js";
 import type { Story } from "./stories.js";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Member, NodeAction, Request } from "../../core/contract/input.js";
 import type { TerminationType } from "../../core/model/application/allocation.js";
 import type { SchedulerConfig } from "../../core/model/config.js";

@@ -3,7 +3,7 @@
  *
  * @example
  * ```ts
- * import fc from "fast-check";
+ * import * as fc from "fast-check";
  * import { gangs } from "ganger/testing/arbitraries";
  *
  * for (const [first] of fc.sample(gangs, 1)) console.log(first.kind); // addApplication

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { PodManners } from "../fake-pods.js";
 
 /** Options for `FakePods`: delayed, duplicated and reordered terminations. */

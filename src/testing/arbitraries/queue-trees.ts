@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { SchedulerConfig } from "../../core/model/config.js";
 import { aConfig } from "../a-config.js";
 

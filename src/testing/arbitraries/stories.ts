@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Millis } from "../../core/base/time.js";
 import type { NodeRequest, Request } from "../../core/contract/input.js";
 import type { SchedulerConfig } from "../../core/model/config.js";

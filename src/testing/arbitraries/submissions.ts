@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { AddApplication, AllocationAsk } from "../../core/contract/input.js";
 import { aGang, anApplication, anAsk, aPlaceholder } from "../builders.js";
 import { leafQueues } from "./queue-trees.js";
