@@ -55,7 +55,7 @@ test("Q-60 names of users and groups", () => {
   const list = (names: readonly string[]) => names.map((name) => `"${name}"`).join(", ");
   const limit = `users: [${list(users)}], groups: [${list(groups)}], maxapplications: 1`;
   expect(rootOf(onRoot(`{${limit}}`)).limits).toMatchObject([{ users, groups }]);
-  for (const name of ["", "a,b", "a b", "a*", "-", "^a"]) {
+  for (const name of ["", "1abc", "a b", "a*", "-x", "a$b", "é"]) {
     expect(issuesOf(onRoot(`{users: ["${name}"], maxapplications: 1}`)), name).toMatchObject([
       {
         code: "CFG_LIMIT_USER",
@@ -93,7 +93,7 @@ test("Q-61 a queue's limits list each name once and the wildcard last", () => {
 test("Q-62 the checks of a limit run in a fixed order", () => {
   const wrong = `{name: a, maxapplications: 3, resources: {max: {memory: 10}}, limits: [
     {},
-    {users: ["a b"], maxresources: {memory: 1x}},
+    {users: ["1"], maxresources: {memory: 1x}},
     {users: [a], maxresources: {memory: 0}, maxapplications: 4},
     {users: [b], maxresources: {memory: 11, vcore: 99}, maxapplications: 3},
     {users: [c], maxresources: {memory: 0, vcore: 1}},

@@ -112,7 +112,7 @@ export const refusedLimits: readonly Refused[] = [
       {limit: y, groups: [g], maxapplications: 4}`),
     "CFG_LIMIT_ONLY_WILDCARD_GROUP",
   ],
-  ["43", onRoot("{limit: x, users: [a b], maxapplications: 4}"), "CFG_LIMIT_USER"],
+  ["43", onRoot("{limit: x, users: [1abc], maxapplications: 4}"), "CFG_LIMIT_USER"],
   ["44", onRoot('{limit: x, groups: ["a@b"], maxapplications: 4}'), "CFG_LIMIT_GROUP"],
   [
     "45",

@@ -49,8 +49,11 @@ describe.each([
     ]);
   });
 
-  test("can be listed in an ACL and a limit", () => {
-    const limits = [{ users: [user], maxresources: { gpu: 1 } }];
+  test("can be listed in an ACL, and is bound by the limit for all users", () => {
+    const limits = [
+      { users: ["ada"], maxresources: { gpu: 2 } },
+      { users: ["*"], maxresources: { gpu: 1 } },
+    ];
     const partition = { queues: [{ name: "a", submitacl: `ada,${user}`, limits }] };
     expect([user, "ada", "1002"].map((each) => submit(partition, each))).toEqual([
       1,
