@@ -174,6 +174,17 @@ describeBothForms("B-24 a reservation without progress", (clusterOf) => {
     expect(cluster.waitOf("g")).toBeLessThanOrEqual(20 * hour);
   });
 
+  test("does not pause behind long jobs if it holds only quota", () => {
+    const cluster = clusterOf(nodesOf(6, 8), { a: { max: { gpu: 24 } } });
+    cluster.tasks("first", "a", 1, 8, { runs: 30 * hour });
+    cluster.later(5 * hour, () => cluster.tasks("second", "a", 1, 8, { runs: 40 * hour }));
+    cluster.later(32 * hour, () => cluster.tasks("third", "a", 1, 8, { runs: 200 * hour }));
+    cluster.wait(hour);
+    cluster.gang("g", "a", [[3, 8]], { runs: hour });
+    cluster.wait(20 * day);
+    expect(cluster.waitOf("g")).toBeLessThanOrEqual(64 * hour);
+  });
+
   test("does not pause behind a small job whose owner has nothing waiting", () => {
     const cluster = clusterOf(nodesOf(2, 8), teams);
     cluster.tasks("small", "a", 1, 1, { runs: 20 * hour });
