@@ -43,6 +43,7 @@ const nodes = [
 ];
 const [small, large] = ["small", "large"].map((model) => withAttributes({ model }));
 const root = (name: string): Json => withAttributes({ "example.com/root": name });
+const numa = (value: Json): Json => ({ attributes: { "example.com/numa": value } });
 const nics = { driver: "nic.example.com" };
 const taint = (effect: string): Json => ({ taints: [{ key: "example.com/fault", effect }] });
 const memory = (value: string): Json => ({ memory: { value } });
@@ -309,10 +310,33 @@ const cases: Record<string, [objects: Json[], nodes: string, reason?: RegExp]> =
   ],
   "an unknown field is refused": [one(gpus(1, { spread: true })), "", /"spread" is not supported/],
   "optional syntax is refused": [one(gpus(1, cel("device.?a.hasValue()"))), "", /optional syntax/],
-  "a device with list attributes is skipped": [
-    [slice("a1", [{ attributes: { roots: { strings: ["x"] } } }]), ...one(gpus(1))],
+  "a device with a list attribute is allocated": [
+    [slice("a1", [numa({ ints: [0] })]), ...one(gpus(1))],
+    "a1",
+  ],
+  "matchAttribute needs a value that all devices share": [
+    [
+      slice(
+        "a1",
+        [{ ints: [0, 1] }, { ints: [1, 2] }, { ints: [0, 2] }, { strings: ["0"] }].map(numa),
+      ),
+      slice("b1", [{ ints: [0, 1] }, { ints: [2, 3] }, { int: 3 }, { ints: [3] }].map(numa)),
+      ...one({ ...gpus(3), constraints: [{ matchAttribute: "example.com/numa" }] }),
+    ],
+    "b1",
+  ],
+  "distinctAttribute needs disjoint lists": [
+    [
+      slice("a1", [{ ints: [0, 1] }, { ints: [1, 2] }, { int: 1 }].map(numa)),
+      slice("b1", [{ ints: [0, 1] }, { int: 2 }].map(numa)),
+      ...one({ ...gpus(2), constraints: [{ distinctAttribute: "example.com/numa" }] }),
+    ],
+    "b1",
+  ],
+  "a device with an attribute of an unknown type is skipped": [
+    [slice("a1", [numa({ floats: [1.5] })]), ...one(gpus(1))],
     "",
-    /with list attributes are not supported/,
+    /unknown type "floats"/,
   ],
   "an unknown amount is refused under a quota": [
     [slice("a1", 3), ...one(all, inQueue("pair"))],

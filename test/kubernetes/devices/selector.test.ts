@@ -7,6 +7,8 @@ const facts: DeviceFacts = {
   attributes: {
     model: { string: "H100 NVL" },
     index: { int: 3 },
+    numa: { ints: [0, 1] },
+    firmware: { versions: ["1.2.3"] },
     healthy: { bool: true },
     driverVersion: { version: "550.54.15+build" },
     "resource.kubernetes.io/pcieRoot": { string: "pci0" },
@@ -39,6 +41,9 @@ test.for([
   "[4, 5].transformList(i, v, i + v) == [4, 6] && [4, 5].transformList(i, v, i > 0, v) == [5]",
   '{"a": 1, "b": 2}.transformMap(k, v, k != "a", v * 2) == {"b": 4}',
   '["x", "y"].transformMapEntry(i, v, {v: i}) == {"x": 0, "y": 1}',
+  `1 in ${own}.numa && ${own}.numa.includes(0) && !${own}.numa.includes(2)`,
+  `${own}.index.includes(3) && !${own}.model.includes("H100")`,
+  `${own}.firmware.includes(semver("1.2.3")) && ${own}.firmware[0].minor() == 2`,
   `${own}.missing == 1 || true`,
 ])("D-04 %s", (expression) => {
   expect(evaluate(expression)).toBe(true);
