@@ -89,6 +89,18 @@ const pods: readonly [string, PodObject, Record<string, number>][] = [
     },
     { vcore: 3250, memory: 10, "nvidia.com/gpu": 1 },
   ],
+  [
+    "the overhead counts once, although the status of the whole pod includes it",
+    {
+      spec: {
+        containers: [asks("a", {})],
+        resources: { requests: { cpu: 3 } },
+        overhead: { cpu: 1 },
+      },
+      status: { resources: { requests: { cpu: 4 } }, allocatedResources: { cpu: 4 } },
+    },
+    { vcore: 4000 },
+  ],
   ["a resize that is under way", resized("Deferred"), { vcore: 4000, memory: 3 }],
   ["a resize that its node cannot do", resized("Infeasible"), { vcore: 2000, memory: 3 }],
   [

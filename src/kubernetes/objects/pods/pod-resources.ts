@@ -1,6 +1,7 @@
 import {
   amountOf,
   areExact,
+  excessOf,
   noResources,
   plus,
   type Resources,
@@ -20,7 +21,7 @@ import { type Report, readAmounts } from "../parsing/read-amounts.js";
 /** Each pod uses one of its node's pod slots. */
 const onePod = resourcesOf([["pods", 1]]);
 
-/** The requests of a container or a pod. During a resize there are several; the largest counts. */
+/** The desired requests of a container or a pod, and then the granted ones. The largest counts. */
 type Requests = readonly (Quantities | undefined)[];
 
 /** Everything that the effective requests of a pod depend on. */
@@ -101,7 +102,7 @@ function requestsOf(
   if (actual?.resources === undefined) return [desired];
   const granted = [actual.resources.requests, actual.allocatedResources];
   const resize = conditions?.find(({ type }) => type === "PodResizePending");
-  return resize?.reason === "Infeasible" ? granted : [desired, ...granted];
+  return [resize?.reason === "Infeasible" ? undefined : desired, ...granted];
 }
 
 const shared = interner<Resources>();
@@ -114,8 +115,8 @@ const cachedTotalOf = memoize((pod: PodRequests) => {
 });
 
 function extendedOf({ containers }: PodRequests): readonly ContainerRequests[] | undefined {
-  const found = containers.flatMap(({ name = "", keepsRunning, requests: [given] }) => {
-    const all = Object.entries(readAmounts(given, "", () => {}));
+  const found = containers.flatMap(({ name = "", keepsRunning, requests: [desired, granted] }) => {
+    const all = Object.entries(readAmounts(desired ?? granted, "", () => {}));
     const own = all.filter(([type]) => type.includes("/"));
     return own.length === 0 ? [] : [{ name, keepsRunning, amounts: resourcesOf(own) }];
   });
@@ -124,9 +125,14 @@ function extendedOf({ containers }: PodRequests): readonly ContainerRequests[] |
 
 function totalOf(pod: PodRequests, report: Report): Resources {
   const read = (requests: Requests, subject: string): Resources =>
-    requests.map((each) => readAmounts(each, subject, report)).reduce(largerOf);
+    requests.map((each) => readAmounts(each, subject, report)).reduce(largerOf, noResources);
   const overhead = read([pod.overhead], "The overhead");
-  const podLevel = read(pod.podLevel, "The pod");
+  const [desired, ...granted] = pod.podLevel;
+  // What the kubelet reports for the whole pod includes the overhead.
+  const podLevel = largerOf(
+    read([desired], "The pod"),
+    excessOf(read(granted, "The pod"), overhead),
+  );
   const overrides = typesOf(read([pod.declared], "The pod")).map(
     (type) => [type, amountOf(podLevel, type)] as const,
   );
