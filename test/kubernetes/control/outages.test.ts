@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { load } from "js-yaml";
 import { describe, expect, test } from "vitest";
 import { readJob } from "../../../src/kubernetes/objects/read-job.js";
+import { pendingReasons } from "../../../src/kubernetes/reconcile/waiting-pods.js";
 import { slow } from "../../support/tiers.js";
 import {
   cannotMount,
@@ -229,6 +230,25 @@ describe("after an early crash", () => {
     expect(outcomes).toEqual(Array(12).fill("failed"));
     expect(await play(false)).toEqual({ losses, outcomes: Array(12).fill("succeeded") });
   });
+
+  test(
+    "three Jobs with a bug get their node blamed if others wait, and are told what to do",
+    slow,
+    () =>
+      run(5, async (cluster) => {
+        cluster.put(namespaceWith("other", { quota: 8 }));
+        cluster.submit("lab", "busy", { members: 3 });
+        for (let i = 0; i < 7; i++) cluster.submit("other", `job${i}`);
+        await cluster.wait(10 * minute);
+        const jobs = [0, 1, 2].map((i) => cluster.submit("lab", `bug${i}`, { status: crash }));
+        await cluster.wait(2 * hour);
+        const waiting = jobs.filter(({ outcome }) => outcome === undefined);
+        const told = pendingReasons(cluster.shim, Date.now()).filter(({ sentence }) =>
+          /until 2026-01-01 04:.* UTC, after EarlyCrash; if the log/.test(sentence),
+        );
+        expect([waiting.length, told.length]).toEqual([3, 3]);
+      }),
+  );
 
   test.each([
     [1, "train", 1],

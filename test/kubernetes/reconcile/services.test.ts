@@ -1,4 +1,6 @@
 import { expect, test } from "vitest";
+import { pendingReasons } from "../../../src/kubernetes/reconcile/waiting-pods.js";
+import { slow } from "../../support/tiers.js";
 import { ObjectCluster } from "../support/object-cluster.js";
 import {
   annotated,
@@ -6,6 +8,7 @@ import {
   inGang,
   inNamespace,
   labelled,
+  node,
   nodes,
   pod,
   pods,
@@ -62,4 +65,34 @@ test("the short pods of one namespace let no pod of another pass a gang", () => 
     .add(pod("cron3", container(1)), pod("other", container(1), inNamespace("vision")))
     .wait(1000);
   expect([cluster.nodesOf("cron3"), cluster.nodesOf("other")]).toEqual(["b1", ""]);
+});
+
+test("each job that services keep out is told so, without their names, until they are gone", () => {
+  const cluster = new ObjectCluster([...nodes("a1 b1"), pod("secret", ownedBy("StatefulSet"))]);
+  cluster
+    .add(pod("busy", { spec: { activeDeadlineSeconds: 86_400 } }))
+    .wait(1000)
+    .add(pod("narrow"));
+  for (const name of ["first", "second"])
+    cluster.add(...pods(name, 2, inGang(name, 2), inNamespace("lab")));
+  const told = () =>
+    ["narrow", "first-0", "second-1"].filter((name) =>
+      /services are in its way.*ganger\/service: "false"/.test(cluster.pending(name)?.sentence),
+    );
+  cluster.wait(hour);
+  expect(told()).toEqual(["first-0", "second-1"]);
+  expect(cluster.pending("first-0").sentence).not.toMatch(/secret|StatefulSet\/x/);
+  cluster.delete("Pod/secret");
+  expect(told()).toEqual([]);
+});
+
+test("where there are too many jobs to check at once, all are told in turn", slow, () => {
+  const full = Array.from({ length: 30 }, (_, i) => node(`n${i}`));
+  const cluster = new ObjectCluster([...full, ...pods("model", 240, container(1), marked("true"))]);
+  cluster.add(...pods("job", 200)).wait(hour);
+  const countTold = () =>
+    pendingReasons(cluster.shim, hour).filter(({ sentence }) => sentence.includes("services"))
+      .length;
+  expect(countTold()).toBeLessThan(200);
+  expect(countTold()).toBe(200);
 });
