@@ -22,6 +22,8 @@ export function handleOverduePods(book: ClusterBook): void {
   let gains: EvictionGains | undefined;
   for (const [pod, at] of podDeadlines) {
     if (at > book.now) continue;
+    // A new leader knows only after the first plan whether the pod is in a gang.
+    if (pod.application?.state === "new" && book.dirty.applications.has(pod.application)) continue;
     gains ??= new EvictionGains(book);
     podDeadlines.delete(pod);
     const { namespace, name, nodeName, isLeaving } = pod.facts;
