@@ -6,12 +6,17 @@ RUN npm ci --ignore-scripts
 COPY tsconfig.json README.md LICENSE ./
 COPY .ci .ci
 COPY src src
-RUN npm pack --pack-destination /
+RUN npm pack
+# Keeps the locked versions of the dependencies, and of the optional peers that the scheduler needs.
+RUN npm pkg delete devDependencies peerDependencies peerDependenciesMeta \
+  && npm pkg set 'dependencies.@kubernetes/client-node=*' 'dependencies.@bufbuild/cel=*' 'dependencies.@bufbuild/protobuf=*' \
+  && npm prune --offline --ignore-scripts \
+  && tar -xzf ganger-*.tgz && mv package node_modules/ganger \
+  && npm rebuild --ignore-scripts ganger
 
 FROM node:22-alpine
 WORKDIR /ganger
-COPY --from=build /ganger-*.tgz /package/
-RUN npm install --omit=dev /package/*.tgz @kubernetes/client-node@1 @bufbuild/cel@0.6 @bufbuild/protobuf@2
+COPY --from=build /source/node_modules node_modules
 USER 1000
 ENTRYPOINT ["node", "node_modules/ganger/dist/cli/main.js"]
 CMD ["kubernetes"]
