@@ -201,6 +201,7 @@ const templates: readonly Row[] = [
 
 const filters: readonly Row[] = [
   [filter("users: [host$]"), "WARN_FILTER_EXPRESSION", "filter.users.0", '"host$" is run as'],
+  [filter("users: [auth0|123]"), "WARN_FILTER_EXPRESSION", "filter.users.0", "is run as"],
   [filter('users: [a, "b.*"]'), "WARN_FILTER_NOBODY", "filter.users.1", "never matches"],
   [filter('groups: [a, "b@c"]'), "WARN_FILTER_NOBODY", "filter.groups.1", "never matches"],
   [filter("type: deny"), "WARN_FILTER_NOBODY", "0.filter", "excludes all users"],

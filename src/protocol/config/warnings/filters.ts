@@ -8,10 +8,14 @@ import type { Warn } from "../issue.js";
 export function warnOfFilters({ filter, parent }: RuleDraft, warn: Warn): void {
   if (parent !== undefined) warnOfFilters(parent, warn);
   if (filter === undefined) return;
-  // Most expressions are valid user names too.
-  warnOfEntries(filter.users, filter.users.length > 1 ? isUserName : isYuniKornUserName, warn);
+  warnOfEntries(filter.users, filter.users.length > 1 ? isUserName : looksLikeUser, warn);
   warnOfEntries(filter.groups, isGroupName, warn);
   warnOfNobody(filter, warn);
+}
+
+/** Most expressions are valid user names too. An OIDC subject such as `auth0|123` is rarely one. */
+function looksLikeUser(text: string): boolean {
+  return isYuniKornUserName(text) || /^[a-z][\w-]*\|\d[\w-]*$/.test(text);
 }
 
 function warnOfEntries(
