@@ -4,7 +4,8 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { readRecording, replaySegment } from "../../src/cli/recording.js";
 import { createScheduler, jobRequests } from "../../src/host/index.js";
-import { hash, listAllocations, type SchedulerState } from "../../src/index.js";
+import { advance, hash, listAllocations, type SchedulerState } from "../../src/index.js";
+import { restore } from "../../src/protocol/index.js";
 import { sqliteStore } from "../../src/sqlite/index.js";
 import { readFixture, unpackRelease } from "./fixtures.js";
 
@@ -37,4 +38,17 @@ test("its history is replayed as it happened", () => {
     [...until(expected.now)].flatMap((segment) => runningIn(replaySegment(segment).state)),
   );
   expect(read).toEqual({ ok: true, answer: expected.running });
+});
+
+test.each([
+  ["reported", 900, "allocations"],
+  ["requeued", 4, "asks"],
+])("a member that 0.8 stored as %s ends by its earlier effect", (allocationKey, arrival, table) => {
+  const { state } = restore(readFixture("374d92d", "renumbered.jsonl"));
+  const effect = { applicationID: "a", allocationKey, arrival };
+  const requests = [{ ...effect, kind: "releaseAllocation", terminationType: "STOPPED_BY_RM" }];
+  const sizes = [state, advance(state, { requests }, 0).state].map(
+    ({ partitions }) => partitions[0].applications.get("a")[table].size,
+  );
+  expect(sizes).toEqual([1, 0]);
 });
