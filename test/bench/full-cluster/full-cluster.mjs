@@ -17,6 +17,7 @@ import {
 
 const { decodeConfig } = await ofBuild(dist, "protocol/config/index.js");
 const { constraintsHost, podsInTags, podTags } = await ofBuild(dist, "constraints/index.js");
+const { bookChanges } = await ofBuild(dist, "constraints/book.js");
 
 const terminationMs = 30_000;
 const returnWithinMs = 1_200_000;
@@ -191,7 +192,13 @@ function bookOf(nodeCount, { podSpecs }) {
     const labels = { model: modelOf(i), "kubernetes.io/hostname": `n${i}` };
     machines.set(`n${i}`, { labels, taints: taintsOf(i) });
   }
-  return { ...podsInTags(), nodeOf: (id) => machines.get(id) ?? extraNodeOf(id) };
+  // As on Kubernetes, a log of changes keeps a call from reading every node. Here it stays empty.
+  const log = [];
+  return {
+    ...podsInTags(),
+    nodeOf: (id) => machines.get(id) ?? extraNodeOf(id),
+    [bookChanges]: { log: () => log, covers: () => true },
+  };
 }
 
 function nodeAt(i) {

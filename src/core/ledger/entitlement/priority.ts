@@ -9,9 +9,12 @@ export function comparePriority(a: Demand, b: Demand): number {
   return priorityLead(a.priority, a.app.queue, b.priority, b.app.queue);
 }
 
-/** Whether any pending ask of a leaf has a higher priority than a demand. */
-export function hasHigherPriority(leaf: QueueEntry, { app: { queue }, priority }: Demand): boolean {
-  return priorityLead(leaf.priorities.highest, leaf, priority, queue) > 0;
+/** The same for the highest priority among the pending asks of a leaf. */
+export function compareHighestPriority(
+  leaf: QueueEntry,
+  { app: { queue }, priority }: Demand,
+): number {
+  return priorityLead(leaf.priorities.highest, leaf, priority, queue);
 }
 
 /** The difference of two `priorityAgainst`, in one walk: the longer path is never the ancestor. */
