@@ -3,13 +3,15 @@ import type { ApplicationRank } from "../../policy/application-order.js";
 import { type Demand, demandOfAsk, mayPreemptOthers } from "../asks/demand.js";
 import { eligibilityOf, findGangDemand, isConfined, usesStartGate } from "../asks/eligibility.js";
 import { OrderedList } from "../collections/ordered.js";
-import type { ApplicationEntry, MemberEntry } from "../entries.js";
+import type { ApplicationEntry, MemberEntry, QueueEntry } from "../entries.js";
 import type { PreemptorSet } from "./preemption-queue.js";
 
 /** The first ask of a preemptor set, with the keys by which it was sorted into its class. */
 export interface Classified {
   readonly ask: MemberEntry;
   readonly key: string | MemberEntry;
+  /** Null if it requires a node, or its search depends on the rest of its application. */
+  readonly leaf: QueueEntry | null;
   readonly rank: ApplicationRank;
   readonly arrival: number;
 }
@@ -23,6 +25,7 @@ export type PreemptorClass = OrderedList<Classified>;
  */
 export class PreemptorClasses {
   private readonly byKey = new Map<Classified["key"], PreemptorClass>();
+  private readonly byLeaf = new Map<Classified["leaf"], Set<PreemptorClass>>();
   /** Null: not classified yet. */
   private readonly setsOf = new Map<
     ApplicationEntry,
@@ -50,10 +53,12 @@ export class PreemptorClasses {
     if (this.setsOf.has(app)) this.changed.add(app);
   }
 
-  /** Every class, in no particular order. */
-  all(): Iterable<PreemptorClass> {
+  /** The classes, in no particular order, without those whose `leaf` fails a test. */
+  list(isWanted: (leaf: QueueEntry) => boolean): PreemptorClass[] {
     this.classifyChanged();
-    return this.byKey.values();
+    return [...this.byLeaf].flatMap(([leaf, classes]) =>
+      leaf === null || isWanted(leaf) ? [...classes] : [],
+    );
   }
 
   /** The class of an ask, from its position on. */
@@ -76,6 +81,7 @@ export class PreemptorClasses {
           new OrderedList((a, b) => rankOrder(a.rank, b.rank) || a.arrival - b.arrival);
         list.insert(entry);
         this.byKey.set(entry.key, list);
+        this.byLeaf.set(entry.leaf, (this.byLeaf.get(entry.leaf) ?? new Set()).add(list));
         sets.set(set, entry);
       }
     }
@@ -86,14 +92,20 @@ export class PreemptorClasses {
     if (entry === null) return;
     const list = this.byKey.get(entry.key);
     list?.remove(entry);
-    if (list?.size === 0) this.byKey.delete(entry.key);
+    if (list?.size !== 0) return;
+    this.byKey.delete(entry.key);
+    const classes = this.byLeaf.get(entry.leaf);
+    classes?.delete(list);
+    if (classes?.size === 0) this.byLeaf.delete(entry.leaf);
   }
 }
 
 function classify(ask: MemberEntry): Classified {
   const rank = must(ask.app.rank ?? undefined, "a pending application has a rank");
   const demand = findComparableDemand(ask);
-  return { ask, rank, arrival: ask.shape.arrival, key: demand ? keyOf(demand) : ask };
+  const isPlain = demand?.asks.every(({ shape }) => shape.requiredNode === null);
+  const leaf = isPlain ? ask.app.queue : null;
+  return { ask, leaf, rank, arrival: ask.shape.arrival, key: demand ? keyOf(demand) : ask };
 }
 
 /** Undefined if the search also depends on the rest of its application, as on running members. */

@@ -1,7 +1,12 @@
 import type { Demand } from "../../../index/asks/demand.js";
 import { hasAlternatives } from "../../../index/asks/tree/subgang-demand.js";
 import { variantsOf } from "../../../index/asks/variants.js";
-import type { ApplicationEntry, MemberEntry, QueueEntry } from "../../../index/entries.js";
+import type {
+  ApplicationEntry,
+  MemberEntry,
+  PartitionEntry,
+  QueueEntry,
+} from "../../../index/entries.js";
 import { slotsOn } from "../../../index/nodes/node-pool.js";
 import { usesGangPreemption } from "../../../index/preemption/preemptor-rules.js";
 import { findUp } from "../../../index/queues/find-up.js";
@@ -31,6 +36,16 @@ export function mayHaveRule(ask: MemberEntry, divisions: Divisions): boolean {
       (each) => findGuarantor(each) !== undefined || mayReclaimFairShare(each, divisions),
     )
   );
+}
+
+/** The same for all jobs of a leaf that have no required node, group tree or capacity set aside. */
+export function mayLeafHaveRule(
+  partition: PartitionEntry,
+  leaf: QueueEntry,
+  divisions: Divisions,
+): boolean {
+  if (!usesGangPreemption(partition) || partition.consolidatesAlways) return true;
+  return leaf.settings.preemptsWithinQueue === true || mayLeafReclaim(leaf, divisions);
 }
 
 /**
