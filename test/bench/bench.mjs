@@ -26,9 +26,8 @@ const options = program
   .option("--modes <list>", "features, separated by commas", listOf(mode), defaultModes)
   .option(
     "--nodes <list>",
-    "cluster sizes, also of placements",
+    "cluster sizes, also of placements and headline (default: 500,5000; headline adds 2000)",
     listOf(positiveInteger),
-    [500, 5000],
   )
   .option("--jobs-per-node <count>", "run until so many have finished", positiveInteger, 2)
   .option("--seed <number>", "varies the jobs", positiveInteger, 1)

@@ -4,6 +4,8 @@ import { irregularities } from "./full-cluster/irregularities.mjs";
 
 const count = (value) => value.toLocaleString("en");
 
+const defaultSizes = [500, 5000];
+
 const ordinary = Object.keys(irregularities);
 
 /** With the Kubernetes scheduler's work budget. It has no CPU limit, so it always runs to the end. */
@@ -20,7 +22,7 @@ function liveCluster(name, nodes, irregular, seed, features = {}) {
 
 /** By name, functions from the options of the command line to parts. */
 export const cases = {
-  full: ({ modes, nodes, jobsPerNode, seed, maxAttempts, flavors }) =>
+  full: ({ modes, nodes = defaultSizes, jobsPerNode, seed, maxAttempts, flavors }) =>
     modes.flatMap((mode) =>
       nodes.map((nodeCount) => ({
         title: `${mode}, ${count(nodeCount)} nodes, ${count(jobsPerNode * nodeCount)} jobs`,
@@ -30,8 +32,8 @@ export const cases = {
       })),
     ),
   // The figure in the README.
-  headline: ({ seed }) =>
-    [500, 2000].map((nodes) =>
+  headline: ({ seed, nodes: sizes = [500, 2000, 5000] }) =>
+    sizes.map((nodes) =>
       liveCluster("ordinary", nodes, ordinary, seed, { quotas: true, variedSizes: true }),
     ),
   irregular: ({ seed }) => [
@@ -39,7 +41,7 @@ export const cases = {
     ...ordinary.map((name) => liveCluster(name, 400, [name], seed)),
     liveCluster("ordinary", 400, ordinary, seed),
   ],
-  placements: ({ nodes }) =>
+  placements: ({ nodes = defaultSizes }) =>
     nodes.map((nodeCount) => ({
       title: `CPU per placement, 10,000 asks on ${count(nodeCount)} empty nodes`,
       file: "placements.mjs",

@@ -21,6 +21,8 @@ const { bookChanges } = await ofBuild(dist, "constraints/book.js");
 
 const terminationMs = 30_000;
 const returnWithinMs = 1_200_000;
+/** The last team to return has its guarantee two minutes later. */
+const reclaimsEndAt = returnWithinMs + 120_000;
 const preemptionPolicy = { allowPreemptSelf: true, allowPreemptOther: true };
 const launcher = {
   taskGroupName: "launcher",
@@ -38,10 +40,17 @@ export function fullCluster({ mode, nodes, jobsPerNode, seed, maxAttempts, maxSt
   cluster.budget = { ...(maxAttempts && { maxAttempts }), ...(maxSteps && { maxSteps }) };
   const wanted = jobsPerNode * nodes;
   startBudget();
+  const phases = features.returningTeams
+    ? [
+        ...runPhase(cluster, "during reclaims", wanted, reclaimsEndAt),
+        ...runPhase(cluster, "after reclaims", wanted),
+      ]
+    : [];
   cluster.run(wanted);
   const { finished, evictedGpus, reclaimedGpus, cpuMs, slowestMs, usedGpuMs, now } = cluster;
   const figures = [
     { name: "CPU per job", value: cpuMs / finished, unit: "ms" },
+    ...phases,
     { name: "slowest call", value: slowestMs, unit: "ms" },
     { name: "GPUs in use", value: (100 * usedGpuMs) / (now * nodes * gpusPerNode), unit: "%" },
     { name: "GPUs evicted", value: evictedGpus, unit: "" },
@@ -50,6 +59,17 @@ export function fullCluster({ mode, nodes, jobsPerNode, seed, maxAttempts, maxSt
   ];
   const stopped = finished < wanted ? stoppedAfter(finished, wanted, "jobs") : undefined;
   return figures.map((figure) => ({ ...figure, stopped }));
+}
+
+/** The share of a core is CPU time divided by simulated time: above 100 %, a scheduler falls behind. */
+function runPhase(cluster, name, jobCount, until) {
+  const { cpuMs, finished, now } = cluster;
+  cluster.run(jobCount, until);
+  const spentMs = cluster.cpuMs - cpuMs;
+  return [
+    { name: `${name}: CPU per job`, value: spentMs / (cluster.finished - finished), unit: "ms" },
+    { name: `${name}: share of a core`, value: (100 * spentMs) / (cluster.now - now), unit: "%" },
+  ];
 }
 
 /** A core with a shim that submits a job whenever one ends, and resubmits evicted jobs. */
@@ -88,8 +108,8 @@ export class Cluster {
     this.slowestMs = 0;
   }
 
-  run(jobCount) {
-    while (this.finished < jobCount && !isOverBudget()) {
+  run(jobCount, until = Number.POSITIVE_INFINITY) {
+    while (this.finished < jobCount && this.now < until && !isOverBudget()) {
       const isTimer = this.#wakeAt < this.#events.nextAt;
       const next = Math.max(this.now, isTimer ? this.#wakeAt : this.#events.nextAt);
       if (next === Number.POSITIVE_INFINITY) throw new Error("no job runs, and none will start");

@@ -9,6 +9,7 @@ import { type FullClusterOptions, measureFullCluster } from "./full-cluster.js";
 import { measureBindings, measureExisting, measurePods, removePods } from "./measure.js";
 import { gangerSides, type Side, type SideOptions, sidesOf } from "./sides.js";
 import { measureStartup } from "./startup.js";
+import { measureTeamsAtMax } from "./teams-at-max.js";
 import { podsOf, type Workload, workloads } from "./workloads.js";
 
 const command = new Command("npm run bench:kubernetes --")
@@ -23,8 +24,14 @@ const command = new Command("npm run bench:kubernetes --")
   .optionsGroup("Lease renewals and memory on a mock API server, instead:")
   .option("--startup", "a start with 30 pods per node")
   .addOption(new Option("--full", "a full cluster with a backlog and reloads").conflicts("startup"))
+  .addOption(
+    new Option("--at-max", "the wait of pods that fit, beside teams at their max").conflicts([
+      "startup",
+      "full",
+    ]),
+  )
   .option("--nodes <count>", "the size of the cluster", positiveInteger, 5000)
-  .option("--seconds <count>", "how long the full cluster runs", positiveInteger, 150)
+  .option("--seconds <count>", "how long --full and --at-max run", positiveInteger, 150)
   .option("--speed <factor>", "divides its run times of two hours on average", positiveInteger, 10)
   .option("--seed <number>", "varies its jobs", positiveInteger, 1);
 
@@ -36,6 +43,7 @@ interface Options extends FullClusterOptions, SideOptions {
   readonly devices?: true;
   readonly startup?: true;
   readonly full?: true;
+  readonly atMax?: true;
 }
 
 function positiveInteger(text: string): number {
@@ -47,6 +55,7 @@ function positiveInteger(text: string): number {
 export async function main(args: string[]): Promise<void> {
   const values = command.parse(args, { from: "user" }).opts<Options>();
   if (values.startup) return measureStartup(gangerSides(values), values.nodes);
+  if (values.atMax) return measureTeamsAtMax(gangerSides(values), values);
   if (values.full) return measureFullCluster(values);
   const chosen = sidesOf(values).filter(({ name }) => name.includes(values.only));
   if (values.claims) return measureClaims(chosen, values.runs);
