@@ -64,14 +64,17 @@ export class Cluster {
   /** Called after each `advance`, with its arguments and its result. */
   observe = null;
   collected = null;
+  /** `maxSteps` and `maxAttempts` of each call. */
+  budget = {};
 
   constructor(nodes, queues = { a: {} }, options = {}) {
-    const { constraints, host, placeholders = false, partition, ...start } = options;
+    const { constraints, host, placeholders = false, partition, core, ...start } = options;
+    this.core = core ?? { advance, createState };
     const root = { name: "root", submitAcl: "*", queues: queueTree(queues) };
     this.config = { partitions: [{ name: "default", root, ...partition }] };
     this.placeholders = placeholders;
     this.host = { ...(constraints && constraintsHost()), ...host };
-    this.state = createState({ config: this.config, profile: "batch", ...start });
+    this.state = this.core.createState({ config: this.config, profile: "batch", ...start });
     this.addNodes(nodes);
   }
 
@@ -182,8 +185,8 @@ export class Cluster {
   send(first) {
     if (this.collected) return void this.collected.push(...first);
     for (let requests = first, more = true; more || requests.length > 0; ) {
-      const call = [this.state, { requests }, this.now, this.host];
-      const result = advance(...call);
+      const call = [this.state, { requests, ...this.budget }, this.now, this.host];
+      const result = this.core.advance(...call);
       [this.state, this.wakeAt, more] = [
         result.state,
         result.response.wakeAt,
