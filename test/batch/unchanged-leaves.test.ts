@@ -83,10 +83,14 @@ describe("a job behind a holder gets a reservation", () => {
   });
 
   test("when it gains a guarantee against a holder of lower priority", () => {
-    const cluster = new Pools("xy", { a: guaranteed(8), ...department(guaranteed(8)) }).reserve();
-    cluster.job("on-y", "d.c", 1, "y");
+    const cluster = new Pools("xy", { a: guaranteed(8), ...department(guaranteed(9)) }).reserve();
+    cluster.job("on-y", "d.c", 1, "y", { limit: minute, extra: 1 });
     cluster.job("waiting", "d.b", 8, "x", { priority: 1 });
-    cluster.expectReservationAfter(() => cluster.end("on-y"));
+    // The end of a whole application would also renew the holder.
+    const release = { kind: "releaseAllocation", applicationID: "on-y", allocationKey: "on-y-0" };
+    cluster.expectReservationAfter(() =>
+      cluster.send([{ ...release, terminationType: "STOPPED_BY_RM" }]),
+    );
   });
 
   test("when the holder of its user's limit loses its guarantee to another user", () => {
@@ -112,6 +116,16 @@ describe("a job behind a holder gets a reservation", () => {
   test("when the holder is withdrawn", () => {
     const cluster = new Pools("x").reserve();
     cluster.job("waiting", "b", 8, "x");
+    cluster.expectReservationAfter(() => cluster.end("holder"));
+  });
+
+  test("when a window closes its node to the next holder", () => {
+    const cluster = new Pools("xy");
+    const windows = [{ startAt: 4 * hour, endAt: 9 * hour }];
+    cluster.send([{ kind: "node", action: "UPDATE", nodeID: "n2", windows }]);
+    cluster.job("on-y", "c", 8, "y");
+    cluster.reserve("a", "xy").job("long", "a", 8, "xy", { limit: 5 * hour });
+    cluster.job("waiting", "b", 8, "y");
     cluster.expectReservationAfter(() => cluster.end("holder"));
   });
 
@@ -152,6 +166,16 @@ describe("a job without a start time gets a reservation", () => {
     const cluster = atUserLimit();
     cluster.job("waiting", "b", 8, "y");
     cluster.wait(10 * minute - 1);
+    cluster.expectReservationAfter(() => cluster.wait(1));
+  });
+
+  test("when it has waited long enough to count on older work", () => {
+    const cluster = atUserLimit();
+    cluster.wait(23 * hour - 5 * minute);
+    cluster.job("waiting", "b", 8, "y");
+    cluster.wait(day - 1);
+    // A leaf that is served lets no job age, which would give it a reservation too.
+    cluster.job("served", "b", 1, "y", { user: "u2", priority: 1 });
     cluster.expectReservationAfter(() => cluster.wait(1));
   });
 
