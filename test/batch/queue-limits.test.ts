@@ -1,7 +1,9 @@
 // Jobs that wait for their own limit hide no other job, and cost little while nothing changes for them.
+
 import { describe, expect, test, vi } from "vitest";
 import * as classes from "../../src/core/flow/cycle/try-ask-class.js";
 import * as groups from "../../src/core/flow/reservation/behind-holders.js";
+import * as scans from "../../src/core/flow/reservation/failed-scan.js";
 import * as planner from "../../src/core/flow/reservation/plan-reservation.js";
 import { guaranteed, hour, minute, nodesOf, range } from "./cluster.js";
 import { SharedCluster } from "./shared-cluster.js";
@@ -68,7 +70,7 @@ describe.each([
   );
 });
 
-describe("an idle call", () => {
+describe("an idle call skips a leaf, and one that has to scan it", () => {
   /** Four users run 7 GPUs each. `jobOf` describes the waiting jobs, which arrive one by one. */
   function idle(queue, backlog, jobOf) {
     const cluster = new SharedCluster(nodesOf(4, { gpu: 8, memory: 1000 }), { a: queue });
@@ -79,7 +81,11 @@ describe("an idle call", () => {
     }
     cluster.wait(hour);
     cluster.send([]);
-    return count(() => cluster.send([]));
+    expect(count(() => cluster.send([]))).toEqual({ tries: 0, tests: 0, plans: 0 });
+    const skip = vi.spyOn(scans, "wouldFailAgain").mockReturnValue(false);
+    const counts = count(() => cluster.send([]));
+    skip.mockRestore();
+    return counts;
   }
   const varied = (i) => ({ size: { gpu: 8 - (i % 5), memory: 1 + (i % 7) } });
 
