@@ -208,3 +208,17 @@ test.each([1, 2, 4])(
     expect(cluster.running(`j${cores}`)).toBe(1);
   },
 );
+
+test.each([
+  ["the smallest of similar jobs at once", 64, 0],
+  ["one of equal jobs once it may reserve", 65, 10 * minute],
+])("a new cache key starts %s", (_, memory, delay) => {
+  const cluster = new Pools("");
+  cluster.addNodes(nodesOf(1, { gpu: 8, memory: 100 }, { pool: "y" }));
+  cluster.job("earlier", "a", { gpu: 1, memory: 65 }, "x");
+  cluster.job("waiting", "b", { gpu: 1, memory }, "x");
+  cluster.accepted.waiting = "xy";
+  cluster.wait(delay);
+  cluster.send([]);
+  expect(cluster.running("waiting")).toBe(1);
+});
