@@ -4,7 +4,10 @@ import { defineConfig } from "vitest/config";
 export default defineConfig({
   test: {
     include: ["test/kubernetes/live/**/*.test.ts"],
-    tags: [{ name: "operators", description: "Needs KubeRay, JobSet or LeaderWorkerSet." }],
+    tags: [
+      { name: "operators", description: "Needs KubeRay, JobSet or LeaderWorkerSet." },
+      { name: "native", description: "Needs the feature gates of native PodGroups." },
+    ],
     fileParallelism: false,
     testTimeout: 300_000,
     // The first start of a test cluster builds its programs.

@@ -10,6 +10,16 @@ import { getProgram, type Program } from "./programs.js";
 /** Enables native PodGroups, which are off by default. */
 export const podGroups = "--feature-gates=GenericWorkload=true";
 
+/** `GANG_GATES=off` leaves all feature gates at their defaults. */
+export async function hasGangGates(program: Program): Promise<boolean> {
+  return process.env["GANG_GATES"] !== "off" && (await minorVersionOf(program)) >= 36;
+}
+
+/** The API version of native PodGroups. */
+export async function podGroupVersion(): Promise<string> {
+  return (await minorVersionOf("kube-apiserver")) > 36 ? "v1beta1" : "v1alpha2";
+}
+
 /** Starts etcd and the API server on free ports, and waits until they answer. */
 export async function startApiServer(processes: Processes): Promise<Access> {
   const { folder } = processes;
@@ -57,7 +67,7 @@ export async function minorVersionOf(program: Program): Promise<number> {
 /** The API versions and feature gates for PodGroups differ between releases. */
 async function podGroupArgs(): Promise<readonly string[]> {
   const minor = await minorVersionOf("kube-apiserver");
-  if (minor < 36) return [];
+  if (!(await hasGangGates("kube-apiserver"))) return [];
   const gates = `${podGroups},TopologyAwareWorkloadScheduling=true`;
   return minor === 36
     ? [
@@ -66,7 +76,7 @@ async function podGroupArgs(): Promise<readonly string[]> {
       ]
     : [
         "--runtime-config=scheduling.k8s.io/v1beta1=true,scheduling.k8s.io/v1alpha3=true",
-        `${gates},CompositePodGroup=true`,
+        `${gates},CompositePodGroup=true,WorkloadWithJob=true`,
       ];
 }
 

@@ -2,7 +2,7 @@ import { type ChildProcess, execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { type Access, type Api, openApi } from "./api.js";
-import { minorVersionOf, podGroups, startApiServer, writeKubeconfig } from "./api-server.js";
+import { hasGangGates, podGroups, startApiServer, writeKubeconfig } from "./api-server.js";
 import { openProcesses, type Processes } from "./processes.js";
 import { getProgram, type Program } from "./programs.js";
 import { writeStages } from "./stages.js";
@@ -43,7 +43,7 @@ export interface BedOptions {
   readonly hasScheduler?: boolean;
   /** Those that make the pods of Jobs and Deployments, and delete what lost its owner. */
   readonly hasControllers?: boolean;
-  /** Whether each indexed Job gets a native PodGroup, an alpha feature. Default: true. */
+  /** Whether Jobs get a native PodGroup: indexed ones in 1.36, and later all. Default: true. */
   readonly hasJobPodGroups?: boolean;
 }
 
@@ -94,7 +94,7 @@ const controllers = [
 ];
 
 async function controllerArgs({ hasJobPodGroups = true }: BedOptions): Promise<string[]> {
-  const hasPodGroups = (await minorVersionOf("kube-controller-manager")) >= 36;
+  const hasPodGroups = await hasGangGates("kube-controller-manager");
   const names = [...controllers, ...(hasPodGroups ? ["podgroup-protection"] : [])];
   return [
     ...schedulerArgs,

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { podGroupVersion } from "../bed/api-server.js";
 import { type Bed, startBed } from "../bed/start-bed.js";
 import { until } from "../bed/until.js";
 
@@ -32,7 +33,7 @@ test("a pod runs once it is bound", async () => {
   });
 });
 
-test("the pods of a Job point to its group", async () => {
+test("the pods of a Job point to its group", { tags: ["native"] }, async () => {
   const template = {
     spec: {
       containers: [{ name: "main", image: "any" }],
@@ -40,13 +41,14 @@ test("the pods of a Job point to its group", async () => {
       schedulerName: "nobody",
     },
   };
-  const spec = { parallelism: 2, completions: 2, completionMode: "Indexed", template };
+  const scheduling = { schedulingPolicy: { gang: {} } };
+  const spec = { parallelism: 2, completions: 2, completionMode: "Indexed", scheduling, template };
   await bed.api.post("/apis/batch/v1/namespaces/default/jobs", { metadata: { name: "j" }, spec });
   await until(async () => {
     const { items } = await bed.api.get(`${pods}?labelSelector=job-name%3Dj`);
     expect(items).toHaveLength(2);
     const group = items[0].spec.schedulingGroup.podGroupName;
-    const groups = "/apis/scheduling.k8s.io/v1alpha2/namespaces/default/podgroups";
+    const groups = `/apis/scheduling.k8s.io/${await podGroupVersion()}/namespaces/default/podgroups`;
     const { spec } = await bed.api.get(`${groups}/${group}`);
     expect(spec.schedulingPolicy).toEqual({ gang: { minCount: 2 } });
   });

@@ -48,6 +48,7 @@ function job(name: string, size: number): Json {
       parallelism: size,
       completions: size,
       completionMode: "Indexed",
+      scheduling: { schedulingPolicy: { gang: {} } },
       backoffLimitPerIndex: 100,
       template,
     },
@@ -108,81 +109,84 @@ class Observer {
   }
 }
 
-test("under failures, Job gangs never stay partly started and the quota holds", async ({
-  onTestFinished,
-}) => {
-  const { bed } = cluster;
-  const observer = new Observer();
-  onTestFinished(
-    await bed.api.watch(`${podsPath}?watch=true`, (type, each) => observer.onEvent(type, each)),
-  );
-  await cluster.setQueues({
-    data: { "queues.yaml": queueFile.replace(`${gpu}: 8`, `${gpu}: ${quota * 8}`) },
-  });
-  await cluster.add(...names.map((name) => node(name)));
-  await cluster.start();
-  /** Each takes a running member, and returns the objects to delete after the round. */
-  const faults: readonly ((victim: Json) => Promise<readonly Json[]>)[] = [
-    async ({ metadata }) => {
-      await endPod(bed, metadata.name);
-      return [];
-    },
-    async (victim) => remove(bed, victim).then(() => []),
-    async (victim) => {
-      // The idle nodes are lost too, so the member cannot be replaced.
-      const free = names.filter(
-        (name) => !observer.running().some(({ spec }) => spec.nodeName === name),
-      );
-      await endPod(bed, victim.metadata.name);
-      await remove(bed, ...[victim.spec.nodeName, ...free].map((name) => node(name)));
-      return [];
-    },
-    async (victim) => {
-      const policy = admissionPolicy(
-        "deny",
-        "pods/binding",
-        `object.target.name == '${pick(...names)}'`,
-      );
-      await create(bed, ...policy);
-      await remove(bed, victim);
-      return policy;
-    },
-    async () => {
-      const urgent = pods(
-        "urgent",
-        2,
-        inTaskGroups("urgent", [{ name: "w", minMember: 2 }]),
-        inQueue("org.prod"),
-      );
-      await create(bed, ...urgent);
-      await cluster.untilBound("urgent", 2);
-      return urgent;
-    },
-  ];
-  for (const [round, fault] of [...faults, ...faults].entries()) {
-    const jobs = [2, 3, 3].map((size, i) => job(`job-${round}-${i}`, size));
-    await create(bed, ...jobs);
-    await sleep(pick(0, 50, 100, 200));
-    if (pick(true, false)) await cluster.start();
-    await until(async () => expect(observer.running()).toHaveLength(quota), 120_000);
-    const leftovers = await fault(pick(...observer.running()));
-    await sleep(1000);
-    if (pick(true, false)) await cluster.start();
-    await observer.untilWholeOrStopped();
-    await remove(bed, ...leftovers, ...jobs);
-    await until(async () => {
-      // No kubelet finishes the deletion of a pod on a lost node.
-      await bed.api.delete(`${podsPath}?gracePeriodSeconds=0`);
-      expect([...observer.all.values()].filter(holdsNode)).toEqual([]);
-    }, 120_000);
-    const { items } = await bed.api.get("/api/v1/nodes");
-    await create(
-      bed,
-      ...names
-        .filter((name) => !items.some(({ metadata }: Json) => metadata.name === name))
-        .map((name) => node(name)),
+test(
+  "under failures, Job gangs never stay partly started and the quota holds",
+  { tags: ["native"] },
+  async ({ onTestFinished }) => {
+    const { bed } = cluster;
+    const observer = new Observer();
+    onTestFinished(
+      await bed.api.watch(`${podsPath}?watch=true`, (type, each) => observer.onEvent(type, each)),
     );
-  }
-  expect([...observer.violations]).toEqual([]);
-  expect(observer.started.size).toBeGreaterThanOrEqual(20);
-}, 900_000);
+    await cluster.setQueues({
+      data: { "queues.yaml": queueFile.replace(`${gpu}: 8`, `${gpu}: ${quota * 8}`) },
+    });
+    await cluster.add(...names.map((name) => node(name)));
+    await cluster.start();
+    /** Each takes a running member, and returns the objects to delete after the round. */
+    const faults: readonly ((victim: Json) => Promise<readonly Json[]>)[] = [
+      async ({ metadata }) => {
+        await endPod(bed, metadata.name);
+        return [];
+      },
+      async (victim) => remove(bed, victim).then(() => []),
+      async (victim) => {
+        // The idle nodes are lost too, so the member cannot be replaced.
+        const free = names.filter(
+          (name) => !observer.running().some(({ spec }) => spec.nodeName === name),
+        );
+        await endPod(bed, victim.metadata.name);
+        await remove(bed, ...[victim.spec.nodeName, ...free].map((name) => node(name)));
+        return [];
+      },
+      async (victim) => {
+        const policy = admissionPolicy(
+          "deny",
+          "pods/binding",
+          `object.target.name == '${pick(...names)}'`,
+        );
+        await create(bed, ...policy);
+        await remove(bed, victim);
+        return policy;
+      },
+      async () => {
+        const urgent = pods(
+          "urgent",
+          2,
+          inTaskGroups("urgent", [{ name: "w", minMember: 2 }]),
+          inQueue("org.prod"),
+        );
+        await create(bed, ...urgent);
+        await cluster.untilBound("urgent", 2);
+        return urgent;
+      },
+    ];
+    for (const [round, fault] of [...faults, ...faults].entries()) {
+      const jobs = [2, 3, 3].map((size, i) => job(`job-${round}-${i}`, size));
+      await create(bed, ...jobs);
+      await sleep(pick(0, 50, 100, 200));
+      if (pick(true, false)) await cluster.start();
+      await until(async () => expect(observer.running()).toHaveLength(quota), 120_000);
+      const leftovers = await fault(pick(...observer.running()));
+      await sleep(1000);
+      if (pick(true, false)) await cluster.start();
+      await observer.untilWholeOrStopped();
+      await remove(bed, ...leftovers, ...jobs);
+      await until(async () => {
+        // No kubelet finishes the deletion of a pod on a lost node.
+        await bed.api.delete(`${podsPath}?gracePeriodSeconds=0`);
+        expect([...observer.all.values()].filter(holdsNode)).toEqual([]);
+      }, 120_000);
+      const { items } = await bed.api.get("/api/v1/nodes");
+      await create(
+        bed,
+        ...names
+          .filter((name) => !items.some(({ metadata }: Json) => metadata.name === name))
+          .map((name) => node(name)),
+      );
+    }
+    expect([...observer.violations]).toEqual([]);
+    expect(observer.started.size).toBeGreaterThanOrEqual(20);
+  },
+  900_000,
+);

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { loadAll } from "js-yaml";
 import { afterEach, expect, test } from "vitest";
 import type { Json } from "../bed/api.js";
+import { podGroupVersion } from "../bed/api-server.js";
 import { admissionPolicy, collectionOf, create, pathOf, remove } from "../bed/apply.js";
 import { until } from "../bed/until.js";
 import { deviceQueueFile } from "../support/device-cluster.js";
@@ -32,6 +33,7 @@ import {
 } from "../support/objects.js";
 import { picker } from "../support/random.js";
 
+const version = await podGroupVersion();
 const cluster = new InstalledCluster({ hasControllers: true, hasJobPodGroups: false });
 const claimsPath = collectionOf(deviceClaim("", {}));
 const claims = async (): Promise<Json[]> => (await cluster.bed.api.get(claimsPath)).items;
@@ -41,7 +43,7 @@ const untilAllocated = (devices: string[]): Promise<void> =>
 const high = object("scheduling.k8s.io/v1", "PriorityClass", "high", { value: 9 });
 const preempting = merge(inQueue("urgent"), { spec: { priorityClassName: "high" } });
 const gang = (name: string, count: number, ...more: Json[]): Json[] => [
-  podGroup(name, count),
+  podGroup(name, count, {}, version),
   ...pods(name, count, inPodGroup(name), ...more),
 ];
 
@@ -152,23 +154,34 @@ test("D-14 a preemptor evicts one pod, and is bound after the deallocation", asy
 test.for([
   { subject: "claims", asking: fromTemplate("gpu"), denied: "x1" },
   { subject: "plain requests", asking: container(1), denied: "y1" },
-])("D-22 a denied write leaves no allocation of a gang with $subject", async (row) => {
-  const { asking, denied } = row;
-  await start(...gpuNode("a1", 1), ...gpuNode(denied, 1));
-  await denyPool(denied);
-  await cluster.add(...gang("train", 2, asking));
-  await cluster.untilPending("train-0", /refuses to allocate its devices/);
-  await untilAllocated([]);
-  expect(await cluster.nodesOf("train")).toEqual([]);
-  await cluster.add(...gpuNode("c1", 1));
-  await cluster.untilBound("train", 2);
-  expect(await allocated()).toEqual(["a1/d0", "c1/d0"]);
-});
+])(
+  "D-22 a denied write leaves no allocation of a gang with $subject",
+  { tags: ["native"] },
+  async (row) => {
+    const { asking, denied } = row;
+    await start(...gpuNode("a1", 1), ...gpuNode(denied, 1));
+    await denyPool(denied);
+    await cluster.add(...gang("train", 2, asking));
+    await cluster.untilPending("train-0", /refuses to allocate its devices/);
+    await untilAllocated([]);
+    expect(await cluster.nodesOf("train")).toEqual([]);
+    await cluster.add(...gpuNode("c1", 1));
+    await cluster.untilBound("train", 2);
+    expect(await allocated()).toEqual(["a1/d0", "c1/d0"]);
+  },
+);
 
-test("D-22 a new leader completes a gang of which one claim was written", async () => {
+test("D-22 a new leader completes a gang of which one claim was written", {
+  tags: ["native"],
+}, async () => {
   const first = deviceClaim("first", gpus(1));
   const metadata = { finalizers: ["resource.kubernetes.io/delete-protection"] };
-  await cluster.add(gpuClass, ...gpuNode("a1", 1), ...gpuNode("b1", 1), podGroup("train", 2));
+  await cluster.add(
+    gpuClass,
+    ...gpuNode("a1", 1),
+    ...gpuNode("b1", 1),
+    podGroup("train", 2, {}, version),
+  );
   await cluster.add(merge(first, { metadata }), deviceClaim("second", gpus(1)));
   await cluster.add(pod("train-0", using("first"), inPodGroup("train")));
   await cluster.add(pod("train-1", using("second"), inPodGroup("train")));
@@ -233,7 +246,9 @@ async function expectConsistency(): Promise<Json[]> {
   return bound;
 }
 
-test("denied writes, preemption and kills neither duplicate nor leak a device", async () => {
+test("denied writes, preemption and kills neither duplicate nor leak a device", {
+  tags: ["native"],
+}, async () => {
   const pick = picker(`devices ${process.env["SEED"] ?? "1"}`);
   const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
   const nodes = ["a1", "a2", "b1", "b2"].flatMap((name) => gpuNode(name, 3));
@@ -246,7 +261,9 @@ test("denied writes, preemption and kills neither duplicate nor leak a device", 
     const asking = pick(fromTemplate("gpu"), fromTemplate("two"), container(1));
     const queue = round % 4 === 3 ? preempting : inQueue("urgent");
     const [group, ...members] = gang(`job${round}`, pick(2, 3), asking, queue);
-    await cluster.add(merge(group, { spec: { disruptionMode: "PodGroup" } }));
+    await cluster.add(
+      merge(group, { spec: { disruptionMode: version === "v1alpha2" ? "PodGroup" : { all: {} } } }),
+    );
     await create(cluster.bed, ...members);
     jobs.push(members);
     await pause(pick(100, 200, 300, 1500));

@@ -2,6 +2,7 @@ import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { selectedNodeKey } from "../../../src/kubernetes/objects/read-storage.js";
 import type { Json } from "../bed/api.js";
+import { podGroupVersion } from "../bed/api-server.js";
 import { admissionPolicy, pathOf } from "../bed/apply.js";
 import { until } from "../bed/until.js";
 import {
@@ -46,7 +47,9 @@ function untilDenied(path: string, body: Json): Promise<void> {
   );
 }
 
-test("a gang avoids a node on which bindings are denied, or is not bound at all", async () => {
+test("a gang avoids a node on which bindings are denied, or is not bound at all", {
+  tags: ["native"],
+}, async () => {
   await cluster.add(...admissionPolicy("node", "pods/binding", "object.target.name != 'a0'"));
   await cluster.add(...nodes("a0 a1 a2 a3 a4 a5"), ...pods("train", 4, inGang("train", 4)));
   await untilDenied(`${podsPath}/train-0/binding`, {
@@ -56,7 +59,10 @@ test("a gang avoids a node on which bindings are denied, or is not bound at all"
   await cluster.start();
   await cluster.untilBound("train", 4);
   expect(cluster.log()).toContain("denied by test");
-  await cluster.add(podGroup("next", 2), ...pods("next", 2, inPodGroup("next")));
+  await cluster.add(
+    podGroup("next", 2, {}, await podGroupVersion()),
+    ...pods("next", 2, inPodGroup("next")),
+  );
   await cluster.untilPending("next-0", /denied by test/);
   expect(await cluster.nodesOf("next")).toEqual([]);
 });

@@ -1,5 +1,6 @@
-import { beforeAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import type { Json } from "../bed/api.js";
+import { podGroupVersion } from "../bed/api-server.js";
 import { crd, pathOf, remove } from "../bed/apply.js";
 import { until } from "../bed/until.js";
 import { InstalledCluster } from "../support/installed-cluster.js";
@@ -18,15 +19,12 @@ import {
   volcanoGroup,
 } from "../support/objects.js";
 
-// This file also runs against later releases of the API server: see GANGER_BED_BIN in the README.
 const cluster = new InstalledCluster();
-let version = "";
-beforeAll(async () => {
-  const { versions } = await cluster.bed.api.get("/apis/scheduling.k8s.io");
-  version = versions.find((each: Json) => each.version !== "v1").version;
-});
+const version = await podGroupVersion();
 
-test("a native gang waits for its rack, then starts, and its status shows both", async () => {
+test("a native gang waits for its rack, then starts, and its status shows both", {
+  tags: ["native"],
+}, async () => {
   const group = podGroup(
     "ring",
     3,
@@ -55,7 +53,9 @@ test("a native gang waits for its rack, then starts, and its status shows both",
   expect(await cluster.bed.kubectl("get", "events")).not.toContain("Misunderstood");
 });
 
-test("a waiting gang that loses members binds and reserves nothing", async () => {
+test("a waiting gang that loses members binds and reserves nothing", {
+  tags: ["native"],
+}, async () => {
   const members = pods("train", 4, inPodGroup("train"));
   await cluster.add(...nodes("a1 b1 b2"), podGroup("train", 4, {}, version), ...members);
   await cluster.start();
@@ -67,7 +67,7 @@ test("a waiting gang that loses members binds and reserves nothing", async () =>
   expect(await cluster.nodesOf("train")).toEqual([]);
 });
 
-test("disruptionMode makes a gang be preempted as a unit", async () => {
+test("disruptionMode makes a gang be preempted as a unit", { tags: ["native"] }, async () => {
   const disruptionMode = version === "v1alpha2" ? "PodGroup" : { all: {} };
   await cluster.add(
     ...nodes("a1 a2 b1 b2"),

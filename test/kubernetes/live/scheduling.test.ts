@@ -80,9 +80,11 @@ test("placeholder pods go when their application is gone before its members came
   await until(async () => expect(await boundPods()).toEqual([]));
 });
 
-test("an indexed Job is a gang without any annotation", async () => {
+test("an indexed Job is a gang without any annotation", { tags: ["native"] }, async () => {
   const template = { spec: { ...aPod("", "3").spec, restartPolicy: "Never" } };
-  const spec = { parallelism: 3, completions: 3, completionMode: "Indexed", template };
+  // Kubernetes 1.36 neither knows nor needs this field.
+  const scheduling = { schedulingPolicy: { gang: {} } };
+  const spec = { parallelism: 3, completions: 3, completionMode: "Indexed", scheduling, template };
   const jobs = "/apis/batch/v1/namespaces/default/jobs";
   await create(aPod("other", "4"));
   await until(async () => expect(await boundPods()).toHaveLength(1));
