@@ -1,5 +1,5 @@
 // A client of `ganger pool` uses a few functions from each of many modules, and resolving those
-// would cost more than the rest of the command. So its two entry modules get a copy of what they use.
+// would cost more than the rest of the command. So its entry modules get a copy of what they use.
 // Classes are copied too: `instanceof` does not hold for an object from a lazily imported module.
 import { join, resolve } from "node:path";
 import { build } from "rolldown";
@@ -19,7 +19,7 @@ export async function mergePoolClient(dist) {
       return isShared || kind === "dynamic-import" ? { id, external: "relative" } : null;
     },
   };
-  for (const name of ["main", "client"]) {
+  for (const name of ["main", "client", "database-channel"]) {
     const file = join(dist, "cli", "pool", `${name}.js`);
     await build({
       input: file,

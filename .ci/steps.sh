@@ -104,6 +104,7 @@ need_postgres() { compgen -G "/usr/lib/postgresql/*/bin/initdb" > /dev/null || n
 step_machines() {
   need_postgres
   need redis-server
+  need make
   has pgbouncer || has /usr/sbin/pgbouncer || from_apt pgbouncer || lacks PgBouncer
   ALL_PAIRS=$full npm run test:machines
 }
@@ -113,6 +114,14 @@ step_pytorch() {
   [ -n "${PYTORCH_BIN:-}" ] || from_conda pytorch pytorch-cpu lightning ||
     lacks "PyTorch and Lightning (PYTORCH_BIN)"
   PYTORCH_BIN=${PYTORCH_BIN:-$work/pytorch/bin} npm run test:machines -- training lightning
+}
+
+# Snakemake 8 has moved the recipes' options into plugins.
+step_snakemake() {
+  need jq
+  has snakemake || from_apt "--no-install-recommends snakemake"
+  [[ $(snakemake --version) == 7.* ]] || lacks "Snakemake 7"
+  WITH_SNAKEMAKE=1 npm run test:machines -- snakemake
 }
 
 step_cluster() { build_programs; }

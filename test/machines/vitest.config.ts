@@ -4,8 +4,11 @@ import { defineConfig } from "vitest/config";
 export default defineConfig({
   test: {
     include: ["test/machines/**/*.test.ts"],
-    // It belongs to the step `pytorch` of `.ci/run --full`.
-    exclude: process.env["PYTORCH_BIN"] ? [] : ["**/lightning.test.ts"],
+    // They belong to the steps `pytorch` and `snakemake` of `.ci/run --full`.
+    exclude: [
+      ...(process.env["PYTORCH_BIN"] ? [] : ["**/lightning.test.ts"]),
+      ...(process.env["WITH_SNAKEMAKE"] ? [] : ["**/snakemake.test.ts"]),
+    ],
     // Leases are real time, so the files must not compete for processors.
     fileParallelism: false,
     testTimeout: 240_000,
