@@ -121,12 +121,17 @@ describe("with PostgreSQL", () => {
     server.signal("SIGTERM");
     await server.exited;
     const run = shell(foreground("", "echo done"));
-    await expect.poll(() => run.stderr).toContain("still waiting");
     const database = new pg.Client(url);
     await database.connect();
-    const query =
-      "select from bullmq.job where state = 'waiting' and queue = 'ganger.scheduler' and data::text like '%machines%'";
-    expect((await database.query(query).finally(() => database.end())).rowCount).toBe(1);
+    onTestFinished(() => database.end());
+    const isQueued =
+      "state = 'waiting' and queue = 'ganger.scheduler' and data::text like '%machines%'";
+    const count = async (sql: string) =>
+      (await database.query(`${sql} where ${isQueued}`)).rowCount;
+    // As if a leader had taken the first copy, and died.
+    await expect.poll(() => count("update bullmq.job set state = 'active'")).toBeGreaterThan(0);
+    await expect.poll(() => run.stderr).toContain("still waiting");
+    expect(await count("select from bullmq.job")).toBe(1);
     await serve("--fair-share");
     expect([await run.exited, run.stdout]).toEqual([0, "done\n"]);
   });
