@@ -30,6 +30,7 @@ export interface MockRun {
   readonly startedAt: number;
   /** Linux only. */
   readonly peakMiB: number;
+  readonly cpuSeconds: number;
   readonly longestLeaseGapMs: number;
   readonly log: string;
 }
@@ -65,8 +66,17 @@ export async function runOnMock(
     }
     const status = await readFile(`/proc/${scheduler.pid}/status`, "utf8");
     const peakMiB = Math.round(Number(/VmHWM:\s*(\d+)/.exec(status)?.[1]) / 1024);
+    const stat = (await readFile(`/proc/${scheduler.pid}/stat`, "utf8")).split(" ");
+    // User and system time, in hundredths of a second.
+    const cpuSeconds = (Number(stat[13]) + Number(stat[14])) / 100;
     const gaps = mock.renewals.map((at, i, all) => (all[i + 1] ?? performance.now()) - at);
-    return { startedAt, peakMiB, longestLeaseGapMs: Math.max(...gaps), log: await readLog() };
+    return {
+      startedAt,
+      peakMiB,
+      cpuSeconds,
+      longestLeaseGapMs: Math.max(...gaps),
+      log: await readLog(),
+    };
   } finally {
     await processes.stop();
     server.closeAllConnections();

@@ -17,10 +17,15 @@ export async function measureTeamsAtMax(
   for (const side of sides) {
     const cluster = new TeamsAtMax(nodes);
     const endsAt = performance.now() + 1000 * seconds;
-    const timer = setInterval(() => cluster.probe(), probeEveryMs).unref();
+    const timer = setInterval(
+      () => performance.now() + probeEveryMs < endsAt && cluster.probe(),
+      probeEveryMs,
+    ).unref();
     const run = await runOnMock(cluster, () => performance.now() > endsAt, side);
     clearInterval(timer);
-    console.log(`${side.name}: ${cluster.render()}; ${renderRun(run)}`);
+    console.log(
+      `${side.name}: ${cluster.render()}; ${run.cpuSeconds} s of CPU time, ${renderRun(run)}`,
+    );
     if (run.log.includes("lost the lease") || run.longestLeaseGapMs >= 10_000) process.exitCode = 1;
   }
 }
