@@ -136,6 +136,23 @@ describe("with PostgreSQL", () => {
     expect([await run.exited, run.stdout]).toEqual([0, "done\n"]);
   });
 
+  test("without a scheduler, a signal queues the cancellation of a whole array", async () => {
+    const { url, shell, server, serve, states } = await open();
+    const run = shell(foreground("--gpus 1 --array 1-51", "true"));
+    await expect.poll(() => run.stderr).toContain("waits until");
+    server.signal("SIGTERM");
+    await server.exited;
+    run.signal("SIGTERM");
+    const database = new pg.Client(url);
+    await database.connect();
+    onTestFinished(() => database.end());
+    const queued = "select from bullmq.job where data::text like '%cancel%'";
+    await expect.poll(async () => (await database.query(queued)).rowCount).toBeGreaterThan(0);
+    run.signal("SIGKILL");
+    await serve("--fair-share");
+    await expect.poll(states).toEqual(Array(51).fill("cancelled"));
+  });
+
   test("a command in a job submits and cancels for that job's user", async () => {
     const { client, submit, env, dir } = await open();
     await submit("--name task --gpus 1", "true");
