@@ -9,7 +9,8 @@ import type { ClusterBook } from "../cache/cluster-book.js";
 const allocationsPerCall = 30_000;
 
 /** Updates which waiting jobs get no reservation because of services. On a large cluster they take turns. */
-export function checkServices({ internal: { behindServices } }: ClusterBook, view: View): void {
+export function checkServices(book: ClusterBook, view: View): void {
+  const { behindServices } = book.internal;
   const apps = [...(view.partitions[0]?.applications.values() ?? [])];
   if (!apps.some((app) => app.realCount > 0 && isService(app.submission)))
     return behindServices.clear();
