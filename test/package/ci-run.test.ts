@@ -34,6 +34,7 @@ test("--full runs every step, and the default leaves out those with add-ons and 
     "operations",
     "spark",
     "pytorch",
+    "snakemake",
   ]);
 });
 
