@@ -1,7 +1,7 @@
 // The index keeps answers from one call to the next. Each test makes one of them out of date.
 import { expect, test } from "vitest";
-import { hour, minute, nodesOf, owner } from "./cluster.js";
-import { SharedCluster, tenants } from "./shared-cluster.js";
+import { hour, minute, nodesOf, owner } from "./support/cluster.js";
+import { SharedCluster, tenants } from "./support/shared-cluster.js";
 
 test("B-13 victims are ordered again as their lost work grows at different rates", () => {
   const cluster = new SharedCluster(nodesOf(4, 8), owner(16));

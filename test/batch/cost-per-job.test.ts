@@ -13,7 +13,7 @@ import {
   range,
   seeds,
   selecting,
-} from "./cluster.js";
+} from "./support/cluster.js";
 
 let core = null;
 beforeAll(async () => {

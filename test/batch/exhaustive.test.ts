@@ -10,8 +10,8 @@ import {
   seeds,
   selecting,
   stopMs,
-} from "./cluster.js";
-import { fitsExhaustively } from "./exhaustive.js";
+} from "./support/cluster.js";
+import { fitsExhaustively } from "./support/exhaustive.js";
 
 /** A small busy cluster, and a gang with mixed sizes, selectors and affinity. */
 function randomCase(seed) {

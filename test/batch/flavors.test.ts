@@ -9,7 +9,7 @@ import {
   renderExplanation,
 } from "../../src/index.js";
 import { restore, snapshot } from "../../src/protocol/index.js";
-import { Cluster, day, hour, minute, nodesOf, range, second } from "./cluster.js";
+import { Cluster, day, hour, minute, nodesOf, range, second } from "./support/cluster.js";
 
 const partition = {
   flavorResources: ["gpu"],

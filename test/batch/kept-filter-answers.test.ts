@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { constraintsHost, joinHosts, podsInTags } from "../../src/constraints/index.js";
-import { affinity, Cluster, hour, nodesOf, range, selecting } from "./cluster.js";
+import { affinity, Cluster, hour, nodesOf, range, selecting } from "./support/cluster.js";
 
 /** A job waits on 70 full nodes, of which the host allows one. */
 function waitingWith(host) {

@@ -14,8 +14,8 @@ import {
   second,
   seeds,
   selecting,
-} from "./cluster.js";
-import { fairShare, SharedCluster, tenants } from "./shared-cluster.js";
+} from "./support/cluster.js";
+import { fairShare, SharedCluster, tenants } from "./support/shared-cluster.js";
 
 const inRack = { spec: { topology: { required: "rack" } } };
 const racksOfFour = (count) => racks(...range(count).map(() => 4));

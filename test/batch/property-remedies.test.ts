@@ -1,7 +1,13 @@
 import { expect, test } from "vitest";
 import { renderExplanation } from "../../src/index.js";
-import { hour, minute, nodesOf, owner } from "./cluster.js";
-import { configOf, consolidation, newer, SharedCluster, tenants } from "./shared-cluster.js";
+import { hour, minute, nodesOf, owner } from "./support/cluster.js";
+import {
+  configOf,
+  consolidation,
+  newer,
+  SharedCluster,
+  tenants,
+} from "./support/shared-cluster.js";
 
 const propertyChanges = (cluster) =>
   cluster

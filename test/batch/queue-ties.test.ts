@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { hour, minute, nodesOf } from "./cluster.js";
-import { SharedCluster } from "./shared-cluster.js";
+import { hour, minute, nodesOf } from "./support/cluster.js";
+import { SharedCluster } from "./support/shared-cluster.js";
 
 /** One node is busy for an hour. Meanwhile a job arrives in each queue, a minute after the last. */
 function waitsIn(queues, paths, { sizes = [8, 8, 8], restarts = false } = {}) {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { advance } from "../../src/index.js";
-import { Cluster, day, hour, minute, nodesOf, second } from "./cluster.js";
-import { fence, SharedCluster, tenants } from "./shared-cluster.js";
+import { Cluster, day, hour, minute, nodesOf, second } from "./support/cluster.js";
+import { fence, SharedCluster, tenants } from "./support/shared-cluster.js";
 
 const update = (applicationID, fields) => ({ kind: "updateApplication", applicationID, ...fields });
 const lasting = (limit) => ({ limit, runs: limit });

@@ -6,8 +6,8 @@ import {
   outstanding,
   renderExplanation,
 } from "../../src/index.js";
-import { day, hour, minute, nodesOf, range, stopMs } from "./cluster.js";
-import { configOf, SharedCluster, tenants } from "./shared-cluster.js";
+import { day, hour, minute, nodesOf, range, stopMs } from "./support/cluster.js";
+import { configOf, SharedCluster, tenants } from "./support/shared-cluster.js";
 
 const stop = { startAt: 4 * hour, endAt: 6 * hour };
 const lasting = (limit, more = {}) => ({ limit, runs: limit, ...more });

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { advance } from "../../src/index.js";
 import { decodeInput, snapshot } from "../../src/protocol/index.js";
-import { Cluster, minute, nodesOf, owner, range } from "./cluster.js";
+import { Cluster, minute, nodesOf, owner, range } from "./support/cluster.js";
 
 /** 40 jobs of different sizes fit no node whatever is evicted, and the last job finds a victim. */
 function backlog(profile) {

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { ProfileName } from "../../src/core/model/profile/profile.js";
 import { decodeConfig } from "../../src/protocol/config/index.js";
 import { aGang, anAllocation, anAsk, aRelease } from "../../src/testing/index.js";
-import { Cluster, minute, nodesOf } from "../batch/cluster.js";
+import { Cluster, minute, nodesOf } from "../batch/support/cluster.js";
 import { DocCluster } from "../support/doc-cluster.js";
 import { amounts, bigNode, from } from "../support/doc-words.js";
 import { blockIn, readPage, sectionNamed } from "../support/markdown.js";

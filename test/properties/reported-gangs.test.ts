@@ -2,7 +2,7 @@
 // the gang that it was: other work starts, and victims are chosen, as without the restart.
 import { describe, expect, test } from "vitest";
 import { advance, checkInvariants, createState } from "../../src/index.js";
-import { dice, hour, minute, range, seeds } from "../batch/cluster.js";
+import { dice, hour, minute, range, seeds } from "../batch/support/cluster.js";
 import { fewerInCI, testMany } from "../support/tiers.js";
 
 const node = (nodeID, gpu) => ({

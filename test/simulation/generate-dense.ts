@@ -1,6 +1,6 @@
 // Missed wake-ups need many jobs that are blocked, started and ended in the same call. A dense
 // scenario is a large one whose jobs, most of them with limits, arrive and end on a coarse grid.
-import type { dice } from "../batch/cluster.js";
+import type { dice } from "../batch/support/cluster.js";
 import { minute, type Scenario } from "./scenario.js";
 
 type Dice = ReturnType<typeof dice>;

@@ -1,4 +1,4 @@
-import type { dice } from "../batch/cluster.js";
+import type { dice } from "../batch/support/cluster.js";
 import { parentOf, type QueueSpec, type Scenario } from "./scenario.js";
 
 /** Leaves some leaves out of the configuration, so that placement rules create them. */

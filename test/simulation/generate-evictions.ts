@@ -1,4 +1,4 @@
-import { type dice, range } from "../batch/cluster.js";
+import { type dice, range } from "../batch/support/cluster.js";
 import { hour, minute, type Scenario } from "./scenario.js";
 
 /** The percentage of seeds that have each feature. */

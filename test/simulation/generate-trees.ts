@@ -1,4 +1,4 @@
-import { type dice, range } from "../batch/cluster.js";
+import { type dice, range } from "../batch/support/cluster.js";
 import { type ClusterEvent, type JobSpec, minute, type Scenario } from "./scenario.js";
 
 type Dice = ReturnType<typeof dice>;

@@ -1,4 +1,4 @@
-import { dice, range } from "../batch/cluster.js";
+import { dice, range } from "../batch/support/cluster.js";
 import { baseOdds, batchOnly, featureOdds } from "./features.js";
 import { focusedKinds } from "./focused/kinds.js";
 import { addCapacityFeatures, capacityFeatureOdds } from "./generate-capacity.js";

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { seeds } from "../batch/cluster.js";
+import { seeds } from "../batch/support/cluster.js";
 import { fewerInCI, slow, testMany } from "../support/tiers.js";
 import { generate } from "./generate.js";
 import { capacityFeatureOdds } from "./generate-capacity.js";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { advance } from "../../../src/index.js";
-import { hour, minute, racks } from "../../batch/cluster.js";
-import { SharedCluster } from "../../batch/shared-cluster.js";
+import { hour, minute, racks } from "../../batch/support/cluster.js";
+import { SharedCluster } from "../../batch/support/shared-cluster.js";
 
 /** A state whose jobs took their latest turns at these minutes. */
 function withTurns(minutes) {

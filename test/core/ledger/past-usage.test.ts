@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { advance } from "../../../src/index.js";
-import { Cluster, hour, minute, nodesOf } from "../../batch/cluster.js";
+import { Cluster, hour, minute, nodesOf } from "../../batch/support/cluster.js";
 
 const pastUsageOf = ({ partitions }) => partitions[0].queues.get("root.p").pastUsage;
 

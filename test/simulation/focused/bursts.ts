@@ -1,6 +1,6 @@
 // Tenants with dynamic queues evict for their fair share in bursts, until their budget of lost work
 // runs out. Each pause deletes their queues, and must not refill it.
-import { dice, range } from "../../batch/cluster.js";
+import { dice, range } from "../../batch/support/cluster.js";
 import { hour, minute, type Scenario } from "../scenario.js";
 import { drawReplay, equalNodes, jobOf } from "./parts.js";
 

@@ -1,6 +1,6 @@
 // All jobs keep to their limits, so a blocked gang has one right start time. Odd seeds give it a
 // choice of flavors. In even seeds a window closes nodes that would otherwise be spare.
-import { dice, range } from "../../batch/cluster.js";
+import { dice, range } from "../../batch/support/cluster.js";
 import { hour, minute, type Scenario } from "../scenario.js";
 import { drawReplay, equalNodes, jobOf } from "./parts.js";
 

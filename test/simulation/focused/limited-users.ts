@@ -1,5 +1,5 @@
 // Many users wait at their limit, ahead of a job that needs the node which later small jobs share.
-import { dice, range } from "../../batch/cluster.js";
+import { dice, range } from "../../batch/support/cluster.js";
 import { hour, minute, type Scenario } from "../scenario.js";
 import { equalNodes, jobOf } from "./parts.js";
 

@@ -1,6 +1,6 @@
 // Overlapping small jobs without a guarantee or a priority, so that nothing excuses `8-overtaken`.
 // The gang starts only if capacity is reserved for it.
-import { dice } from "../../batch/cluster.js";
+import { dice } from "../../batch/support/cluster.js";
 import { minute, type Scenario } from "../scenario.js";
 import { equalNodes, jobOf } from "./parts.js";
 

@@ -1,4 +1,4 @@
-import { type dice, range } from "../../batch/cluster.js";
+import { type dice, range } from "../../batch/support/cluster.js";
 import type { JobSpec, NodeSpec, Replay } from "../scenario.js";
 
 export type Dice = ReturnType<typeof dice>;

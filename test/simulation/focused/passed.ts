@@ -1,6 +1,6 @@
 // A gang is to start when some jobs with limits end, and an owner's brief jobs must not change that.
 // In odd seeds they pass it with generous limits, and in even seeds one takes its reservation.
-import { dice, range } from "../../batch/cluster.js";
+import { dice, range } from "../../batch/support/cluster.js";
 import { hour, minute, type Scenario } from "../scenario.js";
 import { type Dice, equalNodes, jobOf } from "./parts.js";
 

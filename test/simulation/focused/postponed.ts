@@ -1,7 +1,7 @@
 // A stream of jobs would postpone one job for ever, but for aging, distrust or suspension.
 // The seeds take the three in turn. They are long seeds with few jobs, which end soon after the
 // bound of the check that they aim at.
-import { dice, range } from "../../batch/cluster.js";
+import { dice, range } from "../../batch/support/cluster.js";
 import { hour, type JobSpec, minute, type Scenario } from "../scenario.js";
 import { type Dice, equalNodes, jobOf } from "./parts.js";
 

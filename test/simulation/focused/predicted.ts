@@ -1,6 +1,6 @@
 // Users with a history submit jobs without limits in the hours before windows. Some windows do not
 // evict, some jobs cannot be evicted, and some run far longer than predicted.
-import { dice, range } from "../../batch/cluster.js";
+import { dice, range } from "../../batch/support/cluster.js";
 import { hour, minute, type Scenario } from "../scenario.js";
 import { drawReplay, equalNodes, jobOf } from "./parts.js";
 

@@ -1,6 +1,6 @@
 // Ordinary seeds rarely drain the node of a held place, or restart two gangs at once. Here gangs
 // fill their queue while work waits, lose one member or all, and then lose nodes.
-import { dice } from "../../batch/cluster.js";
+import { dice } from "../../batch/support/cluster.js";
 import { type ClusterEvent, type JobSpec, minute, type Scenario } from "../scenario.js";
 
 const failsAt = 10 * minute;

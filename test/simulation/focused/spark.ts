@@ -1,6 +1,6 @@
 // Drivers start just before a gang that needs every node, or the whole quota. Later jobs wait for
 // whatever becomes free.
-import { dice, range } from "../../batch/cluster.js";
+import { dice, range } from "../../batch/support/cluster.js";
 import { drawDriver } from "../generate-drivers.js";
 import { hour, minute, type Scenario } from "../scenario.js";
 import { drawReplay, equalNodes, jobOf } from "./parts.js";

@@ -1,6 +1,6 @@
 // No job has a run-time limit, so a reservation has to guess, and the guess is wrong. The seeds take
 // three such situations in turn.
-import { dice, range } from "../../batch/cluster.js";
+import { dice, range } from "../../batch/support/cluster.js";
 import { hour, minute, type Scenario } from "../scenario.js";
 import { type Dice, equalNodes, jobOf } from "./parts.js";
 

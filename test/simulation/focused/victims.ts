@@ -1,6 +1,6 @@
 // A job that only one rule of eviction can start, among victims that differ only in age. The seeds
 // take the rules in turn.
-import { dice, range } from "../../batch/cluster.js";
+import { dice, range } from "../../batch/support/cluster.js";
 import { hour, minute, type Scenario } from "../scenario.js";
 import { type Dice, drawReplay, equalNodes, jobOf } from "./parts.js";
 

@@ -1,4 +1,4 @@
-import { dice, range } from "../../batch/cluster.js";
+import { dice, range } from "../../batch/support/cluster.js";
 import { capacityFeatureOdds } from "../generate-capacity.js";
 import { hour, type JobSpec, minute, type QueueSpec, type Scenario } from "../scenario.js";
 

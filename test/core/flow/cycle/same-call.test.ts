@@ -12,7 +12,7 @@ import {
   second,
   selecting,
   stopMs,
-} from "../../../batch/cluster.js";
+} from "../../../batch/support/cluster.js";
 
 const policy = { allowPreemptOther: false };
 const claimOf = (cluster, id) => [...cluster.partition.applications.get(id).asks.rows()][0].claim;

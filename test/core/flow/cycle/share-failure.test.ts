@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { Cluster, guaranteed, hour, minute, nodesOf } from "../../../batch/cluster.js";
+import { Cluster, guaranteed, hour, minute, nodesOf } from "../../../batch/support/cluster.js";
 
 /** A cluster whose nodes are all taken by the job `full`. */
 function fullCluster(nodes: number, queues: object): Cluster {

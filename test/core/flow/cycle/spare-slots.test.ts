@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { SpareSlots } from "../../../../src/core/flow/cycle/shortcuts/spare-slots.js";
 import { openView } from "../../../../src/core/ledger/open-view.js";
-import { Cluster, hour } from "../../../batch/cluster.js";
+import { Cluster, hour } from "../../../batch/support/cluster.js";
 
 /** Each node has a capacity and a usage that lasts an hour. A gang of 8 GPUs per member waits. */
 function besideHolder(nodes: { size: number; used: number }[], members: number) {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { Cluster, nodesOf } from "../../../batch/cluster.js";
+import { Cluster, nodesOf } from "../../../batch/support/cluster.js";
 
 test.each([
   { sizes: [8, 8, 8], nodes: ["n1", "n2", "n3"] },

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { Cluster, hour, minute, nodesOf, range } from "../../../batch/cluster.js";
+import { Cluster, hour, minute, nodesOf, range } from "../../../batch/support/cluster.js";
 
 test.each([0, 15, 16, 31, 32, 39])("a forecast follows a change on node %i of 40", (ordinal) => {
   const cluster = new Cluster(nodesOf(40, 8));

@@ -1,0 +1,37 @@
+// Packing puts the first member on the fullest node, which can spread a gang over all nodes.
+import { expect, test } from "vitest";
+import { Cluster, hour, nodesOf } from "../support/cluster.js";
+
+test.each([
+  { used: [4, 6], members: 2, nodes: ["n1", "n1"] },
+  { used: [4, 4, 6], members: 4, nodes: ["n1", "n1", "n2", "n2"] },
+  { used: [4, 6], members: 3, nodes: [] },
+])(
+  "a long gang of $members starts if it fits the spare nodes: $used",
+  ({ used, members, nodes }) => {
+    const cluster = new Cluster(nodesOf(used.length, 8));
+    for (const [i, size] of used.entries())
+      cluster.tasks(`running${i}`, "a", 1, size, { on: [i + 1], limit: hour, runs: hour });
+    cluster.tasks("holder", "a", 1, 8, { limit: hour });
+    cluster.gang("long", "a", [[members, 2]], { limit: 9 * hour });
+    expect(cluster.nodesOf("long")).toEqual(nodes);
+    cluster.wait(hour);
+    expect(cluster.running("holder")).toBe(1);
+  },
+);
+
+test("a job takes the node of a holder's launcher although it prefers that of its worker", () => {
+  const [gpuNode, cpuNode] = [{ size: { gpu: 8, vcore: 8 } }, { size: { vcore: 8 } }];
+  const cluster = new Cluster([gpuNode, cpuNode, cpuNode]);
+  for (const [i, size] of [{ gpu: 8, vcore: 6 }, { vcore: 2 }, { vcore: 8 }].entries())
+    cluster.tasks(`running${i}`, "a", 1, size, { on: [i + 1], limit: hour, runs: hour });
+  cluster.gang("holder", "a", [
+    [1, gpuNode.size],
+    [1, cpuNode.size],
+  ]);
+  expect(cluster.partition.reservations).toMatchObject([{ nodes: ["n1", "n2"] }]);
+  cluster.tasks("long", "a", 1, { vcore: 2 }, { limit: 9 * hour });
+  expect(cluster.nodesOf("long")).toEqual(["n2"]);
+  cluster.wait(hour);
+  expect(cluster.running("holder")).toBe(2);
+});
