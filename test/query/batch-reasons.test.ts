@@ -198,7 +198,7 @@ describe("B-02, B-06, B-11 declared gangs", () => {
     );
   });
 
-  test("E1 a sufficient remedy counts the gang that goes first", () => {
+  test("a sufficient remedy counts the gang that goes first", () => {
     const full = submit(batch(), [
       rack("r", 8, 8),
       gang("run", [8, 8], inB),
@@ -225,7 +225,7 @@ describe("B-02, B-06, B-11 declared gangs", () => {
 describe("B-40, B-41 topology", () => {
   const four = [1, 1, 1, 1];
 
-  test("T2 names the closest domain and what would help", () => {
+  test("names the closest domain and what would help", () => {
     const busy = submit(batch(), [rack("r2", 2, 2), gang("run", [1])]);
     const text = explained(submit(busy, [rack("r1", 2), gang("g", four, inRack)]));
     expect(text).toContain(

@@ -13,13 +13,13 @@ import {
 } from "../support/cluster.js";
 
 describeBothForms("B-10, B-11 the planner", (clusterOf) => {
-  test("P1 a gang tries the second rack", () => {
+  test("a gang tries the second rack", () => {
     const cluster = clusterOf(racks(1, 2), undefined, { constraints: true });
     cluster.gang("g", "a", [[2, 8, inOneRack("g")]]);
     expectStart(cluster, "g", minute);
   });
 
-  test("P2 workers leave the leader its only node", () => {
+  test("workers leave the leader its only node", () => {
     const cluster = clusterOf([...nodesOf(1, 8, { disk: "ssd" }), ...nodesOf(2, 8)], undefined, {
       constraints: true,
     });
@@ -30,7 +30,7 @@ describeBothForms("B-10, B-11 the planner", (clusterOf) => {
     expectStart(cluster, "g", minute);
   });
 
-  test("P3 members of two sizes are packed", () => {
+  test("members of two sizes are packed", () => {
     const cluster = clusterOf([{ size: 4 }, { size: 5 }]);
     cluster.gang("g", "a", [
       [1, 3],
@@ -39,7 +39,7 @@ describeBothForms("B-10, B-11 the planner", (clusterOf) => {
     expectStart(cluster, "g", minute);
   });
 
-  test("P3 at scale: 400 members of two sizes fill 200 nodes exactly", () => {
+  test("400 members of two sizes fill 200 nodes exactly", () => {
     const cluster = clusterOf([...nodesOf(100, 4), ...nodesOf(100, 5)]);
     cluster.gang("g", "a", [
       [100, 3],
@@ -48,7 +48,7 @@ describeBothForms("B-10, B-11 the planner", (clusterOf) => {
     expect(cluster.running("g")).toBe(400);
   });
 
-  test("P1 at scale: only the last rack holds leader and workers", () => {
+  test("at scale, only the last rack holds leader and workers", () => {
     const cluster = clusterOf(racks(20, 20, 20, 21), undefined, { constraints: true });
     cluster.gang("g", "a", [
       [20, 8, inOneRack("g")],
@@ -57,7 +57,7 @@ describeBothForms("B-10, B-11 the planner", (clusterOf) => {
     expect(cluster.labelsOf("g", "rack")).toEqual(Array(21).fill("r4"));
   });
 
-  test("S1 a waiting mixed gang is not planned again for other jobs", () => {
+  test("a waiting mixed gang is not planned again for other jobs", () => {
     let questions = 0;
     const conditionsOf = ({ applicationID }) => {
       questions += Number(applicationID === "g");
@@ -84,7 +84,7 @@ describeBothForms("B-10, B-11 the planner", (clusterOf) => {
 });
 
 describeBothForms("B-03 to B-06 a started gang", (clusterOf) => {
-  test("C5 a running gang is repaired before a waiting gang is served", () => {
+  test("a running gang is repaired before a waiting gang is served", () => {
     const cluster = clusterOf(nodesOf(4, 8));
     cluster.gang("g", "a", [[3, 8]], { retry: true, on: [1, 2, 3] });
     cluster.gang("waiting", "a", [[3, 8]]);
@@ -94,7 +94,7 @@ describeBothForms("B-03 to B-06 a started gang", (clusterOf) => {
     expect(cluster.running("g")).toBe(3);
   });
 
-  test("L1 two broken gangs do not deadlock", () => {
+  test("two broken gangs do not deadlock", () => {
     const cluster = clusterOf(nodesOf(6, 8));
     cluster.gang("g", "a", [[3, 8]], { retry: true, on: [1, 2, 3] });
     cluster.gang("h", "a", [[3, 8]], { retry: true, on: [4, 5, 6] });
@@ -104,7 +104,7 @@ describeBothForms("B-03 to B-06 a started gang", (clusterOf) => {
     expect([cluster.running("g"), cluster.running("h")]).toEqual([3, 0]);
   });
 
-  test("L2 one gang's minimum comes before another's surplus", () => {
+  test("one gang's minimum comes before another's surplus", () => {
     const cluster = clusterOf(nodesOf(1, 2));
     cluster.gang("elastic", "a", [[2, 1]], { extra: 3 });
     cluster.wait(minute);
@@ -116,7 +116,7 @@ describeBothForms("B-03 to B-06 a started gang", (clusterOf) => {
   test.each([
     [undefined, 5 * minute],
     [{ gracePeriodMs: hour }, hour],
-  ])("N7 with %j it is released after %i ms", (spec, graceMs) => {
+  ])("with %j it is released after %i ms", (spec, graceMs) => {
     const cluster = clusterOf(nodesOf(3, 4));
     cluster.gang("g", "a", [[3, 4]], { spec, retry: true });
     cluster.loseNode(1);

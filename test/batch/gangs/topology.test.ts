@@ -21,23 +21,19 @@ const racksOf = (cluster) => cluster.labelsOf("g", "rack").join("").replaceAll("
 
 describeBothForms("B-40 to B-42 topology", (clusterOf) => {
   test.each([
-    ["T1", "r1[2 2 2] r2[2 2] r3[2 1]", 4, { required: "rack" }, "2222"],
-    ["T2", "r1[2 1] r2[2 1]", 4, { required: "rack" }, ""],
-    ["T3", "B1(r1[2] r2[2]) B2(r3[3] r4[2])", 5, { preferred: "rack" }, "33344"],
-    ["T4", "B1(r1[2] r2[2]) B2(r3[3] r4[2])", 7, { preferred: "rack" }, "3334411"],
-    ["T4", "B1(r1[2] r2[2]) B2(r3[3] r4[2])", 7, { required: "block", preferred: "rack" }, ""],
-    ["T5", "B1(r1[5] r2[4] r3[2] r4[1])", 7, { required: "block", preferred: "rack" }, "1111133"],
-    ["T6", "B1(r1[3] r2[3] r3[3]) B2(r4[5] r5[4])", 8, { required: "block", segment }, "44445555"],
-    ["T7", "B1(r1[2]) B2(r1[2]) [4]", 4, { required: "rack" }, ""],
-    [
-      "one rack beats a tighter block:",
-      "B1(r1[2] r2[2]) B2(r3[4] r4[2])",
-      4,
-      { required: "block", preferred: "rack" },
-      "3333",
-    ],
-    ["an unknown preferred level:", "r1[2]", 2, { preferred: "nvlink" }, "11"],
-  ])("%s %s, %i members, %j", (_, nodes, count, topology, expected) => {
+    ["r1[2 2 2] r2[2 2] r3[2 1]", 4, { required: "rack" }, "2222"],
+    ["r1[2 1] r2[2 1]", 4, { required: "rack" }, ""],
+    ["B1(r1[2] r2[2]) B2(r3[3] r4[2])", 5, { preferred: "rack" }, "33344"],
+    ["B1(r1[2] r2[2]) B2(r3[3] r4[2])", 7, { preferred: "rack" }, "3334411"],
+    ["B1(r1[2] r2[2]) B2(r3[3] r4[2])", 7, { required: "block", preferred: "rack" }, ""],
+    ["B1(r1[5] r2[4] r3[2] r4[1])", 7, { required: "block", preferred: "rack" }, "1111133"],
+    ["B1(r1[3] r2[3] r3[3]) B2(r4[5] r5[4])", 8, { required: "block", segment }, "44445555"],
+    ["B1(r1[2]) B2(r1[2]) [4]", 4, { required: "rack" }, ""],
+    // One rack beats a tighter block.
+    ["B1(r1[2] r2[2]) B2(r3[4] r4[2])", 4, { required: "block", preferred: "rack" }, "3333"],
+    // The preferred level is unknown.
+    ["r1[2]", 2, { preferred: "nvlink" }, "11"],
+  ])("%s, %i members, %j", (nodes, count, topology, expected) => {
     const cluster = clusterOf(tree(nodes), undefined, levels);
     cluster.gang("g", "a", [[count, 1]], { spec: { topology } });
     cluster.wait(hour);
@@ -45,7 +41,7 @@ describeBothForms("B-40 to B-42 topology", (clusterOf) => {
     expect(cluster.reservationOf("g")).toBeUndefined();
   });
 
-  test("T8 two task groups take a rack each in one block", () => {
+  test("two task groups take a rack each in one block", () => {
     const cluster = clusterOf(tree("B1(r1[4] r2[1] r3[1]) B2(r4[4] r5[2])"), undefined, levels);
     cluster.gang(
       "g",
@@ -91,7 +87,7 @@ describeBothForms("B-40 to B-42 topology", (clusterOf) => {
     expect(racksOf(cluster)).toBe(expected);
   });
 
-  test("T9 preemption takes the rack with the cheapest victims", () => {
+  test("preemption takes the rack with the cheapest victims", () => {
     const cluster = clusterOf(tree("r1[1 1 1 1] r2[1 1 1 1]"), owner(4), levels);
     cluster.tasks("v", "b", 3, 1, { on: [8, 3, 4] });
     cluster.gang("g", "a", [[4, 1]], inRack);
@@ -102,7 +98,7 @@ describeBothForms("B-40 to B-42 topology", (clusterOf) => {
   test.each([
     ["r1[1 1 1 1]", "111"],
     ["r1[1 1 1]", "222"],
-  ])("T10 after a node loss in %s it runs in %s", (rack, expected) => {
+  ])("after a node loss in %s it runs in %s", (rack, expected) => {
     const cluster = clusterOf(tree(`${rack} r2[1 1 1]`), undefined, levels);
     cluster.gang("g", "a", [[3, 1]], { ...inRack, on: [1, 2, 3], retry: true });
     cluster.loseNode(1);
@@ -129,7 +125,7 @@ describeBothForms("B-40 to B-42 topology", (clusterOf) => {
   });
 
   test.each([[[4, 6, 7, 8]], [[6, 7, 8, 4]]])(
-    "T11 a reservation holds one rack, with backfill inside it (%j)",
+    "a reservation holds one rack, with backfill inside it (%j)",
     (on) => {
       const cluster = clusterOf(tree("r1[1 1 1 1] r2[1 1 1 1]"), undefined, levels);
       for (const node of on) {
@@ -147,7 +143,7 @@ describeBothForms("B-40 to B-42 topology", (clusterOf) => {
     },
   );
 
-  test("T12 small jobs are packed, so that whole nodes stay free", () => {
+  test("small jobs are packed, so that whole nodes stay free", () => {
     const cluster = clusterOf(tree("r1[8 8 8 8]"));
     cluster.tasks("small", "a", 4, 1);
     cluster.gang("g", "a", [[3, 8]]);

@@ -18,7 +18,7 @@ import {
 } from "../support/cluster.js";
 
 describeBothForms("B-12, B-14 reclaim", (clusterOf) => {
-  test("R1 a gang reclaims its guarantee from tasks", () => {
+  test("a gang reclaims its guarantee from tasks", () => {
     const cluster = clusterOf(nodesOf(2, 4), owner(4));
     cluster.tasks("borrower", "b", 8, 1);
     cluster.gang("g", "a", [[2, 2]]);
@@ -26,14 +26,14 @@ describeBothForms("B-12, B-14 reclaim", (clusterOf) => {
     expect(cluster.evicted.length).toBe(4);
   });
 
-  test("R2 a gang reclaims from a gang", () => {
+  test("a gang reclaims from a gang", () => {
     const cluster = clusterOf(nodesOf(2, 4), owner(8));
     cluster.gang("borrower", "b", [[2, 4]]);
     cluster.gang("g", "a", [[2, 4]]);
     expectStart(cluster, "g", 5 * minute);
   });
 
-  test("R3 an elastic gang reclaims only its minimum", () => {
+  test("an elastic gang reclaims only its minimum", () => {
     const cluster = clusterOf(nodesOf(1, 4), { a: guaranteed(2), b: guaranteed(2) });
     cluster.tasks("borrower", "b", 4, 1);
     cluster.gang("g", "a", [[2, 1]], { extra: 2 });
@@ -41,14 +41,14 @@ describeBothForms("B-12, B-14 reclaim", (clusterOf) => {
     expect(cluster.evicted.length).toBe(2);
   });
 
-  test("R4 a victim may be larger than the guarantee", () => {
+  test("a victim may be larger than the guarantee", () => {
     const cluster = clusterOf(nodesOf(1, 8), owner(4));
     cluster.tasks("borrower", "b", 1, 8);
     cluster.tasks("t", "a", 1, 2);
     expectStart(cluster, "t", 5 * minute);
   });
 
-  test("R5 a borrower's node reservations do not stop reclaim", () => {
+  test("a borrower's node reservations do not stop reclaim", () => {
     const cluster = clusterOf(nodesOf(4, 8), owner(16));
     cluster.tasks("borrower", "b", 12, 3);
     cluster.wait(minute);
@@ -56,7 +56,7 @@ describeBothForms("B-12, B-14 reclaim", (clusterOf) => {
     expectStart(cluster, "t", 5 * minute);
   });
 
-  test("G1 no eviction for a gang that still would not fit", () => {
+  test("no eviction for a gang that still would not fit", () => {
     const cluster = clusterOf(nodesOf(2, 4), owner(8));
     cluster.tasks("borrower", "b", 1, 4);
     cluster.tasks("high", "b", 1, 4, { priority: 9 });
@@ -65,7 +65,7 @@ describeBothForms("B-12, B-14 reclaim", (clusterOf) => {
     expect(cluster.evicted.length).toBe(0);
   });
 
-  test("G2 no eviction for a gang above its guarantee", () => {
+  test("no eviction for a gang above its guarantee", () => {
     const cluster = clusterOf(nodesOf(2, 4), { a: guaranteed(4), b: guaranteed(4) });
     cluster.tasks("borrower", "b", 8, 1);
     cluster.gang("g", "a", [[3, 2]]);
@@ -73,7 +73,7 @@ describeBothForms("B-12, B-14 reclaim", (clusterOf) => {
     expect(cluster.evicted.length).toBe(0);
   });
 
-  test("G3 no eviction when no single rack can be freed", () => {
+  test("no eviction when no single rack can be freed", () => {
     const cluster = clusterOf(racks(2, 2), owner(16), { constraints: true });
     cluster.tasks("high", "b", 2, 8, { on: [1, 3], priority: 9 });
     cluster.tasks("borrower", "b", 2, 8);
@@ -82,7 +82,7 @@ describeBothForms("B-12, B-14 reclaim", (clusterOf) => {
     expect(cluster.evicted.length).toBe(0);
   });
 
-  test("P4 victims are taken from one rack", () => {
+  test("victims are taken from one rack", () => {
     const cluster = clusterOf(racks(2, 2), owner(16), { constraints: true });
     cluster.tasks("high", "b", 1, 8, { on: [2], priority: 9 });
     cluster.tasks("borrower", "b", 3, 8);
@@ -152,7 +152,7 @@ describeBothForms("B-12, B-14 reclaim", (clusterOf) => {
 });
 
 describeBothForms("B-13 victim units", (clusterOf) => {
-  test("V1 one victim is enough for eight small tasks", () => {
+  test("one victim is enough for eight small tasks", () => {
     const cluster = clusterOf(nodesOf(8, 8), owner(32));
     cluster.tasks("borrower", "b", 8, 8);
     cluster.tasks("t", "a", 8, 1);
@@ -160,7 +160,7 @@ describeBothForms("B-13 victim units", (clusterOf) => {
     expect(cluster.evicted.length).toBe(1);
   });
 
-  test("V2 one gang is evicted, not a member of each", () => {
+  test("one gang is evicted, not a member of each", () => {
     const cluster = clusterOf(nodesOf(16, 8), owner(32));
     for (const i of range(4))
       cluster.gang(`v${i}`, "b", [[4, 8]], { on: range(4).map((k) => 4 * k + i + 1) });
@@ -170,7 +170,7 @@ describeBothForms("B-13 victim units", (clusterOf) => {
     expect(new Set(cluster.evicted).size).toBe(1);
   });
 
-  test("V3 a lone task is evicted before a gang on other nodes", () => {
+  test("a lone task is evicted before a gang on other nodes", () => {
     const cluster = clusterOf(nodesOf(5, 8), owner(8));
     cluster.gang("v", "b", [[4, 8]], { on: [1, 2, 3, 4] });
     cluster.wait(minute);
@@ -180,7 +180,7 @@ describeBothForms("B-13 victim units", (clusterOf) => {
     expect(cluster.evicted.join()).toBe("lone");
   });
 
-  test("V4 preemption leaves no gang below its minimum", () => {
+  test("preemption leaves no gang below its minimum", () => {
     const cluster = clusterOf(nodesOf(2, 4), owner(4));
     cluster.gang("v", "b", [[2, 4]]);
     cluster.tasks("t", "a", 1, 4);
@@ -188,7 +188,7 @@ describeBothForms("B-13 victim units", (clusterOf) => {
     expect(cluster.running("v")).toBe(0);
   });
 
-  test("V5 the lowest priority is evicted first", () => {
+  test("the lowest priority is evicted first", () => {
     const cluster = clusterOf(nodesOf(1, 4), owner(2));
     cluster.tasks("low", "b", 1, 2, { priority: 1 });
     cluster.wait(minute);
@@ -198,7 +198,7 @@ describeBothForms("B-13 victim units", (clusterOf) => {
     expect(cluster.evicted.join()).toBe("low");
   });
 
-  test("V6 the largest borrower gives first", () => {
+  test("the largest borrower gives first", () => {
     const cluster = clusterOf(nodesOf(1, 9), {
       a: guaranteed(3),
       b: guaranteed(2),
@@ -255,7 +255,7 @@ describeBothForms("B-13 victim units", (clusterOf) => {
     expect(cluster.evicted).toEqual(["new", "new"]);
   });
 
-  test("B-16 N6 a never-preemptible gang is no victim", () => {
+  test("B-16 a never-preemptible gang is no victim", () => {
     const cluster = clusterOf(nodesOf(2, 8), owner(16));
     cluster.gang("v", "b", [[2, 8]], { policy: { neverPreempt: true } });
     cluster.gang("g", "a", [[2, 8]]);
@@ -271,7 +271,7 @@ describeBothForms("B-15 preemption within a queue", (clusterOf) => {
     [queues, 100, 2],
     [queues, 0, 0],
     [{ a: {} }, 100, 0],
-  ])("N1 with %j, priority %i evicts %i", (config, priority, count) => {
+  ])("with %j, priority %i evicts %i", (config, priority, count) => {
     const cluster = clusterOf(nodesOf(2, 4), config);
     cluster.gang("v", "a", [[2, 4]]);
     cluster.gang("g", "a", [[2, 4]], { priority });
@@ -279,7 +279,7 @@ describeBothForms("B-15 preemption within a queue", (clusterOf) => {
     expect([cluster.evicted.length, cluster.running("g")]).toEqual([count, count]);
   });
 
-  test("N2 only the surplus member is evicted", () => {
+  test("only the surplus member is evicted", () => {
     const cluster = clusterOf(nodesOf(3, 4), queues);
     cluster.gang("v", "a", [[2, 4]], { extra: 1 });
     cluster.gang("g", "a", [[1, 4]], { priority: 100 });

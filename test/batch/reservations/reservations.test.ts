@@ -15,7 +15,7 @@ import {
 } from "../support/cluster.js";
 
 describeBothForms("B-20 to B-25 reservations", (clusterOf) => {
-  test("C1 a gang blocked by its own maximum idles no nodes", () => {
+  test("a gang blocked by its own maximum idles no nodes", () => {
     const cluster = clusterOf(nodesOf(4, 8), { a: { max: { gpu: 16 } }, b: {} });
     for (const id of ["first", "second"]) cluster.gang(id, "a", [[2, 8]], { runs: 10 * hour });
     cluster.wait(11 * minute);
@@ -24,7 +24,7 @@ describeBothForms("B-20 to B-25 reservations", (clusterOf) => {
     expect(cluster.waitOf("second")).toBe(10 * hour);
   });
 
-  test("C2 a gang reservation yields to another queue's guarantee", () => {
+  test("a gang reservation yields to another queue's guarantee", () => {
     const cluster = clusterOf(nodesOf(4, 8), owner(16));
     cluster.tasks("long", "b", 1, 1);
     cluster.gang("g", "b", [[4, 8]]);
@@ -33,7 +33,7 @@ describeBothForms("B-20 to B-25 reservations", (clusterOf) => {
     expectStart(cluster, "t", 5 * minute);
   });
 
-  test("C3 priority still counts after ten minutes", () => {
+  test("priority still counts after ten minutes", () => {
     const cluster = clusterOf(nodesOf(2, 8));
     for (const i of range(10)) cluster.gang(`low${i}`, "a", [[2, 8]], { runs: hour });
     cluster.wait(15 * minute);
@@ -41,7 +41,7 @@ describeBothForms("B-20 to B-25 reservations", (clusterOf) => {
     expectStart(cluster, "g", hour);
   });
 
-  test("C4 fair share still counts after ten minutes", slow, () => {
+  test("fair share still counts after ten minutes", slow, () => {
     const cluster = clusterOf(nodesOf(4, 8), { a: {}, b: {} });
     for (const i of range(20)) cluster.gang(`flood${i}`, "b", [[2, 8]], { runs: hour });
     cluster.wait(15 * minute);
@@ -49,7 +49,7 @@ describeBothForms("B-20 to B-25 reservations", (clusterOf) => {
     expectStart(cluster, "g", 2 * hour);
   });
 
-  test("C6 a GPU gang does not block a CPU gang", () => {
+  test("a GPU gang does not block a CPU gang", () => {
     const cluster = clusterOf([...nodesOf(2, { gpu: 8, vcore: 8 }), ...nodesOf(2, { vcore: 64 })]);
     cluster.tasks("long", "a", 1, 8);
     cluster.gang("gpus", "a", [[2, 8]]);
@@ -58,7 +58,7 @@ describeBothForms("B-20 to B-25 reservations", (clusterOf) => {
     expectStart(cluster, "g", 5 * minute);
   });
 
-  test("G4 small jobs do not starve a gang", () => {
+  test("small jobs do not starve a gang", () => {
     const cluster = clusterOf(nodesOf(2, 8), { a: {}, b: {} });
     for (const i of range(60))
       cluster.later(i * 10 * minute, () =>

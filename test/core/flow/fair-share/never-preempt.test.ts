@@ -23,7 +23,7 @@ function reasonOf({ state }: SharedCluster, applicationID: string): unknown {
   return explain(state, { applicationID, allocationKey: `${applicationID}-0` })?.obstacle;
 }
 
-describe.each([1, 2])("B-16 N6 never-preemptible jobs of %i members", (members) => {
+describe.each([1, 2])("B-16 never-preemptible jobs of %i members", (members) => {
   const job = { ...pinned, members, size: `gpu=${2 / members} vcore=1` };
 
   test("may borrow by default, and are never victims", () => {

@@ -32,7 +32,7 @@ describe("B-34 reclaim", () => {
     [`${reclaim}; a; b offset=1`, "a b", [0, 12]],
     [`${reclaim}; p ${reclaim}; p.a fairshare.weight=2; p.b; c`, "p.a p.b c", [4, 2, 6]],
     [`; p ${reclaim}; p.a; p.b; c`, "c p.a p.b", [0, 6, 6]],
-  ])("N4 the last queue came first: %s", (lines, queues, expected) => {
+  ])("the last queue came first: %s", (lines, queues, expected) => {
     const jobs = queues.split(" ").map((queue) => ({ queue, size: "gpu=1 vcore=3" }));
     const cluster = clusterOf(lines)
       .submit(12, ...jobs.slice(-1))
@@ -46,7 +46,7 @@ describe("B-34 reclaim", () => {
     expect(cluster.evictions).toHaveLength(12 - (expected.at(-1) ?? 0));
   });
 
-  test("N4 the documented example gives 8 and 4, and names the rule of each eviction", () => {
+  test("the documented example gives 8 and 4, and names the rule of each eviction", () => {
     const page = readPage("concepts/fair-share-and-priority.md");
     const decoded = decodeConfig(blockIn(sectionNamed(page, "Weights"), "yaml"));
     if (!decoded.ok) throw new Error(decoded.issues[0]?.message);

@@ -115,15 +115,12 @@ describe("B-35 past usage", () => {
     [2, "1h"],
     [2, "4h"],
     [2, "7d"],
-  ])(
-    "N5 jobs of %i members that fill the cluster alternate (half-life %s)",
-    (members, halfLife) => {
-      const config = aConfig(`root fairshare.halflife=${halfLife}`, "root.a", "root.b");
-      const cluster = new SharedCluster(config, members, "gpu=8");
-      cluster.submit(10, { ...a, ...whole, members }).submit(10, { ...b, ...whole, members });
-      expect(cluster.run(20 * hour).starts.join("")).toBe("ab".repeat(10));
-    },
-  );
+  ])("jobs of %i members that fill the cluster alternate (half-life %s)", (members, halfLife) => {
+    const config = aConfig(`root fairshare.halflife=${halfLife}`, "root.a", "root.b");
+    const cluster = new SharedCluster(config, members, "gpu=8");
+    cluster.submit(10, { ...a, ...whole, members }).submit(10, { ...b, ...whole, members });
+    expect(cluster.run(20 * hour).starts.join("")).toBe("ab".repeat(10));
+  });
 
   test("halves with each half-life, survives a reload, and ends with the property", () => {
     const cluster = new SharedCluster(config, 1, "gpu=8").submit(1, {

@@ -36,12 +36,9 @@ function nodesUsed(state: SchedulerState, type = "gpu"): number {
 }
 
 describe("the default node sort of batch", () => {
-  test.each(["gpu", "nvidia.com/gpu", "google.com/tpu", "example.org/npu"])(
-    "T12 packs %s",
-    (type) => {
-      expect(nodesUsed(batch, type)).toBe(1);
-    },
-  );
+  test.each(["gpu", "nvidia.com/gpu", "google.com/tpu", "example.org/npu"])("packs %s", (type) => {
+    expect(nodesUsed(batch, type)).toBe(1);
+  });
 
   test("packs by accelerators before CPU, and keeps CPU work on CPU nodes", () => {
     const busy = send(
