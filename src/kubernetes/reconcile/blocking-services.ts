@@ -5,8 +5,8 @@ import { demandFor } from "../../query/obstacles/describe-failure.js";
 import { whyNoReservation } from "../../query/obstacles/reservations.js";
 import type { ClusterBook } from "../cache/cluster-book.js";
 
-/** Each job's check takes a forecast over all allocations. One call visits about this many. */
-const allocationsPerCall = 30_000;
+/** Each job's check takes a forecast over all nodes and allocations. One call visits about this many. */
+const visitsPerCall = 30_000;
 
 /** Updates which waiting jobs get no reservation because of services. On a large cluster they take turns. */
 export function checkServices(book: ClusterBook, view: View): void {
@@ -18,8 +18,8 @@ export function checkServices(book: ClusterBook, view: View): void {
   const ids = new Set(waiting.map(({ submission }) => submission.id));
   for (const id of behindServices.keys()) if (!ids.has(id)) behindServices.delete(id);
   for (const id of ids) if (!behindServices.has(id)) behindServices.set(id, false);
-  const allocations = apps.reduce((sum, { realCount }) => sum + realCount, 0);
-  const due = [...behindServices.keys()].slice(0, Math.ceil(allocationsPerCall / allocations));
+  const visits = apps.reduce((sum, { realCount }) => sum + realCount, book.nodes.size);
+  const due = [...behindServices.keys()].slice(0, Math.ceil(visitsPerCall / visits));
   for (const applicationID of due) {
     const ask = findAsk(view, { applicationID })?.ask;
     const services = ask && whyNoReservation(view, demandFor(view, ask), true).services;

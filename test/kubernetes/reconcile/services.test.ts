@@ -5,6 +5,7 @@ import { ObjectCluster } from "../support/object-cluster.js";
 import {
   annotated,
   container,
+  gpu,
   inGang,
   inNamespace,
   labelled,
@@ -86,9 +87,16 @@ test("each job that services keep out is told so, without their names, until the
   expect(told()).toEqual([]);
 });
 
-test("where there are too many jobs to check at once, all are told in turn", slow, () => {
-  const full = Array.from({ length: 30 }, (_, i) => node(`n${i}`));
-  const cluster = new ObjectCluster([...full, ...pods("model", 240, container(1), marked("true"))]);
+test.for([
+  ["allocations", 30, 0],
+  ["nodes", 1, 200],
+])("with too many %s to check all jobs at once, they are told in turn", slow, ([, full, small]) => {
+  const withoutGPUs = { status: { allocatable: { [gpu]: "0" } } };
+  const cluster = new ObjectCluster([
+    ...Array.from({ length: full }, (_, i) => node(`n${i}`)),
+    ...Array.from({ length: small }, (_, i) => node(`s${i}`, withoutGPUs)),
+    ...pods("model", 8 * full, container(1), marked("true")),
+  ]);
   cluster.add(...pods("job", 200)).wait(hour);
   const countTold = () =>
     pendingReasons(cluster.shim, hour).filter(({ sentence }) => sentence.includes("services"))
