@@ -22,3 +22,12 @@ test.each([
     expect(cluster.nodesOf("second")).toBe(isBackfilled ? "b1" : "");
   },
 );
+
+test("a pod that its driver's limit covers causes no new plan of the whole application", () => {
+  const driver = pod("driver", step, labelled({ "spark-role": "driver" }), limit(300));
+  const cluster = new ObjectCluster([...nodes("a1 b1"), driver]);
+  const [app] = cluster.shim.book.applications.values();
+  const { submission } = app;
+  expect(cluster.add(pod("executor", step)).nodesOf("executor")).toBe("b1");
+  expect(app.submission).toBe(submission);
+});
