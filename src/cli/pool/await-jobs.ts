@@ -1,0 +1,32 @@
+import type { PoolClient } from "../../bullmq/client.js";
+import type { JobStatus } from "../../host/pool/job.js";
+import { parseOldExit } from "../../host/pool/member-errors.js";
+import { exitCodes } from "../io.js";
+
+/** Of several jobs, it prints only those that do not succeed, and a count. Returns the exit code. */
+export async function awaitJobs(
+  client: PoolClient,
+  jobs: readonly JobStatus[],
+  print: (lines: readonly string[]) => void,
+): Promise<number> {
+  const unsuccessful: JobStatus[] = [];
+  for (const known of jobs) {
+    const job = known.endedAt === undefined ? await client.ended(known.id) : known;
+    if (job.state !== "succeeded") unsuccessful.push(job);
+    if (job.state !== "succeeded" || jobs.length === 1) print(renderState(job, job.why));
+  }
+  if (jobs.length > 1)
+    print([`${jobs.length - unsuccessful.length} of ${jobs.length} jobs succeeded`]);
+  const first = unsuccessful.find(({ state }) => state === "failed") ?? unsuccessful[0];
+  return first === undefined ? exitCodes.ok : exitCodeOf(first);
+}
+
+/** The reason may end in several lines of a process's output. */
+export function renderState({ id, state }: JobStatus, why: string): string[] {
+  return `${id} ${state}: ${why.replaceAll("\n", "\n  ")}`.split("\n");
+}
+
+function exitCodeOf({ state, members }: JobStatus): number {
+  const failed = state === "failed" ? members.find((member) => member.state === state) : undefined;
+  return (failed?.exitCode ?? parseOldExit(failed?.error).exitCode) || exitCodes.incomplete;
+}

@@ -1,0 +1,44 @@
+const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
+
+/** Cleans up after a command, also if a signal ends it, as is usual for `logs --follow`. */
+export class Shutdown {
+  private readonly stop = new AbortController();
+  /** Aborted by a signal, by an error of the output, and at the end. */
+  readonly signal: AbortSignal = this.stop.signal;
+  /** What the command has to complete while it is still connected. */
+  beforeClose: (() => Promise<void>) | undefined;
+  /** Otherwise a second signal ends the process at once. */
+  ignoresRepeats = false;
+  /** The first signal. */
+  received: NodeJS.Signals | undefined;
+  private finished: Promise<void> | undefined;
+
+  constructor(private readonly close: () => Promise<void>) {
+    for (const signal of signals) process.on(signal, this.onSignal);
+    process.stdout.once("error", this.onOutputError);
+  }
+
+  /** Cleans up once. If a signal was received, that then ends the process. */
+  finish(): Promise<void> {
+    this.finished ??= this.cleanUp();
+    return this.finished;
+  }
+
+  private async cleanUp(): Promise<void> {
+    this.stop.abort();
+    await this.beforeClose?.();
+    await this.close();
+    for (const signal of signals) process.off(signal, this.onSignal);
+    process.stdout.off("error", this.onOutputError);
+    if (this.received) process.kill(process.pid, this.received);
+  }
+
+  private readonly onSignal = (signal: NodeJS.Signals): void => {
+    if (!this.ignoresRepeats) process.off(signal, this.onSignal);
+    this.received ??= signal;
+    this.stop.abort(new Error(`interrupted by ${signal}`));
+    void this.finish();
+  };
+
+  private readonly onOutputError = (): void => this.stop.abort(new Error("the output was closed"));
+}
