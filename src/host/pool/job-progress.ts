@@ -39,7 +39,7 @@ export interface JobProgress extends EndedRecords {
   readonly endedAt: Millis | null;
   /** When its first member was placed. */
   readonly startedAt?: Millis;
-  /** The queue in which it has run, if placement rules chose another than that of its spec. */
+  /** The queue that the placement rules chose. Default: that of its spec. */
   readonly queue?: string;
   /** It waits for the jobs in its `after`, and has no application yet. False: it did.  */
   readonly isBlocked?: boolean;

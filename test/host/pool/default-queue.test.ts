@@ -28,3 +28,15 @@ test("a job that is cancelled while it waits keeps the queue of its placement ru
   await job.cancel();
   expect(job.toJSON()).toMatchObject({ state: "cancelled", queue: "root.u1" });
 });
+
+test("a job shows its own queue while it waits for another, and after that has not succeeded", async () => {
+  const queues = queuesWith([{ name: "user", create: true }], [{ name: "jobs" }]);
+  const { pool } = await open({ queues, machines: [] });
+  const first = await pool.submit({ user: "u1", each });
+  const options = { user: "u2", each, after: [first.id] };
+  const early = await pool.submit(options);
+  expect(early.toJSON()).toMatchObject({ state: "waiting", queue: "root.u2" });
+  await first.cancel();
+  for (const job of [early, await pool.submit(options)])
+    expect(job.toJSON()).toMatchObject({ state: "failed", queue: "root.u2" });
+});
