@@ -82,6 +82,7 @@ async function runSettings(runs: Runs, io: Io): Promise<readonly RunOutcome[]> {
     return await executeAll(orders, pool, (done, worked) => bar.show(done, worked));
   } finally {
     bar.clear();
+    await pool?.destroy();
   }
 }
 

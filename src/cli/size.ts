@@ -140,6 +140,8 @@ async function searchAll(
   let done = 0;
   const show = (more: number, worked: number): void =>
     bar.show(Math.min(done + more, expected - 1), Math.min(done + worked, expected - 1));
+  const parallel = Math.min(seeds, threads);
+  const pool = parallel > 1 ? await openThreads(parallel) : undefined;
   try {
     for (const load of loads) {
       const known = new Map<number, RunResult[]>();
@@ -159,9 +161,8 @@ async function searchAll(
         const orders = Array.from({ length: wanted }, (_, index) => index + 1)
           .slice(runs.length)
           .map((seed) => ({ workload, settings, seed, exact, wantsJobs: false }));
-        const parallel = Math.min(orders.length, threads);
-        const pool = parallel > 1 ? await openThreads(parallel) : undefined;
-        runs.push(...(await executeAll(orders, pool, show)).map(({ result }) => result));
+        const outcomes = await executeAll(orders, orders.length > 1 ? pool : undefined, show);
+        runs.push(...outcomes.map(({ result }) => result));
         done += orders.length;
         return runs.slice(0, wanted).map(({ metrics }) => metrics);
       };
@@ -186,6 +187,7 @@ async function searchAll(
     }
   } finally {
     bar.clear();
+    await pool?.destroy();
   }
   return { sizings, results };
 }

@@ -87,6 +87,15 @@ test("on threads the first command of the docs prints what stands there", () => 
   );
 });
 
+test("size starts its threads once, and answers as without them", () => {
+  const hook = 'process.on("worker", () => console.log("new thread"));';
+  writeFileSync(join(installed.folder, "hook.cjs"), hook);
+  const line = "ganger size knavigator --target p95=1m --seeds 3";
+  const size = (threads: number) =>
+    shell(`NODE_OPTIONS="-r ./hook.cjs" ${line} --threads ${threads}`, installed.folder);
+  expect(size(2)).toBe("new thread\n".repeat(2) + size(1));
+});
+
 test("Ctrl+C ends a comparison and keeps the previous output", async () => {
   const rows = join(installed.folder, "rows.csv");
   const main = join(installed.folder, "node_modules", "ganger", "dist", "cli", "main.js");

@@ -15,14 +15,14 @@ interface Pool {
 }
 
 /**
- * Starts worker threads; undefined if tinypool is not installed. There is no SIGINT handler, so
- * Ctrl-C ends all threads at once.
+ * Starts worker threads, which stay until `destroy`; undefined if tinypool is not installed.
+ * There is no SIGINT handler, so Ctrl-C ends all threads at once.
  */
 export async function openThreads(threads: number): Promise<Pool | undefined> {
   const tinypool = await importTinypool();
   if (tinypool === undefined) return undefined;
   const filename = new URL("./execute-run.js", import.meta.url).href;
-  const pool = new tinypool.Tinypool({ filename, minThreads: 1, maxThreads: threads });
+  const pool = new tinypool.Tinypool({ filename, minThreads: threads, maxThreads: threads });
   return {
     run: (order) => pool.run(order, { name: "executeRun" }),
     destroy: () => pool.destroy(),
@@ -75,7 +75,6 @@ export async function executeAll(
       return await Promise.all(orders.map(execute));
     } finally {
       clearInterval(timer);
-      await pool.destroy();
     }
   }
   const outcome: RunOutcome[] = [];
