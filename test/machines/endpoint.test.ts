@@ -37,3 +37,16 @@ test("no reply arrives after a client has left, though one was being written", a
   await leader.close();
   expect(events).toEqual(["reply", "reply", "left"]);
 });
+
+test("a request is not repeated after its signal", async () => {
+  const sent: string[] = [];
+  const send = async (_: string, json: string) =>
+    sent.push(...JSON.parse(json).messages.map(({ request }) => request.kind));
+  const endpoint = new Endpoint({ send }, "client", () => undefined);
+  await endpoint.open();
+  const timeout = { timeoutMs: Infinity, message: "", signal: AbortSignal.abort() };
+  endpoint.call("scheduler", { kind: "submit" }, timeout).catch(() => undefined);
+  endpoint.call("scheduler", { kind: "cancel" }).catch(() => undefined);
+  await expect.poll(() => sent.slice(0, 3)).toEqual(["submit", "cancel", "cancel"]);
+  await endpoint.close();
+});

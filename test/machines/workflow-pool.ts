@@ -20,7 +20,7 @@ export function recipe(text: string): string {
 export async function workflowPool(folder: Folder, options?: string, variables: object = {}) {
   const pool = await userPool(folder, options, variables);
   symlinkSync(resolve("dist/cli/main.js"), join(pool.dir, "ganger"));
-  for (const name of ["status", "cancel"]) pool.write(name, recipe(`# ${name}:`));
+  for (const name of ["status", "cancel", "pool-shell"]) pool.write(name, recipe(`# ${name}:`));
   const PATH = `${pool.dir}:${process.env["PATH"]}`;
   const env = { ...process.env, PATH, GANGER_DIR: pool.dir, GANGER_DATABASE_URL: "", ...variables };
   /** Starts a command in a process group of its own, which `signal` addresses as a terminal does. */

@@ -1,6 +1,9 @@
+import { mkdirSync } from "node:fs";
+import { join } from "node:path";
 import pg from "pg";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { connectPool } from "../../dist/bullmq/index.js";
+import { localFolderOf, serveSocket, socketChannel } from "../../src/cli/pool/socket.js";
 import { Folder } from "../support/folder.js";
 import { poolCommand } from "./pool-command.js";
 import { startPostgres } from "./servers.mjs";
@@ -26,6 +29,10 @@ test("submit --wait has the output and the exit code of a job, a gang, a retry a
       3,
       /1 of 3/,
     ],
+    ["", "echo oops >&2; exit 3", "oops\n", 3, /on m: exit 3\n$/],
+    ["--members 2", "[ $RANK = 0 ] || { echo oops >&2; exit 3; }", "", 3, /exit 3: oops/],
+    ["", "echo größe", "größe\n", 0, /^$/],
+    ["", String.raw`printf "a\377"`, "a\uFFFD", 0, /not UTF-8/],
     ["--json", "true", "", 2, /cannot be used with --json/],
   ] as const) {
     const run = shell(foreground(flags, script));
@@ -46,8 +53,45 @@ test("a signal, even a repeated one, or a closed output cancels the jobs of subm
     const repeat = setInterval(() => run.isRunning() && run.signal(signal), 2);
     expect(await run.exited.finally(() => clearInterval(repeat))).toBe(signal);
   }
-  await shell(`${foreground("", "while echo y; do sleep 0.2; done")} | head -1`).exited;
+  const endless = foreground("", "while echo y; do sleep 0.2; done");
+  const piped = shell(`bash -o pipefail -c "${endless} | head -1"`);
+  expect([await piped.exited, piped.stderr]).toEqual([141, ""]);
   await expect.poll(states).toEqual(Array(5).fill("cancelled"));
+});
+
+test("submit --wait says if its output is incomplete", async () => {
+  const { shell } = await workflowPool(folder, "--cpus 1 --max-log-size 1Ki");
+  const long = shell(foreground("", "seq 9999"));
+  expect(await long.exited).toBe(0);
+  expect(long.stderr).toContain("part of the output is lost");
+  const full = shell(`${foreground("", "echo a")} > /dev/full`);
+  expect(await full.exited).toBe(2);
+  expect(full.stderr).toMatch(/^ganger: cannot write the output.*\n$/);
+});
+
+test("a sub-make gets the flags and variables, and only its recipes become jobs", async () => {
+  const { shell, write, read, states } = await workflowPool(folder, "--cpus 1");
+  write("Makefile", "all:\n\tcd . && $(MAKE) inner\ninner:\n\techo $(WORD) > out\n");
+  expect(await shell(`${recipe("SHELL=")} -n`).exited).toBe(0);
+  expect([await states(), read("out")]).toEqual([[], ""]);
+  expect(await shell(`${recipe("SHELL=")} WORD=yes`).exited).toBe(0);
+  expect([await states(), read("out")]).toEqual([["succeeded"], "yes\n"]);
+});
+
+test("a signal during an unanswered submission cancels the array, and advises no remaining runs", async () => {
+  const { shell, dir, states } = await workflowPool(folder, "--cpus 1");
+  const relay = join(dir, "relay");
+  mkdirSync(localFolderOf(relay), { recursive: true });
+  const close = await serveSocket(relay, async (request) => {
+    const reply = await socketChannel(dir).call(request);
+    if (request.kind !== "submit" || !request.job.id.endsWith("_2")) return reply;
+    run.signal("SIGTERM");
+    return run.exited;
+  });
+  onTestFinished(close);
+  const run = shell(foreground(`--dir ${relay} --array 1-9`, untilGo));
+  expect([await run.exited, run.stderr]).toEqual(["SIGTERM", ""]);
+  await expect.poll(states).toEqual(["cancelled", "cancelled"]);
 });
 
 test("a command in a job that has no pool names the flag that passes it", async () => {
@@ -55,6 +99,7 @@ test("a command in a job that has no pool names the flag that passes it", async 
   for (const line of ["submit -- true", "jobs --pool other"]) {
     const output = await exit(2, line);
     expect(output).toContain("--env GANGER_DATABASE_URL");
+    expect(output).toContain("--dir");
     expect(output).not.toContain("start ganger pool serve");
   }
 });
@@ -70,14 +115,19 @@ describe("with PostgreSQL", () => {
     onTestFinished(() => client.close());
     await expect.poll(client.machines).toHaveLength(1);
     const states = async (filter = {}) => (await client.jobs(filter)).map(({ state }) => state);
-    return { ...pool, client, states, env, url: postgres.url };
+    return { ...pool, client, states, env, postgres, url: postgres.url };
+  }
+
+  async function connect(url: string) {
+    const session = new pg.Client(url);
+    await session.connect();
+    onTestFinished(() => session.end());
+    return session;
   }
 
   test("waiting commands outlast a full database, and share one connection with a colleague", async () => {
     const { url, submit, shellWith, read, write } = await open();
-    const database = new pg.Client(url);
-    await database.connect();
-    onTestFinished(() => database.end());
+    const database = await connect(url);
     await database.query("CREATE ROLE people LOGIN CONNECTION LIMIT 0 IN ROLE ganger");
     const people = shellWith({ GANGER_DATABASE_URL: url.replace("ganger@", "people@") });
     const id = await submit("", `echo started | tee started; ${untilGo}`);
@@ -95,6 +145,69 @@ describe("with PostgreSQL", () => {
     write("go");
     for (const waiter of waiters) expect(await waiter.exited, waiter.output).toBe(0);
     expect(await people.exit(2, `wait ${id} --database ${url}x`)).toContain("does not exist");
+  });
+
+  test("a cancellation outlasts a full database", async () => {
+    const { url, shell, states } = await open();
+    const database = await connect(url);
+    await database.query("CREATE ROLE people LOGIN IN ROLE ganger");
+    const run = shell(
+      foreground(`--gpus 1 --database ${url.replace("ganger@", "people@")}`, "true"),
+    );
+    await expect.poll(() => run.stderr).toContain("waits until");
+    await database.query("ALTER ROLE people CONNECTION LIMIT 0");
+    await expect.poll(() => run.stderr).toContain("too many connections");
+    run.signal("SIGTERM");
+    await expect.poll(() => run.stderr).toContain("the cancellation waits for the database");
+    await database.query("ALTER ROLE people CONNECTION LIMIT 1");
+    expect(await run.exited).toBe("SIGTERM");
+    expect(await states()).toEqual(["cancelled"]);
+    expect(run.stderr).not.toContain("no scheduler");
+  });
+
+  test("submit --wait may start while the database restarts", async () => {
+    const { postgres, shell } = await open();
+    await postgres.crash();
+    const run = shell(foreground("", "echo done"));
+    await expect.poll(() => run.stderr).toContain("ECONNREFUSED");
+    await postgres.start();
+    expect([await run.exited, run.stdout], run.stderr).toEqual([0, "done\n"]);
+  });
+
+  test("an array is submitted in order, with few messages", async () => {
+    const { url, run, client } = await open();
+    const database = await connect(url);
+    const sent = "select from bullmq.event where queue = 'ganger.scheduler' and event = 'added'";
+    const before = (await database.query(sent)).rowCount;
+    await run("submit --gpus 1 --array 0-199 -- true");
+    expect((await database.query(sent)).rowCount - before).toSatisfy(
+      (count) => count > 0 && count < 50,
+    );
+    const indexes = (await client.jobs()).map(({ id }) => Number(id.split("_")[1]));
+    expect(indexes).toEqual([...Array(200).keys()]);
+  });
+
+  test("the scheduler deletes the old replies to a killed command", async () => {
+    const { url, shell, client, server, serve, states } = await open();
+    const database = await connect(url);
+    const count = async (table: string) =>
+      (await database.query(`select from bullmq.${table} where queue like '%.client.%'`)).rowCount;
+    server.signal("SIGTERM");
+    await server.exited;
+    const run = shell("ganger pool jobs");
+    const queued = "select from bullmq.job where data::text like '%overview%'";
+    await expect.poll(async () => (await database.query(queued)).rowCount).toBe(1);
+    run.signal("SIGKILL");
+    const next = await serve("--fair-share");
+    await expect.poll(() => count("job")).toBeGreaterThan(0);
+    next.signal("SIGTERM");
+    await next.exited;
+    await database.query(
+      "update bullmq.job set added_at_ms = 0; update bullmq.event set created_at_ms = 0",
+    );
+    await serve("--fair-share");
+    await expect.poll(async () => [await count("job"), await count("event")]).toEqual([0, 0]);
+    expect([await states(), (await client.machines()).length]).toEqual([[], 1]);
   });
 
   test("make builds its targets across a restart of the scheduler, and Ctrl-C leaves no job", async () => {
@@ -121,9 +234,7 @@ describe("with PostgreSQL", () => {
     server.signal("SIGTERM");
     await server.exited;
     const run = shell(foreground("", "echo done"));
-    const database = new pg.Client(url);
-    await database.connect();
-    onTestFinished(() => database.end());
+    const database = await connect(url);
     const isQueued =
       "state = 'waiting' and queue = 'ganger.scheduler' and data::text like '%machines%'";
     const count = async (sql: string) =>
@@ -143,9 +254,7 @@ describe("with PostgreSQL", () => {
     server.signal("SIGTERM");
     await server.exited;
     run.signal("SIGTERM");
-    const database = new pg.Client(url);
-    await database.connect();
-    onTestFinished(() => database.end());
+    const database = await connect(url);
     const queued = "select from bullmq.job where data::text like '%cancel%'";
     await expect.poll(async () => (await database.query(queued)).rowCount).toBeGreaterThan(0);
     run.signal("SIGKILL");

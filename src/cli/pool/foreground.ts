@@ -1,23 +1,24 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { atMost } from "../../agent/at-most.js";
 import type { Channel, PoolClient } from "../../bullmq/client.js";
 import { findArrayID } from "../../bullmq/job-overview.js";
 import type { JobStatus } from "../../host/pool/job.js";
-import { renderError } from "../../host/pool/member-errors.js";
+import { Warnings } from "../../protocol/warnings.js";
 import { exitCodes, type Io, printError, printResult, warn } from "../io.js";
 import type { SubmitArguments } from "./arguments.js";
 import { awaitJobs } from "./await-jobs.js";
 import { inBatches } from "./change-jobs.js";
+import { commandClient, isLockedOut } from "./command-client.js";
 import { watchDoubts } from "./doubts.js";
 import { printLogs } from "./logs.js";
 import { pause } from "./pause.js";
 import type { Shutdown } from "./shutdown.js";
-import { lastReplyMs, submit } from "./submit.js";
+import { submit } from "./submit.js";
 
 const firstDoubtMs = 30_000;
 
 /** @internal Runs `submit --wait`, and returns the exit code. If it ends early, it cancels its jobs. */
 export async function runInForeground(
-  client: PoolClient,
   channel: Channel,
   args: SubmitArguments,
   shutdown: Shutdown,
@@ -25,6 +26,14 @@ export async function runInForeground(
 ): Promise<number> {
   const { signal } = shutdown;
   const report = (message: string): void => warn(io, [message]);
+  const warnings = new Warnings(report);
+  // A workflow tool would take a timeout for a failed job.
+  const goesOn = (): boolean => {
+    if (!signal.aborted) warnings.report("no scheduler has answered yet; still waiting");
+    return true;
+  };
+  // The signal keeps a repeat of a submission from following its cancellation.
+  const client = commandClient(channel, report, { goesOn, signal });
   const sent: { id: string }[] = [];
   const send: PoolClient["submit"] = (job) => {
     // make and npx forward a signal that this process gets too, which must not leave a job behind.
@@ -32,21 +41,21 @@ export async function runInForeground(
     if (job.id) sent.push({ id: job.id });
     return client.submit(job);
   };
-  const submitted = submit({ ...client, submit: send }, args, report, signal);
+  const submitted = submit({ ...client, submit: send }, args, report, signal, channel.batchSize);
   shutdown.beforeClose = async () => {
-    const reported = submitted.catch(
-      (error) => shutdown.received && printError(io, renderError(error)),
-    );
-    await atMost(sent.length > 0 ? 30_000 : lastReplyMs + 1000, reported);
-    await cancelSent(client, sent, channel, io);
+    // On a socket, a cancellation could overtake a submission.
+    await atMost(1000, submitted);
+    await cancelSent(channel, sent, warnings, io);
   };
   const jobs = [(await submitted).status].flat();
   void pause(channel, firstDoubtMs, signal).then(() => watchDoubts(channel, jobs, report, signal));
-  const ended = await printOutput(channel, jobs, io, signal);
+  const ended = await printOutput(channel, jobs, warnOfLoss(io, warnings), signal);
   shutdown.beforeClose = undefined;
   if (ended.every(({ state }) => state === "succeeded")) return exitCodes.ok;
   const errors = { ...io, stdout: io.stderr };
-  return awaitJobs(client, ended, (lines) => printResult(errors, false, {}, lines));
+  return awaitJobs(client, ended.map(withoutOutput), (lines) =>
+    printResult(errors, false, {}, lines),
+  );
 }
 
 /** Follows rank 0 of each new job in turn, and returns their last statuses. */
@@ -62,18 +71,45 @@ async function printOutput(
   for (const job of jobs) {
     const latest = job === jobs[0] ? job : await channel.call({ kind: "job", id: job.id });
     ended.push((latest && (await printLogs(channel, latest, args, io, signal))) ?? job);
+    // The error of a write arrives later.
+    await nextTurn();
     signal.throwIfAborted();
   }
   return ended;
 }
 
+/** The marks of a log's losses would go unseen in a file or a pipe. Each write is one page of a log. */
+function warnOfLoss(io: Io, warnings: Warnings): Io {
+  const advice = "to keep it whole, redirect it within the job";
+  const write = (page: string): unknown => {
+    if (page.includes("\uFFFD"))
+      warnings.report(`the output has U+FFFD, which replaces bytes that are not UTF-8; ${advice}`);
+    if (/^\n\[\d+ bytes omitted\]\n$/.test(page))
+      warnings.report(`part of the output is lost, as beyond --max-log-size; ${advice}`);
+    return io.stdout.write(page);
+  };
+  return { ...io, stdout: { write } };
+}
+
+/** The error of rank 0 ends in its last lines, which have been printed already. */
+function withoutOutput(job: JobStatus): JobStatus {
+  const [error = "", exit = ""] = /^(exit \w+): .*/s.exec(job.members[0]?.error ?? "") ?? [];
+  return { ...job, why: job.why.replace(error, exit) };
+}
+
 /** Last first. It looks no job up, so that the requests reach a database even while no scheduler runs. */
 async function cancelSent(
-  client: PoolClient,
-  jobs: readonly { id: string }[],
   channel: Channel,
+  jobs: readonly { id: string }[],
+  warnings: Warnings,
   io: Io,
 ): Promise<void> {
+  const goesOn = (): boolean => {
+    if (!isLockedOut(channel)) return false;
+    warnings.report("the cancellation waits for the database; SIGKILL would leave the job");
+    return true;
+  };
+  const client = commandClient(channel, (message) => warnings.report(message), { goesOn });
   const cancelOne = (id: string): Promise<void> =>
     client.cancel(id).catch(({ message }: Error) => {
       if (!message.startsWith("there is no job"))

@@ -40,5 +40,5 @@ export class Shutdown {
     void this.finish();
   };
 
-  private readonly onOutputError = (): void => this.stop.abort(new Error("the output was closed"));
+  private readonly onOutputError = (error: Error): void => this.stop.abort(error);
 }

@@ -1,0 +1,21 @@
+import { type Channel, clientOf, type PoolClient } from "../../bullmq/client.js";
+import type { Timeout } from "../../bullmq/endpoint.js";
+
+/** How long a command waits for a reply. */
+export const timeoutMs = 30_000;
+
+/** @internal A client whose calls have these options beside the timeout. */
+export function commandClient(
+  channel: Channel,
+  warn: (message: string) => void,
+  options: Pick<Timeout, "goesOn" | "signal">,
+): PoolClient {
+  const call: Channel["call"] = (request, timeout) =>
+    channel.call(request, timeout && { ...timeout, ...options });
+  return clientOf({ ...channel, call }, timeoutMs, warn);
+}
+
+/** @internal Whether a request that has just timed out may never have reached the database. */
+export function isLockedOut(channel: Channel): boolean {
+  return channel.wasRefusedSince?.(performance.now() - timeoutMs) ?? false;
+}
