@@ -90,7 +90,9 @@ test("on threads the first command of the docs prints what stands there", () => 
 test("size starts its threads once, and answers as without them", () => {
   const hook = 'process.on("worker", () => console.log("new thread"));';
   writeFileSync(join(installed.folder, "hook.cjs"), hook);
-  const line = "ganger size knavigator --target p95=1m --seeds 3";
+  writeFileSync(join(installed.folder, "log.csv"), "submit,run,gpu\n0,600,8\n1,600,8\n2,600,8\n");
+  const line =
+    "ganger size log.csv --columns submit=submit,run=run,gpu=gpu --nodes 1xgpu=8 --target p95=1m --seeds 3";
   const size = (threads: number) =>
     shell(`NODE_OPTIONS="-r ./hook.cjs" ${line} --threads ${threads}`, installed.folder);
   expect(size(2)).toBe("new thread\n".repeat(2) + size(1));
