@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { jobTablesIn, outcomesOf } from "../support/job-table.js";
 import { readPage } from "../support/markdown.js";
 
-const pages = ["concepts", "internals"]
+const pages = ["concepts", "reference", "internals"]
   .flatMap((folder) =>
     readdirSync(join(import.meta.dirname, "../../docs", folder)).map((name) => `${folder}/${name}`),
   )
