@@ -79,13 +79,13 @@ export function advanceWith(
   const { requests = [], maxSteps = defaultMaxSteps, events: wantsEvents = false } = call;
 
   const view = openView(state, host, wantsEvents, shortcuts);
-  if (wantsEvents && reportsWaiting) noteBlocked(view);
+  const tracker = wantsEvents && reportsWaiting ? noteBlocked(view) : undefined;
   fireTimers(view, asDouble(now));
   applyRequests(view, requests);
   const warnings = findWarnings(view, call);
   if (call.maxAttempts !== undefined) view.attemptsLeft = call.maxAttempts;
   const more = runCycle(view, maxSteps);
-  noteWaiting(view, state);
+  if (tracker !== undefined) noteWaiting(view, tracker, state);
   const result = finishCall(view, more);
   if (warnings === undefined) return result;
   return { ...result, response: Object.freeze({ ...result.response, warnings }) };

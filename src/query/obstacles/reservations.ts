@@ -25,6 +25,7 @@ import type { ReservationEntry } from "../../core/index/reservations/reservation
 import { findShortScopes } from "../../core/ledger/shortages.js";
 import type { View } from "../../core/ledger/view.js";
 import type { MemberName } from "../../core/model/application/claim.js";
+import { isPause } from "../../core/model/application/postponement.js";
 import { isService } from "../../core/model/application/service.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
 import { amountIn } from "../../core/model/resources/amounts.js";
@@ -124,7 +125,8 @@ export function whyNoReservation(
   return {
     ...(endless.length > 0 && { longRunning: namesOf(endless) }),
     ...(services.length > 0 && { services: namesOf(services) }),
-    ...optional(suspension?.passedBy ? "suspendedUntil" : "pausedUntil", suspension?.until),
+    ...(suspension &&
+      optional(isPause(suspension) ? "pausedUntil" : "suspendedUntil", suspension.until)),
   };
 }
 

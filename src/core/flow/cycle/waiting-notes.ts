@@ -16,14 +16,15 @@ import { tallyRefusals } from "../member/tally-refusals.js";
  * Records the blocked asks at the start of a call, so that events depend only on the two states.
  * Reuses the previous call's result if there is one. Source: C-232.
  */
-export function noteBlocked(view: View): void {
+export function noteBlocked(view: View): BlockTracker {
   const { index, state, partitions } = view;
   const known = index.blockTrackers.get(state);
   view.tracker = known ?? new BlockTracker();
-  if (known !== undefined) return;
+  if (known !== undefined) return known;
   const { now } = refreshTracked(view.tracker, partitions, leavesOf(partitions));
   for (const key of findBlocked(now).keys()) view.tracker.held.add(key);
   index.blockTrackers.set(state, view.tracker);
+  return view.tracker;
 }
 
 /** Emits the unblocked event for an ask that is about to be placed. */
@@ -38,11 +39,11 @@ export function noteUnblocked(view: View, ask: MemberEntry): void {
 /**
  * Emits events for asks that became unblocked, blocked or filtered out.
  *
+ * @param tracker  the result of `noteBlocked`
  * @param before  the state at the start of the call
  */
-export function noteWaiting(view: View, before: SchedulerState): void {
-  const { partitions, index, tracker } = view;
-  if (tracker === null) return;
+export function noteWaiting(view: View, tracker: BlockTracker, before: SchedulerState): void {
+  const { partitions, index } = view;
   // A reload may change or rebuild any entry.
   const isKept = index.blockTrackers.delete(before);
   const gone = isKept ? [] : tracker.clear();

@@ -89,5 +89,12 @@ function kindOfNode(victims: VictimSet, { app }: Demand, node: NodeEntry | null)
 
 function takeDistinct<T>(items: readonly T[], kindOf: (item: T) => string, count: number): T[] {
   const kinds = new Set<string>();
-  return items.filter((item) => kinds.size < count && kinds.size < kinds.add(kindOf(item)).size);
+  const taken: T[] = [];
+  for (const item of items) {
+    if (taken.length >= count) break;
+    const kind = kindOf(item);
+    if (!kinds.has(kind)) taken.push(item);
+    kinds.add(kind);
+  }
+  return taken;
 }
