@@ -65,6 +65,22 @@ const deviations = [
     ask: "equal6-0",
     startsBy: (42 * 60 + 15) * minute + 25,
   },
+  // A window and no limits. A single ask reserves for the window's end, and would plan again once it
+  // starves. No call is due then, so a gang waits for its own starvation threshold.
+  {
+    file: "single-holder-begins-to-starve.json",
+    check: "9-wake",
+    ask: "j4-0",
+    startsBy: 35 * minute,
+  },
+  // A driver, flavors, a maximum and a reload that swaps the GPU models. A worker could start beside a
+  // holder once it starves, but no call is due until that holder plans again.
+  {
+    file: "worker-starves-beside-a-holder.json",
+    check: "9-wake",
+    ask: "j2-3",
+    startsBy: 190 * minute,
+  },
 ];
 
 test("each saved deviation has its delay", () => {
