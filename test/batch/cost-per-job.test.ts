@@ -178,3 +178,32 @@ describe.each(["gpu", "vcore"])(
     });
   },
 );
+
+test("the backlog is not planned on a node that a gang needs for its rack", slow, () => {
+  function workPerRelease(backlog) {
+    const machines = range(32).map((i) => ({
+      size: { gpu: 8, memory: 4096 },
+      attributes: { rack: `r${i >> 2}`, model: "a" },
+    }));
+    const cluster = new Cluster(machines, { q: {} }, { core, constraints: true });
+    // The first rack is free in an hour. So is one node of each other rack, which is of no use.
+    for (const i of range(32)) {
+      const limit = i < 4 || i % 4 === 0 ? hour : 9 * hour;
+      cluster.tasks(`runs${i}`, "q", 1, 8, { on: [i + 1], limit });
+    }
+    cluster.gang("wide", "q", [[4, 8, undefined, { required: "rack" }]]);
+    cluster.together(() => {
+      for (const i of range(backlog)) {
+        const group = [1, { gpu: 1, memory: 2048 + i }, selecting({ model: "a" })];
+        cluster.gang(`j${i}`, "q", [group], { plain: true, limit: 5 * hour });
+      }
+    });
+    cluster.wait(11 * minute);
+    cluster.end("runs0");
+    const work = core.workOf(() => cluster.end("runs1"));
+    for (const id of ["runs2", "runs3"]) cluster.end(id);
+    expect(cluster.running("wide")).toBe(4);
+    return work;
+  }
+  expect(workPerRelease(1000) / workPerRelease(100)).toBeLessThan(2);
+});
