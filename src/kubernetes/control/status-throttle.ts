@@ -62,6 +62,9 @@ function staysFarBack({ backlogKey }: WaitingPod, written: WriteRecord["written"
 /** A record is dropped when its pod has not been pending for this long. */
 const retentionMs = 60_000;
 
+/** A burst has the updates of this long. */
+export const burstPeriodMs = 5000;
+
 const byPrecedence = inOrder<Due>(
   ascending((due) => due.rank),
   ascending((due) => (due.pod.backlogKey === undefined ? 0 : 1)),
@@ -84,7 +87,7 @@ export class StatusThrottle {
    */
   constructor(
     private readonly perSecond: number,
-    private readonly atOnce = 5 * perSecond,
+    private readonly atOnce = (perSecond * burstPeriodMs) / 1000,
   ) {
     this.allowance = perSecond;
   }

@@ -2,7 +2,8 @@ import type { Millis } from "../../core/base/time.js";
 import type { WaitingPod } from "../reconcile/waiting-pods.js";
 import { type Api, ApiError, mergePatch, orElse } from "./api.js";
 import { timeOf, warningAbout } from "./event.js";
-import { StatusThrottle, type StatusUpdate } from "./status-throttle.js";
+import { pauseFor } from "./pause.js";
+import { burstPeriodMs, StatusThrottle, type StatusUpdate } from "./status-throttle.js";
 
 /**
  * Publishes pending reasons in the `PodScheduled` condition and in events, and the nominated node
@@ -38,6 +39,26 @@ export class StatusWriter {
     } finally {
       this.isWriting = false;
     }
+  }
+
+  /**
+   * Keeps writing until the next pending reasons are due. On a large cluster that takes minutes, and
+   * one `update` writes only one burst.
+   *
+   * @internal
+   */
+  async continueFor(
+    ms: Millis,
+    listPods: () => Iterable<WaitingPod>,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const endAt = performance.now() + ms;
+    while (endAt - performance.now() > burstPeriodMs) {
+      await pauseFor(burstPeriodMs, signal);
+      if (signal.aborted) return;
+      await this.update(listPods(), Date.now());
+    }
+    await pauseFor(Math.max(0, endAt - performance.now()), signal);
   }
 
   private async write(update: StatusUpdate, now: Millis): Promise<void> {

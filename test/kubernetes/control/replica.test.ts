@@ -5,6 +5,7 @@ import { Replica } from "../../../src/kubernetes/control/replica.js";
 import { historyOf } from "../../../src/kubernetes/reconcile/history.js";
 import * as waitingPods from "../../../src/kubernetes/reconcile/waiting-pods.js";
 import { Forecast } from "../../../src/query/forecast.js";
+import { slow } from "../../support/tiers.js";
 import type { Json } from "../bed/api.js";
 import { ObjectCluster } from "../support/object-cluster.js";
 import { nodes, pod, runningOn } from "../support/objects.js";
@@ -77,4 +78,34 @@ test("a forecast does not wait for the pending reasons of a long backlog", {
   const messages = lead();
   await expect.poll(() => run.mock.calls.length, { timeout }).toBeGreaterThan(0);
   expect(messages).toEqual([]);
+});
+
+test("reasons that took long to compute are written before the next are due", {
+  ...slow,
+  timeout,
+}, async () => {
+  const [explain, now] = [waitingPods.explainPods, performance.now.bind(performance)];
+  let costlyPasses = 0;
+  vi.spyOn(performance, "now").mockImplementation(() => now() + costlyPasses * 60_000);
+  vi.spyOn(waitingPods, "explainPods").mockImplementation((...args) => {
+    const pods = explain(...args);
+    if (pods.length > 0) costlyPasses++;
+    return pods;
+  });
+  const messages = lead();
+  await expect.poll(() => messages, { timeout }).toHaveLength(1);
+  expect(costlyPasses).toBe(1);
+});
+
+test("an earlier reason is not written after a binding, a deletion or another nomination", () => {
+  const cluster = new ObjectCluster([])
+    .add(pod("bound"))
+    .wait(1000)
+    .add(pod("deleted"), pod("waits"));
+  const before = waitingPods.waitingPods(cluster.shim, cluster.now);
+  expect(before).toHaveLength(3);
+  cluster.add(...nodes("a1")).delete("Pod/deleted");
+  const holds = (each) => waitingPods.isStillWaiting(cluster.shim.book, each);
+  expect(before.filter(holds).map(({ name }) => name)).toEqual(["waits"]);
+  expect(before.some((each) => holds({ ...each, nominatedNodeName: "a1" }))).toBe(false);
 });
