@@ -179,31 +179,52 @@ describe.each(["gpu", "vcore"])(
   },
 );
 
-test("the backlog is not planned on a node that a gang needs for its rack", slow, () => {
-  function workPerRelease(backlog) {
+describe("the backlog is not planned on the nodes of a gang that cannot move", slow, () => {
+  /** 32 nodes in racks of four. `hoursOf` gives the limit of the job on each; 0: it is free. */
+  function clusterWith(hoursOf) {
     const machines = range(32).map((i) => ({
       size: { gpu: 8, memory: 4096 },
-      attributes: { rack: `r${i >> 2}`, model: "a" },
+      attributes: { name: `n${i}`, rack: `r${i >> 2}`, model: i < 24 ? "a" : "b" },
     }));
-    const cluster = new Cluster(machines, { q: {} }, { core, constraints: true });
-    // The first rack is free in an hour. So is one node of each other rack, which is of no use.
-    for (const i of range(32)) {
-      const limit = i < 4 || i % 4 === 0 ? hour : 9 * hour;
-      cluster.tasks(`runs${i}`, "q", 1, 8, { on: [i + 1], limit });
-    }
-    cluster.gang("wide", "q", [[4, 8, undefined, { required: "rack" }]]);
+    const cluster = new Cluster(machines, { q: {}, other: {} }, { core, constraints: true });
+    for (const i of range(32).filter(hoursOf))
+      cluster.tasks(`runs${i}`, "q", 1, 8, { on: [i + 1], limit: hoursOf(i) * hour });
+    return cluster;
+  }
+
+  function addBacklog(cluster, count) {
+    cluster.wait(minute);
     cluster.together(() => {
-      for (const i of range(backlog)) {
-        const group = [1, { gpu: 1, memory: 2048 + i }, selecting({ model: "a" })];
-        cluster.gang(`j${i}`, "q", [group], { plain: true, limit: 5 * hour });
+      for (const i of range(count)) {
+        const group = [1, { gpu: 1, memory: 2048 + i }, selecting({ rack: "r0" })];
+        cluster.gang(`j${i}`, "other", [group], { plain: true, limit: 5 * hour });
       }
     });
     cluster.wait(11 * minute);
-    cluster.end("runs0");
-    const work = core.workOf(() => cluster.end("runs1"));
-    for (const id of ["runs2", "runs3"]) cluster.end(id);
-    expect(cluster.running("wide")).toBe(4);
-    return work;
   }
-  expect(workPerRelease(1000) / workPerRelease(100)).toBeLessThan(2);
+
+  function workToEnd(cluster, ...nodes) {
+    return core.workOf(() => cluster.together(() => nodes.map((i) => cluster.end(`runs${i}`))));
+  }
+
+  test("no other rack holds it", () => {
+    const cluster = clusterWith((i) => (i < 4 || i % 4 === 0 ? 1 : 9));
+    cluster.gang("wide", "q", [[4, 8, undefined, { required: "rack" }]]);
+    addBacklog(cluster, 1000);
+    cluster.end("runs0");
+    expect(workToEnd(cluster, 1, 2)).toBeLessThan(100_000);
+    cluster.end("runs3");
+    expect(cluster.running("wide")).toBe(4);
+  });
+
+  test("it has an anti-affinity, and another holder could use the other nodes", () => {
+    const cluster = clusterWith((i) => [1, 1, 1, 1, 0, 0, 0][i] ?? 9);
+    cluster.gang("wide", "q", [
+      [4, 8, affinity("podAntiAffinity", "wide", "name", { model: "a" })],
+    ]);
+    cluster.gang("wider", "q", [[8, 8]]);
+    addBacklog(cluster, 1000);
+    expect(workToEnd(cluster, 0, 1, 2, 3)).toBeLessThan(100_000);
+    expect(cluster.running("wide")).toBe(4);
+  });
 });
