@@ -59,6 +59,21 @@ test("a signal, even a repeated one, or a closed output cancels the jobs of subm
   await expect.poll(states).toEqual(Array(5).fill("cancelled"));
 });
 
+test("a second Ctrl-C says how to quit a cancellation that gets no answer", async () => {
+  const { shell, server } = await workflowPool(folder, "--cpus 1");
+  const run = shell(`sh -c "ulimit -c 0; exec ${foreground("--gpus 99", "true")}"`);
+  await expect.poll(() => run.stderr).toContain("waits until");
+  server.signal("SIGTERM");
+  await server.exited;
+  const interrupt = () => {
+    run.signal("SIGINT");
+    return run.stderr;
+  };
+  await expect.poll(interrupt).toContain("Ctrl-\\ quits");
+  run.signal("SIGQUIT");
+  expect(await run.exited).toBe("SIGQUIT");
+});
+
 test("submit --wait says if its output is incomplete", async () => {
   const { shell } = await workflowPool(folder, "--cpus 1 --max-log-size 1Ki");
   const long = shell(foreground("", "seq 9999"));

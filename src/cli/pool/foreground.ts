@@ -37,7 +37,7 @@ export async function runInForeground(
   const sent: { id: string }[] = [];
   const send: PoolClient["submit"] = (job) => {
     // make and npx forward a signal that this process gets too, which must not leave a job behind.
-    shutdown.ignoresRepeats = true;
+    shutdown.onRepeat = () => warnings.report("cancelling; Ctrl-\\ quits, but may leave the job");
     if (job.id) sent.push({ id: job.id });
     return client.submit(job);
   };

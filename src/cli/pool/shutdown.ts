@@ -7,8 +7,8 @@ export class Shutdown {
   readonly signal: AbortSignal = this.stop.signal;
   /** What the command has to complete while it is still connected. */
   beforeClose: (() => Promise<void>) | undefined;
-  /** Otherwise a second signal ends the process at once. */
-  ignoresRepeats = false;
+  /** Handles the signals after the first. Without it, a repeat ends the process at once. */
+  onRepeat: (() => void) | undefined;
   /** The first signal. */
   received: NodeJS.Signals | undefined;
   private finished: Promise<void> | undefined;
@@ -34,7 +34,8 @@ export class Shutdown {
   }
 
   private readonly onSignal = (signal: NodeJS.Signals): void => {
-    if (!this.ignoresRepeats) process.off(signal, this.onSignal);
+    if (!this.onRepeat) process.off(signal, this.onSignal);
+    else if (this.received) this.onRepeat();
     this.received ??= signal;
     this.stop.abort(new Error(`interrupted by ${signal}`));
     void this.finish();
