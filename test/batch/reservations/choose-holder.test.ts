@@ -88,3 +88,17 @@ test.each([
   cluster.wait(12 * hour);
   expect(cluster.waitOf("wide")).toBe(hour);
 });
+
+test("an urgent job that has waited behind an older one of its leaf gets the next reservation", () => {
+  const cluster = new Cluster(nodesOf(1, 8), { a: { prioritySort: false }, b: {} });
+  cluster.tasks("running", "b", 1, 6, lasting(hour));
+  cluster.tasks("holder", "b", 1, 8, lasting(hour, { priority: 9 }));
+  cluster.tasks("rival", "b", 1, 8, lasting(hour, { priority: 3 }));
+  cluster.tasks("older", "a", 1, 8, lasting(hour));
+  cluster.wait(minute);
+  cluster.tasks("urgent", "a", 1, 8, lasting(hour, { priority: 5 }));
+  const holders = () => [...cluster.jobs.keys()].filter((id) => cluster.reservationOf(id));
+  expect(holders()).toEqual(["holder"]);
+  cluster.wait(hour);
+  expect(holders()).toEqual(["urgent"]);
+});
