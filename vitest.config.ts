@@ -1,9 +1,10 @@
 import { resolve } from "node:path";
 import { defineConfig } from "vitest/config";
 import { longTierNote } from "./test/support/long-tier-note.js";
+import { plainExports } from "./test/support/plain-exports.js";
 
 export default defineConfig({
-  plugins: [longTierNote],
+  plugins: [longTierNote, plainExports],
   // The programs of docs/examples import the package by its name.
   resolve: {
     alias: [{ find: /^ganger\/(host|sqlite)$/, replacement: resolve("src/$1/index.ts") }],
