@@ -4,7 +4,7 @@
 
 lacks() {
   echo "This step needs $1, which is missing and cannot be installed."
-  touch "$log.lacks"
+  echo "$1" > "$log.lacks"
   exit 1
 }
 
@@ -63,7 +63,7 @@ step_site() { npm run docs; }
 
 step_start() { npm start; }
 
-step_test() { npm test; }
+step_test() { nice -n 10 npm test; }
 
 step_long() {
   local fewer=yes
@@ -86,7 +86,7 @@ find_newer_node() {
 step_package() {
   if ! find_newer_node; then
     [ -z "$full" ] || lacks "Node 24 or later (NEWER_NODE)"
-    echo "The trace on a newer Node is not tested, because none can be installed."
+    echo "Left out of package, for lack of Node 24 or later: the trace on a newer Node" >> "$work/left-out"
   fi
   ALL_FAULTS=$full npm run test:package
 }

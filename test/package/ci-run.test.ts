@@ -36,6 +36,21 @@ test("--full runs every step, and the default leaves out those with add-ons and 
     "pytorch",
     "snakemake",
   ]);
+  expect(usual.stdout).toContain(`\nLeft out, without --full: ${leftOut.join(" ")}\n`);
+  expect(full.stdout).not.toContain("Left out");
+});
+
+test("the run ends with the time of each step, and the steps that were not named", () => {
+  expect(run({}, "lint").stdout.trimEnd().split("\n").slice(-6)).toEqual([
+    ...["install", "build", "lint"].map((name) =>
+      expect.stringMatching(`^${name} +passed +\\d+ s$`),
+    ),
+    expect.stringMatching(/^total +\d+ s$/),
+    expect.stringMatching(
+      /^Left out, because other steps were named: types workflow .* snakemake$/,
+    ),
+    "3 passed, 0 failed",
+  ]);
 });
 
 test.each([
@@ -50,19 +65,25 @@ test.each([
 
 test("only the default tier skips a step whose program is missing, and says so", () => {
   const commands = { browser: "lacks Chromium" };
-  expect(run(commands)).toMatchObject({ status: 0, last: expect.stringMatching(/, 1 skipped$/) });
+  const { status, stdout, started } = run(commands);
+  expect(status).toBe(0);
+  expect(stdout).toMatch(/^browser +skipped /m);
+  expect(stdout).toContain(
+    `Left out, for lack of Chromium: browser\n${started.length - 1} passed, 0 failed, 1 skipped\n`,
+  );
   expect(run(commands, "--full").status).toBe(1);
 });
 
 test("a lint error ends the run, also in the background", () => {
   const { status, started, stdout } = run({ lint: "false", cluster: "sleep 100" });
   expect([status, started.includes("test")]).toEqual([1, false]);
-  expect(stdout).toMatch(/^cluster +unfinished$/m);
+  expect(stdout).toMatch(/^cluster +unfinished +\d+ s$/m);
+  expect(stdout).toMatch(/^test +not started, because the run ended early$/m);
 });
 
 test.each(["INT", "TERM"])("SIG%s ends the run, and keeps the output so far", (signal) => {
   const { status, started, stdout } = run({ test: `echo hangs; kill -${signal} $$; sleep 100` });
-  expect([status, started.includes("browser")]).toEqual([1, false]);
+  expect([status, started.includes("seeds")]).toEqual([1, false]);
   expect(stdout).toContain("== output of test so far\nhangs\n");
 });
 
