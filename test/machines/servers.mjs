@@ -23,10 +23,14 @@ function find(program) {
   return path;
 }
 
-/** Below the ports of outgoing connections, which could take it while its server restarts. */
+/**
+ * Nothing else may take the port while its server restarts. So it lies below the ports of gangs and
+ * of outgoing connections, and each of the two workers has its own range.
+ */
 async function freePort() {
+  const first = Number(process.env.VITEST_POOL_ID) % 2 ? 10_000 : 15_000;
   for (;;) {
-    const port = 15_000 + Math.floor(Math.random() * 15_000);
+    const port = first + Math.floor(Math.random() * 5000);
     const server = createServer().listen(port, "127.0.0.1");
     const [listening] = await Promise.allSettled([once(server, "listening")]);
     if (listening.status === "rejected") continue;

@@ -39,7 +39,8 @@ test.each(submissions)(
     const leader = serve();
     await expect.poll(() => leader.output).toContain("is the leader");
     const standby = serve();
-    const agents = new Map([1, 2, 3].map((host) => [`127.0.0.${host}`, agent(`127.0.0.${host}`)]));
+    // On 127.0.0.1, the agents of another test file may be probing the port of this gang.
+    const agents = new Map([2, 3, 4].map((host) => [`127.0.0.${host}`, agent(`127.0.0.${host}`)]));
     const client = await connectPool({ connection: postgres.url, warn() {} });
     onTestFinished(() => client.close());
     await expect.poll(() => client.machines(), { interval: 1000 }).toHaveLength(3);
