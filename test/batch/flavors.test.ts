@@ -9,6 +9,7 @@ import {
   renderExplanation,
 } from "../../src/index.js";
 import { restore, snapshot } from "../../src/protocol/index.js";
+import { slow } from "../support/tiers.js";
 import { Cluster, day, hour, minute, nodesOf, range, second } from "./support/cluster.js";
 
 const partition = {
@@ -301,64 +302,70 @@ describe("K-08 queries", () => {
   });
 });
 
-test("the owners of two flavors do not displace each other's reservations without end", () => {
-  const queues = [
-    { name: "a", guaranteed: { "gpu@fast": 128 } },
-    { name: "b", guaranteed: { "gpu@slow": 128 }, max: { "gpu@fast": 256 } },
-    { name: "d" },
-  ];
-  const config = {
-    partitions: [{ name: "default", ...partition, root: { name: "root", submitAcl: "*", queues } }],
-  };
-  const nodes = range(24).map((i) =>
-    machineRequest({
-      name: `n${i}`,
-      capacity: { gpu: 8 },
-      labels: { model: i % 2 ? "fast" : "slow" },
-    }),
-  );
-  // The queue, members, GPUs of each, and limit in hours.
-  const jobs = [
-    ["b", 4, 4, 1],
-    ["b", 3, 8, 5],
-    ["d", 1, 2, 5],
-    ["a", 2, 8, 5],
-    ["a", 3, 2, 2],
-    ["a", 2, 8, 5],
-    ["b", 2, 8, 5],
-    ["a", 2, 2, 40],
-    ["a", 4, 4, 9],
-    ["a", 4, 8],
-    ["a", 4, 2, 1],
-    ["a", 4, 2, 2],
-    ["b", 2, 8],
-    ["b", 3, 8, 2],
-    ["b", 2, 2, 40],
-  ].flatMap(([queue, members, gpu, limit], i) =>
-    jobRequests({
-      id: `j${i}`,
-      queue: `root.${queue}`,
-      members,
-      each: { gpu },
-      runTimeLimit: limit && limit * hour,
-    }),
-  );
-  const windows = [{ startAt: 4 * hour, endAt: 6 * hour, evict: true }];
-  const requests = range(16).map((i) => ({
-    kind: "node",
-    action: "UPDATE",
-    nodeID: `n${i}`,
-    windows,
-  }));
-  let questions = 0;
-  const conditionsOf = () => void expect(++questions).toBeLessThan(20_000);
-  const full = advance(
-    createState({ config, profile: "batch" }),
-    { requests: [...nodes, ...jobs] },
-    0,
-  );
-  const { state } = advance(full.state, { requests }, second, { conditionsOf });
-  const { reservations } = state.partitions[0];
-  expect(reservations.length).toBeGreaterThan(1);
-  expect(advance(state, {}, second).state.partitions[0].reservations).toEqual(reservations);
-});
+test(
+  "the owners of two flavors do not displace each other's reservations without end",
+  slow,
+  () => {
+    const queues = [
+      { name: "a", guaranteed: { "gpu@fast": 128 } },
+      { name: "b", guaranteed: { "gpu@slow": 128 }, max: { "gpu@fast": 256 } },
+      { name: "d" },
+    ];
+    const config = {
+      partitions: [
+        { name: "default", ...partition, root: { name: "root", submitAcl: "*", queues } },
+      ],
+    };
+    const nodes = range(24).map((i) =>
+      machineRequest({
+        name: `n${i}`,
+        capacity: { gpu: 8 },
+        labels: { model: i % 2 ? "fast" : "slow" },
+      }),
+    );
+    // The queue, members, GPUs of each, and limit in hours.
+    const jobs = [
+      ["b", 4, 4, 1],
+      ["b", 3, 8, 5],
+      ["d", 1, 2, 5],
+      ["a", 2, 8, 5],
+      ["a", 3, 2, 2],
+      ["a", 2, 8, 5],
+      ["b", 2, 8, 5],
+      ["a", 2, 2, 40],
+      ["a", 4, 4, 9],
+      ["a", 4, 8],
+      ["a", 4, 2, 1],
+      ["a", 4, 2, 2],
+      ["b", 2, 8],
+      ["b", 3, 8, 2],
+      ["b", 2, 2, 40],
+    ].flatMap(([queue, members, gpu, limit], i) =>
+      jobRequests({
+        id: `j${i}`,
+        queue: `root.${queue}`,
+        members,
+        each: { gpu },
+        runTimeLimit: limit && limit * hour,
+      }),
+    );
+    const windows = [{ startAt: 4 * hour, endAt: 6 * hour, evict: true }];
+    const requests = range(16).map((i) => ({
+      kind: "node",
+      action: "UPDATE",
+      nodeID: `n${i}`,
+      windows,
+    }));
+    let questions = 0;
+    const conditionsOf = () => void expect(++questions).toBeLessThan(20_000);
+    const full = advance(
+      createState({ config, profile: "batch" }),
+      { requests: [...nodes, ...jobs] },
+      0,
+    );
+    const { state } = advance(full.state, { requests }, second, { conditionsOf });
+    const { reservations } = state.partitions[0];
+    expect(reservations.length).toBeGreaterThan(1);
+    expect(advance(state, {}, second).state.partitions[0].reservations).toEqual(reservations);
+  },
+);

@@ -6,6 +6,7 @@ import {
   outstanding,
   renderExplanation,
 } from "../../src/index.js";
+import { slow } from "../support/tiers.js";
 import { day, hour, minute, nodesOf, range, stopMs } from "./support/cluster.js";
 import { configOf, SharedCluster, tenants } from "./support/shared-cluster.js";
 
@@ -108,7 +109,7 @@ describe("K-10 to K-13 starts", () => {
     expect(cluster.reservationOf("x").startAt).toBe(6 * hour);
   });
 
-  test("a gang of all nodes reserves for the end of a rolling upgrade", () => {
+  test("a gang of all nodes reserves for the end of a rolling upgrade", slow, () => {
     const cluster = new SharedCluster(nodesOf(100, 8));
     cluster.send(
       range(100).map((i) => update(i + 1, [{ startAt: i * hour, endAt: (i + 1) * hour }])),
@@ -404,7 +405,7 @@ describe("K-12 predicted run times", () => {
     expect(cluster.waitOf("x")).toBe(hour);
   });
 
-  test("a stream of brief jobs does not push a gang past the window", () => {
+  test("a stream of brief jobs does not push a gang past the window", slow, () => {
     const cluster = withHistory(evicting);
     for (const i of range(30))
       cluster.later(i * 6 * minute, () => cluster.tasks(`brief${i}`, "a", 1, 8, brief));

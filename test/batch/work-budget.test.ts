@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { advance } from "../../src/index.js";
 import { decodeInput, snapshot } from "../../src/protocol/index.js";
+import { slow } from "../support/tiers.js";
 import { Cluster, minute, nodesOf, owner, range } from "./support/cluster.js";
 
 /** 40 jobs of different sizes fit no node whatever is evicted, and the last job finds a victim. */
@@ -34,7 +35,7 @@ test.each(["batch", "classic"])("failed searches count, and no decision changes:
   }
 });
 
-test("the budget also holds while an eviction limit makes preemptors wait", () => {
+test("the budget also holds while an eviction limit makes preemptors wait", slow, () => {
   const evictions = { perQueueAndMinute: 1 };
   const cluster = new Cluster(nodesOf(12, { gpu: 8, memory: 99 }), owner(80), { evictions });
   cluster.tasks("service", "b", 12, 8);

@@ -99,7 +99,7 @@ test("no CSV cell starts a formula", async () => {
   expect(readFileSync(csv, "utf8")).not.toMatch(/[,;]"?[=@+-]/);
 });
 
-test("recorded and simulated waits of the same jobs are shown side by side", async () => {
+test("recorded and simulated waits of the same jobs are shown side by side", slow, async () => {
   const rows = [7200, 10_800, -1].map(
     (wait, i) => `${i + 1} 0 ${wait} 3600 1 -1 -1 1 -1 -1 1 1 1 -1 1 -1 -1 -1\n`,
   );
@@ -112,7 +112,7 @@ test("recorded and simulated waits of the same jobs are shown side by side", asy
   expect(stdout).toMatch(/calibration of as-is\n.*\nall jobs +2 +2.5 h +2.0 h +3.0 h +30 min/);
 });
 
-test("a required level trades waiting time for fewer domains", async () => {
+test("a required level trades waiting time for fewer domains", slow, async () => {
   // Two gangs of three nodes leave one node free in each rack of four.
   const rows = "0,36000,24,a\n0,36000,24,a\n0,36000,16,a\n";
   const args = log(rows, 8).map((arg) => arg.replace("xgpu=8", "xgpu=8,rack:4"));

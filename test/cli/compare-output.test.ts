@@ -10,6 +10,7 @@ import { resultOf } from "../../src/report/result.js";
 import { aJob, aRun } from "../report/a-run.js";
 import { ganger, gangerLater } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
+import { slow } from "../support/tiers.js";
 
 const folder = new Folder();
 const page = join(folder.path, "page.html");
@@ -46,7 +47,7 @@ test("a comparison has p95 intervals, causes, a legend and recorded waits", asyn
   expect(recorded).toEqual(["recorded_wait_s", "0", "3600", "7200"]);
 });
 
-test("JSON has the p95 of all jobs", async () => {
+test("JSON has the p95 of all jobs", slow, async () => {
   const { settings } = JSON.parse((await gangerLater(...compare, "--exact", "--json")).stdout);
   expect(settings[1].wait.p95).toMatchObject({ mean: hour, difference: { mean: -hour } });
 });

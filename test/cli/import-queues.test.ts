@@ -9,6 +9,7 @@ import { importQueues } from "../../src/sim/queues/import-queues.js";
 import { simulate } from "../../src/sim/run/simulate.js";
 import { ganger } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
+import { slow } from "../support/tiers.js";
 
 const folder = new Folder();
 const gpu = "nvidia.com/gpu";
@@ -510,7 +511,7 @@ describe.each<[string, (names: readonly string[]) => string]>([
     expect(Object.keys(read(chain(50)).queues).join()).toContain("q48.q49");
   });
 
-  test.each([51, 5000])("is refused with %i", (length) => {
+  test.each([51, 5000])("is refused with %i", slow, (length) => {
     expect(() => read(chain(length))).toThrow('above "q50" is over 50 levels deep');
   });
 });

@@ -6,6 +6,7 @@ import { readObjects } from "../../src/kubernetes/exports/read-objects.js";
 import { streamObjects } from "../../src/kubernetes/exports/stream-objects.js";
 import { ganger, gangerLater } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
+import { slow } from "../support/tiers.js";
 
 const folder = new Folder();
 const examples = join(import.meta.dirname, "../../docs/examples/cluster");
@@ -110,7 +111,7 @@ describe("exports", () => {
     expect(explain(pods, "nodes-one-missing.json").stderr).toMatch(/lacks 1 node .*"gpu-1"/);
   });
 
-  test("a streamed export gives the same answer", () => {
+  test("a streamed export gives the same answer", slow, () => {
     const read = readObjects(readFileSync(pods, "utf8"));
     const list = JSON.stringify({ items: read.ok ? read.objects : [], kind: "List" });
     const path = join(folder.path, "pods.json.gz");

@@ -22,6 +22,7 @@ import {
 } from "../kubernetes/support/objects.js";
 import { ownedBy } from "../kubernetes/support/operator-pods.js";
 import { gangerLater } from "../support/cli.js";
+import { slow } from "../support/tiers.js";
 
 const folder = mkdtempSync(join(tmpdir(), "ganger-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -118,20 +119,24 @@ test.each([
   expect(stderr).not.toContain("is ignored");
 });
 
-test("a WorkloadPriorityClass orders the jobs that wait, and a missing one is named", async () => {
-  const high = object("kueue.x-k8s.io/v1beta1", "WorkloadPriorityClass", "high", { value: 9 });
-  const urgent = merge(inTeam, labelled({ "kueue.x-k8s.io/priority-class": "high" }));
-  const work = [pod("a-plain", inTeam), pod("z-urgent", urgent)];
-  const site = [...nodes("a1 a2"), ...work, ...kueueSite];
-  const ordered = await live([...site, high], ["explain"]);
-  expect(ordered.stdout).toMatch(/a-plain" waits/);
-  expect(ordered.stderr).not.toContain("WorkloadPriorityClass");
-  const options = exported({ nodes: nodes("a1 a2"), pods: work, queues: [...kueueSite, high] });
-  expect((await gangerLater("explain", ...options)).stdout).toBe(ordered.stdout);
-  const missing = await live(site, ["explain"]);
-  expect(missing.stdout).toMatch(/z-urgent" waits/);
-  expect(missing.stderr).toContain('the WorkloadPriorityClass "high" is missing');
-});
+test(
+  "a WorkloadPriorityClass orders the jobs that wait, and a missing one is named",
+  slow,
+  async () => {
+    const high = object("kueue.x-k8s.io/v1beta1", "WorkloadPriorityClass", "high", { value: 9 });
+    const urgent = merge(inTeam, labelled({ "kueue.x-k8s.io/priority-class": "high" }));
+    const work = [pod("a-plain", inTeam), pod("z-urgent", urgent)];
+    const site = [...nodes("a1 a2"), ...work, ...kueueSite];
+    const ordered = await live([...site, high], ["explain"]);
+    expect(ordered.stdout).toMatch(/a-plain" waits/);
+    expect(ordered.stderr).not.toContain("WorkloadPriorityClass");
+    const options = exported({ nodes: nodes("a1 a2"), pods: work, queues: [...kueueSite, high] });
+    expect((await gangerLater("explain", ...options)).stdout).toBe(ordered.stdout);
+    const missing = await live(site, ["explain"]);
+    expect(missing.stdout).toMatch(/z-urgent" waits/);
+    expect(missing.stderr).toContain('the WorkloadPriorityClass "high" is missing');
+  },
+);
 
 test("a pod of Kueue whose LocalQueue is unknown is named", async () => {
   const { stderr } = await live([node("a1"), pod("p", admitted), ...kueueSite], ["explain"]);

@@ -133,7 +133,7 @@ test.each(["NA", "NaT", "NULL"])("an older job may have %s for its times", (none
   expect(JSON.parse(stdout).total.hours).toBe(11);
 });
 
-test("a log and its trace answer for a date as for an offset", () => {
+test("a log and its trace answer for a date as for an offset", slow, () => {
   const args = log(
     aSacct([{ run: 7200 }, { submit: 5, run: 60, tres: "cpu=2,node=2" }]),
     "2xvcore=8",
@@ -205,15 +205,19 @@ test("so are names with spaces and punctuation", () => {
   expect(ganger("simulate", ...args).stdout).toContain("root.R&D Team");
 });
 
-test("perturbed runs do not fail the calibration of a log that is reproduced exactly", async () => {
-  const args = log(
-    aSacct(month.map((job) => ({ ...job, tres: `cpu=${job.cores}` }))),
-    "1xvcore=64",
-  );
-  const text = await compare("add-nodes=1", ...args);
-  expect(text).not.toContain("far from");
-  expect(text).toMatch(/in the export window +\d+( +0 s){6}/);
-});
+test(
+  "perturbed runs do not fail the calibration of a log that is reproduced exactly",
+  slow,
+  async () => {
+    const args = log(
+      aSacct(month.map((job) => ({ ...job, tres: `cpu=${job.cores}` }))),
+      "1xvcore=64",
+    );
+    const text = await compare("add-nodes=1", ...args);
+    expect(text).not.toContain("far from");
+    expect(text).toMatch(/in the export window +\d+( +0 s){6}/);
+  },
+);
 
 test("a pod list is calibrated too", () => {
   const header =

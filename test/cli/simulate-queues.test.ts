@@ -38,7 +38,7 @@ const treeOf = (queues: string) => `partitions:
 const narrow = treeOf("[{name: a, resources: {max: {gpu: 4}}}, {name: b}]");
 
 describe("ganger simulate --queues", () => {
-  test("the file's quotas apply, and the summary names the file", () => {
+  test("the file's quotas apply, and the summary names the file", slow, () => {
     const path = file("narrow.yaml", narrow);
     const own = JSON.parse(ganger("simulate", scenario, "--json").stdout);
     const { code, stdout } = ganger("simulate", scenario, "--json", "--queues", path);

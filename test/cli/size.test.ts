@@ -83,14 +83,14 @@ test(
   },
 );
 
-test("small nodes are added until a waiting gang fits on them", async () => {
+test("small nodes are added until a waiting gang fits on them", slow, async () => {
   const file = folder.file("gangs.csv", "at,pods\n0,4\n0,4\n");
   const input = [file, "--columns=submit=at,run=3600,gpu=2,members=pods", "--nodes=1xgpu=8"];
   const [{ settings }] = await sizings(...input, "--target=max=1m", "--node=gpu=2", "--seeds=1");
   expect(settings).toBe("add-nodes=4xgpu=2");
 });
 
-test("a quota that no size overcomes is named, and its remedy works", async () => {
+test("a quota that no size overcomes is named, and its remedy works", slow, async () => {
   const args = [...log(twoTeams, 2), `--queues=${quotas()}`, "--target=p95=1m"];
   const { code, stdout } = await size(...args);
   expect(code).toBe(1);
@@ -119,7 +119,7 @@ test("jobs that exceed their quota are reported with their queue", async () => {
   expect(await sized("0,60,16,vision\n")).toContain("missed, 1 not done");
 });
 
-test("the time that jobs lose to evictions counts", async () => {
+test("the time that jobs lose to evictions counts", slow, async () => {
   const rows = "0,36000,8,vision\n0,36000,8,vision\n3600,36000,8,speech\n";
   const sharing = [`--queues=${quotas()}`, "--set=quotas=shared", "--target=max=10m", "--seeds=1"];
   const { stdout } = await size(...log(rows, 2), ...sharing);
@@ -183,13 +183,17 @@ describe("on nodes of several kinds", () => {
       partitions,
       "adds 1 node of 8 gpu, 32 vcore in partition gpu; adds 3 nodes of 32 vcore in partition cpu",
     ],
-  ])("%#: it adds and names those that the waiting jobs need", async (rows, nodes, change) => {
-    const input = mixed(rows, nodes);
-    expect(oneLine((await size(...input, ...target)).stdout)).toContain(`The answer ${change}.`);
-    const [{ settings }] = await sizings(...input, ...target);
-    const { stdout } = await gangerLater("simulate", ...input, `--set=${settings}`, "--json");
-    expect(JSON.parse(stdout).total.wait.max).toBe(0);
-  });
+  ])(
+    "%#: it adds and names those that the waiting jobs need",
+    slow,
+    async (rows, nodes, change) => {
+      const input = mixed(rows, nodes);
+      expect(oneLine((await size(...input, ...target)).stdout)).toContain(`The answer ${change}.`);
+      const [{ settings }] = await sizings(...input, ...target);
+      const { stdout } = await gangerLater("simulate", ...input, `--set=${settings}`, "--json");
+      expect(JSON.parse(stdout).total.wait.max).toBe(0);
+    },
+  );
 
   test.each(["vcore=32", "node-2"])("--node %s is a CPU node", async (node) => {
     const input = mixed("0,32,cpu,\n".repeat(3), partitions);

@@ -6,6 +6,7 @@ import { aConfig } from "../../src/testing/index.js";
 import { nodes, pod, runningOn } from "../kubernetes/support/objects.js";
 import { ganger } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
+import { slow } from "../support/tiers.js";
 
 const folder = new Folder();
 const minute = 60_000;
@@ -57,7 +58,7 @@ test.each([
   );
 });
 
-test("the starts of all jobs take no more scheduling than that of the last", () => {
+test("the starts of all jobs take no more scheduling than that of the last", slow, () => {
   const ids = Array.from({ length: 40 }, (_, i) => `j${i}`);
   const requests = [
     machineRequest({ name: "n", capacity: { gpu: 1 } }),

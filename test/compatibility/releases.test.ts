@@ -92,59 +92,63 @@ describe.each([
 ])("release %s", (release, waitingJobs) => {
   const expected = JSON.parse(readFixture(release, "expected.json"));
 
-  test.each(["killed.db", "closed.db"])("the pool in %s resumes and finishes", async (name) => {
-    const { at, machines, queues, jobs, running, ends, toStart } = expected;
-    const clock = new ManualClock(at);
-    const attached: Member<unknown>[] = [];
-    const started: Member<unknown>[] = [];
-    const early: Member<unknown>[] = [];
-    const run = (list: Member<unknown>[]) => async (member: Member<unknown>) => {
-      list.push(member);
-      const notBefore = expected.notBefore?.[`${member.job}/${member.index}`];
-      if (list === started && clock.now() < notBefore) early.push(member);
-      await new Promise<void>((done) => clock.after(10_000, done));
-      member.signal.throwIfAborted();
-    };
-    const store = sqliteStore(unpack(release, name));
-    const pool = await openPool({
-      clock,
-      machines,
-      queues,
-      store,
-      start: run(started),
-      attach: run(attached),
-    });
-    await sleep(10);
-    expect(pool.jobs.map(({ id }) => id)).toEqual(Object.keys(jobs));
-    expect(attached.map(({ key }) => key).sort()).toEqual(Object.keys(running).sort());
-    for (const { key, machine, data, attempt, signal } of attached) {
-      const { stopping, ...facts } = running[key];
-      expect({ machine, data, attempt }).toEqual(facts);
-      expect(signal.aborted || !stopping).toBe(true);
-    }
-    for (let step = 0; step < 500 && pool.jobs.some(({ isOver }) => !isOver); step++) {
-      clock.moveTo(clock.now() + 10_000);
-      await sleep(1);
-    }
-    expect(Object.fromEntries(pool.jobs.map(({ id, state }) => [id, state]))).toEqual(ends);
-    const keys = [...attached, ...started].map(({ key }) => key);
-    expect(new Set(keys).size).toBe(keys.length);
-    expect(started.map(({ job, index }) => `${job}/${index}`)).toEqual(
-      expect.arrayContaining(toStart),
-    );
-    expect(early).toEqual([]);
-    for (const { job, peers } of started.filter(({ job }) => expected.oneRack?.includes(job))) {
-      const used: Machine[] = machines.filter(({ name }: Machine) => peers.includes(name));
-      expect(new Set(used.map(({ labels }) => labels?.["rack"])).size, job).toBe(1);
-    }
-    await pool.close();
-  });
+  test.each(["killed.db", "closed.db"])(
+    "the pool in %s resumes and finishes",
+    slow,
+    async (name) => {
+      const { at, machines, queues, jobs, running, ends, toStart } = expected;
+      const clock = new ManualClock(at);
+      const attached: Member<unknown>[] = [];
+      const started: Member<unknown>[] = [];
+      const early: Member<unknown>[] = [];
+      const run = (list: Member<unknown>[]) => async (member: Member<unknown>) => {
+        list.push(member);
+        const notBefore = expected.notBefore?.[`${member.job}/${member.index}`];
+        if (list === started && clock.now() < notBefore) early.push(member);
+        await new Promise<void>((done) => clock.after(10_000, done));
+        member.signal.throwIfAborted();
+      };
+      const store = sqliteStore(unpack(release, name));
+      const pool = await openPool({
+        clock,
+        machines,
+        queues,
+        store,
+        start: run(started),
+        attach: run(attached),
+      });
+      await sleep(10);
+      expect(pool.jobs.map(({ id }) => id)).toEqual(Object.keys(jobs));
+      expect(attached.map(({ key }) => key).sort()).toEqual(Object.keys(running).sort());
+      for (const { key, machine, data, attempt, signal } of attached) {
+        const { stopping, ...facts } = running[key];
+        expect({ machine, data, attempt }).toEqual(facts);
+        expect(signal.aborted || !stopping).toBe(true);
+      }
+      for (let step = 0; step < 500 && pool.jobs.some(({ isOver }) => !isOver); step++) {
+        clock.moveTo(clock.now() + 10_000);
+        await sleep(1);
+      }
+      expect(Object.fromEntries(pool.jobs.map(({ id, state }) => [id, state]))).toEqual(ends);
+      const keys = [...attached, ...started].map(({ key }) => key);
+      expect(new Set(keys).size).toBe(keys.length);
+      expect(started.map(({ job, index }) => `${job}/${index}`)).toEqual(
+        expect.arrayContaining(toStart),
+      );
+      expect(early).toEqual([]);
+      for (const { job, peers } of started.filter(({ job }) => expected.oneRack?.includes(job))) {
+        const used: Machine[] = machines.filter(({ name }: Machine) => peers.includes(name));
+        expect(new Set(used.map(({ labels }) => labels?.["rack"])).size, job).toBe(1);
+      }
+      await pool.close();
+    },
+  );
 
   test("the killed store has its allocations under a predicate that rejects every node", () => {
     expect(allocationsOf(recover(release, "killed.db"))).toEqual(expected.placed);
   });
 
-  test("explain names the waiting jobs of the killed store", () => {
+  test("explain names the waiting jobs of the killed store", slow, () => {
     const { stdout } = ganger("explain", "--state", unpack(release, "killed.db"));
     const waiting = Object.keys(expected.jobs).filter((id) => expected.jobs[id] === "waiting");
     expect(waiting.filter((id) => stdout.includes(id))).toHaveLength(waitingJobs);
@@ -177,7 +181,7 @@ describe.each([
     for (const name of expected.settings) expect(stdout).toContain(name);
   });
 
-  test("its commands keep their flags", () => {
+  test("its commands keep their flags", slow, () => {
     const api = readFixture(release, "api.txt");
     const flags = [...api.matchAll(/^flag (.+) (\S+)$/gm)];
     const lost = flags.filter(
@@ -222,6 +226,7 @@ describe("what is new in release bf6449f", () => {
 
 test.each(releasesWith("recording"))(
   "the Kubernetes recording of release %s is replayed, explained and simulated",
+  slow,
   (release) => {
     const expected = JSON.parse(readFixture(release, "expected.json"));
     if (expected.recording === undefined) {
@@ -252,6 +257,7 @@ describe.each(releasesWith("core.json"))("release %s", (release) => {
 
   test.each(["killed.db", "closed.db"])(
     "the pool in %s keeps the state of its jobs and machines",
+    slow,
     (name) => expectPoolToResume(sqliteStore(unpack(release, name)), expected),
   );
 
@@ -286,7 +292,7 @@ describe.each(releasesWith("core.json"))("release %s", (release) => {
 describe("what is new in release 1f489e0", () => {
   const core = JSON.parse(readFixture("1f489e0", "core.json"));
 
-  test("the scenario with flavors and maintenance finishes its jobs", () => {
+  test("the scenario with flavors and maintenance finishes its jobs", slow, () => {
     const { stdout } = ganger("simulate", unpack("1f489e0", "scenario.yaml"), "--json");
     expect(JSON.parse(stdout).done).toBe(6);
   });
@@ -415,24 +421,28 @@ test("the recording of release e4be8a1 has a node that was refused after a faile
   expect(ganger("explain", "--state", recording).stdout).toContain("UnexpectedAdmissionError");
 });
 
-test("of the GPUs that release 3beb28d has withheld, only the occupied one stays so", async () => {
-  const { at, machines, withheld, jobs } = JSON.parse(readFixture("3beb28d", "gpus.json"));
-  const [clock, used] = [new ManualClock(at), new Set()];
-  const start = ({ machine, devices }: Member<unknown>) => {
-    used.add(`${machine} ${devices.gpu}`);
-    return new Promise<void>((done) => clock.after(10_000, done));
-  };
-  const store = sqliteStore(unpack("3beb28d", "gpus.db"));
-  const pool = await openPool({ clock, machines, start, attach: start, store });
-  for (let step = 0; step < 30; step++)
-    await sleep(1).then(() => clock.moveTo(clock.now() + 10_000));
-  const unused = withheld.filter(({ machine, index }) => !used.has(`${machine} ${index}`));
-  expect(unused).toMatchObject([{ cause: "occupied" }]);
-  expect(pool.jobs.map(({ state }) => state)).toEqual(
-    jobs.map(({ state }) => (state === "failed" ? state : "succeeded")),
-  );
-  await pool.close();
-});
+test(
+  "of the GPUs that release 3beb28d has withheld, only the occupied one stays so",
+  slow,
+  async () => {
+    const { at, machines, withheld, jobs } = JSON.parse(readFixture("3beb28d", "gpus.json"));
+    const [clock, used] = [new ManualClock(at), new Set()];
+    const start = ({ machine, devices }: Member<unknown>) => {
+      used.add(`${machine} ${devices.gpu}`);
+      return new Promise<void>((done) => clock.after(10_000, done));
+    };
+    const store = sqliteStore(unpack("3beb28d", "gpus.db"));
+    const pool = await openPool({ clock, machines, start, attach: start, store });
+    for (let step = 0; step < 30; step++)
+      await sleep(1).then(() => clock.moveTo(clock.now() + 10_000));
+    const unused = withheld.filter(({ machine, index }) => !used.has(`${machine} ${index}`));
+    expect(unused).toMatchObject([{ cause: "occupied" }]);
+    expect(pool.jobs.map(({ state }) => state)).toEqual(
+      jobs.map(({ state }) => (state === "failed" ? state : "succeeded")),
+    );
+    await pool.close();
+  },
+);
 
 describe("what is new in release 374d92d", () => {
   test("its recording has a service, and a node that a job avoids after a crash", () => {

@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { extname, join, relative } from "node:path";
 import { expect, test } from "vitest";
+import { slow } from "../support/tiers.js";
 
 const root = join(import.meta.dirname, "../..");
 const folder = join(root, "docs", "internals", "rules");
@@ -20,7 +21,7 @@ const entries = pages.flatMap(entriesOf);
 const written = ["src", "test", "docs"].flatMap((name) => listFiles(join(root, name)));
 const tests = listFiles(join(root, "test")).filter((file) => file !== import.meta.filename);
 
-test("each rule that is cited anywhere has an entry in docs/internals/rules", () => {
+test("each rule that is cited anywhere has an entry in docs/internals/rules", slow, () => {
   const known = new Set(entries.map(({ id }) => id));
   const unknown = written.flatMap((file) =>
     idsIn(readFileSync(file, "utf8"))
@@ -55,7 +56,7 @@ test("comments and stories cite rules in no other shape", () => {
   expect(cited).toEqual([]);
 });
 
-test("the source refers only to existing documents", () => {
+test("the source refers only to existing documents", slow, () => {
   const named = listFiles(join(root, "src")).flatMap((file) =>
     [...readFileSync(file, "utf8").matchAll(/[\w./-]+\.md\b/g)].map(([name]) => [file, name]),
   );

@@ -3,6 +3,7 @@ import { Forecaster } from "../../src/host/forecaster.js";
 import { jobRequests, machineRequest } from "../../src/host/index.js";
 import { advance, createState } from "../../src/index.js";
 import { aConfig } from "../../src/testing/index.js";
+import { slow } from "../support/tiers.js";
 
 const hour = 3_600_000;
 const job = (id: string, priority = 0) =>
@@ -64,7 +65,7 @@ test("a new job does not wait for the next refresh", () => {
   expect(startOf("new")?.likelyAt).toBe(2 * hour);
 });
 
-test("a long backlog gets its first starts early, and the rest within the budget", () => {
+test("a long backlog gets its first starts early, and the rest within the budget", slow, () => {
   const { startOf } = backlog(45, 5);
   expect(startOf("j44")).toEqual({ likelyAt: null, reason: "not-reached" });
   vi.advanceTimersByTime(1000);
@@ -77,7 +78,7 @@ test("a long backlog gets its first starts early, and the rest within the budget
   expect(spentMs / performance.now()).toBeLessThan(0.05);
 });
 
-test("a new job at the head of the queue does not wait for the forecast in progress", () => {
+test("a new job at the head of the queue does not wait for the forecast in progress", slow, () => {
   const { startOf, send } = backlog(200, 5);
   startOf("j1");
   for (const priority of [1, 2]) {
@@ -88,7 +89,7 @@ test("a new job at the head of the queue does not wait for the forecast in progr
   expect(startOf("j199")?.likelyAt).toBeNull();
 });
 
-test("a stream of new jobs delays the forecast in progress only a little", () => {
+test("a stream of new jobs delays the forecast in progress only a little", slow, () => {
   const [quiet, busy] = [false, true].map((hasArrivals) => {
     const { startOf, send, forecaster } = backlog(30, 5);
     let seconds = 0;

@@ -105,7 +105,7 @@ test("twice the backlog adds no work, also in a profile without backfill", slow,
   expect(long).toBeLessThan(1.1 * short);
 });
 
-test("a queue beside idle ones is forecast far beyond its first 100 jobs", () => {
+test("a queue beside idle ones is forecast far beyond its first 100 jobs", slow, () => {
   const { forecast, startOf } = cluster(308);
   forecast();
   expect(startOf(307)?.likelyAt).toBe(38 * hour);
@@ -125,7 +125,7 @@ test(
   },
 );
 
-test("the status page copies no large state to verify a remedy, but explain does", () => {
+test("the status page copies no large state to verify a remedy, but explain does", slow, () => {
   const { state, workOfRestart } = cluster(1100);
   const jobs = listWaitingJobs(state, "default").slice(0, 3);
   const page = () => explainJobs(state, "default", jobs, { callbacks: {} });

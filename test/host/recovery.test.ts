@@ -242,6 +242,7 @@ describe("recovery of many calls", () => {
     [false, ["k120"]],
   ])(
     "schedules only undelivered calls again, and takes a snapshot (delivered: %s)",
+    slow,
     (isDelivered, keys) => {
       const store = new MemoryStore();
       const live = crash(isDelivered ? store : Object.assign(store, { markTold: () => undefined }));
@@ -271,7 +272,7 @@ describe("recovery of many calls", () => {
     [/"action"/, '"noise"'],
     [/"resourceAsk"/, '"noise"'],
     [/"requests":\[/, "$&null,"],
-  ])("reports a record that is damaged at %s, and writes nothing", (pattern, replacement) => {
+  ])("reports a record that is damaged at %s, and writes nothing", slow, (pattern, replacement) => {
     const store = new MemoryStore();
     crash(editing(store, pattern, replacement));
     expect(() => open(store)).toThrow(StoreFault);
@@ -280,6 +281,7 @@ describe("recovery of many calls", () => {
 
   test.each(['"lost":"', '"changes":"{'])(
     "follows the effects if changes begin with %s",
+    slow,
     (text) => {
       const store = new MemoryStore();
       crash(editing(store, /"changes":"(?=.*k60)/, text));

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { Scheduler } from "../../src/host/scheduler.js";
 import { aConfig, aNode, anApplication, anAsk, ManualClock } from "../../src/testing/index.js";
+import { slow } from "../support/tiers.js";
 
 const start = { config: aConfig("root.a") };
 const requests = [aNode("n1", "m=2"), anApplication("app"), anAsk("app", "k-1", "m=2")];
@@ -57,7 +58,7 @@ describe("a scheduler that holds the state", () => {
     expect(others.join()).not.toContain("n2");
   });
 
-  test("goes on until nothing is left, however many steps that takes", () => {
+  test("goes on until nothing is left, however many steps that takes", slow, () => {
     const it = scheduler();
     const calls: [placed: number, more: boolean][] = [];
     it.on("response", ({ newAllocations, more }) => calls.push([newAllocations.length, more]));
@@ -158,7 +159,7 @@ describe("time", () => {
     expect(() => it.submit([])).toThrow("this scheduler was stopped");
   });
 
-  test("a listener may stop it", () => {
+  test("a listener may stop it", slow, () => {
     const clock = new ManualClock();
     const it = scheduler(clock);
     it.on("newAllocation", () => it.stop());
@@ -192,7 +193,7 @@ describe("listeners and callbacks that throw or submit", () => {
     expect(() => it.submit(requests)).toThrow(AggregateError);
   });
 
-  test("S-03 allocations made before the predicate threw are delivered", () => {
+  test("S-03 allocations made before the predicate threw are delivered", slow, () => {
     let asked = 0;
     const predicate = () => {
       asked += 1;

@@ -14,7 +14,7 @@ import { obstacles } from "../../src/query/obstacles.js";
 import { aConfig } from "../../src/testing/index.js";
 import { hostOf, type World } from "../reference/run.js";
 import { scripts } from "../reference/script.js";
-import { checkProperty, sampled } from "../support/tiers.js";
+import { checkProperty, slowSampled } from "../support/tiers.js";
 
 const thresholds = fc.constantFrom(1, 2, 3);
 
@@ -60,7 +60,7 @@ function kindOf(obstacle: Obstacle): string {
   return obstacle.kind === "never" ? obstacle.because.kind : obstacle.kind;
 }
 
-test("C-38, X-01 backoff is the same with and without the index", sampled, () => {
+test("C-38, X-01 backoff is the same with and without the index", slowSampled, () => {
   checkProperty(
     fc.property(scripts, thresholds, ({ world, calls }, backoff) => {
       const host = hostOf(world);

@@ -5,7 +5,7 @@ import type { HostCallbacks } from "../../src/core/contract/host.js";
 import { obstacles } from "../../src/query/obstacles.js";
 import { hostOf, type World } from "../reference/run.js";
 import { scripts } from "../reference/script.js";
-import { checkProperty, sampled } from "../support/tiers.js";
+import { checkProperty, slowSampled } from "../support/tiers.js";
 
 /** The same refusals as those of `hostOf`, said once for an ask and not for each node. */
 function sayingOnce({ refused }: World): HostCallbacks {
@@ -23,7 +23,7 @@ function sayingOnce({ refused }: World): HostCallbacks {
   };
 }
 
-test("C-88 conditionsOf and an equivalent predicate give equal results", sampled, () => {
+test("C-88 conditionsOf and an equivalent predicate give equal results", slowSampled, () => {
   checkProperty(
     fc.property(scripts, fc.boolean(), (script, isForgetful) => {
       const asked = hostOf(script.world);

@@ -12,36 +12,40 @@ import { hostOf } from "../reference/run.js";
 import { scripts } from "../reference/script.js";
 import { applyRemedy } from "../support/apply-remedy.js";
 import { pendingAsks } from "../support/explain-all.js";
-import { checkProperty, sampled } from "../support/tiers.js";
+import { checkProperty, slowSampled } from "../support/tiers.js";
 
 const settings = {
   numRuns: 40,
   seed: 1010,
 };
 
-test("L-01, L-02 one ask is explained as all are, and each remedy lets it pass", sampled, () => {
-  checkProperty(
-    fc.property(scripts, (script) => {
-      const host = hostOf(script.world);
-      const { state } = script.play();
-      for (const { applicationID, allocationKey, obstacle } of obstacles(state, host)) {
-        const question = { applicationID, allocationKey };
-        const explanation = explain(state, question, host);
-        expect(explanation?.obstacle).toEqual(obstacle);
-        expect(explain(Object.freeze({ ...state }), question, host)).toEqual(explanation);
-        for (const remedy of explanation?.remedies ?? []) {
-          const state2 = applyRemedy(state, applicationID, remedy, host);
-          const after = explain(state2, question, host)?.obstacle ?? null;
-          const helps = after === null || (!remedy.isEnough && after.kind !== obstacle.kind);
-          expect([question, remedy, after, helps]).toEqual([question, remedy, after, true]);
+test(
+  "L-01, L-02 one ask is explained as all are, and each remedy lets it pass",
+  slowSampled,
+  () => {
+    checkProperty(
+      fc.property(scripts, (script) => {
+        const host = hostOf(script.world);
+        const { state } = script.play();
+        for (const { applicationID, allocationKey, obstacle } of obstacles(state, host)) {
+          const question = { applicationID, allocationKey };
+          const explanation = explain(state, question, host);
+          expect(explanation?.obstacle).toEqual(obstacle);
+          expect(explain(Object.freeze({ ...state }), question, host)).toEqual(explanation);
+          for (const remedy of explanation?.remedies ?? []) {
+            const state2 = applyRemedy(state, applicationID, remedy, host);
+            const after = explain(state2, question, host)?.obstacle ?? null;
+            const helps = after === null || (!remedy.isEnough && after.kind !== obstacle.kind);
+            expect([question, remedy, after, helps]).toEqual([question, remedy, after, true]);
+          }
         }
-      }
-    }),
-    settings,
-  );
-});
+      }),
+      settings,
+    );
+  },
+);
 
-test("L-02 the ask reported as next is placed next", sampled, () => {
+test("L-02 the ask reported as next is placed next", slowSampled, () => {
   checkProperty(
     fc.property(scripts, (script) => {
       let state = script.start();
@@ -59,7 +63,7 @@ test("L-02 the ask reported as next is placed next", sampled, () => {
   );
 });
 
-test("L-02, C-87 no question changes anything that comes after it", sampled, () => {
+test("L-02, C-87 no question changes anything that comes after it", slowSampled, () => {
   const shapes = [{ name: "any", resources: resources("memory=4 gpu=1") }];
   checkProperty(
     fc.property(scripts, (script) => {

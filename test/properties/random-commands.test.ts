@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { test } from "vitest";
 import { Run } from "../reference/run.js";
 import { shimCommands, ways, worldsOf } from "../support/commands.js";
-import { checkProperty, sampled } from "../support/tiers.js";
+import { checkProperty, slowSampled } from "../support/tiers.js";
 
 const commands = fc.commands(shimCommands, { maxCommands: 100, size: "max" });
 
@@ -10,7 +10,7 @@ for (const way of ways) {
   const name = `${way.profile}, gate ${way.startGate}`;
   test(
     `C-227, I-01 to I-26, Q-189, Q-191 hold at all times, plain lists agree (${name})`,
-    sampled,
+    slowSampled,
     () => {
       checkProperty(
         fc.property(worldsOf(way), commands, (world, chosen) => {

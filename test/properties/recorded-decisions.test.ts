@@ -16,15 +16,21 @@ import { livelyCommands, livelyWays } from "../support/lively-worlds.js";
 import { slow } from "../support/tiers.js";
 
 const commands = fc.oneof(...contestedCommands, ...livelyCommands);
-const scripts = fc.sample(
-  fc
-    .tuple(
-      fc.constantFrom(...livelyWays).chain(contestedWorldsOf),
-      fc.array(commands, { minLength: 30, maxLength: 80, size: "max" }),
-    )
-    .map(([world, chosen]) => new Script(world, chosen)),
-  { numRuns: 24, seed: 19 },
-);
+let sample: Script[] | undefined;
+
+/** Made on first use, because only the slow tests need them. */
+function scripts(): Script[] {
+  sample ??= fc.sample(
+    fc
+      .tuple(
+        fc.constantFrom(...livelyWays).chain(contestedWorldsOf),
+        fc.array(commands, { minLength: 30, maxLength: 80, size: "max" }),
+      )
+      .map(([world, chosen]) => new Script(world, chosen)),
+    { numRuns: 24, seed: 19 },
+  );
+  return sample;
+}
 
 function reworded(effects: readonly Effect[]): Effect[] {
   return JSON.parse(JSON.stringify(effects), (key, value) =>
@@ -33,9 +39,9 @@ function reworded(effects: readonly Effect[]): Effect[] {
 }
 
 test("the record alone restores what the host was told, whatever its wording", slow, () => {
-  const all = JSON.stringify(scripts.map(({ calls }) => calls.map(({ effects }) => effects)));
+  const all = JSON.stringify(scripts().map(({ calls }) => calls.map(({ effects }) => effects)));
   for (const type of ["PREEMPTED", "PLACEHOLDER_REPLACED", "TIMEOUT"]) expect(all).toContain(type);
-  for (const script of scripts) {
+  for (const script of scripts()) {
     let state = script.start();
     for (const call of script.calls) {
       state = applyRecorded(state, { ...call, effects: reworded(call.effects) }).state;
@@ -54,7 +60,7 @@ test.each<[string, ProfileSettings]>([
   ["shorter timeouts", { timing: { placeholderTimeout: 1, waiting: 1, starting: 1 } }],
   ["longer timeouts", { timing: { placeholderTimeout: day, waiting: day, starting: day } }],
 ])("a version with %s and another predicate restores it too", slow, (_, settings) => {
-  for (const script of scripts) {
+  for (const script of scripts()) {
     const replayer = new Replayer(changeProfile(script.start(), settings), {
       predicate: (_ask, node) => node.id !== "n1" || "not here",
     });
@@ -66,7 +72,7 @@ test.each<[string, ProfileSettings]>([
 });
 
 test("the same version restores the whole state, reservations included", slow, () => {
-  for (const script of scripts.filter(({ world }) => world.refused.length === 0)) {
+  for (const script of scripts().filter(({ world }) => world.refused.length === 0)) {
     const replayer = new Replayer(script.start());
     for (const call of script.calls) replayer.apply({ ...call, effects: reworded(call.effects) });
     expect(replayer.difference).toBeNull();
@@ -78,7 +84,7 @@ test.each<ProfileSettings>([
   { choices: { startGate: "off", takeoverNode: "at-confirmation" } },
   { choices: { startGate: "fit", takeoverNode: "before-release" } },
 ])("%j can be applied to any state", slow, (settings) => {
-  for (const { after } of scripts.flatMap(({ calls }) => calls.filter((_, i) => i % 20 === 19))) {
+  for (const { after } of scripts().flatMap(({ calls }) => calls.filter((_, i) => i % 20 === 19))) {
     const changed = changeProfile(after, settings);
     expect(changed.profile.choices).toMatchObject(settings.choices ?? {});
     expect(hostView(changed)).toBe(hostView(after));

@@ -20,7 +20,7 @@ import {
   type Move,
   movesUnder,
 } from "../support/reload-commands.js";
-import { checkProperty, sampled } from "../support/tiers.js";
+import { checkProperty, sampled, slowSampled } from "../support/tiers.js";
 
 const settings = { numRuns: 60, seed: 2021 };
 
@@ -66,7 +66,7 @@ const stories = filesOfStory.chain((files) =>
 
 test(
   "Q-105, X-01 reloads among all else: every state is sound, with or without memory",
-  sampled,
+  slowSampled,
   () => {
     checkProperty(
       fc.property(stories, ({ files, profile, moves }) => {
@@ -77,25 +77,29 @@ test(
   },
 );
 
-test("I-18, Q-105 when everything is removed and time has passed nothing is held", sampled, () => {
-  checkProperty(
-    fc.property(stories, ({ files, profile, moves }) => {
-      const end = playMoves(startUnder(files[0] ?? "", profile), moves);
-      const cleared = call(end, { requests: clearingOf(end) }, end.now);
-      const later = call(cleared, {}, cleared.now + 400_000_000);
-      const last = call(later, { requests: [reload(files[1] ?? "")] }, later.now);
-      const rest = call(last, {}, last.now + 10_000);
-      const fresh = startUnder(files[1] ?? "", profile);
-      const { now, sequence, checksum } = rest;
-      // `batch` keeps a bounded history of run times for its predictions.
-      const partitions = rest.partitions.map(({ runTimes: _, ...partition }) => partition);
-      expect(hash({ ...rest, partitions })).toBe(hash({ ...fresh, now, sequence, checksum }));
-    }),
-    settings,
-  );
-});
+test(
+  "I-18, Q-105 when everything is removed and time has passed nothing is held",
+  slowSampled,
+  () => {
+    checkProperty(
+      fc.property(stories, ({ files, profile, moves }) => {
+        const end = playMoves(startUnder(files[0] ?? "", profile), moves);
+        const cleared = call(end, { requests: clearingOf(end) }, end.now);
+        const later = call(cleared, {}, cleared.now + 400_000_000);
+        const last = call(later, { requests: [reload(files[1] ?? "")] }, later.now);
+        const rest = call(last, {}, last.now + 10_000);
+        const fresh = startUnder(files[1] ?? "", profile);
+        const { now, sequence, checksum } = rest;
+        // `batch` keeps a bounded history of run times for its predictions.
+        const partitions = rest.partitions.map(({ runTimes: _, ...partition }) => partition);
+        expect(hash({ ...rest, partitions })).toBe(hash({ ...fresh, now, sequence, checksum }));
+      }),
+      settings,
+    );
+  },
+);
 
-test("Q-105 a reload done twice is a reload done once", sampled, () => {
+test("Q-105 a reload done twice is a reload done once", slowSampled, () => {
   checkProperty(
     fc.property(stories, ({ files, profile, moves }) => {
       const end = playMoves(startUnder(files[0] ?? "", profile), moves);

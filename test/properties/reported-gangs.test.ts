@@ -3,7 +3,7 @@
 import { describe, expect, test } from "vitest";
 import { advance, checkInvariants, createState } from "../../src/index.js";
 import { dice, hour, minute, range, seeds } from "../batch/support/cluster.js";
-import { fewerInCI, testMany } from "../support/tiers.js";
+import { fewerInCI, slow, testMany } from "../support/tiers.js";
 
 const node = (nodeID, gpu) => ({
   kind: "node",
@@ -154,6 +154,7 @@ function draw(seed) {
 describe.each(["classic", "modern", "batch"])("G-87 %s", (profile) => {
   testMany(fewerInCI(seeds(60)))(
     "a restart at any quiet point changes nothing: seed %i",
+    slow,
     (seed) => {
       const { quota, hasRealFirst, life, rival, trouble } = draw(seed);
       const play = (cut, restarts) => {

@@ -6,9 +6,9 @@ import { aConfig, aNode, anApplication, anAsk, aRelease } from "../../src/testin
 import type { ScriptCall } from "../reference/run.js";
 import { scripts } from "../reference/script.js";
 import { ShimBook } from "../support/shim-book.js";
-import { checkProperty, sampled } from "../support/tiers.js";
+import { checkProperty, slowSampled } from "../support/tiers.js";
 
-test("L-24 shims that read the lists and the effects end in the same state", sampled, () => {
+test("L-24 shims that read the lists and the effects end in the same state", slowSampled, () => {
   checkProperty(
     fc.property(scripts, fc.integer({ min: 1, max: 8 }), (script, together) => {
       const byLists = new ShimBook();

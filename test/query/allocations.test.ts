@@ -20,34 +20,42 @@ import {
   aRelease,
   ManualClock,
 } from "../../src/testing/index.js";
+import { slow } from "../support/tiers.js";
 
 const empty = createState({ config: aConfig("root.a"), profile: "batch" });
 const job = [aNode("n1", "gpu=8"), anApplication("job"), anAsk("job", "a", "gpu=8")];
 
-test("each allocation is listed and found as its effect announced it, in order of arrival", () => {
-  let compared = 0;
-  const property = fc.property(batchStories, ({ config, calls }) => {
-    const clock = new ManualClock();
-    const scheduler = new Scheduler({ config, profile: "batch" }, { clock, warn: () => undefined });
-    const announced = new Map<number, NewAllocation>();
-    scheduler.on("newAllocation", (effect) => announced.set(effect.arrival, effect));
-    for (const { at, requests } of calls) {
-      clock.moveTo(at);
-      scheduler.submit(requests);
-      const listed = listAllocations(scheduler.state);
-      const arrivals = listed.map(({ arrival }) => arrival);
-      expect(arrivals).toEqual(arrivals.toSorted((a, b) => a - b));
-      for (const allocation of listed) {
-        const { terminationType: _, ...effect } = allocation;
-        expect(effect).toStrictEqual(announced.get(effect.arrival));
-        expect(findAllocation(scheduler.state, effect)).toStrictEqual(allocation);
-        compared++;
+test(
+  "each allocation is listed and found as its effect announced it, in order of arrival",
+  slow,
+  () => {
+    let compared = 0;
+    const property = fc.property(batchStories, ({ config, calls }) => {
+      const clock = new ManualClock();
+      const scheduler = new Scheduler(
+        { config, profile: "batch" },
+        { clock, warn: () => undefined },
+      );
+      const announced = new Map<number, NewAllocation>();
+      scheduler.on("newAllocation", (effect) => announced.set(effect.arrival, effect));
+      for (const { at, requests } of calls) {
+        clock.moveTo(at);
+        scheduler.submit(requests);
+        const listed = listAllocations(scheduler.state);
+        const arrivals = listed.map(({ arrival }) => arrival);
+        expect(arrivals).toEqual(arrivals.toSorted((a, b) => a - b));
+        for (const allocation of listed) {
+          const { terminationType: _, ...effect } = allocation;
+          expect(effect).toStrictEqual(announced.get(effect.arrival));
+          expect(findAllocation(scheduler.state, effect)).toStrictEqual(allocation);
+          compared++;
+        }
       }
-    }
-  });
-  fc.assert(property, { seed: 1, numRuns: 10 });
-  expect(compared).toBeGreaterThan(20);
-});
+    });
+    fc.assert(property, { seed: 1, numRuns: 10 });
+    expect(compared).toBeGreaterThan(20);
+  },
+);
 
 test("every partition is listed, with a flavor only for members that use a flavor resource", () => {
   const [plain] = aConfig("root.a").partitions;

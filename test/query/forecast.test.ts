@@ -3,6 +3,7 @@ import { jobRequests, machineRequest } from "../../src/host/index.js";
 import { advance, createState, estimateStart, hash, whatIf } from "../../src/index.js";
 import { renderForecast } from "../../src/query/forecast/render-forecast.js";
 import { Forecast } from "../../src/query/forecast.js";
+import { slow } from "../support/tiers.js";
 
 const [minute, hour] = [60_000, 3_600_000];
 const root = { name: "root", submitAcl: "*", queues: [{ name: "default" }] };
@@ -116,7 +117,7 @@ test.each(["classic", "modern"])("%s keeps no history, and is forecast by limits
   expect(cluster.waits(["b", "c"])).toEqual([180, "unknown-run-times"]);
 });
 
-test("the steps of a long backlog do not delay its first starts", () => {
+test("the steps of a long backlog do not delay its first starts", slow, () => {
   const cluster = new Cluster().finish(hours(9, 9, 9)).submit("a");
   const ids = Array.from({ length: 60 }, (_, i) => `j${i}`);
   for (const id of ids) cluster.submit(id);

@@ -5,6 +5,7 @@ import { createState } from "../../src/core/create-state.js";
 import type { SchedulerState } from "../../src/core/model/state.js";
 import { Fingerprint, hash } from "../../src/query/hash.js";
 import { aConfig, aNode } from "../../src/testing/index.js";
+import { slow } from "../support/tiers.js";
 
 /** FNV-1a with 64 bits, published test vectors. */
 const vectors: readonly [string, string][] = [
@@ -34,7 +35,7 @@ test("a non-ASCII character does not collide with two ASCII characters", () => {
   expect(hashText("\u4142")).not.toBe(hashText("AB"));
 });
 
-test("a hundred thousand near texts have a hundred thousand fingerprints", () => {
+test("a hundred thousand near texts have a hundred thousand fingerprints", slow, () => {
   const seen = new Set<string>();
   for (let i = 0; i < 100_000; i++) seen.add(hashText(`{"key":"application-${i}"}`));
   expect(seen.size).toBe(100_000);

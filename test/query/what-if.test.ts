@@ -15,6 +15,7 @@ import {
   aRelease,
 } from "../../src/testing/index.js";
 import { countWork } from "../support/count-work.js";
+import { slow } from "../support/tiers.js";
 
 /** Two nodes of 4, and a job that has 2 of the 4 that its queue may have. */
 function cluster(): SchedulerState {
@@ -110,7 +111,7 @@ test("S-50 releases are confirmed as time passes, so a timed-out gang is removed
   expect(evicted).toEqual([]);
 });
 
-test("L-03 a dry run of a gang costs at most three submissions, whatever is pending", () => {
+test("L-03 a dry run of a gang costs at most three submissions, whatever is pending", slow, () => {
   const crowd: Request[] = Array.from({ length: 300 }, (_, i) => aNode(`n${i}`, "m=4"));
   crowd.push(anApplication("full", { queueName: "root.b" }));
   for (let i = 0; i < 1000; i++) crowd.push(anAsk("full", `f-${i}`, `m=${1 + (i % 3)}`));

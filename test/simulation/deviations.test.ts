@@ -1,6 +1,7 @@
 // Bounded delays that are accepted by "When to stop" in README.md. None may grow.
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
+import { slow } from "../support/tiers.js";
 import { minute } from "./scenario.js";
 import { simulate } from "./simulate.js";
 
@@ -87,12 +88,16 @@ test("each saved deviation has its delay", () => {
   expect(deviations.map(({ file }) => file).sort()).toEqual(readdirSync(folder).sort());
 });
 
-test.each(deviations)("$file fails only $check, and no worse", ({ file, check, ask, startsBy }) => {
-  const { calls, violations } = simulate(JSON.parse(readFileSync(new URL(file, folder), "utf8")));
-  const start = calls.find(({ effects }) =>
-    effects.some((each) => each.kind === "newAllocation" && each.allocationKey === ask),
-  );
-  // Once the case passes, it belongs in `cases/`.
-  expect(violations.map((each) => each.check)).toEqual([check]);
-  expect(start.at).toBeLessThanOrEqual(startsBy * 1000);
-});
+test.each(deviations)(
+  "$file fails only $check, and no worse",
+  slow,
+  ({ file, check, ask, startsBy }) => {
+    const { calls, violations } = simulate(JSON.parse(readFileSync(new URL(file, folder), "utf8")));
+    const start = calls.find(({ effects }) =>
+      effects.some((each) => each.kind === "newAllocation" && each.allocationKey === ask),
+    );
+    // Once the case passes, it belongs in `cases/`.
+    expect(violations.map((each) => each.check)).toEqual([check]);
+    expect(start.at).toBeLessThanOrEqual(startsBy * 1000);
+  },
+);

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { slow } from "../support/tiers.js";
 import { featureNames } from "./generate.js";
 import { seedSets } from "./plans.js";
 import { runPlan } from "./run-plan.js";
@@ -9,7 +10,7 @@ test.each(seedSets)("the set $features has known features, and full includes ci"
   expect(set.seeds.full).toBeGreaterThanOrEqual(set.seeds.ci);
 });
 
-test("a plan fails if a rule never applies, and still runs its later sets", () => {
+test("a plan fails if a rule never applies, and still runs its later sets", slow, () => {
   const seeds = { first: 1, ci: 1, full: 2 };
   const sets = ["window", "fair-share 4-budget"].map((reaches) => ({
     features: "victims",

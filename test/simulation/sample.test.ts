@@ -18,13 +18,13 @@ const treeFeatures = Object.keys(treeFeatureOdds);
 const afterTrees = [...Object.keys({ ...evictionFeatureOdds, ...capacityFeatureOdds }), "drivers"];
 const later = [...treeFeatures, ...afterTrees];
 
-testMany(rare)(`the promises hold: --seed %i --without ${later}`, (seed) => {
+testMany(rare)(`the promises hold: --seed %i --without ${later}`, slow, (seed) => {
   expect(simulate(generate(seed, [], later).scenario).violations).toEqual([]);
 });
 
 const cases = new URL("cases/", import.meta.url);
 
-testMany(readdirSync(cases))("the promises hold: --case test/simulation/cases/%s", (name) => {
+testMany(readdirSync(cases))("the promises hold: --case test/simulation/cases/%s", slow, (name) => {
   const scenario = JSON.parse(readFileSync(new URL(name, cases), "utf8"));
   expect(simulate(scenario).violations).toEqual([]);
 });
@@ -45,29 +45,42 @@ test.each([
   },
 );
 
-testMany(fewerInCI(seeds(20)))(`the promises hold: --seed %i --with ${treeFeatures}`, (seed) => {
-  expect(simulate(generate(seed, treeFeatures).scenario).violations).toEqual([]);
-});
+testMany(fewerInCI(seeds(20)))(
+  `the promises hold: --seed %i --with ${treeFeatures}`,
+  slow,
+  (seed) => {
+    expect(simulate(generate(seed, treeFeatures).scenario).violations).toEqual([]);
+  },
+);
 
 const capacityFeatures = Object.keys(capacityFeatureOdds);
 
 testMany(fewerInCI(seeds(12)))(
   `the promises hold: --seed %i --with ${capacityFeatures}`,
+  slow,
   (seed) => {
     expect(simulate(generate(seed, capacityFeatures).scenario).violations).toEqual([]);
   },
 );
 
-/** For `npm test`. Both plans of plans.ts run the seeds in between. */
+/** Both plans of plans.ts run the seeds in between. */
 const everyTenth = (count: number) => seeds(count).filter((seed) => seed % 10 === 0);
 
-test.each(everyTenth(60))("the promises hold: npm run test:simulation -- --seed %i", (seed) => {
-  expect(simulate(generate(seed).scenario).violations).toEqual([]);
-});
+test.each(everyTenth(60))(
+  "the promises hold: npm run test:simulation -- --seed %i",
+  slow,
+  (seed) => {
+    expect(simulate(generate(seed).scenario).violations).toEqual([]);
+  },
+);
 
-test.each(everyTenth(12))("the fast path equals the reference: --seed %i --with dense", (seed) => {
-  expect(simulate(generate(seed, ["dense"]).scenario).violations).toEqual([]);
-});
+test.each(everyTenth(12))(
+  "the fast path equals the reference: --seed %i --with dense",
+  slow,
+  (seed) => {
+    expect(simulate(generate(seed, ["dense"]).scenario).violations).toEqual([]);
+  },
+);
 
 test.each(everyTenth(12))(
   "gangs that lose nodes are repaired: --seed %i --with repairs",

@@ -4,6 +4,7 @@ import Sqlite from "better-sqlite3";
 import { describe, expect, test } from "vitest";
 import { readHistory, type SqliteStoreOptions, sqliteStore } from "../../src/sqlite/index.js";
 import { Folder } from "../support/folder.js";
+import { slow } from "../support/tiers.js";
 import { RandomLife } from "./random-life.js";
 
 const folder = new Folder();
@@ -115,7 +116,7 @@ describe("retention", () => {
     expect(kept(path)).toEqual(expected);
   });
 
-  test("a host that starts for each call fills no disk with snapshots", () => {
+  test("a host that starts for each call fills no disk with snapshots", slow, () => {
     const path = join(folder.path, "often.db");
     for (let i = 0; i < 30; i++) liveIn(path, 1, { history: 20 });
     expect(kept(path).length).toBeLessThanOrEqual(12);

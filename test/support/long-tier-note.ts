@@ -10,7 +10,7 @@ export const longTierNote: Plugin = {
       const skipped = modules.flatMap(({ children }) => [...children.allTests("skipped")]);
       if (!skipped.some(({ tags }) => tags.includes("slow"))) return;
       vitest.logger.log(
-        "The skipped tests belong to the long tier. Run them with: npm run test:long",
+        "The skipped tests are slow. Run them, and more cases of the others, with: npm run test:long",
       );
     }
     // The output of a reporter such as json must stay valid.

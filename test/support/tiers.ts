@@ -8,6 +8,11 @@ export const slow = { tags: ["slow"] };
 /** Options of a test that both run, and whose `checkProperty` tries few inputs in `npm test`. */
 export const sampled = { tags: ["sampled"] };
 
+/** Options of a `sampled` test that is too costly for `npm test` even with few inputs. */
+export const slowSampled = { tags: ["slow", "sampled"] };
+
+const isQuick = import.meta.env.MODE === "quick";
+
 /** `.ci/run` sets the variable for `test:long`, except with `--full`. */
 const stride = process.env["FEWER_CASES"] ? 4 : 1;
 
@@ -21,20 +26,30 @@ export function fewerInCI<Case>(cases: readonly Case[]): Case[] {
  * only in a `sampled` test, because `test:long` would not repeat any other with all its runs.
  */
 export function checkProperty(property, parameters: fc.Parameters<unknown> = {}) {
-  const divisor = import.meta.env.MODE === "quick" ? 50 : stride;
+  const divisor = isQuick ? 50 : stride;
   const isSample = divisor > 1 && TestRunner.getCurrentTest()?.tags?.includes("sampled");
   if (!isSample) return fc.assert(property, parameters);
   const numRuns = Math.max(2, Math.ceil((parameters.numRuns ?? 100) / divisor));
   return fc.assert(property, { ...parameters, numRuns });
 }
 
+type Run = (...values) => unknown;
+
 function everyTenthIsQuick(declare: typeof test | typeof describe) {
-  return (cases: readonly unknown[]) => (name: string, run: (...values) => unknown) => {
-    for (const [i, one] of cases.entries()) declare.each([one])(name, i % 10 ? slow : {}, run);
-  };
+  return (cases: readonly unknown[]) =>
+    (name: string, ...rest: [Run] | [typeof slow, Run]) => {
+      const [options, run] = rest.length === 2 ? rest : [{}, rest[0]];
+      for (const [i, one] of cases.entries()) {
+        if (i % 10 === 0) declare.each([one])(name, options, run);
+        else if (!isQuick) declare.each([one])(name, slow, run);
+      }
+    };
 }
 
-/** `test.each` for many seeds or recordings: `npm test` runs every tenth, and the rest are slow. */
+/**
+ * `test.each` for many seeds or recordings. `npm test` declares every tenth, and the rest are slow.
+ * With `slow` after the title, all are.
+ */
 export const testMany = everyTenthIsQuick(test);
 
 /** The same for `describe.each`. */

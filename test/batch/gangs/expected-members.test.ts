@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { advance, outstanding, renderExplanation, renderObstacle } from "../../../src/index.js";
 import { anApplication } from "../../../src/testing/index.js";
+import { slow } from "../../support/tiers.js";
 import { hour, minute, nodesOf, owner, range, second } from "../support/cluster.js";
 import { SharedCluster, tenants } from "../support/shared-cluster.js";
 
@@ -69,7 +70,7 @@ describe.each([
   test.each([
     [second, 1],
     [hour, 0],
-  ])("that fails every %i ms lets %i rivals start", (runMs, count) => {
+  ])("that fails every %i ms lets %i rivals start", slow, (runMs, count) => {
     const cluster = contested();
     for (let round = 0; round < 20 && cluster.running("rival") === 0; round++) {
       const replace = cluster.fail("train");
@@ -338,19 +339,23 @@ describe("a leader with minResources", () => {
     });
   });
 
-  test("on a node of its own leaves backfill what its remainder can spare, and says so", () => {
-    const predicate = ({ key }, { id }) => (key === "leader-0") === (id === "n3") || "refused";
-    const cluster = new SharedCluster(nodesOf(3, 8), { a: {} }, { host: { predicate } });
-    cluster.tasks("earlier", "a", 2, 8, { on: [1, 3], limit: hour, runs: hour });
-    cluster.gang("leader", "a", [[1, 7]], { spec: { minResources: { gpu: 20 } }, limit: hour });
-    cluster.tasks("long", "a", 8, 1, { limit: 20 * hour });
-    expect(cluster.running("long")).toBe(3);
-    expect(renderObstacle(cluster.explain("long").obstacle)).toContain(
-      'the free capacity is reserved for other work, such as "leader"',
-    );
-    cluster.wait(2 * hour);
-    expect(cluster.waitOf("leader")).toBe(hour);
-  });
+  test(
+    "on a node of its own leaves backfill what its remainder can spare, and says so",
+    slow,
+    () => {
+      const predicate = ({ key }, { id }) => (key === "leader-0") === (id === "n3") || "refused";
+      const cluster = new SharedCluster(nodesOf(3, 8), { a: {} }, { host: { predicate } });
+      cluster.tasks("earlier", "a", 2, 8, { on: [1, 3], limit: hour, runs: hour });
+      cluster.gang("leader", "a", [[1, 7]], { spec: { minResources: { gpu: 20 } }, limit: hour });
+      cluster.tasks("long", "a", 8, 1, { limit: 20 * hour });
+      expect(cluster.running("long")).toBe(3);
+      expect(renderObstacle(cluster.explain("long").obstacle)).toContain(
+        'the free capacity is reserved for other work, such as "leader"',
+      );
+      cluster.wait(2 * hour);
+      expect(cluster.waitOf("leader")).toBe(hour);
+    },
+  );
 
   test("is not kept waiting by a later leader that a window lets reserve", () => {
     const cluster = new SharedCluster(nodesOf(3, 8));

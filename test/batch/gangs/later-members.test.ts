@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { testMany } from "../../support/tiers.js";
+import { slow, testMany } from "../../support/tiers.js";
 import { day, dice, hour, minute, nodesOf, range, second } from "../support/cluster.js";
 import { SharedCluster } from "../support/shared-cluster.js";
 import { SparkCluster, size } from "../support/spark-cluster.js";
@@ -44,7 +44,7 @@ describe("B-05 executors within minResources", () => {
     },
   );
 
-  test("reserve a node against a stream of small jobs", () => {
+  test("reserve a node against a stream of small jobs", slow, () => {
     const cluster = new SparkCluster(3);
     cluster.spark("spark", 6, size(5, 11), { total: 6, driver: size(1, 2) });
     for (const i of range(100)) {
@@ -102,7 +102,7 @@ describe("B-05 executors within minResources", () => {
     },
   );
 
-  testMany(range(10))("a stream of jobs that need all of them ends: seed %i", (seed) => {
+  testMany(range(10))("a stream of jobs that need all of them ends: seed %i", slow, (seed) => {
     const { int, pick } = dice(seed);
     const cluster = new SparkCluster(6, size(31, 120));
     for (const i of range(30)) {

@@ -9,7 +9,7 @@ import {
   outstanding,
 } from "../../../src/index.js";
 import { restore, snapshot } from "../../../src/protocol/index.js";
-import { testMany } from "../../support/tiers.js";
+import { slow, testMany } from "../../support/tiers.js";
 import { dice, guaranteed, minute, range, seeds } from "../support/cluster.js";
 import { configOf } from "../support/shared-cluster.js";
 
@@ -93,6 +93,7 @@ function requestsFrom({ int, pick, oneIn }) {
 
 testMany(seeds(30))(
   "B-50 to B-56 any requests leave a state that its rows describe: seed %i",
+  slow,
   (seed) => {
     const random = dice(seed);
     const draw = requestsFrom(random);

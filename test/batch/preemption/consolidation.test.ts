@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { slow } from "../../support/tiers.js";
 import {
   day,
   guaranteed,
@@ -185,20 +186,27 @@ test("work that can run anywhere makes way on a scarce GPU model", () => {
   expect(outcome(cluster)).toEqual([1, 1, ["consolidation"]]);
 });
 
-test.each([0, 80])("no moves are tried for gangs that do not fit in sum, %i guaranteed", (size) => {
-  const [alone, together] = [{}, consolidation("always")].map((properties) => {
-    let calls = 0;
-    const host = { budgetViolations: () => 0 * calls++ };
-    const root = { "preemption.withinqueue": "enabled", ...properties };
-    const cluster = new SharedCluster(nodesOf(10, 8), tenants({ a: size, b: 80 }), { root, host });
-    cluster.tasks("own", "a", 2, 2);
-    for (const i of range(38))
-      cluster.tasks(`task${i}`, "b", 1, 2, { runs: i < 3 && (11 + i) * minute });
-    for (const i of range(4)) cluster.gang(`gang${i}`, "a", [[2, 8]], { priority: 1 });
-    cluster.wait(20 * minute);
-    expect(cluster.evicted).toEqual([]);
-    return calls;
-  });
-  // There is one more round of searches, when the gangs have waited long enough to move others.
-  expect(together).toBeLessThan(2 * alone);
-});
+test.each([0, 80])(
+  "no moves are tried for gangs that do not fit in sum, %i guaranteed",
+  slow,
+  (size) => {
+    const [alone, together] = [{}, consolidation("always")].map((properties) => {
+      let calls = 0;
+      const host = { budgetViolations: () => 0 * calls++ };
+      const root = { "preemption.withinqueue": "enabled", ...properties };
+      const cluster = new SharedCluster(nodesOf(10, 8), tenants({ a: size, b: 80 }), {
+        root,
+        host,
+      });
+      cluster.tasks("own", "a", 2, 2);
+      for (const i of range(38))
+        cluster.tasks(`task${i}`, "b", 1, 2, { runs: i < 3 && (11 + i) * minute });
+      for (const i of range(4)) cluster.gang(`gang${i}`, "a", [[2, 8]], { priority: 1 });
+      cluster.wait(20 * minute);
+      expect(cluster.evicted).toEqual([]);
+      return calls;
+    });
+    // There is one more round of searches, when the gangs have waited long enough to move others.
+    expect(together).toBeLessThan(2 * alone);
+  },
+);

@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import { podTags } from "../../../src/constraints/index.js";
 import { advance, obstacles } from "../../../src/index.js";
+import { slow } from "../../support/tiers.js";
 import { hour, minute, nodesOf, owner, racks, range, second } from "../support/cluster.js";
 import { configOf, consolidation, fairShare, SharedCluster } from "../support/shared-cluster.js";
 
@@ -33,7 +34,7 @@ test.each([
     ],
   ],
   ["tasks for a fair share", { a: {}, b: {} }, fairShare, [[1, 8]]],
-])("C-154 equal %s preempt in one round, in their order", (_, queues, root, groups) => {
+])("C-154 equal %s preempt in one round, in their order", slow, (_, queues, root, groups) => {
   for (const restarts of [false, true]) {
     const cluster = backlog(queues, root, groups);
     if (restarts) cluster.restart();
@@ -108,7 +109,7 @@ test("Q-105 a reload that grants a guarantee lets a backlog preempt", () => {
   expect(started(cluster)).toHaveLength(5);
 });
 
-test("C-154 the first of many kinds of job searches for moves soon after a change", () => {
+test("C-154 the first of many kinds of job searches for moves soon after a change", slow, () => {
   const size = (gpu, memory) => ({ gpu, memory });
   const rack = (name, count, gpu) => nodesOf(count, size(gpu, 99), { rack: name });
   const options = { root: consolidation("always"), constraints: true };
@@ -154,7 +155,7 @@ test.each([
   expect(behindFailing(count, last).waitOf("last")).toBe(minutes * minute + 5 * second);
 });
 
-test("C-154 a first search is not deferred behind jobs that exceed the guarantee", () => {
+test("C-154 a first search is not deferred behind jobs that exceed the guarantee", slow, () => {
   const cluster = new SharedCluster(nodesOf(1, { gpu: 8, memory: 999 }), owner(4));
   cluster.tasks("borrower", "b", 1, 8);
   for (const i of range(100)) cluster.tasks(`ahead${i}`, "a", 1, { gpu: 8, memory: i + 1 });
@@ -166,10 +167,16 @@ test("C-154 a first search is not deferred behind jobs that exceed the guarantee
 test.each([
   [{ perCall: 12 }, 65],
   [{ perQueueAndMinute: 20 }, 95],
-])("C-154 jobs of different sizes reclaim as fast as the limit %o allows", (evictions, seconds) => {
-  const cluster = new SharedCluster(nodesOf(5, { gpu: 8, memory: 999 }), owner(40), { evictions });
-  cluster.tasks("borrower", "b", 40, 1, { retry: false });
-  for (const i of range(36)) cluster.tasks(`j${i}`, "a", 1, { gpu: 1, memory: i + 1 });
-  cluster.wait(10 * minute);
-  expect(cluster.waitOf("j35")).toBe(seconds * second);
-});
+])(
+  "C-154 jobs of different sizes reclaim as fast as the limit %o allows",
+  slow,
+  (evictions, seconds) => {
+    const cluster = new SharedCluster(nodesOf(5, { gpu: 8, memory: 999 }), owner(40), {
+      evictions,
+    });
+    cluster.tasks("borrower", "b", 40, 1, { retry: false });
+    for (const i of range(36)) cluster.tasks(`j${i}`, "a", 1, { gpu: 1, memory: i + 1 });
+    cluster.wait(10 * minute);
+    expect(cluster.waitOf("j35")).toBe(seconds * second);
+  },
+);

@@ -25,19 +25,19 @@ function largeAndSmall(cluster, i) {
   cluster.tasks(`small${i}`, "b", 2, 2);
 }
 
-test("a queue that borrows 4 GPUs loses a task of 2 and then one of 4", () => {
+test("a queue that borrows 4 GPUs loses a task of 2 and then one of 4", slow, () => {
   expect(reclaim(4, [1, 6], largeAndSmall)).toEqual([1, ["large", "small"]]);
 });
 
-test("the same holds on the last node of a gang", () => {
+test("the same holds on the last node of a gang", slow, () => {
   expect(reclaim(10, [2, 6], largeAndSmall)).toEqual([2, ["large", "large", "small", "small"]]);
 });
 
-test("a queue that borrows too little for any order loses nothing", () => {
+test("a queue that borrows too little for any order loses nothing", slow, () => {
   expect(reclaim(2, [1, 6], largeAndSmall)).toEqual([0, []]);
 });
 
-test("a gang goes before a task if the queue keeps a surplus member", () => {
+test("a gang goes before a task if the queue keeps a surplus member", slow, () => {
   const fill = (cluster, i) => {
     if (i === 0) cluster.gang("elastic", "b", [[1, 2]], { extra: 1, priority: 5 });
     else cluster.tasks(`urgent${i}`, "b", 1, 4, { priority: 5 });
@@ -71,6 +71,7 @@ function reclaimFromThree(borrowed, count = nodes) {
 
 test.each([nodes, 180])(
   "such victims for one member do not take away those of the next, on %i nodes",
+  slow,
   (count) => {
     const cluster = reclaimFromThree(3, count);
     cluster.wait(hour);
@@ -122,7 +123,7 @@ test("larger gangs that free no node do not hide the right one", () => {
   expect([cluster.running("owner"), cluster.evicted]).toEqual([2, ["gang", "gang"]]);
 });
 
-test("a pod finds the only two tasks on a node that free enough of two resources", () => {
+test("a pod finds the only two tasks on a node that free enough of two resources", slow, () => {
   const cluster = new SharedCluster(nodesOf(20, { gpu: 8, vcore: 39 }), tenants({ a: 8, b: 158 }));
   const on = range(20).map((i) => i + 1);
   for (const [i, vcore] of [11, 11, 5, 10, 2].entries()) {
@@ -177,7 +178,7 @@ test("in tight clusters, all victims are legal and few owners miss theirs", slow
   expect(outcomes.filter(({ hasStarted }) => !hasStarted).length).toBeLessThanOrEqual(2);
 });
 
-test("a failed search does not sum the surplus members again for each candidate", () => {
+test("a failed search does not sum the surplus members again for each candidate", slow, () => {
   const listSurplus = vi.spyOn(GangLosses.prototype, "listSurplus");
   onTestFinished(() => listSurplus.mockRestore());
   const fill = (cluster, i) => {

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { slow } from "../../support/tiers.js";
 import { day, guaranteed, hour, minute, nodesOf, range, second } from "../support/cluster.js";
 import { fairShare, newer, SharedCluster, tenants } from "../support/shared-cluster.js";
 
@@ -24,7 +25,7 @@ describe("evictions stop", () => {
     expect(cluster.evictions).toEqual([]);
   });
 
-  test("where idle fragments are part of the fair share", () => {
+  test("where idle fragments are part of the fair share", slow, () => {
     const cluster = new SharedCluster(nodesOf(5, 8), { b: {}, c: {} }, { root: fairShare });
     cluster.gang("large", "b", [[3, 8]]);
     cluster.gang("small", "b", [[3, 4]]);
@@ -34,7 +35,7 @@ describe("evictions stop", () => {
     expect(cluster.evicted).not.toContain("other");
   });
 
-  test("in a circle of fair share and newer, also across a restart", () => {
+  test("in a circle of fair share and newer, also across a restart", slow, () => {
     const a = { ...guaranteed(4), properties: { "fairshare.weight": "3" } };
     const queues = { d: { queues: { a, b: guaranteed(2) } }, c: guaranteed(4) };
     const cluster = new SharedCluster(nodesOf(4, 8), queues, { root: { ...fairShare, ...newer } });

@@ -32,7 +32,7 @@ test.each([
   [{}, 4],
   [{ "preemption.lostworkbudget": "4%" }, 16],
   [{ "preemption.lostworkbudget": "100%" }, 60],
-])("B-18 under %j, 30 bursts evict %i members", (root, evicted) => {
+])("B-18 under %j, 30 bursts evict %i members", slow, (root, evicted) => {
   expect(churned(30, { root }).evicted).toHaveLength(evicted);
 });
 
@@ -82,7 +82,7 @@ test("B-18 the remedy lets it preempt at once", () => {
   expect(cluster.running("x")).toBe(1);
 });
 
-test("B-18 further calls and a reload leave the budget as it is", () => {
+test("B-18 further calls and a reload leave the budget as it is", slow, () => {
   const [plain, polled] = [false, true].map((polls) => {
     const cluster = exhausted();
     for (const _ of range(polls ? 50 : 0)) {

@@ -1,5 +1,6 @@
 // The time at which `explain` expects a preemption, while windows open and close nodes.
 import { expect, test } from "vitest";
+import { slow } from "../../support/tiers.js";
 import { day, hour, minute, nodesOf, range, stopMs } from "../support/cluster.js";
 import { SharedCluster, tenants } from "../support/shared-cluster.js";
 
@@ -39,7 +40,7 @@ test("preemptsAt is given if the node that opens first is reserved for another j
 test.each([
   ["closes for a while", { startAt: 8 * hour, endAt: 20 * hour }],
   ["expires", { startAt: 8 * hour }],
-])("preemptsAt does not depend on unrelated jobs if its node %s", (_, window) => {
+])("preemptsAt does not depend on unrelated jobs if its node %s", slow, (_, window) => {
   const cluster = new SharedCluster(nodesOf(1, 8), {
     ...tenants({ a: 8 }),
     hog: protectedFor("3h"),

@@ -1,5 +1,5 @@
 import { expect } from "vitest";
-import { testMany } from "../../support/tiers.js";
+import { slow, testMany } from "../../support/tiers.js";
 import {
   Cluster,
   dice,
@@ -82,6 +82,7 @@ function entitledJobs(cluster, queues) {
 // In seed 1074 the victims are legal only in the order of their GPUs.
 testMany([...seeds(5), 1074])(
   "B-14 work within its guarantee starts in time if it has legal victims: seed %i",
+  slow,
   (seed) => {
     const { cluster, queues } = randomRun(seed);
     let entitledSince = new Map();

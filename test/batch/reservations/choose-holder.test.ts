@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { slow } from "../../support/tiers.js";
 import {
   Cluster,
   guaranteed,
@@ -23,7 +24,7 @@ test.each([
   ["equal jobs", () => [8, {}]],
   ["jobs of different sizes", (i) => [{ gpu: 8, memory: i + 1 }, {}]],
   ["jobs of different priorities", (i) => [8, { priority: i + 1 }]],
-])("a backlog of %s for one GPU model does not starve a gang on another", (_, jobAt) => {
+])("a backlog of %s for one GPU model does not starve a gang on another", slow, (_, jobAt) => {
   const nodes = ["new", "old", "old"].flatMap((model) =>
     nodesOf(1, { gpu: 8, memory: 100 }, { model }),
   );

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { podTags, sharedDevices } from "../../../src/constraints/index.js";
+import { slow } from "../../support/tiers.js";
 import { hour, minute, nodesOf, owner, racks, range, second } from "../support/cluster.js";
 import { SharedCluster } from "../support/shared-cluster.js";
 
@@ -25,7 +26,7 @@ describe("a large job behind a stream of small ones", () => {
       ["a task", 1, {}],
       ["a gang", 2, {}],
       ["a gang in a full queue", 2, { max: { gpu: 6000 } }],
-    ])("starts as %s once the earlier jobs have ended", (_, count, a) => {
+    ])("starts as %s once the earlier jobs have ended", slow, (_, count, a) => {
       const cluster = new SharedCluster(nodes, { a }, options ?? { host: sharedDevices("gpu") });
       for (const i of range(70))
         cluster.later(i * 70 * second, () =>

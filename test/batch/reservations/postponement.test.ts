@@ -62,7 +62,7 @@ describe("B-26 a holder that is passed again and again", () => {
     expect(cluster.waitOf("x")).toBeLessThan(day);
   });
 
-  test("does not keep another tenant's gang from reserving", () => {
+  test("does not keep another tenant's gang from reserving", slow, () => {
     const cluster = new SharedCluster(nodesOf(4, 8), tenants({ a: 0, b: 0 }, fence));
     stream(cluster, "urgent", "a", [hour, 2 * day], 8, lasting(2 * hour, { priority: 1 }));
     cluster.wait(10 * minute);
@@ -74,7 +74,7 @@ describe("B-26 a holder that is passed again and again", () => {
     expect(cluster.waitOf("x")).toBeLessThan(2 * hour);
   });
 
-  test("is not replaced by gangs that differ only in a plentiful resource", () => {
+  test("is not replaced by gangs that differ only in a plentiful resource", slow, () => {
     const cluster = new SharedCluster(
       nodesOf(8, { gpu: 8, memory: 1000 }),
       tenants({ a: 16, b: 0 }, fence),
@@ -112,7 +112,7 @@ describe("B-26 a holder that is passed again and again", () => {
     expect(cluster.reservationOf("x")).toBeDefined();
   });
 
-  test("keeps its reservation if the passing jobs end long before their limits", () => {
+  test("keeps its reservation if the passing jobs end long before their limits", slow, () => {
     const cluster = new SharedCluster(nodesOf(8, 8), tenants({ a: 8, b: 0, c: 0 }, fence));
     stream(cluster, "guest", "c", [6 * hour, 4 * day], 8, lasting(36 * hour));
     cluster.wait(2 * day + minute);
@@ -123,7 +123,7 @@ describe("B-26 a holder that is passed again and again", () => {
     expect(cluster.waitOf("x")).toBeLessThan(36 * hour);
   });
 
-  test("keeps its reservation if an owner passes only once", () => {
+  test("keeps its reservation if an owner passes only once", slow, () => {
     const cluster = new SharedCluster(nodesOf(4, 8), tenants({ a: 8, b: 0, c: 0 }, fence));
     stream(cluster, "small", "c", [hour, 2 * day], 8, lasting(3 * hour));
     cluster.wait(10 * minute);
@@ -187,20 +187,24 @@ describe("B-27 understated limits", () => {
 });
 
 describe("B-28 a smaller share does not starve a job", () => {
-  test("by passing its reservation under fair-share reclaim, or by evicting it at once", () => {
-    const cluster = new SharedCluster(nodesOf(4, 8), tenants({ a: 0, b: 0 }, fence), {
-      root: fairShare,
-    });
-    cluster.tasks("service", "a", 1, 8);
-    stream(cluster, "small", "b", [hour, 2 * day], 1, lasting(2 * hour));
-    cluster.wait(10 * minute);
-    cluster.gang("x", "a", [[3, 8]], lasting(hour));
-    cluster.wait(2 * day);
-    expect(cluster.waitOf("x")).toBeLessThan(27 * hour);
-    expect(cluster.lost("x")).toBe(0);
-  });
+  test(
+    "by passing its reservation under fair-share reclaim, or by evicting it at once",
+    slow,
+    () => {
+      const cluster = new SharedCluster(nodesOf(4, 8), tenants({ a: 0, b: 0 }, fence), {
+        root: fairShare,
+      });
+      cluster.tasks("service", "a", 1, 8);
+      stream(cluster, "small", "b", [hour, 2 * day], 1, lasting(2 * hour));
+      cluster.wait(10 * minute);
+      cluster.gang("x", "a", [[3, 8]], lasting(hour));
+      cluster.wait(2 * day);
+      expect(cluster.waitOf("x")).toBeLessThan(27 * hour);
+      expect(cluster.lost("x")).toBe(0);
+    },
+  );
 
-  test("by evicting its own jobs for ones that end later", () => {
+  test("by evicting its own jobs for ones that end later", slow, () => {
     const cluster = new SharedCluster(pools({ x: 1, y: 3 }), tenants({ a: 0, b: 0 }, fence), {
       constraints: true,
       root: { "preemption.withinqueue": "enabled" },
@@ -225,7 +229,7 @@ describe("B-28 a smaller share does not starve a job", () => {
     return cluster;
   }
 
-  test("by always reserving first", () => {
+  test("by always reserving first", slow, () => {
     const cluster = besideBacklog();
     cluster.gang("x", "a", [[2, 8]], lasting(hour));
     cluster.wait(2 * day);
@@ -244,7 +248,7 @@ describe("B-28 a smaller share does not starve a job", () => {
     expect(gap).toBeLessThan(day + 34 * hour);
   });
 
-  test("and a job that is suspended before it has aged keeps the turn of its leaf", () => {
+  test("and a job that is suspended before it has aged keeps the turn of its leaf", slow, () => {
     const cluster = new SharedCluster(nodesOf(5, 8), tenants({ a: 0, b: 0, c: 16 }, fence));
     cluster.gang("service", "a", [[3, 8]]);
     stream(cluster, "owner", "c", [hour, 18 * hour], 8, lasting(2 * hour));
@@ -260,7 +264,7 @@ describe("B-28 a smaller share does not starve a job", () => {
     expect(cluster.waitOf("y")).toBeGreaterThan(cluster.waitOf("x"));
   });
 
-  test("even behind a job that waits for a service", () => {
+  test("even behind a job that waits for a service", slow, () => {
     const cluster = new SharedCluster(pools({ x: 1, y: 3 }), tenants({ a: 0, b: 0 }, fence), {
       constraints: true,
       root: fairShare,
@@ -275,7 +279,7 @@ describe("B-28 a smaller share does not starve a job", () => {
     expect(cluster.waitOf("x")).toBeLessThan(28 * hour);
   });
 
-  test("even if an aged job of its leaf never ends", () => {
+  test("even if an aged job of its leaf never ends", slow, () => {
     const cluster = new SharedCluster(nodesOf(5, 8), tenants({ a: 0, b: 0 }, fence));
     cluster.gang("service", "a", [[3, 8]]);
     stream(cluster, "small", "b", [3 * hour, 11 * day], 8, lasting(10 * hour));

@@ -5,6 +5,7 @@ import * as classes from "../../../src/core/flow/cycle/try-ask-class.js";
 import * as groups from "../../../src/core/flow/reservation/behind-holders.js";
 import * as scans from "../../../src/core/flow/reservation/failed-scan.js";
 import * as planner from "../../../src/core/flow/reservation/plan-reservation.js";
+import { slow } from "../../support/tiers.js";
 import { guaranteed, hour, minute, nodesOf, range } from "../support/cluster.js";
 import { SharedCluster } from "../support/shared-cluster.js";
 
@@ -89,21 +90,21 @@ describe("an idle call skips a leaf, and one that has to scan it", () => {
   }
   const varied = (i) => ({ size: { gpu: 8 - (i % 5), memory: 1 + (i % 7) } });
 
-  test("costs the same with a max that is never reached", () => {
+  test("costs the same with a max that is never reached", slow, () => {
     expect(idle({ max: { gpu: 99 } }, 100, varied)).toEqual({ tries: 0, tests: 1, plans: 0 });
     expect(idle({}, 100, varied)).toEqual({ tries: 0, tests: 1, plans: 0 });
   });
 
-  test("tests the backlog of each user at their limit once", () => {
+  test("tests the backlog of each user at their limit once", slow, () => {
     expect(idle(eightGpus, 200, varied)).toEqual({ tries: 0, tests: 4, plans: 0 });
   });
 
-  test("does not try the jobs that fit in a reserved limit", () => {
+  test("does not try the jobs that fit in a reserved limit", slow, () => {
     const small = (i) => ({ size: { gpu: i < 4 ? 8 : 1, memory: 1 + i } });
     expect(idle(eightGpus, 100, small)).toEqual({ tries: 0, tests: 4, plans: 0 });
   });
 
-  test("also groups jobs that arrive in reverse order", () => {
+  test("also groups jobs that arrive in reverse order", slow, () => {
     expect(idle({}, 100, (i) => ({ size: 8, priority: i })).tests).toBeLessThan(5);
   });
 });
@@ -113,26 +114,32 @@ const flavors = ["x", "y"].map((name) => ({ name, nodelabels: { model: name } })
 test.each([
   ["without", {}],
   ["with", { flavorresources: ["gpu"], flavors }],
-])("%s flavors, an eviction renews no reservation of a limit in another queue", (_, partition) => {
-  const plansBeside = (waiting) => {
-    const queues = { a: { ...guaranteed(56), ...eightGpus }, owner: guaranteed(8), b: {} };
-    const cluster = new SharedCluster(
-      [...nodesOf(5, 8, { model: "x" }), ...nodesOf(4, 8, { model: "y" })],
-      queues,
-      { partition },
+])(
+  "%s flavors, an eviction renews no reservation of a limit in another queue",
+  slow,
+  (_, partition) => {
+    const plansBeside = (waiting) => {
+      const queues = { a: { ...guaranteed(56), ...eightGpus }, owner: guaranteed(8), b: {} };
+      const cluster = new SharedCluster(
+        [...nodesOf(5, 8, { model: "x" }), ...nodesOf(4, 8, { model: "y" })],
+        queues,
+        { partition },
+      );
+      for (const i of range(7 + waiting))
+        cluster.tasks(`a${i}`, "a", 1, 8, lasting(9 * hour, `u${i % 7}`));
+      cluster.tasks("borrower", "b", 16, 1, lasting(hour, "bob"));
+      cluster.wait(20 * minute);
+      const { plans } = count(() => {
+        cluster.tasks("owner", "owner", 8, 1, lasting(hour, "ada"));
+        cluster.wait(2 * minute);
+      });
+      expect(cluster.running("owner")).toBe(8);
+      expect(plans).toBeGreaterThan(0);
+      return plans;
+    };
+    // Each is planned once more in its life, as its first plan counted on run-time limits alone.
+    expect(plansBeside(7) - plansBeside(0)).toBeLessThanOrEqual(
+      7 * (partition.flavors?.length ?? 1),
     );
-    for (const i of range(7 + waiting))
-      cluster.tasks(`a${i}`, "a", 1, 8, lasting(9 * hour, `u${i % 7}`));
-    cluster.tasks("borrower", "b", 16, 1, lasting(hour, "bob"));
-    cluster.wait(20 * minute);
-    const { plans } = count(() => {
-      cluster.tasks("owner", "owner", 8, 1, lasting(hour, "ada"));
-      cluster.wait(2 * minute);
-    });
-    expect(cluster.running("owner")).toBe(8);
-    expect(plans).toBeGreaterThan(0);
-    return plans;
-  };
-  // Each is planned once more in its life, as its first plan counted on run-time limits alone.
-  expect(plansBeside(7) - plansBeside(0)).toBeLessThanOrEqual(7 * (partition.flavors?.length ?? 1));
-});
+  },
+);

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { testMany } from "../../support/tiers.js";
+import { slow, testMany } from "../../support/tiers.js";
 import { expectStart } from "../support/both-forms.js";
 import {
   Cluster,
@@ -16,6 +16,7 @@ import {
 // The extra seeds have two holders whose nodes or headroom overlap.
 testMany([...seeds(8), 48, 85, 96, 258])(
   "B-31 a holder starts no later than its reserved time: seed %i",
+  slow,
   (seed) => {
     const { int, pick } = dice(seed);
     const nodes = range(6).map((i) => ({
@@ -59,7 +60,7 @@ testMany([...seeds(8), 48, 85, 96, 258])(
   },
 );
 
-test.each(seeds(6))("B-24 a stream of jobs that end starves no gang: seed %i", (seed) => {
+test.each(seeds(6))("B-24 a stream of jobs that end starves no gang: seed %i", slow, (seed) => {
   const { int, pick } = dice(seed);
   const queues = {
     p: { max: { gpu: pick(24, 99) }, maxApplications: pick(0, 4), queues: { a: {}, b: {} } },

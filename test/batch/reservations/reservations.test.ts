@@ -58,7 +58,7 @@ describeBothForms("B-20 to B-25 reservations", (clusterOf) => {
     expectStart(cluster, "g", 5 * minute);
   });
 
-  test("small jobs do not starve a gang", () => {
+  test("small jobs do not starve a gang", slow, () => {
     const cluster = clusterOf(nodesOf(2, 8), { a: {}, b: {} });
     for (const i of range(60))
       cluster.later(i * 10 * minute, () =>

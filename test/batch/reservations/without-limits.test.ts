@@ -23,7 +23,7 @@ function waitAmongStream(submit, days) {
   return cluster.waitOf("g");
 }
 
-test("B-31 a gang starts within a day among jobs that outlast their predictions", () => {
+test("B-31 a gang starts within a day among jobs that outlast their predictions", slow, () => {
   expect(waitAmongStream((cluster, id, job) => cluster.tasks(id, "a", 1, 2, job), 2)).toBeLessThan(
     day,
   );

@@ -5,6 +5,7 @@ import { createState } from "../../../src/core/create-state.js";
 import { peekIndex } from "../../../src/core/index/index-cache.js";
 import { aNode, anApplication, anAsk, aRelease } from "../../../src/testing/index.js";
 import { footprint } from "../../soak/footprint.js";
+import { slow } from "../../support/tiers.js";
 import { openConfig } from "../flow/queue/world.js";
 
 const minute = 60_000;
@@ -40,6 +41,6 @@ test.each([
       { kind: "node", nodeID: `n${i}`, action: "DECOMISSION" } as const,
     ],
   ],
-])("S-64 nothing remembers %s", (_, round) => {
+])("S-64 nothing remembers %s", slow, (_, round) => {
   expect(sizeAfter(60, round)).toBe(sizeAfter(20, round));
 });

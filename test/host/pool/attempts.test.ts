@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { ExitError } from "../../../src/host/pool/member-errors.js";
 import { ManualClock, MemoryStore } from "../../../src/testing/index.js";
+import { slow } from "../../support/tiers.js";
 import { each, machinesOf, minute, open, pass, two } from "./machines.js";
 
 test.each([1, 2])(
@@ -47,15 +48,19 @@ test("a success before a restart of the whole job stays an attempt, and no longe
   });
 });
 
-test("a job that restarts very often keeps its last attempts, with their exit codes", async () => {
-  const { pool } = await open({
-    start: () => Promise.reject(new ExitError("no", { exitCode: 3 })),
-  });
-  const job = await pool.submit({ each, retries: 1010, retryDelay: 0 });
-  await job.ended;
-  const { attempts = [] } = job.toJSON();
-  expect([attempts.length, attempts[0]]).toMatchObject([1001, { attempt: 11, exitCode: 3 }]);
-});
+test(
+  "a job that restarts very often keeps its last attempts, with their exit codes",
+  slow,
+  async () => {
+    const { pool } = await open({
+      start: () => Promise.reject(new ExitError("no", { exitCode: 3 })),
+    });
+    const job = await pool.submit({ each, retries: 1010, retryDelay: 0 });
+    await job.ended;
+    const { attempts = [] } = job.toJSON();
+    expect([attempts.length, attempts[0]]).toMatchObject([1001, { attempt: 11, exitCode: 3 }]);
+  },
+);
 
 test.each([120, 400 * 24 * 60])(
   "all times are on one clock after it was set back by %i minutes",

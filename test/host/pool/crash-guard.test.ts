@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import type { Member } from "../../../src/host/index.js";
 import { ManualClock, MemoryStore } from "../../../src/testing/index.js";
+import { slow } from "../../support/tiers.js";
 import { each, hang, killable, machinesOf, minute, open, pass, quiet } from "./machines.js";
 
 /** Runs a host for ten minutes, or until a job named `fatal...` kills it `afterMs` into its run. */
@@ -32,22 +33,27 @@ test.each([
   [["a", "b", "fatal"], 20_000, 6],
   [["fatal", "a", "b", "c", "d"], 20_000, 9],
   [["fatal-1", "a", "fatal-2"], 20_000, 12],
-])("of %j, only jobs that crash the host after %i ms fail", async (ids, afterMs, mostCrashes) => {
-  const disk = new MemoryStore();
-  let host = await runHost(disk, 0, ids, afterMs);
-  for (let life = 1; host.hasCrashed && life <= mostCrashes; life++) {
-    host = await runHost(disk, life, ids, afterMs);
-  }
-  expect(host.started.sort()).toEqual(ids.filter((id) => !id.startsWith("fatal")));
-  for (const { id, state, why } of host.pool.jobs) {
-    const expected = id.startsWith("fatal") ? /^failed: the host crashed repeatedly/ : /^running/;
-    expect(`${state}: ${why}`).toMatch(expected);
-  }
-  expect(host.warnings).toEqual([expect.stringMatching(/^job "fatal.*" is not started again/)]);
-});
+])(
+  "of %j, only jobs that crash the host after %i ms fail",
+  slow,
+  async (ids, afterMs, mostCrashes) => {
+    const disk = new MemoryStore();
+    let host = await runHost(disk, 0, ids, afterMs);
+    for (let life = 1; host.hasCrashed && life <= mostCrashes; life++) {
+      host = await runHost(disk, life, ids, afterMs);
+    }
+    expect(host.started.sort()).toEqual(ids.filter((id) => !id.startsWith("fatal")));
+    for (const { id, state, why } of host.pool.jobs) {
+      const expected = id.startsWith("fatal") ? /^failed: the host crashed repeatedly/ : /^running/;
+      expect(`${state}: ${why}`).toMatch(expected);
+    }
+    expect(host.warnings).toEqual([expect.stringMatching(/^job "fatal.*" is not started again/)]);
+  },
+);
 
 test.each(["late crashes", "interrupted series", "clean shutdowns", "attached members"])(
   "%s do not count against a job",
+  slow,
   async (kind) => {
     const store = new MemoryStore();
     for (let life = 0; life < 12; life++) {

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { Member, PoolOptions } from "../../../src/host/index.js";
 import { checkInvariants } from "../../../src/index.js";
 import { ManualClock, MemoryStore } from "../../../src/testing/index.js";
-import { testMany } from "../../support/tiers.js";
+import { slow, testMany } from "../../support/tiers.js";
 import { delayed, minute, open, pass, quiet } from "./machines.js";
 
 const occupied = (index: number) =>
@@ -61,7 +61,7 @@ describe("a GPU that fails every job", () => {
     { broken: ["m1:1"], gpus: 2, runMs: 2000 },
     { broken: ["m1:0", "m1:2"], runMs: 2000 },
     { broken: ["m1:0", "m2:1"], count: 3 },
-  ])("costs three runs of a sweep, and none with retries: %j", async (setup) => {
+  ])("costs three runs of a sweep, and none with retries: %j", slow, async (setup) => {
     for (const retries of [0, 2]) {
       const { pool, sweep, seconds, inState, withheld, warnings } = await lab(setup, {
         store: delayed(new MemoryStore()),
@@ -82,7 +82,7 @@ describe("a GPU that fails every job", () => {
     ["unrelated jobs", {}, (n: number) => "x".repeat(n + 1)],
     ["jobs of two GPUs", { each: { gpu: 2 } }, undefined],
     ["gangs", { members: 2 }, undefined],
-  ])("does not fail a backlog of %s", async (_, options, command) => {
+  ])("does not fail a backlog of %s", slow, async (_, options, command) => {
     const { sweep, seconds, inState } = await lab({
       broken: ["m1:1"],
       runMs: 60 * minute,
@@ -100,22 +100,26 @@ describe("a GPU that fails every job", () => {
     [{ retries: 2 }, 3, 0],
     [{ members: 2 }, 2, 3],
     [{ each: { gpu: 2 } }, 2, 3],
-  ])("spares a backlog of %j if long jobs hold the other GPUs", async (options, held, failed) => {
-    const { pool, sweep, seconds, inState, withheld, warnings } = await lab(
-      { broken: ["m1:3"], runMs: 1000 },
-      { store: delayed(new MemoryStore()) },
-    );
-    const long = await sweep(held, { data: "long" });
-    const runs = await sweep(12, options);
-    await seconds(20).then(() => seconds(600, 20));
-    expect([inState("failed"), withheld().at(-1)]).toEqual([failed, "m1:3"]);
-    expect(warnings.at(-1)).toMatch(/gpu 3 of "m1" is suspect.*CUDA error/);
-    expect(runs.at(-1)?.why).toContain('gpu 3 of "m1"');
-    for (const job of long) await job.cancel();
-    await seconds(20);
-    expect(inState("succeeded")).toBe(12 - failed);
-    expect(checkInvariants(pool.scheduler.state)).toEqual([]);
-  });
+  ])(
+    "spares a backlog of %j if long jobs hold the other GPUs",
+    slow,
+    async (options, held, failed) => {
+      const { pool, sweep, seconds, inState, withheld, warnings } = await lab(
+        { broken: ["m1:3"], runMs: 1000 },
+        { store: delayed(new MemoryStore()) },
+      );
+      const long = await sweep(held, { data: "long" });
+      const runs = await sweep(12, options);
+      await seconds(20).then(() => seconds(600, 20));
+      expect([inState("failed"), withheld().at(-1)]).toEqual([failed, "m1:3"]);
+      expect(warnings.at(-1)).toMatch(/gpu 3 of "m1" is suspect.*CUDA error/);
+      expect(runs.at(-1)?.why).toContain('gpu 3 of "m1"');
+      for (const job of long) await job.cancel();
+      await seconds(20);
+      expect(inState("succeeded")).toBe(12 - failed);
+      expect(checkInvariants(pool.scheduler.state)).toEqual([]);
+    },
+  );
 
   test("costs three runs each if most GPUs of a lone machine are broken", async () => {
     const { pool, sweep, seconds, inState } = await lab({
@@ -140,7 +144,7 @@ describe("a GPU that fails every job", () => {
       [way, "suspect"],
       [way, "quarantined"],
     ]),
-  )("returns after its repair by %s, if it was %s", async (way, cause) => {
+  )("returns after its repair by %s, if it was %s", slow, async (way, cause) => {
     const [broken, store] = [["m1:0"], new MemoryStore()];
     let it = await lab({ broken, runMs: 60 * minute }, { store });
     const [, beside] = await it.sweep(30);
@@ -159,6 +163,7 @@ describe("a GPU that fails every job", () => {
 
 test.each([0, 1, 2])(
   "a sweep that fails everywhere closes no GPU, beside %i long jobs",
+  slow,
   async (long) => {
     for (const retries of [0, 2]) {
       const { sweep, seconds, inState, warnings, withheld } = await lab({
@@ -231,18 +236,22 @@ describe("a sweep that fails on the only free GPU", () => {
   });
 });
 
-test("a machine whose GPUs all fail costs three runs for each, and its later trials fail no job", async () => {
-  const broken = [0, 1, 2, 3].map((gpu) => `m2:${gpu}`);
-  const { sweep, seconds, inState, warnings, withheld } = await lab({
-    broken,
-    count: 3,
-    runMs: 60 * minute,
-  });
-  await sweep(40);
-  await seconds(600, 120);
-  expect([inState("failed"), withheld().sort()]).toEqual([12, broken]);
-  expect(warnings).toEqual(Array(4).fill(expect.stringContaining('of "m2" is suspect')));
-});
+test(
+  "a machine whose GPUs all fail costs three runs for each, and its later trials fail no job",
+  slow,
+  async () => {
+    const broken = [0, 1, 2, 3].map((gpu) => `m2:${gpu}`);
+    const { sweep, seconds, inState, warnings, withheld } = await lab({
+      broken,
+      count: 3,
+      runMs: 60 * minute,
+    });
+    await sweep(40);
+    await seconds(600, 120);
+    expect([inState("failed"), withheld().sort()]).toEqual([12, broken]);
+    expect(warnings).toEqual(Array(4).fill(expect.stringContaining('of "m2" is suspect')));
+  },
+);
 
 test("unrelated mistakes on the only free GPU all end, and leave it open", async () => {
   const { sweep, seconds, inState, withheld } = await lab({ failMs: 0 });

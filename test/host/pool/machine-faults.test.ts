@@ -155,22 +155,26 @@ describe("quarantine", () => {
     expect(failed()).toBe(2);
   });
 
-  test.each([0, 3])("jobs that fail everywhere take out no machine (retries: %i)", async (n) => {
-    const { pool, clock, warnings, submit, failed } = await cluster(({ job }) => job !== "good");
-    await pool.submit({ id: "good", each });
-    for (let i = 0; i < 20; i++) await submit(1, { retries: n });
-    await pass(clock, 30 * minute, 30);
-    expect([failed(), warnings]).toEqual([20, []]);
-  });
+  test.each([0, 3])(
+    "jobs that fail everywhere take out no machine (retries: %i)",
+    slow,
+    async (n) => {
+      const { pool, clock, warnings, submit, failed } = await cluster(({ job }) => job !== "good");
+      await pool.submit({ id: "good", each });
+      for (let i = 0; i < 20; i++) await submit(1, { retries: n });
+      await pass(clock, 30 * minute, 30);
+      expect([failed(), warnings]).toEqual([20, []]);
+    },
+  );
 
-  test.each([2, 4])("nor do gangs of %i that fail everywhere", async (members) => {
+  test.each([2, 4])("nor do gangs of %i that fail everywhere", slow, async (members) => {
     const { clock, warnings, submit, failed } = await cluster(() => true);
     await submit(20, { members, retries: 1 });
     await pass(clock, 30 * minute, 60);
     expect([failed(), warnings]).toEqual([20, []]);
   });
 
-  test("a repaired machine returns, unless the user has drained it", async () => {
+  test("a repaired machine returns, unless the user has drained it", slow, async () => {
     for (const isDrained of [false, true]) {
       let isBroken = true;
       const opened = await cluster(({ machine }) => isBroken && machine === "m4");
@@ -184,7 +188,7 @@ describe("quarantine", () => {
     }
   });
 
-  test("a restart ends it", async () => {
+  test("a restart ends it", slow, async () => {
     const store = new MemoryStore();
     const first = await cluster(({ machine }) => machine === "m4", { store });
     await first.submit(40).then(() => pass(first.clock, 21 * minute, 21));

@@ -1,6 +1,7 @@
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { type Member, openPool } from "../../../src/host/index.js";
 import { ManualClock, MemoryStore } from "../../../src/testing/index.js";
+import { slow } from "../../support/tiers.js";
 import { each, hang, machinesOf, minute, open, pass, quiet } from "./machines.js";
 
 const failAtOnce = () => Promise.reject(new Error("exit 1"));
@@ -150,7 +151,7 @@ test("retries rotate over the machines after failing on all of them", async () =
 test.each([
   ["fail", failAtOnce, { retries: 2000, retryDelay: 0 }, 250],
   ["succeed", async () => undefined, { members: 2000, gang: false }, 250],
-])("timers run between members that %s at once", async (_, run, options, most) => {
+])("timers run between members that %s at once", slow, async (_, run, options, most) => {
   let starts = 0;
   const { pool } = await open({ machines: machinesOf(1), start: async () => ++starts && run() });
   const timer = new Promise((resolve) => setTimeout(() => resolve(starts)));

@@ -38,7 +38,7 @@ describe.each(lastFree)("on the only free $place", ({ machines, job }) => {
     expect(lab.warnings).toEqual([]);
   });
 
-  test("a bad sweep waits and says why, and a colleague's jobs do not", async () => {
+  test("a bad sweep waits and says why, and a colleague's jobs do not", slow, async () => {
     const lab = await busyLab(machines);
     const runs = await lab.submitAll(Array(20).fill(bug), job);
     await lab.pass(2 * hour);
@@ -54,15 +54,19 @@ describe.each(lastFree)("on the only free $place", ({ machines, job }) => {
     expect([lab.closures(), mostStarts(lab)]).toEqual([0, 2]);
   });
 
-  test("a waiting sweep shows its own error, also after a colleague's has followed", async () => {
-    const lab = await busyLab(machines);
-    const runs = await lab.submitAll(Array(20).fill(bug), { ...job, error: "ECC error" });
-    await lab.pass(hour);
-    await lab.finish([await lab.submit({ ...bug, ...job, user: "u3", error: "SyntaxError" })]);
-    expect(runs.at(-1).job.why).toMatch(/^waiting for another .*ECC error$/);
-  });
+  test(
+    "a waiting sweep shows its own error, also after a colleague's has followed",
+    slow,
+    async () => {
+      const lab = await busyLab(machines);
+      const runs = await lab.submitAll(Array(20).fill(bug), { ...job, error: "ECC error" });
+      await lab.pass(hour);
+      await lab.finish([await lab.submit({ ...bug, ...job, user: "u3", error: "SyntaxError" })]);
+      expect(runs.at(-1).job.why).toMatch(/^waiting for another .*ECC error$/);
+    },
+  );
 
-  test("reopenMachine ends that wait", async () => {
+  test("reopenMachine ends that wait", slow, async () => {
     const lab = await busyLab(machines);
     const runs = await lab.submitAll(Array(30).fill(bug), job);
     await lab.pass(hour);
@@ -111,7 +115,7 @@ test("a bad sweep does not wait for a machine that its selector excludes", async
   expect(lab.now()).toBeLessThan(hour + 2 * minute);
 });
 
-test("a suspect GPU returns once the sweep has also failed on a working one", async () => {
+test("a suspect GPU returns once the sweep has also failed on a working one", slow, async () => {
   const lab = await simulatedLab(openPool, { gpus: 3 });
   for (const ms of [72 * hour, hour]) await lab.submit({ user: "u2", ms });
   const runs = await lab.submitAll(Array(20).fill(bug));
@@ -131,6 +135,7 @@ test("bad settings quarantine no healthy GPU, and start at most twice", slow, as
 
 testMany([1, 10, 40].flatMap((seconds) => [0, 2].map((block) => ({ seconds, block }))))(
   "bad settings do not hide a broken GPU: %j",
+  slow,
   async ({ seconds, block }) => {
     const lab = await simulatedLab(openPool, {
       gpus: 2,

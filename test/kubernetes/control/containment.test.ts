@@ -156,7 +156,7 @@ test.each(["preemption", "cordon"])(
 test.each([
   ["three wrong images", 3, wrongImage],
   ["a sweep without its Secret", 6, noSecret],
-])("the retries of %s do not close the only free node to colleagues", (_, count, status) =>
+])("the retries of %s do not close the only free node to colleagues", slow, (_, count, status) =>
   run(2, async (cluster) => {
     cluster.submit("other", "busy");
     await cluster.wait(minute);
@@ -192,7 +192,7 @@ test.each([
   ["a gang with a wrong image", 1, { members: 4, status: statuses.ImagePullBackOff }],
   ["a sweep with a wrong command", 30, { image: "typo", status: statuses.StartError }],
   ["a ReplicaSet that every node rejects", 1, { retries: Infinity, status: statuses.rejection }],
-])("%s leaves the cluster to the next job of its namespace", (_, count, job) =>
+])("%s leaves the cluster to the next job of its namespace", slow, (_, count, job) =>
   run(4, async (cluster) => {
     submitMany(cluster, count, job);
     await cluster.wait(20 * minute);
@@ -223,6 +223,7 @@ test.each([
   ["eviction", { members: 2, hasDriver: true }],
 ])(
   "while a webhook is down for each %s, a backlog leaves nodes free, and runs after the repair",
+  slow,
   (write, job) =>
     run(6, async (cluster) => {
       cluster.admit = async (asked, namespace) => {

@@ -34,7 +34,7 @@ describe("the start timeout", () => {
     { members: 2, kind: null, retries: 0 },
     { members: 2, kind: null, retries: 0, hasDriver: true },
     { members: 2, kind: "PyTorchJob", retries: 0 },
-  ])("ends none of a backlog like %j in a registry outage of five hours", async (job) => {
+  ])("ends none of a backlog like %j in a registry outage of five hours", slow, async (job) => {
     const scenario = async (cluster: SimulatedCluster) => {
       submitMany(cluster, 6, job);
       await cluster.outage(5 * hour, registryDown);
@@ -122,7 +122,7 @@ describe("refusals", () => {
     [8, 100, 15],
     [4, 20, 30],
     [2, 20, 120],
-  ])("of %i nodes of 8 that fail for %i minutes end within %i more", (size, minutes, wait) =>
+  ])("of %i nodes of 8 that fail for %i minutes end within %i more", slow, (size, minutes, wait) =>
     run(8, async (cluster) => {
       submitMany(cluster, 24, { retries: 20 });
       await cluster.outage(
@@ -135,13 +135,14 @@ describe("refusals", () => {
     }),
   );
 
-  test("end soon after an outage in which a gang has tried only one node again", () =>
+  test("end soon after an outage in which a gang has tried only one node again", slow, () =>
     run(4, async (cluster) => {
       cluster.submit("lab", "train", { members: 8, gpus: 4, retries: Infinity });
       await cluster.outage(45 * minute, rejects());
       await cluster.wait(16 * minute);
       expect(cluster.workingGpus).toBe(32);
-    }));
+    }),
+  );
 
   test("keep a Job from spending its retries on node after node", () =>
     run(16, async (cluster) => {
@@ -196,40 +197,46 @@ describe("after an early crash", () => {
     }),
   );
 
-  test("Jobs of two teams with one bug do not pass for working in their first seconds", () =>
+  test("Jobs of two teams with one bug do not pass for working in their first seconds", slow, () =>
     run(6, async (cluster) => {
       cluster.submit("lab", "busy", { members: 4 });
       await cluster.wait(minute);
       submitMany(cluster, 12, { image: "bug", status: crash });
       await cluster.wait(hour);
       expect(count(cluster, "failed")).toBe(12);
-    }));
+    }),
+  );
 
-  test("a few Jobs wait for other nodes once one of them works there", () =>
+  test("a few Jobs wait for other nodes once one of them works there", slow, () =>
     run(2, async (cluster) => {
       cluster.submit("lab", "brief", { runMs: 2 * minute });
       await cluster.wait(minute);
       submitMany(cluster, 4, { runMs: hour });
       await cluster.outage(5 * hour, crash, ["n1"]);
       expect(count(cluster, "succeeded")).toBe(5);
-    }));
+    }),
+  );
 
-  test("twelve Jobs that crash on the only free node wait until other nodes show the cause", async () => {
-    const play = (hasBug: boolean) =>
-      run(5, async (cluster) => {
-        cluster.submit("lab", "busy", { members: 4, runMs: 90 * minute });
-        await cluster.wait(minute);
-        const jobs = submitMany(cluster, 12, { runMs: hour, status: hasBug ? crash : undefined });
-        const faulty = hasBug ? [] : ["n4"];
-        await cluster.outage(85 * minute, crash, faulty);
-        const losses = jobs.map((job) => job.losses);
-        await cluster.outage(hasBug ? 40 * minute : 4 * hour, crash, faulty);
-        return { losses, outcomes: jobs.map((job) => job.outcome) };
-      });
-    const { losses, outcomes } = await play(true);
-    expect(outcomes).toEqual(Array(12).fill("failed"));
-    expect(await play(false)).toEqual({ losses, outcomes: Array(12).fill("succeeded") });
-  });
+  test(
+    "twelve Jobs that crash on the only free node wait until other nodes show the cause",
+    slow,
+    async () => {
+      const play = (hasBug: boolean) =>
+        run(5, async (cluster) => {
+          cluster.submit("lab", "busy", { members: 4, runMs: 90 * minute });
+          await cluster.wait(minute);
+          const jobs = submitMany(cluster, 12, { runMs: hour, status: hasBug ? crash : undefined });
+          const faulty = hasBug ? [] : ["n4"];
+          await cluster.outage(85 * minute, crash, faulty);
+          const losses = jobs.map((job) => job.losses);
+          await cluster.outage(hasBug ? 40 * minute : 4 * hour, crash, faulty);
+          return { losses, outcomes: jobs.map((job) => job.outcome) };
+        });
+      const { losses, outcomes } = await play(true);
+      expect(outcomes).toEqual(Array(12).fill("failed"));
+      expect(await play(false)).toEqual({ losses, outcomes: Array(12).fill("succeeded") });
+    },
+  );
 
   test(
     "three Jobs with a bug get their node blamed if others wait, and are told what to do",
@@ -258,6 +265,7 @@ describe("after an early crash", () => {
     [10, "train", 2],
   ])(
     "%i Jobs with a bug and the image %s fail within an hour on %i free nodes",
+    slow,
     (jobs, image, free) =>
       run(4 + free, async (cluster) => {
         cluster.submit("lab", "busy", { members: 4 });

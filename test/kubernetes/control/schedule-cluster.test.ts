@@ -39,32 +39,38 @@ function aCluster(
   );
 }
 
-test("when the lease is lost nothing more is sent, and what is under way ends first", async () => {
-  const held: (() => void)[] = [];
-  const api = aCluster(100, ({ path }) =>
-    path.endsWith("/binding") ? new Promise((resolve) => held.push(() => resolve({}))) : undefined,
-  );
-  const stop = new AbortController();
-  let mayAct = true;
-  let hasEnded = false;
-  const running = scheduleCluster(api, new Shim(settings, defaultConfig()), {
-    queues: { namespace: "ganger", names: [] },
-    mayAct: () => mayAct,
-    signal: stop.signal,
-  }).then(() => {
-    hasEnded = true;
-  });
-  await expect.poll(() => held.length).toBeGreaterThan(0);
-  const sent = held.length;
-  mayAct = false;
-  stop.abort();
-  await new Promise((resolve) => setTimeout(resolve, 50));
-  expect(hasEnded).toBe(false);
-  for (const answer of held) answer();
-  await running;
-  expect(held.length).toBe(sent);
-  expect(sent).toBeLessThan(100);
-});
+test(
+  "when the lease is lost nothing more is sent, and what is under way ends first",
+  slow,
+  async () => {
+    const held: (() => void)[] = [];
+    const api = aCluster(100, ({ path }) =>
+      path.endsWith("/binding")
+        ? new Promise((resolve) => held.push(() => resolve({})))
+        : undefined,
+    );
+    const stop = new AbortController();
+    let mayAct = true;
+    let hasEnded = false;
+    const running = scheduleCluster(api, new Shim(settings, defaultConfig()), {
+      queues: { namespace: "ganger", names: [] },
+      mayAct: () => mayAct,
+      signal: stop.signal,
+    }).then(() => {
+      hasEnded = true;
+    });
+    await expect.poll(() => held.length).toBeGreaterThan(0);
+    const sent = held.length;
+    mayAct = false;
+    stop.abort();
+    await new Promise((resolve) => setTimeout(resolve, 50));
+    expect(hasEnded).toBe(false);
+    for (const answer of held) answer();
+    await running;
+    expect(held.length).toBe(sent);
+    expect(sent).toBeLessThan(100);
+  },
+);
 
 test("a server that fails at the start is asked again", async () => {
   const failures = [new ApiError(503, "not yet"), new ApiError(null, "hung up")];

@@ -43,7 +43,7 @@ const reporting = (pool: string, type: string): Json => ({
   },
 });
 
-test("D-19 an allocation has the configuration of its class and claim", () => {
+test("D-19 an allocation has the configuration of its class and claim", slow, () => {
   const opaque = (parameters: Json) => ({ opaque: { driver: gpuDriver, parameters } });
   const tolerations = [{ key: "x", operator: "Exists" }];
   const cluster = new DeviceCluster(

@@ -1,6 +1,7 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { type Selector, selectorCompiler } from "../../../src/kubernetes/devices/selector.js";
 import type { DeviceFacts } from "../../../src/kubernetes/objects/devices/read-slice.js";
+import { slow } from "../../support/tiers.js";
 
 const facts: DeviceFacts = {
   name: "gpu-0",
@@ -73,7 +74,7 @@ test.for([
   expect(evaluate(expression)).toMatch(error);
 });
 
-test("a selector that is costly on every device is given up after a few", () => {
+test("a selector that is costly on every device is given up after a few", slow, () => {
   const selector = compile(nest(3, (inner) => `${digits}.all(i, ${inner})`, "true"));
   const verdicts = Array.from({ length: 1000 }, () =>
     selector.test({ driver: "a.com", facts: { ...facts } }),

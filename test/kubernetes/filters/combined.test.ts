@@ -1,6 +1,6 @@
 import { expect } from "vitest";
 import { selectedNodeKey } from "../../../src/kubernetes/objects/read-storage.js";
-import { testMany } from "../../support/tiers.js";
+import { slow, testMany } from "../../support/tiers.js";
 import type { Json } from "../bed/api.js";
 import {
   attachLimit,
@@ -93,6 +93,7 @@ class Run {
 
 testMany(Array.from({ length: 20 }, (_, i) => i))(
   "seed %i: no limit is exceeded, no unbound pod is deleted, and every job gets its turn",
+  slow,
   (seed) => {
     const pick = picker(`${seed}`);
     const run = new Run(pick);

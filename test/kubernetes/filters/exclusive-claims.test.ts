@@ -32,7 +32,7 @@ const clusterWith = (...objects: Json[]) =>
 test.each<[string, Json]>([
   ["any node", {}],
   ["another node than the user's", selecting("c1")],
-])("a higher priority that may use %s preempts the user of its claim", (_, spec) => {
+])("a higher priority that may use %s preempts the user of its claim", slow, (_, spec) => {
   const cluster = clusterWith(user("low", "x", 1, runningOn("b1")), user("high", "x", 9, spec));
   expect([cluster.wait(20_000).evicted, cluster.nodesOf("high")]).toEqual([["low"], ""]);
   cluster

@@ -35,7 +35,7 @@ function watchBatches({ shim }: ObjectCluster) {
 const small = (count: number, ...more: Json[]) =>
   pods("small", count, container(0, { resources: {} }), ...more);
 
-test("the bindings of up to ten calls that only place pods are returned together", () => {
+test("the bindings of up to ten calls that only place pods are returned together", slow, () => {
   const cluster = clusterOf("a1 a2 a3");
   const batches = watchBatches(cluster);
   cluster.add(...small(250));
@@ -102,7 +102,7 @@ function overtakes(cluster: FakeKubernetes, afterMs: number): boolean {
 test.each([
   [999, false],
   [1000, true],
-])("a reaction that has lasted %i ms makes way for new changes: %s", (ms, expected) => {
+])("a reaction that has lasted %i ms makes way for new changes: %s", slow, (ms, expected) => {
   const cluster = new FakeKubernetes(aConfig("root.a"));
   cluster.addNode("n1", "gpu=300");
   cluster.put(...singles("p", 300));

@@ -81,15 +81,19 @@ test("the pods in minResources count against the limit, and are held in sum abov
   expect([cluster.nodesOf(""), held.sort()]).toEqual(["a1 a1 a1", [1, 1, 30]]);
 });
 
-test("a pod that was rejected for its resource type starts when a node brings that type", () => {
-  const asking = (name: string, type: string) =>
-    pod(name, container(0, { resources: { requests: { [type]: "1" } } }));
-  const invented = Array.from({ length: 256 }, (_, i) => asking(`x-${i}`, `example.com/x${i}`));
-  const cluster = new ObjectCluster([node("a1"), ...invented]).add(asking("real", "amd.com/gpu"));
-  expect(cluster.pending("real")?.sentence).toContain("TOO_MANY_RESOURCE_TYPES");
-  cluster.add(node("a2", { status: { allocatable: { "amd.com/gpu": "1" } } }));
-  expect(cluster.nodesOf("real")).toBe("a2");
-});
+test(
+  "a pod that was rejected for its resource type starts when a node brings that type",
+  slow,
+  () => {
+    const asking = (name: string, type: string) =>
+      pod(name, container(0, { resources: { requests: { [type]: "1" } } }));
+    const invented = Array.from({ length: 256 }, (_, i) => asking(`x-${i}`, `example.com/x${i}`));
+    const cluster = new ObjectCluster([node("a1"), ...invented]).add(asking("real", "amd.com/gpu"));
+    expect(cluster.pending("real")?.sentence).toContain("TOO_MANY_RESOURCE_TYPES");
+    cluster.add(node("a2", { status: { allocatable: { "amd.com/gpu": "1" } } }));
+    expect(cluster.nodesOf("real")).toBe("a2");
+  },
+);
 
 const requesting = (type: string) => container(0, { resources: { requests: { [type]: "1" } } });
 const inGuests = { metadata: { namespace: "guests" } };

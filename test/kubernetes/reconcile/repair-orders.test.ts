@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { testMany } from "../../support/tiers.js";
+import { slow, testMany } from "../../support/tiers.js";
 import { inQueue, pod, pods, terminating } from "../support/objects.js";
 import {
   bound,
@@ -18,12 +18,12 @@ import { playRepair, repairs } from "../support/repair-orders.js";
 const seeds = Array.from({ length: Number(process.env["SEEDS"] ?? 6) }, (_, seed) => `${seed}`);
 const titles = Object.keys(repairs);
 
-testMany(titles)("in any order of changes, %s gets its nodes back", (title) => {
+testMany(titles)("in any order of changes, %s gets its nodes back", slow, (title) => {
   const runs = seeds.map((seed) => playRepair(repairs[title], seed));
   expect(runs.filter(({ count }) => count !== 4)).toEqual([]);
 });
 
-testMany(titles)("if the scheduler restarts, %s gets its nodes back", (title) => {
+testMany(titles)("if the scheduler restarts, %s gets its nodes back", slow, (title) => {
   const runs = seeds.map((seed) => playRepair(repairs[title], seed, true));
   expect(runs.filter(({ count, isInferable }) => isInferable && count !== 4)).toEqual([]);
   expect(runs.filter(({ count }) => count !== 4 && count !== 0)).toEqual([]);

@@ -21,6 +21,6 @@ test.each([
   expect(runEdits(seed).comparisons).toBeGreaterThan(0);
 });
 
-test("a tree is planned again when a success of its earlier application is deleted", () => {
+test("a tree is planned again when a success of its earlier application is deleted", slow, () => {
   expect(runEdits(1344).comparisons).toBeGreaterThan(0);
 });

@@ -199,7 +199,7 @@ describe("a request", () => {
     expect(cluster.add(node("a3")).nodesOf("e")).toBe("a1 a3");
   });
 
-  test("is left to the pods of a gang with ResourceClaims, whose reason says so", () => {
+  test("is left to the pods of a gang with ResourceClaims, whose reason says so", slow, () => {
     const members = claimingPods("g", 2, gpus(8), inGroup("g"));
     const { cluster, planIn, scaleUps } = setUp([gpuClass, group("g", 2), ...members]);
     expect(planIn(0)).toEqual(["g-0", "g-1"]);

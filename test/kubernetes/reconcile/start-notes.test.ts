@@ -6,6 +6,7 @@ import { withPositions } from "../../../src/kubernetes/reconcile/queue-positions
 import { StartNotes } from "../../../src/kubernetes/reconcile/start-notes.js";
 import { pendingReasons } from "../../../src/kubernetes/reconcile/waiting-pods.js";
 import { Forecast } from "../../../src/query/forecast.js";
+import { slow } from "../../support/tiers.js";
 import { ObjectCluster } from "../support/object-cluster.js";
 import { nodes, pod } from "../support/objects.js";
 import { inPhase } from "../support/operator-pods.js";
@@ -13,24 +14,28 @@ import { inPhase } from "../support/operator-pods.js";
 const [minute, hour] = [60_000, 3_600_000];
 const noon = Date.UTC(2030, 0, 1, 12);
 
-test("a new leader shows likely starts beside the first positions, from the saved history", () => {
-  const cluster = new ObjectCluster(nodes("a1"));
-  for (const name of ["p1", "p2", "p3"])
-    cluster.add(pod(name)).wait(hour).patch(`Pod/${name}`, inPhase("Succeeded"));
-  const saved = JSON.stringify({ format: 1, ...historyOf(cluster.shim.state) });
-  cluster.restart(readHistory(JSON.parse(saved))).add(pod("running"));
-  for (let i = 1; i <= 21; i++) cluster.wait(1000).add(pod(`w${i}`));
-  const { shim } = cluster;
-  const forecast = new Forecast(shim.state, clusterHost(shim.book));
-  forecast.run();
-  const notes = new StartNotes((applicationID) => forecast.starts.of({ applicationID }));
-  const { now } = shim.state;
-  const pods = withPositions(shim, pendingReasons(shim, now), notes.forUpdate(now));
-  const sentenceOf = (name: string) => pods.find((each) => each.name === name)?.sentence;
-  expect(sentenceOf("w1")).toMatch(/position 1 in queue \S+, likely to start at t=4h /);
-  expect(sentenceOf("w20")).toMatch(/position 20 in queue \S+, likely to start at t=23h /);
-  expect(sentenceOf("w21")).toMatch(/position 21 to 50 in queue \S+$/);
-});
+test(
+  "a new leader shows likely starts beside the first positions, from the saved history",
+  slow,
+  () => {
+    const cluster = new ObjectCluster(nodes("a1"));
+    for (const name of ["p1", "p2", "p3"])
+      cluster.add(pod(name)).wait(hour).patch(`Pod/${name}`, inPhase("Succeeded"));
+    const saved = JSON.stringify({ format: 1, ...historyOf(cluster.shim.state) });
+    cluster.restart(readHistory(JSON.parse(saved))).add(pod("running"));
+    for (let i = 1; i <= 21; i++) cluster.wait(1000).add(pod(`w${i}`));
+    const { shim } = cluster;
+    const forecast = new Forecast(shim.state, clusterHost(shim.book));
+    forecast.run();
+    const notes = new StartNotes((applicationID) => forecast.starts.of({ applicationID }));
+    const { now } = shim.state;
+    const pods = withPositions(shim, pendingReasons(shim, now), notes.forUpdate(now));
+    const sentenceOf = (name: string) => pods.find((each) => each.name === name)?.sentence;
+    expect(sentenceOf("w1")).toMatch(/position 1 in queue \S+, likely to start at t=4h /);
+    expect(sentenceOf("w20")).toMatch(/position 20 in queue \S+, likely to start at t=23h /);
+    expect(sentenceOf("w21")).toMatch(/position 21 to 50 in queue \S+$/);
+  },
+);
 
 test("a text changes only when the start has moved by much of the remaining wait", () => {
   let start: object = {};

@@ -121,7 +121,7 @@ describe.each(Object.entries({ kai, native, volcano }))("%s subgroups", (_, form
     },
   );
 
-  test("a start that is denied for one is evicted", () => {
+  test("a start that is denied for one is evicted", slow, () => {
     const cluster = clusterOf(four, []);
     cluster.isDenied = (action) => action.kind === "bind" && action.pod.name.startsWith("q");
     expect(
@@ -272,7 +272,7 @@ test("the smallest child is tried in every zone before a larger one", () => {
   ]);
 });
 
-test("a nested composite starts whichever of its objects comes last", () => {
+test("a nested composite starts whichever of its objects comes last", slow, () => {
   const objects = objectsOf(native, {
     children: [{ name: "inner", children: pairs("p") }, ...pairs("q")],
   });

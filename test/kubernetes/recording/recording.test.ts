@@ -97,7 +97,7 @@ test.each(
   },
 );
 
-test("--at, replay and report span a change of leader", async () => {
+test("--at, replay and report span a change of leader", slow, async () => {
   const [cluster, path] = [clusterOf("a1 a2"), newFolder()];
   const first = record(cluster, path);
   cluster.add(group("old", 2), ...pods("old", 2, inGroup("old"))).wait(minute);
@@ -141,7 +141,7 @@ test("no environment variable, command or other annotation is recorded", async (
   expect([text.includes("late-other"), text.includes("secret")]).toEqual([true, false]);
 });
 
-test("a recording that is cut off at any byte stays readable", async () => {
+test("a recording that is cut off at any byte stays readable", slow, async () => {
   const [cluster, path] = [clusterOf("a1"), newFolder()];
   const recording = record(cluster, path);
   await recording.flush();

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { decodeConfigFile } from "../../../src/protocol/config/index.js";
+import { slow } from "../../support/tiers.js";
 
 const map = (data: string) => `kind: ConfigMap\ndata: ${data}\n`;
 const queues = "{queues.yaml: 'partitions: [{queues: [{name: a, submitacl: x}]}]'}";
@@ -38,7 +39,7 @@ test("syntax errors and duplicate keys of a ConfigMap are reported", () => {
   });
 });
 
-test("L-25 a queues.yaml behind a thousand other ConfigMaps is not looked for", () => {
+test("L-25 a queues.yaml behind a thousand other ConfigMaps is not looked for", slow, () => {
   const behind = (others: number) =>
     decodeConfigFile([...Array(others).fill(map("{other: x}")), map(queues)].join("---\n"));
   expect(behind(999)).toMatchObject({ ok: true });

@@ -19,7 +19,7 @@ test("an alias bomb is refused before it goes off", () => {
   expect(codesOf(merges.join("\n"))).toEqual(["CFG_YAML"]);
 });
 
-test("merge keys cannot multiply a document without end", () => {
+test("merge keys cannot multiply a document without end", slow, () => {
   const many = Array.from({ length: 3000 }, (_, i) => `k${i}: 1`).join(", ");
   const again = Array(3000).fill("- {<<: *all}").join("\n");
   expect(issuesOf(`- &all {${many}}\n${again}`)[0]).toMatchObject({
@@ -86,7 +86,7 @@ test("tags of any kind are refused", () => {
   }
 });
 
-test("a file of more than 4 MiB is not read", () => {
+test("a file of more than 4 MiB is not read", slow, () => {
   const limit = 4 * 1024 * 1024;
   const comment = (length: number) => `partitions: []\n${"#".repeat(length)}`.slice(0, length);
   expect(codesOf(comment(limit))).toEqual([]);
@@ -127,7 +127,7 @@ test("an object that throws, holds itself or is no plain data is refused", slow,
   for (const source of sources) expect(codesOf(source)[0]).toBe("CFG_YAML");
 });
 
-test("never throws, for any text and any object", () => {
+test("never throws, for any text and any object", slow, () => {
   const words = [
     "partitions:",
     "queues:",
@@ -186,7 +186,7 @@ test("a name or a span that is read in pieces may be as long as it likes", () =>
   expect(codesOf(partitionWith(`queues: [], ${deep}`))).toEqual(["CFG_QUEUE_NAME"]);
 });
 
-test("properties cannot be handed down without end", () => {
+test("properties cannot be handed down without end", slow, () => {
   const many = Array.from({ length: 3000 }, (_, i) => `p${i}: 1`).join(", ");
   const queues = Array.from({ length: 1000 }, (_, i) => `{name: q${i}, properties: {a: b}}`);
   const source = partitionWith(

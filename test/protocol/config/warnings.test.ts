@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { type ConfigWarning, decodeConfig } from "../../../src/protocol/config/index.js";
+import { slow } from "../../support/tiers.js";
 import { partitionWith } from "./expect-config.js";
 
 function warningsOf(source: string | object): readonly ConfigWarning[] {
@@ -283,7 +284,7 @@ test("warnings are in file order", () => {
   ]);
 });
 
-test("warnings are bounded, and an object has them without positions", () => {
+test("warnings are bounded, and an object has them without positions", slow, () => {
   const many = Array.from({ length: 1500 }, (_, i) => ({
     name: `q${i}`,
     resources: { max: { cpu: 1 } },

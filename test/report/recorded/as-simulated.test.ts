@@ -11,7 +11,7 @@ import { readScenario } from "../../../src/sim/scenario/read-scenario.js";
 import { defaultSettings, type SimulationSettings } from "../../../src/sim/settings.js";
 import type { Workload } from "../../../src/sim/workload.js";
 import { aJob, aWorkload, minutes } from "../../simulator/run/a-workload.js";
-import { testMany } from "../../support/tiers.js";
+import { slow, testMany } from "../../support/tiers.js";
 
 /** More than the cluster can hold, with gangs that are held up and time out. */
 const crowded = `
@@ -89,6 +89,7 @@ const profiles = ["classic", "modern"] as const;
 
 testMany(gates.flatMap((startGate) => profiles.map((profile) => ({ startGate, profile }))))(
   "of a crowded cluster the calls tell what was simulated: $startGate, $profile",
+  slow,
   (choice) => {
     const read = readScenario(crowded);
     if (!read.ok) throw new Error(read.message);

@@ -4,6 +4,7 @@ import { isSwf, readSwf } from "../../../src/sim/logs/swf.js";
 import { simulate } from "../../../src/sim/run/simulate.js";
 import { defaultSettings } from "../../../src/sim/settings.js";
 import type { WorkloadRead } from "../../../src/sim/workload-read.js";
+import { slow } from "../../support/tiers.js";
 
 const header = "; Installation: The Lab\n; MaxNodes: 4\n; MaxProcs: 32 (8 a node)\n;\n";
 
@@ -146,7 +147,7 @@ describe("the fields of a line", () => {
   });
 });
 
-test("a log is simulated without delays, and every job is done", () => {
+test("a log is simulated without delays, and every job is done", slow, () => {
   const lines = Array.from({ length: 40 }, (_, at) => line(at + 1, { 8: (at % 32) + 1 }));
   const read = readSwf(`${header}${lines.join("\n")}`);
   const settings = { ...defaultSettings, ...(read.ok ? read.settings : {}) };

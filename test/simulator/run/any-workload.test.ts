@@ -10,7 +10,7 @@ import { simulate, startOf } from "../../../src/sim/run/simulate.js";
 import type { SimulationSettings } from "../../../src/sim/settings.js";
 import type { Job, Workload } from "../../../src/sim/workload.js";
 import { aConfig } from "../../../src/testing/a-config.js";
-import { checkProperty, sampled } from "../../support/tiers.js";
+import { checkProperty, sampled, slow } from "../../support/tiers.js";
 
 const second = 1000;
 const minute = 60 * second;
@@ -220,44 +220,48 @@ test("any workload comes to an end, and every step on the way is sound", {
   );
 });
 
-test("a preemptor with a short limit does not wake the scheduler while its victims stop", () => {
-  const aJob = (id, queue, members) => ({
-    id,
-    queue,
-    user: "ann",
-    priority: 0,
-    submitAt: 0,
-    gang: true,
-    placeholderTimeoutMs: null,
-    style: "Hard",
-    topology: { required: "rack" },
-    groups: [{ name: "g", members, size: { gpu: 1 }, runsForMs: 1 }],
-  });
-  const workload = {
-    name: "slow victims",
-    config: aConfig("root.p max gpu=6", "root.p.a", "root.p.b guaranteed gpu=6"),
-    resource: "gpu",
-    nodes: [{ id: "n", capacity: { gpu: 4 }, attributes: { rack: "r" } }],
-    jobs: [
-      { ...aJob("job-0", "root.p.b", 3), runTimeLimitMs: second },
-      aJob("job-1", "root.p.a", 4),
-    ],
-    faults: [],
-  };
-  const settings = {
-    profile: "classic",
-    startGate: null,
-    seed: 579,
-    confirmDelay: { min: 24 * 60 * minute, max: 48 * 60 * minute },
-    createDelay: { min: 0, max: 3 * minute },
-    backOff: { min: 0, max: 0 },
-    maxAttempts: 1,
-    placeholderTimeoutMs: minute,
-    memberFailures: 0,
-    lostConfirmations: 0,
-  };
-  const times = [];
-  const run = simulate(workload, settings, { onCall: (at) => times.push(at) });
-  expect(run.jobs.map(({ outcome }) => outcome)).toEqual(["done", "done"]);
-  expect(times.length).toBeLessThan(times.at(-1) / minute);
-});
+test(
+  "a preemptor with a short limit does not wake the scheduler while its victims stop",
+  slow,
+  () => {
+    const aJob = (id, queue, members) => ({
+      id,
+      queue,
+      user: "ann",
+      priority: 0,
+      submitAt: 0,
+      gang: true,
+      placeholderTimeoutMs: null,
+      style: "Hard",
+      topology: { required: "rack" },
+      groups: [{ name: "g", members, size: { gpu: 1 }, runsForMs: 1 }],
+    });
+    const workload = {
+      name: "slow victims",
+      config: aConfig("root.p max gpu=6", "root.p.a", "root.p.b guaranteed gpu=6"),
+      resource: "gpu",
+      nodes: [{ id: "n", capacity: { gpu: 4 }, attributes: { rack: "r" } }],
+      jobs: [
+        { ...aJob("job-0", "root.p.b", 3), runTimeLimitMs: second },
+        aJob("job-1", "root.p.a", 4),
+      ],
+      faults: [],
+    };
+    const settings = {
+      profile: "classic",
+      startGate: null,
+      seed: 579,
+      confirmDelay: { min: 24 * 60 * minute, max: 48 * 60 * minute },
+      createDelay: { min: 0, max: 3 * minute },
+      backOff: { min: 0, max: 0 },
+      maxAttempts: 1,
+      placeholderTimeoutMs: minute,
+      memberFailures: 0,
+      lostConfirmations: 0,
+    };
+    const times = [];
+    const run = simulate(workload, settings, { onCall: (at) => times.push(at) });
+    expect(run.jobs.map(({ outcome }) => outcome)).toEqual(["done", "done"]);
+    expect(times.length).toBeLessThan(times.at(-1) / minute);
+  },
+);

@@ -132,7 +132,7 @@ describe("a run with flavors, windows and checkpoints", () => {
     expect(ganger("replay", trace)).toMatchObject({ code: 0, stderr: "" });
   });
 
-  test("has the same usage per flavor in the report of its calls", () => {
+  test("has the same usage per flavor in the report of its calls", slow, () => {
     let state = startOf(read, {});
     const follower = new Follower(state, "gpu", 0);
     const onCall = (at, requests) => {

@@ -6,7 +6,7 @@ import { simulate, startOf } from "../../../src/sim/run/simulate.js";
 import { readScenario } from "../../../src/sim/scenario/read-scenario.js";
 import { defaultSettings, type SimulationSettings } from "../../../src/sim/settings.js";
 import type { Workload } from "../../../src/sim/workload.js";
-import { testMany } from "../../support/tiers.js";
+import { slow, testMany } from "../../support/tiers.js";
 
 /** More than the cluster can hold, at several levels, with gangs that are held up and time out. */
 const crowded = `
@@ -57,6 +57,7 @@ const profiles = ["classic", "modern", "batch"] as const;
 
 testMany(gates.flatMap((startGate) => profiles.map((profile) => ({ startGate, profile }))))(
   "every state and step of a crowded cluster is sound: $startGate, $profile",
+  slow,
   (choice) => {
     const read = readScenario(crowded);
     if (!read.ok) throw new Error(read.message);

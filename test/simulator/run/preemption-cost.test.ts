@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { metricsOf, renderSummary, summarize } from "../../../src/report/index.js";
 import { type RunRecord, readScenario, simulate } from "../../../src/sim/index.js";
+import { slow } from "../../support/tiers.js";
 import { minutes } from "./a-workload.js";
 
 /**
@@ -104,18 +105,22 @@ test.each([
   expect(record.guaranteeWaits?.[queue]?.totalMs).toBe(totalMs);
 });
 
-test.each(["batch", "classic"])("in %s, useful and lost work add up to the usage", (profile) => {
-  const groups = [
-    { name: "short", members: 1, runTime: "15m" },
-    { name: "long", members: 1, runTime: "105m" },
-  ];
-  const jobs = [
-    { name: "g", count: 5, groups },
-    { name: "t", count: 5, members: 1, gang: false, runTime: "1h" },
-  ];
-  const record = run(jobs, { profile, memberFailures: 0.5, checkpointInterval: "10m" });
-  const { total, lost } = summarize(record);
-  expect(lost.members).toBeGreaterThan(5);
-  expect(total.hours).toBe(60);
-  expect(total.hours + lost.hours).toBeCloseTo(record.usage.worked / minutes(60), 1);
-});
+test.each(["batch", "classic"])(
+  "in %s, useful and lost work add up to the usage",
+  slow,
+  (profile) => {
+    const groups = [
+      { name: "short", members: 1, runTime: "15m" },
+      { name: "long", members: 1, runTime: "105m" },
+    ];
+    const jobs = [
+      { name: "g", count: 5, groups },
+      { name: "t", count: 5, members: 1, gang: false, runTime: "1h" },
+    ];
+    const record = run(jobs, { profile, memberFailures: 0.5, checkpointInterval: "10m" });
+    const { total, lost } = summarize(record);
+    expect(lost.members).toBeGreaterThan(5);
+    expect(total.hours).toBe(60);
+    expect(total.hours + lost.hours).toBeCloseTo(record.usage.worked / minutes(60), 1);
+  },
+);

@@ -238,7 +238,7 @@ describe("an invalid scenario gives a one-line error with its location", () => {
 
   const entries = (count: number, entry: string) => Array(count).fill(`  - ${entry}\n`).join("");
 
-  test("L-25 size limits are checked before expansion", () => {
+  test("L-25 size limits are checked before expansion", slow, () => {
     const wide = good.replace("count: 2, members: 4", "count: 100000, members: 80");
     const jobs = good + entries(1000, "{ name: a, count: 100000, members: 1 }");
     const nodes = good.replace(

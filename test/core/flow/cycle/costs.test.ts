@@ -81,7 +81,7 @@ test.each<[string, Crowd]>([
   expect(one).toMatchObject({ placed: 1, vain: 1 });
 });
 
-test("L-03 a release retries only the holder of that node's reservation", () => {
+test("L-03 a release retries only the holder of that node's reservation", slow, () => {
   const [one, other] = [few, 1000].map((count) => {
     const full = times(count, (i) => [
       aNode(`n${i}`, "m=10"),

@@ -13,6 +13,7 @@ import {
   aPlaceholder,
   aRelease,
 } from "../../../../src/testing/index.js";
+import { slow } from "../../../support/tiers.js";
 
 const minute = 60_000;
 const patience = 10 * minute;
@@ -81,7 +82,7 @@ describe("L-15 no gang starves beside small jobs that never end", () => {
     ["fit, whole nodes", { ...cores, startGate: "fit" }],
     ["quota, one GPU each", { ...gpus, startGate: "quota" }],
     ["quota, whole nodes", { ...cores, startGate: "quota" }],
-  ])("%s", (_, loop) => {
+  ])("%s", slow, (_, loop) => {
     expect(waitOf(loop)).toBeLessThanOrEqual((patience + longestJob) / minute + 0.5);
   });
 });

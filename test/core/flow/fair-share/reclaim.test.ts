@@ -4,7 +4,7 @@ import { checkInvariants } from "../../../../src/index.js";
 import { decodeConfig } from "../../../../src/protocol/config/index.js";
 import { aConfig } from "../../../../src/testing/a-config.js";
 import { blockIn, readPage, sectionNamed } from "../../../support/markdown.js";
-import { checkProperty, sampled, slow } from "../../../support/tiers.js";
+import { checkProperty, slow, slowSampled } from "../../../support/tiers.js";
 import { hour, type Job, minute, SharedCluster } from "./shared-cluster.js";
 
 const [a, b, c] = [{ queue: "a" }, { queue: "b" }, { queue: "c" }];
@@ -94,7 +94,7 @@ describe("B-34 reclaim", () => {
     expect(cluster.submit(12, a, b).run(hour).held("a b")).toEqual([0, 12]);
   });
 
-  test("evictions end, with the same decisions without the index", sampled, () => {
+  test("evictions end, with the same decisions without the index", slowSampled, () => {
     const upTo = (max: number) => fc.integer({ min: 1, max });
     const names = ["p.a", "p.b", "c", "d"];
     const settings = fc
@@ -186,7 +186,7 @@ describe("B-34 saturated queues weighted 3:2:1 get those GPU hours within 5 %", 
     }
   });
 
-  test("without evictions once the shares are reached", () => {
+  test("without evictions once the shares are reached", slow, () => {
     expect(saturate(reclaim, 12, [2], true, 20).evictions).toEqual([]);
   });
 });

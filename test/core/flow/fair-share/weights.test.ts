@@ -15,6 +15,7 @@ import {
   fairShareResources,
 } from "../../../../src/watch/metrics/fair-share-samples.js";
 import { throughText } from "../../../support/through-text.js";
+import { slow } from "../../../support/tiers.js";
 import { hour, minute, SharedCluster } from "./shared-cluster.js";
 
 const [a, b] = [{ queue: "a" }, { queue: "b" }];
@@ -167,7 +168,7 @@ describe("B-35 past usage", () => {
     expect(state.partitions[0]?.queues.get("root")?.pastUsage).toMatchObject([{ path: "root.c" }]);
   });
 
-  test("depends neither on the frequency of calls nor on the index", () => {
+  test("depends neither on the frequency of calls nor on the index", slow, () => {
     const [plain, polled, restored] = ["plain", "polled", "restored"].map((mode) => {
       const cluster = new SharedCluster(config, 2, "gpu=4");
       if (mode === "restored") cluster.beforeCall = throughText;

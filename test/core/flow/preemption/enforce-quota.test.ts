@@ -6,7 +6,7 @@ import type { Evictions } from "../../../../src/core/model/profile/evictions.js"
 import { amountOf, minus } from "../../../../src/core/model/resources/resources.js";
 import { aNode, anAsk, aPlaceholder, aRelease, resources } from "../../../../src/testing/index.js";
 import { reload, treeOf } from "../../../support/reload.js";
-import { checkProperty, sampled } from "../../../support/tiers.js";
+import { checkProperty, sampled, slow } from "../../../support/tiers.js";
 import { configOf, submit, World } from "../queue/world.js";
 
 /** A file with these queues, all of which are brought back below a max after 5 s. */
@@ -156,7 +156,7 @@ function given(world: World, ...paths: readonly string[]): readonly number[] {
 }
 
 describe("the shares of the leaves", () => {
-  test("C-208, C-209 are proportional to usage above the guarantee", () => {
+  test("C-208, C-209 are proportional to usage above the guarantee", slow, () => {
     const tree = (max: string) =>
       queue("p", max, "", queue("a", "", "m: 20"), queue("b", ""), queue("c", "", "m: 30"));
     const world = fullTree(tree(""), { "root.p.a": 60, "root.p.b": 40, "root.p.c": 25 });
@@ -178,7 +178,7 @@ describe("the shares of the leaves", () => {
     ]);
   });
 
-  test("C-210 level by level", () => {
+  test("C-210 level by level", slow, () => {
     const tree = (max: string) =>
       queue("p", max, "", queue("a", "", "m: 10", queue("x", ""), queue("y", "")), queue("b", ""));
     const world = fullTree(tree(""), { "root.p.a.x": 40, "root.p.a.y": 20, "root.p.b": 50 });
@@ -186,7 +186,7 @@ describe("the shares of the leaves", () => {
     expect(given(world, "root.p.a.x", "root.p.a.y", "root.p.b")).toEqual([33, 16, 50]);
   });
 
-  test("C-207 no queue above falls below its guarantee", () => {
+  test("C-207 no queue above falls below its guarantee", slow, () => {
     const tree = (max: string) => queue("p", "", "m: 90", queue("a", max), queue("b", ""));
     const world = fullTree(tree(""), { "root.p.a": 60, "root.p.b": 40 });
     world.at(1000, reload(file(tree("m: 30")))).at(6000);

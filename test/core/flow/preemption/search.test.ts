@@ -10,6 +10,7 @@ import {
   anAskRelease,
   aRelease,
 } from "../../../../src/testing/index.js";
+import { slow } from "../../../support/tiers.js";
 import { World } from "../queue/world.js";
 
 const second = 1000;
@@ -85,7 +86,7 @@ describe("an ask searches for victims", () => {
     expect(why()).toEqual([undefined]);
   });
 
-  test("C-184 C-187 once, unless preemptionAgain is set", () => {
+  test("C-184 C-187 once, unless preemptionAgain is set", slow, () => {
     const stolen = (world: World) =>
       world
         .at(1, anAsk("b", "k", "v=1", taker))

@@ -11,7 +11,7 @@ import { hash } from "../../../../src/query/hash.js";
 import { aGang, aNode, anAsk, aPlaceholder, aRelease } from "../../../../src/testing/index.js";
 import { partitionIn, reloadWithoutChecksum, treeOf } from "../../../support/reload.js";
 import { renderEffect } from "../../../support/render-effect.js";
-import { testMany } from "../../../support/tiers.js";
+import { slow, testMany } from "../../../support/tiers.js";
 import { configOf, profiles } from "../queue/world.js";
 
 const open = treeOf("{name: a}, {name: b}");
@@ -100,7 +100,7 @@ const stories: readonly (readonly [string, readonly Call[], HostCallbacks])[] = 
 ];
 
 describe.each(profiles)("%s: Q-105, Q-106 the configuration in force once more", (profile) => {
-  testMany(stories)("Q-106 changes nothing at any moment of %s", (_, calls, host) => {
+  testMany(stories)("Q-106 changes nothing at any moment of %s", slow, (_, calls, host) => {
     const usual = playCalls(calls, profile, host);
     const again = reloadWithoutChecksum(open);
     for (const moment of calls) {

@@ -11,7 +11,7 @@ import {
   aRelease,
 } from "../../../../src/testing/index.js";
 import { filesOf, reload } from "../../../support/reload.js";
-import { testMany } from "../../../support/tiers.js";
+import { slow, testMany } from "../../../support/tiers.js";
 import { configOf, profiles, removal, World } from "../queue/world.js";
 
 /** The limits of root, and of root.p, root.p.a and root.b, each the inside of a list. */
@@ -146,24 +146,28 @@ describe.each(profiles)("%s: the limits of users", (profile) => {
     { limits: entry("users: [bob, al, '*']", "m: 8"), al: 8, bob: 8, zed: 8 },
   ];
 
-  testMany(settings)("Q-186, Q-200 regardless of history, the limits are: $limits", (setting) => {
-    for (const { limits } of settings) {
-      const world = worldOf({ root: entry("users: ['*']", "m: 50"), p: limits }, profile).at(
-        1,
-        ...work("al", "al", "root.p.a", "m=1"),
-        ...work("bob", "bob", "root.p.a", "m=1"),
-      );
-      world.at(2, to({ root: entry("users: ['*']", "m: 50"), p: setting.limits }));
-      for (const user of ["al", "bob"] as const) {
-        const rest = setting[user] - 1;
-        world.at(3, anAsk(user, `over-${user}`, `m=${rest + 1}`), anAsk(user, "k", `m=${rest}`));
-        expect([limits, world.placed]).toEqual([limits, ["k"]]);
-        world.at(3, aRelease(user, "k"), anAskRelease(user, `over-${user}`));
+  testMany(settings)(
+    "Q-186, Q-200 regardless of history, the limits are: $limits",
+    slow,
+    (setting) => {
+      for (const { limits } of settings) {
+        const world = worldOf({ root: entry("users: ['*']", "m: 50"), p: limits }, profile).at(
+          1,
+          ...work("al", "al", "root.p.a", "m=1"),
+          ...work("bob", "bob", "root.p.a", "m=1"),
+        );
+        world.at(2, to({ root: entry("users: ['*']", "m: 50"), p: setting.limits }));
+        for (const user of ["al", "bob"] as const) {
+          const rest = setting[user] - 1;
+          world.at(3, anAsk(user, `over-${user}`, `m=${rest + 1}`), anAsk(user, "k", `m=${rest}`));
+          expect([limits, world.placed]).toEqual([limits, ["k"]]);
+          world.at(3, aRelease(user, "k"), anAskRelease(user, `over-${user}`));
+        }
+        world.at(4, ...work("z", "zed", "root.p.a", `m=${setting.zed + 1}`, `m=${setting.zed}`));
+        expect([limits, world.placed]).toEqual([limits, ["z/2"]]);
       }
-      world.at(4, ...work("z", "zed", "root.p.a", `m=${setting.zed + 1}`, `m=${setting.zed}`));
-      expect([limits, world.placed]).toEqual([limits, ["z/2"]]);
-    }
-  });
+    },
+  );
 });
 
 const dev = (max: string, count = 0) => entry("groups: [dev]", max, count);

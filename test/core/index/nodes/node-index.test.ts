@@ -6,6 +6,7 @@ import {
   NodeIndex,
 } from "../../../../src/core/index/nodes/node-index.js";
 import type { Amounts, Sum } from "../../../../src/core/model/resources/amounts.js";
+import { slow } from "../../../support/tiers.js";
 
 interface TestNode extends IndexedNode {
   total: Amounts;
@@ -171,7 +172,7 @@ describe("NodeIndex", () => {
     expect(() => index.refresh(aNode("b", 1, [1]))).toThrow("node b is filed");
   });
 
-  test("the answers do not depend on the order in which nodes came", () => {
+  test("the answers do not depend on the order in which nodes came", slow, () => {
     const shuffled = fc
       .uniqueArray(anyNode(), { selector: (node) => node.id, maxLength: 12 })
       .chain((nodes) => fc.tuple(fc.constant(nodes), fc.shuffledSubarray(nodes, all(nodes))));
@@ -182,7 +183,7 @@ describe("NodeIndex", () => {
     fc.assert(check, { numRuns: 300 });
   });
 
-  test("through any changes it answers as a scan of all nodes in order does", () => {
+  test("through any changes it answers as a scan of all nodes in order does", slow, () => {
     const weights = fc.constantFrom([], [0], [0, 1], [1, 3], [0, 1, 2, 3]);
     const check = fc.property(
       weights,
@@ -202,7 +203,7 @@ describe("NodeIndex", () => {
     fc.assert(check, { numRuns: 400 });
   });
 
-  test("on many nodes, most of them full, it answers as a scan does", () => {
+  test("on many nodes, most of them full, it answers as a scan does", slow, () => {
     const amount = fc.oneof({ weight: 9, arbitrary: fc.nat(2) }, fc.nat(20));
     const frees = fc.array(fc.tuple(amount, amount, fc.nat(5)), { minLength: 300, maxLength: 300 });
     const check = fc.property(frees, fc.array(anySize(12), { minLength: 20 }), (all, sizes) => {

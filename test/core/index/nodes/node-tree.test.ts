@@ -3,6 +3,7 @@ import { describe, expect, test } from "vitest";
 import { hashOf } from "../../../../src/core/base/hash.js";
 import { NodeTree } from "../../../../src/core/index/nodes/node-tree.js";
 import { collidingKeys } from "../../../support/colliding-keys.js";
+import { slow } from "../../../support/tiers.js";
 
 interface Item {
   readonly id: string;
@@ -14,38 +15,46 @@ interface Item {
 const deepest = 14;
 
 describe("NodeTree", () => {
-  test("after any changes each subtree knows the maxima of its own rows, and is in order", () => {
-    const check = fc.property(fc.array(anyStep(), { maxLength: 80 }), (steps) => {
-      const tree = new NodeTree<Item>(2);
-      const filed = new Map<string, { slot: number; item: Item }>();
-      for (const step of steps) {
-        takeStep(tree, filed, step);
-        expectExact(tree);
-        expect(tree.list()).toEqual([...filed.values()].map(({ item }) => item).sort(byPlace));
-      }
-    });
-    fc.assert(check, { numRuns: 200 });
-  });
+  test(
+    "after any changes each subtree knows the maxima of its own rows, and is in order",
+    slow,
+    () => {
+      const check = fc.property(fc.array(anyStep(), { maxLength: 80 }), (steps) => {
+        const tree = new NodeTree<Item>(2);
+        const filed = new Map<string, { slot: number; item: Item }>();
+        for (const step of steps) {
+          takeStep(tree, filed, step);
+          expectExact(tree);
+          expect(tree.list()).toEqual([...filed.values()].map(({ item }) => item).sort(byPlace));
+        }
+      });
+      fc.assert(check, { numRuns: 200 });
+    },
+  );
 
-  test.each([3, 40])("a search within one of %i subsets finds what a plain scan finds", (count) => {
-    const subsets = Array.from({ length: count }, (_, i) => ({
-      has: ({ id }) => hashOf(`${id} ${i}`) % 3 === 0,
-    }));
-    const check = fc.property(fc.array(anyStep(), { minLength: 60 }), (steps) => {
-      const [tree, filed] = [new NodeTree<Item>(2), new Map()];
-      for (const step of steps) {
-        takeStep(tree, filed, step);
-        const found = subsets.map((subset) => {
-          const ids = [];
-          tree.find(Float64Array.of(1, 0), ({ id }) => ids.push(id) < 0, subset);
-          return ids;
-        });
-        const fitting = tree.list().filter(({ row }) => row[0] >= 1);
-        expect(found).toEqual(subsets.map(({ has }) => fitting.filter(has).map(({ id }) => id)));
-      }
-    });
-    fc.assert(check, { numRuns: 10 });
-  });
+  test.each([3, 40])(
+    "a search within one of %i subsets finds what a plain scan finds",
+    slow,
+    (count) => {
+      const subsets = Array.from({ length: count }, (_, i) => ({
+        has: ({ id }) => hashOf(`${id} ${i}`) % 3 === 0,
+      }));
+      const check = fc.property(fc.array(anyStep(), { minLength: 60 }), (steps) => {
+        const [tree, filed] = [new NodeTree<Item>(2), new Map()];
+        for (const step of steps) {
+          takeStep(tree, filed, step);
+          const found = subsets.map((subset) => {
+            const ids = [];
+            tree.find(Float64Array.of(1, 0), ({ id }) => ids.push(id) < 0, subset);
+            return ids;
+          });
+          const fitting = tree.list().filter(({ row }) => row[0] >= 1);
+          expect(found).toEqual(subsets.map(({ has }) => fitting.filter(has).map(({ id }) => id)));
+        }
+      });
+      fc.assert(check, { numRuns: 10 });
+    },
+  );
 
   test("a column that comes later is 0 in the rows that were there before", () => {
     const tree = new NodeTree<Item>(1);

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { WaitingQueues } from "../../../../src/core/index/queues/waiting-queues.js";
 import type { QueueState } from "../../../../src/core/model/queue/queue-state.js";
-import { checkProperty, sampled } from "../../../support/tiers.js";
+import { checkProperty, sampled, slow } from "../../../support/tiers.js";
 
 interface Sibling {
   readonly path: string;
@@ -109,7 +109,7 @@ describe("the children of a parent that want something", () => {
     }
   });
 
-  test("Q-138 Q-141 match a plain sort after each removal", () => {
+  test("Q-138 Q-141 match a plain sort after each removal", slow, () => {
     const many = fc.array(someKeys, { minLength: 20, maxLength: 60 });
     fc.assert(
       fc.property(many, (start) => {

@@ -7,6 +7,7 @@ import {
 } from "../../../../src/core/model/partition/placement-filter.js";
 import type { PlacementFilter } from "../../../../src/core/model/partition/placement-rule.js";
 import { isUserName } from "../../../../src/core/model/queue/names.js";
+import { slow } from "../../../support/tiers.js";
 
 const allow = (users: readonly string[], groups: readonly string[] = []): PlacementFilter => {
   return { type: "allow", users, groups };
@@ -72,7 +73,7 @@ const good = [
   "",
 ];
 
-test("Q-175 the common part of both syntaxes means what ECMAScript makes of it", () => {
+test("Q-175 the common part of both syntaxes means what ECMAScript makes of it", slow, () => {
   for (const text of good) {
     // An empty class, and braces without a count, are the only things in here that differ.
     const twin = new RegExp(text.replace("[]x]", "[\\]x]"));
@@ -140,7 +141,7 @@ test.each([
   expect(expression !== undefined && matches(expression, subject)).toBe(expected);
 });
 
-test("Q-175 no expression takes exponential time", () => {
+test("Q-175 no expression takes exponential time", slow, () => {
   const subject = `${"a".repeat(2000)}!`;
   for (const text of ["^(a+)+$", "^(a|a)*$", "^(a|aa)+$", "(.*)*x$", "^((a?){30}){30}b"]) {
     expect(passesFilter(allow([text]), subject, [])).toBe(false);
