@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import http from "node:http";
-import { afterEach, describe, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { createScheduler, jobRequests, machineRequest } from "../../src/host/index.js";
 import { ManualClock } from "../../src/testing/index.js";
 import { SchedulerMetrics, statusHandler } from "../../src/watch/index.js";
@@ -23,7 +23,10 @@ partitions:
 const hostile = `<script>alert("x")</script>/it's`;
 
 const servers: http.Server[] = [];
+// A page shortens its explanations after a budget of real time, which a busy machine can use up.
+beforeEach(() => void vi.useFakeTimers({ toFake: ["Date"] }));
 afterEach(() => {
+  vi.useRealTimers();
   for (const server of servers.splice(0)) server.close().closeAllConnections();
 });
 
