@@ -93,6 +93,8 @@ test("users' text stays text", async () => {
 });
 
 test("lists are paged, in the scheduling order", slow, async () => {
+  // To explain all of these jobs in full would take long.
+  vi.useRealTimers();
   const { submit, get } = await start();
   for (let i = 0; i < 45; i++) submit(`job-${i}`, "red", { priority: i === 44 ? 1 : 0 });
   const ids = [];
