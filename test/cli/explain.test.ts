@@ -1,5 +1,7 @@
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { pod } from "../kubernetes/support/objects.js";
+import { inGroup, ownedBy } from "../kubernetes/support/operator-pods.js";
 import { ganger } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
 
@@ -69,6 +71,17 @@ describe("ganger explain on kubectl exports", () => {
       ...files.filter((f) => !f.includes("pods")),
     );
     expect(stdout).toContain("No pod names ganger as its scheduler. Try --scheduler-name.");
+  });
+
+  test("a Job is found by its own name although its PodGroup has another", () => {
+    const member = pod("train-x", ownedBy("Job", "train"), inGroup("generated"), {
+      metadata: { namespace: "lab" },
+    });
+    const pods = folder.file("grouped.json", JSON.stringify(member));
+    const find = (name) => ganger("explain", name, files[0], files[2], "--pods", pods);
+    expect(find("train").stdout).toContain("generated");
+    expect(find("lab/train")).toEqual(find("train"));
+    expect(find("other/train").code).toBe(2);
   });
 
   test("an application is found by its id, short id or pod name", () => {

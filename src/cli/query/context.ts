@@ -83,10 +83,30 @@ export function delaysBinding(kind: Cause["kind"]): boolean {
 }
 
 /**
+ * The applications that a user means by a name. If none has it, it may be that of their pods'
+ * controller: the application of a Job can be named after a generated PodGroup.
+ */
+export function listNamed(
+  { cluster }: QueryContext,
+  statuses: readonly ApplicationStatus[],
+  name: string,
+): ApplicationStatus[] {
+  const named = statuses.filter((status) => hasName(status, name));
+  if (named.length > 0 || cluster === null) return named;
+  const owned = new Set<string>();
+  for (const { facts } of cluster.shim.book.pods.values()) {
+    const owner = facts.controller?.split("/")[1];
+    if (owner && [owner, `${facts.namespace}/${owner}`].includes(name))
+      owned.add(facts.applicationID);
+  }
+  return statuses.filter(({ applicationID }) => owned.has(applicationID));
+}
+
+/**
  * Matches an application's id or its end, the name of its workload in an id of the form
  * `NAMESPACE/KIND/NAME/UID`, or the name of one of its pods. A namespace may precede the last two.
  */
-export function hasName({ applicationID, pods }: ApplicationStatus, name: string): boolean {
+function hasName({ applicationID, pods }: ApplicationStatus, name: string): boolean {
   if (applicationID === name || applicationID.endsWith(`/${name}`)) return true;
   const [namespace, , workload] = applicationID.split("/");
   const own = name.startsWith(`${namespace}/`) ? name.slice(name.indexOf("/") + 1) : name;

@@ -6,7 +6,7 @@ import { count, quote } from "../../query/render-amount.js";
 import { exitCodes, type Io, printError, printResult, warn } from "../io.js";
 import { loadObjects } from "../load-cluster.js";
 import type { ExplainArguments } from "./arguments.js";
-import { contextOf, delaysBinding, hasName, type QueryContext, statusesOf } from "./context.js";
+import { contextOf, delaysBinding, listNamed, type QueryContext, statusesOf } from "./context.js";
 import { findStarts } from "./find-start.js";
 import {
   type Explained,
@@ -35,7 +35,7 @@ function answer(context: QueryContext, query: Query, io: Io): number {
     printResult(io, json, { applications: estimated }, overview(context, estimated, query.runTime));
     return exitCodes.ok;
   }
-  const matching = statuses.filter((status) => hasName(status, name));
+  const matching = listNamed(context, statuses, name);
   if (matching.length === 0) return printError(io, notFound(context, statuses, name));
   return explainAll(context, matching, query, io);
 }

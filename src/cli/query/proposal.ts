@@ -5,7 +5,7 @@ import { loadObjects } from "../load-cluster.js";
 import { type LoadError, loadQueues, warnOfImport } from "../load-queues.js";
 import { firstRealDate, instantOf } from "../moment.js";
 import type { WhatIfArguments } from "./arguments.js";
-import { hasName, type QueryContext, statusesOf } from "./context.js";
+import { listNamed, type QueryContext, statusesOf } from "./context.js";
 
 /** A change to simulate, or why it is invalid. */
 export type ProposalRead =
@@ -42,7 +42,7 @@ export function readProposal(context: QueryContext, what: WhatIfArguments): Prop
 
 function endApplication(context: QueryContext, { end }: WhatIfArguments): Part {
   if (end === undefined) return nothing;
-  const matching = statusesOf(context).filter((status) => hasName(status, end));
+  const matching = listNamed(context, statusesOf(context), end);
   if (matching.length === 0) return reject(`there is no application or pod ${quote(end)}`);
   return accept(
     matching.map(({ applicationID }) => ({ kind: "removeApplication", applicationID })),

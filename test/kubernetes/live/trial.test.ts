@@ -38,7 +38,9 @@ test("a reader tries ganger on the Jobs and queues of Volcano", async () => {
   const source = ["--kubeconfig", await trialKubeconfig(cluster.bed)];
   const { stdout, stderr } = await gangerLater("explain", ...source);
   expect(stderr).toBe("");
-  expect(stdout).toMatch(/next" waits in queue root.lab: .* 8 of 8 nvidia/);
+  // With its gang gates on, Kubernetes 1.38 generates a PodGroup, which names the application.
+  expect(stdout).toMatch(/(next|PodGroup\/next-\S+)" waits in queue root.lab: .* 8 of 8 nvidia/);
+  expect((await gangerLater("explain", "next", ...source)).stdout).toContain("8 of 8 nvidia");
   expect((await gangerLater("entitlement", "root.lab", ...source)).stdout).toMatch(
     /gpu +8 +- +8 +8 +0/,
   );
