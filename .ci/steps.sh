@@ -63,7 +63,7 @@ step_site() { npm run docs; }
 
 step_start() { npm start; }
 
-step_test() { nice -n 10 npm test; }
+step_test() { npm test; }
 
 step_long() {
   local fewer=yes

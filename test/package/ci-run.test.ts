@@ -83,7 +83,7 @@ test("a lint error ends the run, also in the background", () => {
 
 test.each(["INT", "TERM"])("SIG%s ends the run, and keeps the output so far", (signal) => {
   const { status, started, stdout } = run({ test: `echo hangs; kill -${signal} $$; sleep 100` });
-  expect([status, started.includes("seeds")]).toEqual([1, false]);
+  expect([status, started.includes("browser")]).toEqual([1, false]);
   expect(stdout).toContain("== output of test so far\nhangs\n");
 });
 
