@@ -82,6 +82,14 @@ const deviations = [
     ask: "j2-3",
     startsBy: 190 * minute,
   },
+  // Limits and an application limit. A holder's firm start time counts on the slot of a backfilled job,
+  // which an older holder then keeps. It starts when that holder has ended.
+  {
+    file: "slot-promised-to-a-younger-holder.json",
+    check: "8-firm",
+    ask: "j38-0",
+    startsBy: 70 * minute,
+  },
 ];
 
 test("each saved deviation has its delay", () => {
