@@ -25,7 +25,7 @@ spec:
             matchLabels: { app: ganger }
       containers:
         - name: ganger
-          image: "ganger:0.8.0"
+          image: "ganger:0.9.0"
           args:
             - kubernetes
             - --scheduler-name=ganger
