@@ -1,10 +1,9 @@
 import { resolve } from "node:path";
 import { defineConfig } from "vitest/config";
 import { longTierNote } from "./test/support/long-tier-note.js";
-import { plainExports } from "./test/support/plain-exports.js";
 
 export default defineConfig({
-  plugins: [longTierNote, plainExports],
+  plugins: [longTierNote],
   // The programs of docs/examples import the package by its name.
   resolve: {
     alias: [{ find: /^ganger\/(host|sqlite)$/, replacement: resolve("src/$1/index.ts") }],
