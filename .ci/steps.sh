@@ -65,13 +65,25 @@ step_start() { npm start; }
 
 step_test() { npm test; }
 
+# The steps that compute are faster on the newest Node, so they use the checkout that `newest` has
+# installed, whose SQLite binary fits that Node. With --full, they test the Node on PATH.
+prefer_newest_node() {
+  if [ -z "$full" ] && grep -qs '^newest  *passed' "$work/results"; then
+    find_newer_node && cd "$work/newest/ganger" || exit 1
+    PATH="$(dirname "$NEWER_NODE"):$PATH"
+  fi
+  echo "Node $(node --version)"
+}
+
 step_long() {
+  prefer_newest_node
   local fewer=yes
   [ -z "$full" ] || fewer=""
   ALL_FAULTS=$full FEWER_CASES=$fewer nice -n 10 npm run test:long
 }
 
 step_seeds() {
+  prefer_newest_node
   local plan=ci
   [ -z "$full" ] || plan=full
   nice -n 10 npm run test:simulation -- --plan "$plan"
@@ -126,7 +138,8 @@ step_snakemake() {
 
 step_cluster() { build_programs; }
 
-step_kubernetes() { need_cluster && npm run test:kubernetes -- --tagsFilter '!operators'; }
+# Two files at a time, each on its own cluster, because they spend much of their time waiting.
+step_kubernetes() { need_cluster && npm run test:kubernetes -- --tagsFilter '!operators' --maxWorkers 2; }
 
 step_oldest() {
   from_conda oldest kubernetes-server=1.33 || lacks "Kubernetes 1.33"

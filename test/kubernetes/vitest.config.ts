@@ -1,6 +1,6 @@
 import { defineConfig } from "vitest/config";
 
-/** The tests on a real API server: one file after the other, as each starts a cluster. */
+/** The tests on a real API server: by default one file after the other, as each starts a cluster. */
 export default defineConfig({
   test: {
     include: ["test/kubernetes/live/**/*.test.ts"],
@@ -8,7 +8,7 @@ export default defineConfig({
       { name: "operators", description: "Needs KubeRay, JobSet or LeaderWorkerSet." },
       { name: "native", description: "Needs the feature gates of native PodGroups." },
     ],
-    fileParallelism: false,
+    maxWorkers: 1,
     testTimeout: 300_000,
     // The first start of a test cluster builds its programs.
     hookTimeout: 1_800_000,

@@ -38,11 +38,13 @@ async function run(seed: string, queues: string, path: string, failoverAt = 0): 
   const whole = annotated({ "ganger/disruption": "gang" });
   const membersOf = ({ name, size, gpus, team }) =>
     pods(name, size, inGroup(name), container(gpus), inQueue(team), whole);
-  const keysOf = (job) => membersOf(job).map(({ metadata }) => `Pod/${metadata.name}`);
+  const keysByJob = new Map(
+    jobs.map((job) => [job, membersOf(job).map(({ metadata }) => `Pod/${metadata.name}`)]),
+  );
   const [open, waits] = [new Set(jobs), new Map()];
   /** When the controller of a job next acts, and how. */
   function stepOf(job): [number, () => unknown] {
-    const keys = keysOf(job);
+    const keys = keysByJob.get(job);
     const { metadata, status } = cluster.objects.get(keys[0]) ?? {};
     if (!metadata)
       return [job.submitAt, () => cluster.add(group(job.name, job.size), ...membersOf(job))];
