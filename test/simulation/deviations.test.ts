@@ -90,6 +90,9 @@ const deviations = [
     ask: "j38-0",
     startsBy: 70 * minute,
   },
+  // A window, flavors, guarantees and a parent's application limit. Other jobs take all slots when the
+  // window ends, and a holder keeps its node for another minute.
+  { file: "slots-taken-after-a-window.json", check: "9-stale", ask: "j7-0", startsBy: 41 * minute },
 ];
 
 test("each saved deviation has its delay", () => {
