@@ -10,8 +10,8 @@ const docs = readdirSync(join(checkout, "docs"), { recursive: true }).map((name)
 const examples = [];
 for (const page of ["README.md", ...docs.filter((name) => name.endsWith(".md")).sort()]) {
   const blocks = [...read(page).matchAll(/^```(\w+)\n(.*?)^```$/gms)];
-  // The blocks of this page form one program.
-  if (page === "docs/guides/placeholder-gangs.md") {
+  // The blocks of each of these pages form one program.
+  if (["docs/guides/placeholder-gangs.md", "docs/concepts/state.md"].includes(page)) {
     const [code, text] = ["ts", "text"].map((wanted) =>
       blocks.flatMap(([, language, body]) => (language === wanted ? body : [])).join(""),
     );

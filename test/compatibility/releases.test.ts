@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
+import { readRecording, replaySegment } from "../../src/cli/recording.js";
 import { type Machine, type Member, openPool, Scheduler } from "../../src/host/index.js";
 import {
   advance,
@@ -89,6 +90,7 @@ describe.each([
   ["e4be8a1", 3],
   ["3beb28d", 4],
   ["374d92d", 5],
+  ["184867b", 1],
 ])("release %s", (release, waitingJobs) => {
   const expected = JSON.parse(readFixture(release, "expected.json"));
 
@@ -384,7 +386,9 @@ describe.each([
   });
 });
 
-describe.each(["564dbe3", "3beb28d", "374d92d"])("the ConfigMap of release %s", (release) => {
+const withClusters = ["564dbe3", "3beb28d", "374d92d", "184867b"];
+
+describe.each(withClusters)("the ConfigMap of release %s", (release) => {
   const kubernetes = JSON.parse(readFixture(release, "kubernetes.json"));
 
   test.each(Object.entries(kubernetes.clusters))(
@@ -466,5 +470,27 @@ describe("what is new in release 374d92d", () => {
     expect(gangerVersion).toBe("0.8.0");
     writeFileSync(join(results, "1.json"), JSON.stringify(rest));
     expect(await compare()).toContain("earlier release");
+  });
+});
+
+describe("what is new in release 184867b", () => {
+  test("the history of its store is replayed without the releases that were ignored", () => {
+    const { at } = JSON.parse(readFixture("184867b", "core.json"));
+    const { state } = restore(readFixture("184867b", "core.jsonl"));
+    const read = readRecording(unpack("184867b", "core.db"), { kind: "store" }, ({ until }) =>
+      listAllocations(replaySegment([...until(at)].at(-1)).state),
+    );
+    expect(read).toEqual({ ok: true, answer: listAllocations(state) });
+  });
+
+  test("a repeated release in a trace ends no later attempt", () => {
+    const { code, stdout } = ganger("replay", unpack("184867b", "repeated.jsonl"));
+    expect([code, stdout.match(/releasedAllocations/g).length]).toEqual([0, 1]);
+  });
+
+  test("its recording has a pod at the limit of the user builder[bot]", () => {
+    const recording = unpack("184867b", "recording");
+    expect(ganger("replay", recording).code).toBe(0);
+    expect(ganger("explain", "--state", recording).stdout).toContain('user "builder[bot]"');
   });
 });

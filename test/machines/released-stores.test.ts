@@ -81,3 +81,22 @@ test("the folder of release 374d92d remembers which run of an array was rerun", 
   await run("wait", copy);
   for (const id of [array, copy]) expect(await run(`logs ${id}_1`)).toContain("run 1\n");
 });
+
+test("the folder of release 184867b keeps the queue of jobs with --after, and its numeric user", async () => {
+  const cwd = join(folder.path, "after");
+  unpackRelease("184867b", cwd);
+  const { start, run } = poolCommand(cwd);
+  const serve = start("serve --name desk --cpus 2 --gpus 0 --fair-share --keep-logs 3650d");
+  await expect.poll(() => serve.output).toContain("takes jobs");
+  const { jobs } = JSON.parse(readFixture("184867b", "local.json"));
+  const listed = JSON.parse(await run("jobs --json"));
+  expect(listed).toMatchObject(jobs.map(({ why, at, endedAt, forecast, ...kept }) => kept));
+  const [foreground, , orphan, , report] = listed;
+  expect([orphan, report]).toMatchObject([
+    { state: "failed", user: "1001", queue: "root.1001" },
+    { state: "waiting", user: "1001", queue: "root.1001" },
+  ]);
+  await run("resume desk");
+  await run("wait", report.id);
+  expect(await run("logs", foreground.id)).toContain("in the foreground\n");
+});
