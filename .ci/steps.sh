@@ -69,7 +69,7 @@ step_test() { npm test; }
 # installed, whose SQLite binary fits that Node. With --full, they test the Node on PATH.
 prefer_newest_node() {
   if [ -z "$full" ] && grep -qs '^newest  *passed' "$work/results"; then
-    find_newer_node && cd "$work/newest/ganger" || exit 1
+    find_newer_node newest && cd "$work/newest/ganger" || exit 1
     PATH="$(dirname "$NEWER_NODE"):$PATH"
   fi
   echo "Node $(node --version)"
@@ -89,14 +89,15 @@ step_seeds() {
   nice -n 10 npm run test:simulation -- --plan "$plan"
 }
 
+# find_newer_node STEP installs a copy for that step, because `package` and `newest` can overlap.
 find_newer_node() {
   [ -z "${NEWER_NODE:-}" ] || return 0
-  [ -d "$work/node" ] || from_conda node "nodejs>=24" || return
-  export NEWER_NODE="$work/node/bin/node"
+  [ -d "$work/$1-node" ] || from_conda "$1-node" "nodejs>=24" || return
+  export NEWER_NODE="$work/$1-node/bin/node"
 }
 
 step_package() {
-  if ! find_newer_node; then
+  if ! find_newer_node package; then
     [ -z "$full" ] || lacks "Node 24 or later (NEWER_NODE)"
     echo "Left out of package, for lack of Node 24 or later: the trace on a newer Node" >> "$work/left-out"
   fi
@@ -104,7 +105,7 @@ step_package() {
 }
 
 step_newest() {
-  find_newer_node || lacks "Node 24 or later (NEWER_NODE)"
+  find_newer_node newest || lacks "Node 24 or later (NEWER_NODE)"
   PATH="$(dirname "$NEWER_NODE"):$PATH" within 1200 bash .ci/newest.sh "$work/newest"
 }
 
