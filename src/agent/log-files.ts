@@ -61,8 +61,10 @@ export class LogFiles {
     if (names.length === 0) return undefined;
     const starts = names.sort().map((name) => Number.parseInt(name, 10));
     for (const start of starts) {
-      if (start > offset)
-        return { text: `\n[${start - offset} bytes omitted]\n`, next: start, hasMore: true };
+      if (start > offset) {
+        const text = `\n[${start - offset} bytes omitted]\n`;
+        return { text, next: start, hasMore: true, isGap: true };
+      }
       // The writer may just have deleted it.
       const file = await open(fileAt(folder, start)).catch(() => undefined);
       const read = await file

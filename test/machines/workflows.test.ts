@@ -33,6 +33,7 @@ test("submit --wait has the output and the exit code of a job, a gang, a retry a
     ["--members 2", "[ $RANK = 0 ] || { echo oops >&2; exit 3; }", "", 3, /exit 3: oops/],
     ["", "echo größe", "größe\n", 0, /^$/],
     ["", String.raw`printf "a\377"`, "a\uFFFD", 0, /not UTF-8/],
+    ["", String.raw`printf "\n[5 bytes omitted]\n"`, "\n[5 bytes omitted]\n", 0, /^$/],
     ["--json", "true", "", 2, /cannot be used with --json/],
   ] as const) {
     const run = shell(foreground(flags, script));
@@ -75,10 +76,19 @@ test("a second Ctrl-C says how to quit a cancellation that gets no answer", asyn
 });
 
 test("submit --wait says if its output is incomplete", async () => {
-  const { shell } = await workflowPool(folder, "--cpus 1 --max-log-size 1Ki");
+  const { shell, dir } = await workflowPool(folder, "--cpus 1 --max-log-size 1Ki");
   const long = shell(foreground("", "seq 9999"));
   expect(await long.exited).toBe(0);
   expect(long.stderr).toContain("part of the output is lost");
+  const older = join(dir, "older");
+  mkdirSync(localFolderOf(older), { recursive: true });
+  const close = await serveSocket(older, async (request) => {
+    const reply = await socketChannel(dir).call(request);
+    return request.kind === "log" ? { ...reply, isGap: undefined } : reply;
+  });
+  onTestFinished(close);
+  const unmarked = shell(foreground(`--dir ${older}`, "seq 9999"));
+  expect([await unmarked.exited, unmarked.stderr]).toEqual([0, long.stderr]);
   const full = shell(`${foreground("", "echo a")} > /dev/full`);
   expect(await full.exited).toBe(2);
   expect(full.stderr).toMatch(/^ganger: cannot write the output.*\n$/);
