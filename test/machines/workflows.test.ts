@@ -172,6 +172,17 @@ describe("with PostgreSQL", () => {
     expect(await people.exit(2, `wait ${id} --database ${url}x`)).toContain("does not exist");
   });
 
+  test("a role that may not migrate uses the tables of an earlier BullMQ, but needs tables", async () => {
+    const { url, shellWith } = await open();
+    const database = await connect(url);
+    await database.query(`CREATE ROLE guest LOGIN IN ROLE pg_read_all_data, pg_write_all_data;
+      DELETE FROM bullmq.migration WHERE version = (SELECT max(version) FROM bullmq.migration)`);
+    const guest = shellWith({ GANGER_DATABASE_URL: url.replace("ganger@", "guest@") });
+    expect(await guest.run("submit --wait -- echo ok")).toBe("ok\n");
+    await database.query("DROP TABLE bullmq.migration");
+    expect(await guest.exit(2, "jobs")).toContain("permission denied");
+  });
+
   test("a cancellation outlasts a full database", async () => {
     const { url, shell, states } = await open();
     const database = await connect(url);
