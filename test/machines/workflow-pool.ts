@@ -8,9 +8,9 @@ import { userPool } from "./user-pool.js";
 
 const page = readFileSync("docs/guides/workflow-tools.md", "utf8");
 
-/** The shell block of the guide that contains this text. */
+/** The shell or make block of the guide that contains this text. */
 export function recipe(text: string): string {
-  const blocks = [...page.matchAll(/```sh\n(.*?)\n```/gs)].map(([, block]) => block);
+  const blocks = [...page.matchAll(/```(?:sh|make)\n(.*?)\n```/gs)].map(([, block]) => block);
   const found = blocks.find((block) => block.includes(text));
   if (found === undefined) throw new Error(`the guide has no recipe with ${text}`);
   return found;

@@ -94,6 +94,52 @@ test("submit --wait says if its output is incomplete", async () => {
   expect(full.stderr).toMatch(/^ganger: cannot write the output.*\n$/);
 });
 
+test("the guide's rule for make builds its target", async () => {
+  const { shell, write, read } = await workflowPool(folder, "--cpus 1");
+  write("Makefile", recipe("$@.tmp"));
+  write("a.txt", "2\n1\n");
+  expect([await shell(`${recipe("SHELL=")} a.sorted`).exited, read("a.sorted")]).toEqual([
+    0,
+    "1\n2\n",
+  ]);
+});
+
+test("only a cancelled foreground job keeps its place, until the waiting one is cancelled too", async () => {
+  // In serve, a timer of five seconds ends when the test says so.
+  const clock = folder.file(
+    "clock.cjs",
+    `const fs = require("node:fs");
+    const real = setTimeout;
+    if (process.argv.includes("serve"))
+      globalThis.setTimeout = (callback, ms, ...rest) => {
+        if (ms !== 5000) return real(callback, ms, ...rest);
+        fs.appendFileSync("held", "x");
+        process.once("SIGUSR2", callback);
+      };`,
+  );
+  const pool = await workflowPool(folder, "--cpus 1", { NODE_OPTIONS: `--require ${clock}` });
+  const { shell, submit, run, read, states, server } = pool;
+  expect(await shell(foreground("", "true")).exited).toBe(0);
+  const background = await submit("", `echo head > background; ${untilGo}`);
+  await expect.poll(() => read("background")).not.toBe("");
+  await run("cancel", background);
+
+  const running = shell(foreground("", `echo $$; ${untilGo}`));
+  await expect.poll(() => running.stdout).not.toBe("");
+  const waiting = shell(foreground("", `echo head > target; ${untilGo}`));
+  await expect.poll(states).toEqual(["succeeded", "cancelled", "running", "waiting"]);
+  running.signal("SIGINT");
+  await running.exited;
+  await expect.poll(() => read("held")).toBe("x");
+  expect(() => process.kill(Number(running.stdout), 0)).toThrow("ESRCH");
+  expect((await states()).at(-1)).toBe("waiting");
+  waiting.signal("SIGINT");
+  await waiting.exited;
+  server.signal("SIGUSR2");
+  await expect.poll(states).toEqual(["succeeded", ...Array(3).fill("cancelled")]);
+  expect(read("target")).toBe("");
+});
+
 test("a sub-make gets the flags and variables, and only its recipes become jobs", async () => {
   const { shell, write, read, states } = await workflowPool(folder, "--cpus 1");
   write("Makefile", "all:\n\tcd . && $(MAKE) inner\ninner:\n\techo $(WORD) > out\n");
