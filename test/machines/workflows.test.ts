@@ -140,6 +140,32 @@ test("only a cancelled foreground job keeps its place, until the waiting one is 
   expect(read("target")).toBe("");
 });
 
+test("a redirection that cannot carry data gives a warning, and others stay quiet", async () => {
+  const { shell, write, read } = await workflowPool(folder, "--cpus 1");
+  const job = foreground("", "echo a");
+  write("in", "2\n1\n");
+  for (const [line, warnings] of [
+    [`${job} < in > out`, ["no input", "standard error"]],
+    [`${job} >> out`, []],
+    ["ganger pool submit -- cat < in > id", ["no input"]],
+    [`${job} > log 2>&1`, []],
+    [`while read word; do ${job}; done < in`, []],
+    // As GNU parallel does.
+    [`exec > deleted; rm deleted; ${job}`, []],
+    [`${job} < /dev/null > /dev/null`, []],
+    [`${job} <&- >&- 2>&-`, []],
+    [recipe("sort < in"), []],
+  ] as const) {
+    write("line", line);
+    const run = shell("sh line");
+    expect([await run.exited, run.stderr.match(/.+/g) ?? []], line).toEqual([
+      0,
+      warnings.map((text) => expect.stringMatching(`${text}.*sh -c 'COMMAND < in > out'`)),
+    ]);
+  }
+  expect([read("log"), read("out")]).toEqual(["a\n", "1\n2\n"]);
+});
+
 test("a sub-make gets the flags and variables, and only its recipes become jobs", async () => {
   const { shell, write, read, states } = await workflowPool(folder, "--cpus 1");
   write("Makefile", "all:\n\tcd . && $(MAKE) inner\ninner:\n\techo $(WORD) > out\n");
