@@ -39,6 +39,11 @@ export async function workflowPool(folder: Folder, options?: string, variables: 
     });
     return run;
   };
+  /** Starts a command on a terminal, whose text becomes `stdout`. */
+  const terminal = (line: string) => {
+    pool.write("on-terminal", `exec ${line}`);
+    return shell("script -qec 'exec sh on-terminal' /dev/null");
+  };
   const states = async () => JSON.parse(await pool.run("jobs --json")).map(({ state }) => state);
-  return { ...pool, shell, states };
+  return { ...pool, shell, terminal, states };
 }

@@ -166,6 +166,35 @@ test("a redirection that cannot carry data gives a warning, and others stay quie
   expect([read("log"), read("out")]).toEqual(["a\n", "1\n2\n"]);
 });
 
+test("on a terminal, submit --wait passes control characters on, and logs escapes them", async () => {
+  const { terminal } = await workflowPool(folder, "--cpus 1");
+  const run = terminal(foreground("--name bar", String.raw`printf "batch\033[A"`));
+  expect([await run.exited, run.stdout]).toEqual([0, expect.stringContaining("batch\x1b[A")]);
+  const logs = terminal("ganger pool logs bar");
+  expect([await logs.exited, logs.stdout]).toEqual([0, "batch\\u{1b}[A"]);
+});
+
+test.each([
+  ["waits", "--gpus 1", /job \w+ waits: .*gpu/g],
+  ["fits no machine", "--cpus 3", /job \w+ waits/g],
+  ["runs", "", /started/g],
+])(
+  "a foreground job that %s says so once, and that the pool is away",
+  async (state, flags, text) => {
+    const { terminal, submit, server, serve, write } = await workflowPool(folder, "--cpus 2");
+    await submit("--gpus 2", untilGo);
+    const run = terminal(foreground(flags, `[ -e go ] || echo started; ${untilGo}`));
+    await expect.poll(() => run.stdout.match(text)).not.toBeNull();
+    server.signal("SIGTERM");
+    await server.exited;
+    await expect.poll(() => run.stdout).toContain("no scheduler");
+    write("go");
+    await serve("--cpus 3");
+    expect(await run.exited, state).toBe(0);
+    for (const once of [text, /no scheduler/g]) expect(run.stdout.match(once)).toHaveLength(1);
+  },
+);
+
 test("a sub-make gets the flags and variables, and only its recipes become jobs", async () => {
   const { shell, write, read, states } = await workflowPool(folder, "--cpus 1");
   write("Makefile", "all:\n\tcd . && $(MAKE) inner\ninner:\n\techo $(WORD) > out\n");
