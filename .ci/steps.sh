@@ -118,6 +118,7 @@ step_machines() {
   need_postgres
   need redis-server
   need make
+  need tmux
   has pgbouncer || has /usr/sbin/pgbouncer || from_apt pgbouncer || lacks PgBouncer
   ALL_PAIRS=$full npm run test:machines
 }

@@ -6,10 +6,9 @@ import { onTestFinished } from "vitest";
 import type { Folder } from "../support/folder.js";
 import { userPool } from "./user-pool.js";
 
-const page = readFileSync("docs/guides/workflow-tools.md", "utf8");
-
 /** The shell or make block of the guide that contains this text. */
-export function recipe(text: string): string {
+export function recipe(text: string, guide = "workflow-tools"): string {
+  const page = readFileSync(`docs/guides/${guide}.md`, "utf8");
   const blocks = [...page.matchAll(/```(?:sh|make)\n(.*?)\n```/gs)].map(([, block]) => block);
   const found = blocks.find((block) => block.includes(text));
   if (found === undefined) throw new Error(`the guide has no recipe with ${text}`);
@@ -29,7 +28,7 @@ export async function workflowPool(folder: Folder, options?: string, variables: 
     const signal = (name: string) => void process.kill(-child.pid, name);
     const exited = once(child, "close").then(([code, name]) => code ?? name);
     const isRunning = () => (child.exitCode ?? child.signalCode) === null;
-    const run = { stdout: "", stderr: "", signal, exited, isRunning };
+    const run = { stdout: "", stderr: "", stdin: child.stdin, signal, exited, isRunning };
     for (const stream of ["stdout", "stderr"])
       child[stream].on("data", (text) => {
         run[stream] += text;

@@ -195,6 +195,22 @@ test.each([
   },
 );
 
+test("the guide's shell has a GPU, and exit ends its job", async () => {
+  const variables = { TERM: "xterm", TMPDIR: folder.path, HOME: folder.path, TMUX: undefined };
+  const { shell, terminal, write, read, states } = await workflowPool(
+    folder,
+    "--cpus 1",
+    variables,
+  );
+  write("recipe", recipe("tmux", "several-machines").replaceAll("npx ", ""));
+  const run = shell("sh recipe");
+  await expect.poll(() => run.stdout).toContain("attach");
+  const attached = terminal(run.stdout.slice(run.stdout.indexOf("tmux")));
+  await expect.poll(() => attached.stdout).toContain("bash");
+  attached.stdin.write("echo $CUDA_VISIBLE_DEVICES > gpu; exit\r");
+  expect([await run.exited, read("gpu"), await states()]).toEqual([0, "0\n", ["succeeded"]]);
+});
+
 test("a sub-make gets the flags and variables, and only its recipes become jobs", async () => {
   const { shell, write, read, states } = await workflowPool(folder, "--cpus 1");
   write("Makefile", "all:\n\tcd . && $(MAKE) inner\ninner:\n\techo $(WORD) > out\n");

@@ -78,6 +78,13 @@ test("without the package for threads a line says what would be quicker", () => 
   );
 });
 
+test("size names the package for threads too", () => {
+  writeFileSync(join(installed.folder, "one.csv"), "submit,run,gpu\n0,600,8\n");
+  const line =
+    "ganger size one.csv --columns submit=submit,run=run,gpu=gpu --nodes 1xgpu=8 --target p95=1m --seeds 2 --threads 2 2>&1";
+  expect(shell(line, installed.folder)).toContain("npm install tinypool@2");
+});
+
 test("on threads the first command of the docs prints what stands there", () => {
   const place = join(installed.folder, "node_modules", "tinypool");
   symlinkSync(resolve("node_modules/tinypool"), place);
