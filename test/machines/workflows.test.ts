@@ -154,7 +154,7 @@ test("a redirection that cannot carry data gives a warning, and others stay quie
     [`exec > deleted; rm deleted; ${job}`, []],
     [`${job} < /dev/null > /dev/null`, []],
     [`${job} <&- >&- 2>&-`, []],
-    [recipe("sort < in"), []],
+    [recipe("sort < in").replace("npx ", ""), []],
   ] as const) {
     write("line", line);
     const run = shell("sh line");
