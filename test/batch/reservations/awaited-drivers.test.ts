@@ -48,6 +48,15 @@ describe("B-23 a reservation that waits for a driver", () => {
     expect(cluster.waitOf("wide")).toBe(after + runs);
   });
 
+  test("lets an executor start that had to wait for a full node", () => {
+    const cluster = new SparkCluster(1, size(8));
+    cluster.spark("spark", 1, size(4), { runs, after, limit: 4 * hour });
+    cluster.tasks("old", "b", 1, size(7), { limit: hour, runs: hour });
+    cluster.gang("wide", "b", [[1, size(8)]]);
+    cluster.wait(4 * hour);
+    expect([cluster.waitOf("spark"), cluster.waitOf("wide")]).toEqual([hour, hour + runs]);
+  });
+
   test("lets all of them start, although the first have postponed it by hours", () => {
     const cluster = new SparkCluster(4);
     cluster.spark("spark", 12, size(4), { runs, after: 3 * hour });

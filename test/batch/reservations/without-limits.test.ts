@@ -56,6 +56,25 @@ test("B-31 a holder of many hours still backfills jobs that are predicted to be 
   expect([cluster.waitOf("third"), cluster.waitOf("g")]).toEqual([0, 20 * hour]);
 });
 
+test("a holder is planned again when its prediction passes, although an older one stretches it", () => {
+  const cluster = new Cluster([...nodesOf(2, 8), ...nodesOf(2, { cpu: 8 })], teams);
+  cluster.tasks("long", "c", 1, 8, { user: "cy" });
+  for (const id of ["first", "second"]) cluster.tasks(id, "a", 1, { cpu: 8 }, { runs: hour });
+  cluster.gang("older", "b", [[2, 8]], { user: "bob" });
+  cluster.wait(13 * hour);
+  cluster.tasks("overruns", "a", 1, { cpu: 8 });
+  cluster.wait(20 * minute);
+  cluster.tasks("ends-last", "a", 1, { cpu: 8 });
+  cluster.gang("younger", "b", [[2, { cpu: 8 }]], { user: "bob" });
+  cluster.wait(30 * minute);
+  expect(cluster.partition.reservations.map(({ safetyFactor = 1 }) => safetyFactor)).toEqual([
+    4, 1,
+  ]);
+  expect(cluster.reservationOf("younger").startAt).toBe(14 * hour + 20 * minute);
+  cluster.wait(11 * minute);
+  expect(cluster.reservationOf("younger").startAt).toBe(13 * hour + day);
+});
+
 test("jobs without a user predict only those of their namespace, and services none", () => {
   const cluster = new Cluster(nodesOf(2, 8));
   const inOps = { user: "ann", app: { tags: { namespace: "ops" } } };
