@@ -12,7 +12,7 @@ import {
   workerOf,
 } from "../../bench/full-cluster/workload.mjs";
 import type { Json } from "../bed/api.js";
-import { startGanger } from "../bed/ganger.js";
+import { chartOptionsOf, startGanger } from "../bed/ganger.js";
 import * as objects from "../support/objects.js";
 import { type Collection, type MockCluster, renderRun, runOnMock } from "./mock-server.js";
 import type { GangerSide } from "./sides.js";
@@ -58,7 +58,8 @@ function withForecastProbe(
   const program = join(import.meta.dirname, "forecast-probe.mjs");
   return {
     name: "ganger",
-    start: async (bed) => startGanger({ ...bed, program }, "ganger", resolve(main)),
+    start: async (bed) =>
+      startGanger({ ...bed, program, nodeOptions: chartOptionsOf(main) }, "ganger", resolve(main)),
   };
 }
 
@@ -83,6 +84,7 @@ export async function measureFullCluster(options: FullClusterOptions): Promise<v
   const countOf = (text: string) => run.log.split(text).length - 1;
   const [loaded, lost] = [countOf("queues-loaded"), countOf("lost the lease")];
   console.log(`${loaded} queue files loaded, lease lost ${lost} times, ${renderRun(run)}`);
+  console.log(`${run.cpuSeconds.toFixed(0)} s of CPU time`);
   const forecasts = run.log.match(/^forecasts took .*/gm)?.at(-1);
   console.log(forecasts ?? "no forecast was computed");
   if (forecasts === undefined) process.exitCode = 1;

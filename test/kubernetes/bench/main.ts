@@ -20,7 +20,10 @@ const command = new Command("npm run bench:kubernetes --")
   .option("--claims", "pods with a ResourceClaim each, instead of those cases")
   .option("--devices", "planning time and memory with devices, without an API server")
   .option("--observed", "also with a debug log, a recording and an open status page")
-  .option("--baseline <file>", "also the dist/cli/main.js of another build; with --full, only that")
+  .option(
+    "--baseline <file>",
+    "also the dist/cli/main.js of another checkout; with --full, only that",
+  )
   .optionsGroup("Lease renewals and memory on a mock API server, instead:")
   .option("--startup", "a start with 30 pods per node")
   .addOption(new Option("--full", "a full cluster with a backlog and reloads").conflicts("startup"))

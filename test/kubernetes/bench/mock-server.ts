@@ -1,4 +1,6 @@
+import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
+import { readFileSync } from "node:fs";
 import { readFile, writeFile } from "node:fs/promises";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { join } from "node:path";
@@ -38,7 +40,7 @@ export interface MockRun {
 /** Runs `ganger kubernetes` on a loopback mock until `isOver`, which is polled. */
 export async function runOnMock(
   cluster: MockCluster,
-  isOver: () => boolean,
+  isOver: (scheduler: ChildProcess) => boolean,
   side = plain,
 ): Promise<MockRun> {
   const mock = new MockServer(cluster);
@@ -59,21 +61,18 @@ export async function runOnMock(
     const startedAt = performance.now();
     const scheduler = await side.start({ ...processes, kubeconfig });
     const readLog = () => readFile(join(processes.folder, "ganger.log"), "utf8");
-    while (!isOver()) {
+    while (!isOver(scheduler)) {
       await sleep(200);
       if (scheduler.exitCode === null && scheduler.signalCode === null) continue;
       throw new Error(`the scheduler has exited:\n${(await readLog()).slice(-2000)}`);
     }
     const status = await readFile(`/proc/${scheduler.pid}/status`, "utf8");
     const peakMiB = Math.round(Number(/VmHWM:\s*(\d+)/.exec(status)?.[1]) / 1024);
-    const stat = (await readFile(`/proc/${scheduler.pid}/stat`, "utf8")).split(" ");
-    // User and system time, in hundredths of a second.
-    const cpuSeconds = (Number(stat[13]) + Number(stat[14])) / 100;
     const gaps = mock.renewals.map((at, i, all) => (all[i + 1] ?? performance.now()) - at);
     return {
       startedAt,
       peakMiB,
-      cpuSeconds,
+      cpuSeconds: cpuSecondsOf(scheduler),
       longestLeaseGapMs: Math.max(...gaps),
       log: await readLog(),
     };
@@ -82,6 +81,13 @@ export async function runOnMock(
     server.closeAllConnections();
     server.close();
   }
+}
+
+/** The CPU time that all threads of a running process have used. Linux only. */
+export function cpuSecondsOf({ pid }: ChildProcess): number {
+  const stat = readFileSync(`/proc/${pid}/stat`, "utf8").split(" ");
+  // User and system time, in hundredths of a second.
+  return (Number(stat[13]) + Number(stat[14])) / 100;
 }
 
 /** The peak memory and the longest gap between lease renewals, as text. */

@@ -1,7 +1,7 @@
 import type { ChildProcess } from "node:child_process";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { startGanger } from "../bed/ganger.js";
+import { chartOptionsOf, startGanger } from "../bed/ganger.js";
 import { type Bed, schedulerArgs } from "../bed/start-bed.js";
 import { freeAddress } from "../operations/chart.js";
 
@@ -52,7 +52,8 @@ const observed: GangerSide = {
 export function gangerSides({ observed: isObserved, baseline }: SideOptions): GangerSide[] {
   const other: GangerSide = {
     name: "ganger, baseline",
-    start: async (bed) => startGanger({ ...bed, program: baseline }),
+    start: async (bed) =>
+      startGanger({ ...bed, program: baseline, nodeOptions: chartOptionsOf(baseline) }),
   };
   return [plain, ...(isObserved ? [observed] : []), ...(baseline ? [other] : [])];
 }

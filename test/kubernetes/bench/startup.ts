@@ -1,6 +1,13 @@
+import type { ChildProcess } from "node:child_process";
 import type { Json } from "../bed/api.js";
 import { container, inTaskGroups, node, pod, runningOn } from "../support/objects.js";
-import { type Collection, type MockCluster, renderRun, runOnMock } from "./mock-server.js";
+import {
+  type Collection,
+  cpuSecondsOf,
+  type MockCluster,
+  renderRun,
+  runOnMock,
+} from "./mock-server.js";
 import type { GangerSide } from "./sides.js";
 
 const podsPerNode = 30;
@@ -86,7 +93,13 @@ async function measureSide(
       endAt = boundAt + 10_000;
     },
   };
-  const run = await runOnMock(cluster, () => performance.now() > endAt, side);
+  let cpuSeconds: number | undefined;
+  const isOver = (scheduler: ChildProcess): boolean => {
+    if (boundAt !== undefined) cpuSeconds ??= cpuSecondsOf(scheduler);
+    return performance.now() > endAt;
+  };
+  const run = await runOnMock(cluster, isOver, side);
   if (boundAt === undefined) throw new Error("no pod was bound");
-  return `first binding after ${((boundAt - run.startedAt) / 1000).toFixed(0)} s, ${renderRun(run)}`;
+  const seconds = ((boundAt - run.startedAt) / 1000).toFixed(0);
+  return `first binding after ${seconds} s and ${cpuSeconds?.toFixed(0)} s of CPU time, ${renderRun(run)}`;
 }

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { load } from "js-yaml";
-import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
+import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import type { Api, Json } from "../bed/api.js";
 import { until } from "../bed/until.js";
 import { InstalledCluster, manifests, scheduledCondition } from "../support/installed-cluster.js";
@@ -138,10 +138,7 @@ test("the policy keeps the pods of a labelled namespace from bypassing the queue
 });
 
 test("1,000 pods that declare 100,000 members each cost neither heap nor lease", async () => {
-  const values = load(readFileSync(join(manifests, "chart/values.yaml"), "utf8"));
-  vi.stubEnv("NODE_OPTIONS", `--max-old-space-size=${values.heapMiB}`);
   await startWith("{ name: tag, value: namespace }", "{ name: guests }, { name: vision }");
-  vi.unstubAllEnvs();
   const groups = [{ name: "all", minMember: 100_000, minResource: { memory: "1" } }];
   const flood = (from: number) =>
     Promise.all(
