@@ -1,4 +1,5 @@
 // What the benchmarks share: requests in bulk, CPU time and its budget.
+import { existsSync, readFileSync } from "node:fs";
 import { advance } from "./built.mjs";
 
 export const key = (prefix, i) => `${prefix}${String(i).padStart(7, "0")}`;
@@ -41,6 +42,15 @@ export function asks(applicationID, count, resourceAsk, more = {}) {
 export function cpuMsSince(before) {
   const { user, system } = process.cpuUsage(before);
   return (user + system) / 1000;
+}
+
+const threadStatistics = "/proc/thread-self/schedstat";
+const hasThreadStatistics = existsSync(threadStatistics);
+
+/** The CPU time of the main thread so far, without V8's other threads. NaN except on Linux. */
+export function mainThreadMs() {
+  if (!hasThreadStatistics) return Number.NaN;
+  return Number.parseInt(readFileSync(threadStatistics, "utf8"), 10) / 1e6;
 }
 
 const budget = { seconds: Number.POSITIVE_INFINITY, since: process.cpuUsage() };

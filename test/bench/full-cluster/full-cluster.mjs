@@ -1,7 +1,7 @@
 // The cost of a job on a full cluster with a backlog, under the profile `batch`, in virtual time.
 import { advance, createState, dist, ofBuild } from "../built.mjs";
 import { EventHeap } from "../event-heap.mjs";
-import { cpuMsSince, isOverBudget, startBudget, stoppedAfter } from "../measure.mjs";
+import { cpuMsSince, isOverBudget, mainThreadMs, startBudget, stoppedAfter } from "../measure.mjs";
 import { extraNodeOf, irregularities } from "./irregularities.mjs";
 import {
   domainsOf,
@@ -52,6 +52,7 @@ export function fullCluster({ mode, nodes, jobsPerNode, seed, maxAttempts, maxSt
     { name: "CPU per job", value: cpuMs / finished, unit: "ms" },
     ...phases,
     { name: "slowest call", value: slowestMs, unit: "ms" },
+    { name: "slowest call, main thread", value: cluster.slowestMainMs, unit: "ms" },
     { name: "GPUs in use", value: (100 * usedGpuMs) / (now * nodes * gpusPerNode), unit: "%" },
     { name: "GPUs evicted", value: evictedGpus, unit: "" },
     { name: "GPUs evicted per GPU reclaimed", value: evictedGpus / reclaimedGpus, unit: "" },
@@ -81,6 +82,7 @@ export class Cluster {
   reclaimedGpus = 0;
   cpuMs = 0;
   slowestMs = 0;
+  slowestMainMs = 0;
   usedGpuMs = 0;
   #usedGpus = 0;
   #demandedGpus = 0;
@@ -106,6 +108,7 @@ export class Cluster {
     this.#send(this.#submissions());
     this.cpuMs = 0;
     this.slowestMs = 0;
+    this.slowestMainMs = 0;
   }
 
   run(jobCount, until = Number.POSITIVE_INFINITY) {
@@ -136,12 +139,14 @@ export class Cluster {
 
   #send(first) {
     for (let requests = first, more = true; more; requests = []) {
+      const mainBefore = mainThreadMs();
       const before = process.cpuUsage();
       const input = { requests, ...this.budget };
       const { state, response } = advance(this.#state, input, this.now, this.#host);
       const ms = cpuMsSince(before);
       this.cpuMs += ms;
       this.slowestMs = Math.max(this.slowestMs, ms);
+      this.slowestMainMs = Math.max(this.slowestMainMs, mainThreadMs() - mainBefore);
       this.#state = state;
       this.#wakeAt = response.wakeAt ?? Number.POSITIVE_INFINITY;
       for (const effect of response.effects) this.#receive(effect);
