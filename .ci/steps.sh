@@ -143,6 +143,16 @@ step_cluster() { build_programs; }
 # Two files at a time, each on its own cluster, because they spend much of their time waiting.
 step_kubernetes() { need_cluster && npm run test:kubernetes -- --tagsFilter '!operators' --maxWorkers 2; }
 
+# The scheduler as it is deployed: on the major version of Node that the Dockerfile names.
+step_image_node() {
+  local major
+  major=$(sed -n 's/^FROM node:\([0-9]*\).*/\1/p' docs/kubernetes/Dockerfile | tail -n 1)
+  [[ $(node --version) == "v$major."* ]] || from_conda image-node "nodejs=$major" || lacks "Node $major"
+  PATH="$work/image-node/bin:$PATH"
+  echo "Node $(node --version)"
+  need_cluster && npm run test:kubernetes -- live/deploy.test live/scheduling.test --maxWorkers 2
+}
+
 step_oldest() {
   from_conda oldest kubernetes-server=1.33 || lacks "Kubernetes 1.33"
   need_cluster && GANGER_BED_BIN="$work/oldest/bin" npm run test:kubernetes -- trial user-info
