@@ -45,3 +45,19 @@ test("L-25 a queues.yaml behind a thousand other ConfigMaps is not looked for", 
   expect(behind(999)).toMatchObject({ ok: true });
   expect(behind(1000)).toMatchObject({ ok: false, issues: [{ line: 2 }] });
 });
+
+test.each([
+  ["the chart", "VALUES"],
+  ["a parent chart", "yunikorn: {VALUES}"],
+  ["Flux", "kind: HelmRelease\nspec: {values: {VALUES}}"],
+  ["Argo CD", "spec: {sources: [{chart: other}, {helm: {valuesObject: {VALUES}}}]}"],
+])("the Helm values of %s are read", (_, text) => {
+  expect(decodeConfigFile(text.replace("VALUES", `yunikornDefaults: ${queues}`))).toMatchObject({
+    config: { partitions: [{ root: { queues: [{ name: "a" }] } }] },
+  });
+});
+
+test("a queue file is not searched for Helm values", () => {
+  const text = "partitions: [{queues: [{name: a, properties: {yunikornDefaults: x}}]}]";
+  expect(decodeConfigFile(text).ok).toBe(true);
+});
