@@ -27,9 +27,10 @@ export function secondsTag(tags: Tags, name: string): Millis | undefined {
   return Math.max(0, Number(text)) * 1000;
 }
 
-/** Whether a tag has one of the spellings of true. Source: Q-125. */
-export function isTrueTag(tags: Tags, name: string): boolean {
-  return ["1", "t", "T", "TRUE", "true", "True"].includes(findTag(tags, name) ?? "");
+/** Whether an application must be accepted, because it is already running. Source: Q-125. */
+export function isForced(tags: Tags): boolean {
+  const value = findTag(tags, "application.create.force") ?? "";
+  return ["1", "t", "T", "TRUE", "true", "True"].includes(value);
 }
 
 /** A private, frozen copy of tags. */
