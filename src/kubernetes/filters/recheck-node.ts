@@ -46,7 +46,9 @@ function neighboursOf(book: ClusterBook, pod: Pod, nodeName: string): readonly P
   for (const { facts } of book.nodes.get(nodeName)?.pods ?? []) neighbours.push(facts);
   for (const other of book.placed.get(nodeName)) {
     if (other === pod || !isBindingTo(other, nodeName)) continue;
-    if (other.application === gang || !book.bindings.has(other)) neighbours.push(other.facts);
+    // Only a delayed binding is checked again, and so can give way to this one.
+    if (other.application === gang || !book.bindings.get(other)?.isDelayed)
+      neighbours.push(other.facts);
   }
   return neighbours;
 }
