@@ -51,6 +51,8 @@ export interface AgentChanges {
 export class MachineRegistry {
   private readonly records = new Map<string, MachineRecord>();
   private isClosing = false;
+  /** How long a machine may be silent before its executor removes it; 0: unknown. */
+  heartbeatTimeoutOf: (name: string) => Millis = () => 0;
 
   /** @param onRemoved  replaces the members of a machine, and returns their number */
   constructor(
@@ -217,8 +219,9 @@ export class MachineRegistry {
       : this.nodes.get(name)?.schedulable === false;
     this.context.withheld.forget(name);
     this.context.quarantine.forget(name, "removed");
-    this.context.outbox.send([nodeRequest(name, "DECOMISSION")]);
+    // Gangs release their members first, because the removal of a node holds no quota for them.
     const lost = this.onRemoved(name, isPlanned || wasDrained);
+    this.context.outbox.send([nodeRequest(name, "DECOMISSION")]);
     this.update(name, { unreachableSince: undefined });
     return lost;
   }

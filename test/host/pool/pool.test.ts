@@ -212,11 +212,13 @@ describe("machines", () => {
   });
 
   test("a gang that loses one waits until all of it fits again", async () => {
-    const { pool, machines } = await open();
+    const { pool, machines, clock } = await open();
     const job = await pool.submit({ id: "a", members: 2, each });
     await pool.removeMachine("m2");
     await quiet();
     expect(job.state).toBe("waiting");
+    expect(pool.capacity().free.vcore).toBe(0);
+    clock.moveTo(clock.now() + 570_000);
     expect(pool.capacity().free).toEqual({ memory: 4 * 2 ** 30, vcore: 2 });
     await pool.setMachine({ name: "m3", capacity: { vcore: 4, memory: "8Gi" } });
     await quiet();

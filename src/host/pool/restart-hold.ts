@@ -1,0 +1,49 @@
+// A gang restarts only when all its members have ended, and a member on a silent machine ends only
+// at that machine's heartbeat timeout. The places of the members that end first must be held until
+// then, or waiting jobs would take them.
+
+import type { Millis } from "../../core/base/time.js";
+import type { JobController } from "./job-controller.js";
+import { addApplication, releaseForRetry } from "./job-requests.js";
+import type { Attempt } from "./member.js";
+import { isWorthHolding } from "./retries.js";
+
+/** That of an agent with default settings. It also stands in for executors without heartbeats. */
+const defaultHeartbeatTimeoutMs = 390_000;
+/** Time for the pool to notice the last end, and for the gang to get a reservation. */
+const marginMs = 3 * 60_000;
+
+/**
+ * Sets how long the scheduler holds the places of a gang that is about to restart whole.
+ *
+ * @param doubtful  the members whose machines may be dead
+ */
+export function holdForRestart(
+  { spec, context }: JobController,
+  doubtful: readonly Attempt[],
+): void {
+  const { gang } = addApplication(spec);
+  if (gang === undefined) return;
+  const waits: Millis[] = doubtful.map(({ machine }) => context.heartbeatTimeoutOf(machine));
+  const longestMs = [...waits, context.launcher.gracePeriodMs]
+    .filter(Number.isFinite)
+    .reduce((longest, ms) => Math.max(longest, ms), defaultHeartbeatTimeoutMs);
+  const gracePeriodMs = Math.ceil(longestMs) + marginMs;
+  context.outbox.send([
+    { kind: "updateGang", applicationID: spec.id, gang: { ...gang, gracePeriodMs } },
+  ]);
+}
+
+/** Releases the members that a gang has lost with a machine. Returns whether it keeps its places. */
+export function holdAfterLoss(job: JobController, lost: readonly Attempt[]): boolean {
+  const { spec, context, progress, remaining, attempts } = job;
+  const isHeld = progress.ending
+    ? progress.ending.keepsCapacity
+    : isWorthHolding(spec, 0, remaining);
+  if (!isHeld) return false;
+  const isSilent = (peer: Attempt): boolean =>
+    !lost.includes(peer) && context.unreachableSince(peer.machine) !== undefined;
+  if (spec.restart === "all") holdForRestart(job, [...attempts.values()].filter(isSilent));
+  context.outbox.send(lost.map(({ key }) => releaseForRetry(spec, key)));
+  return true;
+}
