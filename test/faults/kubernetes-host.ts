@@ -1,0 +1,114 @@
+import { exits } from "../kubernetes/support/kubelet-statuses.js";
+import { ApiError, type Job, SimulatedCluster } from "../kubernetes/support/simulated-cluster.js";
+import {
+  backlog,
+  type Gang,
+  type Host,
+  type Life,
+  members,
+  nodesFor,
+  peerTimeoutMs,
+  type Setup,
+  second,
+  workMs,
+} from "./life.js";
+
+const declarations: Record<Gang, Partial<Job>> = {
+  declared: { annotations: { "ganger/disruption": "gang" } },
+  elastic: { minMember: members - 1, quorum: members - 1 },
+  placeholders: { hasDriver: true },
+  "spare placeholder": { hasDriver: true, minMember: members + 1 },
+  driver: { hasDriver: true, minMember: 1, statesTotal: true },
+};
+
+/** The Kubernetes scheduler on an API server in memory, on which each write takes a second. */
+class KubernetesLife implements Life {
+  steps = new Set<number>();
+  wasEvicted = false;
+  wasOverfilled = false;
+  private job: Job;
+  /** Rejects a binding or the creation of a placeholder pod that is under way. */
+  private readonly rejections = new Set<() => void>();
+
+  constructor(private readonly cluster: SimulatedCluster) {}
+
+  get state() {
+    return this.cluster.shim.state;
+  }
+
+  get hasFinished() {
+    return this.job.outcome === "succeeded";
+  }
+
+  wait(ms) {
+    return this.cluster.wait(ms);
+  }
+
+  async submit({ gang, isCoupled }: Setup) {
+    const { cluster } = this;
+    const submitOther = (i) => cluster.submit("b", `other${i}`, { runMs: backlog.runMs });
+    for (let i = 0; i < backlog.nodes; i++) submitOther(i);
+    await this.wait(10 * second);
+    cluster.admit = (write, namespace) => namespace === "a" && this.delay(write);
+    this.job = cluster.submit("a", "train", {
+      members,
+      runMs: workMs,
+      ...declarations[gang],
+      ...(isCoupled && { peerTimeoutMs }),
+    });
+    while (this.rejections.size === 0) await this.wait(100);
+    for (let i = backlog.nodes; i < backlog.jobs; i++) submitOther(i);
+    const startedAt = Date.now();
+    this.steps.add(0);
+    cluster.onChange = ({ metadata, status }) => {
+      const nodes = this.boundPods.map(({ spec }) => spec.nodeName);
+      this.wasOverfilled ||= new Set(nodes).size < nodes.length;
+      if (metadata.namespace !== "a") return;
+      this.steps.add(Math.ceil((Date.now() - startedAt) / 500) * 500);
+      this.wasEvicted ||=
+        status?.conditions?.some(({ type }) => type === "DisruptionTarget") ?? false;
+    };
+  }
+
+  listFaults() {
+    const { cluster } = this;
+    const pods = [...this.job.pods];
+    const bound = this.boundPods.filter(({ metadata }) => metadata.namespace === "a");
+    return {
+      crash: pods
+        .filter(({ status }) => status.phase === "Running")
+        .map((pod) => () => cluster.report(pod, exits(1, "Error"))),
+      "failed binding": [...this.rejections],
+      "withdrawn ask": pods
+        .filter(({ spec }) => !spec.nodeName)
+        .map((pod) => () => cluster.deletePod(pod)),
+      "lost node": bound.map((pod) => () => cluster.removeNode(pod.spec.nodeName)),
+      "restart without a store": [() => cluster.changeLeader()],
+    };
+  }
+
+  freeNode() {
+    this.cluster.end(this.cluster.jobs[0], "succeeded");
+  }
+
+  private get boundPods() {
+    return this.cluster.pods.filter(
+      ({ spec, status }) => spec.nodeName && !["Succeeded", "Failed"].includes(status.phase),
+    );
+  }
+
+  private delay(write) {
+    return new Promise((resolve, reject) => {
+      const fail = () => reject(new ApiError(500, "etcd has timed out"));
+      if (write !== "eviction") this.rejections.add(fail);
+      setTimeout(() => resolve(this.rejections.delete(fail)), second);
+    });
+  }
+}
+
+export const onKubernetes: Host = (setup, run) =>
+  SimulatedCluster.run(nodesFor(setup.gang) + backlog.nodes, async (cluster) => {
+    const life = new KubernetesLife(cluster);
+    await life.submit(setup);
+    return run(life);
+  });
