@@ -1,0 +1,83 @@
+import { expect, test } from "vitest";
+import {
+  each,
+  hang,
+  Machines,
+  machinesOf,
+  minute,
+  open,
+  pass,
+  queuesOf,
+  quiet,
+} from "./machines.js";
+
+/** Gangs of four in root.a, and a backlog in root.b that fills two more machines. */
+async function contested(gangs = ["a"], isDead = (_member) => false) {
+  const machines = new Machines();
+  const { pool, clock } = await open({
+    machines: machinesOf(4 * gangs.length + 2),
+    queues: queuesOf({ name: "a" }, { name: "b" }),
+    start: (member) => (isDead(member) ? hang() : machines.start(member)),
+  });
+  for (const id of gangs) await pool.submit({ id, queue: "root.a", members: 4, each });
+  for (let i = 0; i < 12; i++) await pool.submit({ id: `other${i}`, queue: "root.b", each });
+  await pass(clock, 30 * minute);
+  const machinesOfJob = (id) =>
+    [...pool.scheduler.state.partitions[0].applications.get(id).allocations.rows()].map(
+      ({ nodeID }) => nodeID,
+    );
+  return { pool, clock, machines, machinesOfJob };
+}
+
+test("a gang that has lost a machine gets the next free one, even after its hold", async () => {
+  const { pool, clock, machines, machinesOfJob } = await contested();
+  await pool.removeMachine(machinesOfJob("a")[0]);
+  await pass(clock, 30 * minute, 30);
+  await machines.end("other0");
+  expect(machinesOfJob("a")).toHaveLength(4);
+});
+
+test.each([6.5, 60])(
+  "a gang without retries keeps its places through a heartbeat timeout of %d minutes",
+  async (minutes) => {
+    let dead: string;
+    const isDead = ({ key, machine }) => {
+      if (key.startsWith("a.0.1.")) dead = machine;
+      return machine === dead;
+    };
+    const { pool, clock, machines, machinesOfJob } = await contested(["a"], isDead);
+    pool.machines.heartbeatTimeoutOf = () => minutes * minute;
+    await machines.end("a.1", "connection reset");
+    await pool.updateAgents({ unreachable: [dead] });
+    await pass(clock, minutes * minute, 10);
+    await pool.removeMachine(dead);
+    await machines.end("other0");
+    expect(machinesOfJob("a")).toHaveLength(4);
+  },
+);
+
+test("of two gangs that lose two machines each, one runs again at once", async () => {
+  const { pool, machinesOfJob } = await contested(["a", "b"]);
+  const lost = ["a", "b"].flatMap((id) => machinesOfJob(id).slice(0, 2));
+  await Promise.all(lost.map((name) => pool.removeMachine(name)));
+  await quiet();
+  expect(["a", "b"].map((id) => machinesOfJob(id).length)).toEqual([4, 0]);
+});
+
+test("a gang that fails without a retry frees its machines once its members have stopped", async () => {
+  const { pool, machines } = await contested();
+  await machines.end("a.1", "exit 1");
+  expect([pool.job("a").state, machines.runningKeys.length]).toEqual(["failed", 6]);
+});
+
+test("a gang that keeps crashing gives way", async () => {
+  const { pool, clock, machines } = await open();
+  await pool.submit({ id: "a", members: 2, each, retries: 99, retryDelay: 0 });
+  const rival = await pool.submit({ id: "rival", each, priority: 5 });
+  for (let i = 0; i < 6; i++) {
+    await pass(clock, minute);
+    expect(rival.state).toBe("waiting");
+    await machines.end("a.0", "exit 1");
+  }
+  expect(rival.state).toBe("running");
+});
