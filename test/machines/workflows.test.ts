@@ -94,6 +94,20 @@ test("submit --wait says if its output is incomplete", async () => {
   expect(full.stderr).toMatch(/^ganger: cannot write the output.*\n$/);
 });
 
+test("with the guide's setsid, a foreground job outlasts its terminal", async () => {
+  const { terminal, write, read, states } = await workflowPool(folder, "--cpus 1");
+  write("train.sh", `echo before; ${untilGo}; echo after`);
+  write("login", `${recipe("setsid").replace("npx ", "")}; echo $? > code`);
+  // The shell survives the hangup, to record the exit code.
+  const run = terminal("sh -c 'trap : HUP; . ./login'");
+  await expect.poll(() => read("log")).toContain("before");
+  run.signal("SIGKILL");
+  await run.exited;
+  write("go");
+  await expect.poll(() => read("code")).toBe("0\n");
+  expect([read("log"), await states()]).toEqual(["before\nafter\n", ["succeeded"]]);
+});
+
 test("the guide's rule for make builds its target", async () => {
   const { shell, write, read } = await workflowPool(folder, "--cpus 1");
   write("Makefile", recipe("$@.tmp"));
