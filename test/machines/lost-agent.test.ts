@@ -29,7 +29,7 @@ test("a gang that loses an agent runs again on the next free machine, ahead of t
   await expect.poll(() => serve.output).toContain("takes jobs");
   const doomed = startAgent("m1", "--heartbeat-timeout", "20s");
   startAgent("m2");
-  await submit("train", "--queue root.a --nodes 2");
+  await submit("train", "--queue root.a --members 2");
   await expect.poll(starts).toEqual(["train", "train"]);
   startAgent("m3");
   for (const name of ["first", "second", "third"]) await submit(name, "--queue root.b");
