@@ -1,4 +1,5 @@
-# A launcher and three workers that start together. The operator sets the pods' schedulerName.
+# A launcher and three workers that start together, and are preempted together.
+# The operator sets the pods' schedulerName.
 apiVersion: kubeflow.org/v2beta1
 kind: MPIJob
 metadata:
@@ -10,6 +11,7 @@ spec:
       template:
         metadata:
           labels: { yunikorn.apache.org/queue: root.lab }
+          annotations: { ganger/disruption: gang }
         spec:
           containers:
             - name: launcher
@@ -22,6 +24,7 @@ spec:
       template:
         metadata:
           labels: { yunikorn.apache.org/queue: root.lab }
+          annotations: { ganger/disruption: gang }
         spec:
           containers:
             - name: worker
