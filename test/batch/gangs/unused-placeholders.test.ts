@@ -104,6 +104,10 @@ describe("B-05 a gang with a spare placeholder", () => {
     ["a retry", [release("b", { replacementExpected: true }), asks("b")]],
     ["a failed binding", [release("b", { terminationType: "SCHEDULING_FAILED_ON_RM" })]],
     ["the restart of all members", [release("a"), release("b"), asks("a b")]],
+    [
+      "the loss of all members and the spare",
+      [...["a", "b", "p3"].map((key) => release(key, { replacementExpected: true })), asks("a b")],
+    ],
     ["the deletion of the spare", [release("p3")]],
     ["the loss of the spare's node", [lose("n2")]],
     ["a new ask for the lost spare that does not fit", [lose("n2"), asks("p4")]],
@@ -129,6 +133,25 @@ describe("B-05 a gang with a spare placeholder", () => {
     const keysAfter = (seconds) =>
       started().at(60, lose("n2")).at(seconds, asks("c")).at(3600).keys;
     expect([keysAfter(120), keysAfter(1000)]).toEqual(["", "a b"]);
+  });
+
+  test("does not need a third member whose ask was withdrawn", () => {
+    const shim = started()
+      .at(10, lose("n2"))
+      .at(20, asks("c"))
+      .at(30, release("c", { kind: "releaseAsk" }));
+    expect(shim.at(2000, release("a"), asks("a")).at(3600).keys).toBe("a b");
+  });
+
+  test("survives the loss of two spares before its first member asks", () => {
+    const shim = new Shim().at(0, node("n1", 1), node("n2", 2), gang(), asks("p1 p2 p3"));
+    expect(shim.at(1, lose("n2")).at(2, asks("a")).at(3600).keys).toBe("a");
+  });
+
+  test("keeps a place for the late member whose placeholder a retry has taken", () => {
+    const shim = started().at(2, rival, asks("r1"));
+    shim.at(10, release("b", { replacementExpected: true }), asks("b"));
+    expect(shim.at(800, asks("c")).at(3600).keys).toBe("a b c");
   });
 
   test("gets a lost placeholder back before waiting work", () => {
@@ -171,6 +194,16 @@ describe("B-05 an interrupted replacement", () => {
     expect(withdrawn().at(4, replaced("p2")).at(10, asks("b c")).at(3600).keys).toBe("a b c");
   });
 
+  test.each([
+    [asks("a"), "a"],
+    [[], "r1"],
+  ])("of the only placeholder keeps its place until the application completes", (again, keys) => {
+    const shim = new Shim().at(0, node("n1", 1), gang({ placeholderAsk: { gpu: 1 } }), asks("p1"));
+    shim.confirms = false;
+    shim.at(1, rival, asks("x r1")).at(2, release("x", { kind: "releaseAsk" }));
+    expect(shim.at(3, replaced("p1")).at(10, again).at(60).keys).toBe(keys);
+  });
+
   test("frees its place at the placeholder timeout", () => {
     const shim = withdrawn().at(4, replaced("p2")).at(10, asks("b"));
     expect([shim.at(899).keys, shim.at(3600).keys]).toEqual(["a b", "a b r1"]);
@@ -186,8 +219,8 @@ describe("B-05 an interrupted replacement", () => {
   test("by a larger member goes on in a state without the count of postponed members", () => {
     const shim = new Shim().at(0, node("n1", 8), gang(), asks("p1 p2 p3")).at(1, asks("a", 2));
     const [partition] = shim.state.partitions;
-    const { postponed, ...status } = shim.application.gang;
-    expect(postponed).toEqual([{ name: "workers", count: 2 }]);
+    const { placeholderUse, ...status } = shim.application.gang;
+    expect(placeholderUse).toEqual([{ name: "workers", peak: 1, postponed: 2 }]);
     const applications = partition.applications.set("gang", { ...shim.application, gang: status });
     shim.state = restore([
       ...snapshot({ ...shim.state, partitions: [{ ...partition, applications }] }),
