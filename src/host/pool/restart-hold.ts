@@ -2,9 +2,8 @@
 // at that machine's heartbeat timeout. The places of the members that end first must be held until
 // then, or waiting jobs would take them.
 
-import type { Millis } from "../../core/base/time.js";
 import type { JobController } from "./job-controller.js";
-import { addApplication, releaseForRetry } from "./job-requests.js";
+import { addApplication, existingAllocation, releaseForRetry } from "./job-requests.js";
 import type { Attempt } from "./member.js";
 import { isWorthHolding } from "./retries.js";
 
@@ -24,10 +23,10 @@ export function holdForRestart(
 ): void {
   const { gang } = addApplication(spec);
   if (gang === undefined) return;
-  const waits: Millis[] = doubtful.map(({ machine }) => context.heartbeatTimeoutOf(machine));
-  const longestMs = [...waits, context.launcher.gracePeriodMs]
-    .filter(Number.isFinite)
-    .reduce((longest, ms) => Math.max(longest, ms), defaultHeartbeatTimeoutMs);
+  const longestMs = doubtful.reduce(
+    (longest, { machine }) => Math.max(longest, context.heartbeatTimeoutOf(machine)),
+    defaultHeartbeatTimeoutMs,
+  );
   const gracePeriodMs = Math.ceil(longestMs) + marginMs;
   context.outbox.send([
     { kind: "updateGang", applicationID: spec.id, gang: { ...gang, gracePeriodMs } },
@@ -46,4 +45,20 @@ export function holdAfterLoss(job: JobController, lost: readonly Attempt[]): boo
   if (spec.restart === "all") holdForRestart(job, [...attempts.values()].filter(isSilent));
   context.outbox.send(lost.map(({ key }) => releaseForRetry(spec, key)));
   return true;
+}
+
+/** Reports the members as stopping, so that the scheduler does not evict those that take long. */
+export function reportStopping({ spec, context, application, attempts }: JobController): void {
+  const stopMs = Math.min(context.launcher.gracePeriodMs, defaultHeartbeatTimeoutMs);
+  const stopsAt = Math.ceil(context.timers.now() + stopMs);
+  for (const member of application?.allocations.rows() ?? [])
+    if (attempts.has(member.key) && member.released === null)
+      context.outbox.send([{ ...existingAllocation(spec, member), stopsAt }]);
+}
+
+/** Frees the places of a job that will not restart on them. */
+export function endHold({ spec, context, application }: JobController): void {
+  for (const { shape, purpose } of application?.held ?? [])
+    if (purpose === "replacement")
+      context.outbox.send([{ ...releaseForRetry(spec, shape.key), replacementExpected: false }]);
 }

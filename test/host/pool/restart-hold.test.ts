@@ -12,14 +12,14 @@ import {
 } from "./machines.js";
 
 /** Gangs of four in root.a, and a backlog in root.b that fills two more machines. */
-async function contested(gangs = ["a"], isDead = (_member) => false) {
+async function contested(gangs = ["a"], isDead = (_member) => false, shape = { members: 4, each }) {
   const machines = new Machines();
   const { pool, clock } = await open({
     machines: machinesOf(4 * gangs.length + 2),
     queues: queuesOf({ name: "a" }, { name: "b" }),
     start: (member) => (isDead(member) ? hang() : machines.start(member)),
   });
-  for (const id of gangs) await pool.submit({ id, queue: "root.a", members: 4, each });
+  for (const id of gangs) await pool.submit({ id, queue: "root.a", ...shape });
   for (let i = 0; i < 12; i++) await pool.submit({ id: `other${i}`, queue: "root.b", each });
   await pass(clock, 30 * minute);
   const machinesOfJob = (id) =>
@@ -29,13 +29,16 @@ async function contested(gangs = ["a"], isDead = (_member) => false) {
   return { pool, clock, machines, machinesOfJob };
 }
 
-test("a gang that has lost a machine gets the next free one, even after its hold", async () => {
-  const { pool, clock, machines, machinesOfJob } = await contested();
-  await pool.removeMachine(machinesOfJob("a")[0]);
-  await pass(clock, 30 * minute, 30);
-  await machines.end("other0");
-  expect(machinesOfJob("a")).toHaveLength(4);
-});
+test.each([["equal members", undefined]])(
+  "a gang with %s gets the next free machine after a loss, even after its hold",
+  async (_, shape) => {
+    const { pool, clock, machines, machinesOfJob } = await contested(["a"], undefined, shape);
+    await pool.removeMachine(machinesOfJob("a")[0]);
+    await pass(clock, 30 * minute, 30);
+    await machines.end("other0");
+    expect(machinesOfJob("a")).toHaveLength(4);
+  },
+);
 
 test.each([6.5, 60])(
   "a gang without retries keeps its places through a heartbeat timeout of %d minutes",
@@ -80,4 +83,41 @@ test("a gang that keeps crashing gives way", async () => {
     await machines.end("a.0", "exit 1");
   }
   expect(rival.state).toBe("running");
+});
+
+/** A gang has lost a machine, and one of its other members has not stopped yet. */
+async function stopping(members = 2) {
+  const machines = new Machines();
+  const { pool, clock } = await open({
+    machines: machinesOf(members + 1),
+    queues: queuesOf({ name: "a" }, { name: "b" }),
+    gracePeriod: Infinity,
+    start: (member) => {
+      const { key, job, index, attempt, machine } = member;
+      const deaf = { key, job, index, attempt, machine, signal: new AbortController().signal };
+      return machines.start(key.startsWith("a.1.1.") ? deaf : member);
+    },
+  });
+  await pool.submit({ id: "a", queue: "root.a", members, each });
+  for (let i = 0; i < 4; i++) await pool.submit({ id: `other${i}`, queue: "root.b", each });
+  await pass(clock, 30 * minute);
+  await pool.removeMachine(machines.started[0].split("@")[1]);
+  await quiet();
+  return { pool, clock, machines };
+}
+
+test("a gang whose member takes long to stop still restarts ahead of the backlog", async () => {
+  const { clock, machines } = await stopping();
+  await pass(clock, 20 * minute, 20);
+  await machines.end("a.1", "stopped");
+  await machines.end("other0");
+  expect(machines.runningKeys).toEqual(["a.0.2.1.1", "a.1.2.1.1"]);
+});
+
+test("a cancellation frees the held places before the last member has stopped", async () => {
+  const { pool } = await stopping(3);
+  expect(pool.job("other1").state).toBe("waiting");
+  void pool.job("a").cancel();
+  await quiet();
+  expect(pool.job("other1").state).toBe("running");
 });
