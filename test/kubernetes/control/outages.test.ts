@@ -11,6 +11,7 @@ import {
   crashesAfter,
   exits,
   noSecret,
+  recorded,
   registryDown,
   rejects,
 } from "../support/kubelet-statuses.js";
@@ -28,6 +29,28 @@ const count = ({ jobs }: SimulatedCluster, outcome: Job["outcome"]) =>
   jobs.filter((job) => job.outcome === outcome).length;
 
 describe("the start timeout", () => {
+  test.for([
+    ["wrong-tag", 30],
+    ["wrong-platform", 30],
+    ["invalid-image", 30],
+    ["no-secret", 30],
+    ["wrong-repository", 360],
+    ["no-login", 360],
+    ["no-secret-key", 360],
+    ["runs-as-root", 360],
+    ["no-secret-volume", 360],
+  ] as const)("evicts a Job of eight with %s after %i minutes", slow, ([mistake, minutes]) =>
+    run(1, async (cluster) => {
+      cluster.submit("lab", "faulty", { members: 8, gpus: 1, status: recorded(mistake) });
+      await cluster.wait(minute);
+      const next = cluster.submit("other", "next");
+      await cluster.wait((minutes - 2) * minute);
+      expect(cluster.running(next)).toBe(0);
+      await cluster.wait(7 * minute);
+      expect(cluster.running(next)).toBe(1);
+    }),
+  );
+
   test.each([
     { members: 8, gpus: 1 },
     { members: 2 },
