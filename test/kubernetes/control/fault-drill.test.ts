@@ -35,6 +35,18 @@ type Inject = (cluster: SimulatedCluster) => () => void;
 const [nodes, faultAt, outageAt] = [16, 20 * minute, 70 * minute];
 const defencesOff = { nodeRefusals: false, podStartTimeoutMs: 0 };
 
+/** The members of these gangs wait for each other without end. */
+const patientGangs = [{ members: 2 }, { members: 2, hasDriver: true }, { members: 4 }];
+const mixedShapes = [{ gpus: 4 }, {}, {}, ...patientGangs];
+
+/** These members exit if a peer has not joined in ten minutes. They have the guide's annotation. */
+const coupled = { peerTimeoutMs: 10 * minute, annotations: { "ganger/disruption": "gang" } };
+const coupledGangs = [
+  { ...coupled, members: 2, retries: 0 },
+  { ...coupled, members: 4, gpus: 4, retries: 0 },
+  { ...coupled, members: 4 },
+];
+
 /** Jobs that one eviction of their pods would end. */
 const fragileShapes = [
   { members: 8, gpus: 1 },
@@ -46,18 +58,9 @@ const fragileShapes = [
 function submitWorkload(
   cluster: SimulatedCluster,
   seed: number,
-  moreShapes: readonly Partial<Job>[],
+  shapes: readonly Partial<Job>[],
 ): void {
   const random = randomOf(seed);
-  const shapes = [
-    { gpus: 4 },
-    {},
-    {},
-    { members: 2 },
-    { members: 2, hasDriver: true },
-    { members: 4 },
-    ...moreShapes,
-  ];
   for (let i = 0; i < 150; i++) {
     const job = {
       ...shapes[Math.floor(random() * shapes.length)],
@@ -76,10 +79,21 @@ function submitWorkload(
     );
 }
 
+interface Row {
+  inject?: Inject;
+  /** Default: the fault lasts. */
+  repairAfterMs?: number;
+  shapes?: readonly Partial<Job>[];
+}
+
 /** Measures the eight hours of a lasting fault, or the second hour after a repair. */
-function drill(seed: number, inject?: Inject, repairAfterMs?: number, settings = {}) {
+function drill(
+  seed: number,
+  { inject, repairAfterMs, shapes = mixedShapes }: Row = {},
+  settings = {},
+) {
   const scenario = async (cluster: SimulatedCluster) => {
-    submitWorkload(cluster, seed, repairAfterMs ? fragileShapes : []);
+    submitWorkload(cluster, seed, repairAfterMs ? [...shapes, ...fragileShapes] : shapes);
     await cluster.wait(repairAfterMs ? outageAt : faultAt);
     const repair = inject?.(cluster);
     if (repairAfterMs) {
@@ -285,18 +299,35 @@ const outages = [
   ([name, minutes]) => process.env.ALL_FAULTS || defaultOutages.includes(`${name} ${minutes}`),
 );
 
+/**
+ * The faults of nodes again, with coupled gangs. They also run alone, because a patient gang that is
+ * stuck on the faulty node keeps them off it. So would a single pod.
+ */
+const amongCoupled = nodeFaults
+  .flatMap(([task, status]): [string, Row][] => {
+    const [inject, shapes] = [brokenNodes(status), [...patientGangs, ...coupledGangs]];
+    const outage = { inject: brokenNodes(status, 4), repairAfterMs: 45 * minute, shapes };
+    return [
+      [`a node cannot ${task}, with only coupled gangs`, { inject, shapes: coupledGangs }],
+      [`a node cannot ${task}, with some coupled gangs`, { inject, shapes }],
+      [`four nodes cannot ${task} for 45 minutes, with some coupled gangs`, outage],
+    ];
+  })
+  .filter(([name]) => process.env.ALL_FAULTS || name.endsWith("registry, with only coupled gangs"));
+
 function measureAll(seed: number): void {
-  const rows: (readonly [string, Inject?, number?])[] = [
-    ["no fault"],
-    ...faults.map(([name, inject]) => [name, inject] as const),
+  const rows: (readonly [string, Row])[] = [
+    ["no fault", {}],
+    ...faults.map(([name, inject]) => [name, { inject }] as const),
     ...outages.map(
       ([name, minutes, inject]) =>
-        [`${name} for ${minutes} minutes`, inject, minutes * minute] as const,
+        [`${name} for ${minutes} minutes`, { inject, repairAfterMs: minutes * minute }] as const,
     ),
+    ...amongCoupled,
   ];
-  test.for(rows)("%s", slow, async ([name, inject, repairAfterMs]) => {
+  test.for(rows)("%s", slow, async ([name, row]) => {
     const before = process.cpuUsage();
-    const run = await drill(seed, inject, repairAfterMs);
+    const run = await drill(seed, row);
     const { user, system } = process.cpuUsage(before);
     const figures = {
       "failed jobs": run.failed,
@@ -326,11 +357,11 @@ describe.each((process.env.SEEDS ?? "1").split(",").map(Number))("with seed %i",
     undisturbed ??= drill(seed);
     const base = await undisturbed;
     expect(base).toMatchObject({ failed: 0, unserved: 0, retries: 0 });
-    const on = await drill(seed, inject);
+    const on = await drill(seed, { inject });
     const cost = base.workingPercent - on.workingPercent;
     // No job may fail here, so only the figures need a run without the defences.
     if (process.env.SEEDS) {
-      const off = await drill(seed, inject, undefined, defencesOff);
+      const off = await drill(seed, { inject }, defencesOff);
       print({ name, cost, costOff: base.workingPercent - off.workingPercent, on, off });
     }
     expect(on).toMatchObject({ failed: 0, unserved: 0 });
@@ -339,8 +370,9 @@ describe.each((process.env.SEEDS ?? "1").split(",").map(Number))("with seed %i",
   });
 
   test.for(outages)("work resumes if %s for %i minutes", slow, async ([name, minutes, inject]) => {
-    const on = await drill(seed, inject, minutes * minute);
-    const off = await drill(seed, inject, minutes * minute, defencesOff);
+    const row = { inject, repairAfterMs: minutes * minute };
+    const on = await drill(seed, row);
+    const off = await drill(seed, row, defencesOff);
     print({ name, minutes, on, off });
     expect(on.failed, "failed jobs").toBeLessThanOrEqual(off.failed);
     // A lone faulty node may still wait for its backoff.
@@ -348,5 +380,12 @@ describe.each((process.env.SEEDS ?? "1").split(",").map(Number))("with seed %i",
     expect(on.workingPercent + excused, "working GPUs").toBeGreaterThanOrEqual(
       0.9 * off.workingPercent,
     );
+  });
+
+  test.for(amongCoupled)("the defences cost no job if %s", slow, async ([name, row]) => {
+    const on = await drill(seed, row);
+    const off = await drill(seed, row, defencesOff);
+    print({ name, on, off });
+    expect(on.failed, "failed jobs").toBeLessThanOrEqual(off.failed);
   });
 });
