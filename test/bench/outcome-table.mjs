@@ -13,8 +13,25 @@ function render(figure) {
   return `${figure >= 100 ? Math.round(figure) : Number(figure.toPrecision(3))}`;
 }
 
-/** A Markdown table, and the number of its marks. Throws unless both builds have the same rows. */
-export function compareOutcomes(part, oldRows, newRows) {
+function renderChange(old, now) {
+  return old === now ? render(now) : `${render(old)} -> ${render(now)}`;
+}
+
+/** Undefined if no row has that name. */
+function findMean(rows, name, title) {
+  const runs = rows.filter((row) => row.name === name);
+  if (runs.length === 0) return undefined;
+  return runs.reduce((sum, { figures }) => sum + figures[title], 0) / runs.length;
+}
+
+/**
+ * A Markdown table, the number of its marks, and the names of the marked rows. Throws unless both
+ * builds have the same rows.
+ *
+ * @param repeats  the old and the new build's runs of some rows with other seeds. A figure of such a
+ *   row is marked only if its mean in those runs is worse too
+ */
+export function compareOutcomes(part, oldRows, newRows, repeats = [[], []]) {
   const namesOf = (rows) => rows.map(({ name }) => name).join("\n");
   if (newRows.length === 0) throw new Error(`${part}: nothing was measured`);
   if (namesOf(oldRows) !== namesOf(newRows))
@@ -23,8 +40,12 @@ export function compareOutcomes(part, oldRows, newRows) {
   const cellOf = (title, row) => {
     const [old, now] = [oldRows, newRows].map((rows) => rows[row].figures[title]);
     if (now === undefined) return "";
-    const text = old === now ? render(now) : `${render(old)} -> ${render(now)}`;
-    return isWorse(title, old, now) ? `${text} WORSE` : text;
+    const text = renderChange(old, now);
+    if (!isWorse(title, old, now)) return text;
+    const means = repeats.map((rows) => findMean(rows, newRows[row].name, title));
+    if (means.includes(undefined)) return `${text} WORSE`;
+    const both = `${text} (other seeds: ${renderChange(...means)})`;
+    return isWorse(title, ...means) ? `${both} WORSE` : both;
   };
   const cells = newRows.map((_, row) => titles.map((title) => cellOf(title, row)));
   const lines = [[part, ...titles], ...newRows.map(({ name }, row) => [name, ...cells[row]])];
@@ -35,8 +56,10 @@ export function compareOutcomes(part, oldRows, newRows) {
     widths.map((width) => "-".repeat(width)),
   );
   const pad = (cell, i) => cell.padEnd(widths[i]);
+  const isMarked = (cell) => cell.endsWith("WORSE");
   return {
     table: lines.map((line) => `| ${line.map(pad).join(" | ")} |`).join("\n"),
-    marks: cells.flat().filter((cell) => cell.endsWith("WORSE")).length,
+    marks: cells.flat().filter(isMarked).length,
+    markedRows: newRows.filter((_, row) => cells[row].some(isMarked)).map(({ name }) => name),
   };
 }

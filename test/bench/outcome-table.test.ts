@@ -20,6 +20,22 @@ test.each([
   expect(marks).toBe(cell.endsWith("WORSE") ? 1 : 0);
 });
 
+test.each([
+  [3, [4, 4, 4, 4, 9], "2 -> 3 (other seeds: 4 -> 5) WORSE"],
+  [3, [9, 3, 3, 3, 3], "2 -> 3 (other seeds: 4 -> 4.2)"],
+  [3, [], "2 -> 3 WORSE"],
+  [2, [9, 9, 9, 9, 9], "2"],
+])("from 2 to %i failed jobs, and from 4 to %j with other seeds, reads %s", (now, others, cell) => {
+  const failing = (count: number) => rows({ "failed jobs": count });
+  const repeats = [
+    others.flatMap(() => failing(4)),
+    [...others.flatMap(failing), ...rows({ "failed jobs": 100 }, "another row")],
+  ];
+  const { table, marks, markedRows } = compareOutcomes("drill", failing(2), failing(now), repeats);
+  expect(table.split("|").at(-2).trim()).toBe(cell);
+  expect([marks, markedRows]).toEqual(cell.endsWith("WORSE") ? [1, ["outage"]] : [0, []]);
+});
+
 test("missing rows are an error, not a pass", () => {
   expect(() => compareOutcomes("drill", [], [])).toThrow("nothing was measured");
   expect(() => compareOutcomes("drill", rows({}), rows({}, "other"))).toThrow("different rows");

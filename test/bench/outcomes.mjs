@@ -60,16 +60,36 @@ async function measureLogs(dist) {
   return rows;
 }
 
-async function measureDrill(dist) {
-  const args = ["run", "fault-drill", "-t", options.faults ?? "."];
-  const runs = await linesOf("../../node_modules/vitest/vitest.mjs", args, {
+const drillSeeds = (process.env.SEEDS ?? "1").split(",").map(Number);
+const drillTotal = "all rows";
+
+function runDrill(dist, pattern, seeds) {
+  const args = ["run", "fault-drill", "-t", pattern];
+  return linesOf("../../node_modules/vitest/vitest.mjs", args, {
     cwd: pathOf("../.."),
-    env: { ...process.env, AGAINST: dirname(dist), ALL_FAULTS: "1", MEASURE: "1" },
+    env: {
+      ...process.env,
+      AGAINST: dirname(dist),
+      ALL_FAULTS: "1",
+      MEASURE: "1",
+      SEEDS: `${seeds}`,
+    },
   });
+}
+
+async function measureDrill(dist) {
+  const runs = await runDrill(dist, options.faults ?? ".", drillSeeds);
   if (runs.length === 0) throw new Error(`no row of the drill matches ${options.faults}`);
   // One row is too short for its CPU time to mean much.
   const cpuSeconds = runs.reduce((sum, run) => sum + run.cpuSeconds, 0);
-  return [...runs, { name: "all rows", figures: { "CPU s": cpuSeconds } }];
+  return [...runs, { name: drillTotal, figures: { "CPU s": cpuSeconds } }];
+}
+
+/** One changed decision reorders the rest of a run, so a row can be worse by chance. */
+function repeatDrill(dist, names) {
+  const seeds = [1, 2, 3, 4, 5].map((i) => Math.max(...drillSeeds) + i);
+  const escaped = names.map((name) => name.replace(/[^\w ]/g, "\\$&"));
+  return runDrill(dist, `with seed \\d+ (${escaped.join("|")})$`, seeds);
 }
 
 function measurePool(dist) {
@@ -77,12 +97,21 @@ function measurePool(dist) {
   return linesOf("healthy-week.mjs", [...seeds, "--dist", dist, "--json"]);
 }
 
+async function comparePart(part, builds) {
+  const [oldRows, newRows] = await Promise.all(builds.map(parts[part]));
+  const comparison = compareOutcomes(part, oldRows, newRows);
+  const names = comparison.markedRows.filter((name) => name !== drillTotal);
+  if (part !== "drill" || names.length === 0) return comparison;
+  const repeats = await Promise.all(builds.map((dist) => repeatDrill(dist, names)));
+  return compareOutcomes(part, oldRows, newRows, repeats);
+}
+
 try {
   const builds = [options.against, options.dist ?? ownDist].map(distOf);
   console.log(`${builds.join(" -> ")}\n`);
   let total = 0;
   for (const part of options.only ?? Object.keys(parts)) {
-    const { table, marks } = compareOutcomes(part, ...(await Promise.all(builds.map(parts[part]))));
+    const { table, marks } = await comparePart(part, builds);
     console.log(`${table}\n`);
     total += marks;
   }
