@@ -2,7 +2,7 @@ import type { NodeWindow } from "../../../src/index.js";
 import type { Size } from "../scenario.js";
 import { dynamicSettings, isDeleted, placementOf } from "./dynamic-queues.js";
 import { charge, inFlavor, isFlavorType, variantsOf } from "./flavors.js";
-import { demandsOfTree, type Group, isSatisfied, isTree } from "./trees.js";
+import { demandsOfTree, type Group, isGrowing, isSatisfied, isTree } from "./trees.js";
 
 export interface Node {
   id: string;
@@ -45,7 +45,9 @@ export interface Job {
   isIndivisible: boolean;
   /** Since when it has had running pods other than placeholders. */
   runningSince?: number;
-  gang?: Group & { taskGroups: Group[]; minResources?: Size };
+  gang?: Group & { taskGroups: Group[]; minResources?: Size; growsTogether?: boolean };
+  /** It has lost a needed member since it last had its minimum. */
+  hasLost?: boolean;
   isTree: boolean;
   priority: number;
   policy: { allowPreemptOther: boolean; neverPreempt?: boolean; movable?: boolean };
@@ -190,6 +192,7 @@ export class Cluster {
   /** Notes that a release has begun. */
   stop(pod: Pod, type: string, takesMs = pod.job.graceMs): void {
     pod.stopping = type;
+    this.noteLoss(pod);
     // A gang that is evicted whole restarts whole, so these placeholders do not lower its minimum.
     if (pod.isPlaceholder && type === "PREEMPTED_BY_SCHEDULER") pod.job.announced = undefined;
     pod.overdueAt = this.now + takesMs + 2 * minute;
@@ -224,7 +227,7 @@ export class Cluster {
     const isAlike = (a: Pod, b: Pod) => a.group === b.group && a.isDriver === b.isDriver;
     const firsts = pending.filter((pod) => pod === pending.find((other) => isAlike(pod, other)));
     if (hasMinimum(job, running)) return singly(firsts);
-    if (!job.isIndivisible && this.runs(job))
+    if (!job.isIndivisible && !isGrowing(job) && this.runs(job))
       return singly(firsts.filter(({ group }) => missing(group) > 0));
     const asks = pending.filter((pod, i) => position(pod, i) < missing(pod.group));
     return hasMinimum(job, [...running, ...asks]) ? [{ job, asks }] : [];
@@ -259,6 +262,7 @@ export class Cluster {
   updateMinimums(): void {
     const { running, pending } = this;
     for (const job of this.jobs.values()) {
+      job.hasLost &&= !hasMinimum(job, running);
       if (!job.workersAsked) continue;
       const pods = [...running, ...pending].filter((pod) => pod.job === job);
       const workers = pods.filter(({ group }) => group === "g1");
@@ -285,8 +289,17 @@ export class Cluster {
 
   remove(isGone: (pod: Pod) => boolean): void {
     for (const { job } of this.placed.filter(isGone)) job.changedAt = this.now;
+    const lost = this.running.filter(isGone);
     this.placed = this.placed.filter((pod) => !isGone(pod));
     this.pending = this.pending.filter((pod) => !isGone(pod));
+    for (const pod of lost) this.noteLoss(pod);
+  }
+
+  private noteLoss({ job, group }: Pod): void {
+    const { running } = this;
+    job.hasLost ||= job.isTree
+      ? !hasMinimum(job, running)
+      : countIn(running, job, group) < job.minimum[group];
   }
 
   private reload({ root, flavors = [] }): void {

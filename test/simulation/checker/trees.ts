@@ -19,6 +19,9 @@ export const isTree = (gang: Job["gang"]) =>
 
 export const groupsOf = ({ gang }: Job): Group[] => [gang, ...gang.taskGroups];
 
+/** Whether any members that a gang lacks are new ones, which start together. */
+export const isGrowing = (job: Job) => job.gang?.growsTogether === true && !job.hasLost;
+
 /** The groups around a task group, from the gang down to itself. */
 export function pathTo(job: Job, name: string | undefined): Group[] {
   const group = name && job.gang.taskGroups.find((each) => each.name === name);
@@ -60,7 +63,10 @@ export const brokenGroups = (job: Job, pods: Pod[]) =>
 
 /** Whether a group can only gain members that satisfy it. */
 export const startsWhole = (job: Job, group: Group, pods: Pod[]) =>
-  !isSatisfied(job, group, pods) && (isWhole(job, group) || within(job, group, pods).length === 0);
+  !isSatisfied(job, group, pods) &&
+  (isWhole(job, group) ||
+    (group === job.gang && isGrowing(job)) ||
+    within(job, group, pods).length === 0);
 
 /** Whether some pods are all or none of each unit. */
 export const keepsUnits = (some: Pod[], all: Pod[]) =>

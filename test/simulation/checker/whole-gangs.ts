@@ -11,7 +11,15 @@ import {
 } from "./cluster.js";
 import { findFullQuota, withRest } from "./fit.js";
 import { isFreeInSum } from "./held-capacity.js";
-import { brokenGroups, groupsOf, isSatisfied, keepsUnits, startsWhole, within } from "./trees.js";
+import {
+  brokenGroups,
+  groupsOf,
+  isGrowing,
+  isSatisfied,
+  keepsUnits,
+  startsWhole,
+  within,
+} from "./trees.js";
 
 /** A degraded gang waits for releases that can repair it, until they are overdue. */
 const overdueAfterMs = 12 * minute;
@@ -28,6 +36,9 @@ export function wholeGangs(checker: Checker): Check {
   /** B-05: a raised minimum degrades a gang only once it asks for a member, or loses one. */
   const awaitsAsks = (job: Job) =>
     editedAt.get(job) === job.changedAt && cluster.pending.every((pod) => pod.job !== job);
+
+  const waitsToGrow = (job: Job) =>
+    isGrowing(job) && cluster.runs(job) && !hasMinimum(job, cluster.running);
 
   function noteEdit(job: Job): void {
     const { running, now } = cluster;
@@ -60,7 +71,9 @@ export function wholeGangs(checker: Checker): Check {
   }
 
   function checkGroups(until: number): void {
-    const trees = [...cluster.jobs.values()].filter((job) => job.isTree && !awaitsAsks(job));
+    const trees = [...cluster.jobs.values()].filter(
+      (job) => job.isTree && !awaitsAsks(job) && !isGrowing(job),
+    );
     const names = trees.flatMap((job) =>
       brokenGroups(job, cluster.running).map(({ name }) => `${job.id} ${name}`),
     );
@@ -94,6 +107,7 @@ export function wholeGangs(checker: Checker): Check {
       const [{ job, group }] = pods;
       const isWhole = hasMinimum(job, [...cluster.running, ...pods]);
       if (isWhole) degradedAt.delete(job);
+      if (waitsToGrow(job)) checker.verify("2-growth", !isWhole && `${job.id} grows in part`);
       if (job.isTree) return checkTreeStart(pods);
       if (!group || replacing.has(job.id)) return;
       const hasMembers = cluster.placed.some((pod) => pod.job === job);
@@ -108,7 +122,12 @@ export function wholeGangs(checker: Checker): Check {
       checker.verify("2-total", isShort && `the minResources of ${job.id} do not fit`);
     },
     evict(eviction) {
-      const { victims } = eviction;
+      const { victims, rules } = eviction;
+      for (const pod of victims.filter(({ job }) => waitsToGrow(job)))
+        checker.verify(
+          "2-growing",
+          rules.get(pod) === "degraded-gang" && `${pod.key} is released for a raised minimum`,
+        );
       const left = without(cluster.running, victims);
       for (const job of new Set(victims.map((pod) => pod.job))) {
         if (job.isTree) checkTreeEviction(job, eviction);
@@ -126,6 +145,7 @@ export function wholeGangs(checker: Checker): Check {
           !job.isIndivisible ||
           hasMinimum(job, running) ||
           !cluster.runs(job) ||
+          isGrowing(job) ||
           awaitsAsks(job)
         ) {
           degradedAt.delete(job);

@@ -84,7 +84,8 @@ function carryOver(view: View, app: ApplicationEntry, old: GangState, before: Su
   const { gangState: gang } = app;
   if (gang === null) return;
   gang.lostTo = old.lostTo;
-  gang.degradedSince = old.degradedSince;
+  // The wait for new members uses up no grace period.
+  gang.degradedSince = before.gang?.growsTogether && old.lostTo === null ? null : old.degradedSince;
   gang.startedAt = old.startedAt;
   gang.tree?.restore({ degradedGroups: old.tree?.status.degradedGroups ?? [] });
   for (const { name, hasLost } of old.tree?.root.listSubtree() ?? []) {

@@ -1,0 +1,118 @@
+import { describe, expect, test } from "vitest";
+import { renderExplanation } from "../../../src/index.js";
+import { hour, minute, nodesOf, racks, range } from "../support/cluster.js";
+import { SharedCluster, tenants } from "../support/shared-cluster.js";
+
+const teams = { a: {}, b: {} };
+
+/** Raises the minimum of "job" from 2 to 4, and asks for members of these sizes. */
+function grow(cluster, spec = {}, sizes = [8, 8]) {
+  const gang = { taskGroups: [{ name: "g0", minMember: 4 }], growsTogether: true, ...spec };
+  const asks = sizes.map((gpu) =>
+    cluster.ask(cluster.jobs.get("job"), { size: { gpu }, group: "g0" }),
+  );
+  cluster.send([{ kind: "updateGang", applicationID: "job", gang }, ...asks]);
+  cluster.restart();
+}
+
+function withGang(nodes, queues = teams, options = {}) {
+  const cluster = new SharedCluster(nodes, queues);
+  cluster.gang("job", "a", [[2, 8]], options);
+  cluster.wait(minute);
+  return cluster;
+}
+
+describe.each(
+  [
+    ["a unit", {}],
+    ["disruption: member", { disruption: "member" }],
+    ["a tree", { disruption: "member", minGroups: 1 }],
+    ["a required rack", { topology: { required: "rack" } }],
+    ["mixed sizes", {}, [8, 6]],
+  ].map(([name, spec, sizes]) => ({ name, spec, sizes })),
+)("B-57 growth with $name", ({ spec, sizes }) => {
+  test("keeps the gang running until all new members fit, and says so", () => {
+    const cluster = withGang(racks(3));
+    grow(cluster, spec, sizes);
+    cluster.wait(hour);
+    expect([cluster.running("job"), cluster.evicted]).toEqual([2, []]);
+    expect(renderExplanation(cluster.explain("job"))).toContain("minimum was raised");
+    cluster.addNodes(racks(1));
+    expect(cluster.running("job")).toBe(4);
+  });
+
+  test("precedes an older gang, like a repair", () => {
+    const cluster = withGang(racks(4));
+    cluster.gang("first", "b", [[2, 8]], { runs: 2 * hour });
+    cluster.gang("older", "b", [[2, 8]]);
+    cluster.wait(hour);
+    grow(cluster, spec, sizes);
+    cluster.wait(hour);
+    expect([cluster.running("job"), cluster.running("older")]).toEqual([4, 0]);
+  });
+
+  test("does not wait for the gang's own end", () => {
+    const cluster = withGang(racks(4), teams, { limit: 5 * hour });
+    for (const hours of [1, 2, 10, 11])
+      cluster.tasks(`task${hours}`, "b", 1, 8, { runs: hours * hour, limit: 20 * hour });
+    grow(cluster, spec, sizes);
+    expect([...cluster.reservationOf("job").nodes].sort()).toEqual(["n3", "n4"]);
+    cluster.wait(2 * hour);
+    expect(cluster.running("job")).toBe(4);
+  });
+
+  test("collects the nodes that become free, without backfill against a guess", () => {
+    const cluster = withGang(racks(8));
+    cluster.gang("older", "b", [[4, 8]], { runs: 50 * hour });
+    cluster.wait(minute);
+    for (const i of range(8))
+      cluster.tasks(`task${i}`, "b", 1, 8, { runs: (i < 2 ? i + 1 : 10) * hour });
+    grow(cluster, spec, sizes);
+    cluster.wait(2 * hour);
+    expect(cluster.running("job")).toBe(4);
+  });
+
+  test("keeps no node from a queue within its guarantee", () => {
+    const cluster = withGang(racks(4), tenants({ a: 16, b: 16 }));
+    cluster.tasks("first", "b", 1, 8);
+    grow(cluster, spec, sizes);
+    cluster.wait(hour);
+    cluster.tasks("second", "b", 1, 8);
+    expect([cluster.running("second"), cluster.evicted]).toEqual([1, []]);
+  });
+
+  test("holds no node beyond the queue's max", () => {
+    const cluster = withGang(racks(4), { a: { max: { gpu: 24 } }, b: {} });
+    grow(cluster, spec, sizes);
+    cluster.wait(hour);
+    cluster.tasks("other", "b", 2, 8);
+    expect(cluster.running("other")).toBe(2);
+  });
+});
+
+const release = { kind: "releaseAllocation", applicationID: "job", allocationKey: "job-0" };
+
+test.each([
+  ["a node loss", (cluster) => cluster.loseNode(1)],
+  ["a failure", (cluster) => cluster.fail("job")],
+  [
+    "a plain release",
+    (cluster) => cluster.send([{ ...release, terminationType: "STOPPED_BY_RM" }]),
+  ],
+  ["an edit without growsTogether", (cluster) => grow(cluster, { growsTogether: false }, [])],
+])("B-57 the grace period of a growing unit starts with %s", (_, act) => {
+  const cluster = withGang(nodesOf(2, 8));
+  grow(cluster);
+  cluster.wait(hour);
+  act(cluster);
+  cluster.wait(4 * minute);
+  expect(cluster.evicted).toEqual([]);
+  cluster.wait(2 * minute);
+  expect(cluster.running("job")).toBe(0);
+});
+
+test("growsTogether must be a boolean", () => {
+  expect(() => withGang(nodesOf(2, 8), teams, { spec: { growsTogether: "no" } })).toThrow(
+    "gang.growsTogether must be a boolean",
+  );
+});
