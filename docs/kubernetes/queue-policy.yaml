@@ -36,7 +36,8 @@ spec:
          'scheduling.x-k8s.io/pod-group', 'pod-group-name', 'kai.scheduler/queue',
          'kueue.x-k8s.io/pod-group-name', 'kueue.x-k8s.io/queue-name',
          'kueue.x-k8s.io/pod-group-fast-admission', 'leaderworkerset.sigs.k8s.io/exclusive-topology',
-         'ganger/requested-queue', 'ganger/application', 'kubernetes.io/config.mirror'].all(key,
+         'ganger/requested-queue', 'ganger/application', 'ganger/minimum',
+         'kubernetes.io/config.mirror'].all(key,
           object.metadata.?labels[?key].orValue('') == oldObject.metadata.?labels[?key].orValue('') &&
           object.metadata.?annotations[?key].orValue('') == oldObject.metadata.?annotations[?key].orValue(''))
       reason: Forbidden

@@ -5,11 +5,13 @@ import {
   composite,
   inPodGroup,
   inQueue,
+  kaiGroup,
   merge,
   nodes,
   pod,
   podGroup,
   pods,
+  volcanoGroup,
 } from "../support/objects.js";
 
 const hour = 3_600_000;
@@ -40,6 +42,15 @@ describe.each([
     expect([cluster.nodesOf("new"), cluster.evicted]).toEqual(["a3 a4", []]);
   });
 
+  test("keeps running under a new leader, and takes no single node", () => {
+    const cluster = raise()
+      .add(...nodes("a3"))
+      .restart()
+      .wait(hour);
+    expect([cluster.nodesOf("new"), cluster.evicted]).toEqual(["", []]);
+    expect(cluster.add(...nodes("a4")).nodesOf("new")).toBe("a3 a4");
+  });
+
   test("is evicted below its former minimum", () => {
     expect(raise().delete("Node/a1", "Pod/train-0").wait(hour).evicted).toEqual(["train-1"]);
   });
@@ -63,4 +74,145 @@ describe.each([
       "",
     );
   });
+});
+
+const stating = (mode) => annotated({ "ganger/disruption": mode });
+/** Each gives the PodGroup for a minimum, and what a pod needs to join it. */
+const formats = {
+  Kubernetes: [(count) => podGroup("train", count, {}, "v1beta1"), inPodGroup],
+  Volcano: [
+    (minMember) => volcanoGroup({ minMember }),
+    (name) => annotated({ "scheduling.k8s.io/group-name": name }),
+  ],
+  "KAI's subgroups": [
+    (minMember) => kaiGroup({ minMember, subGroups: [{ name: "worker", minMember }] }),
+    (name) =>
+      merge(annotated({ "pod-group-name": name }), {
+        metadata: { labels: { "kai.scheduler/subgroup-name": "worker" } },
+      }),
+  ],
+};
+
+/** Running gangs of two. Like an operator, `scale` edits their PodGroups, and then adds pods in turn. */
+function running(
+  nodeNames,
+  names,
+  { format = "Kubernetes", ofGroup = {}, ofPod = {}, size = 2 } = {},
+) {
+  const [groupOf, join] = formats[format];
+  const cluster = new ObjectCluster(nodes(nodeNames));
+  let created = 0;
+  const scale = (count, podCount = count) => {
+    for (const name of names) {
+      const metadata = { name, uid: name, creationTimestamp: new Date(0).toISOString() };
+      cluster.add(merge(groupOf(count), { metadata }, ofGroup));
+    }
+    for (; created < podCount; created++)
+      for (const name of names) cluster.wait(100).add(pod(`${name}-${created}`, join(name), ofPod));
+    return cluster.wait(hour);
+  };
+  const sizes = () =>
+    names.map((name) => cluster.nodesOf(name).split(" ").filter(Boolean).length).sort();
+  return { cluster: scale(size), scale, sizes };
+}
+
+const six = "a1 a2 a3 a4 a5 a6";
+const ofStatefulSet = {
+  metadata: { ownerReferences: [{ kind: "StatefulSet", name: "x", uid: "x", controller: true }] },
+};
+
+describe.each(Object.keys(formats))("a raised minimum in the format of %s", (format) => {
+  test("lets one of two gangs grow", () => {
+    const { cluster, scale, sizes } = running(six, ["x", "y"], { format });
+    scale(4);
+    expect([sizes(), cluster.evicted]).toEqual([[2, 4], []]);
+    expect(cluster.pending("y-2").sentence).toContain("its gang's minimum was raised");
+  });
+
+  test("lets one of two gangs collect the nodes of a full cluster", () => {
+    const { cluster, scale, sizes } = running(six, ["x", "y"], { format });
+    cluster.add(...pods("first", 2)).add(...pods("backlog", 4));
+    scale(4).delete("Pod/first-0").wait(hour).delete("Pod/first-1");
+    expect(sizes()).toEqual([2, 4]);
+  });
+
+  test("leaves the free nodes to other jobs if it exceeds the cluster", () => {
+    const cluster = running(six, ["x"], { format }).scale(8);
+    expect(cluster.add(...pods("other", 4)).nodesOf("other")).toBe("a3 a4 a5 a6");
+  });
+
+  test.each([1, 2])(
+    "is known to a new leader before the new pods exist, from a size of %i",
+    (size) => {
+      const { scale, sizes } = running("a1 a2 a3", ["x"], { format, ofPod: ofStatefulSet, size });
+      scale(4, size).restart();
+      scale(4);
+      expect(sizes()).toEqual([size]);
+    },
+  );
+
+  test("is filled pod by pod with ganger/disruption: member", () => {
+    const { scale, sizes } = running(six, ["x", "y"], { format, ofGroup: stating("member") });
+    scale(4);
+    expect(sizes()).toEqual([3, 3]);
+  });
+
+  test("does not keep a later replacement waiting for another", () => {
+    const { cluster, scale } = running("a1 a2 a3 a4", ["x"], { format });
+    scale(4).delete("Pod/x-0", "Pod/x-1", "Node/a1");
+    expect(cluster.add(...pods("again", 2, formats[format][1]("x"))).nodesOf("again")).toBe("a2");
+  });
+});
+
+test.each(["Volcano", "KAI's subgroups"])("a unit of %s that cannot grow restarts", (format) => {
+  const { cluster, scale } = running("a1 a2 a3 a4", ["x", "y"], {
+    format,
+    ofGroup: stating("gang"),
+  });
+  scale(4);
+  expect(cluster.evicted).toEqual(expect.arrayContaining(["y-0", "y-1"]));
+});
+
+test("a raised minGroupCount evicts nothing", () => {
+  const unit = (objects) => objects.map((each) => (each.kind === "Pod" ? each : merge(each, all)));
+  const cluster = new ObjectCluster([...nodes("a1 a2 a3"), ...unit(composite(1, ["x"]))])
+    .wait(hour)
+    .patch("CompositePodGroup/serve", {
+      spec: { schedulingPolicy: { gang: { minGroupCount: 2 } } },
+    })
+    .add(...unit(composite(2, ["y"]).slice(0, -1)))
+    .wait(hour);
+  expect([cluster.nodesOf(""), cluster.evicted]).toEqual(["a1 a2", []]);
+});
+
+test("a new leader evicts a growing unit that has lost a member meanwhile", () => {
+  const cluster = running("a1 a2", ["x"], { ofGroup: all }).scale(4);
+  cluster.unseen(() => cluster.delete("Pod/x-0")).restart();
+  expect(cluster.wait(hour).evicted).toEqual(["x-1"]);
+});
+
+describe("a forged ganger/minimum", () => {
+  const forged = (value) => annotated({ "ganger/minimum": value });
+
+  test("is overwritten by the binding", () => {
+    const { cluster } = running("a1 a2", ["x"], { ofPod: forged("1") });
+    expect(cluster.objects.get("Pod/x-0").metadata.annotations["ganger/minimum"]).toBe("2");
+  });
+
+  test.each(["1", "0", "-1", "1.5", "1e99", "many"])(
+    "of %s takes no node, and prevents no reclaim",
+    (value) => {
+      const { cluster, scale } = running("a1 a2 a3 a4", ["x"], { ofGroup: all });
+      cluster.add(...pods("other", 2));
+      scale(4)
+        .patch("Pod/x-0", forged(value))
+        .patch("Pod/x-1", forged(value))
+        .restart()
+        .wait(60_000);
+      expect([cluster.nodesOf("x"), cluster.evicted]).toEqual(["a1 a2", []]);
+      cluster.delete("Node/a3", "Node/a4", "Pod/other-0", "Pod/other-1");
+      cluster.add(pod("urgent", inQueue("org.prod"))).wait(60_000);
+      expect(cluster.evicted.sort()).toEqual(["x-0", "x-1"]);
+    },
+  );
 });
