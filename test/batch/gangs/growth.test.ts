@@ -63,6 +63,9 @@ describe.each(
 
   test("collects the nodes that become free, without backfill against a guess", () => {
     const cluster = withGang(racks(8));
+    // After these runs, every job of their user is predicted to be short.
+    for (const id of ["past1", "past2"]) cluster.tasks(id, "b", 1, 8, { runs: minute });
+    cluster.wait(minute);
     cluster.gang("older", "b", [[4, 8]], { runs: 50 * hour });
     cluster.wait(minute);
     for (const i of range(8))
