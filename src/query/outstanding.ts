@@ -95,9 +95,9 @@ export function outstanding(
 }
 
 /**
- * The same for a shim that requests the nodes itself: the demands, each in the flavor whose quota
- * it takes. With `isWithdrawn`, those that it names take none, and the others also take
- * application slots.
+ * The demands that more nodes would start, each in the flavor whose quota it takes, for a shim that
+ * requests the nodes itself. With `isWithdrawn`, the demands that it names take no quota, and the
+ * others also take application slots.
  */
 export function outstandingIn(
   view: View,

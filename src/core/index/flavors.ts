@@ -180,7 +180,7 @@ export class Flavors {
 /** The guarantee of a queue. */
 export interface Guarantee {
   guaranteed: QuotaAmounts | null;
-  /** The same with the flavors of each resource added up, for shares. Source: K-07. */
+  /** The guarantee with the flavors of each resource added up, for shares. Source: K-07. */
   summedGuarantee: QuotaAmounts | null;
 }
 

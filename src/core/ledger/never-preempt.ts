@@ -55,7 +55,10 @@ export function findGuaranteeShortage(
   return undefined;
 }
 
-/** The same for an ask that would replace a preemptible placeholder. */
+/**
+ * The guarantee that an ask with `neverPreempt` would exceed by replacing a preemptible
+ * placeholder.
+ */
 export function findReplacementShortage(ask: MemberEntry): GuaranteeShortage | undefined {
   if (!isConfined(ask)) return undefined;
   const { app, shape } = ask;

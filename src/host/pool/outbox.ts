@@ -56,7 +56,10 @@ export class Outbox {
     this.watchWrites();
   }
 
-  /** The same, but only once the scheduler's state includes everything that was sent. */
+  /**
+   * Runs `event` once no write is under way, and the scheduler's state includes everything that was
+   * sent.
+   */
   whenFlushed(event: () => void): void {
     this.whenIdle(() => {
       this.flush();

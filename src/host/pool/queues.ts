@@ -25,7 +25,10 @@ export function decodeQueues(source: string | object, warn?: (message: string) =
   return { kind: "configure", config: decoded.config, checksum: decoded.checksum };
 }
 
-/** The same for a pool, whose jobs and machines would be removed with the default partition. */
+/**
+ * Decodes the queues of a pool. Throws without the default partition, which holds the pool's jobs
+ * and machines.
+ */
 export function decodePoolQueues(
   source: string | object,
   warn: (message: string) => void,

@@ -44,7 +44,7 @@ type PodsByWorkload = readonly (readonly PodFacts[])[];
 interface Accepted {
   readonly ok: true;
   readonly applicationIDs: readonly string[];
-  /** The same IDs by workload: a JobSet, for example, has one for each Job. */
+  /** The application IDs by workload: a JobSet, for example, has one for each Job. */
   readonly workloads: readonly (readonly string[])[];
   readonly warnings: readonly string[];
 }
@@ -52,7 +52,7 @@ interface Accepted {
 /** The applications of a manifest, or what is wrong with it. */
 export type Submitted = Accepted | Refused;
 
-/** The same, with the changes that bring them. */
+/** The applications of a manifest with the changes that create them, or what is wrong with it. */
 export type Planned =
   | (Accepted & { readonly changes: readonly Change[]; readonly pods: PodsByWorkload })
   | Refused;

@@ -33,7 +33,9 @@ export function acceptedFlavors(
   return flavors.length === 0 || isSameJson(flavors, all) ? undefined : { flavors };
 }
 
-/** The same for a pod in the cache. A placeholder pod has those of the member it stands for. */
+/**
+ * The flavors that a cached pod accepts. A placeholder pod has those of the member it stands for.
+ */
 export function flavorsOfPod(book: ClusterBook, { facts, application }: Pod): Accepted {
   if (!facts.isPlaceholder || !application?.members.size) return acceptedFlavors(book, facts);
   const flavorsOf = slotFlavors(book, application, application.submission?.plan ?? null);

@@ -63,7 +63,7 @@ export function* entriesOf(
   }
 }
 
-/** The same record, frozen and without the fields that are undefined. */
+/** Returns a record frozen, and without the fields that are undefined. */
 export function settle<T extends object>(fresh: T): Settled<T> {
   const fields = Object.entries(fresh);
   const settled = fields.some(([, field]) => field === undefined)

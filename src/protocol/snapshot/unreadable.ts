@@ -34,7 +34,7 @@ export function findUnreadableRow(state: SchedulerState, request: Request): stri
   }
 }
 
-/** The same check for the profile, the partitions and the queues. */
+/** The first field of the profile, the partitions or the queues that `restore` would refuse. */
 export function findUnreadableSetting(state: SchedulerState): string | undefined {
   let problem = checkLine(schemas.snapshot, headerLine(state));
   for (const partition of state.partitions) {

@@ -14,7 +14,7 @@ export interface Step {
 /** One check of a step. It yields a message per violation. */
 export type StepRule = (step: Step) => Iterable<string>;
 
-/** The same submission in both states; a reused id does not count. */
+/** An application that is in both states as one submission; a reused id does not count. */
 export interface Survivor {
   readonly before: Application;
   readonly after: Application;

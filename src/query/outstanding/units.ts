@@ -62,7 +62,10 @@ export function unitsOf({ applications, order }: QueueEntry, choose: Choose): Un
 /** Picks the groups with which a subgang would start. */
 export type Choose = (first: Demand) => Demand;
 
-/** The same for a tree: each subgang, and then the groups and members that it leaves pending. */
+/**
+ * Adds the units of a group tree: each subgang, and then the groups and members that it leaves
+ * pending.
+ */
 function listTreeUnits(askSets: readonly AskSet[], units: Unit[], choose: Choose): void {
   const own: Unit[] = [];
   const listed = new Set<MemberEntry>();

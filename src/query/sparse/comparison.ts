@@ -34,7 +34,10 @@ export function isGreaterOrEqualOnlyExisting(left: Sparse, right: Sparse): boole
   return differences(left, right).every((difference) => difference >= 0);
 }
 
-/** The same, and if both name some type, `left` must be above `right` in one. Source: Q-16. */
+/**
+ * Whether `isGreaterOrEqualOnlyExisting` holds and, if both sides name some type, `left` is above
+ * `right` in one. Source: Q-16.
+ */
 export function isGreaterOnlyExisting(left: Sparse, right: Sparse): boolean {
   if (!isGreaterOrEqualOnlyExisting(left, right)) return false;
   const common = differences(left, right);

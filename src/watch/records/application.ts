@@ -69,7 +69,7 @@ export interface ApplicationFilter {
 
 /** Context for application records that is not part of the state. */
 export interface Beside {
-  /** The same callbacks as for `advance`. */
+  /** The host's callbacks, as they are passed to `advance`. */
   readonly callbacks?: HostCallbacks;
   readonly history?: ApplicationHistory;
 }

@@ -29,7 +29,10 @@ export function assignDevices(view: View, members: readonly MemberEntry[]): void
   }
 }
 
-/** The same for a tentative placement, which then keeps its devices while other members end. */
+/**
+ * Stores the devices that the host chooses for a tentative placement, which then keeps them while
+ * other members end.
+ */
 export function assignDevicesIn(
   view: View,
   transaction: Transaction,

@@ -30,7 +30,9 @@ export function pickNode(
   return nodes.firstFit(size, isChosen, within) ?? best;
 }
 
-/** The same among the other nodes in the flavor and the required domains of `own`. */
+/**
+ * The best node for an ask other than `own`, within the flavor and the required domains of `own`.
+ */
 export function pickOtherNode(
   ask: MemberEntry,
   own: NodeEntry | null,

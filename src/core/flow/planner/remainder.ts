@@ -114,7 +114,10 @@ function splitRemainder(remainder: Sum, nodes: readonly NodeEntry[]): Map<NodeEn
   return pieces;
 }
 
-/** The same for asks that are only planned. Leaves the transaction unchanged. */
+/**
+ * Plans the held places for the rest of `minResources`, beside asks that are only planned. Leaves
+ * the transaction unchanged.
+ */
 export function holdRemainder(
   view: View,
   transaction: Transaction,

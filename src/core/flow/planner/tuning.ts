@@ -30,7 +30,10 @@ export const maxAssumedMembers = 4096;
 /** The trials with which a subgang searches for groups that fit now. */
 export const maxStartTrials = 5000;
 
-/** The same for a reservation or for victims, where each trial is a search of its own. */
+/**
+ * How many choices of groups a subgang tries for a reservation or for victims, where each trial is
+ * a search of its own.
+ */
 export const maxCostlyTrials = 64;
 
 /** Under pod affinity, so many whole choices are tried after the search has failed. */

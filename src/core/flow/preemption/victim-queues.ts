@@ -36,8 +36,9 @@ function victimQueuesFrom(
 }
 
 /**
- * The same for a whole demand, up to a preemption fence. Priorities are compared where two leaves
- * branch, as in the queue order: the offset of a common ancestor applies to both sides.
+ * The other leaves from which a demand may take victims, up to a preemption fence. Priorities are
+ * compared where two leaves branch, as in the queue order: the offset of a common ancestor applies
+ * to both sides.
  *
  * @param includes  whether to look below a sibling of the leaf or of one of its ancestors
  */

@@ -52,7 +52,7 @@ export function followFlavor(view: View, { members, claims }: NodeEntry): void {
   }
 }
 
-/** The same after a reload. */
+/** Moves the charges on the nodes to their new flavors after a configuration reload. */
 export function followFlavors(
   view: View,
   { flavors, nodes }: PartitionEntry,

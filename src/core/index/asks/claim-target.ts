@@ -5,7 +5,7 @@ import type { Claim, ClaimKind } from "../../model/application/claim.js";
 export type ClaimTarget<N> =
   /** The node takes no other ask until this one fits. */
   | { readonly kind: "reservation"; readonly node: N }
-  /** The same, while victims on the node stop. */
+  /** The node takes no other ask while this ask's victims stop there. */
   | { readonly kind: "preemption"; readonly node: N }
   /** Node and quotas set the size of the ask aside, and the node stays open. Source: B-12. */
   | { readonly kind: "nomination"; readonly node: N }

@@ -33,7 +33,9 @@ const minChangeLimit = 64;
 export class VictimList {
   /** Cheapest first at the time `at`. Some may have ended, unless `changed` is empty. */
   victims: ListedVictim[] = [];
-  /** The same without regard to priorities and opt-outs; null: not sorted yet. */
+  /**
+   * The victims, cheapest first without regard to priorities and opt-outs; null: not sorted yet.
+   */
   behindFence: ListedVictim[] | null = null;
   /** The different sizes of their units. */
   unitSizes: readonly (Sum | null)[] = [];

@@ -9,7 +9,10 @@ export function comparePriority(a: Demand, b: Demand): number {
   return priorityLead(a.priority, a.app.queue, b.priority, b.app.queue);
 }
 
-/** The same for the highest priority among the pending asks of a leaf. */
+/**
+ * Compares the highest priority among a leaf's pending asks with a demand's, where their queues
+ * branch.
+ */
 export function compareHighestPriority(
   leaf: QueueEntry,
   { app: { queue }, priority }: Demand,

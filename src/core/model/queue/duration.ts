@@ -38,7 +38,10 @@ export function parseLongDuration(text: string): Millis | undefined {
   return millis <= longestTimeout ? Math.ceil(millis) : undefined;
 }
 
-/** The same for a delay, which as in YuniKorn is positive and has no days. Source: Q-42. */
+/**
+ * Parses a delay in ms; undefined if invalid. As in YuniKorn, a delay is positive and has no days.
+ * Source: Q-42.
+ */
 export function parseDelay(text: string): Millis | undefined {
   return text.includes("d") ? undefined : parseLongDuration(text) || undefined;
 }

@@ -32,7 +32,9 @@ export const costClassOrder: Order<VictimCost> = (a, b) =>
 export const costOrderInLeaf: Order<VictimCost> = (a, b) =>
   costClassOrder(a, b) || a.lostWork - b.lostWork || b.order - a.order;
 
-/** The same as seen from outside a priority fence. */
+/**
+ * The order of a leaf's victims from outside a priority fence, which hides priorities and opt-outs.
+ */
 export const costOrderBehindFence: Order<VictimCost> = (a, b) =>
   Number(b.isSurplus) - Number(a.isSurplus) || a.lostWork - b.lostWork || b.order - a.order;
 

@@ -23,7 +23,10 @@ export class ClassIndex {
   private lastID = 0;
   /** How many devices belong to each combination of classes, by their joined names. */
   private readonly tally = new Map<string, number>();
-  /** The same for each pool. A selector that becomes too costly would give other results later. */
+  /**
+   * What each pool has added to `tally`. It is stored, because a selector that becomes too costly
+   * would give other results later.
+   */
   private readonly tallied = new Map<Pool, readonly string[]>();
   private charges = new Map<string, readonly string[]>();
   private extended = new Map<string, string>();

@@ -35,7 +35,10 @@ export function findLackingMembers(book: ClusterBook, app: Application): readonl
   return excess ? [] : byJob(book, members, gaps);
 }
 
-/** The same, including those that no Job will create, as after its `parallelism` was lowered. */
+/**
+ * The members that a gang's minimum lacks, including those that no Job will create, as after its
+ * `parallelism` was lowered.
+ */
 export function findGaps(
   book: ClusterBook,
   app: Application,

@@ -38,7 +38,10 @@ export function mayHaveRule(ask: MemberEntry, divisions: Divisions): boolean {
   );
 }
 
-/** The same for all jobs of a leaf that have no required node, group tree or capacity set aside. */
+/**
+ * False if no preemption rule can apply to the jobs of a leaf. Jobs with a required node, a group
+ * tree or capacity set aside are not covered.
+ */
 export function mayLeafHaveRule(
   partition: PartitionEntry,
   leaf: QueueEntry,

@@ -32,7 +32,10 @@ export function hostApproves(victims: VictimSet, ask: MemberEntry, node: NodeEnt
   return isApproved;
 }
 
-/** The same for every node that loses a victim, including the other nodes of an evicted gang. */
+/**
+ * Whether the host's `preemptionPredicate` accepts the victims on every node that loses one,
+ * including the other nodes of an evicted gang.
+ */
 export function hostApprovesAll(
   victims: VictimSet,
   { first }: Demand,
