@@ -29,7 +29,12 @@ async function contested(gangs = ["a"], isDead = (_member) => false, shape = { m
   return { pool, clock, machines, machinesOfJob };
 }
 
-test.each([["equal members", undefined]])(
+const leader = { name: "leader", members: 1, each: { vcore: 1 } };
+
+test.each([
+  ["equal members", undefined],
+  ["a small leader", { taskGroups: [leader, { name: "worker", members: 3, each }] }],
+])(
   "a gang with %s gets the next free machine after a loss, even after its hold",
   async (_, shape) => {
     const { pool, clock, machines, machinesOfJob } = await contested(["a"], undefined, shape);
