@@ -12,7 +12,12 @@ import {
 } from "../../core/flow/reservation/backfill.js";
 import { forecastNodes, forecastQuota } from "../../core/flow/reservation/forecast.js";
 import { findSuspension } from "../../core/flow/reservation/postponement.js";
-import { distrusts, horizonFor, isStarving } from "../../core/flow/reservation/run-time.js";
+import {
+  blocksLimit,
+  distrusts,
+  horizonFor,
+  isStarving,
+} from "../../core/flow/reservation/run-time.js";
 import type { Demand } from "../../core/index/asks/demand.js";
 import { needsNodesAtOnce } from "../../core/index/asks/eligibility.js";
 import { isLive } from "../../core/index/asks/member-status.js";
@@ -84,9 +89,7 @@ function findBackfillEnd(view: View, demand: Demand): Millis | undefined {
   if (!view.profile.choices.backfill || isService(demand.app.submission)) return undefined;
   const blocking = blockingReservations(view, demand);
   return blocking.find(({ backfillUntil }) => {
-    const earlier = blocking.filter(
-      (other) => other.backfillUntil < backfillUntil || distrusts(other, demand.app),
-    );
+    const earlier = blocking.filter((other) => blocksLimit(other, demand.app, backfillUntil));
     return backfillUntil > view.now && !isFailure(tryDemand(view, demand, earlier));
   })?.backfillUntil;
 }

@@ -93,6 +93,19 @@ describe.each(
   });
 });
 
+test.each([
+  ["a guess", {}, false],
+  ["a limit", { limit: 5 * hour }, true],
+])("B-57 a run-time limit is advised only if it helps: growth waits for %s", (_, first, helps) => {
+  const cluster = withGang(racks(4));
+  cluster.tasks("first", "b", 1, 8, first);
+  grow(cluster);
+  cluster.tasks("long", "b", 1, 8, { limit: 100 * hour });
+  expect(renderExplanation(cluster.explain("long")).includes("would start now")).toBe(helps);
+  cluster.tasks("short", "b", 1, 8, { limit: minute });
+  expect(cluster.running("short")).toBe(Number(helps));
+});
+
 const release = { kind: "releaseAllocation", applicationID: "job", allocationKey: "job-0" };
 
 test.each([
