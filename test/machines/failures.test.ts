@@ -45,7 +45,8 @@ test("a hung agent's member is killed in time, and no gang starts without it", a
   await client.submit({ id: "long", each: { gpu: 1 }, data: command(1000) });
   await expect.poll(() => events("start")).toEqual(["long 1 0 a"]);
   agents[0].signal("SIGSTOP");
-  const gang = await client.submit({ id: "gang", members: 5, each: { gpu: 1 }, data: command(0) });
+  // The gang keeps its places when the machine is removed, so it must leave one GPU for "long".
+  const gang = await client.submit({ id: "gang", members: 3, each: { gpu: 1 }, data: command(0) });
   expect(gang.members.map(({ machine }) => machine)).toContain("a");
   await expect.poll(() => events("start")).toContainEqual(expect.stringMatching(/^long 2 0 [bc]/));
   agents[0].signal("SIGCONT");
