@@ -27,7 +27,7 @@ export async function mergePoolClient(dist) {
       plugins: [keepImports],
       treeshake: { moduleSideEffects: false },
       checks: { pluginTimings: false },
-      output: { file },
+      output: { file, comments: false },
     });
   }
 }
