@@ -10,7 +10,7 @@ import { isLive } from "../../index/asks/member-status.js";
 import type { ApplicationEntry, MemberEntry } from "../../index/entries.js";
 import type { View } from "../../ledger/view.js";
 
-/** Takes unused placeholders out of the minimums, and returns the members that ask after all. */
+/** Takes unused placeholders out of the minimums, and puts back the members that ask after all. */
 export function reconcilePostponed({ now }: View, app: ApplicationEntry, gang: GangState): void {
   if (app.submission.gang !== undefined || !gang.keepsMinimum) return;
   // The timer itself ends with the last placeholder.
