@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { AgentMember } from "../agent/attempt.js";
 import { GpuWatch } from "../agent/gpu-watch.js";
-import { leaseTimesOf } from "../agent/lease.js";
 import { LogFiles } from "../agent/log-files.js";
 import { runProcess } from "../agent/run-process.js";
 import type { Millis } from "../core/base/time.js";
+import { leaseTimesOf } from "../host/pool/lease-times.js";
 import { decodeMachine, type Machine } from "../host/pool/machines.js";
 import { checkOption, decodeDuration } from "../host/pool/option-checks.js";
 import { Warnings } from "../protocol/warnings.js";

@@ -1,5 +1,6 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import { Lease, leaseTimesOf, monotonicNow } from "../../src/agent/lease.js";
+import { Lease, monotonicNow } from "../../src/agent/lease.js";
+import { leaseTimesOf } from "../../src/host/pool/lease-times.js";
 
 test.each([
   ["by default", undefined, undefined, [330, 360, 390]],

@@ -4,11 +4,12 @@
 
 import type { JobController } from "./job-controller.js";
 import { addApplication, existingAllocation, releaseForRetry } from "./job-requests.js";
+import { leaseTimesOf } from "./lease-times.js";
 import type { Attempt } from "./member.js";
 import { isWorthHolding } from "./retries.js";
 
 /** That of an agent with default settings. It also stands in for executors without heartbeats. */
-const defaultHeartbeatTimeoutMs = 390_000;
+const defaultHeartbeatTimeoutMs = leaseTimesOf(undefined).timeoutMs;
 /** Time for the pool to notice the last end, and for the gang to get a reservation. */
 const marginMs = 3 * 60_000;
 
