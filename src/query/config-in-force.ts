@@ -1,4 +1,5 @@
 import { must } from "../core/base/fail.js";
+import { groupBy } from "../core/base/group-by.js";
 import { optional } from "../core/base/optional.js";
 import { ascending } from "../core/base/order.js";
 import type { PartitionConfig, QueueConfig } from "../core/model/config.js";
@@ -43,13 +44,10 @@ export function configInForce(state: SchedulerState): ConfigInForce {
 
 function partitionConfig(partition: Partition): PartitionInForce {
   const { name, nodeSort, placementRules, preemption, queues } = partition;
-  const below = new Map<string | null, QueueSettings[]>();
-  for (const { state, settings } of queues.rows()) {
-    if (!settings.managed || state === "Draining") continue;
-    const siblings = below.get(settings.parent) ?? [];
-    siblings.push(settings);
-    below.set(settings.parent, siblings);
-  }
+  const configured = [...queues.rows()]
+    .filter(({ state, settings }) => settings.managed && state !== "Draining")
+    .map(({ settings }) => settings);
+  const below = groupBy(configured, ({ parent }) => parent);
   const root = must(below.get(null)?.[0], "a partition has a root");
   return {
     name,

@@ -1,3 +1,4 @@
+import { groupBy } from "../core/base/group-by.js";
 import type { Queue } from "../core/model/queue/queue.js";
 import { amountOf, type ResourceType } from "../core/model/resources/resources.js";
 import { sumFlavors } from "../sim/flavors.js";
@@ -42,14 +43,10 @@ function branchesOf(
   resource: ResourceType,
   partitions: ReadonlyMap<string, number>,
 ): readonly Branch[] {
-  const byParent = new Map<string | null, Queue[]>();
-  for (const queue of queues) {
-    if (amountOf(queue.allocated, resource) + amountOf(queue.pending, resource) === 0) continue;
-    const { parent } = queue.settings;
-    const siblings = byParent.get(parent);
-    if (siblings === undefined) byParent.set(parent, [queue]);
-    else siblings.push(queue);
-  }
+  const active = [...queues].filter(
+    ({ allocated, pending }) => amountOf(allocated, resource) + amountOf(pending, resource) !== 0,
+  );
+  const byParent = groupBy(active, ({ settings }) => settings.parent);
   const branchesBelow = (path: string | null): readonly Branch[] =>
     (byParent.get(path) ?? []).map((queue) => {
       const branch = branchOf(queue, resource, branchesBelow(queue.path));

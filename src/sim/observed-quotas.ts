@@ -1,6 +1,6 @@
+import { groupBy } from "../core/base/group-by.js";
 import type { QueueConfig } from "../core/model/config.js";
 import { amountOf } from "../core/model/resources/resources.js";
-import { once } from "./logs/job-log.js";
 import { peakOf } from "./wait-gap.js";
 import { type Job, jobSize, runTimeOf, type Workload } from "./workload.js";
 
@@ -12,8 +12,7 @@ import { type Job, jobSize, runTimeOf, type Workload } from "./workload.js";
 export function withObservedQuotas(workload: Workload): Workload | undefined {
   const { resource } = workload;
   const amountIn = (job: Job): number => amountOf(jobSize(job), resource);
-  const byQueue = new Map<string, Job[]>();
-  for (const job of workload.jobs) once(byQueue, job.queue.toLowerCase(), () => []).push(job);
+  const byQueue = groupBy(workload.jobs, (job) => job.queue.toLowerCase());
   let isChanged = false;
   const visit = (queue: QueueConfig, path: string): QueueConfig => {
     if (queue.queues?.length)

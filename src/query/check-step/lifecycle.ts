@@ -1,3 +1,4 @@
+import { groupBy } from "../../core/base/group-by.js";
 import type { AcceptedApplication, UpdatedApplication } from "../../core/contract/response.js";
 import type { Application } from "../../core/model/application/application.js";
 import { type ApplicationState, isTerminal } from "../../core/model/profile/life-cycle.js";
@@ -27,13 +28,12 @@ interface ReportedState {
 }
 
 function messagesById({ before, response }: Step): Map<string, Message[]> {
-  const byId = new Map<string, Message[]>();
-  for (const effect of response.effects) {
-    if (effect.kind !== "acceptedApplication" && effect.kind !== "updatedApplication") continue;
-    if (effect.partitionName !== before.name) continue;
-    byId.set(effect.applicationID, [...(byId.get(effect.applicationID) ?? []), effect]);
-  }
-  return byId;
+  const messages = response.effects
+    .filter(
+      (effect) => effect.kind === "acceptedApplication" || effect.kind === "updatedApplication",
+    )
+    .filter(({ partitionName }) => partitionName === before.name);
+  return groupBy(messages, ({ applicationID }) => applicationID);
 }
 
 function* pathOf(step: Step, id: string, messages: readonly Message[]): Iterable<string> {

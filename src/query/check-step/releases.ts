@@ -1,3 +1,4 @@
+import { groupBy } from "../../core/base/group-by.js";
 import type { Allocation } from "../../core/model/application/allocation.js";
 import type { Application } from "../../core/model/application/application.js";
 import {
@@ -90,12 +91,7 @@ function memberOf(applicationID: string, allocationKey: string): string {
 }
 
 function byMember(releases: readonly PlacedRelease[]): Map<string, PlacedRelease[]> {
-  const members = new Map<string, PlacedRelease[]>();
-  for (const release of releases) {
-    const member = memberOf(release.applicationID, release.allocationKey);
-    members.set(member, [...(members.get(member) ?? []), release]);
-  }
-  return members;
+  return groupBy(releases, (release) => memberOf(release.applicationID, release.allocationKey));
 }
 
 /**

@@ -1,3 +1,4 @@
+import { groupBy } from "../../core/base/group-by.js";
 import type { Millis } from "../../core/base/time.js";
 import type { JobRecord, RunRecord } from "../../sim/run/run-record.js";
 import { type Counted, renderUnits } from "../render-units.js";
@@ -64,11 +65,5 @@ export function waitsOf(jobs: readonly JobRecord[]): Millis[] {
 
 /** Groups jobs by the path of their queue. */
 export function byQueue(jobs: readonly JobRecord[]): Map<string, JobRecord[]> {
-  const queues = new Map<string, JobRecord[]>();
-  for (const job of jobs) {
-    const own = queues.get(job.queue);
-    if (own === undefined) queues.set(job.queue, [job]);
-    else own.push(job);
-  }
-  return queues;
+  return groupBy(jobs, ({ queue }) => queue);
 }
