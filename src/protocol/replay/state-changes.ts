@@ -2,6 +2,7 @@ import { compareTables, emptyTable, isTable, type Table } from "../../core/base/
 import type { SchedulerState } from "../../core/model/state.js";
 import { restore } from "../restore.js";
 import { snapshot } from "../snapshot.js";
+import { isObject } from "./difference.js";
 
 // Reservations, nominations and backoffs emit no effect, so effects alone cannot restore them.
 // Instead of listing such decisions, a store records how each call changed the state. This file
@@ -115,8 +116,4 @@ function applyToFields(before: unknown, patches: Patches): Fields {
     if (fields[key] === undefined) delete fields[key];
   }
   return fields;
-}
-
-function isObject(value: unknown): value is Fields {
-  return typeof value === "object" && value !== null;
 }
