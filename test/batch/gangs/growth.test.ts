@@ -29,6 +29,9 @@ describe.each(
     ["a tree", { disruption: "member", minGroups: 1 }],
     ["a required rack", { topology: { required: "rack" } }],
     ["mixed sizes", {}, [8, 6]],
+    ["mixed sizes in a rack", { topology: { required: "rack" } }, [8, 6]],
+    ["mixed sizes in a segment", { topology: { segment: { size: 2, required: "rack" } } }, [8, 6]],
+    ["several segments", { topology: { segment: { size: 1, required: "rack" } } }],
   ].map(([name, spec, sizes]) => ({ name, spec, sizes })),
 )("B-57 growth with $name", ({ spec, sizes }) => {
   test("keeps the gang running until all new members fit, and says so", () => {
@@ -61,7 +64,10 @@ describe.each(
     expect(cluster.running("job")).toBe(4);
   });
 
-  test("collects the nodes that become free, without backfill against a guess", () => {
+  test.each([
+    ["without backfill against a guess", []],
+    ["although a window postpones its estimated start", [{ startAt: 30 * hour, endAt: 31 * hour }]],
+  ])("collects the nodes that become free, %s", (_, windows) => {
     const cluster = withGang(racks(8));
     // After these runs, every job of their user is predicted to be short.
     for (const id of ["past1", "past2"]) cluster.tasks(id, "b", 1, 8, { runs: minute });
@@ -70,6 +76,9 @@ describe.each(
     cluster.wait(minute);
     for (const i of range(8))
       cluster.tasks(`task${i}`, "b", 1, 8, { runs: (i < 2 ? i + 1 : 10) * hour });
+    cluster.send(
+      range(8).map((i) => ({ kind: "node", action: "UPDATE", nodeID: `n${i + 1}`, windows })),
+    );
     grow(cluster, spec, sizes);
     cluster.wait(2 * hour);
     expect(cluster.running("job")).toBe(4);

@@ -42,9 +42,10 @@ export function forecastAroundWindows(
       nextEnd > startAt || (forecastDuring(span)?.startAt ?? nextEnd) < nextEnd;
     from = Math.min(startAt, app.partition.windows.findEnd(assumed, mayStart) ?? startAt);
     if (found === undefined || from < startAt || !staysOpen(found, assumed, startAt)) continue;
-    return startAt === found.startAt
-      ? found
-      : { ...found, startAt, spare: spareAt(demand, horizon, startAt) };
+    if (startAt === found.startAt) return found;
+    // A growing gang lends no nodes, because it may still start before the window.
+    const spare = horizon.growingID === undefined ? spareAt(demand, horizon, startAt) : 0;
+    return { ...found, startAt, spare };
   }
   return undefined;
 }
