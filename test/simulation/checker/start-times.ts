@@ -1,11 +1,15 @@
 import type { Check, Checker } from "./checker.js";
-import type { Demand, Pod } from "./cluster.js";
+import { type Demand, type Job, minute, type Pod } from "./cluster.js";
 import { fits, mayFit, scopesOf } from "./fit.js";
 import { nodesOpenTo, windowEdges, windowsAgainst } from "./open-times.js";
+
+/** B-26: the least wait before a holder is suspended, and how long it then has no reservation. */
+const [suspendableAfterMs, suspensionMs] = [4 * 60 * minute, 12 * 60 * minute];
 
 /** K-06 and K-13: a job that waits alone reserves the earliest start, in any flavor or opening. */
 export function startTimes(checker: Checker): Check {
   const { cluster, held } = checker;
+  const mayBeSuspendedUntil = new Map<Job, number>();
   const endOf = ({ startedAt, job }: Pod) => startedAt + job.limitMs;
 
   /** K-14: a window may end a pod earlier. */
@@ -33,6 +37,14 @@ export function startTimes(checker: Checker): Check {
   }
 
   return {
+    start([{ job: passer }]) {
+      const isOwner = passer.queues.some(({ guaranteed }) => guaranteed);
+      for (const { job } of cluster.pending) {
+        const hasWaited = cluster.now - job.submittedAt > suspendableAfterMs;
+        if (hasWaited && (isOwner || passer.priority > job.priority))
+          mayBeSuspendedUntil.set(job, cluster.now + suspensionMs);
+      }
+    },
     forecast(query) {
       if (cluster.flavors.length + windowEdges(cluster).length === 0) return;
       if (!cluster.placed.every((pod) => endOf(pod) > cluster.now && !pod.isPlaceholder)) return;
@@ -45,6 +57,8 @@ export function startTimes(checker: Checker): Check {
       const latest = findStart(demands, false);
       const reason = query().find(({ allocationKey }) => allocationKey === asks[0].key)?.obstacle;
       if (latest === undefined || !reason) return;
+      if (!reason.reservation && cluster.now < mayBeSuspendedUntil.get(job))
+        return checker.excuse("8-earliest");
       const startAt = reason.reservation?.startAt;
       const isRight = startAt >= findStart(demands, true) && startAt <= latest;
       checker.verify(
