@@ -10,6 +10,7 @@ import { markQueueDirty, markUsageDirty } from "./view.js";
  */
 export function countState(app: ApplicationEntry, one: 1 | -1): void {
   if (one < 0) markScopesFreed(app);
+  else refreshKeptSlot(app);
   if (app.life.state === "Starting") app.queue.starting += one;
   if (!occupiesSlot(app)) return;
   // A preemptor may lack only this slot, and no freed node would wake it.
@@ -23,9 +24,23 @@ export function countState(app: ApplicationEntry, one: 1 | -1): void {
   }
 }
 
+/**
+ * An idle application keeps its slot while it has placeholders, because members replace those
+ * without waiting for a slot. Source: Q-93, C-26.
+ */
+export function refreshKeptSlot(app: ApplicationEntry): void {
+  if (app.sharesSlot || !app.partition.options.restartsNeedSlot) return;
+  const keepsSlot = app.realCount + app.placeholderCount > 0 && !occupiesSlot(app);
+  if (keepsSlot === app.keepsSlot) return;
+  app.keepsSlot = keepsSlot;
+  for (const scope of app.scopes)
+    if (scope.kind === "queue") scope.slotsTaken += keepsSlot ? 1 : -1;
+}
+
 /** Whether an application takes up an application slot of a queue, user or group. */
 export function occupiesSlotAt(app: ApplicationEntry, { kind }: QuotaScope): boolean {
-  return !app.sharesSlot && (kind === "queue" ? occupiesSlot(app) : app.life.counted);
+  if (app.sharesSlot) return false;
+  return kind === "queue" ? occupiesSlot(app) || app.keepsSlot : app.life.counted;
 }
 
 /** Whether an application occupies an application slot, or shares one. Source. */

@@ -33,7 +33,7 @@ export interface QuotaUsage {
   starting: number;
   /** The wait lists, by blocking resource. */
   readonly waitLists: Map<BlockingResource, WaitList>;
-  /** The occupied application slots: running applications and Accepted ones with allocations. */
+  /** The occupied application slots: see `occupiesSlotAt`. */
   slotsTaken: number;
   /** How many of the applications that need a slot have allocations. */
   slotsInUse: number;
