@@ -14,6 +14,7 @@ import {
   sumOf,
   typesOf,
   unsavedSince,
+  usageOf,
   without,
 } from "./cluster.js";
 import {
@@ -25,6 +26,7 @@ import {
   openNodes,
   outranks,
   unitOf,
+  withoutSurplus,
 } from "./entitlement.js";
 import { fits } from "./fit.js";
 
@@ -105,6 +107,13 @@ export function victimOrder(checker: Checker): Check {
         !victims[0].job.isIndivisible &&
         placed.some((pod) => pod.job.queues[0] === job.queues[0] && isSurplus(pod, placed));
       if ((hasItsTurn || mayBeSpared) && rules.get(victims[0]) === "fair-share") continue;
+      // Promise 3: nor is a gang legal if its queue is within its guarantee without them.
+      const isGuaranteed = branchOf(job, preemptor.job).some((queue) =>
+        typesOf(unit).some(
+          (type) => usageOf(queue, withoutSurplus(placed), type) <= queue.guaranteed?.[type],
+        ),
+      );
+      if (mayBeSpared && isGuaranteed) continue;
       // With several types, what is lacking, and so what is legal, differs from node to node.
       if (plainTypesOf([...preemptor.asks, ...unit, ...victims]).join() !== "gpu") continue;
       const isFirstOnNodes = without(legal, unit)
