@@ -4,6 +4,7 @@ import type { Pod } from "../cache/entries.js";
 import { maxGroupDepth } from "../objects/declarations/gang.js";
 import { groupKey } from "../objects/declarations/pod-group-spec.js";
 import {
+  boundMessage,
   type PodGroupFacts,
   scheduledConditionOf,
 } from "../objects/declarations/read-pod-group.js";
@@ -21,7 +22,10 @@ const maxWritesPerCall = 20;
 /** The least time between two writes of the same status. */
 const rewriteMs = 30_000;
 
-/** Maintains the scheduling condition of native PodGroups. Once true, it stays true. */
+/**
+ * Maintains the scheduling condition of native PodGroups. Once true, it stays true, and its message
+ * names the latest minimum that was bound.
+ */
 export class PodGroupStatusWriter {
   /** By group key. */
   private readonly written = new Map<string, Condition & { uid: string | undefined; at: Millis }>();
@@ -39,9 +43,10 @@ export class PodGroupStatusWriter {
     }
     const writes: Promise<void>[] = [];
     for (const [key, group] of book.podGroups) {
-      if ((group.format !== undefined && group.format !== "composite") || group.isScheduled)
-        continue;
+      if (group.format !== undefined && group.format !== "composite") continue;
+      if (group.reachedMinimum === minimumOf(group)) continue;
       const condition = conditionOf(book, group, reasons);
+      if (group.isScheduled && condition?.status !== "True") continue;
       if (condition === undefined || !this.isDue(key, condition, now)) continue;
       if (writes.push(this.write(key, group, condition, now)) >= maxWritesPerCall) break;
     }
@@ -51,7 +56,8 @@ export class PodGroupStatusWriter {
   private isDue(key: string, { status, message }: Condition, now: Millis): boolean {
     const last = this.written.get(key);
     if (last?.status !== status) return last?.status !== "True";
-    return last.message !== message && now - last.at >= rewriteMs;
+    const hasOtherMinimum = status === "True" && last.message !== "";
+    return last.message !== message && (hasOtherMinimum || now - last.at >= rewriteMs);
   }
 
   private async write(
@@ -69,7 +75,7 @@ export class PodGroupStatusWriter {
       {
         type: scheduledConditionOf(apiVersion, isComposite),
         ...condition,
-        ...(isTransition && { lastTransitionTime: timeOf(now) }),
+        ...(isTransition && !group.isScheduled && { lastTransitionTime: timeOf(now) }),
       },
     ];
     const path = `/apis/${apiVersion}/namespaces/${namespace}/${plural}/${name}/status`;
@@ -91,11 +97,9 @@ export class PodGroupStatusWriter {
   }
 }
 
-const scheduled: Condition = {
-  status: "True",
-  reason: "Scheduled",
-  message: "its minimum is bound",
-};
+function minimumOf({ gang }: PodGroupFacts): number {
+  return gang?.taskGroups[0]?.minMember ?? 1;
+}
 
 function conditionOf(
   book: ClusterBook,
@@ -103,7 +107,13 @@ function conditionOf(
   reasons: ReadonlyMap<string, string>,
   depth = 0,
 ): Condition | undefined {
-  const { namespace, name, format, gang } = group;
+  const { namespace, name, format } = group;
+  const minimum = minimumOf(group);
+  const scheduled: Condition = {
+    status: "True",
+    reason: "Scheduled",
+    message: boundMessage(minimum),
+  };
   const ofPod = ({ facts }: Pod): Condition | undefined => {
     if (facts.nodeName !== null && !facts.isLeaving) return scheduled;
     const message = reasons.get(facts.uid);
@@ -122,7 +132,7 @@ function conditionOf(
     format === "composite"
       ? [...book.childGroups.get(key)].map(ofChild)
       : [...book.podsByGroup.get(key)].map(ofPod);
-  const count = members.filter((member) => member === scheduled).length;
-  if (count >= (gang?.taskGroups[0]?.minMember ?? 1)) return scheduled;
+  const count = members.filter((member) => member?.status === "True").length;
+  if (count >= minimum) return scheduled;
   return members.find((member) => member?.status === "False");
 }

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { readPodGroup } from "../../../src/kubernetes/objects/declarations/read-pod-group.js";
 import type { Json } from "../bed/api.js";
 import { podGroupVersion } from "../bed/api-server.js";
 import { crd, pathOf, remove } from "../bed/apply.js";
@@ -44,6 +45,7 @@ test("a native gang waits for its rack, then starts, and its status shows both",
   expect(await cluster.nodesOf("")).toEqual([]);
   await cluster.add(node("b3"));
   await untilStatus("True");
+  expect(readPodGroup(await cluster.bed.api.get(pathOf(group))).reachedMinimum).toBe(3);
   expect(await cluster.nodesOf("")).toEqual(["b1", "b2", "b3"]);
   expect(cluster.log().trim().split("\n")).toEqual(
     ["leader lease", "status page", "is the leader", "queues-loaded", "gang-started"].map((text) =>

@@ -1,4 +1,7 @@
 import { describe, expect, test } from "vitest";
+import { PodGroupStatusWriter } from "../../../src/kubernetes/control/pod-group-status.js";
+import { waitingPods } from "../../../src/kubernetes/reconcile/waiting-pods.js";
+import { fakeApi } from "../control/fake-api.js";
 import { ObjectCluster } from "../support/object-cluster.js";
 import {
   annotated,
@@ -189,6 +192,54 @@ test("a new leader evicts a growing unit that has lost a member meanwhile", () =
   const cluster = running("a1 a2", ["x"], { ofGroup: all }).scale(4);
   cluster.unseen(() => cluster.delete("Pod/x-0")).restart();
   expect(cluster.wait(hour).evicted).toEqual(["x-1"]);
+});
+
+/** Returns a function that writes the statuses which are due into the cluster's objects. */
+function statusWriterOf(cluster) {
+  const api = fakeApi(({ path, body: { status } }) => {
+    const [plural, name] = path.split("/").slice(-3);
+    cluster.patch(`${plural === "podgroups" ? "PodGroup" : "CompositePodGroup"}/${name}`, {
+      status,
+    });
+  });
+  const writer = new PodGroupStatusWriter(api, () => {});
+  return () => writer.update(cluster.shim.book, waitingPods(cluster.shim, cluster.now), 0);
+}
+
+describe.each([
+  ["a PodGroup", flat],
+  ["a PodGroup with a parent", composite(1, ["train"])],
+])("a new leader reads the minimum that %s has reached", (_, objects) => {
+  const declared = objects.map((each) => (each.kind === "Pod" ? each : merge(each, all)));
+  const raise = (cluster) => cluster.patch("PodGroup/train", minCount(3));
+  const addPod = (cluster) => cluster.add(pod("new", member));
+
+  test.each([
+    ["waits to grow", "a1 a2", [raise, addPod], null, []],
+    ["loses a pod while it waits", "a1 a2", [raise, addPod], "train-0", ["train-1"]],
+    ["loses its new pod", "a1 a2 a3", [raise, addPod], "new", ["train-0", "train-1"]],
+    [
+      "loses a pod from before the edit",
+      "a1 a2 a3",
+      [addPod, raise],
+      "train-0",
+      ["new", "train-1"],
+    ],
+  ])("if the unit %s", async (_, nodeNames, steps, lost, evicted) => {
+    const cluster = new ObjectCluster([...nodes(nodeNames), ...declared]).wait(hour);
+    const writeStatuses = statusWriterOf(cluster);
+    await writeStatuses();
+    for (const step of steps) {
+      step(cluster).wait(hour);
+      await writeStatuses();
+    }
+    expect(cluster.objects.get("PodGroup/train").status.conditions.at(-1).status).toBe("True");
+    if (lost) {
+      const lostNode = `Node/${cluster.nodesOf(lost)}`;
+      cluster.unseen(() => cluster.delete(lostNode, `Pod/${lost}`).add(pod("again", member)));
+    }
+    expect(cluster.restart().wait(hour).evicted.sort()).toEqual(evicted);
+  });
 });
 
 describe("a forged ganger/minimum", () => {

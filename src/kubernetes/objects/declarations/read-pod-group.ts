@@ -14,6 +14,8 @@ import { readSchedulerPluginsSpec } from "./scheduler-plugins.js";
 import type { Subgroups } from "./subgroups.js";
 import { readVolcanoSpec } from "./volcano.js";
 
+type Condition = { readonly type?: string; readonly status?: string; readonly message?: string };
+
 /** A PodGroup of any supported API group, or a CompositePodGroup, as raw JSON. */
 export interface PodGroupObject {
   /** Selects the format. Default: scheduling.k8s.io. */
@@ -24,7 +26,7 @@ export interface PodGroupObject {
   readonly status?: {
     readonly phase?: string;
     readonly running?: number;
-    readonly conditions?: readonly { readonly type?: string; readonly status?: string }[];
+    readonly conditions?: readonly Condition[];
   };
 }
 
@@ -48,6 +50,8 @@ export interface PodGroupFacts {
   readonly parent?: string | undefined;
   /** Whether its status already records that it was scheduled. */
   readonly isScheduled?: boolean | undefined;
+  /** The latest minimum that its status records as bound. @internal */
+  readonly reachedMinimum?: number | undefined;
   /** How many pods its status counts, if that has the phase Running. */
   readonly runningPods?: number | undefined;
   /** The controller of a Volcano PodGroup that has not left the phase Pending. */
@@ -81,6 +85,8 @@ export function readPodGroup(object: PodGroupObject): PodGroupFacts {
   }
   warnOfIgnoredKeys(metadata, warn, spec.subgroups !== undefined);
   const type = scheduledConditionOf(apiVersion, kind === "CompositePodGroup");
+  const isScheduled = (each: Condition): boolean => each.type === type && each.status === "True";
+  const reached = boundPattern.exec(status?.conditions?.find(isScheduled)?.message ?? "");
   return {
     namespace,
     name,
@@ -95,7 +101,8 @@ export function readPodGroup(object: PodGroupObject): PodGroupFacts {
     minResources: spec.minResources && readMinResources(spec.minResources, warn),
     runTimeLimitMs: readRunTimeLimit(annotations, undefined, warn),
     parent: spec.parent || undefined,
-    isScheduled: status?.conditions?.some((each) => each.type === type && each.status === "True"),
+    isScheduled: status?.conditions?.some(isScheduled),
+    reachedMinimum: reached ? Number(reached[1]) : undefined,
     runningPods: status?.phase === "Running" ? status.running : undefined,
     pendingOwner:
       format === "volcano" && (status?.phase || "Pending") === "Pending"
@@ -118,6 +125,10 @@ export function scheduledConditionOf(apiVersion: string | undefined, isComposite
   if (isComposite) return "CompositePodGroupInitiallyScheduled";
   return apiVersion?.endsWith("/v1alpha2") ? "PodGroupScheduled" : "PodGroupInitiallyScheduled";
 }
+
+/** The message of that condition once it is true. A new leader reads the number back. */
+export const boundMessage = (minimum: number): string => `its minimum of ${minimum} is bound`;
+const boundPattern = /^its minimum of (\d+) is bound$/;
 
 function gangOf(
   { name = "", annotations }: ObjectMeta,

@@ -1,3 +1,4 @@
+import { groupBy } from "../../../core/base/group-by.js";
 import type { ClusterBook } from "../../cache/cluster-book.js";
 import { type Application, findFirst, type Pod } from "../../cache/entries.js";
 import { hasRunningMember, isRunning } from "../../cache/pod-state.js";
@@ -16,7 +17,9 @@ export function withGrowth(
 ): GangPlan {
   const statedMinimum = groups.flatMap(minimumsOf).reduce((sum, each) => sum + each, 0);
   const plan = { ...outcome, statedMinimum };
-  return hasRunningMember(book, app) && mayGrowTogether(app, plan) && wasRaised(book, app, plan)
+  return hasRunningMember(book, app) &&
+    mayGrowTogether(app, plan) &&
+    wasRaised(book, app, groups, plan)
     ? { ...plan, declaration: { ...plan.declaration, growsTogether: true } }
     : plan;
 }
@@ -37,18 +40,42 @@ function mayGrowTogether(app: Application, { gang: { style, disruption } }: Gang
 }
 
 /** Compares with the previous plan, or under a new leader, with the records of the bindings. */
-function wasRaised(book: ClusterBook, app: Application, plan: GangPlan): boolean {
+function wasRaised(
+  book: ClusterBook,
+  app: Application,
+  groups: readonly PodGroupFacts[],
+  plan: GangPlan,
+): boolean {
   const { statedMinimum = 0, declaration, isTree } = plan;
   const before = app.submission?.plan;
   if (before?.declaration.growsTogether) return true;
   if (before || app.submission?.blocker === null)
     return statedMinimum > (before?.statedMinimum ?? 1);
+  if (hasLostMembers(book, app, groups)) return false;
   const members = [...app.members];
   const recorded = members.reduce((most, { facts }) => Math.max(most, facts.boundMinimum ?? 0), 0);
   if (recorded === 0 || statedMinimum <= recorded) return false;
   // A gap that is larger than the raise includes a loss. The sums of a tree are no pod counts.
   const missing = sizeOf(declaration) - members.filter((pod) => isRunning(book, pod)).length;
   return isTree === true || missing <= statedMinimum - recorded;
+}
+
+/**
+ * Whether a native group is below a minimum that its status records as bound. The bindings cannot
+ * show that if a gang has grown from 2 to 3, and has then lost the only pod that recorded 3.
+ */
+function hasLostMembers(
+  book: ClusterBook,
+  app: Application,
+  groups: readonly PodGroupFacts[],
+): boolean {
+  const running = [...app.members].filter((pod) => isRunning(book, pod));
+  const pods = groupBy([...running, ...book.succeeded.get(app.id)], ({ facts }) => facts.podGroup);
+  const children = groupBy(groups, ({ isScheduled, parent }) => isScheduled && parent);
+  return groups.some(({ name, format, gang, reachedMinimum = 0 }) => {
+    const count = (format === "composite" ? children : pods).get(name)?.length ?? 0;
+    return count < Math.min(reachedMinimum, gang?.taskGroups[0]?.minMember ?? 0);
+  });
 }
 
 /** What a pod's binding records for a later leader. A PodGroup without a plan needs one pod. */
