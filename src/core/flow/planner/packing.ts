@@ -21,6 +21,8 @@ export interface PlanOptions {
   readonly limitOn?: ((node: NodeEntry, size: Sum) => number) | undefined;
   /** Nodes to fill first, where there is no topology request. */
   readonly preferred?: readonly NodeEntry[];
+  /** Never goes back on a choice, so a failure is cheap but proves nothing. */
+  readonly isGreedy?: boolean;
   /** Ignores the host's conditions and the members that already run. */
   readonly isHypothetical?: boolean;
 }
@@ -63,8 +65,9 @@ export class Packing {
 
   /** Whether the search may go back on a choice. Source: B-11. */
   mayBacktrack(budget: number): boolean {
-    this.isExhausted ||= this.steps > budget;
-    return this.steps <= budget;
+    const isAllowed = this.steps <= budget && !this.options.isGreedy;
+    this.isExhausted ||= !isAllowed;
+    return isAllowed;
   }
 
   /** The host's conditions for an ask. They hold until the next change or question. */
