@@ -125,7 +125,10 @@ function conditionOf(
     const child = book.podGroups.get(key);
     // The parents may form a cycle.
     if (child === undefined || depth >= maxGroupDepth) return undefined;
-    return child.isScheduled ? scheduled : conditionOf(book, child, reasons, depth + 1);
+    // A child's condition outlives its pods, so it cannot show that a later minimum is bound.
+    return child.isScheduled && !group.isScheduled
+      ? scheduled
+      : conditionOf(book, child, reasons, depth + 1);
   };
   const key = groupKey(namespace, name, format);
   const members =

@@ -242,6 +242,82 @@ describe.each([
   });
 });
 
+describe("a new leader evicts no growing unit", () => {
+  const unit = (objects) =>
+    objects.map((each) => (/Group/.test(each.kind) ? merge(each, all) : each));
+  const raise = (cluster) =>
+    cluster.patch("PodGroup/train", minCount(6)).add(...pods("new", 5, member));
+  const setGroups = (cluster, minGroupCount) =>
+    cluster.patch("CompositePodGroup/serve", {
+      spec: { schedulingPolicy: { gang: { minGroupCount } } },
+    });
+  const ofJob = {
+    metadata: {
+      ownerReferences: [
+        { apiVersion: "batch/v1", kind: "Job", name: "j", uid: "j", controller: true },
+      ],
+    },
+  };
+  const job = (size, succeeded) => ({
+    apiVersion: "batch/v1",
+    kind: "Job",
+    metadata: { name: "j", uid: "j" },
+    spec: { parallelism: size, completions: size, template: { spec: pod("any", member).spec } },
+    status: { succeeded },
+  });
+  const withJob = (objects) => [
+    job(2, 0),
+    ...objects.map((each) => (each.kind === "Pod" ? merge(each, ofJob) : each)),
+  ];
+  const growAfterSuccess = [
+    (cluster) => cluster.patch("Pod/train-0", { status: { phase: "Succeeded" } }).add(job(2, 1)),
+    (cluster) => cluster.delete("Pod/train-0"),
+    (cluster) =>
+      cluster.patch("PodGroup/train", minCount(6)).add(job(6, 1), ...pods("new", 4, member, ofJob)),
+  ];
+
+  test.each([
+    [
+      "after a scale-down",
+      [podGroup("train", 4, {}, "v1beta1"), ...pods("train", 4, member)],
+      [
+        (cluster) =>
+          cluster.patch("PodGroup/train", minCount(2)).delete("Pod/train-2", "Pod/train-3"),
+        raise,
+      ],
+    ],
+    [
+      "whose optional group is empty",
+      composite(1, ["train", "y"]),
+      [(cluster) => cluster.delete("Pod/y-0", "Pod/y-1"), raise],
+    ],
+    [
+      "that needs a former group again",
+      composite(2, ["train", "y"]),
+      [
+        (cluster) =>
+          setGroups(cluster, 1).delete(`Node/${cluster.nodesOf("y-0")}`, "Pod/y-0", "Pod/y-1"),
+        (cluster) => setGroups(cluster, 2).add(...pods("new", 2, inPodGroup("y"))),
+      ],
+    ],
+    ["whose succeeded pod is deleted", withJob(flat), growAfterSuccess],
+    [
+      "with a parent, whose succeeded pod is deleted",
+      withJob(composite(1, ["train"])),
+      growAfterSuccess,
+    ],
+  ])("%s", async (_, objects, steps) => {
+    const cluster = new ObjectCluster([...nodes("a1 a2 a3 a4"), ...unit(objects)]).wait(hour);
+    const writeStatuses = statusWriterOf(cluster);
+    await writeStatuses();
+    for (const step of steps) {
+      step(cluster).wait(hour);
+      await writeStatuses();
+    }
+    expect([cluster.restart().wait(hour).evicted, cluster.nodesOf("new")]).toEqual([[], ""]);
+  });
+});
+
 describe("a forged ganger/minimum", () => {
   const forged = (value) => annotated({ "ganger/minimum": value });
 

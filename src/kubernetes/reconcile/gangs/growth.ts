@@ -6,7 +6,9 @@ import type { GangPlan } from "../../cache/submission.js";
 import type { PodGroupFacts } from "../../objects/declarations/read-pod-group.js";
 import { fieldKeys } from "../../objects/parsing/field-keys.js";
 import type { Texts } from "../../objects/parsing/object-meta.js";
+import type { PodFacts } from "../../objects/pods/read-pod.js";
 import { sizeOf } from "./minimum.js";
+import { findCollectedSuccesses } from "./successes.js";
 
 /** Sets `growsTogether` once the minimum of a gang's PodGroups was raised during its present run. */
 export function withGrowth(
@@ -24,10 +26,13 @@ export function withGrowth(
     : plan;
 }
 
-function minimumsOf({ gang, subgroups }: PodGroupFacts): number[] {
+const ownMinimumOf = ({ gang }: PodGroupFacts): number => gang?.taskGroups[0]?.minMember ?? 0;
+
+function minimumsOf(group: PodGroupFacts): number[] {
+  const { subgroups } = group;
   const parts = subgroups ? [subgroups, ...subgroups.listed, ...subgroups.policies] : [];
   const ofParts = parts.map(({ minMember, minSubgroups = 0 }) => minMember + minSubgroups);
-  return [gang?.taskGroups[0]?.minMember ?? 0, ...ofParts];
+  return [ownMinimumOf(group), ...ofParts];
 }
 
 /**
@@ -39,7 +44,7 @@ function mayGrowTogether(app: Application, { gang: { style, disruption } }: Gang
   return disruption === "gang" && !findFirst(app, (pod) => Boolean(pod.podGroupFormat));
 }
 
-/** Compares with the previous plan, or under a new leader, with the records of the bindings. */
+/** Compares with the previous plan, or under a new leader, with what was recorded. */
 function wasRaised(
   book: ClusterBook,
   app: Application,
@@ -51,30 +56,50 @@ function wasRaised(
   if (before?.declaration.growsTogether) return true;
   if (before || app.submission?.blocker === null)
     return statedMinimum > (before?.statedMinimum ?? 1);
-  if (hasLostMembers(book, app, groups)) return false;
-  const members = [...app.members];
-  const recorded = members.reduce((most, { facts }) => Math.max(most, facts.boundMinimum ?? 0), 0);
+  const recorded = formerMinimumOf(app, groups);
   if (recorded === 0 || statedMinimum <= recorded) return false;
-  // A gap that is larger than the raise includes a loss. The sums of a tree are no pod counts.
-  const missing = sizeOf(declaration) - members.filter((pod) => isRunning(book, pod)).length;
-  return isTree === true || missing <= statedMinimum - recorded;
+  const running = [...app.members].filter((pod) => isRunning(book, pod)).map(({ facts }) => facts);
+  // The sums of a tree are no pod counts. Elsewhere, a gap that exceeds the raise includes a loss.
+  if (isTree) return !hasDegradedGroup(book, app, groups, running);
+  return sizeOf(declaration) - running.length <= statedMinimum - recorded;
+}
+
+/** The part of its present minimum that a group has reached. Without a record, no raise is assumed. */
+function reachedOf(group: PodGroupFacts): number {
+  return Math.min(group.reachedMinimum ?? Number.POSITIVE_INFINITY, ownMinimumOf(group));
 }
 
 /**
- * Whether a native group is below a minimum that its status records as bound. The bindings cannot
- * show that if a gang has grown from 2 to 3, and has then lost the only pod that recorded 3.
+ * The latest minimum that was bound; 0 if unknown. The status of native groups is the better record,
+ * because a gang that has grown from 2 to 3 may have lost the only pod whose binding recorded 3.
  */
-function hasLostMembers(
+function formerMinimumOf({ members }: Application, groups: readonly PodGroupFacts[]): number {
+  return groups[0]?.reachedMinimum === undefined
+    ? [...members].reduce((most, { facts }) => Math.max(most, facts.boundMinimum ?? 0), 0)
+    : groups.reduce((sum, group) => sum + reachedOf(group), 0);
+}
+
+/** Whether a group is below the minimum in its status. An empty one only counts against its parent. */
+function hasDegradedGroup(
   book: ClusterBook,
   app: Application,
   groups: readonly PodGroupFacts[],
+  running: readonly PodFacts[],
 ): boolean {
-  const running = [...app.members].filter((pod) => isRunning(book, pod));
-  const pods = groupBy([...running, ...book.succeeded.get(app.id)], ({ facts }) => facts.podGroup);
-  const children = groupBy(groups, ({ isScheduled, parent }) => isScheduled && parent);
-  return groups.some(({ name, format, gang, reachedMinimum = 0 }) => {
-    const count = (format === "composite" ? children : pods).get(name)?.length ?? 0;
-    return count < Math.min(reachedMinimum, gang?.taskGroups[0]?.minMember ?? 0);
+  const succeeded = [...book.succeeded.get(app.id)].map(({ facts }) => facts);
+  const pods = groupBy([...running, ...succeeded], ({ podGroup }) => podGroup);
+  const deleted = groupBy(findCollectedSuccesses(book, app, running), ([like]) => like.podGroup);
+  const children = groupBy(groups.slice(1), ({ parent }) => parent);
+  const countOf = ({ name, format }: PodGroupFacts): number =>
+    format === "composite"
+      ? (children.get(name) ?? []).filter((child) => countOf(child) > 0).length
+      : (deleted.get(name) ?? []).reduce(
+          (sum, [, more]) => sum + more,
+          pods.get(name)?.length ?? 0,
+        );
+  return groups.some((group) => {
+    const count = countOf(group);
+    return group.reachedMinimum !== undefined && count > 0 && count < reachedOf(group);
   });
 }
 
