@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { MemoryStore } from "../../../src/testing/index.js";
 import {
   each,
   hang,
@@ -63,6 +64,29 @@ test.each([6.5, 60])(
     expect(machinesOfJob("a")).toHaveLength(4);
   },
 );
+
+test("a gang without retries keeps its places if the pool restarts before the heartbeat timeout", async () => {
+  const store = new MemoryStore();
+  const options = {
+    store,
+    machines: machinesOf(2),
+    queues: queuesOf({ name: "a" }, { name: "b" }),
+  };
+  const failing = new Machines();
+  const start = (member) => (member.machine === "m2" ? hang() : failing.start(member));
+  const first = await open({ ...options, start });
+  await first.pool.submit({ id: "a", queue: "root.a", members: 2, each });
+  await first.pool.submit({ id: "other", queue: "root.b", each });
+  await pass(first.clock, 30 * minute);
+  await failing.end("a", "connection reset");
+  await first.pool.close();
+
+  const { pool } = await open({ ...options, clock: first.clock, attach: hang });
+  await pool.removeMachine("m2");
+  await pool.addAgent({ name: "m3", capacity: each });
+  await quiet();
+  expect(["a", "other"].map((id) => pool.job(id).state)).toEqual(["running", "waiting"]);
+});
 
 test("of two gangs that lose two machines each, one runs again at once", async () => {
   const { pool, machinesOfJob } = await contested(["a", "b"]);
