@@ -1,5 +1,6 @@
 import type { Check, Checker, Eviction } from "./checker.js";
 import {
+  durationOf,
   hasMinimum,
   includes,
   isSlow,
@@ -27,10 +28,27 @@ export function usefulEvictions(checker: Checker): Check {
   let open: (Eviction & { at: number; nodes: Node[]; takers: Pod[] })[] = [];
   /** When a release last became overdue. A preemptor may then give up its nominated nodes. */
   let overdueAt = -1;
+  /** The evictions whose preemptor asked for another member, and when that one may first preempt. */
+  const outgrown = new Map<Eviction, number>();
+
+  /** The stopped victims whose capacity stays nominated until a grown gang can search for the rest. */
+  function nominatedForOthers({ job }: Eviction["preemptor"]): Pod[] {
+    return [...outgrown].flatMap(([{ preemptor, victims }, searchesAt]) => {
+      if (preemptor.job === job || cluster.now > searchesAt) return [];
+      const hasGrown = cluster
+        .demandsOf(preemptor.job)
+        .some(
+          ({ asks }) =>
+            asks.length > preemptor.asks.length &&
+            preemptor.asks.every((ask) => includes(asks, ask)),
+        );
+      return hasGrown ? without(victims, cluster.placed) : [];
+    });
+  }
 
   /** Some victims of one job that could have kept running. */
   function findSpared({ preemptor, victims }: Eviction, candidates: Pod[]): Pod[] | undefined {
-    const left = without(cluster.placed, victims);
+    const left = [...without(cluster.placed, victims), ...nominatedForOthers(preemptor)];
     const running = without(cluster.running, victims);
     return [...new Set(candidates.map(({ job }) => job))]
       .flatMap((job) => subsetsOf(candidates.filter((pod) => pod.job === job)).slice(1))
@@ -72,7 +90,7 @@ export function usefulEvictions(checker: Checker): Check {
       unit.every((pod) => isSurplus(pod, left)) &&
       [losesLess, keepsGuarantees].every((holds) => holds(without(left, unit)));
     return searchVictims(placed, candidates, isLegal, (left) =>
-      fits(preemptor, openNodes(cluster, preemptor), left),
+      fits(preemptor, openNodes(cluster, preemptor), [...left, ...nominatedForOthers(preemptor)]),
     );
   }
 
@@ -110,6 +128,13 @@ export function usefulEvictions(checker: Checker): Check {
   }
 
   return {
+    request({ kind, applicationID }) {
+      for (const eviction of kind === "ask" ? open : []) {
+        const { job } = eviction.preemptor;
+        if (job.id === applicationID)
+          outgrown.set(eviction, cluster.now + durationOf(job, "preemption.delay", 30_000));
+      }
+    },
     assess(eviction) {
       const fresh = eviction.victims.find(({ startedAt }) => startedAt === cluster.now);
       checker.verify("5-instant", fresh && `${fresh.key} is started and evicted at once`);
