@@ -96,7 +96,12 @@ export function usefulEvictions(checker: Checker): Check {
 
   /** A required-node ask takes nominated capacity, also if the eviction has only just unblocked it. */
   function isTakenBy(takers: Pod[], preemptor: Eviction["preemptor"]): boolean {
-    const fitsBeside = (pods: Pod[]) => fits(preemptor, openNodes(cluster, preemptor), pods);
+    // The taken node counts even if a further required-node ask has closed it since.
+    const taken = nodesOpenTo(cluster, preemptor.job).filter(({ id }) =>
+      takers.some(({ job }) => job.requiredNode === id),
+    );
+    const nodes = [...new Set([...openNodes(cluster, preemptor), ...taken])];
+    const fitsBeside = (pods: Pod[]) => fits(preemptor, nodes, pods);
     const sharesQuota = ({ job }: Pod) =>
       job.queues.some(
         (queue) => (queue.max || queue.limits?.length) && preemptor.job.queues.includes(queue),
