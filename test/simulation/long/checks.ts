@@ -20,11 +20,25 @@ function noStarvation(jobs: Jobs, verify: Verify, excuse: Excuse) {
       ? ((other.spec.priority ?? 0) - (job.spec.priority ?? 0) || job.spec.at - other.spec.at) >=
           0 && competes(other, job)
       : jobs.isOwner(other);
-  // Under reclaim, smaller shares pass a job until it ages. It does not age while the earlier jobs
-  // of its leaf start, even on other nodes: those use the leaf's share, and they run out.
+  // Smaller shares go first until a job ages: under reclaim they pass it, and otherwise their backlog
+  // reserves before it. It does not age while the earlier jobs of its leaf start, even on other
+  // nodes: those use the leaf's share, and they run out.
   const reclaims = jobs.scenario.queues[0].properties?.["fairshare.reclaim"] === "enabled";
-  const usesItsShare = ({ spec: other }: Job, { spec }: Job) =>
-    reclaims && other.queue === spec.queue && other.at < spec.at;
+  const shareOf = ({ spec: { queue } }: Job) => {
+    const { properties } = jobs.scenario.queues.find(({ path }) => path === queue);
+    const running = jobs.running.filter(({ spec }) => spec.queue === queue);
+    const gpus = running.reduce((sum, { placed, gpu }) => sum + placed.size * gpu, 0);
+    return gpus / Number(properties?.["fairshare.weight"] ?? 1);
+  };
+  const isBehindBacklog = (job: Job) =>
+    jobs.waiting.some(
+      (other) =>
+        other.spec.queue !== job.spec.queue &&
+        competes(other, job) &&
+        shareOf(other) < shareOf(job),
+    );
+  const usesItsShare = ({ spec: other }: Job, job: Job) =>
+    other.queue === job.spec.queue && other.at < job.spec.at && (reclaims || isBehindBacklog(job));
   return () => {
     const withServices = jobs.freeBeside(jobs.running.filter(isService));
     const { waiting } = jobs;
