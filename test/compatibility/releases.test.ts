@@ -18,6 +18,7 @@ import { sqliteStore } from "../../src/sqlite/index.js";
 import { aConfig, ManualClock } from "../../src/testing/index.js";
 import { fakeApi } from "../kubernetes/control/fake-api.js";
 import { ObjectCluster } from "../kubernetes/support/object-cluster.js";
+import { inPodGroup, node, pods } from "../kubernetes/support/objects.js";
 import { ganger, gangerLater } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
 import { slow } from "../support/tiers.js";
@@ -91,6 +92,7 @@ describe.each([
   ["3beb28d", 4],
   ["374d92d", 5],
   ["184867b", 1],
+  ["9bf78bb", 2],
 ])("release %s", (release, waitingJobs) => {
   const expected = JSON.parse(readFixture(release, "expected.json"));
 
@@ -492,5 +494,50 @@ describe("what is new in release 184867b", () => {
     const recording = unpack("184867b", "recording");
     expect(ganger("replay", recording).code).toBe(0);
     expect(ganger("explain", "--state", recording).stdout).toContain('user "builder[bot]"');
+  });
+});
+
+describe("what is new in release 9bf78bb", () => {
+  /** A cluster whose objects no leader has seen yet. */
+  function clusterOf(name: "growing" | "grown"): ObjectCluster {
+    const saved = JSON.parse(readFixture("9bf78bb", "kubernetes.json"));
+    const cluster = new ObjectCluster([], {}, saved.queues).wait(saved.at);
+    return cluster.unseen(() => cluster.add(...saved[name]));
+  }
+
+  test("a new Kubernetes leader learns from a PodGroup's status that its gang had grown", () => {
+    const cluster = clusterOf("grown");
+    cluster.unseen(() => cluster.delete("Node/a3", "Node/a4", "Pod/new-0", "Pod/new-1"));
+    cluster.unseen(() => cluster.add(...pods("retry", 2, inPodGroup("train"))));
+    expect(cluster.restart().wait(3_600_000).evicted.sort()).toEqual(["train-0", "train-1"]);
+  });
+
+  test("a new Kubernetes leader tells growth from a loss by ganger/minimum", () => {
+    const cluster = clusterOf("growing").restart().wait(3_600_000);
+    expect([cluster.nodesOf("new"), cluster.evicted]).toEqual(["", []]);
+    expect(cluster.add(node("a4")).nodesOf("new")).toBe("a3 a4");
+  });
+
+  test.each(coresOf("9bf78bb"))("the core in %s has the reservations for growth", (_, open) => {
+    const reservations = open().partitions.flatMap(({ reservations = [] }) => reservations);
+    expect(reservations.filter(({ growingID }) => growingID === "growing")).toHaveLength(2);
+  });
+
+  test("its recording has a growing gang, and a node that could not pull an image", () => {
+    const recording = unpack("9bf78bb", "recording");
+    expect(ganger("replay", recording).code).toBe(0);
+    const { stdout } = ganger("explain", "--state", recording);
+    expect(stdout).toContain("minimum was raised");
+    expect(stdout).toContain("ImagePullBackOff");
+  });
+
+  test("compare tells the result files of 0.10.0 from those of 0.1.0", async () => {
+    const results = unpack("9bf78bb", "results");
+    const compare = async () => (await gangerLater("compare", "--from", results)).stdout;
+    expect(await compare()).not.toContain("earlier release");
+    const result = JSON.parse(readFixture("9bf78bb", "results/1.json"));
+    expect(result.gangerVersion).toBe("0.10.0");
+    writeFileSync(join(results, "1.json"), JSON.stringify({ ...result, gangerVersion: "0.1.0" }));
+    expect(await compare()).toContain("earlier release");
   });
 });

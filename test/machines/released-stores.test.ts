@@ -100,3 +100,21 @@ test("the folder of release 184867b keeps the queue of jobs with --after, and it
   await run("wait", report.id);
   expect(await run("logs", foreground.id)).toContain("in the foreground\n");
 });
+
+test("the folder of release 9bf78bb remembers which job was submitted with --wait", async () => {
+  const cwd = join(folder.path, "foreground");
+  unpackRelease("9bf78bb", cwd);
+  const { start, run } = poolCommand(cwd);
+  const serve = start("serve --name desk --cpus 2 --gpus 0 --keep-logs 3650d");
+  await expect.poll(() => serve.output).toContain("takes jobs");
+  const { jobs } = JSON.parse(readFixture("9bf78bb", "local.json"));
+  expect(JSON.parse(await run("jobs --json"))).toMatchObject(
+    jobs.map(({ why, at, endedAt, forecast, ...kept }) => kept),
+  );
+  const [done, foreground, background] = jobs;
+  await run("resume desk");
+  for (const { id } of [foreground, background]) await run("wait", id);
+  expect(await run("logs", done.id)).toContain("in the foreground\n");
+  expect(await run("logs", foreground.id)).toContain("foreground: 1\n");
+  expect(await run("logs", background.id)).toContain("foreground: no\n");
+});
