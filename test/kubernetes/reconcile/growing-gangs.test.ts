@@ -20,6 +20,8 @@ import {
 const hour = 3_600_000;
 const member = inPodGroup("train");
 const all = { spec: { disruptionMode: { all: {} } } };
+const unit = (objects) =>
+  objects.map((each) => (/Group/.test(each.kind) ? merge(each, all) : each));
 const minCount = (count) => ({ spec: { schedulingPolicy: { gang: { minCount: count } } } });
 const flat = [podGroup("train", 2, {}, "v1beta1"), ...pods("train", 2, member)];
 
@@ -177,7 +179,6 @@ test.each(["Volcano", "KAI's subgroups"])("a unit of %s that cannot grow restart
 });
 
 test("a raised minGroupCount evicts nothing", () => {
-  const unit = (objects) => objects.map((each) => (each.kind === "Pod" ? each : merge(each, all)));
   const cluster = new ObjectCluster([...nodes("a1 a2 a3"), ...unit(composite(1, ["x"]))])
     .wait(hour)
     .patch("CompositePodGroup/serve", {
@@ -194,8 +195,8 @@ test("a new leader evicts a growing unit that has lost a member meanwhile", () =
   expect(cluster.wait(hour).evicted).toEqual(["x-1"]);
 });
 
-/** Returns a function that writes the statuses which are due into the cluster's objects. */
-function statusWriterOf(cluster) {
+/** Takes a step each hour, and writes the statuses that are due into the cluster's objects. */
+async function runWithStatuses(cluster, steps) {
   const api = fakeApi(({ path, body: { status } }) => {
     const [plural, name] = path.split("/").slice(-3);
     cluster.patch(`${plural === "podgroups" ? "PodGroup" : "CompositePodGroup"}/${name}`, {
@@ -203,14 +204,20 @@ function statusWriterOf(cluster) {
     });
   });
   const writer = new PodGroupStatusWriter(api, () => {});
-  return () => writer.update(cluster.shim.book, waitingPods(cluster.shim, cluster.now), 0);
+  const writeStatuses = () =>
+    writer.update(cluster.shim.book, waitingPods(cluster.shim, cluster.now), 0);
+  await writeStatuses();
+  for (const step of steps) {
+    step(cluster).wait(hour);
+    await writeStatuses();
+  }
 }
 
 describe.each([
   ["a PodGroup", flat],
   ["a PodGroup with a parent", composite(1, ["train"])],
 ])("a new leader reads the minimum that %s has reached", (_, objects) => {
-  const declared = objects.map((each) => (each.kind === "Pod" ? each : merge(each, all)));
+  const declared = unit(objects);
   const raise = (cluster) => cluster.patch("PodGroup/train", minCount(3));
   const addPod = (cluster) => cluster.add(pod("new", member));
 
@@ -227,12 +234,7 @@ describe.each([
     ],
   ])("if the unit %s", async (_, nodeNames, steps, lost, evicted) => {
     const cluster = new ObjectCluster([...nodes(nodeNames), ...declared]).wait(hour);
-    const writeStatuses = statusWriterOf(cluster);
-    await writeStatuses();
-    for (const step of steps) {
-      step(cluster).wait(hour);
-      await writeStatuses();
-    }
+    await runWithStatuses(cluster, steps);
     expect(cluster.objects.get("PodGroup/train").status.conditions.at(-1).status).toBe("True");
     if (lost) {
       const lostNode = `Node/${cluster.nodesOf(lost)}`;
@@ -243,8 +245,6 @@ describe.each([
 });
 
 describe("a new leader evicts no growing unit", () => {
-  const unit = (objects) =>
-    objects.map((each) => (/Group/.test(each.kind) ? merge(each, all) : each));
   const raise = (cluster) =>
     cluster.patch("PodGroup/train", minCount(6)).add(...pods("new", 5, member));
   const setGroups = (cluster, minGroupCount) =>
@@ -308,12 +308,7 @@ describe("a new leader evicts no growing unit", () => {
     ],
   ])("%s", async (_, objects, steps) => {
     const cluster = new ObjectCluster([...nodes("a1 a2 a3 a4"), ...unit(objects)]).wait(hour);
-    const writeStatuses = statusWriterOf(cluster);
-    await writeStatuses();
-    for (const step of steps) {
-      step(cluster).wait(hour);
-      await writeStatuses();
-    }
+    await runWithStatuses(cluster, steps);
     expect([cluster.restart().wait(hour).evicted, cluster.nodesOf("new")]).toEqual([[], ""]);
   });
 });
