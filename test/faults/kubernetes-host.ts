@@ -1,15 +1,19 @@
 import { exits } from "../kubernetes/support/kubelet-statuses.js";
 import { ApiError, type Job, SimulatedCluster } from "../kubernetes/support/simulated-cluster.js";
 import {
-  backlog,
+  clusterSize,
   type Gang,
   type Host,
   type Life,
+  limitOf,
+  listOthers,
   members,
-  nodesFor,
+  membersOf,
   peerTimeoutMs,
+  runTimeOf,
   type Setup,
   second,
+  teamOf,
   workMs,
 } from "./life.js";
 
@@ -44,20 +48,30 @@ class KubernetesLife implements Life {
     return this.cluster.wait(ms);
   }
 
-  async submit({ gang, isCoupled }: Setup) {
+  async submit(setup: Setup) {
+    const { gang, isCoupled, hasBystander } = setup;
     const { cluster } = this;
-    const submitOther = (i) => cluster.submit("b", `other${i}`, { runMs: backlog.runMs });
-    for (let i = 0; i < backlog.nodes; i++) submitOther(i);
+    const limited = (name) =>
+      hasBystander ? { "ganger/run-time-limit-seconds": `${limitOf(name, setup) / second}` } : {};
+    const submitOther = (name) =>
+      cluster.submit(teamOf(name), name, {
+        members: membersOf(name),
+        runMs: runTimeOf(name),
+        annotations: limited(name),
+      });
+    const { before, after } = listOthers(setup);
+    for (const name of before) submitOther(name);
     await this.wait(10 * second);
     cluster.admit = (write, namespace) => namespace === "a" && this.delay(write);
     this.job = cluster.submit("a", "train", {
       members,
       runMs: workMs,
       ...declarations[gang],
+      annotations: { ...declarations[gang].annotations, ...limited("train") },
       ...(isCoupled && { peerTimeoutMs }),
     });
     while (this.rejections.size === 0) await this.wait(100);
-    for (let i = backlog.nodes; i < backlog.jobs; i++) submitOther(i);
+    for (const name of after) submitOther(name);
     const startedAt = Date.now();
     this.steps.add(0);
     cluster.onChange = ({ metadata, status }) => {
@@ -107,7 +121,7 @@ class KubernetesLife implements Life {
 }
 
 export const onKubernetes: Host = (setup, run) =>
-  SimulatedCluster.run(nodesFor(setup.gang) + backlog.nodes, async (cluster) => {
+  SimulatedCluster.run(clusterSize(setup), async (cluster) => {
     const life = new KubernetesLife(cluster);
     await life.submit(setup);
     return run(life);

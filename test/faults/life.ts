@@ -10,6 +10,11 @@ export const workMs = 20 * minute;
 export const peerTimeoutMs = 10 * minute;
 /** The jobs of another team, which fill the other nodes and wait for more. */
 export const backlog = { jobs: 8, runMs: 2 * hour, nodes: 2 };
+/**
+ * The gang "next" of a third team, which waits for nodes of its own. It has collected all but one,
+ * on which the job "due" runs until its limit. All jobs then have limits, so that time is firm.
+ */
+export const bystander = { members: 3, dueMs: 18 * minute };
 /** By then even a gang that waits for the whole backlog has finished. */
 export const horizonMs = 12 * hour;
 
@@ -20,7 +25,32 @@ export interface Setup {
   /** Whether members exit when a peer is lost, or has not joined in time. */
   isCoupled: boolean;
   profile: "batch" | "modern" | "classic";
+  hasBystander?: boolean;
 }
+
+export const clusterSize = ({ gang, hasBystander }: Setup) =>
+  nodesFor(gang) + backlog.nodes + (hasBystander ? bystander.members : 0);
+
+export const teamOf = (job: string) => ({ train: "a", next: "c" })[job] ?? "b";
+
+/** How long a job other than "train" runs. */
+export const runTimeOf = (job: string) => (job === "due" ? bystander.dueMs : backlog.runMs);
+
+export function limitOf(job: string, { hasBystander }: Setup): number | undefined {
+  if (!hasBystander) return undefined;
+  return job === "train" ? horizonMs : runTimeOf(job) + 10 * second;
+}
+
+/** The other jobs that are submitted before "train", and after it. */
+export function listOthers({ hasBystander }: Setup): { before: string[]; after: string[] } {
+  const after = Array.from({ length: backlog.jobs }, (_, i) => `other${i}`);
+  const before = after.splice(0, backlog.nodes);
+  return hasBystander
+    ? { before: [...before, "due"], after: ["next", ...after] }
+    : { before, after };
+}
+
+export const membersOf = (other: string) => (other === "next" ? bystander.members : 1);
 
 export const nodesFor = (gang: Gang) => members + Number(gang === "spare placeholder");
 

@@ -2,7 +2,20 @@ import { vi } from "vitest";
 import { openPool } from "../../src/host/index.js";
 import { MemoryStore } from "../../src/testing/index.js";
 import { each, killable, machinesOf, queuesOf } from "../host/pool/machines.js";
-import { backlog, type Host, type Life, members, Processes, type Setup, second } from "./life.js";
+import {
+  clusterSize,
+  type Host,
+  type Life,
+  limitOf,
+  listOthers,
+  members,
+  membersOf,
+  Processes,
+  runTimeOf,
+  type Setup,
+  second,
+  teamOf,
+} from "./life.js";
 
 /** The defaults of an agent: when its silence is noticed, and when its machine is removed. */
 const [silenceMs, heartbeatTimeoutMs] = [15 * second, 390 * second];
@@ -20,7 +33,7 @@ class PoolLife implements Life {
   private readonly attempts = new Map();
 
   constructor(
-    setup: Setup,
+    private readonly setup: Setup,
     private readonly restart: "all" | "member",
   ) {
     this.processes = new Processes(setup, this);
@@ -47,19 +60,17 @@ class PoolLife implements Life {
   }
 
   async submit() {
-    await this.open({ machines: machinesOf(members + backlog.nodes) });
-    for (let i = 0; i < backlog.jobs; i++) {
-      if (i === backlog.nodes)
-        await this.pool.submit({
-          id: "train",
-          queue: "root.a",
-          each,
-          members,
-          retries: 6,
-          restart: this.restart,
-        });
-      await this.pool.submit({ id: `other${i}`, queue: "root.b", each });
-    }
+    await this.open({ machines: machinesOf(clusterSize(this.setup)) });
+    const { before, after } = listOthers(this.setup);
+    for (const id of [...before, "train", ...after])
+      await this.pool.submit({
+        id,
+        queue: `root.${teamOf(id)}`,
+        each,
+        members: membersOf(id),
+        runTimeLimit: limitOf(id, this.setup),
+        ...(id === "train" && { members, retries: 6, restart: this.restart }),
+      });
   }
 
   listFaults() {
@@ -85,7 +96,7 @@ class PoolLife implements Life {
     this.store?.kill();
     this.store = killable(this.stored);
     this.pool = await openPool({
-      queues: queuesOf({ name: "a" }, { name: "b" }),
+      queues: queuesOf({ name: "a" }, { name: "b" }, { name: "c" }),
       store: this.store,
       start: (member) => this.start(member),
       attach: (member) => this.attach(member),
@@ -113,7 +124,7 @@ class PoolLife implements Life {
     this.later(launchMs, () => {
       attempt.hasLaunched = true;
       noteStep();
-      if (job !== "train") this.later(backlog.runMs, () => attempt.exit(true));
+      if (job !== "train") this.later(runTimeOf(job), () => attempt.exit(true));
       else if (!attempt.hasEnded) this.processes.start(key, attempt.exit);
     });
     return this.attach(member);

@@ -2,15 +2,21 @@ import { createState } from "../../src/index.js";
 import { restore, snapshot } from "../../src/protocol/index.js";
 import { Cluster, nodesOf, range, stopMs } from "../batch/support/cluster.js";
 import {
-  backlog,
+  bystander,
+  clusterSize,
   type Host,
   type Life,
+  limitOf,
+  listOthers,
   members,
+  membersOf,
   nodesFor,
   Processes,
   quorumOf,
+  runTimeOf,
   type Setup,
   second,
+  teamOf,
 } from "./life.js";
 
 /** How long a binding takes, and how long the job's controller takes to create a member. */
@@ -35,7 +41,7 @@ class ManualShim extends Cluster implements Life {
 
   constructor(private setup: Setup) {
     const { gang, profile } = setup;
-    super(nodesOf(nodesFor(gang) + backlog.nodes, 8), { a: {}, b: {} }, { profile });
+    super(nodesOf(clusterSize(setup), 8), { a: {}, b: {}, c: {} }, { profile });
     this.nodes = new Set(this.partition.nodes.keys());
     this.processes = new Processes(setup, this);
     this.hasPlaceholders = gang.includes("placeholder");
@@ -47,13 +53,14 @@ class ManualShim extends Cluster implements Life {
       if (this.podsOf("train").length > 0 && response.updatedApplications.some(isFailure))
         this.resubmit();
     };
-    const others = range(backlog.jobs).map((i) => [
-      this.applicationOf(`other${i}`),
-      this.newAsk({ applicationID: `other${i}` }),
-    ]);
-    this.send(others.slice(0, backlog.nodes).flat());
+    const requestsOf = (applicationID) => [
+      this.applicationOf(applicationID),
+      ...range(membersOf(applicationID)).map(() => this.newAsk({ applicationID })),
+    ];
+    const { before, after } = listOthers(setup);
+    this.send(before.flatMap(requestsOf));
     this.submit();
-    this.send(others.slice(backlog.nodes).flat());
+    this.send(after.flatMap(requestsOf));
   }
 
   get hasFinished() {
@@ -84,7 +91,8 @@ class ManualShim extends Cluster implements Life {
     this.wasOverfilled ||= [...this.pods.values()].some((other) => other.nodeID === nodeID);
     const binding = {};
     Object.assign(pod, { nodeID, placedAt: this.now, binding });
-    if (pod.applicationID !== "train") this.later(backlog.runMs, () => this.endOther(pod));
+    if (pod.applicationID !== "train")
+      this.later(runTimeOf(pod.applicationID), () => this.endOther(pod));
     else this.later(bindMs, () => pod.binding === binding && this.start(pod));
     return [];
   }
@@ -122,8 +130,18 @@ class ManualShim extends Cluster implements Life {
   }
 
   private applicationOf(applicationID) {
-    const queueName = applicationID === "train" ? "root.a" : "root.b";
-    const common = { kind: "addApplication", applicationID, queueName, ugi: { user: "ada" } };
+    const common = {
+      kind: "addApplication",
+      applicationID,
+      queueName: `root.${teamOf(applicationID)}`,
+      ugi: { user: "ada" },
+      runTimeLimitMs: limitOf(applicationID, this.setup),
+    };
+    if (applicationID === "next")
+      return {
+        ...common,
+        gang: { taskGroups: [{ name: "worker", minMember: bystander.members }] },
+      };
     if (applicationID !== "train") return common;
     if (!this.hasPlaceholders) return { ...common, gang: this.declaration };
     const placeholderAsk = { gpu: 8 * nodesFor(this.setup.gang) };
@@ -156,6 +174,7 @@ class ManualShim extends Cluster implements Life {
       applicationID,
       allocationKey,
       ...(rank !== undefined && { placeholder, originator, taskGroupName }),
+      ...(applicationID === "next" && { taskGroupName }),
     };
     if (!nodeID) return { kind: "ask", ...member, resourceAsk: size };
     return { kind: "allocation", ...member, nodeID, placedAt, resourcePerAlloc: size };
@@ -204,8 +223,10 @@ class ManualShim extends Cluster implements Life {
     if (this.forget(pod)) this.send([releaseOf(pod, fields)]);
   }
 
-  private endOther({ applicationID, allocationKey }) {
-    if (this.pods.delete(allocationKey)) this.send([{ kind: "removeApplication", applicationID }]);
+  private endOther({ applicationID }) {
+    const pods = this.podsOf(applicationID);
+    for (const { allocationKey } of pods) this.pods.delete(allocationKey);
+    if (pods.length > 0) this.send([{ kind: "removeApplication", applicationID }]);
   }
 
   private failBinding(pod) {

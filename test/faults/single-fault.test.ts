@@ -3,9 +3,10 @@
 import { describe, expect, test } from "vitest";
 import { checkInvariants } from "../../src/index.js";
 import { slow } from "../support/tiers.js";
-import { knownHarms } from "./known-harms.js";
+import { knownHarms, knownHarmsBesideBystander } from "./known-harms.js";
 import { onKubernetes } from "./kubernetes-host.js";
 import {
+  bystander,
   type Gang,
   type Host,
   horizonMs,
@@ -63,6 +64,19 @@ async function listTrials(host: Host, setup: Setup) {
   });
 }
 
+function record(harms: Record<string, number[]>, harm: string, at: number): void {
+  harms[harm] = [...(harms[harm] ?? []), Math.floor(at / 1000)];
+}
+
+/** Waits until a minute after the bystander's firm start time. */
+async function isBystanderOnTime(life: Life, now: number): Promise<boolean> {
+  await life.wait(bystander.dueMs + minute - now);
+  const next = [...life.state.partitions[0].applications.rows()].find(({ id }) =>
+    id.includes("next"),
+  );
+  return next.allocations.size === bystander.members;
+}
+
 describe.each(hosts)("%s", (hostName, host, supported, profile) => {
   const rows = supported.flatMap((gang) => ["independent", "coupled"].map((kind) => [gang, kind]));
 
@@ -81,10 +95,42 @@ describe.each(hosts)("%s", (hostName, host, supported, profile) => {
         }
         return judge(life, setup);
       });
-      if (harm)
-        harms[`${fault}: ${harm}`] = [...(harms[`${fault}: ${harm}`] ?? []), Math.floor(at / 1000)];
+      if (harm) record(harms, `${fault}: ${harm}`, at);
     }
     expect(new Set(trials.map(({ fault }) => fault)).size).toBeGreaterThanOrEqual(5);
     expect(harms).toEqual(knownHarms(hostName, setup));
   });
+
+  // Only `batch` plans start times.
+  if (profile !== "batch") return;
+
+  test.each(rows)(
+    "a waiting gang keeps its start time: %s, %s members",
+    slow,
+    async (gang, kind) => {
+      const setup = { gang, profile, isCoupled: kind === "coupled", hasBystander: true };
+      await host(setup, async (life) => {
+        await life.wait(minute);
+        const [reservation] = life.state.partitions[0].reservations;
+        expect(reservation).toMatchObject({
+          applicationID: expect.stringContaining("next"),
+          isFirm: true,
+        });
+        expect(await isBystanderOnTime(life, minute)).toBe(true);
+      });
+      const harms: Record<string, number[]> = {};
+      for (const { at, fault, target } of await listTrials(host, setup)) {
+        if (fault.endsWith("node") || at >= bystander.dueMs) continue;
+        await host(setup, async (life) => {
+          await life.wait(at);
+          await life.listFaults()[fault][target]();
+          if (!(await isBystanderOnTime(life, at)))
+            record(harms, `${fault}: delays the bystander`, at);
+          const harm = await judge(life, setup);
+          if (harm) record(harms, `${fault}: ${harm}`, at);
+        });
+      }
+      expect(harms).toEqual(knownHarmsBesideBystander(hostName, setup));
+    },
+  );
 });
