@@ -10,12 +10,15 @@ import { findNodeRefusal } from "../filters/node-refusal.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
 import { hasStaleFlavors } from "./flavors.js";
 import { allocation, ask, foreign, release, releaseForeign } from "./pod-requests.js";
+import { warnOfStraySettings } from "./stray-warnings.js";
 
 /** The requests that bring the core's view of a pod up to date. */
 export function reconcilePod(book: ClusterBook, pod: Pod): readonly Request[] {
   const { facts } = pod;
   if (facts.nodeName !== null) book.dirty.nodes.add(nodeOf(book, facts.nodeName));
   if (facts.isPlaceholder && !facts.hasEnded) adoptOrDelete(book, pod);
+  // A new leader does not repeat the warnings of pods that are running.
+  if (facts.nodeName === null || pod.sent !== facts) warnOfStraySettings(book, pod);
   const due = desiredState(book, pod);
   // The core places a privileged DaemonSet pod on a drained node by itself.
   if (book.cordons.track(pod, due.as === "ask" && grantedNodeOf(book, facts) === null))

@@ -43,6 +43,7 @@ const editable: readonly string[] = [
   "kueue.x-k8s.io/podset-slice-required-topology",
   "kueue.x-k8s.io/podset-slice-required-topology-constraints",
   "kueue.x-k8s.io/podset-slice-size",
+  "kueue.x-k8s.io/priority-class",
   "leaderworkerset.sigs.k8s.io/size",
   "leaderworkerset.sigs.k8s.io/worker-index",
   "notebook-name",
@@ -65,6 +66,7 @@ const editable: readonly string[] = [
   "volcano.sh/task-spec",
   "volcano.sh/task-topology-affinity",
   "volcano.sh/task-topology-anti-affinity",
+  "yunikorn.apache.org/allow-preemption",
   "yunikorn.apache.org/schedulingPolicyParameters",
 ];
 
