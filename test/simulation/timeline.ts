@@ -69,7 +69,9 @@ function describeRequest(request: Request): Phrase[] {
       return [["update", `${applicationID} ${compact(changes)}`]];
     }
     case "allocation":
-      return [["stopping", request.allocationKey]];
+      return request.applicationID
+        ? [["stopping", request.allocationKey]]
+        : [[request.allocationKey, `${request.nodeID} ${compact(request.resourcePerAlloc)}`]];
     case "configure":
       return [["reload", "queues"]];
     case "node": {

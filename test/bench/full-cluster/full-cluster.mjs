@@ -57,9 +57,22 @@ export function fullCluster({ mode, nodes, jobsPerNode, seed, maxAttempts, maxSt
     { name: "GPUs evicted", value: evictedGpus, unit: "" },
     { name: "GPUs evicted per GPU reclaimed", value: evictedGpus / reclaimedGpus, unit: "" },
     { name: "peak memory", value: process.resourceUsage().maxRSS / 1024, unit: "MiB" },
+    ...(features.irregular?.includes("cpu-pool") ? foreignPodCosts(cluster) : []),
   ];
   const stopped = finished < wanted ? stoppedAfter(finished, wanted, "jobs") : undefined;
   return figures.map((figure) => ({ ...figure, stopped }));
+}
+
+/** On GPU nodes, the largest workers need every core, so more reservations are planned again. */
+function foreignPodCosts(cluster) {
+  return Object.entries({ cpu: "without GPUs", n: "with GPUs" }).map(([prefix, kind]) => {
+    const nodeIDs = Array.from({ length: 10 }, (_, i) => `${prefix}${i}`);
+    const { cpuMs } = cluster;
+    startBudget();
+    for (const nodeID of [...nodeIDs, ...nodeIDs]) cluster.runForeignPod(nodeID);
+    const value = (cluster.cpuMs - cpuMs) / (4 * nodeIDs.length);
+    return { name: `foreign pod event, node ${kind}`, value, unit: "ms" };
+  });
 }
 
 /** The share of a core is CPU time divided by simulated time: above 100 %, a scheduler falls behind. */
@@ -121,6 +134,15 @@ export class Cluster {
       if (isTimer) this.#send([]);
       else this.#events.pop().act();
     }
+  }
+
+  /** A small pod of another scheduler starts in one call, and ends in the next. */
+  runForeignPod(nodeID) {
+    const pod = { applicationID: "", allocationKey: "foreign" };
+    const resourcePerAlloc = { vcore: 100, memory: 2 ** 27 };
+    const allocationTags = { foreign: "default" };
+    this.#send([{ kind: "allocation", ...pod, nodeID, resourcePerAlloc, allocationTags }]);
+    this.#send([{ kind: "releaseAllocation", ...pod, terminationType: "STOPPED_BY_RM" }]);
   }
 
   /** With a backlog in every queue from the start, each has its guarantee and none preempts. */

@@ -12,6 +12,8 @@ export interface Node {
   model?: string;
   flavor?: string;
   windows: NodeWindow[];
+  /** The pods of other schedulers. */
+  foreign?: Pick<Pod, "key" | "size">[];
 }
 
 export interface Queue {
@@ -247,6 +249,18 @@ export class Cluster {
     if (kind === "removeApplication") this.removeJob(applicationID);
     if (kind === "ask" && this.jobs.has(applicationID)) this.addAsk(request);
     if (kind === "releaseAllocation") this.remove(({ key }) => key === request.allocationKey);
+  }
+
+  /** Adds or removes a pod of another scheduler. Returns its node, unless that is gone. */
+  applyForeign({ allocationKey: key, nodeID, resourcePerAlloc: size }): Node | undefined {
+    const node = this.nodes.find(
+      ({ id, foreign = [] }) => id === nodeID || includes(foreign, { key }),
+    );
+    if (!node) return undefined;
+    const { foreign = [] } = node;
+    node.foreign = size ? [...foreign, { key, size }] : foreign.filter((pod) => pod.key !== key);
+    this.changedAt = this.now;
+    return node;
   }
 
   start(pod: Pod): void {

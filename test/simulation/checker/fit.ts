@@ -26,7 +26,9 @@ export const conflicts = ({ filters: a }: Job, { filters: b }: Job) =>
   (a.port && b.port) || (a.avoids && a.avoids === b.color) || (b.avoids && b.avoids === a.color);
 
 export const freeOn = (node: Node, pods: Pod[], type: string) =>
-  (node.size[type] ?? 0) - sumOf(pods, type, (pod) => pod.node === node);
+  (node.size[type] ?? 0) -
+  sumOf(node.foreign ?? [], type) -
+  sumOf(pods, type, (pod) => pod.node === node);
 
 /** The quotas and user limits that apply to a job, each with a test for the jobs that it counts. */
 export function scopesOf({ queues, user }: Job) {

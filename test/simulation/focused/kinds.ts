@@ -8,6 +8,7 @@ import { generatePassed } from "./passed.js";
 import { generatePostponed } from "./postponed.js";
 import { generatePredicted } from "./predicted.js";
 import { generateRepairs } from "./repairs.js";
+import { generateReservedQuota } from "./reserved-quota.js";
 import { generateSpark } from "./spark.js";
 import { generateUnlimited } from "./unlimited.js";
 import { generateVictims } from "./victims.js";
@@ -22,6 +23,7 @@ export const focusedKinds: Record<string, (seed: number) => Scenario> = {
   postponed: generatePostponed,
   predicted: generatePredicted,
   repairs: generateRepairs,
+  reservedQuota: generateReservedQuota,
   saturated: (seed) => generateLong(seed, 24, ["saturated"]).scenario,
   spark: generateSpark,
   unlimited: generateUnlimited,
