@@ -1,3 +1,4 @@
+import { generateDefaults } from "../defaults/generate.js";
 import { generateLong } from "../long/generate.js";
 import type { Scenario } from "../scenario.js";
 import { generateBursts } from "./bursts.js";
@@ -16,6 +17,7 @@ import { generateVictims } from "./victims.js";
 /** Generators of situations that ordinary seeds rarely reach, by their name in `--with`. */
 export const focusedKinds: Record<string, (seed: number) => Scenario> = {
   bursts: generateBursts,
+  defaults: generateDefaults,
   knownEnds: generateKnownEnds,
   limitedUsers: generateLimitedUsers,
   overtaken: generateOvertaken,
