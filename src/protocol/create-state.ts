@@ -1,7 +1,7 @@
 import type { ReportMistake } from "../core/base/lenient.js";
 import { createState as createSilently, type StartOptions } from "../core/create-state.js";
 import { resolveProfile } from "../core/model/profile/profiles.js";
-import { readConfig } from "../core/model/read-config.js";
+import { reviewConfig } from "../core/model/read-config.js";
 import type { SchedulerState } from "../core/model/state.js";
 import { type OptionNames, Warnings } from "./warnings.js";
 
@@ -34,6 +34,6 @@ export function createState(options: StartOptions): SchedulerState {
   const own = Object.entries(options).filter(([name]) => !copiedFields.includes(name));
   warnings.checkOptions("start options", Object.fromEntries(own), optionNames);
   resolveProfile(state.profile.name, options, report);
-  readConfig(options.config, report);
+  reviewConfig(options.config, state.profile.choices, report);
   return state;
 }

@@ -112,11 +112,14 @@ export class OfflineCluster {
     const settings = { schedulerName: this.schedulerName, gatherMs: 0, startGate: "fit" } as const;
     const { sharedApplicationIDs, additionalSchedulerNames } = options;
     this.shim = new Shim({ ...settings, sharedApplicationIDs, additionalSchedulerNames }, config);
+    const ofQueues = new Set<string>();
+    this.shim.onWarning = (message) => ofQueues.add(message);
     this.shim.book.isOffline = true;
     this.pods = pods;
     this.controllers = new Map(pods.map(({ uid, controller }) => [uid, controller]));
     this.warnings = [
       ...this.react(changes),
+      ...ofQueues,
       ...this.warnOfMissingGroups(pods),
       ...this.warnOfJobsWithoutPods(pods),
       ...(options.isComplete ? this.warnOfOtherSchedulers() : warnOfMissingDevices(objects)),

@@ -12,7 +12,8 @@ export function buildConfig(drafts: readonly PartitionDraft[]): SchedulerConfig 
   return Object.freeze({ partitions: Object.freeze(drafts.map(buildPartition)) });
 }
 
-function buildPartition(draft: PartitionDraft): PartitionConfig {
+/** Builds one partition from its validated draft. */
+export function buildPartition(draft: PartitionDraft): PartitionConfig {
   const { nodeSort, placementRules: rules, preemption, topologyLevels } = draft;
   return Object.freeze({
     name: partitionName(draft),

@@ -6,6 +6,7 @@ import { ApiError } from "../../../src/kubernetes/control/api.js";
 import { scheduleCluster } from "../../../src/kubernetes/control/schedule-cluster.js";
 import { Shim } from "../../../src/kubernetes/reconcile/shim.js";
 import { defaultConfig } from "../../../src/protocol/config/index.js";
+import { leafFile } from "../../support/queue-files.js";
 import { slow } from "../../support/tiers.js";
 import type { Json } from "../bed/api.js";
 import { type Asked, fakeApi } from "./fake-api.js";
@@ -208,4 +209,32 @@ test("a node is reported each time that it becomes overcommitted", async () => {
   await sleep(300);
   send("ADDED", "next", "default-scheduler", 1);
   await expect.poll(() => reports, patiently).toHaveLength(2);
+});
+
+test("the warnings of the queues are logged once, also that of a quota on gpu", async () => {
+  const leaf = { resources: { max: { gpu: 2 } }, properties: { "preemption.polcy": "disabled" } };
+  const data = { "queues.yaml": JSON.stringify(leafFile(leaf)) };
+  const node = { metadata: { name: "n1" }, status: { allocatable: { "nvidia.com/gpu": "8" } } };
+  const api = aCluster(0, ({ path }) => {
+    if (path.includes("/configmaps")) return { items: [{ metadata: { name: "queues" }, data }] };
+    return path.startsWith("/api/v1/nodes") ? { items: [node] } : undefined;
+  });
+  const stop = new AbortController();
+  const notices: string[] = [];
+  const running = scheduleCluster(api, new Shim(settings, defaultConfig()), {
+    queues: { namespace: "ganger", names: ["queues"] },
+    mayAct: () => true,
+    signal: stop.signal,
+    onNotice: (message) => notices.push(message),
+  });
+  onTestFinished(() => {
+    stop.abort();
+    return running;
+  });
+  await expect
+    .poll(() => notices)
+    .toEqual([
+      expect.stringContaining("did you mean preemption.policy? (WARN_PROPERTY_NAME, line 1)"),
+      expect.stringContaining('write "nvidia.com/gpu" in the queues'),
+    ]);
 });
