@@ -21,7 +21,8 @@ export function reconcilePostponed({ now }: View, app: ApplicationEntry, gang: G
     const surplus = gang.requestedSurplusOf(name);
     const unused = Math.min(-surplus, gang.minimumOf(name) - peak);
     const arrived = Math.min(surplus, postponed);
-    if (unused > 0 && gang.runsUndeclared) gang.postpone(name, unused);
+    // A spare placeholder must not hide the loss of a member that never returns.
+    if (unused > 0 && gang.runsUndeclared && !gang.awaitsRetry(name)) gang.postpone(name, unused);
     else if (arrived > 0 && !isLate()) gang.postpone(name, -arrived);
   }
 }
