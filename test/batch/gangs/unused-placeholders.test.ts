@@ -129,6 +129,25 @@ describe("B-05 a gang with a spare placeholder", () => {
     ).toBe("");
   });
 
+  test.each([60, 800])(
+    "is released if a member fails after %i s, and leaves the spare unused",
+    (at) => {
+      const failed = () => started().at(at, release("b", { replacementExpected: true }));
+      expect(failed().at(at + 299).keys).toContain("a");
+      expect(failed().at(at + 301).keys).toBe("");
+      expect(
+        failed()
+          .at(at + 200, asks("b"))
+          .at(3600).keys,
+      ).toBe("a b");
+    },
+  );
+
+  test("counts the grace period of a lost spare from the ask that needs it", () => {
+    const shim = started().at(60, lose("n2")).at(200, asks("c"));
+    expect([shim.at(499).keys, shim.at(501).keys]).toEqual(["a b", ""]);
+  });
+
   test("needs a third member that asks before the timeout, but no later one", () => {
     const keysAfter = (seconds) =>
       started().at(60, lose("n2")).at(seconds, asks("c")).at(3600).keys;

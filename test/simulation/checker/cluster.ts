@@ -277,12 +277,12 @@ export class Cluster {
     const { running, pending } = this;
     for (const job of this.jobs.values()) {
       job.hasLost &&= !hasMinimum(job, running);
-      if (!job.workersAsked) continue;
+      if (job.workersAsked === undefined) continue;
       const pods = [...running, ...pending].filter((pod) => pod.job === job);
       const workers = pods.filter(({ group }) => group === "g1");
       if (job.announced && !workers.some(({ isPlaceholder }) => isPlaceholder))
         job.minimum.g1 = Math.min(job.announced.g1, job.workersAsked);
-      if (!job.gang?.minResources || job.isIndivisible) continue;
+      if (!job.workersAsked || !job.gang?.minResources || job.isIndivisible) continue;
       const left =
         job.gang.minResources.gpu - sumOf(running, "gpu", (pod) => pod.job === job && pod.isDriver);
       const admitted = workers.filter(({ size }, i) => (i + 1) * size.gpu <= left).length;
@@ -424,6 +424,9 @@ export class Cluster {
   private updateJob({ kind: _, applicationID, ...changes }): void {
     const job = Object.assign(this.jobs.get(applicationID), changes);
     if ("priority" in changes || "sortKey" in changes) job.updatedAt = this.now;
+    if (changes.runTimeLimitMs === undefined) return;
+    job.limitMs = changes.runTimeLimitMs;
+    this.changedAt = this.now;
   }
 
   private noteStopping(key: string): void {
