@@ -1,5 +1,11 @@
+import { guideJob } from "../kubernetes/support/guide-job.js";
 import { exits } from "../kubernetes/support/kubelet-statuses.js";
-import { ApiError, type Job, SimulatedCluster } from "../kubernetes/support/simulated-cluster.js";
+import {
+  ApiError,
+  type Job,
+  SimulatedCluster,
+  tenantQueues,
+} from "../kubernetes/support/simulated-cluster.js";
 import {
   clusterSize,
   type Gang,
@@ -9,6 +15,7 @@ import {
   listOthers,
   members,
   membersOf,
+  minute,
   peerTimeoutMs,
   runTimeOf,
   type Setup,
@@ -23,6 +30,7 @@ const declarations: Record<Gang, Partial<Job>> = {
   placeholders: { hasDriver: true },
   "spare placeholder": { hasDriver: true, minMember: members + 1 },
   driver: { hasDriver: true, minMember: 1, statesTotal: true },
+  eight: { ...guideJob, members: 8 },
 };
 
 /** The Kubernetes scheduler on an API server in memory, on which each write takes a second. */
@@ -97,12 +105,28 @@ class KubernetesLife implements Life {
         .filter(({ spec }) => !spec.nodeName)
         .map((pod) => () => cluster.deletePod(pod)),
       "lost node": bound.map((pod) => () => cluster.removeNode(pod.spec.nodeName)),
+      // Only the guide's Job waits for the pod of such a node.
+      "silent node": (this.job.isIndexed ? bound : []).map(
+        (pod) => () => this.reboot(pod.spec.nodeName),
+      ),
       "restart without a store": [() => cluster.changeLeader()],
     };
   }
 
   freeNode() {
     this.cluster.end(this.cluster.jobs[0], "succeeded");
+  }
+
+  /** Takes 20 minutes. As the manual advises, the grace period and its cap are longer. */
+  private reboot(node: string) {
+    const { cluster, job } = this;
+    cluster.setQueues(tenantQueues.replace("10m", "30m"));
+    job.annotations["ganger/grace-period-seconds"] = "1800";
+    for (const pod of job.pods) {
+      Object.assign(pod.metadata.annotations, job.annotations);
+      cluster.put(pod);
+    }
+    cluster.silenceNode(node, 20 * minute);
   }
 
   private get boundPods() {

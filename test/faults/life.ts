@@ -18,7 +18,14 @@ export const bystander = { members: 3, dueMs: 18 * minute };
 /** By then even a gang that waits for the whole backlog has finished. */
 export const horizonMs = 12 * hour;
 
-export type Gang = "declared" | "elastic" | "placeholders" | "spare placeholder" | "driver";
+/** "eight" is the Job of the Kubernetes guide with eight members. */
+export type Gang =
+  | "declared"
+  | "elastic"
+  | "placeholders"
+  | "spare placeholder"
+  | "driver"
+  | "eight";
 
 export interface Setup {
   gang: Gang;
@@ -52,7 +59,8 @@ export function listOthers({ hasBystander }: Setup): { before: string[]; after: 
 
 export const membersOf = (other: string) => (other === "next" ? bystander.members : 1);
 
-export const nodesFor = (gang: Gang) => members + Number(gang === "spare placeholder");
+export const nodesFor = (gang: Gang) =>
+  gang === "eight" ? 8 : members + Number(gang === "spare placeholder");
 
 /** How many members the job needs to do its work. */
 export const quorumOf = (gang: Gang) => members - Number(gang === "elastic");

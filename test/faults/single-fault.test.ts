@@ -27,7 +27,7 @@ const hosts: [string, Host, Gang[], Setup["profile"]][] = [
   ["classic shim", onShim, withPlaceholders, "classic"],
   ["pool", onPool("all"), ["declared"], "batch"],
   ["pool with restart: member", onPool("member"), ["declared"], "batch"],
-  ["Kubernetes", onKubernetes, gangs, "batch"],
+  ["Kubernetes", onKubernetes, [...gangs, "eight"], "batch"],
 ];
 
 /** What has gone wrong for the job, if anything. */

@@ -7,7 +7,7 @@ import type { Node, Pod } from "../cache/entries.js";
 import { MultiMap } from "../cache/multi-map.js";
 import { listRefusals } from "../filters/refused-nodes.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
-import { defaultBackoffLimit } from "../objects/read-job.js";
+import { defaultBackoffLimit, retriesOfIndex } from "../objects/read-job.js";
 
 /** Who would gain, at one instant. An outage stops thousands of pods, so like pods share the work. */
 export class EvictionGains {
@@ -62,17 +62,17 @@ function suits(node: Node | undefined, pod: PodFacts, beside: readonly Pod[]): b
 
 /** The retries that the job of some pods would have left after their eviction. Negative: it may end. */
 export function retriesAfterEvicting(book: ClusterBook, pods: readonly Pod[]): number {
-  return (
-    pods.reduce((least, { facts }) => Math.min(least, retriesOf(book, facts)), Infinity) -
-    pods.length
-  );
+  const left = pods.map(({ facts }) => retriesAfter(book, facts, pods.length));
+  return left.reduce((least, each) => Math.min(least, each), Infinity);
 }
 
 /** Nothing replaces a bare pod or a driver, and the retries of an operator are unknown. */
-function retriesOf({ jobs }: ClusterBook, pod: PodFacts): number {
-  if (pod.isOriginator) return 0;
+function retriesAfter({ jobs }: ClusterBook, pod: PodFacts, evicted: number): number {
+  if (pod.isOriginator) return -evicted;
   if (jobKeyOf(pod) === "")
-    return /^(Replica|Stateful)Set\//.test(`${pod.controller}`) ? Infinity : 0;
-  const { onEviction = "Count", retriesLeft = defaultBackoffLimit } = jobs.get(jobKeyOf(pod)) ?? {};
-  return onEviction === "Ignore" ? Infinity : onEviction === "Count" ? retriesLeft : 0;
+    return /^(Replica|Stateful)Set\//.test(`${pod.controller}`) ? Infinity : -evicted;
+  const job = jobs.get(jobKeyOf(pod));
+  const { onEviction = "Count", retriesLeft = defaultBackoffLimit } = job ?? {};
+  if (onEviction !== "Count") return onEviction === "Ignore" ? Infinity : -evicted;
+  return Math.min(retriesLeft - evicted, retriesOfIndex(job, pod) - 1);
 }

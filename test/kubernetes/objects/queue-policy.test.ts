@@ -11,6 +11,7 @@ const editable: readonly string[] = [
   "alpha.jobset.sigs.k8s.io/node-selector",
   "apps.kubernetes.io/pod-index",
   "batch.kubernetes.io/job-completion-index",
+  "batch.kubernetes.io/job-index-failure-count",
   "cluster-autoscaler.kubernetes.io/safe-to-evict",
   "ganger/checkpoint-time",
   "ganger/disruption",

@@ -1,4 +1,6 @@
 import { expect, test } from "vitest";
+import { guideJob } from "../support/guide-job.js";
+import { exits } from "../support/kubelet-statuses.js";
 import { hour, minute, SimulatedCluster } from "../support/simulated-cluster.js";
 
 test("a gang whose pods are all recreated after a node loss gets the next free node", () =>
@@ -43,5 +45,29 @@ partitions:
     cluster.deletePod([...gang.pods][0]);
     await cluster.wait(minute);
     expect(cluster.running(gang)).toBe(2);
+  }),
+);
+
+test.each([
+  ["the guide's Job keeps its nodes through five crashes", guideJob, 5],
+  [
+    "a Job with a high backoffLimit loses its nodes",
+    { ...guideJob, isIndexed: false, retries: 99 },
+    0,
+  ],
+])("with eight members, %s", (_, options, expected) =>
+  SimulatedCluster.run(8, async (cluster) => {
+    const gang = cluster.submit("a", "train", { ...options, members: 8, runMs: 2 * hour });
+    await cluster.wait(15 * minute);
+    for (let i = 0; i < 8; i++) cluster.submit("b", `other${i}`, { runMs: 2 * hour });
+    let restarts = 0;
+    for (; restarts < 5; restarts++) {
+      for (const pod of [...gang.pods]) cluster.report(pod, exits(1, "Error"));
+      await cluster.wait(15 * minute);
+      if (!gang.work) break;
+    }
+    expect(restarts).toBe(expected);
+    await cluster.wait(5 * hour);
+    expect(cluster.jobs.filter(({ outcome }) => outcome !== "succeeded")).toEqual([]);
   }),
 );
