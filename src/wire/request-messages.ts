@@ -26,6 +26,7 @@ export interface AddApplicationRequest {
   readonly gang?: GangSpec;
   readonly runTimeLimitMs?: number;
   readonly sortKey?: number;
+  readonly submittedAt?: number;
   readonly sharesApplicationSlot?: boolean;
 }
 

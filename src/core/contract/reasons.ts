@@ -29,6 +29,7 @@ export type RejectionCode =
   | "INVALID_TOPOLOGY"
   | "INVALID_RUN_TIME_LIMIT"
   | "INVALID_SORT_KEY"
+  | "INVALID_SUBMISSION_TIME"
   | "INVALID_WINDOW";
 
 /** Why a request changed nothing and got no message. Source: A-11. */

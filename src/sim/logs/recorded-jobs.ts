@@ -73,11 +73,13 @@ export function jobsOf(pods: Iterable<RecordedPod>, period: RecordedPeriod): Rec
   return { jobs, unstarted, unfinished: open - unstarted, settings: delaysOf(relevant, runs) };
 }
 
-/** Whether most preempted jobs stayed in their application, and so kept their queue position. */
+/** Whether most preempted jobs kept their queue position, by their application or a sort key. */
 function keepPlaces(runs: readonly Run[]): boolean {
   const restarted = runs.filter(({ first, last }) => first !== last);
   const kept = restarted.filter(
-    ({ first, last }) => first[0]?.submission.addedAt === last[0]?.submission.addedAt,
+    ({ first, last }) =>
+      first[0]?.submission.addedAt === last[0]?.submission.addedAt ||
+      last[0]?.submission.sortKey !== undefined,
   );
   return 2 * kept.length > restarted.length;
 }

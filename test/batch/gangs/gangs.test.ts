@@ -252,6 +252,7 @@ describe("B-01, B-02 a declared gang", () => {
     [{ limit: -1 }, /^INVALID_RUN_TIME_LIMIT.*runTimeLimitMs/],
     [{ limit: 1.5 }, /^INVALID_RUN_TIME_LIMIT/],
     [{ app: { sortKey: Number.NaN } }, /^INVALID_SORT_KEY/],
+    [{ app: { submittedAt: 0.5 } }, /^INVALID_SUBMISSION_TIME/],
     [{ spec: { taskGroups: [] } }, /^INVALID_GANG.*taskGroups/],
     [{ spec: { taskGroups: [{ name: "x", minMember: -1 }] } }, /^INVALID_GANG.*minMember/],
     [{ spec: { taskGroups: [{ name: "x", minMember: 1, parent: "x" }] } }, /^INVALID_GANG.*parent/],

@@ -155,3 +155,23 @@ describe("topology", () => {
     expect(machinesIn(machines.started.slice(2))).toEqual(expected);
   });
 });
+
+test.each([0, minute])(
+  "a requeued gang is not newer than jobs that came %i ms later",
+  async (gapMs) => {
+    const properties = { "preemption.withinqueue": "newer" };
+    const queues = queuesOf({ name: "a", resources: { guaranteed: { vcore: 4 } }, properties });
+    const { pool, clock, machines } = await open({ queues });
+    const submit = (id: string, priority = 0) => pool.submit({ id, members: 2, each, priority });
+    const jobs = [await submit("train")];
+    await pass(clock, gapMs);
+    jobs.push(await submit("later"), await submit("urgent", 10));
+    for (const id of ["urgent", "train", "later"]) {
+      await pass(clock, 120 * minute, 12);
+      expect(pool.job(id).state).toBe("running");
+      for (const _ of machines.runningKeys) await machines.end(id);
+    }
+    expect(jobs.map(({ state }) => state)).toEqual(Array(3).fill("succeeded"));
+    expect(machines.started).toHaveLength(8);
+  },
+);

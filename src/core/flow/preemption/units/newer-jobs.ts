@@ -31,9 +31,12 @@ export function withNewerJobs(rules: VictimRules, demand: Demand, now: Millis): 
   };
 }
 
+/** Among jobs of one instant, a requeued one has the latest sequence number, but keeps its key. */
 function isNewer(app: ApplicationEntry, other: ApplicationEntry): boolean {
+  const keyOf = ({ submission, life }: ApplicationEntry) => submission.sortKey ?? life.submittedAt;
   return (
     (app.life.submittedAt - other.life.submittedAt ||
+      keyOf(app) - keyOf(other) ||
       app.submission.sequence - other.submission.sequence) > 0
   );
 }
