@@ -38,7 +38,7 @@ export function planRemainder(
 ): Remainder {
   const stated = known.hasSuccesses ? noResources : admitMinResources(book, app);
   const hasRemainder = !isZero(excessOf(stated, known.total));
-  const isRecovered = known.hasStarted && app.submission === null;
+  const isRecovered = known.hasStarted && app.submission === null && !app.isGroupedLate;
   const hold = isRecovered ? findLostHold(book, app, gang, stated, known) : undefined;
   if (!hasRemainder && hold === undefined) return {};
   const leader = findFirst(app, (pod) => pod.isLeader === true) ?? firstOf(app);
