@@ -4,7 +4,7 @@ import type { Bed } from "./start-bed.js";
 
 const namespaced = [
   /^(Pod|ConfigMap|ResourceQuota|PersistentVolumeClaim|CompositePodGroup|CSIStorageCapacity)/,
-  /^(\w*Job|Ray|LeaderWorkerSet|ResourceClaim)/,
+  /^(\w*Job|Ray|LeaderWorkerSet|ResourceClaim|Deployment|ReplicaSet|StatefulSet)/,
 ];
 
 /** The collection of an object. Namespaced kinds default to the namespace `default`. */
