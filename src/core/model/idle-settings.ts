@@ -24,7 +24,7 @@ export function warnOfBatchRules({ partitions }: SchedulerConfig, choices: Choic
     for (const child of queues) visit(child);
   };
   for (const { root } of partitions) visit(root);
-  const remedy = "for other jobs, use the profile batch with its option gangPreemption";
+  const remedy = "for other jobs, use the profile batch, which has gangPreemption";
   return [...names].map((name) => `queues: ${name} lets only declared gangs preempt; ${remedy}`);
 }
 

@@ -17,6 +17,9 @@ export function warnOfDynamicLeaves(
     if (place === undefined || reported.has(place)) continue;
     reported.add(place);
     const problem = `dynamic queues below ${path} do not inherit ${name}`;
-    warn("WARN_PROPERTY_NAME", place, `${problem}; set it in childtemplate.properties`);
+    // A new template would replace the inherited one whole, with its quotas.
+    const owner = lineage.find(({ queue }) => queue.template)?.path ?? path;
+    const copy = owner === path ? "" : ` of ${owner}, or in a full copy of that template in ${path}`;
+    warn("WARN_PROPERTY_NAME", place, `${problem}; set it in childtemplate.properties${copy}`);
   }
 }
