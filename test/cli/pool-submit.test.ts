@@ -25,6 +25,9 @@ test.each([
     "--array must be",
   ]),
   ["submit --array 0-999999999 -- x", "at most 1000 runs"],
+  ["extend train", "--time"],
+  ["extend train --time 0s", "--time"],
+  ["serve --max-time 3", "--max-time"],
   ["priority train high", "the priority must be a whole number"],
   ["serve --fair-share --queues queues.yaml", "cannot be used with --queues"],
 ])("ganger pool %s is refused", (line, message) => {
@@ -45,18 +48,56 @@ test.each([
   ["./job.sh", {}, ["#SBATCH"]],
   ["bash -o pipefail job.sh", {}, ["#SBATCH"]],
   ["sh windows.sh", {}, ["#SBATCH"]],
+  ["bash", {}, ["no input"]],
+  ["/bin/sh -ex", {}, ["no input"]],
+  ["srun train", {}, ["srun"]],
+  ["env CUDA_VISIBLE_DEVICES=1 train", {}, ["CUDA_VISIBLE_DEVICES"]],
+  ["sh -c run$SLURM_JOB_ID", {}, ["SLURM_JOB_ID"]],
+  ["train", { env: { "ALL,seed": "3" } }, ["no list"]],
+  ["train", { env: { SEED: "3,RATE2=1" } }, ["no list"]],
+  ["train", { env: { LAYERS: "1,2", OPTIONS: "a=1,b=2" } }, []],
   ["sh plain.sh . /dev/zero", {}, []],
 ])("the hints for %s with %o are %o", (line, more, expected) => {
   const job = { data: line.split(" "), each: { gpu: 2 }, cwd: folder.path, ...more };
   expect(listHints(job, {})).toEqual(expected.map((text) => expect.stringContaining(text)));
 });
 
-test.each(["drainMachine", "reopenMachine", "removeMachine", "cancel", "setPriority"])(
-  "%s says that it may take effect after its timeout",
-  async (method) => {
-    const silent = { call: (_, timeout) => Promise.reject(new Error(timeout.message)) };
-    await expect(clientOf(silent, 1000, () => {})[method]("a", 1)).rejects.toThrow(
-      "may yet take effect",
-    );
-  },
-);
+test.each([
+  "drainMachine",
+  "reopenMachine",
+  "removeMachine",
+  "cancel",
+  "setPriority",
+  "setRunTimeLimit",
+])("%s says that it may take effect after its timeout", async (method) => {
+  const silent = { call: (_, timeout) => Promise.reject(new Error(timeout.message)) };
+  await expect(clientOf(silent, 1000, () => {})[method]("a", 1)).rejects.toThrow(
+    "may yet take effect",
+  );
+});
+
+test.each([
+  [`echo \${rates[$SLURM_ARRAY_TASK_ID]}`, ["reads SLURM_ARRAY_TASK_ID,"]],
+  ["cd $SLURM_SUBMIT_DIR; n=$((SLURM_NTASKS + 1))", ["SLURM_SUBMIT_DIR, SLURM_NTASKS"]],
+  ["SLURM_ARRAY_TASK_ID=$GANGER_ARRAY_INDEX\necho $SLURM_ARRAY_TASK_ID", []],
+  ["# srun $SLURM_JOB_ID\necho no srun here # CUDA_VISIBLE_DEVICES=0", []],
+  [`#SBATCH -c 1\nSEED=\${SEED:-42}\necho $HOME $GIVEN $UNKNOWN`, ["#SBATCH", /add --env SEED$/]],
+  ["#SBATCH -c 1\nSEED=1\necho $SEED", ["#SBATCH"]],
+  ["srun python train.py\ndate", ["srun"]],
+  ["cd runs && time A=1 srun train", ["srun"]],
+  ['export CUDA_VISIBLE_DEVICES="0,1"', ["CUDA_VISIBLE_DEVICES"]],
+  ["echo CUDA_VISIBLE_DEVICES=$CUDA_VISIBLE_DEVICES", []],
+])("the hints for the script %j are %o", (code, expected) => {
+  for (const lineEnd of ["\n", "\r\n"]) {
+    folder.file("sweep", `#!/usr/bin/env bash\n${code}\n`.replaceAll("\n", lineEnd));
+    const job = {
+      data: ["timeout", "1h", "./sweep"],
+      each: {},
+      cwd: folder.path,
+      env: { GIVEN: "secret" },
+    };
+    const hints = listHints(job, { SEED: "secret", HOME: "secret", GIVEN: "secret" });
+    expect(hints).toEqual(expected.map((text) => expect.stringMatching(text)));
+    expect(hints.join()).not.toContain("secret");
+  }
+});

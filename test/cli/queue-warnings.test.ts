@@ -77,3 +77,9 @@ test.each([
   const warnings = Array(count).fill(expect.stringContaining("use the profile batch"));
   expect(await run("simulate", scenario(leaf, job, settings))).toEqual({ code: 0, warnings });
 });
+
+test("what-if compares the new queues with the nodes", async () => {
+  const queues = write(leafFile({ resources: { max: { gpu: 2 } } }));
+  const { warnings } = await run("what-if", ...cluster, "--queues", right, "--new-queues", queues);
+  expect(warnings).toEqual([expect.stringContaining('write "nvidia.com/gpu"')]);
+});

@@ -84,3 +84,32 @@ test("a raised deadline of a bound Job lets other work backfill", () =>
     await cluster.wait(11 * hour);
     expect(cluster.running(wide)).toBe(3);
   }));
+
+test.each([
+  ["unknown", "succeeded"],
+  ["72h", undefined],
+])("with one deadline for all pods and the estimate %s, a brief job has %s", (estimate, outcome) =>
+  SimulatedCluster.run(3, async (cluster) => {
+    cluster.onChange = (pod) => {
+      if (pod.kind !== "Pod" || pod.spec.activeDeadlineSeconds) return;
+      pod.spec.activeDeadlineSeconds = 72 * 3600;
+      cluster.put(pod);
+    };
+    const annotations = { "ganger/run-time-limit-seconds": estimate };
+    const submit = (team, name, runMs, members = 1) =>
+      cluster.submit(team, name, { runMs, members, annotations });
+    for (const name of ["earlier0", "earlier1"]) submit("c", name, 5 * minute);
+    submit("a", "long", 10 * hour);
+    await cluster.wait(10 * minute);
+    const wide = submit("b", "wide", hour, 3);
+    await cluster.wait(20 * minute);
+    const brief = submit("c", "brief", 5 * minute);
+    await cluster.wait(10 * minute);
+    expect(brief.outcome).toBe(outcome);
+    await cluster.wait(11 * hour);
+    expect([
+      wide.outcome,
+      cluster.messages.filter((text) => text.includes("run-time-limit")),
+    ]).toEqual(["succeeded", []]);
+  }),
+);

@@ -40,6 +40,13 @@ describe("Q-99 a property above dynamic queues", () => {
     expect(startWarnings(decoded.config)).toEqual([]);
   });
 
+  test("names the inherited template, whose quotas a new one would drop", () => {
+    const root = { ...onTeam, childtemplate: { maxapplications: 2 } };
+    expect(messagesOf(decode(root, inTeam))).toEqual(
+      only("of root, or in a full copy of that template in root.team"),
+    );
+  });
+
   test.each([
     [{ properties, childtemplate: { properties } }, byTag],
     [{ ...onTeam, childtemplate: { properties } }, inTeam],
