@@ -8,6 +8,7 @@ import { annotated, inGang, lastingJob, nodes, pod } from "../support/objects.js
 const cluster = new InstalledCluster({ hasControllers: true });
 const estimate = "ganger/run-time-limit-seconds";
 const deadline = (activeDeadlineSeconds) => ({ spec: { activeDeadlineSeconds } });
+const jobOf = (...parts) => lastingJob(...parts, { spec: { schedulerName: "ganger" } });
 const termsOf = ({ spec, metadata }) => [
   spec.activeDeadlineSeconds,
   metadata.annotations?.[estimate],
@@ -36,15 +37,15 @@ test("the policy caps the pods of jobs, and stops no backfill", async () => {
   await cluster.add(...nodes("a1 a2"));
 
   await cluster.start();
-  await cluster.add(lastingJob("long", 1, annotated({ [estimate]: "48h" })));
+  await cluster.add(jobOf("long", 1, annotated({ [estimate]: "48h" })));
   await cluster.untilBound("long", 1);
-  await cluster.add(lastingJob("wide", 2, inGang("wide", 2)));
+  await cluster.add(jobOf("wide", 2, inGang("wide", 2)));
   await until(async () => expect(await cluster.pods("wide")).toHaveLength(2));
   await cluster.untilPending((await cluster.pods("wide"))[0].metadata.name, /reserv/);
   // A job that states the maximum is held back. One that only the policy has capped is not.
   await cluster.add(pod("stated", deadline(259_200)));
   await cluster.untilPending("stated", /reserv/);
-  await cluster.add(lastingJob("capped", 1));
+  await cluster.add(jobOf("capped", 1));
   await cluster.untilBound("capped", 1);
   expect((await cluster.pods("capped")).map(termsOf)).toEqual([[259_200, "unknown"]]);
   for (const name of ["capped", "long"])
