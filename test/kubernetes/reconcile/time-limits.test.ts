@@ -24,6 +24,14 @@ async function besideDeadline(cluster, options, lagMs = 0) {
   return { long, wide: cluster.submit("b", "wide", { members: 3, runMs: hour }) };
 }
 
+function giveDeadlines(cluster, seconds) {
+  cluster.onChange = (pod) => {
+    if (pod.kind !== "Pod" || pod.spec.activeDeadlineSeconds) return;
+    pod.spec.activeDeadlineSeconds = seconds;
+    cluster.put(pod);
+  };
+}
+
 describe.each([
   ["a Job", {}],
   [
@@ -90,11 +98,7 @@ test.each([
   ["72h", undefined],
 ])("with one deadline for all pods and the estimate %s, a brief job has %s", (estimate, outcome) =>
   SimulatedCluster.run(3, async (cluster) => {
-    cluster.onChange = (pod) => {
-      if (pod.kind !== "Pod" || pod.spec.activeDeadlineSeconds) return;
-      pod.spec.activeDeadlineSeconds = 72 * 3600;
-      cluster.put(pod);
-    };
+    giveDeadlines(cluster, 72 * 3600);
     const annotations = { "ganger/run-time-limit-seconds": estimate };
     const submit = (team, name, runMs, members = 1) =>
       cluster.submit(team, name, { runMs, members, annotations });
@@ -113,3 +117,11 @@ test.each([
     ]).toEqual(["succeeded", []]);
   }),
 );
+
+test("a driver gets its executors in the minute before its deadline", () =>
+  SimulatedCluster.run(3, async (cluster) => {
+    giveDeadlines(cluster, 45);
+    const job = cluster.submit("a", "spark", { members: 3, hasDriver: true, runMs: 5000 });
+    await cluster.wait(40_000);
+    expect(job.outcome).toBe("succeeded");
+  }));

@@ -3,26 +3,30 @@
 
 import type { Millis } from "../../../core/base/time.js";
 import type { ClusterBook } from "../../cache/cluster-book.js";
-import type { Pod } from "../../cache/entries.js";
+import type { Application, Pod } from "../../cache/entries.js";
 import { startTimeOf } from "../pod-requests.js";
 
 /** The pods of one attempt are bound a little apart, and so are their deadlines. */
 const bindingSpreadMs = 60_000;
 
-/** If all bound pods have reached their deadline or are about to: when they should have stopped. */
-export function findExpiry(book: ClusterBook, pods: Iterable<Pod>): Millis | undefined {
-  let stoppedAt: Millis | undefined;
+/**
+ * When the bound pods of a gang should have stopped, if one pod has reached its deadline and the
+ * others are about to.
+ */
+export function findExpiry(
+  book: ClusterBook,
+  app: Application,
+  pods: Iterable<Pod> = app.members,
+): Millis | undefined {
+  let [stoppedAt, hasPassed] = [0, false];
   for (const { facts } of pods) {
     if (facts.nodeName === null) continue;
-    const deadline = startTimeOf(book, facts) + 1000 * (facts.activeDeadlineSeconds ?? Infinity);
+    const startedAt = startTimeOf(book, facts);
+    const deadline = startedAt + 1000 * (facts.activeDeadlineSeconds ?? Infinity);
     if (deadline > book.now + bindingSpreadMs) return undefined;
-    const graceMs = 1000 * (facts.terminationGracePeriodSeconds ?? 30);
-    stoppedAt = Math.max(stoppedAt ?? 0, deadline + graceMs);
+    // The times of pods are in whole seconds.
+    hasPassed ||= deadline <= book.now + 1000 || startedAt + 1000 < (app.expiredAt ?? 0);
+    stoppedAt = Math.max(stoppedAt, deadline + 1000 * (facts.terminationGracePeriodSeconds ?? 30));
   }
-  return stoppedAt;
-}
-
-/** Whether the attempt to which some pods belong has used up its time. */
-export function hasReachedDeadline(book: ClusterBook, pods: Iterable<Pod>): boolean {
-  return findExpiry(book, pods) !== undefined;
+  return hasPassed ? stoppedAt : undefined;
 }
