@@ -1,10 +1,12 @@
 import type { Request } from "../../core/contract/input.js";
 import { refusePlacement } from "../../core/flow/request/admit.js";
 import { lineageOf } from "../../core/flow/request/decide-leaf.js";
+import { warnOfMisnamedQuotas } from "../../core/model/idle-settings.js";
 import { boundOf } from "../../core/model/queue/dynamic-queue.js";
 import type { QueueSettings } from "../../core/model/queue/queue.js";
 import { parseTagResources } from "../../core/model/queue/tag-resources.js";
 import { recoveryPath } from "../../core/model/queue/tree.js";
+import { typesOf } from "../../core/model/resources/resources.js";
 import { isDeeplyEqual } from "../../core/model/resources/sparse/equality.js";
 import type { ClusterBook } from "../cache/cluster-book.js";
 import { type Application, firstOf } from "../cache/entries.js";
@@ -51,7 +53,10 @@ export function findIgnoredQuotas(book: ClusterBook, app: Application): readonly
   const shared = "is also used by another namespace";
   const guarantee = tags["namespace.resourceguaranteed"];
   const count = Number(tags["namespace.resourcemaxapps"] ?? 0);
+  const isAnnotated = tags["namespace.resourcequota"] ?? guarantee;
+  const misnamed = isAnnotated ? warnOfMisnamedQuotas(leaf, typesOf(book.partition.total)) : [];
   return [
+    ...[...new Set(misnamed)].map((text) => `${text} and in the namespace's annotations.`),
     differs(tags["namespace.resourcequota"], leaf.max) && ignored(fieldKeys.quota, shared),
     count > 0 && count !== leaf.maxApplications && ignored(fieldKeys.maxApplications, shared),
     lineageOf(book.partition, leaf.path).every(({ guaranteed }) =>

@@ -120,3 +120,11 @@ test("a quota of only zeros gives a warning, whose advice makes it apply", () =>
   cluster.patch("Namespace/guests", annotated({ [`${yunikorn}/namespace.quota`]: quota }));
   expect([bound(cluster.add(pod("p", inGuests)), "p"), cluster.warnings.length]).toEqual([0, 1]);
 });
+
+test("a quota on gpu beside nodes with nvidia.com/gpu gives a warning", () => {
+  const misnamed = JSON.parse(
+    JSON.stringify(namespace("guests", { quota: 8 })).replace("nvidia.com/", ""),
+  );
+  const cluster = clusterOf(byNamespace, misnamed, pod("p", inGuests));
+  expect(cluster.warnings).toEqual([expect.stringContaining('write "nvidia.com/gpu"')]);
+});
