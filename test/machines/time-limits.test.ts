@@ -21,7 +21,7 @@ test("a gang's new limit outlasts a killed scheduler, and a maximum ends a job",
   await run("submit --name train --members 2 --time 1h -- sleep 600");
   await expect.poll(train).toMatchObject({ state: "running" });
   await sleep(1100);
-  expect(await exit(1, "extend train --time 1s")).toContain("counts from the job's start");
+  expect(await exit(2, "extend train --time 1s")).toContain("counts from the job's start");
   expect(await run("extend train --time 2h")).toBe("");
   first.signal("SIGKILL");
   await first.exited;
@@ -29,11 +29,11 @@ test("a gang's new limit outlasts a killed scheduler, and a maximum ends a job",
   expect(await train()).toMatchObject({ state: "running", runTimeLimitMs: 7_200_000 });
   expect(await run("extend train --time 90m")).toContain("less time than before");
   await run("cancel train");
-  expect(await exit(1, "submit --time 1h -- true")).toContain("maximum of 2s");
+  expect(await exit(2, "submit --time 1h -- true")).toContain("maximum of 2s");
   const forgotten = start("submit --wait --name forgotten -- sleep 600");
   expect(await forgotten.exited).not.toBe(0);
   expect(forgotten.output).toMatch(/ends it after 2s.*pool's maximum run time of 2s/s);
-  expect(await exit(1, "extend forgotten --time 1h")).toContain("already ended");
+  expect(await exit(2, "extend forgotten --time 1h")).toContain("already ended");
 });
 
 test("by the guide, a script's program saves its checkpoint under timeout, and continues", async () => {
