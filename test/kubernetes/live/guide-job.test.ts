@@ -36,6 +36,10 @@ async function untilAll(phase: string): Promise<Json[]> {
   return list();
 }
 
+async function failAll(): Promise<void> {
+  for (const { metadata } of await untilAll("Running")) await endPod(cluster.bed, metadata.name);
+}
+
 test("the guide's Job keeps its nodes through two crashes, and runs next after a preemption", async () => {
   const { bed } = cluster;
   const [train, urgent] = [jobOf("train", 8), jobOf("urgent", 8, "root.owner")];
@@ -47,12 +51,20 @@ test("the guide's Job keeps its nodes through two crashes, and runs next after a
   await cluster.add(...[2, 4, 8].map((size) => jobOf(`later${size}`, size)));
   await until(async () => expect(await cluster.pods("later")).toHaveLength(14));
 
-  for (let crash = 0; crash < 2; crash++)
-    for (const { metadata } of await untilAll("Running")) await endPod(bed, metadata.name);
+  await failAll();
+  await failAll();
   await untilAll("Running");
   expect(await cluster.nodesOf("later")).toEqual([]);
 
+  // Without a known end, a gang reserves only after ten minutes, and smaller jobs may pass it before.
+  urgent.spec.activeDeadlineSeconds = 3600;
   await cluster.add(urgent);
+  // Unlike a kubelet, KWOK does not fail a deleted pod, and a Job with a podFailurePolicy waits for that.
+  await until(async () => {
+    for (const { metadata } of await untilAll("Running"))
+      expect(metadata.deletionTimestamp).toBeDefined();
+  });
+  await failAll();
   await cluster.untilBound("urgent", 8);
   for (const { metadata } of await untilAll("Pending"))
     await cluster.untilPending(metadata.name, /position 1 /);
