@@ -141,3 +141,18 @@ test("growsTogether must be a boolean", () => {
     "gang.growsTogether must be a boolean",
   );
 });
+
+test("B-57 a reclaim evicts a young task, and not a growing gang", () => {
+  const cluster = withGang(nodesOf(3, 8), { a: {}, b: { guaranteed: { gpu: 8 } } });
+  cluster.wait(10 * hour);
+  cluster.tasks("young", "a", 1, 8);
+  grow(cluster);
+  cluster.wait(12 * minute);
+  cluster.tasks("owner", "b", 1, 8);
+  cluster.wait(5 * minute);
+  expect([cluster.evicted, cluster.running("job"), cluster.running("owner")]).toEqual([
+    ["young"],
+    2,
+    1,
+  ]);
+});

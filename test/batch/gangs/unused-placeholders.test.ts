@@ -121,6 +121,11 @@ describe("B-05 a gang with a spare placeholder", () => {
       ).toBe("a b");
   });
 
+  test("survives the loss of the spare after a success", () => {
+    const shim = started().at(60, release("a", { succeeded: true }));
+    expect(shim.at(120, lose("n2")).at(3600).keys).toBe("b");
+  });
+
   test("is still released if a member stays lost", () => {
     expect(
       started()

@@ -150,3 +150,30 @@ test("a cancellation frees the held places before the last member has stopped", 
   await quiet();
   expect(pool.job("other1").state).toBe("running");
 });
+
+test("a gang keeps its machines if the pool restarts while two members stop", async () => {
+  const runs = [];
+  const start = ({ job }) => new Promise((_, fail) => runs.push({ job, fail }));
+  const options = {
+    start,
+    attach: start,
+    store: new MemoryStore(),
+    machines: machinesOf(3),
+    queues: queuesOf({ name: "a" }, { name: "b" }),
+  };
+  const { pool, clock } = await open(options);
+  await pool.submit({ id: "gang", queue: "root.a", members: 3, each, retries: 1 });
+  await pool.submit({ id: "other", queue: "root.b", each });
+  await pass(clock, 30 * minute);
+  runs[0].fail(new Error("exit code 1"));
+  await quiet();
+  await pool.close();
+
+  await open({ ...options, clock });
+  for (const { fail } of runs.splice(0).slice(-2)) {
+    fail(new Error("stopped"));
+    await pass(clock, 5000);
+  }
+  await pass(clock, minute, 5);
+  expect(runs.map(({ job }) => job)).toEqual(["gang", "gang", "gang"]);
+});

@@ -128,3 +128,15 @@ describe("when an owner reclaims one GPU from a Job of eight", () => {
     expect(await preempt(annotations)).toMatchObject({ outcome: "failed", hasAdvice });
   });
 });
+
+test("one role's wrong image gets no node blamed when its peer gives up", () =>
+  run(2, async (cluster) => {
+    cluster.kubelet = ({ spec }) => (spec.containers[0].image === "typo" ? registryDown : runs);
+    const job = cluster.submit("lab", "train", pair);
+    const [worker] = job.pods;
+    worker.spec.containers[0].image = "typo";
+    cluster.put(worker);
+    await cluster.wait(12 * minute);
+    expect(job.outcome).toBe("failed");
+    expect(cluster.messages.filter((text) => text.startsWith("FailedStart n"))).toEqual([]);
+  }));
