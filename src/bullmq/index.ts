@@ -24,7 +24,7 @@ export { type ProcessOptions, runProcess } from "../agent/run-process.js";
 export type { MachineStatus } from "../host/pool/machine-registry.js";
 export type { WithheldDevice } from "../host/pool/withheld-devices.js";
 export { type Agent, type AgentOptions, runAgent } from "./agent.js";
-export { type ClientOptions, connectPool, type PoolClient } from "./client.js";
+export { type ClientOptions, connectPool, type PoolClient, type PoolConnection } from "./client.js";
 export type { ConnectionOptions } from "./connection-options.js";
 export { bullmqExecutor, type ExecutorOptions } from "./executor.js";
 export type { JobFilter } from "./messages.js";
