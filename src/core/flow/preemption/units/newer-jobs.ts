@@ -31,14 +31,15 @@ export function withNewerJobs(rules: VictimRules, demand: Demand, now: Millis): 
   };
 }
 
-/** Among jobs of one instant, a requeued one has the latest sequence number, but keeps its key. */
+/**
+ * Among jobs of one instant, a requeued one has a later sequence number but an earlier key. Neither
+ * job is newer then, or a victim could evict its own preemptor.
+ */
 function isNewer(app: ApplicationEntry, other: ApplicationEntry): boolean {
   const keyOf = ({ submission, life }: ApplicationEntry) => submission.sortKey ?? life.submittedAt;
-  return (
-    (app.life.submittedAt - other.life.submittedAt ||
-      keyOf(app) - keyOf(other) ||
-      app.submission.sequence - other.submission.sequence) > 0
-  );
+  const laterByMs = app.life.submittedAt - other.life.submittedAt;
+  if (laterByMs !== 0) return laterByMs > 0;
+  return app.submission.sequence > other.submission.sequence && keyOf(app) >= keyOf(other);
 }
 
 /** Whether a unit would be within its guarantee without the jobs that it may evict in its leaf. */
