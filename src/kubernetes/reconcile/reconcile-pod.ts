@@ -9,6 +9,7 @@ import { refuseTypes } from "../cache/unknown-types.js";
 import { findNodeRefusal } from "../filters/node-refusal.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
 import { hasStaleFlavors } from "./flavors.js";
+import { findGrouperWait } from "./gangs/grouper-wait.js";
 import { allocation, ask, foreign, release, releaseForeign } from "./pod-requests.js";
 import { warnOfStraySettings } from "./stray-warnings.js";
 
@@ -86,6 +87,12 @@ function desiredState(book: ClusterBook, pod: Pod): Held {
   const { isDraining, blocker } = application.submission ?? {};
   if (isDraining || blocker || findNodeRefusal(book, facts) !== undefined) return nothing;
   if (!isSchedulable(book, pod)) return nothing;
+  const until = findGrouperWait(book, pod)?.until;
+  if (until != null) {
+    // Each timer reviews all members, so the pods of one second share it.
+    book.timers.add(application, 1000 * Math.ceil(until / 1000));
+    return nothing;
+  }
   pod.refusal = refuseTypes(book, facts.namespace, facts.resources);
   return pod.refusal === null ? { as: "ask" } : nothing;
 }

@@ -35,6 +35,17 @@ describe.each([
     expect(editAll(cluster.add(group({ minMember: 4 })), inGroup).nodesOf("p")).toBe(bound);
   });
 
+  test.each([
+    ["is grouped", inGroup, ""],
+    ["stays alone", {}, "a5"],
+  ])("wait also beside bound pods of their owner: a replacement %s", (_, edit, node) => {
+    const later = { metadata: { creationTimestamp: "1970-01-01T00:00:05Z" } };
+    const cluster = waitingOn("a1 a2 a3 a4 a5").wait(1).patch("Pod/p-0", make.terminating);
+    cluster.add(group({ minMember: 4 }), pod("next", ofJob, created, later)).wait(3999);
+    expect(cluster.pending("next").sentence).toContain(grouper);
+    expect(cluster.patch("Pod/next", edit).wait(1000).nodesOf("next")).toBe(node);
+  });
+
   test("start singly after that", () => {
     expect(waitingOn("a1 a2").wait(1).nodesOf("p")).toBe("a1 a2");
   });

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { guideJob } from "../support/guide-job.js";
-import { namespaceWith } from "../support/objects.js";
+import { gpu, namespaceWith } from "../support/objects.js";
 import { hour, type Job, minute, SimulatedCluster } from "../support/simulated-cluster.js";
 
 const pair = { ...guideJob, members: 2, runMs: 3 * hour };
@@ -85,4 +85,35 @@ test("nor after the gang has succeeded without a preempted surplus member", () =
     await cluster.wait(minute);
     cluster.submit("lab", "train", { ...pair, members: 3 });
     expect(await listSuccesses(cluster)).toBe("waits1 waits2 train");
+  }));
+
+test.each(["a preemption", "the loss of its pods"])(
+  "a gang runs next after %s, in a queue that it has named and created",
+  (fault) =>
+    SimulatedCluster.run(2, async (cluster) => {
+      cluster.onChange = (object) => {
+        if (object.kind !== "PodGroup" || object.spec.queue) return;
+        object.spec.queue = "lab";
+        cluster.put(object);
+      };
+      const train = await fill(cluster);
+      if (fault === "a preemption") await reclaim(cluster);
+      else for (const pod of [...train.pods]) cluster.deletePod(pod, 0);
+      expect(await listSuccesses(cluster)).toBe("train waits1 waits2");
+    }),
+);
+
+test("a victim does not evict its preemptor of the same second as newer", () =>
+  SimulatedCluster.run(4, async (cluster) => {
+    cluster.setQueues(`partitions: [{ name: default, placementrules: [{ name: tag, value: namespace }],
+      queues: [{ name: root, submitacl: "*", queues: [{ name: lab,
+        resources: { guaranteed: { ${gpu}: 32 } }, properties: { preemption.withinqueue: newer } }] }] }]`);
+    cluster.submit("lab", "first", { ...pair, runMs: 20 * minute });
+    await cluster.wait(minute);
+    const large = cluster.submit("lab", "large", { ...pair, members: 4 });
+    const annotations = { ...pair.annotations, "ganger/run-time-limit-seconds": "60" };
+    const small = cluster.submit("lab", "small", { ...pair, annotations });
+    expect(await listSuccesses(cluster)).toBe("first large small");
+    const wasInterrupted = ({ ranMs }: Job) => ranMs > 0;
+    expect([large, small].map(wasInterrupted)).toEqual([false, true]);
   }));
