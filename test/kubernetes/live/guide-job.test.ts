@@ -56,8 +56,6 @@ test("the guide's Job keeps its nodes through two crashes, and runs next after a
   await untilAll("Running");
   expect(await cluster.nodesOf("later")).toEqual([]);
 
-  // Without a known end, a gang reserves only after ten minutes, and smaller jobs may pass it before.
-  urgent.spec.activeDeadlineSeconds = 3600;
   await cluster.add(urgent);
   // Unlike a kubelet, KWOK does not fail a deleted pod, and a Job with a podFailurePolicy waits for that.
   await until(async () => {

@@ -60,16 +60,19 @@ test("a single pod goes behind the backlog", () =>
 test.each([
   ["the gang has restarted", 10 * minute, 10 * minute],
   ["an hour has passed", 3 * hour, hour],
-])("a new job of the same name gets no position once %s", (_, urgentMs, waitMs) =>
-  SimulatedCluster.run(2, async (cluster) => {
-    const train = await fill(cluster);
-    await reclaim(cluster, urgentMs);
-    await cluster.wait(waitMs);
-    cluster.end(train, "deleted");
-    await cluster.wait(minute);
-    cluster.submit("lab", "train", pair);
-    expect(await listSuccesses(cluster)).toBe("waits1 waits2 train");
-  }),
+  ["its Job is another", hour, minute, "Job"],
+])(
+  "a new job of the same name gets no position once %s",
+  (_, urgentMs, waitMs, kind = "TrainingJob") =>
+    SimulatedCluster.run(2, async (cluster) => {
+      const train = await fill(cluster);
+      await reclaim(cluster, urgentMs);
+      await cluster.wait(waitMs);
+      cluster.end(train, "deleted");
+      await cluster.wait(minute);
+      cluster.submit("lab", "train", { ...pair, kind });
+      expect(await listSuccesses(cluster)).toBe("waits1 waits2 train");
+    }),
 );
 
 test("nor after the gang has succeeded without a preempted surplus member", () =>
@@ -116,4 +119,15 @@ test("a victim does not evict its preemptor of the same second as newer", () =>
     expect(await listSuccesses(cluster)).toBe("first large small");
     const wasInterrupted = ({ ranMs }: Job) => ranMs > 0;
     expect([large, small].map(wasInterrupted)).toEqual([false, true]);
+  }));
+
+test("a preempted gang reserves at once, so that no smaller job takes its nodes one by one", () =>
+  SimulatedCluster.run(2, async (cluster) => {
+    cluster.put(namespaceWith("owner", { guaranteed: 16 }));
+    cluster.submit("lab", "train", pair);
+    await cluster.wait(minute);
+    cluster.submit("lab", "small", { runMs: 3 * hour });
+    for (const minutes of [3, 4])
+      cluster.submit("owner", `urgent${minutes}`, { runMs: minutes * minute });
+    expect(await listSuccesses(cluster)).toBe("train small");
   }));
