@@ -27,6 +27,7 @@ test.each([
   ["submit --array 0-999999999 -- x", "at most 1000 runs"],
   ["extend train", "--time"],
   ["extend train --time 0s", "--time"],
+  ["extend train --time +2h", "the whole limit"],
   ["serve --max-time 3", "--max-time"],
   ["priority train high", "the priority must be a whole number"],
   ["serve --fair-share --queues queues.yaml", "cannot be used with --queues"],

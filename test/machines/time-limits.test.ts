@@ -6,6 +6,7 @@ import { Folder } from "../support/folder.js";
 import { blockIn, readPage, sectionNamed } from "../support/markdown.js";
 import { poolCommand } from "./pool-command.js";
 import { startPostgres } from "./servers.mjs";
+import { userPool } from "./user-pool.js";
 
 const folder = new Folder();
 
@@ -34,6 +35,17 @@ test("a gang's new limit outlasts a killed scheduler, and a maximum ends a job",
   expect(await forgotten.exited).not.toBe(0);
   expect(forgotten.output).toMatch(/ends it after 2s.*pool's maximum run time of 2s/s);
   expect(await exit(2, "extend forgotten --time 1h")).toContain("already ended");
+});
+
+test("a limit that one run has passed changes no run of its array", async () => {
+  const { run, exit, submit } = await userPool(folder, "--cpus 1");
+  await submit("--name sweep --array 0-2 --time 1h", "sleep 600");
+  await sleep(1100);
+  expect(await exit(2, "extend sweep --time 1s")).toContain("counts from the job's start");
+  const limits = async () => JSON.parse(await run("jobs --json")).map((job) => job.runTimeLimitMs);
+  expect(await limits()).toEqual(Array(3).fill(3_600_000));
+  await run("extend sweep --time 2h");
+  expect(await limits()).toEqual(Array(3).fill(7_200_000));
 });
 
 test("by the guide, a script's program saves its checkpoint under timeout, and continues", async () => {
