@@ -38,3 +38,13 @@ test("the file of expectations is the one that docs/guides/troubleshooting.md sh
   const file = readFileSync(join(docs, "examples/cluster/expectations.yaml"), "utf8");
   expect(page).toContain(`\`\`\`yaml\n${file}\`\`\``);
 });
+
+test.each(["queues", "default-queues"])(
+  "the export names the ConfigMap of the chart's %s",
+  (name) => {
+    const template = readFileSync(join(docs, `kubernetes/chart/templates/${name}.yaml`), "utf8");
+    expect(/kubectl get configmap .*/.exec(page)[0]).toContain(
+      /name: (yunikorn-\w+)/.exec(template)[1],
+    );
+  },
+);

@@ -56,7 +56,7 @@ export function findIgnoredPriority(book: ClusterBook, pods: Iterable<Pod>): str
     if ((book.priorities.get(name) ?? facts.priority) <= facts.priority) continue;
     return (
       `PodGroup ${quote(facts.podGroup)}: the priority class ${quote(name)} is ignored, because ` +
-      "a group cannot raise the priority of its pods. Set priorityClassName on them."
+      "a group cannot raise the priority of its pods. Create the job again with priorityClassName on them."
     );
   }
   return undefined;

@@ -72,17 +72,17 @@ export function warnOfPartialStarts(book: ClusterBook): void {
 function causeOf(book: ClusterBook, pod: PodFacts): string {
   const { labels, schedulerName, originalScheduler = "" } = pod;
   if (gangSchedulers.includes(originalScheduler))
-    return `Its pods no longer name ${originalScheduler}, so it needs a PodGroup of its own.`;
+    return `Its pods no longer name ${originalScheduler}, so create it again with a PodGroup of its own.`;
   if (schedulerName === "kai-scheduler" || "kai.scheduler/queue" in labels)
     return "KAI's pod grouper, which creates the PodGroup, does not seem to be running.";
   if ("kueue.x-k8s.io/podset" in labels)
-    return "Kueue has admitted it by quota alone. Add a PodGroup or task groups.";
+    return "Kueue has admitted it by quota alone. Create it again with a PodGroup or task groups.";
   if ("kueue.x-k8s.io/queue-name" in labels || book.jobs.get(jobKeyOf(pod))?.kueueQueue)
     return "It names a Kueue queue, but Kueue does not seem to be running.";
   if (schedulerName === "volcano")
     return "Neither its operator nor Volcano's controller has created a PodGroup.";
   return (
-    "Add a PodGroup or task groups, or turn on gang scheduling in its operator. " +
+    "Create it again with a PodGroup or task groups, or with gang scheduling on in its operator. " +
     "A queue label of Kueue or KAI on the workload has no effect unless they are running."
   );
 }

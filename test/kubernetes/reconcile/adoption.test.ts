@@ -226,7 +226,7 @@ describe.each([
     const objects = [volcanoGroup({ minMember: 2 }), pod("old", inVolcano, ofVolcano)];
     const cluster = move(clusterOf(32, objects)).add(pod("new", inVolcano));
     expect(cluster.pending("new").sentence).toContain(
-      '1 of 2 members; member "old" belongs to "volcano"',
+      '1 of 2 members; member "old" belongs to "volcano": suspend and resume its Job',
     );
     expect(bound(cluster.delete("Pod/old").add(pod("newer", inVolcano)), "new")).toBe(2);
   });

@@ -104,3 +104,15 @@ test.for([
   expect(countTold()).toBeLessThan(200);
   expect(countTold()).toBe(200);
 });
+
+test("a running service that is marked as a job counts as one only once it is created again", () => {
+  const cluster = besideGang(ownedBy("StatefulSet"));
+  cluster.patch("Pod/first", marked("false")).patch("Pod/second", marked("false")).wait(hour);
+  expect(cluster.pending("train-0").sentence).toContain("must be created again");
+  const owner = { kind: "StatefulSet", name: "x", uid: "new", controller: true };
+  cluster.add(
+    pod("third", container(1), marked("false"), { metadata: { ownerReferences: [owner] } }),
+  );
+  cluster.delete("Pod/first", "Pod/second").wait(hour);
+  expect(cluster.pending("train-0").sentence).toContain("holds a reservation");
+});
