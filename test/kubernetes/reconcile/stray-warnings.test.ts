@@ -49,7 +49,7 @@ test.each<[RegExp, Json[]]>([
   [/batch-min-member .* PodGroup/, train(annotated({ "kai.scheduler/batch-min-member": "2" }))],
   [/max.cpu .*namespace.quota/, [olderQuota("cpu"), ...train({})]],
   [/max.memory .*namespace.quota/, [olderQuota("memory"), ...train({})]],
-  [/allow-preemption .* PriorityClass/, train({}, spared)],
+  [/allow-preemption .* PriorityClass before/, train({}, spared)],
   [
     /TimeoutSeconds.*TimeoutInSeconds/,
     train({}, make.inGang("train", 2), timeout("placeholderTimeoutSeconds")),
@@ -116,4 +116,28 @@ test("a Job that is seen after its pending pods gives an event", () => {
   expect(new ObjectCluster(pods).add(own).warnings).toEqual([
     expect.stringContaining("queue-name"),
   ]);
+});
+
+test.each([
+  ["before", "other"],
+  ["after", "safe"],
+])("if a PriorityClass is annotated %s its pod starts, the victim is %s", (when, victim) => {
+  const safe = object(
+    "scheduling.k8s.io/v1",
+    "PriorityClass",
+    "safe",
+    { value: 0 },
+    when === "before" ? spared : {},
+  );
+  const cluster = clusterOf([
+    safe,
+    make.namespaceWith("owner", { guaranteed: 8 }),
+    make.pod("other"),
+  ]).wait(3_600_000);
+  cluster.add(make.pod("safe", { spec: { priorityClassName: "safe" } })).wait(3_600_000);
+  cluster
+    .patch("PriorityClass/safe", spared)
+    .add(make.pod("urgent", make.inNamespace("owner")))
+    .wait(60_000);
+  expect(cluster.evicted).toEqual([victim]);
 });
