@@ -452,7 +452,9 @@ describe("input that is not read is named", () => {
 
   test("but not the keys that the readers of jobs apply", () => {
     const sources = readdirSync("src/kubernetes", { recursive: true, encoding: "utf8" })
-      .filter((file) => /(?<!ignored-keys|stray-settings|unsupported|unused-settings)\.ts$/.test(file))
+      .filter((file) =>
+        /(?<!ignored-keys|stray-settings|unsupported|unused-settings)\.ts$/.test(file),
+      )
       .map((file) => readFileSync(`src/kubernetes/${file}`, "utf8"));
     const keys =
       sources

@@ -19,7 +19,8 @@ export function warnOfDynamicLeaves(
     const problem = `dynamic queues below ${path} do not inherit ${name}`;
     // A new template would replace the inherited one whole, with its quotas.
     const owner = lineage.find(({ queue }) => queue.template)?.path ?? path;
-    const copy = owner === path ? "" : ` of ${owner}, or in a full copy of that template in ${path}`;
+    const copy =
+      owner === path ? "" : ` of ${owner}, or in a full copy of that template in ${path}`;
     warn("WARN_PROPERTY_NAME", place, `${problem}; set it in childtemplate.properties${copy}`);
   }
 }
