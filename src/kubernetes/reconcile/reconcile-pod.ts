@@ -24,6 +24,7 @@ export function reconcilePod(book: ClusterBook, pod: Pod): readonly Request[] {
   // The core places a privileged DaemonSet pod on a drained node by itself.
   if (book.cordons.track(pod, due.as === "ask" && grantedNodeOf(book, facts) === null))
     for (const node of book.cordons.nodes) book.dirty.nodes.add(node);
+  if (book.edits && "nodeName" in due && !isAlike(pod.sent, facts)) book.edits.addPod(pod);
   const requests = differenceTo(book, pod, due);
   pod.isStale = false;
   // The core learns the new size of a placed pod once that is bound.
