@@ -111,6 +111,13 @@ describe("exports", () => {
     expect(explain(pods, "nodes-one-missing.json").stderr).toMatch(/lacks 1 node .*"gpu-1"/);
   });
 
+  test("an export with too many objects says how to split it", slow, () => {
+    expect(streamObjects([`{"items":[${"{},".repeat(300_000)}{}]}`])).toEqual({
+      ok: false,
+      message: expect.stringMatching(/pods alone, with --field-selector .* with the nodes/),
+    });
+  });
+
   test("a streamed export gives the same answer", slow, () => {
     const read = readObjects(readFileSync(pods, "utf8"));
     const list = JSON.stringify({ items: read.ok ? read.objects : [], kind: "List" });

@@ -102,5 +102,8 @@ export function warnOfMissingDevices(objects: readonly KubernetesObject[]): read
   if (pods.length === 0 || hasAll) return [];
   const all = "pods,deviceclasses,resourceslices,resourceclaims,resourceclaimtemplates";
   const command = `kubectl get ${all} --all-namespaces -o yaml`;
-  return [`some pods have resource claims, but the export lacks objects for them; use: ${command}`];
+  return [
+    "some pods have resource claims, but the export lacks objects for them; " +
+      `add to its kinds, as in: ${command}`,
+  ];
 }

@@ -213,7 +213,9 @@ export class OfflineCluster {
     if (formats.length === 0) return [];
     const kinds = ["pods", ...podGroupResources(formats)].join(",");
     const command = `kubectl get ${kinds} --all-namespaces -o yaml`;
-    return [`some pods name a PodGroup that is not in the export; use: ${command}`];
+    return [
+      `some pods name a PodGroup that is not in the export; add to its kinds, as in: ${command}`,
+    ];
   }
 
   /** Volcano keeps its backlog as Pending PodGroups, whose controllers create no pods. */

@@ -39,7 +39,9 @@ export function streamObjects(chunks: Iterable<string>): ObjectsRead {
     items.push(JSON.parse(JSON.stringify(withoutNulls(item))));
   });
   if (items.length > maxObjects) {
-    const remedy = "leave out finished pods with --field-selector status.phase!=Succeeded";
+    const remedy =
+      "export the pods alone, with --field-selector status.phase!=Succeeded, " +
+      "and other kinds together with the nodes";
     return { ok: false, message: `has more than ${maxObjects} objects; ${remedy}` };
   }
   if (!read.ok) return read;

@@ -76,6 +76,25 @@ test("an export without its PodGroups says how to add them", () => {
   );
 });
 
+test("the warnings on PodGroups and on claims do not replace each other's kinds", () => {
+  const resourceClaims = [{ name: "gpu", resourceClaimName: "gpu" }];
+  const { stderr } = explain(pod("x", inPodGroup("g"), { spec: { resourceClaims } }));
+  for (const kind of ["podgroups", "deviceclasses"])
+    expect(stderr).toContain(`add to its kinds, as in: kubectl get pods,${kind}`);
+});
+
+test("PodGroups may be exported with the nodes, so that a field selector applies only to pods", () => {
+  const list = (name: string, items: Json[]) =>
+    folder.file(name, JSON.stringify({ kind: "List", items }));
+  const { stdout, stderr } = ganger(
+    "explain",
+    ...["--nodes", list("nodes", [...nodes("a1 b1"), podGroup("g", 2)])],
+    ...["--pods", list("pods", pods("x", 2, inPodGroup("g")))],
+    ...["--queues", folder.file("queues", queueFile)],
+  );
+  expect([stdout, stderr]).toEqual([expect.stringContaining("starts at once"), ""]);
+});
+
 test("a JobSet is expected to wait if one of its Jobs waits", () => {
   const replicatedJobs = [{ name: "a", replicas: 2, template: { spec: { template: pod("p") } } }];
   const expectations = {
