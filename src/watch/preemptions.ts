@@ -26,7 +26,7 @@ export const preemptionCauses: Readonly<Record<Preemption["rule"], string>> = {
   guarantee: "its queue is below its guarantee",
   "fair-share": "its queue is below its fair share",
   consolidation: "this pod is moved to make space for it",
-  priority: "it has a higher priority",
+  priority: "it has a higher priority or, under preemption.withinqueue: newer, is older",
   "required-node": "it can run only on this node",
   quota: "the queue is above its maximum",
   "degraded-gang": "the gang stayed below its minimum for its whole grace period",
