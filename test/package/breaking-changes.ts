@@ -143,7 +143,10 @@ export class BreakingChanges {
       else if (way === "output") this.found.add(`${path}.${field.name} is removed`);
       else this.inputChanges.set(`${path}.${field.name} is removed`, old);
     }
-    for (const { name, flags } of way === "input" ? next.getProperties().filter(isPublic) : []) {
+    // Only the library can make an instance of a class with private fields.
+    const isBuiltByCaller =
+      way === "input" && !old.getProperties().some(({ name }) => name === "#private");
+    for (const { name, flags } of isBuiltByCaller ? next.getProperties().filter(isPublic) : []) {
       if (flags & ts.SymbolFlags.Optional || old.getProperty(name)) continue;
       this.inputChanges.set(`${path}.${name} is now required`, old);
     }
