@@ -3,10 +3,8 @@ import { readFileSync } from "node:fs";
 import { dump, load } from "js-yaml";
 import { expect, test } from "vitest";
 import type { Json } from "../kubernetes/bed/api.js";
-import { guideJob } from "../kubernetes/support/guide-job.js";
 import { annotated, gpu, merge, object, yunikorn } from "../kubernetes/support/objects.js";
 import {
-  ApiError,
   hour,
   type Job,
   minute,
@@ -124,24 +122,3 @@ test("a gang evicts a newer job that ran before withinqueue was set", () =>
     expect(cluster.running(wide)).toBe(8);
     expect(JSON.stringify(victim.status)).toContain("withinqueue: newer, is older");
   }));
-
-test.each([
-  [500, "next backlog"],
-  [403, "backlog next"],
-])("after one binding fails with %i, the jobs end in the order: %s", (status, order) =>
-  besideGang({}, async (cluster) => {
-    let bindings = 0;
-    cluster.admit = (write) => {
-      if (write === "binding" && ++bindings === 5) throw new ApiError(status, "no");
-    };
-    const jobs = [cluster.submit("vision", "next", { ...guideJob, ...gang, runMs: hour })];
-    await cluster.wait(minute);
-    jobs.push(cluster.submit("vision", "backlog", { runMs: hour }));
-    const ended = new Set<string>();
-    for (let hours = 0; hours < 4; hours++) {
-      await cluster.wait(hour);
-      for (const { name, outcome } of jobs) if (outcome === "succeeded") ended.add(name);
-    }
-    expect([...ended].join(" ")).toBe(order);
-  }),
-);

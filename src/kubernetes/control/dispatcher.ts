@@ -26,7 +26,7 @@ export interface DispatchOptions {
   readonly signal: AbortSignal;
 }
 
-type Refusal = Pick<Denial, "action" | "reason" | "isOutdated">;
+type Refusal = Pick<Denial, "action" | "reason" | "isOutdated" | "isGangSent">;
 
 /** For this long after a denied binding, the bindings of each gang are dry-run first. */
 const dryRunPeriodMs = 60 * 60_000;
@@ -90,7 +90,7 @@ export class Dispatcher {
     await Promise.all(
       bindings.map(async (action) => {
         const refusal = await this.run(action, plannedAt);
-        if (refusal !== undefined) this.deny([refusal], []);
+        if (refusal !== undefined) this.deny([{ ...refusal, isGangSent: true }], []);
       }),
     );
   }

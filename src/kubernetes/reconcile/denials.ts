@@ -3,7 +3,7 @@ import { type ClusterBook, markDirty, markStale } from "../cache/cluster-book.js
 import { nothing, type Pod } from "../cache/entries.js";
 import { isWanted } from "../cache/is-wanted.js";
 import { everyNode } from "../cache/node-refusals.js";
-import { isBinding } from "../cache/pod-state.js";
+import { isBinding, isPlaced, isRunning } from "../cache/pod-state.js";
 import { scopesOf } from "../filters/refused-nodes.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
 import { release } from "./pod-requests.js";
@@ -26,8 +26,16 @@ export function applyDenial(book: ClusterBook, denial: Denial): void {
   if (!isOutdated && isWanted(book, action)) avoidRepeat(book, denial);
   for (const each of [action, ...unsent]) {
     const pod = "pod" in each && isWanted(book, each) && book.pods.get(each.pod.uid);
-    if (pod) unplace(book, pod);
+    if (pod && isBinding(pod)) askAnew(book, pod, !isOutdated && hasBoundPeer(book, pod, denial));
   }
+}
+
+/** A binding cannot be undone, so such a peer would be evicted if other work took the pod's node. */
+function hasBoundPeer(book: ClusterBook, pod: Pod, { isGangSent }: Denial): boolean {
+  if (!pod.application?.isGang) return false;
+  const isBound = isGangSent ? isPlaced : isRunning;
+  for (const peer of pod.application.members) if (peer !== pod && isBound(book, peer)) return true;
+  return false;
 }
 
 /**
@@ -113,8 +121,8 @@ export function unplace(book: ClusterBook, pod: Pod): void {
 }
 
 /** Releases a pod's ask or allocation, so that its next reconciliation sends a new ask. */
-export function askAnew(book: ClusterBook, pod: Pod): void {
-  book.answers.push(release(pod));
+export function askAnew(book: ClusterBook, pod: Pod, keepsPlace = false): void {
+  book.answers.push({ ...release(pod), ...(keepsPlace && { replacementExpected: true }) });
   pod.held = nothing;
   markDirty(book, pod);
 }

@@ -1,0 +1,54 @@
+// A gang of eight starts on eight nodes, with a backlog behind it, and some of its bindings fail.
+import { expect, test } from "vitest";
+import { ApiError, hour, minute, SimulatedCluster } from "../support/simulated-cluster.js";
+
+/** Returns the minutes from the gang's turn to each job's start, and the pods that the gang lost. */
+const run = (status: number, fails: (binding: number, ms: number) => boolean, options = {}) =>
+  SimulatedCluster.run(8, async (cluster) => {
+    cluster.submit("first", "first", { members: 8, runMs: hour });
+    const turnAt = Date.now() + hour;
+    await cluster.wait(15 * minute);
+    let bindings = 0;
+    cluster.admit = (write, namespace) => {
+      if (write === "binding" && namespace === "vision" && fails(++bindings, Date.now() - turnAt))
+        throw new ApiError(status, "no");
+    };
+    const gang = cluster.submit("vision", "gang", { members: 8, runMs: hour, ...options });
+    await cluster.wait(15 * minute);
+    const backlog = cluster.submit("speech", "backlog", { runMs: 2 * hour });
+    await cluster.wait(6 * hour);
+    for (const { name, outcome } of cluster.jobs) expect(outcome, name).toBe("succeeded");
+    const startOf = ({ waitedUntil }) => Math.floor((waitedUntil - turnAt) / minute);
+    return { gang: startOf(gang), backlog: startOf(backlog), losses: gang.losses };
+  });
+
+test.each([
+  [500, [5]],
+  [403, [1]],
+  [403, [5]],
+  [403, [8]],
+  [403, [2, 3, 7]],
+])("a gang keeps its nodes after status %i for the bindings %j", async (status, failed) => {
+  const result = await run(status, (binding) => failed.includes(binding));
+  expect(result).toEqual({ gang: 0, backlog: 60, losses: 0 });
+});
+
+test("a gang with placeholder pods keeps the node of a denied worker", async () => {
+  const result = await run(403, (binding) => binding === 5, { hasDriver: true });
+  expect(result).toEqual({ gang: 0, backlog: 60, losses: 0 });
+});
+
+test("a partly bound gang keeps its nodes while its retries are denied for a minute", async () => {
+  const result = await run(403, (binding, ms) => binding > 5 && ms < minute);
+  expect(result).toEqual({ gang: 1, backlog: 61, losses: 0 });
+});
+
+test.each([0, 5])(
+  "a gang that is denied for an hour after %i bindings frees its nodes within the grace period",
+  async (bound) => {
+    const fails = (binding: number, ms: number) => binding > bound && ms < hour;
+    const { backlog, losses } = await run(403, fails, { retries: 20 });
+    expect(backlog).toBeLessThanOrEqual(5);
+    expect(losses).toBe(bound);
+  },
+);
