@@ -6,6 +6,7 @@ import { everyNode } from "../cache/node-refusals.js";
 import { isBinding, isPlaced, isRunning } from "../cache/pod-state.js";
 import { scopesOf } from "../filters/refused-nodes.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
+import { sizeOf } from "./gangs/minimum.js";
 import { release } from "./pod-requests.js";
 
 /** What was denied is tried again this long after the latest denial. */
@@ -24,18 +25,28 @@ const refusedWrites = {
 export function applyDenial(book: ClusterBook, denial: Denial): void {
   const { action, unsent, isOutdated } = denial;
   if (!isOutdated && isWanted(book, action)) avoidRepeat(book, denial);
+  // Behind a webhook that is down, the job pauses for minutes, and its nodes would stay idle.
+  const mayHold = !isOutdated && !isWebhookDown(denial.reason);
   for (const each of [action, ...unsent]) {
     const pod = "pod" in each && isWanted(book, each) && book.pods.get(each.pod.uid);
-    if (pod && isBinding(pod)) askAnew(book, pod, !isOutdated && hasBoundPeer(book, pod, denial));
+    if (pod && isBinding(pod)) askAnew(book, pod, mayHold && isNeededByPeers(book, pod, denial));
   }
 }
 
-/** A binding cannot be undone, so such a peer would be evicted if other work took the pod's node. */
-function hasBoundPeer(book: ClusterBook, pod: Pod, { isGangSent }: Denial): boolean {
-  if (!pod.application?.isGang) return false;
+/**
+ * Whether a gang is bound in part, and needs a denied pod for its minimum. A binding cannot be undone,
+ * so the bound members would be evicted if other work took the pod's node.
+ */
+function isNeededByPeers(book: ClusterBook, pod: Pod, { isGangSent }: Denial): boolean {
+  const { members = [], submission } = pod.application ?? {};
+  if (!submission?.plan) return false;
   const isBound = isGangSent ? isPlaced : isRunning;
-  for (const peer of pod.application.members) if (peer !== pod && isBound(book, peer)) return true;
-  return false;
+  const peers = [...members].filter((peer) => peer !== pod && isBound(book, peer));
+  return peers.length > 0 && peers.length < sizeOf(submission.plan.gang);
+}
+
+function isWebhookDown(reason: string): boolean {
+  return reason.includes("failed calling webhook");
 }
 
 /**
@@ -43,7 +54,7 @@ function hasBoundPeer(book: ClusterBook, pod: Pod, { isGangSent }: Denial): bool
  * for that long, so from the second job on its whole namespace pauses.
  */
 function avoidRepeat(book: ClusterBook, { action, reason }: Denial): void {
-  const isDown = reason.includes("failed calling webhook");
+  const isDown = isWebhookDown(reason);
   if (action.kind === "createPlaceholder") {
     const text = `the API server refuses a placeholder pod of its gang: ${reason}`;
     backOff(book, action.owner.applicationID, text);

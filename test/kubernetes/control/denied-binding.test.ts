@@ -11,7 +11,7 @@ const run = (status: number, fails: (binding: number, ms: number) => boolean, op
     let bindings = 0;
     cluster.admit = (write, namespace) => {
       if (write === "binding" && namespace === "vision" && fails(++bindings, Date.now() - turnAt))
-        throw new ApiError(status, "no");
+        throw new ApiError(status, status === 500 ? "failed calling webhook" : "denied");
     };
     const gang = cluster.submit("vision", "gang", { members: 8, runMs: hour, ...options });
     await cluster.wait(15 * minute);
@@ -52,3 +52,11 @@ test.each([0, 5])(
     expect(losses).toBe(bound);
   },
 );
+
+test.each([
+  ["a webhook that is down", 500, {}],
+  ["denied surplus members", 403, { minMember: 2, quorum: 2 }],
+])("no node stays idle for %s", async (_, status, options) => {
+  const fails = (binding: number, ms: number) => binding > 2 && ms < 10 * minute;
+  expect((await run(status, fails, options)).backlog).toBe(0);
+});
