@@ -39,7 +39,7 @@ export interface Denial {
   readonly reason: string;
   /** Bindings of the same gang that were not sent because of it. */
   readonly unsent: readonly Action[];
-  /** The other bindings of its gang were sent too, and may succeed. */
+  /** The other bindings of its gang were sent too, and may succeed. @internal */
   readonly isGangSent?: boolean;
   /** The binding was not refused, but is out of date: the pod no longer fits its node. */
   readonly isOutdated?: boolean | undefined;
