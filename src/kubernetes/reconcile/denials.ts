@@ -27,10 +27,13 @@ export function applyDenial(book: ClusterBook, denial: Denial): void {
   if (!isOutdated && isWanted(book, action)) avoidRepeat(book, denial);
   // Behind a webhook that is down, the job pauses for minutes, and its nodes would stay idle.
   const mayHold = !isOutdated && !isWebhookDown(denial.reason);
-  for (const each of [action, ...unsent]) {
-    const pod = "pod" in each && isWanted(book, each) && book.pods.get(each.pod.uid);
-    if (pod && isBinding(pod)) askAnew(book, pod, mayHold && isNeededByPeers(book, pod, denial));
-  }
+  const pods = [action, ...unsent].flatMap((each) =>
+    "pod" in each && isWanted(book, each) ? (book.pods.get(each.pod.uid) ?? []) : [],
+  );
+  // The pods are of one gang, so the answer for the first holds for all.
+  const first = pods.find(isBinding);
+  const keepsPlace = mayHold && first !== undefined && isNeededByPeers(book, first, denial);
+  for (const pod of pods) unplace(book, pod, keepsPlace);
 }
 
 /**
@@ -127,8 +130,8 @@ function countDenied(
 }
 
 /** Releases the allocation of a pod that will not be bound. The pod then asks again. */
-export function unplace(book: ClusterBook, pod: Pod): void {
-  if (isBinding(pod)) askAnew(book, pod);
+export function unplace(book: ClusterBook, pod: Pod, keepsPlace = false): void {
+  if (isBinding(pod)) askAnew(book, pod, keepsPlace);
 }
 
 /** Releases a pod's ask or allocation, so that its next reconciliation sends a new ask. */
