@@ -156,3 +156,34 @@ test("B-57 a reclaim evicts a young task, and not a growing gang", () => {
     1,
   ]);
 });
+
+describe("a member that takes longer to stop than the grace period", () => {
+  function stopSlowly(cluster, outcome) {
+    const { live } = cluster.jobs.get("job");
+    const member = { applicationID: "job", allocationKey: "job-0" };
+    const place = { taskGroupName: "g0", nodeID: live.get("job-0"), resourcePerAlloc: { gpu: 8 } };
+    cluster.send([{ kind: "allocation", ...member, ...place, stopsAt: cluster.now + 15 * minute }]);
+    cluster.wait(15 * minute);
+    live.delete("job-0");
+    cluster.send([
+      { kind: "releaseAllocation", ...member, terminationType: "STOPPED_BY_RM", ...outcome },
+    ]);
+  }
+
+  test("is replaced in a gang that has grown", () => {
+    const cluster = withGang(nodesOf(4, 8));
+    grow(cluster);
+    stopSlowly(cluster, { replacementExpected: true });
+    cluster.send([cluster.ask(cluster.jobs.get("job"), { size: { gpu: 8 }, group: "g0" })]);
+    cluster.wait(hour);
+    expect([cluster.running("job"), cluster.evicted]).toEqual([4, []]);
+  });
+
+  test("may succeed while its gang waits to grow", () => {
+    const cluster = withGang(nodesOf(2, 8));
+    grow(cluster);
+    stopSlowly(cluster, { succeeded: true });
+    cluster.wait(hour);
+    expect([cluster.running("job"), cluster.evicted]).toEqual([1, []]);
+  });
+});
