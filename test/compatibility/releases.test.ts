@@ -93,6 +93,7 @@ describe.each([
   ["374d92d", 5],
   ["184867b", 1],
   ["9bf78bb", 2],
+  ["1fab378", 2],
 ])("release %s", (release, waitingJobs) => {
   const expected = JSON.parse(readFixture(release, "expected.json"));
 
@@ -539,5 +540,18 @@ describe("what is new in release 9bf78bb", () => {
     expect(result.gangerVersion).toBe("0.10.0");
     writeFileSync(join(results, "1.json"), JSON.stringify({ ...result, gangerVersion: "0.1.0" }));
     expect(await compare()).toContain("earlier release");
+  });
+});
+
+describe("what is new in release 1fab378", () => {
+  test("its recording is replayed with a preempted gang's position, and with edits of pods", () => {
+    // A warning would mean that some decisions were not checked.
+    expect(ganger("replay", unpack("1fab378", "recording"))).toMatchObject({ code: 0, stderr: "" });
+  });
+
+  test("its second recording has a place that is held after a denied binding", () => {
+    const recording = unpack("1fab378", "recording-denied");
+    const { stdout } = ganger("explain", "filler", "--state", recording, "--at", "10s");
+    expect(stdout).toContain('a replacement member of "default/PodGroup/pair"');
   });
 });

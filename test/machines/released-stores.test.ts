@@ -118,3 +118,19 @@ test("the folder of release 9bf78bb remembers which job was submitted with --wai
   expect(await run("logs", foreground.id)).toContain("foreground: 1\n");
   expect(await run("logs", background.id)).toContain("foreground: no\n");
 });
+
+test("the folder of release 1fab378 keeps a job's maximum run time, and an extended limit", async () => {
+  const cwd = join(folder.path, "limits");
+  unpackRelease("1fab378", cwd);
+  const { start, run } = poolCommand(cwd);
+  const serve = start("serve --name desk --cpus 2 --gpus 0");
+  await expect.poll(() => serve.output).toContain("takes jobs");
+  const { jobs } = JSON.parse(readFixture("1fab378", "local.json"));
+  const listJobs = async () => JSON.parse(await run("jobs --json"));
+  expect(await listJobs()).toMatchObject(jobs.map(({ why, at, forecast, ...kept }) => kept));
+  await run("resume desk");
+  await expect.poll(listJobs).toMatchObject([
+    { name: "capped", state: "failed", why: expect.stringContaining("maximum run time") },
+    { name: "extended", state: "succeeded" },
+  ]);
+});
