@@ -12,6 +12,7 @@ export function addDrivers({ jobs, events }: Scenario, random: Dice): void {
     if (job.every || job.requiredNode || !size.gpu || isEdited(job) || random.oneIn(2)) continue;
     Object.assign(job, drawDriver(random, { ...size, gpu: Math.max(2, size.gpu) }));
   }
+  if (random.oneIn(2)) for (const { driver } of jobs) if (driver) driver.forgetsPlaceholders = true;
 }
 
 /** The fields of a job with workers of a size, in one of the ways to declare it. */

@@ -1,5 +1,6 @@
 import { TypeNames } from "../../core/model/resources/amounts.js";
 import type { SchedulerState } from "../../core/model/state.js";
+import { addMissingTimers } from "./add-missing-timers.js";
 import { type Conflict, PartitionRebuild } from "./partition-rebuild.js";
 import type { PartitionRow, RowKind, SnapshotRows } from "./rows.js";
 
@@ -54,7 +55,9 @@ export class StateRebuild {
   done(): SchedulerState | undefined {
     if (this.head === undefined || !this.isOver) return undefined;
     const { now, sequence, profile, checksum } = this.head;
-    const partitions = Object.freeze(this.partitions.map((partition) => partition.done()));
+    const partitions = Object.freeze(
+      this.partitions.map((partition) => addMissingTimers(partition.done(), { now, profile })),
+    );
     return Object.freeze({ now, sequence, profile, checksum, partitions });
   }
 }

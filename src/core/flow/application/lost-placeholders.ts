@@ -1,0 +1,28 @@
+// A gang that has lost all its allocations starts again only with an ask for each member. A driver
+// cannot ask for its workers before it runs, so it depends on the shim to ask for the lost
+// placeholders again. The placeholder timeout bounds that wait. Source: L-13.
+
+import { isBeforeGate } from "../../index/asks/eligibility.js";
+import type { ApplicationEntry } from "../../index/entries.js";
+import { clearTimer, hasTimer } from "../../ledger/timers.js";
+import type { View } from "../../ledger/view.js";
+import { armAsksTimer } from "./await-start.js";
+
+/** Whether a gang has nothing but asks, and lacks one for a placeholder that was never replaced. */
+export function awaitsLostPlaceholders(app: ApplicationEntry): boolean {
+  const { gangState: gang, groups, pendingCount, members, held, life } = app;
+  if (!gang || gang.isDeclaredTree || groups.size === 0 || life.timedOut) return false;
+  if (pendingCount === 0 || pendingCount < members.size || held || isBeforeGate(app)) return false;
+  return gang.unasked.some(({ name }) => {
+    const group = groups.get(name);
+    return group !== undefined && group.timedOut > 0 && group.replaced < gang.minimumOf(name);
+  });
+}
+
+/** Runs the timer `asks` during that wait. Before the start gate, `awaitAsks` owns the timer. */
+export function reconcileLostPlaceholders(view: View, app: ApplicationEntry): void {
+  const { partition, submission, groups } = app;
+  if (groups.size === 0 || isBeforeGate(app)) return;
+  if (!awaitsLostPlaceholders(app)) clearTimer(partition, "asks", submission.id);
+  else if (!hasTimer(partition, "asks", submission.id)) armAsksTimer(view, app);
+}

@@ -1,0 +1,20 @@
+import { waitsForAsks } from "../../core/model/invariants/gangs.js";
+import type { Partition } from "../../core/model/partition/partition.js";
+import type { SchedulerState } from "../../core/model/state.js";
+import { type Timer, timerKey } from "../../core/model/timer/timer.js";
+
+/** Up to 0.11.0, no timer bounded the wait for lost placeholders. It starts at the snapshot's time. */
+export function addMissingTimers(
+  partition: Partition,
+  { now, profile }: Pick<SchedulerState, "now" | "profile">,
+): Partition {
+  let { timers } = partition;
+  for (const app of partition.applications.rows()) {
+    const { id: subject, sequence, placeholderTimeoutMs } = app.submission;
+    const key = timerKey("asks", subject);
+    if (timers.has(key) || !waitsForAsks(app, profile)) continue;
+    const timer: Timer = { kind: "asks", subject, dueAt: now + placeholderTimeoutMs, sequence };
+    timers = timers.set(key, Object.freeze(timer));
+  }
+  return Object.freeze({ ...partition, timers });
+}
