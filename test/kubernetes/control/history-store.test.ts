@@ -111,3 +111,14 @@ test("the holder of a reservation is saved until it has none", async () => {
   cluster.delete("Pod/next");
   expect(await saved()).toBeUndefined();
 });
+
+test("the next leader reads a saved turn, and clears it even if it has no other history", async () => {
+  const [{ state }, configMap] = [new ObjectCluster(nodes("a1")).shim, {}];
+  const turns = [{ id: "a/train", leaf: "root.a", submittedAt: 0, workloads: ["uid"], size: 2 }];
+  const [old, next] = [storeWith(configMap).store, storeWith(configMap).store];
+  await old.load();
+  await old.save(state, turns);
+  expect((await next.load()).turns).toEqual(turns);
+  await next.save(state);
+  expect((await next.load()).turns).toBeUndefined();
+});
