@@ -1,5 +1,5 @@
 import { guideJob } from "../kubernetes/support/guide-job.js";
-import { exits } from "../kubernetes/support/kubelet-statuses.js";
+import { exits, runs } from "../kubernetes/support/kubelet-statuses.js";
 import {
   ApiError,
   type Job,
@@ -33,6 +33,8 @@ const declarations: Record<Gang, Partial<Job>> = {
   eight: { ...guideJob, members: 8 },
 };
 
+const pulls = { phase: "Pending" };
+
 /** The Kubernetes scheduler on an API server in memory, on which each write takes a second. */
 class KubernetesLife implements Life {
   steps = new Set<number>();
@@ -42,7 +44,10 @@ class KubernetesLife implements Life {
   /** Rejects a binding or the creation of a placeholder pod that is under way. */
   private readonly rejections = new Set<() => void>();
 
-  constructor(private readonly cluster: SimulatedCluster) {}
+  constructor(
+    private readonly cluster: SimulatedCluster,
+    readonly pullMs: number,
+  ) {}
 
   get state() {
     return this.cluster.shim.state;
@@ -71,6 +76,10 @@ class KubernetesLife implements Life {
     for (const name of before) submitOther(name);
     await this.wait(10 * second);
     cluster.admit = (write, namespace) => namespace === "a" && this.delay(write);
+    cluster.kubelet = (pod) =>
+      this.job.pods.has(pod) && Date.now() < Date.parse(pod.status.startTime) + this.pullMs
+        ? pulls
+        : runs;
     this.job = cluster.submit("a", "train", {
       members,
       runMs: workMs,
@@ -104,6 +113,11 @@ class KubernetesLife implements Life {
       "withdrawn ask": pods
         .filter(({ spec }) => !spec.nodeName)
         .map((pod) => () => cluster.deletePod(pod)),
+      "deleted placeholder": bound
+        .filter((pod) => !pods.includes(pod))
+        .map((pod) => () => cluster.deletePod(pod, 0)),
+      // As the operator of a LeaderWorkerSet does. No pod fails first.
+      "recreated members": this.job.work ? [() => pods.map((pod) => cluster.deletePod(pod))] : [],
       "lost node": bound.map((pod) => () => cluster.removeNode(pod.spec.nodeName)),
       // Only the guide's Job waits for the pod of such a node.
       "silent node": (this.job.isIndexed ? bound : []).map(
@@ -144,9 +158,11 @@ class KubernetesLife implements Life {
   }
 }
 
-export const onKubernetes: Host = (setup, run) =>
-  SimulatedCluster.run(clusterSize(setup), async (cluster) => {
-    const life = new KubernetesLife(cluster);
-    await life.submit(setup);
-    return run(life);
-  });
+export const onKubernetes =
+  (pullMs: number): Host =>
+  (setup, run) =>
+    SimulatedCluster.run(clusterSize(setup), async (cluster) => {
+      const life = new KubernetesLife(cluster, pullMs);
+      await life.submit(setup);
+      return run(life);
+    });

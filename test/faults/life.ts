@@ -69,6 +69,8 @@ export const quorumOf = (gang: Gang) => members - Number(gang === "elastic");
 export interface Life {
   /** When the host has done something for the gang. */
   readonly steps: Set<number>;
+  /** How long the image of each member is pulled. */
+  readonly pullMs?: number;
   /** By fault, one function for each member, node or request that the fault can strike now. */
   listFaults(): Record<string, (() => unknown)[]>;
   wait(ms: number): unknown;

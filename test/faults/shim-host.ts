@@ -75,6 +75,10 @@ class ManualShim extends Cluster implements Life {
         .filter((pod) => pod.binding && !pod.released)
         .map((pod) => () => this.failBinding(pod)),
       "withdrawn ask": own.filter((pod) => !pod.nodeID).map((pod) => () => this.withdraw(pod)),
+      "deleted placeholder": own
+        .filter((pod) => pod.placeholder && pod.nodeID && !pod.released)
+        .map((pod) => () => this.deletePlaceholder(pod)),
+      "recreated members": this.processes.keys.length === members ? [() => this.recreate()] : [],
       "lost node": own.filter((pod) => pod.nodeID).map((pod) => () => this.lose(pod.nodeID)),
       "restart with a store": [() => this.restoreSnapshot()],
       "restart without a store": [() => this.recover()],
@@ -236,6 +240,23 @@ class ManualShim extends Cluster implements Life {
 
   private withdraw(pod) {
     this.release(pod, { kind: "releaseAsk" });
+  }
+
+  /** The shim does not create it again. */
+  private deletePlaceholder(pod) {
+    this.pods.delete(pod.allocationKey);
+    pod.binding = undefined;
+    this.send([releaseOf(pod, { replacementExpected: true })]);
+  }
+
+  /** An operator stops all members, of which none has failed, and creates them again. */
+  private recreate() {
+    const pods = this.processes.keys.map((key) => this.pods.get(key));
+    this.send(pods.map((pod) => ({ ...this.requestOf(pod), stopsAt: this.now + stopMs })));
+    for (const pod of pods) {
+      this.processes.vanish(pod.allocationKey);
+      this.later(stopMs, () => this.release(pod, { replacementExpected: true }));
+    }
   }
 
   private lose(nodeID) {

@@ -27,7 +27,8 @@ const hosts: [string, Host, Gang[], Setup["profile"]][] = [
   ["classic shim", onShim, withPlaceholders, "classic"],
   ["pool", onPool("all"), ["declared"], "batch"],
   ["pool with restart: member", onPool("member"), ["declared"], "batch"],
-  ["Kubernetes", onKubernetes, [...gangs, "eight"], "batch"],
+  ["Kubernetes", onKubernetes(0), [...gangs, "eight"], "batch"],
+  ["Kubernetes with slow images", onKubernetes(2 * minute), ["placeholders", "driver"], "batch"],
 ];
 
 /** What has gone wrong for the job, if anything. */
@@ -88,9 +89,9 @@ describe.each(hosts)("%s", (hostName, host, supported, profile) => {
       const harm = await host(setup, async (life) => {
         await life.wait(at);
         await life.listFaults()[fault][target]();
-        // Another node becomes free within the grace period.
+        // Another node becomes free within the grace period, which starts once the member can ask.
         if (fault.endsWith("node")) {
-          await life.wait(2 * minute);
+          await life.wait(2 * minute + (life.pullMs ?? 0));
           await life.freeNode();
         }
         return judge(life, setup);
