@@ -109,6 +109,7 @@ testMany(
     victims: 5,
     knownEnds: 5,
     spark: 10,
+    loneDrivers: 3,
   }).flatMap(([feature, count]) =>
     seeds(count).map((seed): [number, string] => [seed + 1, feature]),
   ),

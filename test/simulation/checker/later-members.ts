@@ -4,11 +4,13 @@ import { branchOf, openNodes, outranks, possibleHolders } from "./entitlement.js
 import { fits, mayFit } from "./fit.js";
 import { nodesOpenTo } from "./open-times.js";
 
-/** Promises 2 and 9 for the workers that a driver asks for once it runs. */
+/** Promises 2, 8 and 9 for the workers that a driver asks for once it runs. */
 export function laterMembers(checker: Checker): Check {
   const { cluster, held } = checker;
   const preempted = new Set<Job>();
+  const preemptors = new Set<Job>();
   const driverOf = (job: Job) => cluster.running.find((pod) => pod.job === job && pod.isDriver);
+  const isAlone = (job: Job) => cluster.placed.filter((pod) => pod.job === job).length === 1;
   const workers = () => cluster.demands().filter(({ job }) => driverOf(job));
   const fitsNow = (demand: Demand) => fits(demand, openNodes(cluster, demand), cluster.placed);
   const isUnsettled = (job: Job) =>
@@ -18,26 +20,50 @@ export function laterMembers(checker: Checker): Check {
     outranks(other, job) ||
     (cluster.runs(other) && !hasMinimum(other, cluster.running)) ||
     branchOf(other, job).some(({ guaranteed }) => guaranteed);
+  const findTaken = (demand: Demand, pods: Pod[]) =>
+    fitsNow(demand) &&
+    !mayFit(demand, nodesOpenTo(cluster, demand.job), [...cluster.placed, ...pods]) &&
+    `${keysOf(pods)} starts in place of ${keysOf(demand.asks)}`;
 
   /** No other job starts where a worker of the minimum could. */
   function checkOrder(demand: Demand, pods: Pod[]): void {
-    const { job, asks } = demand;
+    const { job } = demand;
     const rivals = [...pods, ...possibleHolders(cluster, demand)].filter((r) => r.job !== job);
     if (preempted.has(job) || isUnsettled(job) || rivals.some((r) => mayPrecede(r.job, job)))
       return checker.excuse("2-admitted");
-    const isTaken =
-      fitsNow(demand) && !mayFit(demand, nodesOpenTo(cluster, job), [...cluster.placed, ...pods]);
-    checker.verify("2-admitted", isTaken && `${keysOf(pods)} starts in place of ${keysOf(asks)}`);
+    checker.verify("2-admitted", findTaken(demand, pods));
+  }
+
+  /** B-03: no later job of its leaf starts in place of the first worker of a driver. */
+  function checkPosition(demand: Demand, pods: Pod[]): void {
+    const { job } = demand;
+    const [leaf] = job.queues;
+    const isLater = ({ job: other }: Pod | Demand) =>
+      other.queues[0] === leaf &&
+      other.sortKey > job.sortKey &&
+      other.submittedAt > cluster.now - 12 * 60 * minute &&
+      !mayPrecede(other, job);
+    if (!isLater(pods[0])) return;
+    const rivals = possibleHolders(cluster, demand).filter((other) => other.job !== job);
+    const hasOtherOrder =
+      leaf.properties["preemption.withinqueue"] || leaf.properties["application.sort.policy"];
+    // A later job may start on the nodes of its victims, or be backfilled before an earlier one.
+    if (hasOtherOrder || preemptors.has(pods[0].job) || isUnsettled(job) || !rivals.every(isLater))
+      return checker.excuse("8-driver");
+    checker.verify("8-driver", findTaken(demand, pods));
   }
 
   return {
-    evict({ victims }) {
+    evict({ victims, preemptor }) {
+      if (preemptor) preemptors.add(preemptor.job);
       for (const { job } of victims) preempted.add(job);
     },
     start(pods) {
-      for (const demand of workers())
-        if (!hasMinimum(demand.job, cluster.running) && demand.job !== pods[0].job)
-          checkOrder(demand, pods);
+      for (const demand of workers()) {
+        if (demand.job === pods[0].job) continue;
+        if (!hasMinimum(demand.job, cluster.running)) checkOrder(demand, pods);
+        else if (demand.job.gang && isAlone(demand.job)) checkPosition(demand, pods);
+      }
     },
     rest() {
       for (const demand of workers()) {

@@ -4,6 +4,7 @@ import type { Scenario } from "../scenario.js";
 import { generateBursts } from "./bursts.js";
 import { generateKnownEnds } from "./known-ends.js";
 import { generateLimitedUsers } from "./limited-users.js";
+import { generateLoneDrivers } from "./lone-drivers.js";
 import { generateOvertaken } from "./overtaken.js";
 import { generatePassed } from "./passed.js";
 import { generatePostponed } from "./postponed.js";
@@ -20,6 +21,7 @@ export const focusedKinds: Record<string, (seed: number) => Scenario> = {
   defaults: generateDefaults,
   knownEnds: generateKnownEnds,
   limitedUsers: generateLimitedUsers,
+  loneDrivers: generateLoneDrivers,
   overtaken: generateOvertaken,
   passed: generatePassed,
   postponed: generatePostponed,
