@@ -2,8 +2,9 @@
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { loadAll } from "js-yaml";
+import { load, loadAll } from "js-yaml";
 import { expect, test } from "vitest";
+import { blockIn, readPage, sectionNamed } from "../../support/markdown.js";
 import type { Json } from "../bed/api.js";
 import { merge, node } from "../support/objects.js";
 import { submit } from "./submit.js";
@@ -14,10 +15,14 @@ const nodeWith = (cores: number): Json =>
 
 /** Offline, this stands for the operator's flag `--gang-scheduling`. */
 const asMpiGang = { spec: { runPolicy: { schedulingPolicy: { minAvailable: 4 } } } };
+const dynamicAllocation = load(
+  blockIn(sectionNamed(readPage("guides/operators.md"), "Dynamic allocation"), "yaml"),
+);
 
 test.for([
   ["mpi-job.yaml", 4, asMpiGang],
   ["spark-application.yaml", 4, {}],
+  ["spark-application.yaml", 2, dynamicAllocation],
   ["kueue.yaml", 2, {}],
 ] as const)("the recipe %s starts all %i pods or none", ([file, size, more]) => {
   const text = readFileSync(join(folder, file), "utf8").replaceAll(/\blab\b/g, "small");
