@@ -1,0 +1,205 @@
+// Jobs without retries arrive one by one, so only the memory of earlier crashes can protect them.
+
+import { describe, expect, test } from "vitest";
+import { pendingReasons } from "../../../src/kubernetes/reconcile/waiting-pods.js";
+import { slow } from "../../support/tiers.js";
+import { crashesAfter, registryDown, rejects, runs } from "../support/kubelet-statuses.js";
+import { node, yunikorn } from "../support/objects.js";
+import { hour, type Job, minute, SimulatedCluster } from "../support/simulated-cluster.js";
+
+type Shape = (index: number) => Partial<Job>;
+
+const { run } = SimulatedCluster;
+const crash = crashesAfter(10_000);
+const people: Shape = (i) => ({ image: `registry.test:5000/user${i % 3}` });
+const bugs: Shape = (i) => ({ ...people(i), status: crash });
+
+async function arrive(cluster: SimulatedCluster, count: number, gapMs: number, shape = people) {
+  for (let i = 0; i < count; i++) {
+    const options = { retries: 0, runMs: 5 * minute, ...shape(i) };
+    cluster.submit("lab", `job${cluster.jobs.length}`, options);
+    await cluster.wait(gapMs);
+  }
+}
+
+function breakNode(cluster: SimulatedCluster): void {
+  cluster.kubelet = ({ spec }) => (spec.nodeName === "n0" ? crash : runs);
+}
+
+/** Runs a scenario in which `n0` is the only open node of four. */
+const onOneNode = (scenario: (cluster: SimulatedCluster) => Promise<void>) =>
+  run(1, (cluster) => {
+    for (const name of ["n1", "n2", "n3"]) cluster.put(node(name, cordoned));
+    return scenario(cluster);
+  });
+const cordoned = { spec: { unschedulable: true } };
+
+/** How many jobs have failed, have succeeded, and have not ended. */
+const fates = ({ jobs }: SimulatedCluster): number[] =>
+  ["failed", "succeeded", undefined].map((fate) => jobs.filter((j) => j.outcome === fate).length);
+const events = ({ messages }: SimulatedCluster): string[] =>
+  messages.filter((message) => message.startsWith("FailedStart"));
+
+/** Submits a sound job, and returns the whole minutes until it runs. */
+async function nextWait(cluster: SimulatedCluster, options: Partial<Job> = {}): Promise<number> {
+  await arrive(cluster, 1, 10_000, () => options);
+  const job = cluster.jobs.at(-1);
+  while (!job.outcome && Date.now() < job.submittedAt + 2 * hour) await cluster.wait(minute);
+  expect(job.outcome).toBe("succeeded");
+  return Math.floor((job.waitedUntil - job.submittedAt) / minute);
+}
+
+describe("a node that crashes every job", () => {
+  test.for<[string, Shape]>([
+    ["Jobs with three images", people],
+    ["bare pods", (i) => ({ ...people(i), kind: null })],
+    ["gangs", (i) => ({ ...people(i), members: 2 })],
+    ["gangs on one node", (i) => ({ ...people(i), members: 2, gpus: 4 })],
+    [
+      "Jobs of two users with one image",
+      (i) => ({ annotations: { [`${yunikorn}/user.info`]: `{"user": "user${i % 2}"}` } }),
+    ],
+  ])("fails 10 of 40 %s in an idle cluster", slow, ([, shape]) =>
+    run(4, async (cluster) => {
+      breakNode(cluster);
+      await arrive(cluster, 40, 10 * minute, shape);
+      expect(fates(cluster)).toEqual([10, 30, 0]);
+    }),
+  );
+
+  test("fails 11 of 40 Jobs if no other is free, and the rest run after the repair", slow, () =>
+    onOneNode(async (cluster) => {
+      breakNode(cluster);
+      await arrive(cluster, 40, 10 * minute);
+      cluster.kubelet = () => runs;
+      await cluster.wait(4 * hour);
+      expect(fates(cluster)).toEqual([11, 29, 0]);
+    }),
+  );
+
+  test("is named in an event, even if each refusal ends before the next job", () =>
+    run(4, async (cluster) => {
+      breakNode(cluster);
+      await arrive(cluster, 5, 2 * hour);
+      expect(events(cluster)).toEqual([expect.stringMatching(/ n0: .*EarlyCrash.* 5 jobs in a/)]);
+    }));
+
+  test.for([
+    [true, [5, 1, 0]],
+    [false, [6, 0, 0]],
+  ] as const)("is avoided if node refusals are on: %s", ([nodeRefusals, expected]) => {
+    const scenario = async (cluster: SimulatedCluster) => {
+      breakNode(cluster);
+      await arrive(cluster, 6, 10 * minute);
+      expect([fates(cluster), events(cluster).length > 0]).toEqual([expected, nodeRefusals]);
+    };
+    return run(4, scenario, { nodeRefusals });
+  });
+
+  test("is refused to each namespace only after a crash of its own", () =>
+    run(4, async (cluster) => {
+      breakNode(cluster);
+      await arrive(cluster, 5, 10 * minute, (i) => ({ namespace: `team${i % 2}` }));
+      await arrive(cluster, 2, 10 * minute, () => ({ namespace: "third" }));
+      expect(fates(cluster)).toEqual([6, 1, 0]);
+    }));
+});
+
+describe("no node is closed by", () => {
+  test.for(["train:v", "registry.test:5000/train:v", "train:latest@sha256:"])(
+    "one person's tries with the images %s0, 1 and so on",
+    (prefix) =>
+      onOneNode(async (cluster) => {
+        await arrive(cluster, 12, 3 * minute, (i) => ({ image: prefix + i, status: crash }));
+        expect([await nextWait(cluster), fates(cluster)]).toEqual([0, [12, 1, 0]]);
+      }),
+  );
+
+  test("bugs of several people, between short jobs that succeed", () =>
+    onOneNode(async (cluster) => {
+      await arrive(cluster, 15, 3 * minute, (i) => (i % 3 ? bugs(i) : { runMs: 20_000 }));
+      expect([await nextWait(cluster), fates(cluster)]).toEqual([0, [10, 6, 0]]);
+    }));
+
+  test("bugs whose retries crash on several nodes", slow, () =>
+    run(4, async (cluster) => {
+      await arrive(cluster, 8, hour, (i) => ({ ...bugs(i), retries: 6 }));
+      expect([events(cluster), fates(cluster)]).toEqual([[], [8, 0, 0]]);
+    }),
+  );
+});
+
+type Step = (cluster: SimulatedCluster) => unknown;
+
+const runFor =
+  (ms: number, options: Partial<Job>): Step =>
+  (cluster) =>
+    arrive(cluster, 1, ms, () => ({ gpus: 1, ...options }));
+const deleteLatest: Step = (cluster) => cluster.end(cluster.jobs.at(-1), "deleted");
+const addNode: Step = (cluster) => cluster.put(node("n0"));
+const endPull: Step = (cluster) => cluster.report([...cluster.jobs.at(-1).pods][0], runs);
+
+test.for<[string, number, Step[]]>([
+  ["only an older pod runs", 14, []],
+  ["a pod has run for two minutes", 0, [runFor(2 * minute, {})]],
+  ["a short gang succeeds", 0, [runFor(minute, { members: 2, runMs: 20_000 })]],
+  ["a pod without devices succeeds", 14, [runFor(10 * minute, { gpus: 0 })]],
+  ["a pod is deleted after three minutes", 0, [runFor(3 * minute, {}), deleteLatest]],
+  ["a pod is deleted at once", 14, [runFor(5000, {}), deleteLatest]],
+  ["a pod starts after a long pull", 14, [runFor(3 * minute, { status: registryDown }), endPull]],
+  ["the node is uncordoned", 0, [(cluster) => cluster.put(node("n0", cordoned)), addNode]],
+  ["the node is replaced", 0, [(cluster) => cluster.put(node("n0"), "DELETED"), addNode]],
+  ["a day passes", 0, [(cluster) => cluster.wait(25 * hour)]],
+])("if %s before the fifth crash, the next job waits %i minutes", ([, minutes, steps]) =>
+  onOneNode(async (cluster) => {
+    const small: Shape = (i) => ({ ...bugs(i), gpus: 1 });
+    await runFor(minute, { runMs: 100 * hour })(cluster);
+    await arrive(cluster, 4, 3 * minute, small);
+    for (const step of steps) {
+      await step(cluster);
+      await cluster.wait(1000);
+    }
+    await arrive(cluster, 1, minute, small);
+    expect([await nextWait(cluster, { gpus: 1 }), fates(cluster)[0]]).toEqual([minutes, 5]);
+  }),
+);
+
+describe("after a team's jobs have all crashed", () => {
+  test.for([{}, { members: 2, gpus: 4 }])(
+    "for hours, a job like %j says why it waits, and runs within an hour",
+    slow,
+    (shape) =>
+      onOneNode(async (cluster) => {
+        await arrive(cluster, 36, 5 * minute, bugs);
+        for (const job of cluster.jobs) if (!job.outcome) cluster.end(job, "deleted");
+        await arrive(cluster, 1, minute, () => shape);
+        expect(pendingReasons(cluster.shim, Date.now())[0].sentence).toMatch(
+          /"n0" until .* several jobs in a row; .* delete the waiting jobs/,
+        );
+        expect(await nextWait(cluster, { gpus: 0 })).toBe(0);
+        await cluster.wait(50 * minute);
+        expect(fates(cluster)).toEqual([8, 2, 0]);
+      }),
+  );
+
+  test("on most nodes, each refusal lasts 15 minutes", () =>
+    run(1, async (cluster) => {
+      await arrive(cluster, 6, 20 * minute, bugs);
+      await arrive(cluster, 1, minute, bugs);
+      expect([await nextWait(cluster), fates(cluster)]).toEqual([14, [7, 1, 0]]);
+    }));
+
+  test("a job of another team runs there at once, and its success ends the refusal", () =>
+    onOneNode(async (cluster) => {
+      await arrive(cluster, 6, 20 * minute, bugs);
+      expect(await nextWait(cluster, { namespace: "other" })).toBe(0);
+      expect([await nextWait(cluster), fates(cluster)]).toEqual([0, [6, 2, 0]]);
+    }));
+
+  test("a rejection still begins with the shortest refusal", () =>
+    onOneNode(async (cluster) => {
+      await arrive(cluster, 6, 70 * minute, bugs);
+      await arrive(cluster, 1, minute, () => ({ status: rejects() }));
+      expect([await nextWait(cluster), fates(cluster)]).toEqual([0, [7, 1, 0]]);
+    }));
+});
