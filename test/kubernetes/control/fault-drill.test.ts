@@ -1,5 +1,5 @@
 // Promises 13 and 14. A busy workload runs with each fault, lasting or repaired, and with the defences
-// on and off. The operating guide has the figures, which `SEEDS=1` prints. Most repairs run only with
+// on and off. test/bench/README.md has the figures, which `SEEDS=1` prints. Most repairs run only with
 // `ALL_FAULTS=1`. `AGAINST=DIR` runs the drill on another built checkout. `MEASURE=1` only prints the
 // outcomes with the defences on, which test/bench/outcomes.mjs judges against those of another build.
 
@@ -79,7 +79,26 @@ function submitWorkload(
     );
 }
 
+/**
+ * Three people submit a Job without retries about every ten minutes, so most nodes are idle.
+ * One Job in seven crashes by its own bug.
+ */
+function submitSparsely(cluster: SimulatedCluster, seed: number): void {
+  const random = randomOf(seed);
+  for (let i = 0; i < 45; i++) {
+    const job = {
+      image: `user${Math.floor(3 * random())}`,
+      runMs: (5 + Math.floor(25 * random())) * minute,
+      retries: 0,
+      status: random() < 1 / 7 ? crashesAfter(10_000) : undefined,
+    };
+    setTimeout(() => cluster.submit("lab", `job${i}`, job), (i + random()) * 10 * minute);
+  }
+}
+
 interface Row {
+  /** Default: a backlog. */
+  submit?: typeof submitWorkload;
   inject?: Inject;
   /** Default: the fault lasts. */
   repairAfterMs?: number;
@@ -89,11 +108,11 @@ interface Row {
 /** Measures the eight hours of a lasting fault, or the second hour after a repair. */
 function drill(
   seed: number,
-  { inject, repairAfterMs, shapes = mixedShapes }: Row = {},
+  { submit = submitWorkload, inject, repairAfterMs, shapes = mixedShapes }: Row = {},
   settings = {},
 ) {
   const scenario = async (cluster: SimulatedCluster) => {
-    submitWorkload(cluster, seed, repairAfterMs ? [...shapes, ...fragileShapes] : shapes);
+    submit(cluster, seed, repairAfterMs ? [...shapes, ...fragileShapes] : shapes);
     await cluster.wait(repairAfterMs ? outageAt : faultAt);
     const repair = inject?.(cluster);
     if (repairAfterMs) {
@@ -117,6 +136,7 @@ function drill(
       meanWait: waits.reduce((sum, wait) => sum + wait, 0) / waits.length,
       longestWait: Math.max(...waits),
       lostHours: failed.reduce((sum, job) => sum + job.members * job.gpus * job.ranMs, 0) / hour,
+      unfinished: count(({ outcome }) => !outcome),
       unserved: count(({ namespace, outcome }) => namespace === "owner" && !outcome),
       retries: cluster.jobs.reduce((sum, { losses, status }) => sum + (status ? 0 : losses), 0),
       messages: cluster.messages,
@@ -315,6 +335,15 @@ const amongCoupled = nodeFaults
   })
   .filter(([name]) => process.env.ALL_FAULTS || name.endsWith("registry, with only coupled gangs"));
 
+/** A backlog keeps the evidence against a node fresh. Real jobs often arrive further apart. */
+const sparse: [string, Row][] = [
+  ["no node is faulty, with sparse arrivals", { submit: submitSparsely }],
+  [
+    "a node cannot keep containers running, with sparse arrivals",
+    { submit: submitSparsely, inject: brokenNodes(crashesAfter(10_000)) },
+  ],
+];
+
 function measureAll(seed: number): void {
   const rows: (readonly [string, Row])[] = [
     ["no fault", {}],
@@ -324,6 +353,7 @@ function measureAll(seed: number): void {
         [`${name} for ${minutes} minutes`, { inject, repairAfterMs: minutes * minute }] as const,
     ),
     ...amongCoupled,
+    ...sparse,
   ];
   test.for(rows)("%s", slow, async ([name, row]) => {
     const before = process.cpuUsage();
@@ -381,6 +411,17 @@ describe.each((process.env.SEEDS ?? "1").split(",").map(Number))("with seed %i",
     expect(on.workingPercent + excused, "working GPUs").toBeGreaterThanOrEqual(
       0.9 * off.workingPercent,
     );
+  });
+
+  test.for(sparse)("few jobs fail and none waits if %s", slow, async ([name, row]) => {
+    const on = await drill(seed, row);
+    if (process.env.SEEDS) print({ name, on, off: await drill(seed, row, defencesOff) });
+    // Five reveal the fault, and then one tries the node again in each of the eight hours.
+    expect(on.failed, "failed jobs").toBeLessThanOrEqual(row.inject ? 5 + 8 : 0);
+    expect(on.longestWait).toBeLessThan(1);
+    expect(on.unfinished).toBe(0);
+    const named = on.messages.flatMap((message) => /^FailedStart (\w+)/.exec(message)?.[1] ?? []);
+    expect([...new Set(named)]).toEqual(row.inject ? ["n0"] : []);
   });
 
   test.for(amongCoupled)("the defences cost no job if %s", slow, async ([name, row]) => {
