@@ -51,6 +51,45 @@ describe.each([
   });
 });
 
+describe("once Volcano's controller has created a PodGroup", () => {
+  const name = "podgroup-4f5210d9-3cba-4a59-b61c-1b243f464708";
+  const earlier = make.merge(volcanoGroup({ minMember: 1 }), { metadata: { name } });
+  const clusterWith = (group: Json) =>
+    new ObjectCluster([...nodes("a1 a2 a3 a4"), group], {
+      additionalSchedulerNames: ["volcano", "kai-scheduler"],
+    });
+  const fivePods = (owner: Json, schedulerName = "volcano") =>
+    pods("p", 5, owner, { spec: { schedulerName } });
+
+  test.each([
+    ["Job", 20],
+    ["ReplicaSet", 7],
+    ["Job", 119],
+  ])("a %s that it groups after %i seconds starts whole", (kind, seconds) => {
+    const cluster = clusterWith(earlier).add(...fivePods(ownedBy(kind, "train")));
+    cluster.wait(1000 * seconds).restart();
+    expect(cluster.pending("p-0").sentence).toContain("waiting for Volcano's controller");
+    expect(editAll(cluster.add(volcanoGroup({ minMember: 5 })), inVolcano).nodesOf("p")).toBe("");
+    expect(cluster.add(make.node("a5")).nodesOf("p")).toBe("a1 a2 a3 a4 a5");
+  });
+
+  test("pods that it does not group start singly after two minutes", () => {
+    const cluster = clusterWith(earlier).add(...fivePods(ofJob));
+    expect(cluster.wait(119_000).nodesOf("p")).toBe("");
+    expect(cluster.wait(1000).nodesOf("p")).toBe("a1 a2 a3 a4");
+  });
+
+  test.each([
+    ["is in another namespace", { namespace: "other" }, "volcano"],
+    ["has a name that a person would choose", { name: "podgroup-1" }, "volcano"],
+    ["is not of their scheduler", {}, "kai-scheduler"],
+  ])("pods wait only four seconds if the group %s", (_, metadata, scheduler) => {
+    const cluster = clusterWith(make.merge(earlier, { metadata }));
+    cluster.add(...fivePods(ofJob, scheduler));
+    expect(cluster.wait(4000).nodesOf("p")).toBe("a1 a2 a3 a4");
+  });
+});
+
 describe.each([
   ["Volcano", [volcanoGroup({ minMember: 4 })], inVolcano],
   ["Kubernetes", [make.podGroup("train", 4)], make.inPodGroup("train")],
