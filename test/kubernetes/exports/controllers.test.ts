@@ -244,6 +244,7 @@ test("workloads with the same name or generateName keep their own pods", () => {
 
 test.each<[string, Json]>([
   ["queue is ignored: it is on the Job", job({ template }, labelled({ queue: "root.small" }))],
+  ["no such key", job({ template }, labelled({ "ganger/queue": "root.small" }))],
   ["assumes that it is resumed", job({ template, suspend: true })],
   ["does not know this kind", kind("example.com/v1", "Trial")({ runner: { template } })],
   ["makes no pods", [statefulSet({ replicas: 0, template }), job({ template })]],

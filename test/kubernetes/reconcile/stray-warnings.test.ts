@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { readPage } from "../../support/markdown.js";
 import type { Json } from "../bed/api.js";
 import { ObjectCluster } from "../support/object-cluster.js";
 import * as make from "../support/objects.js";
@@ -17,6 +18,8 @@ const clusterOf = (objects: Json[]) =>
   });
 
 const whole = { "ganger/disruption": "gang" };
+const misspelled = annotated({ "ganger/disruptions": "gang" });
+const groupLabel = labelled({ "scheduling.k8s.io/group-name": "train" });
 const pair = volcanoGroup({ minMember: 2 });
 const queue = labelled({ "kueue.x-k8s.io/queue-name": "prod" });
 const priority = labelled({ "kueue.x-k8s.io/priority-class": "high" });
@@ -58,6 +61,14 @@ test.each<[RegExp, Json[]]>([
     /minResources .* minMember/,
     [volcanoGroup({ minResources: { cpu: "999" } }), ...train({}, inVolcano)],
   ],
+  [/"ganger.disruptions" .* spelling/, train({}, misspelled)],
+  [/"ganger.disruptions" .* no such key/, train(misspelled)],
+  [/PodGroup .*"ganger.disruptions"/, [merge(pair, misspelled), ...train({}, inVolcano)]],
+  [/"ganger.queue" is ignored/, train({}, labelled({ "ganger/queue": "prod" }))],
+  [/k8s.io.group-name .* not a label/, [pair, ...train({}, groupLabel)]],
+  ...["scheduling.volcano.sh/group-name", "pod-group-name", `${yunikorn}/task-group-name`].map(
+    (key): [RegExp, Json[]] => [RegExp(`${key} .* label`), train({}, labelled({ [key]: "train" }))],
+  ),
 ])("one event says %s, and the pods run", (advice, objects) => {
   const cluster = clusterOf(objects).wait(60_000).restart().wait(60_000);
   // The event of a namespace has the same name under each leader.
@@ -72,6 +83,9 @@ test.each<[string, Json[]]>([
     train(merge(queue, priority), labelled({ "kueue.x-k8s.io/podset": "main" })),
   ],
   ["Kueue manages the pods", train({}, priority, labelled({ "kueue.x-k8s.io/managed": "true" }))],
+  ["a label repeats the group", [pair, ...train({}, groupLabel, inVolcano)]],
+  ["a pod with that label has another group", train({}, groupLabel, make.inGang("train", 2))],
+  ["a key is under another domain", train({}, annotated({ "example.ganger/note": "x" }))],
   ["the template repeats the queue", train(queue, queue)],
   [
     "the PodGroup repeats the disruption",
@@ -91,6 +105,22 @@ test.each<[string, Json[]]>([
 ])("there is no event if %s", (_, objects) => {
   const cluster = clusterOf(objects).wait(60_000);
   expect([cluster.warnings, cluster.nodesOf("p")]).toEqual([[], "a1 a2"]);
+});
+
+test.each([
+  make.node("a3", misspelled, labelled({ "ganger/pool": "a" })),
+  object("v1", "Namespace", "default", misspelled),
+  object("scheduling.k8s.io/v1", "PriorityClass", "safe", misspelled),
+])("an unknown key of a $kind gives an event", (misconfigured) => {
+  const cluster = clusterOf([misconfigured]).wait(60_000);
+  expect(cluster.warnings).toEqual([expect.stringContaining('"ganger/disruptions" is ignored')]);
+});
+
+test("no key that the scheduler reads or writes is unknown", () => {
+  const keys = readPage("internals/trusted-fields.md").text.match(/ganger\/[\w-]+/g);
+  expect(keys).toContain("ganger/leader");
+  const own = annotated(Object.fromEntries(keys.map((key) => [key, ""])));
+  expect(clusterOf(train(own, own)).wait(60_000).warnings).toEqual([]);
 });
 
 test("there is no event if Volcano's controller groups the pods", () => {
