@@ -1,9 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
+import { findPorts } from "../bed/processes.js";
 import { until } from "../bed/until.js";
 import { InstalledCluster, podsPath, scheduledCondition } from "../support/installed-cluster.js";
-import { exits, registryDown, rejects, runs } from "../support/kubelet-statuses.js";
-import { inGang, lastingJob, node, nodes, pod } from "../support/objects.js";
+import { crashesAfter, exits, registryDown, rejects, runs } from "../support/kubelet-statuses.js";
+import { container, inGang, lastingJob, merge, node, nodes, pod } from "../support/objects.js";
 
 const cluster = new InstalledCluster({ hasControllers: true, hasJobPodGroups: false });
 
@@ -33,6 +34,40 @@ test.each([
   expect(Date.parse(scheduledCondition(replacement).lastTransitionTime)).toBeLessThan(
     Date.parse(endsAt) - 1000,
   );
+});
+
+test.each(["on", "off"])("five Jobs crash on a node, with --node-refusals %s", async (setting) => {
+  const { api } = cluster.bed;
+  const [port] = await findPorts(1);
+  const address = `127.0.0.1:${port}`;
+  await cluster.add(node("a1"));
+  await cluster.start("--node-refusals", setting, "--listen", address);
+  const submit = async (name: string): Promise<string> => {
+    const template = merge(container(8, { image: name }), { spec: { schedulerName: "ganger" } });
+    await cluster.add(merge(lastingJob(name, 1, template), { spec: { backoffLimit: 0 } }));
+    return until(async () => (await cluster.pods(name))[0].metadata.name);
+  };
+  const untilRunning = (name: string) =>
+    until(async () => expect((await api.get(`${podsPath}/${name}`)).status.phase).toBe("Running"));
+  for (let i = 0; i < 5; i++) {
+    const name = await submit(`crash-${setting}-${i}`);
+    await untilRunning(name);
+    await api.patch(`${podsPath}/${name}/status`, { status: crashesAfter(10_000) });
+  }
+  const next = await submit(`next-${setting}`);
+  const metrics = async () => (await fetch(`http://${address}/metrics`)).text();
+  const alerting = 'ganger_node_refusals{node="a1",reason="EarlyCrash",scope="namespace"} 1';
+  if (setting === "on") {
+    await cluster.untilPending(next, /"a1" until .* several jobs in a row/);
+    await until(async () =>
+      expect(await cluster.bed.kubectl("describe", "node", "a1")).toMatch(/FailedStart .*5 jobs/),
+    );
+    expect(await metrics()).toContain(alerting);
+    await cluster.bed.kubectl("cordon", "a1");
+    await cluster.bed.kubectl("uncordon", "a1");
+  }
+  await untilRunning(next);
+  expect(await metrics()).not.toContain(alerting);
 });
 
 test("a Job of eight pods survives failing pulls that outlast the start timeout", async () => {

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { groupBy } from "../../../src/core/base/group-by.js";
 import type { Json } from "../bed/api.js";
-import { crd, create, pathOf, remove } from "../bed/apply.js";
+import { crd, create, pathOf } from "../bed/apply.js";
 import { interceptBindings } from "../bed/binding-webhook.js";
 import { until } from "../bed/until.js";
 import { InstalledCluster, podsPath } from "../support/installed-cluster.js";
@@ -14,7 +14,7 @@ import { groupKey, VolcanoController } from "../support/volcano-controller.js";
 const { annotated, labelled, merge } = make;
 const cluster = new InstalledCluster({ hasControllers: true, hasJobPodGroups: false });
 const random = randomOf(Number(process.env.SEED ?? 1));
-/** The default leaves a busy machine some of the four seconds for which ganger waits. */
+/** The default leaves a busy machine some of the four seconds for which ganger waits at first. */
 const timelyMs = Number(process.env.GROUPING_MS ?? 2000);
 
 const size = 3;
@@ -44,6 +44,8 @@ async function start(nodes: number) {
   const controller = new VolcanoController(cluster.bed);
   const watch = new PodWatch({}, () => {});
   await until(async () => expect(await cluster.pods()).toEqual([]));
+  // Those of an earlier test would show ganger the controller.
+  await cluster.bed.api.delete("/apis/scheduling.volcano.sh/v1beta1/namespaces/default/podgroups");
   await cluster.add(...Array.from({ length: nodes }, (_, i) => make.node(`a${i}`)));
   await cluster.start("--scheduler-name", "ganger", "--scheduler-name", "volcano");
   onTestFinished(
@@ -90,6 +92,7 @@ test("late grouping and denied bindings neither overfill a node nor leave one bo
     return isAllowed;
   });
   onTestFinished(stop);
+  controller.groupPrefix = "unrecognized";
   controller.delayOf = () => random() * 10_000;
   await cluster.add(...jobs("late", 40));
   await untilHandled(total);
@@ -108,19 +111,49 @@ test("late grouping and denied bindings neither overfill a node nor leave one bo
   expect(Math.min(editedDuring.allowed, editedDuring.denied)).toBeGreaterThan(0);
 });
 
-test("a gang whose pod was bound before its grouping starts once that pod is deleted", {
+test("pods wait for a slow controller that has been seen, and say so", {
   tags: ["operators"],
 }, async () => {
-  const { controller, untilHandled } = await start(size);
-  const delays = [7000];
-  controller.delayOf = () => delays.pop() ?? 0;
-  await cluster.add(...jobs("split", 1));
+  const { controller, watch, untilHandled } = await start(size - 1);
+  controller.delayOf = () => 10_000;
+  await cluster.add(...jobs("slow", 1));
+  const name = await until(async () => (await cluster.pods())[0].metadata.name);
+  await cluster.untilPending(name, /waiting for Volcano's controller/);
   await untilHandled(size);
-  const [{ metadata }, ...others] = (await cluster.pods()).filter(isBound);
-  expect(others).toEqual([]);
-  await remove(cluster.bed, make.pod(metadata.name));
-  await cluster.untilBound("split", size);
+  expect(watch.peak).toBe(0);
+  await cluster.add(make.node("added"));
+  await cluster.untilBound("slow", size);
 });
+
+test.for([
+  [
+    merge(jobs("split", 1)[0], { spec: { backoffLimit: 0 } }),
+    { suspend: true },
+    { suspend: false },
+  ],
+  [service("Deployment", "split", {}), { replicas: 0 }, { replicas: size }],
+  [
+    service("StatefulSet", "split", { podManagementPolicy: "Parallel" }),
+    { replicas: 0 },
+    { replicas: size },
+  ],
+])(
+  "a workload (%#) whose pod was bound before its grouping starts after the guide's remedy",
+  { tags: ["operators"] },
+  async ([workload, stopped, resumed]) => {
+    const { controller, untilHandled } = await start(size);
+    const delays = [7000];
+    controller.groupPrefix = "unrecognized";
+    controller.delayOf = () => delays.pop() ?? 0;
+    await cluster.add(workload);
+    await untilHandled(size);
+    expect(await cluster.nodesOf("split")).toHaveLength(1);
+    await cluster.bed.api.patch(pathOf(workload), { spec: stopped });
+    await until(async () => expect(await cluster.pods()).toEqual([]));
+    await cluster.bed.api.patch(pathOf(workload), { spec: resumed });
+    await cluster.untilBound("split", size);
+  },
+);
 
 function service(kind: string, name: string, more: Json): Json {
   const template = merge(make.container(8), forVolcano, labelled({ app: name }));

@@ -14,6 +14,8 @@ export const groupKey = "scheduling.k8s.io/group-name";
 export class VolcanoController {
   /** By default a pod is grouped at once. */
   delayOf: (pod: Json) => number = () => 0;
+  /** With another prefix, ganger does not recognize the controller, and waits only four seconds. */
+  groupPrefix = "podgroup";
   /** By name: how long each pod has taken, including the requests. */
   readonly tookMs = new Map<string, number>();
   private readonly groups = new Map<string, Promise<string>>();
@@ -55,7 +57,7 @@ export class VolcanoController {
       minMember: Number(count),
       minResources: { cpu: count, pods: count },
     });
-    const name = `podgroup-${owner.uid}`;
+    const name = `${this.groupPrefix}-${owner.uid}`;
     await create(this.bed, merge(group, { metadata: { name } }));
     return name;
   }
