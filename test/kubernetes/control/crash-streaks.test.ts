@@ -137,6 +137,7 @@ const runFor =
     arrive(cluster, 1, ms, () => ({ gpus: 1, ...options }));
 const deleteLatest: Step = (cluster) => cluster.end(cluster.jobs.at(-1), "deleted");
 const addNode: Step = (cluster) => cluster.put(node("n0"));
+const pullSlowly = runFor(3 * minute, { status: registryDown, runMs: hour });
 const endPull: Step = (cluster) => cluster.report([...cluster.jobs.at(-1).pods][0], runs);
 
 test.for<[string, number, Step[]]>([
@@ -146,7 +147,7 @@ test.for<[string, number, Step[]]>([
   ["a pod without devices succeeds", 14, [runFor(10 * minute, { gpus: 0 })]],
   ["a pod is deleted after three minutes", 0, [runFor(3 * minute, {}), deleteLatest]],
   ["a pod is deleted at once", 14, [runFor(5000, {}), deleteLatest]],
-  ["a pod starts after a long pull", 14, [runFor(3 * minute, { status: registryDown }), endPull]],
+  ["a pod starts after a long pull", 14, [pullSlowly, endPull]],
   ["the node is uncordoned", 0, [(cluster) => cluster.put(node("n0", cordoned)), addNode]],
   ["the node is replaced", 0, [(cluster) => cluster.put(node("n0"), "DELETED"), addNode]],
   ["a day passes", 0, [(cluster) => cluster.wait(25 * hour)]],
@@ -181,6 +182,30 @@ describe("after a team's jobs have all crashed", () => {
         expect(fates(cluster)).toEqual([8, 2, 0]);
       }),
   );
+
+  test("one bug among the first jobs after the repair does not cost a second hour", () =>
+    onOneNode(async (cluster) => {
+      await arrive(cluster, 6, 16 * minute, bugs);
+      await arrive(cluster, 12, 1000, (i) => ({ gpus: 1, ...(i === 3 && bugs(i)) }));
+      await cluster.wait(hour);
+      expect(fates(cluster)).toEqual([7, 11, 0]);
+    }));
+
+  test("a job behind a backlog of bugs runs at once after the advice of its pending reason", () =>
+    onOneNode(async (cluster) => {
+      await arrive(cluster, 12, minute, bugs);
+      await arrive(cluster, 1, minute);
+      expect(pendingReasons(cluster.shim, Date.now()).at(-1).sentence).toMatch(
+        /delete the waiting jobs .*, then .* uncordoned/,
+      );
+      for (const job of cluster.jobs) if (job.status && !job.outcome) cluster.end(job, "deleted");
+      await cluster.wait(1000);
+      cluster.put(node("n0", cordoned));
+      await cluster.wait(1000);
+      addNode(cluster);
+      await cluster.wait(6 * minute);
+      expect(fates(cluster)).toEqual([5, 1, 0]);
+    }));
 
   test("on most nodes, each refusal lasts 15 minutes", () =>
     run(1, async (cluster) => {
