@@ -73,6 +73,13 @@ describe("once Volcano's controller has created a PodGroup", () => {
     expect(cluster.add(make.node("a5")).nodesOf("p")).toBe("a1 a2 a3 a4 a5");
   });
 
+  test("a leader remembers it after its groups are deleted, but the next one does not", () => {
+    const cluster = clusterWith(earlier).delete(`PodGroup/${name}`);
+    cluster.add(...fivePods(ofJob));
+    expect(cluster.wait(20_000).nodesOf("p")).toBe("");
+    expect(cluster.restart().wait(4000).nodesOf("p")).toBe("a1 a2 a3 a4");
+  });
+
   test("pods that it does not group start singly after two minutes", () => {
     const cluster = clusterWith(earlier).add(...fivePods(ofJob));
     expect(cluster.wait(119_000).nodesOf("p")).toBe("");
