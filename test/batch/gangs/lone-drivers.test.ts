@@ -67,6 +67,25 @@ describe("B-03 a driver that runs alone", () => {
     expect(cluster.evicted).toEqual([]);
   });
 
+  test("waits for the gang that it has overtaken, and not for the rest of the backlog", () => {
+    const cluster = withDrivers(["spark"]);
+    for (const id of backlog) cluster.gang(id, "a", [[1, size(15)]], { runs });
+    const endedBeforeExecutor = range(5).map(() => {
+      cluster.wait(15 * minute);
+      cluster.together(() => {
+        releaseExecutors(cluster, "spark");
+        askExecutors(cluster, "spark", 1);
+      });
+      while (cluster.running("spark") === 1 && cluster.now < day) cluster.wait(minute);
+      return endedOf(cluster, backlog).length;
+    });
+    // A gang's first pass does not count here, because that executor ends before the planned start.
+    expect(endedBeforeExecutor).toEqual([1, 1, 2, 2, 3]);
+    releaseExecutors(cluster, "spark");
+    cluster.wait(hour);
+    expect([endedOf(cluster, backlog), cluster.evicted]).toEqual([backlog, []]);
+  });
+
   test("reclaims for one executor, and leaves the rest of the guarantee to a later gang", () => {
     const cluster = withDrivers(["spark"], { queues: { a: { guaranteed: size(13) }, b: {} } });
     cluster.tasks("borrower", "b", 15, size(1));
@@ -81,8 +100,10 @@ describe("B-03 a driver that runs alone", () => {
 
   test.each([
     ["one driver that pauses", ["d0"], minute, 13, hour],
-    ["one driver that asks again at once", ["d0"], 0, 13, 13 * hour],
-    ["two drivers whose executors overlap", ["d0", "d1"], minute, 13, day],
+    ["one driver that asks again at once", ["d0"], 0, 13, 2 * hour],
+    ["two drivers whose executors overlap", ["d0", "d1"], minute, 13, 2.5 * hour],
+    // One driver always waits and holds the reservation, so only the limit on their age helps.
+    ["drivers that reserve in turns", range(7).map((i) => `d${i}`), 0, 4, 18 * hour],
     // This gang would fit beside an executor if the drivers ended, so it waits a day for that (B-23).
     ["more drivers than executors fit", ["d0", "d1", "d2", "d3"], 0, 12, 28 * hour],
   ])("does not starve a gang: %s", (_, drivers, pauseMs, cores, longestWaitMs) => {

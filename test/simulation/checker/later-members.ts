@@ -9,6 +9,8 @@ export function laterMembers(checker: Checker): Check {
   const { cluster, held } = checker;
   const preempted = new Set<Job>();
   const preemptors = new Set<Job>();
+  /** The jobs that waited while a driver of their leaf got its only worker. */
+  const passed = new Set<Job>();
   const driverOf = (job: Job) => cluster.running.find((pod) => pod.job === job && pod.isDriver);
   const isAlone = (job: Job) => cluster.placed.filter((pod) => pod.job === job).length === 1;
   const workers = () => cluster.demands().filter(({ job }) => driverOf(job));
@@ -50,6 +52,7 @@ export function laterMembers(checker: Checker): Check {
     // A later job may start on the nodes of its victims, or be backfilled before an earlier one.
     if (hasOtherOrder || preemptors.has(pods[0].job) || isUnsettled(job) || !rivals.every(isLater))
       return checker.excuse("8-driver");
+    if (rivals.some((other) => passed.has(other.job))) return checker.excuse("8-driver");
     checker.verify("8-driver", findTaken(demand, pods));
   }
 
@@ -64,6 +67,10 @@ export function laterMembers(checker: Checker): Check {
         if (!hasMinimum(demand.job, cluster.running)) checkOrder(demand, pods);
         else if (demand.job.gang && isAlone(demand.job)) checkPosition(demand, pods);
       }
+      const [{ job }] = pods;
+      if (!driverOf(job) || !isAlone(job)) return;
+      for (const { job: other } of cluster.demands())
+        if (other !== job && other.queues[0] === job.queues[0]) passed.add(other);
     },
     rest() {
       for (const demand of workers()) {
