@@ -114,7 +114,16 @@ test("the holder of a reservation is saved until it has none", async () => {
 
 test("the next leader reads a saved turn, and clears it even if it has no other history", async () => {
   const [{ state }, configMap] = [new ObjectCluster(nodes("a1")).shim, {}];
-  const turns = [{ id: "a/train", leaf: "root.a", submittedAt: 0, workloads: ["uid"], size: 2 }];
+  const turns = [
+    {
+      id: "a/train",
+      leaf: "root.a",
+      submittedAt: 0,
+      workloads: ["uid"],
+      total: { pods: 2 },
+      isOutranked: false,
+    },
+  ];
   const [old, next] = [storeWith(configMap).store, storeWith(configMap).store];
   await old.load();
   await old.save(state, turns);

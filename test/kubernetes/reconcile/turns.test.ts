@@ -86,3 +86,23 @@ describe("a gang that is placed and not bound yet", () => {
     }),
   );
 });
+
+test("a restarting gang stays behind a holder of higher priority", () =>
+  SimulatedCluster.run(6, async (cluster) => {
+    const put = cluster.put.bind(cluster);
+    cluster.put = (object, type) => {
+      if (object.metadata.name.startsWith("urgent-"))
+        Object.assign(object.spec, { priority: 1000, preemptionPolicy: "Never" });
+      put(object, type);
+    };
+    cluster.submit("z", "due");
+    const train = cluster.submit("a", "train", { members: 3, peerTimeoutMs: 10 * minute });
+    await cluster.wait(minute);
+    const urgent = cluster.submit("a", "urgent", { members: 3, runMs: 10 * minute });
+    await cluster.wait(hour);
+    cluster.removeNode([...train.pods][0].spec.nodeName);
+    await cluster.wait(3 * minute);
+    upgrade(cluster);
+    await cluster.wait(20 * minute);
+    expect([urgent.outcome, cluster.running(train)]).toEqual(["succeeded", 3]);
+  }));
