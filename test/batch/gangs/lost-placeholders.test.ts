@@ -78,6 +78,39 @@ describe.each([
     expect([script.members.length, script.running("backlog")]).toEqual([own, lent]);
   });
 
+  test("gives up the held place on request", () => {
+    const script = start("Hard");
+    script.tasks("backlog", "b", 5, 8);
+    script.lose("p2");
+    script.lose("p2", false);
+    expect(script.running("backlog")).toBe(1);
+  });
+
+  test("L-13 loses one, runs whole, and may then take its time to restart", () => {
+    const script = start("Hard");
+    script.lose("p2");
+    for (const i of range(3)) script.askFor(`w${i}`);
+    script.wait(hour);
+    for (const i of range(3)) script.lose(`w${i}`);
+    for (const i of range(3)) {
+      script.askFor(`again${i}`);
+      script.wait(25 * minute);
+    }
+    expect(script.members).toHaveLength(3);
+  });
+
+  test.each([[[]], [["driver"]]])("L-13 replaces a withdrawn placeholder ask: %j", (keys) => {
+    const script = new Script(0, { placeholderAsk: { gpu: 24 }, ...declaration });
+    script.askForPlaceholders("p", 3);
+    for (const key of keys) script.askFor(key, { originator: true });
+    for (const allocationKey of ["p0", "p1"])
+      script.request("releaseAsk", { allocationKey, terminationType: "STOPPED_BY_RM" });
+    script.wait((keys.length > 0 ? 10 : 30) * minute);
+    script.askForPlaceholders("q", 2);
+    script.addNodes(nodesOf(3, 8));
+    expect(script.partition.applications.get("job").allocations.size).toBe(3);
+  });
+
   function loseAll(style, driver = {}) {
     const script = start(style);
     for (const i of range(3)) script.loseNode(i + 1);

@@ -7,7 +7,10 @@ import { Cluster, hour, minute, nodesOf, range, second } from "../support/cluste
  */
 function besideTrain({ free = 3, due = 1, dueGpus = 8, gpus = 8, inQuota = false } = {}) {
   const nodes = 4 + due + free;
-  const a = inQuota ? { max: { gpu: 8 * nodes } } : {};
+  const a = {
+    properties: { "preemption.maxgraceperiod": "10m" },
+    ...(inQuota && { max: { gpu: 8 * nodes } }),
+  };
   const cluster = new Cluster(nodesOf(inQuota ? 20 : nodes, 8), { a, b: {} });
   const timed = (runs) => ({ runs, limit: runs });
   cluster.tasks("due", "a", due, dueGpus, timed(hour));
@@ -19,12 +22,12 @@ function besideTrain({ free = 3, due = 1, dueGpus = 8, gpus = 8, inQuota = false
 }
 
 /** Reports members of "train" as stopping, one by one. Returns how to release them, and to ask again. */
-function stop(cluster, count = Infinity) {
+function stop(cluster, count = Infinity, graceMs = minute) {
   const job = cluster.jobs.get("train");
   const members = [...job.live].slice(0, count);
   const [member] = job.members;
   for (const [allocationKey, nodeID] of members) {
-    const fields = { nodeID, resourcePerAlloc: member.size, stopsAt: cluster.now + minute };
+    const fields = { nodeID, resourcePerAlloc: member.size, stopsAt: cluster.now + graceMs };
     cluster.send([{ kind: "allocation", applicationID: "train", allocationKey, ...fields }]);
     job.live.delete(allocationKey);
   }
@@ -82,3 +85,14 @@ test.each([false, true])("backfill resumes once the members are overdue (quota: 
   cluster.wait(hour);
   expect([cluster.waitOf("short2"), cluster.waitOf("next")]).toEqual([3 * minute, hour]);
 });
+
+test.each([20 * minute, 24 * hour])(
+  "backfill goes on beside a grace period of %i ms",
+  (graceMs) => {
+    const cluster = besideTrain();
+    stop(cluster, 4, graceMs);
+    cluster.tasks("short", "b", 1, 8, { runs: 10 * minute, limit: 10 * minute });
+    cluster.wait(hour);
+    expect([cluster.waitOf("short"), cluster.waitOf("next")]).toEqual([0, hour]);
+  },
+);

@@ -8,15 +8,19 @@ import { clearTimer, hasTimer } from "../../ledger/timers.js";
 import type { View } from "../../ledger/view.js";
 import { armAsksTimer } from "./await-start.js";
 
-/** Whether a gang has nothing but asks, and lacks one for a placeholder that was never replaced. */
+/** Whether a gang has nothing but asks, and too few in a task group that has lost a placeholder. */
 export function awaitsLostPlaceholders(app: ApplicationEntry): boolean {
   const { gangState: gang, groups, pendingCount, members, held, life } = app;
-  if (!gang || gang.isDeclaredTree || groups.size === 0 || life.timedOut) return false;
+  if (!gang || gang.isDeclaredTree || life.timedOut || gang.isComplete) return false;
   if (pendingCount === 0 || pendingCount < members.size || held || isBeforeGate(app)) return false;
-  return gang.unasked.some(({ name }) => {
-    const group = groups.get(name);
-    return group !== undefined && group.timedOut > 0 && group.replaced < gang.minimumOf(name);
-  });
+  const hasDriver = [...members.values()].some(({ shape }) => shape.originator);
+  // Without a driver, members that have run before can ask again by themselves, however late.
+  const uses = app.submission.gang ? [] : gang.placeholderUse;
+  const hasNeverRun = (name: string): boolean =>
+    uses.some((use) => use.name === name && use.peak < gang.minimumOf(name));
+  return gang.unasked.some(
+    ({ name }) => groups.get(name)?.timedOut && (hasDriver || hasNeverRun(name)),
+  );
 }
 
 /** Runs the timer `asks` during that wait. Before the start gate, `awaitAsks` owns the timer. */
