@@ -60,3 +60,28 @@ test.each([
   const fails = (binding: number, ms: number) => binding > 2 && ms < 10 * minute;
   expect((await run(status, fails, options)).backlog).toBe(0);
 });
+
+test.each([
+  ["once on an idle cluster", 1, 0, [3, 0]],
+  ["once beside a backlog", 1, 3, [0, 3]],
+  ["for good beside a backlog", Infinity, 3, [0, 3]],
+])(
+  "a first member is denied %s: its gang is not partial, and idles no node",
+  (_, times, jobs, outcome) =>
+    SimulatedCluster.run(3, async (cluster) => {
+      const backlog = [];
+      let left = times;
+      cluster.admit = (write, namespace) => {
+        if (write !== "binding" || namespace !== "a" || left-- <= 0) return;
+        while (backlog.length < jobs)
+          backlog.push(cluster.submit("b", `small${backlog.length}`, { runMs: 10 * minute }));
+        throw new ApiError(403, "denied");
+      };
+      const gang = cluster.submit("a", "train", { members: 3, hasDriver: true });
+      await cluster.wait(2 * minute);
+      expect([cluster.running(gang), backlog.filter(({ work }) => work).length]).toEqual(outcome);
+      left = 0;
+      await cluster.wait(10 * minute);
+      expect(cluster.running(gang)).toBe(3);
+    }),
+);
