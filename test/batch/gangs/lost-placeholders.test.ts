@@ -133,6 +133,19 @@ describe.each([
   });
 
   test.each([
+    ["Soft", ["driver"], false],
+    // Without a declaration, the minimum ends with the placeholders.
+    declaration.gang ? ["Hard", [], true] : ["Hard", ["driver"], false],
+  ])("L-13 loses one, and the others time out before its driver asks: %s", (style, ...outcome) => {
+    const script = start(style);
+    script.lose("p2", false);
+    script.wait(15 * minute);
+    script.askFor("driver", { originator: true });
+    script.wait(15 * minute);
+    expect([script.members, script.hasFailed]).toEqual(outcome);
+  });
+
+  test.each([
     [3, ["driver"], false],
     [1, [], true],
   ])("L-13 loses all, and asks for %i again", (count, ...outcome) => {

@@ -10,8 +10,8 @@ import { armAsksTimer } from "./await-start.js";
 
 /** Whether a gang has nothing but asks, and too few in a task group that has lost a placeholder. */
 export function awaitsLostPlaceholders(app: ApplicationEntry): boolean {
-  const { gangState: gang, groups, pendingCount, members, held, life } = app;
-  if (!gang || gang.isDeclaredTree || life.timedOut || gang.isComplete) return false;
+  const { gangState: gang, groups, pendingCount, members, held } = app;
+  if (!gang || gang.isDeclaredTree || gang.isComplete) return false;
   if (pendingCount === 0 || pendingCount < members.size || held || isBeforeGate(app)) return false;
   const hasDriver = [...members.values()].some(({ shape }) => shape.originator);
   // Without a driver, members that have run before can ask again by themselves, however late.
