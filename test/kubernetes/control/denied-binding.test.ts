@@ -1,5 +1,6 @@
 // A gang of eight starts on eight nodes, with a backlog behind it, and some of its bindings fail.
 import { expect, test } from "vitest";
+import { gpu, yunikorn } from "../support/objects.js";
 import { ApiError, hour, minute, SimulatedCluster } from "../support/simulated-cluster.js";
 
 /** Returns the minutes from the gang's turn to each job's start, and the pods that the gang lost. */
@@ -85,3 +86,25 @@ test.each([
       expect(cluster.running(gang)).toBe(3);
     }),
 );
+
+test("a driver is denied once: the placeholders of another task group do not time out its Hard gang", () =>
+  SimulatedCluster.run(3, async (cluster) => {
+    let backlog: unknown;
+    cluster.admit = (write, namespace) => {
+      if (write !== "binding" || namespace !== "a" || backlog) return;
+      backlog = cluster.submit("b", "long", { runMs: hour });
+      throw new ApiError(403, "denied");
+    };
+    const groups = [
+      { name: "driver", minMember: 1, minResource: { [gpu]: "8" } },
+      { name: "executor", minMember: 2, minResource: { [gpu]: "8" } },
+    ];
+    const annotations = {
+      [`${yunikorn}/task-group-name`]: "driver",
+      [`${yunikorn}/task-groups`]: JSON.stringify(groups),
+      [`${yunikorn}/schedulingPolicyParameters`]: "gangSchedulingStyle=Hard",
+    };
+    const driver = cluster.submit("a", "train", { annotations, retries: 0, runMs: minute });
+    await cluster.wait(2 * hour);
+    expect(driver.outcome).toBe("succeeded");
+  }));
