@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { pendingReasons } from "../../../src/kubernetes/reconcile/waiting-pods.js";
 import { slow } from "../../support/tiers.js";
 import { crashesAfter, registryDown, rejects, runs } from "../support/kubelet-statuses.js";
-import { node, yunikorn } from "../support/objects.js";
+import { gpu, node, yunikorn } from "../support/objects.js";
 import { hour, type Job, minute, SimulatedCluster } from "../support/simulated-cluster.js";
 
 type Shape = (index: number) => Partial<Job>;
@@ -115,6 +115,22 @@ describe("no node is closed by", () => {
       }),
   );
 
+  test("one person's later tries, after another user's crash has cost them 15 minutes once", () =>
+    onOneNode(async (cluster) => {
+      await arrive(cluster, 1, 20 * hour, () => ({ namespace: "other", status: crash }));
+      await arrive(cluster, 4, 3 * minute, () => ({ status: crash }));
+      await cluster.wait(15 * minute);
+      await arrive(cluster, 4, 3 * minute, () => ({ status: crash }));
+      expect([await nextWait(cluster), fates(cluster)]).toEqual([0, [9, 1, 0]]);
+    }));
+
+  test("bugs that start together, once their retries have crashed elsewhere", () =>
+    run(2, async (cluster) => {
+      await arrive(cluster, 6, 0, (i) => ({ ...bugs(i), gpus: 1, retries: 1 }));
+      await cluster.wait(5 * minute);
+      expect([await nextWait(cluster, { members: 2 }), fates(cluster)[1]]).toEqual([0, 1]);
+    }));
+
   test("bugs of several people, between short jobs that succeed", () =>
     onOneNode(async (cluster) => {
       await arrive(cluster, 15, 3 * minute, (i) => (i % 3 ? bugs(i) : { runMs: 20_000 }));
@@ -182,6 +198,21 @@ describe("after a team's jobs have all crashed", () => {
         expect(fates(cluster)).toEqual([8, 2, 0]);
       }),
   );
+
+  test("a driver without devices is told until when its executors are refused", () =>
+    onOneNode(async (cluster) => {
+      await arrive(cluster, 5, minute, bugs);
+      const groups = [
+        { name: "driver", minMember: 1, minResource: { cpu: "1" } },
+        { name: "executor", minMember: 1, minResource: { [gpu]: "8" } },
+      ];
+      const annotations = {
+        [`${yunikorn}/task-group-name`]: "driver",
+        [`${yunikorn}/task-groups`]: JSON.stringify(groups),
+      };
+      await arrive(cluster, 1, minute, () => ({ gpus: 0, annotations }));
+      expect(pendingReasons(cluster.shim, Date.now())[0].sentence).toMatch(/"n0" until /);
+    }));
 
   test("one bug among the first jobs after the repair does not cost a second hour", () =>
     onOneNode(async (cluster) => {
