@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { restore, snapshot } from "../../../src/protocol/index.js";
 import { day, hour, minute, range } from "../support/cluster.js";
 import { SparkCluster, size } from "../support/spark-cluster.js";
 
@@ -79,8 +80,7 @@ describe("B-03 a driver that runs alone", () => {
       while (cluster.running("spark") === 1 && cluster.now < day) cluster.wait(minute);
       return endedOf(cluster, backlog).length;
     });
-    // A gang's first pass does not count here, because that executor ends before the planned start.
-    expect(endedBeforeExecutor).toEqual([1, 1, 2, 2, 3]);
+    expect(endedBeforeExecutor).toEqual([1, 2, 3, 4, 4]);
     releaseExecutors(cluster, "spark");
     cluster.wait(hour);
     expect([endedOf(cluster, backlog), cluster.evicted]).toEqual([backlog, []]);
@@ -102,8 +102,8 @@ describe("B-03 a driver that runs alone", () => {
     ["one driver that pauses", ["d0"], minute, 13, hour],
     ["one driver that asks again at once", ["d0"], 0, 13, 2 * hour],
     ["two drivers whose executors overlap", ["d0", "d1"], minute, 13, 2.5 * hour],
-    // One driver always waits and holds the reservation, so only the limit on their age helps.
-    ["drivers that reserve in turns", range(7).map((i) => `d${i}`), 0, 4, 18 * hour],
+    // Each of these drivers releases its executor only every 3.5 hours.
+    ["drivers that reserve in turns", range(7).map((i) => `d${i}`), 0, 4, 7 * hour],
     // This gang would fit beside an executor if the drivers ended, so it waits a day for that (B-23).
     ["more drivers than executors fit", ["d0", "d1", "d2", "d3"], 0, 12, 28 * hour],
   ])("does not starve a gang: %s", (_, drivers, pauseMs, cores, longestWaitMs) => {
@@ -123,6 +123,26 @@ describe("B-03 a driver that runs alone", () => {
       });
     }
     expect(cluster.waitOf("gang")).toBeLessThan(longestWaitMs);
-    expect([[...worked].sort(), cluster.evicted]).toEqual([drivers, []]);
+    // At most three executors fit.
+    expect([worked.size, cluster.evicted]).toEqual([Math.min(3, drivers.length), []]);
   });
+
+  test.each([false, true])(
+    "lets a gang in within an hour, although a driver with a short task always waits (restored: %s)",
+    (isRestored) => {
+      const drivers = range(7).map((i) => `d${i}`);
+      const cluster = withDrivers(drivers);
+      for (const id of drivers) askExecutors(cluster, id, 1);
+      cluster.gang("gang", "a", [[1, size(4)]], { runs });
+      for (const turn of range(40)) {
+        const id = drivers[turn % drivers.length];
+        cluster.wait(3 * minute);
+        if (cluster.running(id) === 1) continue;
+        releaseExecutors(cluster, id);
+        if (isRestored) cluster.state = restore(snapshot(cluster.state)).state;
+        askExecutors(cluster, id, 1);
+      }
+      expect(cluster.waitOf("gang")).toBeLessThan(hour);
+    },
+  );
 });

@@ -41,10 +41,7 @@ export function laterMembers(checker: Checker): Check {
     const { job } = demand;
     const [leaf] = job.queues;
     const isLater = ({ job: other }: Pod | Demand) =>
-      other.queues[0] === leaf &&
-      other.sortKey > job.sortKey &&
-      other.submittedAt > cluster.now - 12 * 60 * minute &&
-      !mayPrecede(other, job);
+      other.queues[0] === leaf && other.sortKey > job.sortKey && !mayPrecede(other, job);
     if (!isLater(pods[0])) return;
     const rivals = possibleHolders(cluster, demand).filter((other) => other.job !== job);
     const hasOtherOrder =

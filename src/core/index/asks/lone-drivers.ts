@@ -1,0 +1,46 @@
+// A gang's surplus comes last in its leaf, which would idle a driver without executors. So such a
+// driver keeps its position for one executor. Drivers that ask again and again would then starve a
+// later gang, so each executor that overtakes waiting jobs moves its driver behind the first of them.
+// If jobs A, B and C wait, one executor goes before A, the next before B, and a third before C.
+// Source: B-03.
+
+import type { Position } from "../../model/application/application.js";
+import { dueDelayOf } from "../../policy/application-order.js";
+import type { ApplicationEntry } from "../entries.js";
+import { hasRunningDriver } from "./eligibility.js";
+
+const isBefore = (a: Position, b: Position): boolean =>
+  (a.at - b.at || a.sequence - b.sequence) < 0;
+
+/** Where an application stands in its leaf, among those of its priority. */
+export function positionOf({ submission, life, queue }: ApplicationEntry): Position {
+  const delayMs = queue.settings.applicationSortPolicy === "due" ? dueDelayOf(submission) : 0;
+  return { at: (submission.sortKey ?? life.submittedAt) + delayMs, sequence: submission.sequence };
+}
+
+/** The position of a driver that runs alone: its own, or just behind the job that it has overtaken. */
+export function driverPositionOf(app: ApplicationEntry): Position {
+  const [own, { overtaken }] = [positionOf(app), app.life];
+  if (overtaken === undefined || isBefore(overtaken, own)) return own;
+  return { at: overtaken.at, sequence: overtaken.sequence + 0.5 };
+}
+
+/** Whether only an originator runs. Under `preemption.withinqueue`, overtaken jobs would evict its executor. */
+export function isLoneDriver(app: ApplicationEntry): boolean {
+  const { realCount, placeholderCount, queue, partition } = app;
+  if (realCount + placeholderCount !== 1 || queue.settings.preemptsWithinQueue) return false;
+  return partition.reservations.originators.has(app) && hasRunningDriver(app);
+}
+
+/** Before a member is placed: moves a driver that runs alone behind the next job that waits. */
+export function noteOvertaking(app: ApplicationEntry): void {
+  if (!app.gangState?.wantsOnlySurplus || !isLoneDriver(app)) return;
+  const own = driverPositionOf(app);
+  let next: Position | undefined;
+  for (const other of app.queue.applications) {
+    if (other.pendingCount === 0 || other.gangState?.wantsOnlySurplus) continue;
+    const position = positionOf(other);
+    if (isBefore(own, position) && (!next || isBefore(position, next))) next = position;
+  }
+  if (next) app.life.overtaken = Object.freeze(next);
+}
