@@ -39,8 +39,10 @@ const idleMinutes = 2;
 export class DynamicSparkCluster extends ObjectCluster {
   readonly applications: Application[] = [];
   readonly evictionMessages: string[] = [];
-  /** Applications that waited for their only executor while a later gang of their queue started. */
+  /** Applications that waited for their only executor while a later gang, which they had not passed, started. */
   readonly overtaken = new Set<string>();
+  /** Pairs of an application, and the first waiting one of its queue when it got its only executor. */
+  private readonly passes = new Set<string>();
   private minute = 0;
   private podCount = 0;
 
@@ -84,6 +86,7 @@ export class DynamicSparkCluster extends ObjectCluster {
   protected override execute(action: Action): void {
     if (action.kind === "evict") this.evictionMessages.push(action.reason);
     if (action.kind === "bind") this.noteOvertaken(action.pod.name);
+    if (action.kind === "bind") this.notePass(action.pod.name);
     super.execute(action);
   }
 
@@ -95,8 +98,22 @@ export class DynamicSparkCluster extends ObjectCluster {
     for (const { name, queue, pods, stalledMinutes } of this.applications.slice(0, index)) {
       const hasExecutor = [...pods.keys()].some((each) => this.isBound(each));
       // In the first minute, the gang may have preempted before the executor was allowed to.
-      if (queue === gang.queue && stalledMinutes > 1 && !hasExecutor) this.overtaken.add(name);
+      const waits = queue === gang.queue && stalledMinutes > 1 && !hasExecutor;
+      if (waits && !this.passes.has(`${name} ${started}`)) this.overtaken.add(name);
     }
+  }
+
+  private notePass(executor: string): void {
+    const app = this.applications.find(({ pods }) => pods.has(executor));
+    if (!app || [...app.pods.keys()].some((each) => this.isBound(each))) return;
+    const next = this.applications.find(
+      ({ name, queue }) =>
+        queue === app.queue &&
+        this.objects.has(`Pod/${name}`) &&
+        !this.isBound(name) &&
+        !this.passes.has(`${app.name} ${name}`),
+    );
+    if (next) this.passes.add(`${app.name} ${next.name}`);
   }
 
   private isBound(name: string): boolean {
