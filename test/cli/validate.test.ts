@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { gzipSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
 import { ganger } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
@@ -164,4 +165,56 @@ test.each([
   const { code, stdout, stderr } = ganger(...args);
   expect({ code, stdout }).toEqual({ code: 2, stdout: "" });
   expect(stderr).toContain(message);
+});
+
+describe("a file with several ConfigMaps", () => {
+  const queues = (name: string) => `'partitions: [{queues: [{name: ${name}, submitacl: "*"}]}]'`;
+  const map = (name: string, body: string) =>
+    `kind: ConfigMap\nmetadata: {name: ${name}}\n${body}\n`;
+  const [valid, invalid] = ["lab", "a.b"].map((name) => `data: {queues.yaml: ${queues(name)}}`);
+  const [defaults, configs] = ["yunikorn-defaults", "yunikorn-configs"];
+  const compressed = (name: string) =>
+    `binaryData: {queues.yaml.gz: ${gzipSync(queues(name).slice(1, -1)).toString("base64")}}`;
+
+  test.each([
+    ["invalid queues override the defaults", [map(defaults, valid), map(configs, invalid)], 7],
+    [
+      "they override Helm values",
+      [`yunikornDefaults: {queues.yaml: ${queues("lab")}}\n`, map(configs, invalid)],
+      5,
+    ],
+    ["a second cluster has invalid queues", [map(configs, valid), map(configs, invalid)], 7],
+    ["the defaults are invalid and in use", [map(configs, "data: {}"), map(defaults, invalid)], 7],
+    ["the overriding queues are no YAML", [map(defaults, valid), map(configs, `${valid}}`)], 7],
+    ["they are compressed", [map(defaults, compressed("lab")), map(configs, compressed("a.b"))], 1],
+    [
+      "only the defaults are compressed",
+      [map(defaults, compressed("lab")), map(configs, invalid)],
+      7,
+    ],
+    [
+      "a second cluster's are compressed",
+      [map(configs, valid), map(configs, compressed("a.b"))],
+      5,
+    ],
+  ])("fails if %s", (_, maps, line) => {
+    const path = file("maps.yaml", maps.join("---\n"));
+    const { code, stdout } = ganger("validate", "--strict", path);
+    expect([code, stdout]).toEqual([1, expect.stringContaining(`${path}:${line}:`)]);
+  });
+
+  test("passes if valid queues override invalid defaults, which other commands ignore too", () => {
+    const path = file("maps.yaml", [map(defaults, invalid), map(configs, valid)].join("---\n"));
+    expect(ganger("validate", "--strict", path)).toEqual({ code: 0, stdout: "", stderr: "" });
+    const cluster = join(import.meta.dirname, "../../docs/examples/cluster");
+    const files = ["--queues", path, "--nodes", `${cluster}/nodes.yaml`];
+    const { stdout } = ganger(
+      "entitlement",
+      "root.lab",
+      ...files,
+      "--pods",
+      `${cluster}/pods.yaml`,
+    );
+    expect(stdout).toContain("root.lab");
+  });
 });
