@@ -127,3 +127,16 @@ test("an unwritable file is an error", () => {
   const { code, stderr } = ganger("test", file, "--junit", join(folder.path, "none/x.xml"));
   expect([code, stderr]).toEqual([2, expect.stringContaining("there is no such folder")]);
 });
+
+test("a refused job of `after` gives a warning, because the cluster is emptier than intended", () => {
+  const small = `${example}/small.yaml`;
+  const text = readFileSync(small, "utf8").replace("name: small", "name: filler");
+  const filler = folder.file("filler.yaml", text.replace("speech", "renamed"));
+  const run = (after: string) =>
+    ganger(
+      "test",
+      expectations(`  - { name: busy, after: [${after}], submit: ${small}, expect: starts }`),
+    );
+  expect(run(filler).stderr).toMatch(/warning: "busy" ran without .*filler" is rejected/);
+  expect(run(train).stderr).toBe("");
+});
