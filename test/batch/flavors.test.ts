@@ -369,3 +369,13 @@ test(
     expect(advance(state, {}, second).state.partitions[0].reservations).toEqual(reservations);
   },
 );
+
+test("a queue that waits for a flavor without nodes takes no fair share from the others", () => {
+  const equal = { properties: { "fairshare.weight": "1" } };
+  const cluster = new Mixed({ a: equal, b: equal, c: equal }, { fast: 0, slow: 6 });
+  cluster.tasks("a", "a", 6, 8, only("fast"));
+  cluster.together(() => {
+    for (const queue of "bc") cluster.tasks(queue, queue, 6, 8, only("slow"));
+  });
+  expect(cluster.standing("b").fairShare.resources.gpu).toBe(24);
+});

@@ -1,6 +1,13 @@
 import { describe, expect, test } from "vitest";
-import { advance, outstanding, renderExplanation, renderObstacle } from "../../../src/index.js";
-import { anApplication } from "../../../src/testing/index.js";
+import { createScheduler, machineRequest } from "../../../src/host/index.js";
+import {
+  advance,
+  listAllocations,
+  outstanding,
+  renderExplanation,
+  renderObstacle,
+} from "../../../src/index.js";
+import { anApplication, ManualClock } from "../../../src/testing/index.js";
 import { slow } from "../../support/tiers.js";
 import { hour, minute, nodesOf, owner, range, second } from "../support/cluster.js";
 import { SharedCluster, tenants } from "../support/shared-cluster.js";
@@ -399,4 +406,42 @@ describe("a leader with minResources", () => {
     cluster.wait(minute);
     expect([cluster.running("owner"), cluster.evicted]).toEqual([2, []]);
   });
+});
+
+test("a replacement that may not use its place leaves that of another task group alone", () => {
+  let refusedNode: string;
+  const predicate = (ask, node) => ask.key !== "x2" || node.id !== refusedNode || "refused";
+  const scheduler = createScheduler({
+    clock: new ManualClock(),
+    queues: { partitions: [{ queues: [{ name: "a", submitacl: "*" }] }] },
+    callbacks: { predicate },
+  });
+  const of = (allocationKey: string) => ({ applicationID: "gang", allocationKey });
+  const ask = (key) => ({
+    kind: "ask",
+    ...of(key),
+    taskGroupName: key[0],
+    resourceAsk: { gpu: 8 },
+  });
+  const nodeOf = (key) =>
+    listAllocations(scheduler.state).find(({ allocationKey }) => allocationKey === key)?.nodeID;
+  const taskGroups = [..."xyz"].map((name) => ({ name, minMember: 1 }));
+  const gang = { disruption: "member", taskGroups };
+  scheduler.submit([
+    ...range(3).map((i) => machineRequest({ name: `n${i}`, capacity: { gpu: 8 } })),
+    {
+      kind: "addApplication",
+      applicationID: "gang",
+      queueName: "root.a",
+      ugi: { user: "a" },
+      gang,
+    },
+    ...[..."xyz"].map(ask),
+  ]);
+  refusedNode = nodeOf("x");
+  const ownNode = nodeOf("y");
+  const failure = { terminationType: "STOPPED_BY_RM", replacementExpected: true };
+  scheduler.submit([..."xy"].map((key) => ({ kind: "releaseAllocation", ...of(key), ...failure })));
+  for (const key of ["x2", "y2"]) scheduler.submit([ask(key)]);
+  expect([nodeOf("x2"), nodeOf("y2")]).toEqual([undefined, expect.stringMatching(ownNode)]);
 });

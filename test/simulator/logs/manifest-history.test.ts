@@ -190,3 +190,9 @@ test("a gap in the waits is not blamed on the default user", () => {
     "Likely cause: quotas, limits or nodes that were down or reserved, since",
   );
 });
+
+test("an image pull does not count as run time", () => {
+  const pulled = pod("a", [8, 9, 11]);
+  pulled.status.startTime = at(8);
+  expect(replay([pulled]).hours).toBe(16);
+});
