@@ -228,3 +228,18 @@ describe("the backlog is not planned on the nodes of a gang that cannot move", s
     expect(cluster.running("wide")).toBe(4);
   });
 });
+
+test("the forecast for a waiting gang is linear in its width", slow, () => {
+  const [narrow, wide] = [512, 4096].map((nodes) => {
+    const cluster = new Cluster(nodesOf(nodes, 8), { a: {} }, { core });
+    const limitOf = (i) => hour + ((i * 37) % 64) * 10_000;
+    cluster.together(() => {
+      for (const i of range(64))
+        cluster.gang(`r${i}`, "a", [[nodes / 64, 8]], { limit: limitOf(i) });
+    });
+    cluster.gang("wide", "a", [[(nodes * 3) / 4, 8]], { limit: hour });
+    const longest = range(64).sort((a, b) => limitOf(b) - limitOf(a))[0];
+    return core.workOf(() => cluster.end(`r${longest}`)) / nodes;
+  });
+  expect(wide / narrow).toBeLessThan(1.5);
+});

@@ -12,7 +12,12 @@ import { simulate } from "../../src/sim/run/simulate.js";
 import { scenarioJsonSchema } from "../../src/sim/scenario/json-schema.js";
 import { readScenario } from "../../src/sim/scenario/read-scenario.js";
 import { defaultSettings } from "../../src/sim/settings.js";
+import { dice, range } from "../batch/support/cluster.js";
+import { ganger as command } from "../support/cli.js";
+import { Folder } from "../support/folder.js";
 import { slow } from "../support/tiers.js";
+
+const folder = new Folder();
 
 const page = ["reference/scenario-yaml.md", "guides/simulation.md"]
   .map((name) => readFileSync(join(import.meta.dirname, "../../docs", name), "utf8"))
@@ -157,4 +162,19 @@ describe("the simulation guide and scenario reference", () => {
     rmSync(folder, { recursive: true });
     expect(ganger.hash(restored)).toBe(ganger.hash(state));
   });
+});
+
+test("one large node gives a log of whole nodes the same waits", slow, () => {
+  const [, pooled] = /`--nodes (1xvcore=128)`/.exec(page);
+  const { int } = dice(1);
+  const rows = range(80).map((i) => {
+    const [cores, seconds] = [2 ** int(0, 7), 60 * int(1, 120)];
+    return `${i + 1} ${i * 300} 0 ${seconds} ${cores} -1 -1 ${cores} ${seconds * int(1, 4)} -1 1 1 1 -1 -1 -1 -1 -1`;
+  });
+  const log = folder.file("wide.swf", ["; MaxNodes: 128", "; MaxProcs: 128", ...rows].join("\n"));
+  const [real, large] = [[], ["--nodes", pooled]].map(
+    (nodes) => JSON.parse(command("simulate", log, "--json", ...nodes).stdout).total.wait,
+  );
+  expect(real.max).toBeGreaterThan(3_600_000);
+  expect(large).toEqual(real);
 });
