@@ -189,3 +189,22 @@ describe("a cluster with CPU and GPU partitions", () => {
     expect(stdout).toContain("up to 8 gpu");
   });
 });
+
+test("the advice on a quota with another name for GPUs makes that quota apply", () => {
+  const resources = { limits: { "nvidia.com/gpu": 4 } };
+  const pods = ["a", "b"].map((name) => ({
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: { name, namespace: "lab" },
+    spec: { containers: [{ name: "main", resources }] },
+  }));
+  const manifest = folder.file("pods.json", JSON.stringify({ kind: "List", items: pods }));
+  const simulateWith = (resource: string) => {
+    const queue = `{ name: lab, submitacl: "*", resources: { max: { ${resource}: 4 } } }`;
+    const text = `partitions: [{ placementrules: [{ name: tag, value: namespace }], queues: [${queue}] }]`;
+    const options = "--nodes 1xnvidia.com/gpu=8 --run-time 1h --json --queues".split(" ");
+    return ganger("simulate", manifest, ...options, folder.file("quota.yaml", text));
+  };
+  const [, advised] = /write "(\S+)" in the queues/.exec(simulateWith("gpu").stderr);
+  expect(JSON.parse(simulateWith(advised).stdout).total.wait.max).toBeGreaterThanOrEqual(3_600_000);
+});
