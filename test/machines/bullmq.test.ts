@@ -144,6 +144,17 @@ describe.each(Object.keys(servers))("on %s", (name) => {
     expect((await client.jobs()).map((job) => job.id)).toEqual([id]);
   });
 
+  test("a submission that has timed out is repeated with its id, and makes one job", async () => {
+    const { client, pool, lead, options } = await start(async () => undefined);
+    await pool.close();
+    const hasty = await connectPool({ ...options, timeout: "1s" });
+    await expect(hasty.submit({ id: "once", each })).rejects.toThrow();
+    await lead();
+    await client.submit({ id: "once", each });
+    await hasty.close();
+    expect((await client.jobs()).map(({ id }) => id)).toEqual(["once"]);
+  });
+
   test("a client that is closed during a call leaves no queue, also once the reply is due", async () => {
     const { client, options } = await start(untilAborted);
     const { id } = await client.submit({ each });

@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
@@ -48,26 +48,40 @@ test("a limit that one run has passed changes no run of its array", async () => 
   expect(await limits()).toEqual(Array(3).fill(7_200_000));
 });
 
-test("by the guide, a script's program saves its checkpoint under timeout, and continues", async () => {
-  const cwd = mkdtempSync(join(folder.path, "p"));
-  const { start, run } = poolCommand(cwd);
-  const server = start("serve --cpus 2");
-  await expect.poll(() => server.output).toContain("takes jobs");
-  const section = sectionNamed(
-    readPage("guides/several-machines.md"),
-    "Checkpoints at the time limit",
-  );
-  // SIGALRM makes `timeout` expire, once the program is ready for it.
-  const program = `[ -s saved ] && exit
-    trap '{ sleep 1; echo weights; } > saved; exit' TERM
-    kill -ALRM "$1"
-    while :; do sleep 0.2; done`;
-  writeFileSync(join(cwd, "train"), program);
-  writeFileSync(
-    join(cwd, "job.sh"),
-    `${blockIn(section, "sh")}\nbash train $PPID\ntouch done$GANGER_ATTEMPT\n`,
-  );
-  await run("submit --wait --time 2h --retries 1 -- timeout 1h bash job.sh");
-  expect(readFileSync(join(cwd, "saved"), "utf8")).toBe("weights\n");
-  expect(["done1", "done2"].map((name) => existsSync(join(cwd, name)))).toEqual([false, true]);
-});
+test.each(["bash", "dash"])(
+  "by the guide, each form of a script for %s saves its checkpoint under timeout, and continues",
+  async (shell) => {
+    // These attempts fail within seconds, which would look like a broken machine.
+    const { run, read, write } = await userPool(folder, "--cpus 8 --no-quarantine");
+    const page = readPage("guides/several-machines.md");
+    const trap = blockIn(sectionNamed(page, "Checkpoints at the time limit"), "sh");
+    // SIGALRM makes `timeout` expire, once the program is ready for it.
+    write(
+      "train",
+      `#!/bin/bash
+      [ -s $FORM.saved ] && exit
+      trap 'trap "" TERM; echo saving; sleep 1; echo weights > $FORM.saved; exit 1' TERM
+      kill -ALRM $TIMER
+      while :; do sleep 0.2; done`,
+    );
+    write("inner.sh", `${trap}\n./train &\nwait`);
+    const forms = {
+      foreground: "./train",
+      background: "./train &\nwait",
+      subshell: `(\n${trap}\n./train\ntrue\n) &\nwait`,
+      logged: "./train > log",
+      called: `${shell} inner.sh`,
+    };
+    const ids = [];
+    for (const [form, body] of Object.entries(forms)) {
+      const script = `export FORM=${form} TIMER=$PPID\n${body}\necho $GANGER_ATTEMPT >> ${form}.done`;
+      write(`${form}.sh`, `${trap}\n${script}\n`);
+      ids.push(
+        (await run(`submit --time 2h --retries 1 -- timeout 1h ${shell} ${form}.sh`)).trim(),
+      );
+    }
+    for (const id of ids) await run("wait", id);
+    for (const form of Object.keys(forms))
+      expect([read(`${form}.saved`), read(`${form}.done`)], form).toEqual(["weights\n", "2\n"]);
+  },
+);

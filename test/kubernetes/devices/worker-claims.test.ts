@@ -65,6 +65,17 @@ describe.for(["PodGroup", "task group"])("workers alone have claims, in a %s", (
     expect(new DeviceCluster(...own).wait(5000).warnings).toEqual([expect.stringMatching(warning)]);
   });
 
+  test("after the warning's advice, the devices of its worker are held", () => {
+    const known = [...gpuNode("a1", 8), claimTemplate("worker", gpus(8)), podGroupOf("p")];
+    const cluster = new DeviceCluster(...known, leaderOf("p", inGang("p"))).wait(5000);
+    expect(cluster.warnings).toEqual([expect.stringContaining("and recreate the leader")]);
+    cluster.add(claimingSet).delete("Pod/p-0");
+    cluster.add(leaderOf("p", inGang("p"))).wait(5000);
+    cluster.add(...claimingPod("other", gpus(1))).wait(3000);
+    cluster.add(...claimingPod("p-1", gpus(8), inGang("p"), memberOf("p", 1))).wait(3000);
+    expect([cluster.nodesOf("p"), cluster.nodesOf("other")]).toEqual(["a1 a1", ""]);
+  });
+
   test("a new leader of ganger holds the devices again", () => {
     const cluster = new DeviceCluster(...objects).wait(5000).restart();
     cluster.add(...claimingPod("other", gpus(1))).wait(5000);

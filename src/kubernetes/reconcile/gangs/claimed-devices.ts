@@ -60,7 +60,7 @@ export function warnOfUnknownClaims(
   warn(
     `ganger cannot read the LeaderWorkerSet ${quote(key)}, so this leader starts without devices ` +
       `for its workers. If they have resource claims, ${remedy}, or name the devices' resource ` +
-      "in the gang's minResources or minResource.",
+      `in the gang's minResources or minResource${isOffline ? "" : ", and recreate the leader"}.`,
   );
 }
 

@@ -1,0 +1,49 @@
+// Advice of docs/guides/several-machines.md, followed to the letter.
+import { readFileSync } from "node:fs";
+import { userInfo } from "node:os";
+import { expect, test } from "vitest";
+import { Folder } from "../support/folder.js";
+import { userPool } from "./user-pool.js";
+
+const folder = new Folder();
+const page = readFileSync("docs/guides/several-machines.md", "utf8");
+
+test("a script gives each of its programs one of the job's own GPUs", async () => {
+  const { run, submit, read, write } = await userPool(folder);
+  const [, split, first] = /run `(gpus=.*)` in bash, and write `(.*)` for 0/.exec(page);
+  await submit("--gpus 1", "echo $CUDA_VISIBLE_DEVICES > other; exec sleep 300");
+  await expect.poll(() => read("other")).toBe("0\n");
+  write("job.sh", `${split}\nCUDA_VISIBLE_DEVICES=${first} printenv CUDA_VISIBLE_DEVICES > own\n`);
+  expect(await run("submit --wait --gpus 1 -- bash job.sh")).not.toContain("warning");
+  expect(read("own")).toBe("1\n");
+});
+
+test("wait misses a failed job that shares a name, and each id finds it", async () => {
+  const { run, exit, submit } = await userPool(folder);
+  const failed = await submit("--name train", "exit 7");
+  await exit(7, "wait", failed);
+  const other = await submit("--name train", "true");
+  await run("wait train");
+  await run("wait", other);
+  await exit(7, "wait", failed);
+  await exit(1, "wait", await submit(`--after ${failed} --after ${other}`, "true"));
+});
+
+test("a user's limit on root throttles an array that already waits", async () => {
+  const [, limits] = /add `(limits: .*?)` to `root`/.exec(page);
+  const withLimits = (text: string) =>
+    `partitions: [{ queues: [{ name: root, submitacl: "*", ${text} queues: [{ name: jobs }] }] }]`;
+  const file = folder.file("queues.yaml", withLimits(""));
+  const { run, submit, server, write } = await userPool(folder, `--cpus 4 --queues ${file}`);
+  const states = async () => JSON.parse(await run("jobs --json")).map(({ state }) => state);
+  const count = async (state: string) => (await states()).filter((it) => it === state).length;
+  await submit("--array 0-7", "until [ -e go -a $GANGER_ARRAY_INDEX -lt 4 ]; do sleep 0.1; done");
+  await expect.poll(() => count("running")).toBe(4);
+  const own = limits.replace("ada", userInfo().username).replace("40", "1");
+  folder.file("queues.yaml", withLimits(`${own},`));
+  await expect.poll(() => server.output).toContain("reloaded");
+  write("go");
+  await expect.poll(() => count("succeeded")).toBe(4);
+  await expect.poll(() => count("running")).toBe(1);
+  expect(await count("waiting")).toBe(3);
+});
