@@ -1,7 +1,7 @@
 import type { Node } from "../../core/model/node/node.js";
 import { minus, type Resources } from "../../core/model/resources/resources.js";
 import { fitsElsewhere } from "./avoid-machines.js";
-import { type FailingPlaces, isStreak, type Place } from "./failing-places.js";
+import { type FailingPlaces, type Hardware, isStreak } from "./failing-places.js";
 import type { JobContext } from "./job-context.js";
 import type { JobController } from "./job-controller.js";
 import type { JobSpec } from "./job-spec.js";
@@ -13,15 +13,15 @@ import { deviceName } from "./withheld-devices.js";
 export const backlogMs = 20_000;
 
 /**
- * A sweep that stays off the places on which it keeps failing. The first such place may be broken.
- * Failures in a second one point at the sweep, which therefore keeps that place, and fails to its end
- * there. That is, unless it works in a third, other users fail there too, or the whole machine may be
- * broken.
+ * A sweep that stays off the hardware on which it keeps failing. If it keeps failing on GPU 3, it stays
+ * off GPU 3. If it also fails on GPU 0, the script is the likely cause, and the remaining runs may fail
+ * there. It stays off GPU 0 too in three cases: it works on a third GPU, other users fail on GPU 0 too,
+ * or the whole machine may be broken.
  */
 export class BarredSweep {
   /** In order, each with the failure that added it. */
-  readonly places = new Map<Place, Attempt>();
-  /** Its own latest, since that of a place may be another user's. */
+  readonly places = new Map<Hardware, Attempt>();
+  /** Its own latest, since that of the hardware may be another user's. */
   error = "";
 
   /**
@@ -44,26 +44,26 @@ export class BarredSweep {
     return attempts.size < remaining ? this.includes(spec) : sweepOf(spec) === this.id;
   }
 
-  /** Gives the sweep back the places that it has no reason to avoid, or cannot do without. */
+  /** Gives the sweep back the hardware that it has no reason to avoid, or cannot do without. */
   review(listRunning: () => Attempt[]): void {
-    const kept: Place[] = [];
+    const kept: Hardware[] = [];
     let first: Attempt | undefined;
     let isWorking: boolean | undefined;
-    for (const [place, failure] of this.places) {
-      if (!place.isQuarantined) first ??= failure;
+    for (const [hardware, failure] of this.places) {
+      if (!hardware.isQuarantined) first ??= failure;
       const mayBeBroken =
-        place.isQuarantined ||
+        hardware.isQuarantined ||
         failure === first ||
-        place.failures.some(({ spec }) => spec.user !== failure.spec.user) ||
-        this.mayBeMachine(place, first ?? failure);
+        hardware.failures.some(({ spec }) => spec.user !== failure.spec.user) ||
+        this.mayBeMachine(hardware, first ?? failure);
       if (!mayBeBroken) isWorking ??= this.worksElsewhere(first ?? failure, listRunning());
-      if ((mayBeBroken || isWorking) && this.fitsWithout([...kept, place])) kept.push(place);
-      else this.places.delete(place);
+      if ((mayBeBroken || isWorking) && this.fitsWithout([...kept, hardware])) kept.push(hardware);
+      else this.places.delete(hardware);
     }
   }
 
-  /** Whether a broken machine would explain both places, and another machine could tell. */
-  private mayBeMachine({ name, machine }: Place, first: Attempt): boolean {
+  /** Whether a broken machine would explain both failures, and another machine could tell. */
+  private mayBeMachine({ name, machine }: Hardware, first: Attempt): boolean {
     const hasWorked = (this.failing.lastSuccesses.get(name)?.placedAt ?? -1) > first.placedAt;
     return (
       machine === first.machine && !hasWorked && this.fitsWithout([{ machine, device: undefined }])
@@ -81,17 +81,17 @@ export class BarredSweep {
     );
   }
 
-  private fitsWithout(places: readonly Pick<Place, "machine" | "device">[]): boolean {
+  private fitsWithout(avoided: readonly Pick<Hardware, "machine" | "device">[]): boolean {
     const [spec, partition] = [this.lastFailed, this.context.partition()];
     const sizeOf = ({ id, total }: Node): Resources => {
       const closed = [...this.context.withheld.on(id).values()].filter(
         (it) => it.cause !== "suspect",
       );
-      const barred = places.flatMap(({ machine, device }) => (machine === id && device) || []);
+      const barred = avoided.flatMap(({ machine, device }) => (machine === id && device) || []);
       const lost = new Map([...closed, ...barred].map((it) => [deviceName(id, it), it.resource]));
       return [...lost.values()].reduce((rest, type) => minus(rest, { [type]: 1 }), total);
     };
-    const machines = new Set(places.flatMap(({ machine, device }) => (device ? [] : machine)));
+    const machines = new Set(avoided.flatMap(({ machine, device }) => (device ? [] : machine)));
     const demand = { spec, members: spec.gang ? spec.members : 1, runningOn: [], mayWait: false };
     return partition !== undefined && fitsElsewhere(machines, { ...demand, sizeOf }, partition);
   }

@@ -8,7 +8,7 @@ import { type Device, devicesOf } from "./withheld-devices.js";
 export const suspectAt = 3;
 
 /** A device, or for members without devices a machine, on which nothing has worked since a failure. */
-export interface Place {
+export interface Hardware {
   /** Such as `gpu 2 of "m1"` or `machine "m1"`. */
   readonly name: string;
   readonly machine: string;
@@ -28,43 +28,43 @@ export interface Place {
 
 /** What has failed where. It only keeps the record, and `Quarantine` acts on it. */
 export class FailingPlaces {
-  readonly byName = new Map<string, Place>();
-  /** By the name of each place, whether failing or not. */
+  readonly byName = new Map<string, Hardware>();
+  /** By the name of each device or machine, whether failing or not. */
   readonly lastSuccesses = new Map<string, Attempt>();
-  private readonly byMember = new WeakMap<JobSpec, Map<string, Map<Place, Attempt>>>();
+  private readonly byMember = new WeakMap<JobSpec, Map<string, Map<Hardware, Attempt>>>();
 
-  /** Those of the attempt's places that are failing. */
-  of(attempt: Attempt): Place[] {
-    return [...placesOf(attempt).keys()].flatMap((name) => this.byName.get(name) ?? []);
+  /** The attempt's hardware that is failing. */
+  of(attempt: Attempt): Hardware[] {
+    return [...hardwareOf(attempt).keys()].flatMap((name) => this.byName.get(name) ?? []);
   }
 
-  on(machine: string): Place[] {
+  on(machine: string): Hardware[] {
     return [...this.byName.values()].filter((it) => it.machine === machine);
   }
 
-  /** The last failure of a member, or of its gang, in each place. */
-  failuresOf(member: Pick<Attempt, "spec" | "key">): ReadonlyMap<Place, Attempt> {
+  /** The last failure of a member, or of its gang, on each device or machine. */
+  failuresOf(member: Pick<Attempt, "spec" | "key">): ReadonlyMap<Hardware, Attempt> {
     return this.byMember.get(member.spec)?.get(memberOf(member)) ?? new Map();
   }
 
   recordSuccess(attempt: Attempt): void {
-    for (const name of placesOf(attempt).keys()) this.lastSuccesses.set(name, attempt);
+    for (const name of hardwareOf(attempt).keys()) this.lastSuccesses.set(name, attempt);
   }
 
-  /** Leaves out a place that was cleared after the member failed there: the member is the cause. */
-  recordFailure(attempt: Attempt, error: string): Place[] {
+  /** Leaves out hardware that was cleared after the member failed there: the member is the cause. */
+  recordFailure(attempt: Attempt, error: string): Hardware[] {
     const { machine, spec } = attempt;
     const own = new Map(this.failuresOf(attempt));
     this.byMember.set(spec, (this.byMember.get(spec) ?? new Map()).set(memberOf(attempt), own));
-    return [...placesOf(attempt)].flatMap(([name, device]) => {
+    return [...hardwareOf(attempt)].flatMap(([name, device]) => {
       if ([...own.keys()].some((it) => it.name === name && it.isCleared)) return [];
-      const fresh: Place = { name, machine, device, failures: [], error, pauses: 0 };
-      const place = this.byName.get(name) ?? fresh;
-      place.failures = [...place.failures.slice(-suspectAt), attempt];
-      place.error = error;
-      this.byName.set(name, place);
-      own.set(place, attempt);
-      return place;
+      const fresh: Hardware = { name, machine, device, failures: [], error, pauses: 0 };
+      const hardware = this.byName.get(name) ?? fresh;
+      hardware.failures = [...hardware.failures.slice(-suspectAt), attempt];
+      hardware.error = error;
+      this.byName.set(name, hardware);
+      own.set(hardware, attempt);
+      return hardware;
     });
   }
 }
@@ -74,7 +74,7 @@ export function isStreak(failures: readonly Attempt[]): boolean {
   return failures.length >= suspectAt && new Set(failures.map(memberOf)).size > 1;
 }
 
-function placesOf(attempt: Attempt): Map<string, Device | undefined> {
+function hardwareOf(attempt: Attempt): Map<string, Device | undefined> {
   const devices = devicesOf(attempt);
   return devices.size > 0 ? devices : new Map([[`machine ${quote(attempt.machine)}`, undefined]]);
 }

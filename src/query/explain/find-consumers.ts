@@ -38,13 +38,13 @@ export function queueHeadroom(
 /**
  * The largest consumers of what an ask lacks, in the blocking quota or the cluster.
  *
- * @param holders  the other applications with allocations
+ * @param consumers  the other applications with allocations
  */
 export function findConsumers(
   view: View,
   { app, size }: MemberEntry,
   obstacle: Obstacle | null,
-  holders: readonly ApplicationEntry[],
+  consumers: readonly ApplicationEntry[],
 ): readonly Holder[] {
   const level = levelOf(obstacle);
   const scope = level === null ? app.partition.root : accountAt(app, level);
@@ -63,17 +63,17 @@ export function findConsumers(
     ascending(({ submission }) => submission.id),
   );
   return Object.freeze(
-    firstOf(holders, mostFirst, maxNamed, isThere).map((each) => describe(view, each)),
+    firstOf(consumers, mostFirst, maxNamed, isThere).map((each) => describe(view, each)),
   );
 }
 
 /** The other applications of a partition that have allocations. */
 export function otherConsumers(own: ApplicationEntry): readonly ApplicationEntry[] {
-  const holders: ApplicationEntry[] = [];
+  const consumers: ApplicationEntry[] = [];
   for (const other of own.partition.applications.values()) {
-    if (other.realCount + other.placeholderCount > 0 && other !== own) holders.push(other);
+    if (other.realCount + other.placeholderCount > 0 && other !== own) consumers.push(other);
   }
-  return holders;
+  return consumers;
 }
 
 /** How much an application holds of a type, placeholders included. */
