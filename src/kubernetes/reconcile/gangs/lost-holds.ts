@@ -3,7 +3,7 @@ import { sumOf } from "../../../core/model/resources/amounts.js";
 import { excessOf, isZero, type Resources } from "../../../core/model/resources/resources.js";
 import type { ClusterBook } from "../../cache/cluster-book.js";
 import type { Application } from "../../cache/entries.js";
-import { isRunning } from "../../cache/pod-state.js";
+import { isBound } from "../../cache/pod-state.js";
 import type { PlaceholderSlot } from "../../cache/submission.js";
 import type { Gang } from "../../objects/declarations/gang.js";
 import type { PodFacts } from "../../objects/pods/read-pod.js";
@@ -48,7 +48,7 @@ export function findLostHold(
   if (later === undefined && isZero(stated)) return undefined;
   const bound = [...app.members].filter(({ facts }) => facts.nodeName !== null);
   const startedAt = bound
-    .filter((pod) => isRunning(book, pod))
+    .filter((pod) => isBound(book, pod))
     .reduce((at, { facts }) => Math.min(at, facts.boundAt ?? facts.createdAt), book.now);
   const durationMs = startedAt + (timeoutMs || defaultPlaceholderTimeoutMs) - book.now;
   if (durationMs <= 0) return undefined;

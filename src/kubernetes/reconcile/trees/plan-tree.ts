@@ -3,7 +3,7 @@ import type { GangSpec, GangTaskGroup } from "../../../core/model/application/ga
 import { noResources } from "../../../core/model/resources/resources.js";
 import type { ClusterBook } from "../../cache/cluster-book.js";
 import type { Application } from "../../cache/entries.js";
-import { hasRunningMember, isRunning, isSchedulable } from "../../cache/pod-state.js";
+import { hasBoundMember, isBound, isSchedulable } from "../../cache/pod-state.js";
 import type { GangPlan } from "../../cache/submission.js";
 import type { Gang } from "../../objects/declarations/gang.js";
 import { quote } from "../../objects/parsing/quote.js";
@@ -27,8 +27,8 @@ export function planTree(
 ): GangPlan | Wait {
   const unsupported = tree.groups.find((group) => group.unsupported !== null)?.unsupported;
   if (unsupported) return { reason: unsupported, until: null };
-  const hasStarted = hasRunningMember(book, app);
-  const isPresent = testOf(book, tree, (pod) => isRunning(book, pod) || isSchedulable(book, pod));
+  const hasStarted = hasBoundMember(book, app);
+  const isPresent = testOf(book, tree, (pod) => isBound(book, pod) || isSchedulable(book, pod));
   const topology = tree.root.topology ?? gang.topology;
   const root = withPodSets({ ...tree.root, topology }, warn);
   if (!hasStarted) {

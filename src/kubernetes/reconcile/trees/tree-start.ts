@@ -1,6 +1,6 @@
 import type { ClusterBook } from "../../cache/cluster-book.js";
 import type { Application, Pod } from "../../cache/entries.js";
-import { isPlaced, isRunning, isSchedulable } from "../../cache/pod-state.js";
+import { isBound, isPlaced, isSchedulable } from "../../cache/pod-state.js";
 import type { PodFacts } from "../../objects/pods/read-pod.js";
 import { maxStartAgeMs } from "../gangs/wait.js";
 import { findMinimum, type PodTest } from "./group-node.js";
@@ -12,13 +12,13 @@ import { findTree, type GroupTree } from "./group-tree.js";
 /** Whether the running and succeeded pods of a tree make up its minimum. */
 export function hasRunningMinimum(book: ClusterBook, app: Application): boolean {
   const tree = findTree(book, app);
-  return tree === undefined || hasMinimum(book, tree, (pod) => isRunning(book, pod));
+  return tree === undefined || hasMinimum(book, tree, (pod) => isBound(book, pod));
 }
 
 /** Whether they would do so together with its pending pods. */
 export function hasPossibleMinimum(book: ClusterBook, app: Application): boolean {
   const tree = findTree(book, app);
-  const counts = (pod: Pod): boolean => isRunning(book, pod) || isSchedulable(book, pod);
+  const counts = (pod: Pod): boolean => isBound(book, pod) || isSchedulable(book, pod);
   return tree === undefined || hasMinimum(book, tree, counts);
 }
 
@@ -28,19 +28,18 @@ export function hasPossibleMinimum(book: ClusterBook, app: Application): boolean
  * minimum is younger than the first binding, so none is a replacement.
  */
 export function countTreeStart(book: ClusterBook, app: Application, tree: GroupTree): number {
-  const running = [...app.members].filter((pod) => isRunning(book, pod));
+  const running = [...app.members].filter((pod) => isBound(book, pod));
   if (running.length === 0) return Number.POSITIVE_INFINITY;
   const startedAt = running.reduce((at, { facts }) => Math.min(at, facts.boundAt ?? -1), book.now);
   const isInterrupted =
     app.submission === null &&
     startedAt >= Math.max(0, book.now - maxStartAgeMs) &&
     !tree.groups[0]?.isScheduled &&
-    !hasMinimum(book, tree, (pod) => isRunning(book, pod)) &&
+    !hasMinimum(book, tree, (pod) => isBound(book, pod)) &&
     hasMinimum(
       book,
       tree,
-      (pod) =>
-        pod.facts.createdAt <= startedAt && (isRunning(book, pod) || isSchedulable(book, pod)),
+      (pod) => pod.facts.createdAt <= startedAt && (isBound(book, pod) || isSchedulable(book, pod)),
     );
   return isInterrupted ? Number.POSITIVE_INFINITY : 0;
 }
@@ -58,7 +57,7 @@ export function selectFirstBindings(
   const { submission } = app;
   if (!submission?.plan?.isTree || book.isOffline) return undefined;
   const tree = submission.hasBound && !book.starts.has(app) ? undefined : findTree(book, app);
-  if (tree === undefined || hasMinimum(book, tree, (pod) => isRunning(book, pod))) return undefined;
+  if (tree === undefined || hasMinimum(book, tree, (pod) => isBound(book, pod))) return undefined;
   const minimum = findMinimum(
     tree.root,
     testOf(book, tree, (pod) => isPlaced(book, pod)),
