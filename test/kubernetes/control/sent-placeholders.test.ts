@@ -48,7 +48,7 @@ test("the wait ends if the placeholder pod never appears", async () => {
   const { cluster, send, nodeName } = placed();
   await send();
   expect(cluster.add(member).wait(9999).nodesOf("g-1")).toBe("");
-  expect(cluster.wait(1).nodesOf("g-1")).toBe(nodeName);
+  expect([cluster.wait(60_000).nodesOf("g-1"), cluster.boundAt("g-1")]).toEqual([nodeName, 12_000]);
 });
 
 test("nothing waits for a placeholder pod that was not sent, or was refused", async () => {

@@ -153,7 +153,8 @@ describe("preemption", () => {
       .delete("Pod/low-1")
       .add(...nodes("b1"));
     expect(cluster.wait(599_000).nodesOf("high")).toBe("");
-    expect(cluster.wait(2000).nodesOf("high")).toBe("b1");
+    expect(cluster.wait(3_600_000).nodesOf("high")).toBe("b1");
+    expect(cluster.boundAt("high")).toBeLessThanOrEqual(605_000);
   });
 
   test("evicts nothing if a pod that must stay shares the volume", () => {

@@ -4,6 +4,7 @@ import type { Json } from "../bed/api.js";
 import { ObjectCluster } from "../support/object-cluster.js";
 import {
   annotated,
+  boundClaim,
   boundTo,
   claim,
   container,
@@ -28,6 +29,7 @@ const gangWith = (...claims: string[]) => [
   ...claims.map((name, i) => pod(`train-${i}`, inPodGroup("train"), mounting(name))),
 ];
 const keyOf = (name: string) => `PersistentVolumeClaim/${name}`;
+const claimedBy = (name: string) => ({ spec: { claimRef: { namespace: "default", name } } });
 const selected = (cluster: ObjectCluster, name: string): string =>
   cluster.objects.get(keyOf(name)).metadata.annotations?.[selectedNodeKey];
 const provision = (cluster: ObjectCluster, name: string, place = selected(cluster, name)) =>
@@ -83,6 +85,7 @@ test("a member that is deleted during provisioning releases the others", () => {
 
 test("a gang follows a shared claim into the zone of its volume", () => {
   const cluster = clusterWith(claim("x", "disk"), ...gangWith("x", "x"));
+  expect(selected(cluster, "x")).toBe(cluster.pending("train-0")?.nominatedNodeName);
   expect(provision(cluster, "x", "b").nodesOf("train")).toBe("b1 b2");
 });
 
@@ -93,10 +96,48 @@ test("another node is selected when the provisioner rejects one", () => {
   expect(provision(cluster, "x").nodesOf("p")).toBe("b1");
 });
 
-test("a claim that is never bound frees the node after ten minutes", () => {
-  const cluster = clusterWith(claim("x", "disk"), pod("p", mounting("x"))).add(...pods("other", 3));
-  expect(cluster.wait(599_000).nodesOf("other")).toBe("b1 b2");
-  expect(cluster.wait(2000).nodesOf("other")).toBe("a1 b1 b2");
+type Change = (cluster: ObjectCluster) => unknown;
+const rejection = annotated({ [selectedNodeKey]: "" });
+
+test.each<[string, number, Change]>([
+  ["nothing happens", 600_000, () => {}],
+  ["a claim is edited", 600_000, (c) => c.patch(keyOf("x"), annotated({ a: "b" }))],
+  ["a volume never appears", 600_000, (c) => provision(c, "y").patch(keyOf("x"), boundTo("v"))],
+  ["the provisioner rejects a node", 0, (c) => c.patch(keyOf("x"), rejection)],
+  ["an unbound claim is deleted", 0, (c) => c.delete(keyOf("x"))],
+  ["an unbound claim is being deleted", 0, (c) => c.patch(keyOf("x"), terminating)],
+  ["a bound claim is deleted", 0, (c) => c.delete(keyOf("z"))],
+])("if %s, a gang that waits for volumes frees its nodes after %i ms", (_, ms, change) => {
+  const claims = [claim("x", "disk"), claim("y", "disk"), ...boundClaim("z")];
+  const cluster = clusterWith(...claims, ...gangWith("x", "y", "z")).add(pod("other"));
+  change(cluster);
+  expect(cluster.wait(3_600_000).boundAt("other")).toBe(ms);
+});
+
+test.each<[string, string, Change]>([
+  ["its claim is edited", "v1", (c) => c.patch(keyOf("x"), annotated({ a: "b" }))],
+  ["the volume is deleted", "v2", (c) => c.delete("PersistentVolume/v1")],
+  ["another claim takes it", "v2", (c) => c.patch("PersistentVolume/v1", claimedBy("y"))],
+])("if %s, a pod that has reserved the volume v1 gets %s", (_, name, change) => {
+  const cluster = clusterWith(volume("v1", "local", "a1"), claim("x", "local"));
+  cluster.add(pod("p", mounting("x"))).add(volume("v2", "local", "b1"));
+  expect(cluster.pending("p")?.sentence).toBe('waiting for claim "x" to be bound');
+  change(cluster);
+  expect(cluster.objects.get(`PersistentVolume/${name}`)).toMatchObject(claimedBy("x"));
+  expect(cluster.patch(keyOf("x"), boundTo(name)).nodesOf("p")).toBe(name === "v1" ? "a1" : "b1");
+});
+
+test("a pod is bound at once if its claim gets another volume than the reserved one", () => {
+  const volumes = ["v1", "v2"].map((name) => volume(name, "local", "a1"));
+  const cluster = clusterWith(...volumes, claim("x", "local"), pod("p", mounting("x")));
+  cluster.unseen(() => cluster.delete("PersistentVolume/v1"));
+  expect(cluster.patch(keyOf("x"), boundTo("v2")).nodesOf("p")).toBe("a1");
+});
+
+test("a pending pod is placed once its claim no longer selects a missing node", () => {
+  const stale = claim("x", "disk", annotated({ [selectedNodeKey]: "gone" }));
+  const cluster = clusterWith(stale, pod("p", mounting("x"))).patch(keyOf("x"), rejection);
+  expect(provision(cluster, "x").nodesOf("p")).toBe("a1");
 });
 
 test("each member of a gang needs a local volume of its own", () => {
@@ -125,6 +166,9 @@ test("a volume is provisioned only where the driver reports capacity", () => {
   });
   const cluster = clusterWith(csi, pool("a", "1Gi"), claim("x", "disk"), pod("p", mounting("x")));
   expect(selected(cluster.add(pool("b", "1Ti")), "x")).toBe("b1");
+  // The new volume itself may use up the capacity.
+  const shared = clusterWith(csi, pool("b", "10Gi"), claim("x", "disk"), ...gangWith("x", "x"));
+  expect(provision(shared.add(pool("b", "0")), "x", "b").nodesOf("train")).toBe("b1 b2");
 });
 
 test("a ReadWriteOncePod claim has one pod at a time", () => {
