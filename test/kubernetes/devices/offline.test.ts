@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { pendingReasons } from "../../../src/kubernetes/reconcile/waiting-pods.js";
 import type { Json } from "../bed/api.js";
 import {
   bareNode,
@@ -12,7 +13,7 @@ import {
   slice,
   using,
 } from "../support/devices.js";
-import { object, pod, pods } from "../support/objects.js";
+import { container, inPodGroup, object, pod, podGroup, pods } from "../support/objects.js";
 import { nodesIn, offline } from "../support/offline-devices.js";
 
 const nodes = ["a1", "a2", "b1", "b2"].map((name) => bareNode(name));
@@ -61,6 +62,15 @@ describe("D-16 offline", () => {
     );
     cluster.shim.react(cluster.planNodes("a1", 1) ?? [], cluster.now);
     expect(nodesIn(cluster)).toBe("a1 a1-new-1");
+  });
+
+  test("no member of a gang that gets its devices is reported as pending", () => {
+    const members = [
+      ...claimingPods("train", 1, gpus(1), inPodGroup("g")),
+      pod("plain", container(0), inPodGroup("g")),
+    ];
+    const cluster = offline(gpuClass, bareNode("a1"), slice("a1", 1), podGroup("g", 2), ...members);
+    expect([nodesIn(cluster), pendingReasons(cluster.shim, cluster.now)]).toEqual(["a1", []]);
   });
 
   test("an export without the objects for its claims gets a warning", () => {

@@ -1,3 +1,4 @@
+import type { Millis } from "../../../core/base/time.js";
 import type { ClusterBook } from "../../cache/cluster-book.js";
 import { isWritten } from "../../cache/devices/claim-writes.js";
 import type { PlannedClaim, PodPlan } from "../../cache/devices/device-cache.js";
@@ -40,6 +41,19 @@ export function advanceDevices(
   if (states.every((state) => state === "ready")) return "ready";
   if (!states.includes("blocked")) requestWrites(book, own);
   return "waiting";
+}
+
+/**
+ * When the first placed pod stops waiting for the writes of its claims; null if none waits. Timers
+ * would outlast the writes, nearly all of which show at once.
+ */
+export function nextWriteDeadline({ bindings, devices, now }: ClusterBook): Millis | null {
+  let next: Millis | null = null;
+  for (const [pod, { binding }] of devices.plans) {
+    const at = binding.placedAt + timeoutMs;
+    if (at > now && bindings.has(pod)) next = Math.min(next ?? at, at);
+  }
+  return next;
 }
 
 /** One write for each claim, however many of the pods share it. */
