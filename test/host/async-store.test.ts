@@ -77,6 +77,32 @@ test("snapshots are taken although a submission arrives during every write", asy
   expect(saveSnapshot.mock.calls.length).toBeGreaterThan(3);
 });
 
+test("a store gets one write at a time", async () => {
+  let [active, most] = [0, 0];
+  const store = delayed(new MemoryStore(), async () => {
+    most = Math.max(most, ++active);
+    await quiet();
+    active--;
+  });
+  await start(store, 1).scheduler.pendingWrite;
+  expect(most).toBe(1);
+});
+
+test.each(["markTold", "saveSnapshot"] as const)(
+  "after %s fails, the store is only closed",
+  async (method) => {
+    const { store, disk } = gated();
+    const { scheduler, submit } = start(store);
+    await scheduler.pendingWrite;
+    const close = vi.spyOn(disk, "close");
+    vi.spyOn(disk, method).mockRejectedValue(new Error("no space left"));
+    submit("a");
+    scheduler.stop();
+    await expect(scheduler.pendingWrite).rejects.toThrow("no space left");
+    expect([close.mock.calls.length, disk.load().calls.length]).toEqual([1, 2]);
+  },
+);
+
 test("an asynchronous load is refused", () => {
   const store = { ...gated().store, load: async () => new MemoryStore().load() };
   expect(() => createScheduler({ store })).toThrow("`load` must be synchronous");

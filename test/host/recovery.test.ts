@@ -1,4 +1,4 @@
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import type { Request } from "../../src/core/contract/input.js";
 import type { StartOptions } from "../../src/core/create-state.js";
 import { Scheduler, type SchedulerOptions } from "../../src/host/scheduler.js";
@@ -166,6 +166,19 @@ describe.each(storePlaces())("recovery from a store %s", (_, makePlace) => {
     expect([hash(second.state), second.notes]).toEqual([hash(first.state), notes]);
   });
 
+  test("keeps undelivered effects through a restart with new settings", () => {
+    const place = makePlace();
+    const store = place();
+    const markTold = vi.spyOn(store, "markTold").mockReturnValue();
+    open(store).submit([...nodes, ...job]);
+    markTold.mockRestore();
+    open(place(), { timing: { waiting: 7 } });
+    const [third, listener] = [open(place(), { timing: { waiting: 8 } }), vi.fn()];
+    third.on("newAllocation", listener);
+    third.tick();
+    expect([listener.mock.calls.length, place().load().calls]).toEqual([1, []]);
+  });
+
   test("applies and persists new settings", () => {
     const place = makePlace();
     open(place(), { profile: "modern", timing: { waiting: 7 } }).stop();
@@ -220,6 +233,34 @@ test("settings that cannot be applied are named, and leave the store usable", ()
   open(store, { choices: JSON.parse('{"startgate":"fit"}'), warn: (text) => warnings.push(text) });
   expect(warnings).toEqual([expect.stringContaining("startgate")]);
   expect(placements(open(store))).toEqual(["k@n1"]);
+});
+
+test.each<[string, number, RegExp, string, Partial<StartOptions>]>([
+  ["nothing has changed", 1, /^/, "", {}],
+  ["the settings have changed", 0, /^/, "", { timing: { waiting: 7 } }],
+  ["the changes were not recorded", 0, /"changes"/, '"lost"', {}],
+  [
+    "this version would decide differently",
+    0,
+    /"effects":\[/,
+    '$&{"kind":"acceptedNode","nodeID":"n1"},',
+    {},
+  ],
+])(
+  "if %s, recovery leaves %i of the calls in the log",
+  (_, count, pattern, replacement, settings) => {
+    const store = editing(new MemoryStore(), pattern, replacement);
+    open(store).submit([...nodes, ...job]);
+    open(store, settings);
+    expect(store.load().calls).toHaveLength(count);
+  },
+);
+
+test("a damaged snapshot is reported with its line", () => {
+  const store = new MemoryStore();
+  open(store).stop();
+  store.saveSnapshot([...(store.load().snapshot ?? []), "noise\n"]);
+  expect(() => open(store)).toThrow(/^the store is damaged: snapshot, line \d+: /);
 });
 
 describe("recovery of many calls", () => {
@@ -279,13 +320,13 @@ describe("recovery of many calls", () => {
     expect(store.load().calls).toHaveLength(121);
   });
 
-  test.each(['"lost":"', '"changes":"{'])(
-    "follows the effects if changes begin with %s",
-    slow,
-    (text) => {
-      const store = new MemoryStore();
-      crash(editing(store, /"changes":"(?=.*k60)/, text));
-      expect(placements(open(store))).toEqual(["k120@n2", "k@n2"]);
-    },
-  );
+  test.each([
+    ["k60", '"lost":"'],
+    ["k120", '"lost":"'],
+    ["k60", '"changes":"{'],
+  ])("follows the effects if the changes with %s begin with %s", slow, (key, text) => {
+    const store = new MemoryStore();
+    crash(editing(store, new RegExp(`"changes":"(?=.*${key})`), text));
+    expect(placements(open(store))).toEqual(["k120@n2", "k@n2"]);
+  });
 });
