@@ -109,7 +109,7 @@ export class Journal {
 
   /** Records that all responses are delivered, and takes a snapshot if one is due. */
   markDelivered(state: SchedulerState): void {
-    if (!this.isDelivered) this.write(() => this.store.markTold());
+    this.write(() => this.store.markTold());
     this.isDelivered = true;
     if (this.needsSnapshot || this.callsSinceSnapshot >= this.snapshotEvery) {
       this.saveSnapshot(state);
