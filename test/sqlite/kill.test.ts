@@ -1,8 +1,9 @@
 import { spawn } from "node:child_process";
-import { closeSync, openSync, readFileSync, statSync } from "node:fs";
+import { once } from "node:events";
+import { closeSync, mkdtempSync, openSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { beforeAll, expect, test } from "vitest";
+import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { checkInvariants } from "../../src/core/model/invariants.js";
 import type { Scheduler } from "../../src/host/scheduler.js";
 import { canonicalJson } from "../../src/query/canonical.js";
@@ -59,6 +60,24 @@ function messagesOf(scheduler: Scheduler): string[] {
   scheduler.on("effect", (effect) => received.push(canonicalJson(effect)));
   return received;
 }
+
+test("the lock ends with its process, even if that has not been reaped", slow, async () => {
+  const path = join(mkdtempSync(join(folder.path, "zombie")), "pool.db");
+  const env = { ...process.env, NODE_PATH: join(import.meta.dirname, "../../node_modules") };
+  const child = spawn(process.execPath, [program, path], { env });
+  onTestFinished(() => void child.kill("SIGKILL"));
+  await once(child.stdout, "data");
+  const open = () => sqliteStore(path).close();
+  expect(open).toThrow(`in use by another scheduler (process ${child.pid})`);
+  child.kill("SIGKILL");
+  // Node reaps a child only in its event loop, which these retries keep from running.
+  for (const endsAt = Date.now() + 5000; Date.now() < endsAt; ) {
+    try {
+      return open();
+    } catch {}
+  }
+  open();
+});
 
 test("after SIGKILL nothing is lost, and undelivered effects are delivered", slow, async () => {
   const path = join(folder.path, "killed.db");

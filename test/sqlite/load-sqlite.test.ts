@@ -14,6 +14,7 @@ test.each([
   [26, null, "", "needs a package; on Node 26, run: npm install better-sqlite3@13 "],
   [20, 12, withoutBinary, "no binary that loads; on Node 20, run: npm rebuild better-sqlite3 "],
   [26, 12, withoutBinary, "no binary that loads; on Node 26, run: npm install better-sqlite3@13 "],
+  [26, 13, withoutBinary, "no binary that loads; on Node 26, run: npm install better-sqlite3@13 "],
   [20, 13, "process.exit(139)", "npm install better-sqlite3@12 "],
 ])(
   "on Node %s with better-sqlite3 %s, one line names the remedy",
