@@ -134,6 +134,11 @@ test("the place of a placeholder that was too small expires although nothing run
   expect([899, 901].map(layoutAt)).toEqual(["(p@n1)", ""]);
 });
 
+test("A-02 a job completes if the replacement of its leader never comes", () => {
+  const { application } = play({ job: leading({ gpu: 8 }) }, asks("a", 4), 1, fails("a"), 3600);
+  expect(application).toBeUndefined();
+});
+
 describe("while an ask waits for its victim", () => {
   const retry = [runs("a@n1 r@n1 b@n2", 4), fails("a b"), drain("n2"), urgent("c")];
   const worker = [runs("r@n2", 4), urgent("a"), 1, urgent("b", 6)];
