@@ -127,14 +127,19 @@ describe("B-03 a driver that runs alone", () => {
     expect([worked.size, cluster.evicted]).toEqual([Math.min(3, drivers.length), []]);
   });
 
-  test.each([false, true])(
-    "lets a gang in within an hour, although a driver with a short task always waits (restored: %s)",
-    (isRestored) => {
+  test.each([
+    [false, 0],
+    [true, 0],
+    [false, 60],
+  ])(
+    "lets a gang in soon, although a driver with a short task always waits (restored: %s, blocked jobs: %i)",
+    (isRestored, blocked) => {
       const drivers = range(7).map((i) => `d${i}`);
       const cluster = withDrivers(drivers);
       for (const id of drivers) askExecutors(cluster, id, 1);
+      for (const i of range(blocked)) cluster.gang(`huge${i}`, "a", [[1, size(17)]]);
       cluster.gang("gang", "a", [[1, size(4)]], { runs });
-      for (const turn of range(40)) {
+      for (const turn of range(blocked > 0 ? 140 : 40)) {
         const id = drivers[turn % drivers.length];
         cluster.wait(3 * minute);
         if (cluster.running(id) === 1) continue;
@@ -142,7 +147,7 @@ describe("B-03 a driver that runs alone", () => {
         if (isRestored) cluster.state = restore(snapshot(cluster.state)).state;
         askExecutors(cluster, id, 1);
       }
-      expect(cluster.waitOf("gang")).toBeLessThan(hour);
+      expect(cluster.waitOf("gang")).toBeLessThan(blocked > 0 ? 6 * hour : hour);
     },
   );
 });

@@ -9,8 +9,7 @@ import { dueDelayOf } from "../../policy/application-order.js";
 import type { ApplicationEntry } from "../entries.js";
 import { hasRunningDriver } from "./eligibility.js";
 
-const isBefore = (a: Position, b: Position): boolean =>
-  (a.at - b.at || a.sequence - b.sequence) < 0;
+const byPosition = (a: Position, b: Position): number => a.at - b.at || a.sequence - b.sequence;
 
 /** Where an application stands in its leaf, among those of its priority. */
 export function positionOf({ submission, life, queue }: ApplicationEntry): Position {
@@ -21,7 +20,7 @@ export function positionOf({ submission, life, queue }: ApplicationEntry): Posit
 /** The position of a driver that runs alone: its own, or just behind the job that it has overtaken. */
 export function driverPositionOf(app: ApplicationEntry): Position {
   const [own, { overtaken }] = [positionOf(app), app.life];
-  if (overtaken === undefined || isBefore(overtaken, own)) return own;
+  if (overtaken === undefined || byPosition(overtaken, own) < 0) return own;
   return { at: overtaken.at, sequence: overtaken.sequence + 0.5 };
 }
 
@@ -32,15 +31,20 @@ export function isLoneDriver(app: ApplicationEntry): boolean {
   return partition.reservations.originators.has(app) && hasRunningDriver(app);
 }
 
-/** Before a member is placed: moves a driver that runs alone behind the next job that waits. */
+/**
+ * Before a member is placed: moves a driver that runs alone behind the next job that waits. Jobs that it
+ * has overtaken and that still wait may be unable to start, so it moves behind as many more. A gang
+ * behind 300 blocked jobs is then overtaken ten times, and not 300.
+ */
 export function noteOvertaking(app: ApplicationEntry): void {
   if (!app.gangState?.wantsOnlySurplus || !isLoneDriver(app)) return;
-  const own = driverPositionOf(app);
-  let next: Position | undefined;
-  for (const other of app.queue.applications) {
-    if (other.pendingCount === 0 || other.gangState?.wantsOnlySurplus) continue;
-    const position = positionOf(other);
-    if (isBefore(own, position) && (!next || isBefore(position, next))) next = position;
-  }
-  if (next) app.life.overtaken = Object.freeze(next);
+  const [own, current] = [positionOf(app), driverPositionOf(app)];
+  const later = [...app.queue.applications]
+    .filter(({ pendingCount, gangState }) => pendingCount > 0 && !gangState?.wantsOnlySurplus)
+    .map(positionOf)
+    .filter((position) => byPosition(own, position) < 0)
+    .sort(byPosition);
+  const passed = later.filter((position) => byPosition(position, current) < 0).length;
+  const next = later[Math.max(0, 2 * passed - 1)] ?? later.at(-1);
+  if (next && passed < later.length) app.life.overtaken = Object.freeze(next);
 }
