@@ -138,5 +138,6 @@ test("a refused job of `after` gives a warning, because the cluster is emptier t
       expectations(`  - { name: busy, after: [${after}], submit: ${small}, expect: starts }`),
     );
   expect(run(filler).stderr).toMatch(/warning: "busy" ran without .*filler" is rejected/);
-  expect(run(train).stderr).toBe("");
+  expect(run(train).stderr).toMatch(/ran without .*can never start/);
+  expect(run(folder.file("other.yaml", text)).stderr).toBe("");
 });
