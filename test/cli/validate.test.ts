@@ -190,17 +190,35 @@ describe("a file with several ConfigMaps", () => {
     [
       "only the defaults are compressed",
       [map(defaults, compressed("lab")), map(configs, invalid)],
-      7,
+      1,
     ],
     [
       "a second cluster's are compressed",
       [map(configs, valid), map(configs, compressed("a.b"))],
-      5,
+      1,
+    ],
+    ["only the first cluster's are", [map(configs, compressed("lab")), map(configs, invalid)], 1],
+    [
+      "they are in a list",
+      [`{kind: List, items: [{kind: ConfigMap, metadata: {name: a}, ${invalid}}]}`],
+      1,
     ],
   ])("fails if %s", (_, maps, line) => {
     const path = file("maps.yaml", maps.join("---\n"));
     const { code, stdout } = ganger("validate", "--strict", path);
     expect([code, stdout]).toEqual([1, expect.stringContaining(`${path}:${line}:`)]);
+  });
+
+  test.each([
+    ["a second cluster's compressed queues", map(configs, compressed("lab"))],
+    ["another program's queues.yaml", map("broker", "data: {queues.yaml: 'queues: []'}")],
+    [
+      "a text that names the key",
+      map("notes", "data: {readme: 'About queues.yaml: see the wiki'}"),
+    ],
+  ])("passes beside %s", (_, other) => {
+    const path = file("maps.yaml", [map(configs, valid), other].join("---\n"));
+    expect(ganger("validate", "--strict", path)).toEqual({ code: 0, stdout: "", stderr: "" });
   });
 
   test("passes if valid queues override invalid defaults, which other commands ignore too", () => {
