@@ -34,7 +34,7 @@ export function isLoneDriver(app: ApplicationEntry): boolean {
 /**
  * Before a member is placed: moves a driver that runs alone behind the next job that waits. Jobs that it
  * has overtaken and that still wait may be unable to start, so it moves behind as many more. A gang
- * behind 300 blocked jobs is then overtaken ten times, and not 300.
+ * behind 300 blocked jobs is then overtaken about ten times, and not 300.
  */
 export function noteOvertaking(app: ApplicationEntry): void {
   if (!app.gangState?.wantsOnlySurplus || !isLoneDriver(app)) return;
