@@ -96,3 +96,16 @@ describe.each([
     expect(waitsWith(submit)).toEqual([10, 9]);
   });
 });
+
+test("a started job whose retry fits no node keeps its slot until it is removed", () => {
+  const cluster = new SharedCluster([...nodesOf(1, 8), ...nodesOf(1, 4)], { a: oneSlot });
+  cluster.tasks("stuck", "a", 1, 8);
+  cluster.loseNode(1);
+  cluster.wait(minute);
+  cluster.tasks("next", "a", 1, 4);
+  cluster.wait(day);
+  expect(["stuck", "next"].map((id) => cluster.running(id))).toEqual([0, 0]);
+  expect(JSON.stringify(cluster.explain("next"))).toContain('"stuck"');
+  cluster.end("stuck");
+  expect(cluster.running("next")).toBe(1);
+});
