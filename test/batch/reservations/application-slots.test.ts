@@ -2,6 +2,7 @@
 // waits for the idle ones. The gang's team then submits a job that needs its last application slot.
 
 import { describe, expect, test } from "vitest";
+import { obstacles } from "../../../src/index.js";
 import { day, hour, minute, nodesOf, range } from "../support/cluster.js";
 import { SharedCluster } from "../support/shared-cluster.js";
 
@@ -105,7 +106,8 @@ test("a started job whose retry fits no node keeps its slot until it is removed"
   cluster.tasks("next", "a", 1, 4);
   cluster.wait(day);
   expect(["stuck", "next"].map((id) => cluster.running(id))).toEqual([0, 0]);
-  expect(JSON.stringify(cluster.explain("next"))).toContain('"stuck"');
+  const reasons = obstacles(cluster.state, cluster.host).map(({ obstacle }) => obstacle.kind);
+  expect(reasons.sort()).toEqual(["applications-full", "never"]);
   cluster.end("stuck");
   expect(cluster.running("next")).toBe(1);
 });
