@@ -48,6 +48,9 @@ const withoutFlavor = (pod: Pod) => ({
   size: Object.fromEntries(plainTypesOf([pod]).map((type) => [type, pod.size[type]])),
 });
 
+const hasSize = (pod: Pod, size: Pod["size"]) =>
+  plainTypesOf([pod]).every((type) => pod.size[type] === size[type]);
+
 export function isFreeInSum({ nodes, placed }: Cluster, pods: Pod[]): boolean {
   const free = (type) => nodes.reduce((n, node) => n + Math.max(0, freeOn(node, placed, type)), 0);
   return typesOf(pods).every((type) => free(type) >= sumOf(pods, type));
@@ -149,7 +152,9 @@ export class HeldCapacity implements Check {
         (hold) => hold.pod.job === job && hold.pod.group === group && !isAmount(hold),
       );
       if (own.length === 0) this.useAmounts(job, size);
-      const taken = own.find(({ kind }) => kind !== "workers") ?? own[0];
+      // Outside a gang, a task of another size leaves the place to the task that has failed.
+      const usable = own.filter(({ pod }) => job.gang || hasSize(pod, size));
+      const taken = usable.find(({ kind }) => kind !== "workers") ?? usable[0];
       for (const hold of own) hold.onNodeUntil = 0;
       if (taken) this.checker.count(`checked 7-${taken.kind}`);
       this.holds = this.holds.filter((hold) => hold !== taken);
