@@ -1,8 +1,9 @@
+import { isRestarting } from "../index/asks/eligibility.js";
 import type { ApplicationEntry, QueueEntry, QuotaScope } from "../index/entries.js";
 import { retryUnitSearches, usesGangPreemption } from "../index/preemption/preemptor-rules.js";
 import { markScopesFreed } from "../index/waiting/mark-freed.js";
 import { isRunningState } from "../model/profile/life-cycle.js";
-import { markQueueDirty, markUsageDirty } from "./view.js";
+import { markApplicationDirty, markQueueDirty, markUsageDirty } from "./view.js";
 
 /**
  * Adds an application to, or removes it from, its queues' running and slot counts. Source: I-25,
@@ -17,7 +18,7 @@ export function countState(app: ApplicationEntry, one: 1 | -1): void {
   if (one < 0 && app.realCount + app.placeholderCount === 0) retryUnitSearches(app.partition);
   const running = isRunningState(app.life.state);
   for (let queue: QueueEntry | null = app.queue; queue !== null; queue = queue.parent) {
-    if (!app.sharesSlot) queue.slotsTaken += one;
+    if (!app.sharesSlot && !app.life.waivesSlot) queue.slotsTaken += one;
     if (!running) continue;
     queue.running += one;
     markQueueDirty(app.partition, queue);
@@ -26,10 +27,12 @@ export function countState(app: ApplicationEntry, one: 1 | -1): void {
 
 /**
  * An idle application keeps its slot while it has placeholders, because members replace those
- * without waiting for a slot. Source: Q-93, C-26.
+ * without waiting for a slot. This also lists the applications that may waive theirs.
+ * Source: Q-93, C-26.
  */
 export function refreshKeptSlot(app: ApplicationEntry): void {
   if (app.sharesSlot || !app.partition.options.restartsNeedSlot) return;
+  app.partition.restarting[isRestarting(app) || app.life.waivesSlot ? "add" : "delete"](app);
   const keepsSlot = app.realCount + app.placeholderCount > 0 && !occupiesSlot(app);
   if (keepsSlot === app.keepsSlot) return;
   app.keepsSlot = keepsSlot;
@@ -39,13 +42,26 @@ export function refreshKeptSlot(app: ApplicationEntry): void {
 
 /** Whether an application takes up an application slot of a queue, user or group. */
 export function occupiesSlotAt(app: ApplicationEntry, { kind }: QuotaScope): boolean {
-  if (app.sharesSlot) return false;
+  if (app.sharesSlot || app.life.waivesSlot) return false;
   return kind === "queue" ? occupiesSlot(app) || app.keepsSlot : app.life.counted;
 }
 
 /** Whether an application occupies an application slot, or shares one. Source: Q-92, Q-93. */
 export function occupiesSlot({ life }: ApplicationEntry): boolean {
   return isRunningState(life.state) || (life.state === "Accepted" && life.started);
+}
+
+/** Frees the queue, user and group slots of a restarting application, or takes them back. */
+export function setSlotWaived(app: ApplicationEntry, isWaived: boolean): void {
+  countState(app, -1);
+  if (isWaived) app.life.waivesSlot = true;
+  else delete app.life.waivesSlot;
+  setCounted(app, !isWaived);
+  refreshCounted(app);
+  countState(app, 1);
+  markUsageDirty(app);
+  markApplicationDirty(app);
+  app.partition.reservations.invalidateAll();
 }
 
 /** Notes that a member of an application was placed for the first time. */

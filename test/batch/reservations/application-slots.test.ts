@@ -2,7 +2,6 @@
 // waits for the idle ones. The gang's team then submits a job that needs its last application slot.
 
 import { describe, expect, test } from "vitest";
-import { obstacles } from "../../../src/index.js";
 import { day, hour, minute, nodesOf, range } from "../support/cluster.js";
 import { SharedCluster } from "../support/shared-cluster.js";
 
@@ -96,18 +95,4 @@ describe.each([
     const submit = (cluster) => cluster.tasks("own", "a", 1, { cpu: 1 }, { runs: 30 * hour });
     expect(waitsWith(submit)).toEqual([10, 9]);
   });
-});
-
-test("a started job whose retry fits no node keeps its slot until it is removed", () => {
-  const cluster = new SharedCluster([...nodesOf(1, 8), ...nodesOf(1, 4)], { a: oneSlot });
-  cluster.tasks("stuck", "a", 1, 8);
-  cluster.loseNode(1);
-  cluster.wait(minute);
-  cluster.tasks("next", "a", 1, 4);
-  cluster.wait(day);
-  expect(["stuck", "next"].map((id) => cluster.running(id))).toEqual([0, 0]);
-  const reasons = obstacles(cluster.state, cluster.host).map(({ obstacle }) => obstacle.kind);
-  expect(reasons.sort()).toEqual(["applications-full", "never"]);
-  cluster.end("stuck");
-  expect(cluster.running("next")).toBe(1);
 });

@@ -1,7 +1,7 @@
 import type { Check, Checker } from "./checker.js";
 import { type Cluster, type Demand, type Job, keysOf, minute } from "./cluster.js";
 import { branchOf, opensAt, outranks, possibleHolders } from "./entitlement.js";
-import { fits, hasSlot, mayFit, scopesOf, selects } from "./fit.js";
+import { findFullSlots, fits, hasSlot, mayFit, scopesOf, selects } from "./fit.js";
 import { findOpening, nodesOpenTo, runTimeOf, windowEdges } from "./open-times.js";
 
 /** A job has at most five members, so a finite chain of preemptions stays well below this. */
@@ -63,7 +63,11 @@ export function noStarvation(checker: Checker): Check {
       }
     },
     finish() {
-      const left = feasible().find(({ job }) => hasSlot(cluster, job));
+      // No place is held any more, so in `batch` only running jobs have a slot.
+      const running = [...new Set(cluster.running.map(({ job }) => job))];
+      const left = feasible().find(({ job }) =>
+        checker.isBatch ? !findFullSlots(job, running) : hasSlot(cluster, job),
+      );
       checker.verify("8-never", left && `${left.job.id} is feasible and never starts`);
     },
   };

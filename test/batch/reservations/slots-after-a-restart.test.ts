@@ -1,0 +1,84 @@
+// A job has lost all its members and asks again, while another job waits for its application slot.
+
+import { describe, expect, test } from "vitest";
+import { affinity, day, hour, minute, nodesOf, selecting } from "../support/cluster.js";
+import { SharedCluster, tenants } from "../support/shared-cluster.js";
+
+const oneSlot = { maxapplications: 1 };
+const large = nodesOf(1, 8, { model: "fast", host: "large" });
+const small = nodesOf(1, 4, { host: "small" });
+
+describe.each([
+  ["a queue's", oneSlot],
+  ["a user's", { limits: [{ limit: "each user", users: ["*"], ...oneSlot }] }],
+])("%s only application slot", (_, a) => {
+  const whole = { spec: { disruption: "gang" } };
+  const apart = affinity("podAntiAffinity", "first", "host");
+
+  test.each([
+    ["is too large", 1, (cluster) => cluster.tasks("first", "a", 1, 8)],
+    [
+      "selects no node",
+      1,
+      (cluster) => cluster.tasks("first", "a", 1, 1, { tags: selecting({ model: "fast" }) }),
+    ],
+    ["is too wide", 3, (cluster) => cluster.gang("first", "a", [[3, 4]], whole)],
+    ["needs separate nodes", 2, (cluster) => cluster.gang("first", "a", [[2, 1, apart]], whole)],
+  ])("is free while a retry %s, which goes first once it can", (_, members, submit) => {
+    const cluster = new SharedCluster([...large, ...small], { a }, { constraints: true });
+    const running = () => ["first", "next", "last"].map((id) => cluster.running(id));
+    submit(cluster);
+    cluster.wait(hour);
+    cluster.loseNode(1);
+    cluster.wait(hour);
+    cluster.restart();
+    for (const id of ["next", "last"]) cluster.tasks(id, "a", 1, 1, { runs: hour });
+    expect(running()).toEqual([0, 1, 0]);
+    cluster.addNodes(large);
+    expect(running()).toEqual([0, 1, 0]);
+    cluster.wait(hour);
+    expect(running()).toEqual([members, 0, 0]);
+    cluster.end("first");
+    expect(running()).toEqual([0, 0, 1]);
+  });
+
+  test("is kept while a place is held for a replacement, and no longer", () => {
+    const cluster = new SharedCluster([...large, ...small], { a });
+    cluster.gang("first", "a", [[1, 8]]);
+    cluster.tasks("next", "a", 1, 1, { priority: 5 });
+    cluster.wait(hour);
+    const askAgain = cluster.fail("first");
+    cluster.wait(minute);
+    cluster.restart();
+    askAgain();
+    expect([cluster.running("first"), cluster.running("next")]).toEqual([1, 0]);
+    cluster.wait(hour);
+    cluster.fail("first")({ resourceAsk: { gpu: 16 } });
+    cluster.wait(hour);
+    expect([cluster.running("first"), cluster.running("next")]).toEqual([0, 1]);
+  });
+
+  test("stays with a job while another queue's job runs between its tasks", () => {
+    const cluster = new SharedCluster([...large, ...small], { a, b: {} });
+    cluster.tasks("first", "a", 3, 8);
+    cluster.tasks("next", "a", 1, 1, { priority: 5 });
+    cluster.tasks("other", "b", 1, 8, { runs: 10 * minute, priority: 9, user: "bob" });
+    for (let task = 0; task < 3; task++) {
+      cluster.wait(hour);
+      cluster.succeed("first");
+    }
+    expect([cluster.waitOf("other"), cluster.waitOf("next")]).toEqual([hour, 3 * hour]);
+  });
+
+  test("stays with a preempted gang", () => {
+    const cluster = new SharedCluster(nodesOf(2, 8), { a, ...tenants({ b: 8 }) });
+    cluster.gang("first", "a", [[2, 8]], whole);
+    cluster.tasks("next", "a", 1, 1, { runs: day });
+    cluster.wait(hour);
+    cluster.tasks("owner", "b", 1, 8, { runs: 30 * minute, user: "bob" });
+    cluster.wait(hour);
+    expect([cluster.lost("first"), cluster.running("first")]).toEqual([2, 2]);
+    cluster.end("first");
+    expect(cluster.waitOf("next")).toBe(2 * hour);
+  });
+});
