@@ -1,5 +1,5 @@
 import { optional } from "../../core/base/optional.js";
-import { isBeforeGate } from "../../core/index/asks/eligibility.js";
+import { isBeforeGate, isRestarting } from "../../core/index/asks/eligibility.js";
 import type { MemberEntry } from "../../core/index/entries.js";
 import { headroomAt, maximumAt } from "../../core/index/queues/headroom.js";
 import { accountName } from "../../core/index/queues/usage.js";
@@ -46,8 +46,9 @@ function raise(
 ): Change | undefined {
   const at = accountName(scope);
   if (resource === "slot") {
-    const to = scope.slotsTaken + need;
-    transaction.set(scope, "slotsTaken", scope.maxApplications - need);
+    const count = isRestarting(ask.app) ? "slotsInUse" : "slotsTaken";
+    const to = scope[count] + 1;
+    transaction.set(scope, count, scope.maxApplications - 1);
     return Object.freeze({ kind: "raise-max-applications", at, to });
   }
   if (typeof resource !== "number") return undefined;

@@ -46,7 +46,9 @@ export function describeFailure(view: View, ask: MemberEntry, failure: Failure):
 function describeCause(view: View, ask: MemberEntry, failure: Failure): Obstacle {
   const demand = demandFor(view, ask);
   const cause =
-    failure.at === "reserved" ? (findUnreservedFailure(view, demand) ?? failure) : failure;
+    failure.at === "reserved" || ask.app.life.waivesSlot
+      ? (findUnreservedFailure(view, demand) ?? failure)
+      : failure;
   const permanent = findUnknownLevel(demand) ?? findNever(view, ask, cause);
   if (permanent && demand.subgang && likeliestChoice(view, demand).isExhausted)
     return { kind: "search-exhausted", members: demand.asks.length };
@@ -68,13 +70,13 @@ function describeCause(view: View, ask: MemberEntry, failure: Failure): Obstacle
   return describe(view, ask, cause);
 }
 
-/** What would block a demand if there were no reservations. */
+/** What would block a demand if there were no reservations, and it had the slot that it waives. */
 function findUnreservedFailure(view: View, demand: Demand): Failure | undefined {
-  const outcome = tryDemand(
-    view,
-    needsNodesAtOnce(demand) ? demand : demandOfAsk(demand.first),
-    [],
-  );
+  const { partition, scopes, life } = demand.app;
+  const outcome = tentatively(partition, (transaction) => {
+    if (life.waivesSlot) for (const scope of scopes) transaction.set(scope, "slotsInUse", 0);
+    return tryDemand(view, needsNodesAtOnce(demand) ? demand : demandOfAsk(demand.first), []);
+  });
   return isFailure(outcome) ? outcome : undefined;
 }
 

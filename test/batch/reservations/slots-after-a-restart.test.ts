@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from "vitest";
 import { affinity, day, hour, minute, nodesOf, selecting } from "../support/cluster.js";
-import { SharedCluster, tenants } from "../support/shared-cluster.js";
+import { configOf, SharedCluster, tenants } from "../support/shared-cluster.js";
 
 const oneSlot = { maxapplications: 1 };
 const large = nodesOf(1, 8, { model: "fast", host: "large" });
@@ -34,12 +34,59 @@ describe.each([
     cluster.restart();
     for (const id of ["next", "last"]) cluster.tasks(id, "a", 1, 1, { runs: hour });
     expect(running()).toEqual([0, 1, 0]);
+    expect(JSON.stringify(cluster.explain("first"))).not.toContain("applications-full");
     cluster.addNodes(large);
     expect(running()).toEqual([0, 1, 0]);
+    expect(cluster.explain("first").remedies[0].changes[0]).toMatchObject({
+      kind: "raise-max-applications",
+      to: 2,
+    });
     cluster.wait(hour);
     expect(running()).toEqual([members, 0, 0]);
     cluster.end("first");
     expect(running()).toEqual([0, 0, 1]);
+  });
+
+  const confined = (gpu) => ({
+    ...a,
+    guaranteed: { gpu },
+    properties: { "preemption.neverpreempt": "guaranteed" },
+  });
+  const reload = (queue) => ({ kind: "configure", config: configOf({ a: queue }) });
+  const node = { kind: "node", nodeID: "n1" };
+
+  test.each([
+    ["a cordon", { ...node, action: "DRAIN_NODE" }],
+    ["a window without an end", { ...node, action: "UPDATE", windows: [{ startAt: 0 }] }],
+    ["a lower maximum", reload({ ...a, max: { gpu: 4 } })],
+    ["a lower guarantee", reload(confined(4))],
+  ])("is free once %s rules out a job's next task", (_, change) => {
+    const cluster = new SharedCluster([...large, ...small], { a: confined(8) });
+    cluster.tasks("first", "a", 2, 8, { policy: { neverPreempt: true } });
+    cluster.tasks("next", "a", 1, 1);
+    cluster.send([change]);
+    cluster.wait(hour);
+    cluster.succeed("first");
+    expect([cluster.running("first"), cluster.waitOf("next")]).toEqual([0, hour]);
+  });
+
+  test("stays with a job that can reclaim a node from a service", () => {
+    const cluster = new SharedCluster([...large, ...small], {
+      a: { ...a, guaranteed: { gpu: 8 } },
+      b: {},
+    });
+    cluster.tasks("first", "a", 2, 8);
+    cluster.tasks("next", "a", 1, 1);
+    cluster.together(() => {
+      cluster.succeed("first");
+      cluster.tasks("service", "b", 1, 8, {
+        on: [1],
+        user: "bob",
+        app: { tags: { "ganger/service": "true" } },
+      });
+    });
+    cluster.wait(minute);
+    expect(["first", "next", "service"].map((id) => cluster.running(id))).toEqual([1, 0, 0]);
   });
 
   test("is kept while a place is held for a replacement, and no longer", () => {

@@ -1,28 +1,31 @@
 // A job that has lost all its allocations and asks again keeps its application slot, so that later
-// jobs do not pass it. If its retry could not start even after the running jobs have ended, as when
-// its only node is gone, those jobs would wait for ever. It then waives the slot. It counts again as
+// jobs do not pass it. If its retry could not start even on the idle cluster, as when its only
+// node is gone, those jobs would wait for ever. It then waives the slot. It counts again as
 // soon as it could start, and so gets the next slot that becomes free. Source: Q-93, L-16.
 
 import type { Demand } from "../../index/asks/demand.js";
 import { isRestarting } from "../../index/asks/eligibility.js";
 import { variantsOf } from "../../index/asks/variants.js";
 import type { ApplicationEntry, PartitionEntry } from "../../index/entries.js";
+import { holdsWhenEmpty } from "../../index/nodes/node-pool.js";
 import { headroomAt } from "../../index/queues/headroom.js";
-import { occupiesSlotAt, setSlotWaived } from "../../ledger/count-state.js";
+import { setSlotWaived } from "../../ledger/count-state.js";
+import { findGuaranteeShortage } from "../../ledger/never-preempt.js";
+import { tentatively } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
 import { during, noSpan } from "../member/open-nodes.js";
 import { searchChoices, type Trial } from "../planner/choose-groups.js";
-import { isInfeasible } from "../planner/feasibility.js";
+import { eligibleNodes, hasEligibleNodes, isInfeasible } from "../planner/feasibility.js";
+import { dependsOnNeighbours, isPlan, planPlacement } from "../planner/plan.js";
 import { maxCostlyTrials } from "../planner/tuning.js";
+import { findOpening } from "../reservation/around-windows.js";
 import { demandsOf } from "../reservation/candidate-demands.js";
-import { forecastNodes } from "../reservation/forecast.js";
-import { horizonFor } from "../reservation/run-time.js";
 import type { Decision } from "./decision.js";
 
-/** Finds the restarting applications that fill a `maxapplications` and have no start time. */
+/** Finds the restarting applications that cannot start, below a `maxapplications` that is reached. */
 export function tryWaivingSlots(view: View, partition: PartitionEntry): Decision | undefined {
   const apps = [...partition.restarting].filter((app) => {
-    if (!app.scopes.some((scope) => headroomAt(scope, "slot") <= 0 && occupiesSlotAt(app, scope)))
+    if (app.life.waivesSlot || app.scopes.every((scope) => headroomAt(scope, "slot") > 0))
       return false;
     // A gang has no demand while its members are still being recreated.
     return [...demandsOf(app)].length > 0 && !mayRun(view, app);
@@ -41,15 +44,28 @@ function mayRun(view: View, app: ApplicationEntry): boolean {
   if (app.reservation?.nodes.size) return true;
   const trial: Trial = {
     budget: maxCostlyTrials,
-    succeeds: (choice) => variantsOf(choice).some((demand) => hasStartTime(view, demand)),
+    succeeds: (choice) => variantsOf(choice).some((demand) => fitsIdleCluster(view, demand)),
   };
   return [...demandsOf(app)].some((demand) => searchChoices(view, demand, trial) !== "none");
 }
 
-function hasStartTime(view: View, demand: Demand): boolean {
-  if (isInfeasible(view, demand)) return false;
-  const horizon = { ...horizonFor(view, demand), limitsOnly: false };
-  return (
-    during(view, noSpan, () => forecastNodes(view, demand, horizon, undefined, true)) !== undefined
-  );
+/**
+ * Runs in every call, so it counts instead of forecasting. Only a gang whose members have to share
+ * nodes is planned, because anti-affinity may forbid that.
+ */
+function fitsIdleCluster(view: View, demand: Demand): boolean {
+  const { app, asks, bounds } = demand;
+  const confined = findGuaranteeShortage(app, asks);
+  if ((confined && confined.need > confined.guaranteed) || isInfeasible(view, demand)) return false;
+  const nodes = eligibleNodes(view, demand);
+  if (!hasEligibleNodes(view, demand) || !bounds.every((bound) => holdsWhenEmpty(nodes, bound)))
+    return false;
+  if (findOpening(view, demand, view.now) === undefined) return false;
+  if (nodes.size >= asks.length || !dependsOnNeighbours(view, demand)) return true;
+  return tentatively(app.partition, (transaction) => {
+    transaction.reopenClaimedNodes();
+    for (const node of nodes)
+      for (const member of [...node.members]) transaction.deallocate(member, node);
+    return isPlan(during(view, noSpan, () => planPlacement(view, transaction, demand)));
+  });
 }
