@@ -49,7 +49,7 @@ const withoutFlavor = (pod: Pod) => ({
 });
 
 const hasSize = (pod: Pod, size: Pod["size"]) =>
-  plainTypesOf([pod]).every((type) => pod.size[type] === size[type]);
+  plainTypesOf([pod, { ...pod, size }]).every((type) => pod.size[type] === size[type]);
 
 export function isFreeInSum({ nodes, placed }: Cluster, pods: Pod[]): boolean {
   const free = (type) => nodes.reduce((n, node) => n + Math.max(0, freeOn(node, placed, type)), 0);
