@@ -23,6 +23,20 @@ describe.each([
       (cluster) => cluster.tasks("first", "a", 1, 1, { tags: selecting({ model: "fast" }) }),
     ],
     ["is too wide", 3, (cluster) => cluster.gang("first", "a", [[3, 4]], whole)],
+    [
+      "has one member that selects no node",
+      2,
+      (cluster) =>
+        cluster.gang(
+          "first",
+          "a",
+          [
+            [1, 1],
+            [1, 1, selecting({ model: "fast" })],
+          ],
+          whole,
+        ),
+    ],
     ["needs separate nodes", 2, (cluster) => cluster.gang("first", "a", [[2, 1, apart]], whole)],
   ])("is free while a retry %s, which goes first once it can", (_, members, submit) => {
     const cluster = new SharedCluster([...large, ...small], { a }, { constraints: true });

@@ -3,7 +3,7 @@
 // node is gone, those jobs would wait for ever. It then waives the slot. It counts again as
 // soon as it could start, and so gets the next slot that becomes free. Source: Q-93, L-16.
 
-import type { Demand } from "../../index/asks/demand.js";
+import { type Demand, demandOfAsk } from "../../index/asks/demand.js";
 import { isRestarting } from "../../index/asks/eligibility.js";
 import { variantsOf } from "../../index/asks/variants.js";
 import type { ApplicationEntry, PartitionEntry } from "../../index/entries.js";
@@ -11,11 +11,12 @@ import { holdsWhenEmpty } from "../../index/nodes/node-pool.js";
 import { headroomAt } from "../../index/queues/headroom.js";
 import { setSlotWaived } from "../../ledger/count-state.js";
 import { findGuaranteeShortage } from "../../ledger/never-preempt.js";
-import { tentatively } from "../../ledger/transaction.js";
+import { Transaction, tentatively } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
 import { during, noSpan } from "../member/open-nodes.js";
 import { searchChoices, type Trial } from "../planner/choose-groups.js";
 import { eligibleNodes, hasEligibleNodes, isInfeasible } from "../planner/feasibility.js";
+import { Packing } from "../planner/packing.js";
 import { dependsOnNeighbours, isPlan, planPlacement } from "../planner/plan.js";
 import { maxCostlyTrials } from "../planner/tuning.js";
 import { findOpening } from "../reservation/around-windows.js";
@@ -58,7 +59,7 @@ function fitsIdleCluster(view: View, demand: Demand): boolean {
   const confined = findGuaranteeShortage(app, asks);
   if ((confined && confined.need > confined.guaranteed) || isInfeasible(view, demand)) return false;
   const nodes = eligibleNodes(view, demand);
-  if (!hasEligibleNodes(view, demand) || !bounds.every((bound) => holdsWhenEmpty(nodes, bound)))
+  if (!hasNodesForEachShape(view, demand) || !bounds.every((bound) => holdsWhenEmpty(nodes, bound)))
     return false;
   if (findOpening(view, demand, view.now) === undefined) return false;
   if (nodes.size >= asks.length || !dependsOnNeighbours(view, demand)) return true;
@@ -67,5 +68,16 @@ function fitsIdleCluster(view: View, demand: Demand): boolean {
     for (const node of nodes)
       for (const member of [...node.members]) transaction.deallocate(member, node);
     return isPlan(during(view, noSpan, () => planPlacement(view, transaction, demand)));
+  });
+}
+
+/** The nodes that accept a gang's launcher are of no use to workers that select other ones. */
+function hasNodesForEachShape(view: View, demand: Demand): boolean {
+  const shapes = new Packing(view, new Transaction(demand.app.partition)).shapesOf(demand.asks);
+  return shapes.every(({ first, asks, hasAffinity }) => {
+    // A node may accept it once another member is placed.
+    if (hasAffinity) return true;
+    const [one, bound] = [demandOfAsk(first), { size: first.size, count: asks.length }];
+    return hasEligibleNodes(view, one) && holdsWhenEmpty(eligibleNodes(view, one), bound);
   });
 }
