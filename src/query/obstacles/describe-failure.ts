@@ -1,6 +1,7 @@
 import { unreachable } from "../../core/base/fail.js";
 import { optional } from "../../core/base/optional.js";
 import { type Failure, isFailure } from "../../core/flow/cycle/failure.js";
+import { tryAsk } from "../../core/flow/cycle/try-ask.js";
 import { tryDemand } from "../../core/flow/cycle/try-demand.js";
 import { nodeFilterOf } from "../../core/flow/member/node-filter.js";
 import { during, noSpan } from "../../core/flow/member/open-nodes.js";
@@ -14,6 +15,7 @@ import { isOpen } from "../../core/index/nodes/node-index.js";
 import { holdsWhenEmpty } from "../../core/index/nodes/node-pool.js";
 import { maximumAt, overcommitAt } from "../../core/index/queues/headroom.js";
 import { accountName } from "../../core/index/queues/usage.js";
+import { occupiesSlotAt } from "../../core/ledger/count-state.js";
 import { findInfeasibleQuota, type Shortage } from "../../core/ledger/shortages.js";
 import { tentatively } from "../../core/ledger/transaction.js";
 import type { View } from "../../core/ledger/view.js";
@@ -45,10 +47,8 @@ export function describeFailure(view: View, ask: MemberEntry, failure: Failure):
 
 function describeCause(view: View, ask: MemberEntry, failure: Failure): Obstacle {
   const demand = demandFor(view, ask);
-  const cause =
-    failure.at === "reserved" || ask.app.life.waivesSlot
-      ? (findUnreservedFailure(view, demand) ?? failure)
-      : failure;
+  const first = ask.app.life.waivesSlot ? (findFailureWithSlot(view, demand) ?? failure) : failure;
+  const cause = first.at === "reserved" ? (findUnreservedFailure(view, demand) ?? first) : first;
   const permanent = findUnknownLevel(demand) ?? findNever(view, ask, cause);
   if (permanent && demand.subgang && likeliestChoice(view, demand).isExhausted)
     return { kind: "search-exhausted", members: demand.asks.length };
@@ -70,13 +70,22 @@ function describeCause(view: View, ask: MemberEntry, failure: Failure): Obstacle
   return describe(view, ask, cause);
 }
 
-/** What would block a demand if there were no reservations, and it had the slot that it waives. */
-function findUnreservedFailure(view: View, demand: Demand): Failure | undefined {
-  const { partition, scopes, life } = demand.app;
-  const outcome = tentatively(partition, (transaction) => {
-    if (life.waivesSlot) for (const scope of scopes) transaction.set(scope, "slotsInUse", 0);
-    return tryDemand(view, needsNodesAtOnce(demand) ? demand : demandOfAsk(demand.first), []);
+/** Why a retry that has waived its application slot cannot start, whichever job has that slot. */
+function findFailureWithSlot(view: View, demand: Demand): Failure | undefined {
+  const outcome = tentatively(demand.app.partition, (transaction) => {
+    for (const scope of demand.app.scopes) transaction.set(scope, "slotsInUse", 0);
+    return demand.isGang ? tryDemand(view, demand) : tryAsk(view, demand.first);
   });
+  return isFailure(outcome) ? outcome : undefined;
+}
+
+/** What would block a demand if there were no reservations. */
+function findUnreservedFailure(view: View, demand: Demand): Failure | undefined {
+  const outcome = tryDemand(
+    view,
+    needsNodesAtOnce(demand) ? demand : demandOfAsk(demand.first),
+    [],
+  );
   return isFailure(outcome) ? outcome : undefined;
 }
 
@@ -200,7 +209,8 @@ function describeShortage(view: View, ask: MemberEntry, shortage: Shortage): Obs
     return { kind: "another-gang-builds", path, missing: view.names.resourcesOf(gangReserved) };
   }
   if (resource === "slot") {
-    return { kind: "applications-full", at, running: slotsTaken, max: maxApplications };
+    const running = slotsTaken - Number(occupiesSlotAt(ask.app, scope));
+    return { kind: "applications-full", at, running, max: maxApplications };
   }
   const lack = {
     at,

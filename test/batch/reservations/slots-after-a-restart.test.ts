@@ -51,6 +51,7 @@ describe.each([
     expect(JSON.stringify(cluster.explain("first"))).not.toContain("applications-full");
     cluster.addNodes(large);
     expect(running()).toEqual([0, 1, 0]);
+    expect(cluster.explain("first").obstacle).toMatchObject({ running: 1, max: 1 });
     expect(cluster.explain("first").remedies[0].changes[0]).toMatchObject({
       kind: "raise-max-applications",
       to: 2,
@@ -82,6 +83,19 @@ describe.each([
     cluster.wait(hour);
     cluster.succeed("first");
     expect([cluster.running("first"), cluster.waitOf("next")]).toEqual([0, hour]);
+  });
+
+  test("is free while a retry's required node is gone, which stays its pending reason", () => {
+    const cluster = new SharedCluster([...large, ...small], { a });
+    cluster.tasks("first", "a", 1, 1, { tags: { "yunikorn.apache.org/requiredNode": "n1" } });
+    cluster.loseNode(1);
+    cluster.wait(hour);
+    expect(cluster.explain("first").obstacle.kind).toBe("unknown-node");
+    cluster.tasks("next", "a", 1, 1);
+    expect([cluster.running("next"), cluster.explain("first").obstacle.kind]).toEqual([
+      1,
+      "unknown-node",
+    ]);
   });
 
   test("stays with a job that can reclaim a node from a service", () => {
