@@ -32,7 +32,8 @@ export function countState(app: ApplicationEntry, one: 1 | -1): void {
  */
 export function refreshKeptSlot(app: ApplicationEntry): void {
   if (app.sharesSlot || !app.partition.options.restartsNeedSlot) return;
-  app.partition.restarting[isRestarting(app) || app.life.waivesSlot ? "add" : "delete"](app);
+  const mayWaive = isRestarting(app) && app.scopes.some((scope) => scope.maxApplications > 0);
+  app.partition.restarting[mayWaive || app.life.waivesSlot ? "add" : "delete"](app);
   const keepsSlot = app.realCount + app.placeholderCount > 0 && !occupiesSlot(app);
   if (keepsSlot === app.keepsSlot) return;
   app.keepsSlot = keepsSlot;

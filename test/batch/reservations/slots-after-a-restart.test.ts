@@ -98,6 +98,16 @@ describe.each([
     ]);
   });
 
+  test("is free if the limit is set while a retry is too large", () => {
+    const cluster = new SharedCluster([...large, ...small]);
+    cluster.tasks("first", "a", 1, 8);
+    cluster.loseNode(1);
+    cluster.wait(hour);
+    cluster.send([reload(a)]);
+    for (const id of ["next", "last"]) cluster.tasks(id, "a", 1, 1);
+    expect(["first", "next", "last"].map((id) => cluster.running(id))).toEqual([0, 1, 0]);
+  });
+
   test("stays with a job that can reclaim a node from a service", () => {
     const cluster = new SharedCluster([...large, ...small], {
       a: { ...a, guaranteed: { gpu: 8 } },
