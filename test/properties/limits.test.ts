@@ -187,7 +187,7 @@ class Recount {
   faults(before: SchedulerState, { partitions: [partition] }: SchedulerState): string[] {
     if (partition === undefined) return ["there is a partition"];
     const apps = [...partition.applications.rows()];
-    const counting = apps.filter((app) => this.counts(app));
+    const counting = apps.filter((app) => this.counts(app, before));
     const known = counting.filter(({ id }) => this.counting.has(id));
     const letIn = counting.filter(({ id }) => !this.counting.has(id) && wasHeldBack(before, id));
     const tested = this.numbersOf([...known, ...letIn]);
@@ -212,10 +212,18 @@ class Recount {
     return numbers;
   }
 
-  /** From its first allocation until it has neither allocations nor asks, or has to start anew. */
-  private counts({ id, state, asks, allocations }: Application): boolean {
+  /**
+   * From its first allocation until it has neither allocations nor asks, or has to start anew, except
+   * while it waives its slot (Q-93).
+   */
+  private counts(
+    { id, state, asks, allocations, waivesSlot }: Application,
+    before: SchedulerState,
+  ): boolean {
+    const hasCounted =
+      this.counting.has(id) || before.partitions[0]?.applications.get(id)?.waivesSlot === true;
     const startsAnew = state === "Accepted" && ![...asks.rows()].some(awaitsReplacement);
-    return allocations.size > 0 || (this.counting.has(id) && asks.size > 0 && !startsAnew);
+    return allocations.size > 0 || (hasCounted && !waivesSlot && asks.size > 0 && !startsAnew);
   }
 
   private keysOf({ submission: { user, groups, queue } }: Application): readonly string[] {

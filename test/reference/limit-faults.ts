@@ -20,13 +20,18 @@ const groups = {
 export function overLimits(before: Partition, after: Partition): string[] {
   return [users, groups].flatMap(({ table, findLimit, nameOf }) => {
     const letIn = [...after.applications.rows()].filter((app) => wasLetIn(before, app));
+    const waived = [...after.applications.rows()].filter((app) => hasWaived(before, app));
     return [...after[table].rows()].flatMap((usage) => {
       const { name, path } = usage;
       const earlier = before[table].get(usageKey(name, path));
       const limit = findLimit(after.queues.get(path)?.settings.limits ?? [], name);
       if (limit === undefined) return [];
-      const its = letIn.filter((app) => nameOf(app) === name && isBelow(app, path));
-      return [...overAmounts(usage, earlier, limit), ...overCount(usage, earlier, limit, its)];
+      const isIts = (app: Application) => nameOf(app) === name && isBelow(app, path);
+      const staying = (earlier?.applications ?? 0) - waived.filter(isIts).length;
+      return [
+        ...overAmounts(usage, earlier, limit),
+        ...overCount(usage, staying, limit, letIn.filter(isIts)),
+      ];
     });
   });
 }
@@ -43,14 +48,14 @@ function overAmounts(
     .map((type) => `Q-191 ${name} was scheduled over its ${type} at ${path}`);
 }
 
-/** Others may have come in without a test, and nobody stops counting while some are let in. */
+/** Others may have come in without a test, so only those that counted before and still do are added. */
 function overCount(
   { name, path }: Usage,
-  earlier: Usage | undefined,
+  staying: number,
   { maxApplications }: Limit,
   letIn: readonly Application[],
 ): string[] {
-  const counted = (earlier?.applications ?? 0) + letIn.length;
+  const counted = staying + letIn.length;
   const isOver = maxApplications > 0 && letIn.length > 0 && counted > maxApplications;
   return isOver ? [`Q-189 ${counted} applications of ${name} at ${path}`] : [];
 }
@@ -59,6 +64,13 @@ function overCount(
 function wasLetIn(before: Partition, { id, counted }: Application): boolean {
   const was = before.applications.get(id);
   return counted && was?.counted === false && was.state === "Accepted";
+}
+
+/** True for a retry without allocations that has just freed its slot. Q-93. */
+function hasWaived(before: Partition, { id, waivesSlot, allocations }: Application): boolean {
+  return (
+    waivesSlot === true && allocations.size === 0 && before.applications.get(id)?.counted === true
+  );
 }
 
 function isBelow({ submission }: Application, path: string): boolean {
