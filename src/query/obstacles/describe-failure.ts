@@ -39,16 +39,17 @@ import { describeWindows } from "./windows.js";
 /** Turns a failed scheduling attempt into a pending reason. Source: L-01, L-16. */
 export function describeFailure(view: View, ask: MemberEntry, failure: Failure): Obstacle {
   const demand = demandFor(view, ask);
-  if (demand.base === undefined) return describeCause(view, ask, failure);
+  const describeOne = ask.app.life.waivesSlot ? describeWithSlot : describeCause;
+  if (demand.base === undefined) return describeOne(view, ask, failure);
   return describeFlavors(demand, (each) =>
-    describeCause(view, askIn(each, ask), failure.byFlavor?.get(each.flavor) ?? failure),
+    describeOne(view, askIn(each, ask), failure.byFlavor?.get(each.flavor) ?? failure),
   );
 }
 
 function describeCause(view: View, ask: MemberEntry, failure: Failure): Obstacle {
   const demand = demandFor(view, ask);
-  const first = ask.app.life.waivesSlot ? (findFailureWithSlot(view, demand) ?? failure) : failure;
-  const cause = first.at === "reserved" ? (findUnreservedFailure(view, demand) ?? first) : first;
+  const cause =
+    failure.at === "reserved" ? (findUnreservedFailure(view, demand) ?? failure) : failure;
   const permanent = findUnknownLevel(demand) ?? findNever(view, ask, cause);
   if (permanent && demand.subgang && likeliestChoice(view, demand).isExhausted)
     return { kind: "search-exhausted", members: demand.asks.length };
@@ -71,12 +72,13 @@ function describeCause(view: View, ask: MemberEntry, failure: Failure): Obstacle
 }
 
 /** Why a retry that has waived its application slot cannot start, whichever job has that slot. */
-function findFailureWithSlot(view: View, demand: Demand): Failure | undefined {
-  const outcome = tentatively(demand.app.partition, (transaction) => {
-    for (const scope of demand.app.scopes) transaction.set(scope, "slotsInUse", 0);
-    return demand.isGang ? tryDemand(view, demand) : tryAsk(view, demand.first);
+function describeWithSlot(view: View, ask: MemberEntry, failure: Failure): Obstacle {
+  const demand = demandFor(view, ask);
+  return tentatively(ask.app.partition, (transaction) => {
+    for (const scope of ask.app.scopes) transaction.set(scope, "slotsInUse", 0);
+    const outcome = demand.isGang ? tryDemand(view, demand) : tryAsk(view, demand.first);
+    return describeCause(view, ask, isFailure(outcome) ? outcome : failure);
   });
-  return isFailure(outcome) ? outcome : undefined;
 }
 
 /** What would block a demand if there were no reservations. */

@@ -98,6 +98,34 @@ describe.each([
     ]);
   });
 
+  test("is free while a window without an end closes the only node of one member", () => {
+    const cluster = new SharedCluster([...large, ...small], { a }, { constraints: true });
+    const members = [
+      [1, 1],
+      [1, 1, selecting({ model: "fast" })],
+    ];
+    cluster.gang("first", "a", members, whole);
+    cluster.tasks("next", "a", 1, 1);
+    cluster.send([{ ...node, action: "UPDATE", windows: [{ startAt: hour, evict: true }] }]);
+    cluster.wait(day);
+    expect([cluster.running("first"), cluster.running("next")]).toEqual([0, 1]);
+    expect(cluster.explain("first").obstacle).toMatchObject({ kind: "window", opensAt: null });
+  });
+
+  test("stays with a job of which only a later task of the same size has a node", () => {
+    const nodes = [...large, ...small, ...nodesOf(1, 1, { host: "tiny" })];
+    const cluster = new SharedCluster(nodes, { a, b: {} }, { constraints: true });
+    const on = (host) => ({ tags: selecting({ host }) });
+    cluster.tasks("first", "a", 3, 4, on("large"));
+    cluster.tasks("other", "b", 1, 4, { ...on("small"), runs: hour, user: "bob" });
+    cluster.send([cluster.ask(cluster.jobs.get("first"), { size: { gpu: 4 }, ...on("small") })]);
+    cluster.loseNode(1);
+    cluster.tasks("next", "a", 1, 1, { ...on("tiny"), runs: day, priority: 5 });
+    cluster.restart();
+    cluster.wait(hour);
+    expect([cluster.running("first"), cluster.running("next")]).toEqual([1, 0]);
+  });
+
   test("is free if the limit is set while a retry is too large", () => {
     const cluster = new SharedCluster([...large, ...small]);
     cluster.tasks("first", "a", 1, 8);

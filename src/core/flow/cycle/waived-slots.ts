@@ -4,7 +4,7 @@
 // soon as it could start, and so gets the next slot that becomes free. Source: Q-93, L-16.
 
 import { type Demand, demandOfAsk } from "../../index/asks/demand.js";
-import { isRestarting } from "../../index/asks/eligibility.js";
+import { eligibilityOf, isConfined, isRestarting } from "../../index/asks/eligibility.js";
 import { variantsOf } from "../../index/asks/variants.js";
 import type { ApplicationEntry, PartitionEntry } from "../../index/entries.js";
 import { holdsWhenEmpty } from "../../index/nodes/node-pool.js";
@@ -13,6 +13,7 @@ import { setSlotWaived } from "../../ledger/count-state.js";
 import { findGuaranteeShortage } from "../../ledger/never-preempt.js";
 import { Transaction, tentatively } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
+import { nodeFilterOf } from "../member/node-filter.js";
 import { during, noSpan } from "../member/open-nodes.js";
 import { searchChoices, type Trial } from "../planner/choose-groups.js";
 import { eligibleNodes, hasEligibleNodes, isInfeasible } from "../planner/feasibility.js";
@@ -20,7 +21,7 @@ import { Packing } from "../planner/packing.js";
 import { dependsOnNeighbours, isPlan, planPlacement } from "../planner/plan.js";
 import { maxCostlyTrials } from "../planner/tuning.js";
 import { findOpening } from "../reservation/around-windows.js";
-import { demandsOf } from "../reservation/candidate-demands.js";
+import { gangDemandsOf } from "../reservation/candidate-demands.js";
 import type { Decision } from "./decision.js";
 
 /** Finds the restarting applications that cannot start, below a `maxapplications` that is reached. */
@@ -29,7 +30,7 @@ export function tryWaivingSlots(view: View, partition: PartitionEntry): Decision
     if (app.life.waivesSlot || app.scopes.every((scope) => headroomAt(scope, "slot") > 0))
       return false;
     // A gang has no demand while its members are still being recreated.
-    return [...demandsOf(app)].length > 0 && !mayRun(view, app);
+    return !retriesOf(view, app).next().done && !mayRun(view, app);
   });
   return apps.length > 0 ? { kind: "waiveSlots", apps } : undefined;
 }
@@ -47,7 +48,24 @@ function mayRun(view: View, app: ApplicationEntry): boolean {
     budget: maxCostlyTrials,
     succeeds: (choice) => variantsOf(choice).some((demand) => fitsIdleCluster(view, demand)),
   };
-  return [...demandsOf(app)].some((demand) => searchChoices(view, demand, trial) !== "none");
+  for (const demand of retriesOf(view, app))
+    if (searchChoices(view, demand, trial) !== "none") return true;
+  return false;
+}
+
+/** The waiting gangs of an application, and one ask of each kind that starts on its own. */
+function* retriesOf(view: View, app: ApplicationEntry): Generator<Demand> {
+  yield* gangDemandsOf(app);
+  const kinds = new Set<string>();
+  for (const ask of app.members.values()) {
+    const { key, placeholder, taskGroupName: group, requiredNode, flavors } = ask.shape;
+    const eligibility = eligibilityOf({ app, placeholder, group, reservationStatus: "fresh" });
+    if (ask.status !== "pending" || eligibility !== "placement") continue;
+    const filter = nodeFilterOf(view, ask).key ?? [key];
+    const kind = JSON.stringify([ask.size.key, requiredNode, flavors, isConfined(ask), filter]);
+    if (!kinds.has(kind)) yield demandOfAsk(ask);
+    kinds.add(kind);
+  }
 }
 
 /**
@@ -77,7 +95,12 @@ function hasNodesForEachShape(view: View, demand: Demand): boolean {
   return shapes.every(({ first, asks, hasAffinity }) => {
     // A node may accept it once another member is placed.
     if (hasAffinity) return true;
-    const [one, bound] = [demandOfAsk(first), { size: first.size, count: asks.length }];
-    return hasEligibleNodes(view, one) && holdsWhenEmpty(eligibleNodes(view, one), bound);
+    const bound = { size: first.size, count: asks.length };
+    const shape = { ...demandOfAsk(first), bounds: [bound] };
+    return (
+      hasEligibleNodes(view, shape) &&
+      holdsWhenEmpty(eligibleNodes(view, shape), bound) &&
+      findOpening(view, shape, view.now) !== undefined
+    );
   });
 }
