@@ -55,12 +55,14 @@ test.each(["bash", "dash"])(
     const { run, read, write } = await userPool(folder, "--cpus 8 --no-quarantine");
     const page = readPage("guides/several-machines.md");
     const trap = blockIn(sectionNamed(page, "Checkpoints at the time limit"), "sh");
-    // SIGALRM makes `timeout` expire, once the program is ready for it.
+    // SIGALRM makes `timeout` expire, once the program is ready for it. Until `timeout` sleeps, it may
+    // not know its child yet, and would exit without signalling it.
     write(
       "train",
       `#!/bin/bash
       [ -s $FORM.saved ] && exit
       trap 'trap "" TERM; echo saving; sleep 1; echo weights > $FORM.saved; exit 1' TERM
+      until grep -q '^State:.S' /proc/$TIMER/status; do sleep 0.05; done
       kill -ALRM $TIMER
       while :; do sleep 0.2; done`,
     );
