@@ -34,6 +34,7 @@ const excusedAt: Record<string, number> = {
   "374d92d recording": 1_943_000,
   "9bf78bb recording": 910_000,
   "1fab378 recording-denied": 5000,
+  "2da90b8 recording": 3_120_000,
 };
 
 const recordings = ["recording", "recording-denied"].flatMap((name) =>

@@ -94,6 +94,7 @@ describe.each([
   ["184867b", 1],
   ["9bf78bb", 2],
   ["1fab378", 2],
+  ["2da90b8", 2],
 ])("release %s", (release, waitingJobs) => {
   const expected = JSON.parse(readFixture(release, "expected.json"));
 
@@ -544,5 +545,44 @@ describe("what is new in release 1fab378", () => {
     const recording = unpack("1fab378", "recording-denied");
     const { stdout } = ganger("explain", "filler", "--state", recording, "--at", "10s");
     expect(stdout).toContain('a replacement member of "default/PodGroup/pair"');
+  });
+});
+
+describe("what is new in release 2da90b8", () => {
+  const { queues, clusters } = JSON.parse(readFixture("2da90b8", "kubernetes.json"));
+
+  test.each(["placed", "restarting", "outranked"])(
+    "a new Kubernetes leader decides by the saved turn of a gang that was %s",
+    async (name) => {
+      const { at, configMap, objects, joining, binds } = clusters[name];
+      const api = fakeApi(() => configMap);
+      const history = await new HistoryStore(api, "ganger", "ganger", expect.unreachable).load();
+      const pending = objects
+        .filter(({ kind, spec }) => kind === "Pod" && !spec.nodeName)
+        .map(({ metadata }) => metadata.name);
+      const cluster = new ObjectCluster([], {}, queues).wait(at);
+      cluster.unseen(() => cluster.add(...objects));
+      cluster.restart(history).wait(60_000);
+      cluster.add(...joining).wait(60_000);
+      expect(pending.filter((pod) => cluster.nodesOf(pod) !== "").sort()).toEqual(binds);
+    },
+  );
+
+  // The next cycle would waive these slots again, so no later decision shows the loss of the field.
+  test.each(coresOf("2da90b8"))("the core in %s has the retries that waive a slot", (_, open) => {
+    const waiving = open().partitions.filter(
+      ({ applications }) => applications.get("retry")?.waivesSlot,
+    );
+    expect(waiving.map(({ name }) => name).sort()).toEqual([
+      "slot-calls",
+      "slot-snapshot",
+      "user-slot-calls",
+      "user-slot-snapshot",
+    ]);
+  });
+
+  test("its recording has a node that was refused after five crashes in a row", () => {
+    const { stdout } = ganger("explain", "sound", "--state", unpack("2da90b8", "recording"));
+    expect(stdout).toContain("several jobs in a row crashed there");
   });
 });

@@ -127,7 +127,7 @@ test.each(["local", "machines"])(
   },
 );
 
-test.each(["564dbe3", "e4be8a1", "374d92d", "184867b", "9bf78bb", "1fab378"])(
+test.each(["564dbe3", "e4be8a1", "374d92d", "184867b", "9bf78bb", "1fab378", "2da90b8"])(
   "an agent and a client of %s work with this leader, also in a gang with a new agent",
   async (commit) => {
     const [cwd, prefix] = [join(folder.path, commit), `mixed_${commit}`];
