@@ -54,6 +54,18 @@ function recover(release: string, name: string): SchedulerState {
   return scheduler.state;
 }
 
+/** The history that a new Kubernetes leader reads from a saved ConfigMap. */
+function historyIn(configMap, schedulerName = "ganger") {
+  const api = fakeApi(() => configMap);
+  return new HistoryStore(api, "ganger", schedulerName, expect.unreachable).load();
+}
+
+function pendingPodsOf(objects): string[] {
+  return objects
+    .filter(({ kind, spec }) => kind === "Pod" && !spec.nodeName)
+    .map(({ metadata }) => metadata.name);
+}
+
 describe.each(releasesWith("trace.jsonl.gz"))("release %s", (release) => {
   test("its scenario runs, and its trace is replayed and reported", slow, () => {
     expect(ganger("simulate", unpack(release, "scenario.yaml")).code).toBe(0);
@@ -352,15 +364,9 @@ describe("what is new in release 9a131b8", () => {
 
   test("a gang keeps its reservation under a Kubernetes leader that reads the history", async () => {
     const { at, queues, objects, configMap } = kubernetes;
-    const store = new HistoryStore(
-      fakeApi(() => configMap),
-      "ganger",
-      "ganger",
-      expect.unreachable,
-    );
     const cluster = new ObjectCluster([], {}, queues).wait(at);
     cluster.unseen(() => cluster.add(...objects));
-    cluster.restart(await store.load()).wait(60_000);
+    cluster.restart(await historyIn(configMap)).wait(60_000);
     expect(cluster.nodesOf("later")).toBe("");
     expect(cluster.delete("Pod/long").nodesOf("wide")).toBe("a1 a2");
   });
@@ -399,12 +405,6 @@ describe.each(withClusters)("the ConfigMap of release %s", (release) => {
     "a new Kubernetes leader decides by the saved %s",
     async (_, { lists, binds }) => {
       const { at, queues, configMap, schedulerName } = kubernetes;
-      const store = new HistoryStore(
-        fakeApi(() => configMap),
-        "ganger",
-        schedulerName,
-        expect.unreachable,
-      );
       const objects = ["Node", "Pod"].flatMap((kind) =>
         lists[`/api/v1/${kind.toLowerCase()}s`].map((item) => ({
           apiVersion: "v1",
@@ -412,12 +412,10 @@ describe.each(withClusters)("the ConfigMap of release %s", (release) => {
           ...item,
         })),
       );
-      const pending = objects
-        .filter(({ kind, spec }) => kind === "Pod" && !spec.nodeName)
-        .map(({ metadata }) => metadata.name);
+      const pending = pendingPodsOf(objects);
       const cluster = new ObjectCluster([], { schedulerName }, queues).wait(at);
       cluster.unseen(() => cluster.add(...objects));
-      cluster.restart(await store.load()).wait(3000);
+      cluster.restart(await historyIn(configMap, schedulerName)).wait(3000);
       expect(pending.filter((name) => cluster.nodesOf(name) !== "").sort()).toEqual(binds);
     },
   );
@@ -555,14 +553,10 @@ describe("what is new in release 2da90b8", () => {
     "a new Kubernetes leader decides by the saved turn of a gang that was %s",
     async (name) => {
       const { at, configMap, objects, joining, binds } = clusters[name];
-      const api = fakeApi(() => configMap);
-      const history = await new HistoryStore(api, "ganger", "ganger", expect.unreachable).load();
-      const pending = objects
-        .filter(({ kind, spec }) => kind === "Pod" && !spec.nodeName)
-        .map(({ metadata }) => metadata.name);
+      const pending = pendingPodsOf(objects);
       const cluster = new ObjectCluster([], {}, queues).wait(at);
       cluster.unseen(() => cluster.add(...objects));
-      cluster.restart(history).wait(60_000);
+      cluster.restart(await historyIn(configMap)).wait(60_000);
       cluster.add(...joining).wait(60_000);
       expect(pending.filter((pod) => cluster.nodesOf(pod) !== "").sort()).toEqual(binds);
     },
