@@ -17,8 +17,11 @@ export interface Table<Row> {
   readonly size: number;
   get(key: string): Row | undefined;
   has(key: string): boolean;
+  /** @hidden */
   set(key: string, row: Row): Table<Row>;
+  /** @hidden */
   delete(key: string): Table<Row>;
+  /** @hidden */
   edit(): TableEdit<Row>;
   keys(): IterableIterator<string>;
   rows(): IterableIterator<Row>;

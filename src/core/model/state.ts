@@ -6,7 +6,7 @@ import type { Profile } from "./profile/profile.js";
 export interface SchedulerState {
   /** The time of the last `advance`. */
   readonly now: Millis;
-  /** The last sequence number issued. */
+  /** The last sequence number issued. @hidden */
   readonly sequence: number;
   readonly profile: Profile;
   /** The checksum of the current configuration; null if none was given. */

@@ -1,6 +1,9 @@
 import type { Resources } from "../resources/resources.js";
 
-/** The placeholder counters of a task group, created with its first placeholder. Source: G-90. */
+/**
+ * The placeholder counters of a task group, created with its first placeholder. Source: G-90.
+ * @hidden
+ */
 export interface TaskGroup {
   readonly name: string;
   /** The size of the first placeholder. */

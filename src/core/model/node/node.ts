@@ -14,13 +14,13 @@ export interface Node {
   readonly total: Resources;
   /** Invariant I-06: the sum over all that was placed here, and over the asks held here. */
   readonly allocated: Resources;
-  /** The allocations of other schedulers, by key. Source: C-125. */
+  /** The allocations of other schedulers, by key. Source: C-125. @hidden */
   readonly foreign: Table<Resources>;
-  /** The sum of the foreign allocations. */
+  /** The sum of the foreign allocations. @hidden */
   readonly occupied: Resources;
   /** False while the node is draining and accepts no new allocations. */
   readonly schedulable: boolean;
-  /** The windows that have not ended yet. Absent: none. */
+  /** The windows that have not ended yet. Absent: none. @hidden */
   readonly windows?: readonly NodeWindow[];
 }
 

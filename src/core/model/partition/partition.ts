@@ -46,35 +46,52 @@ export interface PreemptionSwitches {
 /** An independent set of nodes, queues and applications. */
 export interface Partition extends FlavorSettings {
   readonly name: string;
+  /** @hidden */
   readonly state: QueueState;
+  /** @hidden */
   readonly nodeSort: NodeSort;
-  /** Tried in order. Never empty. */
+  /** Tried in order. Never empty. @hidden */
   readonly placementRules: readonly PlacementRule[];
+  /** @hidden */
   readonly preemption: PreemptionSwitches;
-  /** Node attribute keys that form the topology, widest first. */
+  /** Node attribute keys that form the topology, widest first. @hidden */
   readonly topologyLevels?: readonly string[];
-  /** The capacity of all nodes, including draining ones. This is root's maximum. */
+  /** The capacity of all nodes, including draining ones. This is root's maximum. @hidden */
   readonly total: Resources;
-  /** Invariant I-09: the number of allocations, and of placeholders among them. */
+  /** Invariant I-09: the number of allocations, and of placeholders among them. @hidden */
   readonly allocationCount: number;
+  /** @hidden */
   readonly placeholderCount: number;
-  /** The last change of nodes or allocations since a search for victims failed. Source: C-154. */
+  /**
+   * The last change of nodes or allocations since a search for victims failed. Source: C-154.
+   * @hidden
+   */
   readonly changedAt: Millis;
-  /** The last round in which failed searches for victims were reviewed. Absent: none yet. */
+  /**
+   * The last round in which failed searches for victims were reviewed. Absent: none yet.
+   * @hidden
+   */
   readonly retriedAt?: Millis;
-  /** The oldest of `reservations` that a gang holds; null: there is none. */
+  /** The oldest of `reservations` that a gang holds; null: there is none. @hidden */
   readonly gangClaim: GangClaim | null;
-  /** Oldest first. Absent: none. */
+  /** Oldest first. Absent: none. @hidden */
   readonly reservations?: readonly Reservation[];
   readonly queues: Table<Queue>;
   readonly nodes: Table<Node>;
   readonly applications: Table<Application>;
+  /** @hidden */
   readonly finished: Table<FinishedApplication>;
+  /** @hidden */
   readonly rejected: Table<FinishedApplication>;
-  /** By user and queue, then by charged group and queue: the keys are those of `usageKey`. */
+  /**
+   * By user and queue, then by charged group and queue: the keys are those of `usageKey`.
+   * @hidden
+   */
   readonly users: Table<Usage>;
+  /** @hidden */
   readonly groups: Table<Usage>;
+  /** @hidden */
   readonly timers: Table<Timer>;
-  /** Recent run times by user, for predictions. Absent: none. */
+  /** Recent run times by user, for predictions. Absent: none. @hidden */
   readonly runTimes?: Table<RunHistory>;
 }

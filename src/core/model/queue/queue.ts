@@ -90,18 +90,20 @@ export interface QueueSettings extends BatchSettings {
 export interface Queue {
   readonly path: string;
   readonly settings: QueueSettings;
+  /** @hidden */
   readonly state: QueueState;
   /** Invariant I-05: everything placed by the applications below, placeholders included. */
   readonly allocated: Resources;
   /** Invariant I-04: the pending resources of the subtree. */
   readonly pending: Resources;
-  /** The resources of victims that are still terminating. Source: C-225. */
+  /** The resources of victims that are still terminating. Source: C-225. @hidden */
   readonly preempting: Resources;
-  /** A leaf's victim count in the current rate-limit window; null if it is not tracked. */
+  /** A leaf's victim count in the current rate-limit window; null if it is not tracked. @hidden */
   readonly evictions: { readonly since: Millis; readonly count: number } | null;
   /**
    * The work that its jobs have wasted by optional evictions and that its budget had not made up
    * for at a time, in ms of the whole cluster. Absent: none.
+   * @hidden
    */
   readonly lostWork?: {
     readonly at: Millis;
@@ -114,13 +116,14 @@ export interface Queue {
       readonly until: Millis;
     }[];
   };
-  /** Invariant I-25: how many applications below are running. */
+  /** Invariant I-25: how many applications below are running. @hidden */
   readonly running: number;
-  /** The history of its weighted children, least recently changed first. */
+  /** The history of its weighted children, least recently changed first. @hidden */
   readonly pastUsage?: readonly PastUsage[];
   /**
    * For a leaf, the time from which its waiting jobs age, and the aged job that runs. Absent: it
    * has not started its first job while another waited, since it was empty. Source: B-28.
+   * @hidden
    */
   readonly served?: { readonly at: Millis; readonly agedApplication?: string };
 }

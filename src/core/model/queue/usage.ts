@@ -3,6 +3,7 @@ import type { Resources } from "../resources/resources.js";
 /**
  * A user's or group's usage in a queue's subtree. There is no record without usage or counted
  * applications. Source: I-16. Source: Q-187, Q-203.
+ * @hidden
  */
 export interface Usage {
   readonly name: string;
@@ -14,7 +15,7 @@ export interface Usage {
   readonly applications: number;
 }
 
-/** The table key of a usage record. Neither names nor paths contain spaces. */
+/** The table key of a usage record. Neither names nor paths contain spaces. @hidden */
 export function usageKey(name: string, path: string): string {
   return `${name} ${path}`;
 }
