@@ -26,11 +26,6 @@ export function choiceOf<Choice extends string>(
   throw new UsageError(`${name} must be ${list}, not '${text}'`);
 }
 
-/** Quotes a word for a POSIX shell. */
-export function quote(word: string): string {
-  return /^[\w./][\w+=:,./-]*$|^--[\w-]*$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
-}
-
 /** Parses `host:port`. An IPv6 address may be in brackets, as in `[::]:9180`. */
 export function listenOf(option: string, text: string): { address: string; port: number } {
   const [, inBrackets, address = inBrackets, digits] =

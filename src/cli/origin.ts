@@ -1,7 +1,8 @@
 import { basename } from "node:path";
 import { optional } from "../core/base/optional.js";
+import { shellWord } from "../protocol/shell-word.js";
 import type { Origin } from "../report/page/page-data.js";
-import { type Options, quote } from "./options.js";
+import type { Options } from "./options.js";
 
 /** These options do not change a page. */
 const ignored: readonly string[] = ["report", "out", "trace", "csv", "json", "force", "threads"];
@@ -22,6 +23,6 @@ export function originOf(name: string, { positionals, flags, texts }: Options): 
     : [...positionals, ...options];
   return {
     ...optional("input", input && basename(input)),
-    command: ["npx", "ganger", name, ...words].map(quote).join(" "),
+    command: ["npx", "ganger", name, ...words].map(shellWord).join(" "),
   };
 }

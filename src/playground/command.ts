@@ -1,4 +1,5 @@
-import { type OptionValues, quote } from "../cli/options.js";
+import type { OptionValues } from "../cli/options.js";
+import { shellWord } from "../protocol/shell-word.js";
 import type { Input } from "./messages.js";
 
 /** The name of the edited text in commands, errors and downloads. */
@@ -28,5 +29,5 @@ export function renderCommand(input: Input): string {
     file.replace(/^-/, "./-"),
     ...[...options].flatMap(([name, value]) => [`--${name}`, value]),
   ];
-  return `npx ganger simulate ${words.map(quote).join(" ")} --report report.html`;
+  return `npx ganger simulate ${words.map(shellWord).join(" ")} --report report.html`;
 }
