@@ -157,7 +157,11 @@ describe("a usage error gives one line on stderr and exit code 2", () => {
     ["a trace into a folder", ["simulate", small, "--trace", folder], "it is a directory"],
     ["a name with an escape", ["simulate", "a\x1b[2J\nb"], "cannot read a\\u{1b}[2J\\u{a}b: "],
     ["binary data", ["simulate", file("b.yaml", "a: \0")], "contains binary data"],
-    ["no UTF-8", ["simulate", file("u.yaml", Buffer.from([0x61, 0xff]))], "it is not UTF-8 text"],
+    [
+      "no UTF-8",
+      ["simulate", file("u.yaml", Buffer.from([0x61, 0xff]))],
+      "line 1 is not UTF-8 text",
+    ],
     ["a job that never fits", ["simulate", wide], "line 2: job-1 requests 4000 members of gpu=1"],
   ])("%s", (_, args, message) => {
     const { code, stdout, stderr } = ganger(args);

@@ -1,4 +1,5 @@
 import { gunzipSync } from "node:zlib";
+import { decodeText } from "../../protocol/decode-text.js";
 import type { ObjectMeta, Texts } from "../objects/parsing/object-meta.js";
 
 /** A ConfigMap as raw JSON. */
@@ -15,7 +16,8 @@ export function findQueueFile({ data, binaryData }: ConfigMapObject): string | E
   const compressed = binaryData?.["queues.yaml.gz"];
   if (compressed === undefined) return data?.["queues.yaml"];
   try {
-    return gunzipSync(Buffer.from(compressed, "base64"), { maxOutputLength }).toString("utf8");
+    const bytes = gunzipSync(Buffer.from(compressed, "base64"), { maxOutputLength });
+    return decodeText(bytes, "queues.yaml.gz");
   } catch (error) {
     return new Error(
       `queues.yaml.gz cannot be decompressed: ${error instanceof Error ? error.message : error}`,
