@@ -1,0 +1,57 @@
+// An ask names its application only by id. So the asks of a submission that is rejected for its id
+// would join or resize the job that has the id. But a shim may also repeat an `addApplication`, and
+// the asks behind a repetition are valid.
+
+import type { AddApplication, AllocationAsk, Request } from "../../contract/input.js";
+import type { ApplicationEntry } from "../../index/entries.js";
+import type { View } from "../../ledger/view.js";
+import { findPartition } from "../../model/partition/partition.js";
+import { isIdleState } from "../../model/profile/life-cycle.js";
+import { isSame, noResources } from "../../model/resources/resources.js";
+import { applicantOf } from "./admit.js";
+import { decideLeaf } from "./decide-leaf.js";
+import { keepGangSpec, refuseBatchFields } from "./gang-spec.js";
+
+/** The applications whose id one call has submitted again. Source: A-07. */
+export class Duplicates {
+  private readonly kinds = new Map<ApplicationEntry, "repetition" | "other job">();
+
+  /** Takes each request of the call before it is applied. True for the asks of another job. */
+  rejects(view: View, request: Request): boolean {
+    const { kinds } = this;
+    if (request.kind !== "addApplication" && kinds.size === 0) return false;
+    if (!("applicationID" in request) || request.kind === "allocation") return false;
+    const app = findPartition(view, request.partitionName)?.applications.get(request.applicationID);
+    if (app === undefined) return false;
+    if (request.kind === "addApplication")
+      kinds.set(app, isSameJob(app, request) ? "repetition" : "other job");
+    // A release or an update is meant for the job that has the id, and so are the asks behind it.
+    else if (request.kind !== "ask") kinds.delete(app);
+    else if (kinds.has(app) && !continuesJob(app, request)) kinds.set(app, "other job");
+    return request.kind === "ask" && kinds.get(app) === "other job";
+  }
+}
+
+/** Successes lower a gang's minimum, so a rerun under that minimum would start in part. */
+function isSameJob(app: ApplicationEntry, request: AddApplication): boolean {
+  const { partition, submission, gangState } = app;
+  const [applicant, { gang, placeholderAsk = noResources }] = [applicantOf(request), request];
+  if (applicant.user !== submission.user || refuseBatchFields(partition, request)) return false;
+  if (![applicant.queueName, decideLeaf(partition, applicant)].includes(submission.queue))
+    return false;
+  if (JSON.stringify(gang && keepGangSpec(gang)) !== JSON.stringify(submission.gang)) return false;
+  return gang
+    ? gangState?.isAsDeclared === true
+    : isSame(placeholderAsk, submission.placeholderAsk);
+}
+
+/** False for an ask that would resize a member, or begin a second set of placeholders. */
+function continuesJob(app: ApplicationEntry, ask: AllocationAsk): boolean {
+  const { members, life, gang, placeholdersPlaced: placed, placeholdersAsked: asked } = app;
+  const known = members.get(ask.allocationKey);
+  if (known !== undefined) return isSame(known.size.resources, ask.resourceAsk);
+  if (!ask.placeholder || gang.types.length === 0) return true;
+  const isMissing = (type: number, i: number): boolean =>
+    (placed[type] ?? 0) + (asked[type] ?? 0) < (gang.amounts[i] ?? 0);
+  return !isIdleState(life.state) && gang.types.some(isMissing);
+}
