@@ -1,7 +1,7 @@
 import type { dice } from "../batch/support/cluster.js";
 import { minute, type Scenario } from "./scenario.js";
 
-/** Raises the minimums of some gangs with `growsTogether`, and has them ask for the new members. */
+/** Raises the minimums of some gangs with or without `growsTogether`, and has them ask for the new members. */
 export function addGrowth(
   { jobs, events }: Scenario,
   { int, pick, oneIn }: ReturnType<typeof dice>,
@@ -13,7 +13,7 @@ export function addGrowth(
         at: at + pick(1, 31, int(0, 20 * minute)),
         kind: "edit",
         job: id,
-        gang: { growsTogether: true },
+        gang: at % 2 === 0 ? { growsTogether: true } : {},
         newMembers: pick(1, 2, 2),
       });
   }

@@ -441,7 +441,10 @@ export class Cluster {
   }
 
   private editJob({ applicationID, gang, members, runTimeLimitMs }): void {
-    const job = Object.assign(this.jobs.get(applicationID), declare(gang));
+    const job = this.jobs.get(applicationID);
+    const isRunning = this.placed.some((pod) => pod.job === job && !pod.isPlaceholder);
+    const growsTogether = job.gang?.growsTogether || (isRunning && isRaised(job, gang));
+    Object.assign(job, declare(gang && { growsTogether, ...gang }));
     job.limitMs = runTimeLimitMs ?? job.limitMs;
     job.changedAt = this.now;
     this.changedAt = this.now;
@@ -496,6 +499,16 @@ function declare(gang: Job["gang"], placeholderAsk?: Size, isSoft = false) {
     minimum: Object.fromEntries(gang?.taskGroups.map((g) => [g.name, g.minMember]) ?? []),
     isIndivisible: Boolean(gang ?? placeholderAsk) && disruption === "gang",
   };
+}
+
+/** Whether a declaration needs more members or groups anywhere than the job's present one. */
+function isRaised({ gang: old }: Job, gang: Job["gang"]): boolean {
+  const exceeds = (next: Partial<Group>, before: Partial<Group> = {}) =>
+    ["minMember", "minTotalMembers"].some((field) => (next[field] ?? 0) > (before[field] ?? 0)) ||
+    (next.minGroups ?? Infinity) > (before.minGroups ?? Infinity);
+  const before = ({ name }: Group) => old.taskGroups.find((each) => each.name === name);
+  if (!old || !gang) return false;
+  return exceeds(gang, old) || gang.taskGroups.some((each) => exceeds(each, before(each)));
 }
 
 function decodeFilters(tags: Record<string, string>) {
