@@ -187,3 +187,23 @@ test("the rest of a small leader is held on whole nodes", () => {
   cluster.send(range(2).map(() => cluster.ask(cluster.jobs.get("leader"), { size: { gpu: 8 } })));
   expect(cluster.running("leader")).toBe(3);
 });
+
+test.each([
+  [2, 8, 20 * second],
+  [1, 16, 8 * minute],
+])(
+  "a driver's failed start costs its executors nothing: %i nodes of %i, asks after %i ms",
+  (nodes, cores, after) => {
+    const cluster = new SparkCluster(nodes, size(cores));
+    const placed = cluster.placed.bind(cluster);
+    const failed = [];
+    cluster.placed = (effect) => (failed.push(effect) === 1 ? [] : placed(effect));
+    cluster.spark("spark", 3, size(4), { total: 3, driver: size(4), after });
+    cluster.tasks("backlog", "b", 8, size(4), { runs: 10 * hour });
+    const [{ applicationID, allocationKey }] = failed;
+    const terminationType = "SCHEDULING_FAILED_ON_RM";
+    cluster.send([{ kind: "releaseAllocation", applicationID, allocationKey, terminationType }]);
+    cluster.wait(after + minute);
+    expect(cluster.running("spark")).toBe(4);
+  },
+);

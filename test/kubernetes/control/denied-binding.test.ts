@@ -6,8 +6,10 @@ import {
   driver,
   gpu,
   inNamespace,
+  inVolcano,
   node,
   object,
+  pod,
   selecting,
   yunikorn,
 } from "../support/objects.js";
@@ -181,6 +183,28 @@ describe("the driver of a gang that needs all three nodes is denied, as long job
       expect(bound.map(({ metadata }) => metadata.namespace).join("")).toBe(
         times === 1 ? "aaaa" : "bbb",
       );
+    }),
+  );
+
+  test.each([
+    [1, "a"],
+    [Infinity, "b"],
+  ])("with minResources on one node, %d denials leave it to '%s'", (times, expected) =>
+    SimulatedCluster.run(1, async (cluster) => {
+      deny(cluster, times);
+      const spec = { minMember: 1, minResources: { cpu: "2", [gpu]: "8" } };
+      cluster.put(
+        object("scheduling.volcano.sh/v1beta1", "PodGroup", "train", inNamespace("a"), { spec }),
+      );
+      const member = [inNamespace("a"), inVolcano, { status: { phase: "Pending" } }];
+      cluster.put(pod("driver", container(0), ...member));
+      await cluster.wait(minute);
+      cluster.put(pod("executor", ...member));
+      await cluster.wait(minute);
+      const holders = cluster.pods.filter(
+        ({ metadata, spec }) => spec.nodeName && metadata.name !== "driver",
+      );
+      expect(holders.map(({ metadata }) => metadata.namespace).join("")).toBe(expected);
     }),
   );
 

@@ -6,7 +6,7 @@ import { isLive } from "../../index/asks/member-status.js";
 import { rankOrder } from "../../index/asks/rank-order.js";
 import type { Domain, MemberEntry, NodeEntry, PartitionEntry } from "../../index/entries.js";
 import { keysDownTo } from "../../index/nodes/domain.js";
-import { heldPlacesOf, matchHeldPlaces } from "../../ledger/held-places.js";
+import { matchHeldPlaces, placesOfMembers } from "../../ledger/held-places.js";
 import type { GangTaskGroup, TopologyRequest } from "../../model/application/gang.js";
 import { inheritedFrom, type TopologyScope } from "../../model/application/topology-scope.js";
 
@@ -89,7 +89,7 @@ function expectedBeside(demand: Demand): ReadonlyMap<string | null, NodeEntry[]>
   if (subgang === undefined || app.held === null) return undefined;
   if (matchHeldPlaces(demand).size > 0 || asks.some(({ claim }) => claim !== null))
     return undefined;
-  const places = [...heldPlacesOf(app, "replacement"), ...heldPlacesOf(app, "move")];
+  const places = placesOfMembers(app);
   const byGroup = groupBy(places, ({ shape }) => shape.taskGroupName);
   return new Map([...byGroup].map(([name, own]) => [name, own.flatMap(({ node }) => node ?? [])]));
 }
