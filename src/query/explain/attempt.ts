@@ -37,7 +37,7 @@ export function attempt(view: View, ask: MemberEntry): Failure | undefined {
   return isFailure(outcome) ? outcome : undefined;
 }
 
-/** Only the host can block a placeholder replacement. */
+/** Only the host or a full node can block a placeholder replacement. */
 const refused: Failure = { at: "host", requeueHint: neverRequeue };
 
 /** Whether an ask waits for the start of its gang. */

@@ -55,9 +55,16 @@ export function capacity(checker: Checker): Check {
       isApart ||
       clashes;
     checker.verify("1-constraint", isRefused && `${key} may not run on ${node.id}`);
-    // A member inherits its placeholder's capacity, even if the node or quota has shrunk since.
-    if (replaced.some((old) => old.job === job && old.startedAt < cluster.changedAt)) return;
-    const isFull = Object.keys(size).some((type) => freeOn(node, others, type) < size[type]);
+    const isFullBeside = (pods: Pod[]) =>
+      Object.keys(size).some((type) => freeOn(node, pods, type) < size[type]);
+    // A member inherits its placeholder's quota, even if that has shrunk. It must fit its node, unless
+    // the cluster has changed in the second that the shim takes to confirm the replacement.
+    if (replaced.some((old) => old.job === job && old.startedAt < cluster.changedAt)) {
+      if (cluster.changedAt >= cluster.now - 1000) return checker.excuse("1-replacement");
+      const rest = others.filter((other) => other.job !== job || !other.isPlaceholder);
+      return checker.verify("1-replacement", isFullBeside(rest) && `${node.id} is full for ${key}`);
+    }
+    const isFull = isFullBeside(others);
     // Outside `batch`, an ask may use a node that it had reserved before the drain.
     const isClosed = node.isDraining && !job.requiredNode && checker.isBatch;
     checker.verify("1-node", (isFull || isClosed) && `${node.id} has no capacity for ${key}`);
