@@ -42,7 +42,11 @@ function costOf(count, perCall, constraints) {
   const book = { podOf: ({ key }) => known.get(key) ?? null, nodeOf: (id) => machines.get(id) };
   const host = constraints === undefined ? {} : constraintsHost(book);
   const begun = [...nodes(count, { memory: 10_000 }), application("app", "root.a")];
-  let { state } = advance(createState({ config: configOf({ name: "a" }) }), { requests: begun }, 0);
+  let { state } = advance(
+    createState({ profile: "classic", config: configOf({ name: "a" }) }),
+    { requests: begun },
+    0,
+  );
   const wanted = asks("app", pods, { memory: 10 });
   const cpu = process.cpuUsage();
   for (let i = 0; i < pods; i += perCall) {

@@ -32,7 +32,7 @@ const nodes = readOpenbNodes(read("openb_node_list_all_node.csv"));
 function usedOf(workload, nodeSort) {
   const [partition] = workload.config.partitions;
   const config = { partitions: [{ ...partition, nodeSort }] };
-  return shareIn(stateAt({ ...workload, config }, defaultSettings, 0));
+  return shareIn(stateAt({ ...workload, config }, { ...defaultSettings, profile: "classic" }, 0));
 }
 
 function shareIn(state) {
@@ -70,7 +70,12 @@ function usedAsPublished(workload) {
       tags,
     });
   }
-  let next = advance(createState({ config: workload.config }), { requests }, 0, host);
+  let next = advance(
+    createState({ profile: "classic", config: workload.config }),
+    { requests },
+    0,
+    host,
+  );
   while (next.response.more) next = advance(next.state, { requests: [] }, 0, host);
   return shareIn(next.state);
 }

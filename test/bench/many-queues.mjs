@@ -20,7 +20,7 @@ const trees = { flat: [{ name: "a" }, { name: "b" }], wide, deep };
 /** 10,000 applications, dealt out to the leaves in turn, that want `sizeOf(i)` members each. */
 function filled(queues, sizeOf) {
   const leaves = leavesOf(queues);
-  const start = createState({ config: configOf(...queues) });
+  const start = createState({ profile: "classic", config: configOf(...queues) });
   const requests = nodes(1000, { memory: 2000, vcore: 200 });
   for (let i = 0; i < 10_000; i++) {
     const id = key("app", i);

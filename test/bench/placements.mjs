@@ -59,14 +59,18 @@ function placeAsks(config, cluster, maxSteps) {
     ...asks("app-a", 5000, member),
     ...asks("app-b", 5000, member),
   ];
-  const { state } = advance(createState({ config }), { requests, maxSteps: 0 }, 0);
+  const { state } = advance(
+    createState({ profile: "classic", config }),
+    { requests, maxSteps: 0 },
+    0,
+  );
   return drain(state, maxSteps);
 }
 
 /** 1,000 gangs of 100: placeholders are placed, their replacement starts, and it is confirmed. */
 export function gangs() {
   const ids = Array.from({ length: 1000 }, (_, i) => key("app", i));
-  const start = createState({ config: configOf({ name: "a" }) });
+  const start = createState({ profile: "classic", config: configOf({ name: "a" }) });
   const requests = [
     ...nodes(1000, nodeSize),
     ...ids.map((id) => application(id, "root.a", { placeholderAsk: nodeSize })),

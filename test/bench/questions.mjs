@@ -18,7 +18,7 @@ function crowded() {
     application(key("w", i), "root.a"),
     ...asks(key("w", i), 1, { memory: 11 + (i % 40) }),
   ]).flat();
-  const start = createState({ config: configOf({ name: "a" }) });
+  const start = createState({ profile: "classic", config: configOf({ name: "a" }) });
   const requests = [...nodes(5000, { memory: 60 }), ...running];
   const { state } = advance(start, { requests, maxSteps: 100_000 }, 0);
   return advance(state, { requests: waiting, maxSteps: 100_000 }, 1).state;

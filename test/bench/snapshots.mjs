@@ -7,7 +7,7 @@ const { restore, snapshot } = await ofBuild(dist, "protocol/index.js");
 
 /** 1,000 applications of 1,000 asks each; one in 50 is placed. */
 function millionAsks() {
-  const start = createState({ config: configOf({ name: "a" }) });
+  const start = createState({ profile: "classic", config: configOf({ name: "a" }) });
   let { state } = advance(start, { requests: nodes(1000, { memory: 1000, vcore: 100 }) }, 0);
   for (let i = 0; i < 1000; i++) {
     const id = key("app", i);

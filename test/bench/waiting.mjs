@@ -48,7 +48,11 @@ function ratioOf(obstacle, apps, kinds) {
 }
 
 function worldOf({ node = full * full, queue, choices = {} }) {
-  const start = createState({ config: configOf({ name: "a", ...queue }, { name: "b" }), choices });
+  const start = createState({
+    profile: "classic",
+    config: configOf({ name: "a", ...queue }, { name: "b" }),
+    choices,
+  });
   const requests = [
     ...nodes(1, { memory: node }),
     application("old", "root.a"),

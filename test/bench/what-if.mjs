@@ -16,7 +16,11 @@ function crowded() {
     application("old", "root.full"),
     ...asks("old", 35_000, { memory: 50, vcore: 10 }),
   ];
-  const { state } = advance(createState({ config }), { requests, maxSteps: 100_000 }, 0);
+  const { state } = advance(
+    createState({ profile: "classic", config }),
+    { requests, maxSteps: 100_000 },
+    0,
+  );
   return state;
 }
 

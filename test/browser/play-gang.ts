@@ -48,7 +48,7 @@ const story: Readonly<Record<number, readonly object[]>> = {
 export function playGang(): string {
   const decoded = decodeConfig(queues);
   if (!decoded.ok) throw new Error(JSON.stringify(decoded.issues));
-  let state = createState({ config: decoded.config });
+  let state = createState({ profile: "classic", config: decoded.config });
   const lines: string[] = [];
   for (const [at, requests] of Object.entries(story)) {
     const heard = decodeInput({ requests });

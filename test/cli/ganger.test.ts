@@ -94,7 +94,7 @@ describe("ganger", () => {
 
   test("the trace can be read back", () => {
     const path = join(folder, "read-back.jsonl");
-    ganger(["simulate", small, "--trace", path, "--start-gate", "fit"]);
+    ganger(["simulate", small, "--trace", path, "--start-gate", "fit", "--profile", "classic"]);
     const trace = decodeTrace(readFileSync(path, "utf8"));
     if (!trace.ok) throw new Error(JSON.stringify(trace.issues[0]));
     expect(trace.header).toMatchObject({ format: 1, profile: "classic", seed: 1 });

@@ -75,7 +75,10 @@ test.each([
   [0, owner, {}, { startGate: "quota" }],
 ])("%i warnings advise batch for %j, %j and %j", async (count, leaf, job, settings) => {
   const warnings = Array(count).fill(expect.stringContaining("use the profile batch"));
-  expect(await run("simulate", scenario(leaf, job, settings))).toEqual({ code: 0, warnings });
+  expect(await run("simulate", scenario(leaf, job, { profile: "classic", ...settings }))).toEqual({
+    code: 0,
+    warnings,
+  });
 });
 
 test("what-if compares the new queues with the nodes", async () => {

@@ -18,7 +18,10 @@ function storeOf(name: string, history = 100, more: object = {}): string {
   const path = join(folder.path, name);
   const clock = new ManualClock(noon);
   const store = sqliteStore(path, { history });
-  const scheduler = new Scheduler({ config: aConfig("root.a") }, { clock, store, ...more });
+  const scheduler = new Scheduler(
+    { profile: "classic", config: aConfig("root.a") },
+    { clock, store, ...more },
+  );
   const calls = [
     [aNode("n1", "gpu=4")],
     [anApplication("early"), anAsk("early", "e-1", "gpu=3")],

@@ -13,7 +13,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 describe("ganger simulate --report", () => {
   const path = join(folder, "run.html");
-  const { code, stdout } = ganger("simulate", "knavigator", "--report", path);
+  const { code, stdout } = ganger("simulate", "knavigator", "--profile=classic", "--report", path);
   const [, packed = ""] = /id="data">([^<]*)</.exec(readFileSync(path, "utf8")) ?? [];
   const { head, columns } = unpackPage(gunzipSync(Buffer.from(packed, "base64")));
 

@@ -31,7 +31,7 @@ export class Cluster implements Book {
     options: Partial<StartOptions> = {},
     size = "m=100",
   ) {
-    this.state = createState({ config: aConfig(), ...options });
+    this.state = createState({ profile: "classic", config: aConfig(), ...options });
     this.requests.push(anApplication("x"));
     for (const id of Object.keys(nodes)) this.requests.push(aNode(id, size));
   }

@@ -22,7 +22,7 @@ import {
 } from "../../src/testing/index.js";
 
 const config = aConfig();
-const state = createState({ config });
+const state = createState({ profile: "classic", config });
 const node = aNode("n1", "gpu=1");
 
 test.each([
@@ -145,7 +145,8 @@ test("a numeric user rejects only its application, and allocations may be any it
     { ...aNode("n2", "gpu=1"), existingAllocations: new Set() },
   ];
   expect(
-    advance(createState({ config: aConfig() }), { requests }, 0).response.effects,
+    advance(createState({ profile: "classic", config: aConfig() }), { requests }, 0).response
+      .effects,
   ).toMatchObject([
     { kind: "rejectedApplication", code: "USER_UNRESOLVED" },
     { kind: "acceptedNode" },

@@ -58,7 +58,7 @@ test("C-04 every delay is in the state and can be overridden", () => {
     ...[anApplication("ends"), anAsk("ends", "k", "m=1")],
   ];
   const config = configOf({ submitAcl: "*", queues: [{ name: "a" }] });
-  const start = advance(createState({ config, timing }), { requests }, 0).state;
+  const start = advance(createState({ config, timing, profile: "classic" }), { requests }, 0).state;
   const ends = [
     aRelease("waits", "k"),
     { kind: "removeApplication", applicationID: "ends" } as const,

@@ -74,7 +74,7 @@ test("correct requests give no warning, even with an effect spread into them", (
 
 test("a scheduler prints each warning once, such as for gangs outside batch", () => {
   const warn = vi.spyOn(console, "warn").mockImplementation(() => undefined);
-  const scheduler = new Scheduler({ config }, { clock: new ManualClock() });
+  const scheduler = new Scheduler({ config, profile: "classic" }, { clock: new ManualClock() });
   for (const applicationID of ["a", "b"]) scheduler.submit([{ ...app, applicationID }]);
   const printed = warn.mock.calls.flat();
   warn.mockRestore();
@@ -83,7 +83,10 @@ test("a scheduler prints each warning once, such as for gangs outside batch", ()
 
 test("a warn callback that throws loses no effect", () => {
   const warn = (message: string) => expect.unreachable(message);
-  const scheduler = new Scheduler({ config }, { clock: new ManualClock(), warn });
+  const scheduler = new Scheduler(
+    { config, profile: "classic" },
+    { clock: new ManualClock(), warn },
+  );
   const onAllocation = vi.fn();
   scheduler.on("newAllocation", onAllocation);
   expect(() => scheduler.submit([node, app, ask])).toThrow("batch");

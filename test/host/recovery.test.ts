@@ -227,7 +227,7 @@ test("no value in any field of a request makes the store unreadable", slow, () =
 
 test("settings that cannot be applied are named, and leave the store usable", () => {
   const store = new MemoryStore();
-  open(store).submit([...nodes, ...job]);
+  open(store, { profile: "classic" }).submit([...nodes, ...job]);
   expect(() => open(store, { profile: "modern" })).toThrow('profile from "classic" to "modern"');
   const warnings: string[] = [];
   open(store, { choices: JSON.parse('{"startgate":"fit"}'), warn: (text) => warnings.push(text) });

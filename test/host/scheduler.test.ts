@@ -3,7 +3,7 @@ import { Scheduler } from "../../src/host/scheduler.js";
 import { aConfig, aNode, anApplication, anAsk, ManualClock } from "../../src/testing/index.js";
 import { slow } from "../support/tiers.js";
 
-const start = { config: aConfig("root.a") };
+const start = { config: aConfig("root.a"), profile: "classic" } as const;
 const requests = [aNode("n1", "m=2"), anApplication("app"), anAsk("app", "k-1", "m=2")];
 const many = Array.from({ length: 1500 }, (_, i) => anAsk("app", `k${i}`, "m=1"));
 

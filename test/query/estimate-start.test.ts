@@ -20,7 +20,11 @@ const minute = 60_000;
 function after(at: number, ...requests: readonly Request[]): SchedulerState {
   const nodes = [aNode("n1", "m=4"), aNode("n2", "m=4")];
   const first = [anApplication("first"), anAsk("first", "f1", "m=4"), anAsk("first", "f2", "m=3")];
-  const start = advance(createState({ config: aConfig() }), { requests: [...nodes, ...first] }, 0);
+  const start = advance(
+    createState({ profile: "classic", config: aConfig() }),
+    { requests: [...nodes, ...first] },
+    0,
+  );
   return advance(start.state, { requests }, at).state;
 }
 
@@ -75,7 +79,11 @@ test("S-36 gangs ahead get their members, run and end; a timed-out gang never st
 test("L-10 an incomplete gang releases its placeholders at the timeout", () => {
   const gang = [aGang("g", "m=6"), ...["p", "q"].map((key) => aPlaceholder("g", key, "m=3", "tg"))];
   const requests = [aNode("n1", "m=4"), ...gang, anApplication("next"), anAsk("next", "a", "m=2")];
-  const start = createState({ config: aConfig(), choices: { startGate: "off" } });
+  const start = createState({
+    profile: "classic",
+    config: aConfig(),
+    choices: { startGate: "off" },
+  });
   const { state } = advance(start, { requests }, 0);
   const estimate = estimateStart(state, { applicationID: "next" }, { runtimes: () => undefined });
   expect(estimate?.likely).toBe(state.profile.timing.placeholderTimeout);

@@ -20,7 +20,11 @@ const shape = (name: string, size: string, attributes = {}) => {
 const [small, large] = [shape("small", "m=4"), shape("large", "m=10")];
 
 function played(config: readonly string[], ...requests: readonly Request[]) {
-  const start = createState({ config: aConfig(...config), choices: { startGate: "fit" } });
+  const start = createState({
+    profile: "classic",
+    config: aConfig(...config),
+    choices: { startGate: "fit" },
+  });
   return advance(start, { requests }, 0).state;
 }
 

@@ -109,7 +109,11 @@ test("G-20 a gang that its quota does not let start would not use a larger clust
 test("L-13 a gang that waits for the rest of its asks would not use a larger cluster", () => {
   const requests = [aGang("g", "m=4"), aPlaceholder("g", "ph-1", "m=2", "tg")];
   const rest = [aPlaceholder("g", "ph-2", "m=2", "tg")];
-  const start = createState({ config: aConfig(), choices: { startGate: "fit" } });
+  const start = createState({
+    profile: "classic",
+    config: aConfig(),
+    choices: { startGate: "fit" },
+  });
   const { state } = advance(start, { requests }, 0);
   expect(keys(state)).toEqual([]);
   expect(keys(advance(state, { requests: rest }, 1).state)).toEqual(["ph-1", "ph-2"]);

@@ -26,7 +26,7 @@ function cluster(): SchedulerState {
     anApplication("old", { queueName: "root.b" }),
     anAsk("old", "o", "m=2"),
   ];
-  return advance(createState({ config }), { requests }, 0).state;
+  return advance(createState({ profile: "classic", config }), { requests }, 0).state;
 }
 
 function aWholeGang(id: string, members: number, queueName = "root.a"): Request[] {

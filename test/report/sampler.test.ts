@@ -34,7 +34,7 @@ function submittedFrom(first: number, last: number): Workload {
 }
 
 function stateAfter(requests: readonly Request[]) {
-  return advance(createState({ config }), { requests }, 0).state;
+  return advance(createState({ profile: "classic", config }), { requests }, 0).state;
 }
 
 test("a sample has usage, demand, pending reasons and stranded capacity", () => {

@@ -259,6 +259,6 @@ export function playCase({
 }: Pick<ObstacleCase, "options" | "calls">): SchedulerState {
   return calls.reduce(
     (state, requests) => advance(state, { requests }, state.now + 1000).state,
-    createState({ config: aConfig(), ...options }),
+    createState({ profile: "classic", config: aConfig(), ...options }),
   );
 }

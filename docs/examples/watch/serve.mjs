@@ -12,7 +12,7 @@ import {
 const lab = { name: "lab", max: { vcore: 8000 } };
 const root = { name: "root", submitAcl: "*", queues: [lab] };
 const config = { partitions: [{ name: "default", root }] };
-const scheduler = new Scheduler({ config, profile: "batch" });
+const scheduler = new Scheduler({ config });
 const metrics = new SchedulerMetrics(scheduler);
 const history = new ApplicationHistory(scheduler);
 

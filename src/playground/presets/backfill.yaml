@@ -1,5 +1,4 @@
 name: A short job passes a reservation
-settings: { profile: batch }
 nodes:
   - { name: node, count: 4, capacity: { gpu: 8 } }
 defaults:

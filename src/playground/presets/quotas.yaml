@@ -1,5 +1,4 @@
 name: A quota keeps nodes idle
-settings: { profile: batch }
 nodes:
   - { name: node, count: 4, capacity: { gpu: 8 } }
 defaults:

@@ -1,5 +1,4 @@
 name: Enough nodes, but not in one rack
-settings: { profile: batch }
 nodes:
   - name: node
     count: 6

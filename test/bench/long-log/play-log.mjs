@@ -56,7 +56,11 @@ class TimedScheduler {
 
   constructor({ advance, createState }, startGate) {
     this.#advance = advance;
-    this.#state = createState({ config: configOf({ name: "q" }), choices: { startGate } });
+    this.#state = createState({
+      profile: "classic",
+      config: configOf({ name: "q" }),
+      choices: { startGate },
+    });
   }
 
   advance(requests, now) {

@@ -13,7 +13,7 @@ const minute = 60_000;
 /** What is there after so many rounds; between two of them nothing is left but the cluster. */
 function sizeAfter(rounds: number, round: (i: number) => readonly Request[]): number {
   const config = openConfig("{name: tag, value: namespace, create: true}", "parent: true");
-  let state = createState({ config, caps: { finishedRecords: 0 } });
+  let state = createState({ profile: "classic", config, caps: { finishedRecords: 0 } });
   const say = (...requests: readonly Request[]) => {
     state = advance(state, { requests }, state.now + minute).state;
   };

@@ -102,8 +102,8 @@ test.each([
   const file = queueFile({ properties: { [name]: value }, queues: [{ name: "a" }] });
   const expected = [expect.stringMatching(`${name} .* profile batch`)];
   expect(startWarnings(decodeConfig(file).config)).toEqual([]);
-  expect(startWarnings(decodeConfig(file).config, {})).toEqual(expected);
-  const state = createState(decodeConfig(leafFile({})));
+  expect(startWarnings(decodeConfig(file).config, { profile: "classic" })).toEqual(expected);
+  const state = createState({ ...decodeConfig(leafFile({})), profile: "classic" });
   expect(messagesOf(advance(state, { requests: [configureRequest(file)] }, 0).response)).toEqual(
     expected,
   );

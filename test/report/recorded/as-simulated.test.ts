@@ -82,7 +82,7 @@ function staysIn({ head, columns }: PageData): string[] {
 const byId = (jobs: readonly JobRecord[]) => Object.fromEntries(jobs.map((job) => [job.id, job]));
 
 /** Pods take their time to go, and gangs start whole. */
-const slowly: SimulationSettings = { ...defaultSettings, startGate: "fit" };
+const slowly: SimulationSettings = { ...defaultSettings, profile: "classic", startGate: "fit" };
 
 const gates = ["off", "quota", "fit"] as const;
 const profiles = ["classic", "modern"] as const;

@@ -30,9 +30,10 @@ export function aWorkload(jobs: readonly Job[], rest: Partial<Workload> = {}): W
   return { name: "a workload", config: aConfig(), nodes, jobs, resource: "gpu", ...rest };
 }
 
-/** No delays, except a backoff of one minute. */
+/** Placeholder gangs. No delays, except a backoff of one minute. */
 export const promptly: SimulationSettings = {
   ...defaultSettings,
+  profile: "classic",
   startGate: "fit",
   confirmDelay: { min: 0, max: 0 },
   createDelay: { min: 0, max: 0 },

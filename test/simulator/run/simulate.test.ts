@@ -19,7 +19,10 @@ function data(name: string): string {
 function scenario(text: string): { workload: Workload; settings: SimulationSettings } {
   const read = readScenario(text);
   if (!read.ok) throw new Error(read.message);
-  return { workload: read.workload, settings: { ...defaultSettings, ...read.settings } };
+  return {
+    workload: read.workload,
+    settings: { ...defaultSettings, profile: "classic", ...read.settings },
+  };
 }
 
 function philly(): Workload {

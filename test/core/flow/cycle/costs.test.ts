@@ -163,7 +163,7 @@ class Player {
   constructor(options: StartOptions, ...before: readonly (readonly Request[])[]) {
     const play = (state: SchedulerState, requests: readonly Request[]) =>
       advance(state, { requests }, 0).state;
-    this.state = before.reduce(play, createState(options));
+    this.state = before.reduce(play, createState({ profile: "classic", ...options }));
   }
 
   cost(now: number, input: Input) {

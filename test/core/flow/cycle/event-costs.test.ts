@@ -30,7 +30,7 @@ function costsBeside(queues: number, host: HostCallbacks) {
     anAsk(`x${i}`, "k", "m=50"),
   ]);
   const own = [anApplication("own"), anAllocation("own", "big", "m=80", "n1")];
-  let state = createState({ config: aConfig("root.a", ...paths) });
+  let state = createState({ profile: "classic", config: aConfig("root.a", ...paths) });
   const call = (now: number, ...requests: readonly Request[]) => {
     state = advance(state, { requests, events: true }, now, host).state;
   };

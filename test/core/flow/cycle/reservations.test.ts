@@ -33,7 +33,12 @@ class World {
   said: readonly string[] = [];
 
   constructor(options: Partial<StartOptions> = {}) {
-    this.state = createState({ config: aConfig(), choices: { reservesNodes: true }, ...options });
+    this.state = createState({
+      profile: "classic",
+      config: aConfig(),
+      choices: { reservesNodes: true },
+      ...options,
+    });
   }
 
   at(now: number, ...requests: readonly Request[]): this {

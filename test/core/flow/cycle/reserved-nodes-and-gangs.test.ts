@@ -26,7 +26,7 @@ const success = (applicationID: string, allocationKey: string) => ({
  * the number of evictions, and the seconds in which members of the application `gang` start.
  */
 function play(options: object, agenda: Record<number, object[]>) {
-  let state = createState({ config, ...options });
+  let state = createState({ profile: "classic", config, ...options });
   const asks = Object.values(agenda).flat();
   const result = { evictions: 0, starts: [] };
   for (let second = 0, wakeAt = 0; second < 3600; second++) {

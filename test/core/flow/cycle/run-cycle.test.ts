@@ -28,7 +28,7 @@ describe("C-09 the budget never changes a result", () => {
     anAsk("app", "c", "m=3"),
   ];
   const start = advance(
-    createState({ config: aConfig("root.a") }),
+    createState({ profile: "classic", config: aConfig("root.a") }),
     { requests, maxSteps: 0 },
     0,
   ).state;

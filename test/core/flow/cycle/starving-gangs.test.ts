@@ -42,7 +42,7 @@ function waitOf({ startGate, node, job, member, members, jobs }: Loop): number {
     count += 1;
     return [anApplication(`job-${count}`), anAsk(`job-${count}`, "only", job)];
   };
-  let state = createState({ config: aConfig(), choices: { startGate } });
+  let state = createState({ profile: "classic", config: aConfig(), choices: { startGate } });
   const atFirst = Array.from({ length: 8 }, (_, i) => aNode(`n${i + 1}`, node));
   for (let now = 0; now < 60 * minute; now += minute / 2) {
     const requests: Request[] = ends.get(now) ?? [];

@@ -19,7 +19,10 @@ const before: readonly Request[] = [
 const later: readonly Request[] = [anAsk("b", "b", "memory=1"), anAsk("c", "c", "cpu=1")];
 
 function placedLater(between: (state: SchedulerState) => SchedulerState): string[] {
-  const start = createState({ config: aConfig("root.b", "root.c", "root.d", "root.e") });
+  const start = createState({
+    profile: "classic",
+    config: aConfig("root.b", "root.c", "root.d", "root.e"),
+  });
   const tried = advance(start, { requests: before }, 0);
   expect(tried.response.newAllocations.map((placed) => placed.allocationKey)).toEqual(["e"]);
   const { response } = advance(between(tried.state), { requests: later }, 0);

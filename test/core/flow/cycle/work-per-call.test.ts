@@ -10,7 +10,8 @@ function aCluster() {
     ...nodeIDs.map((id) => aNode(id, id === "n1" ? "m=1" : "m=4")),
     ...["x", "y"].map((id) => anApplication(id, { queueName: "root.a" })),
   ];
-  return advance(createState({ config: aConfig("root.a") }), { requests }, 0).state;
+  return advance(createState({ profile: "classic", config: aConfig("root.a") }), { requests }, 0)
+    .state;
 }
 
 test("C-281 the predicate sees only nodes with capacity, up to the first it accepts", () => {

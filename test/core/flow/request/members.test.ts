@@ -15,7 +15,7 @@ import {
 } from "../../../../src/testing/index.js";
 
 function play(...calls: readonly (readonly Request[])[]) {
-  const start = createState({ config: aConfig("root.a") });
+  const start = createState({ profile: "classic", config: aConfig("root.a") });
   const first = advance(start, { requests: [aNode("n1", "m=4")] }, 0);
   return calls.reduce((last, requests) => {
     const next = advance(last.state, { requests }, 0);

@@ -120,6 +120,7 @@ describe("L-23 a number that is not whole is rejected", () => {
 test("I-22, G-60 asks dropped by a full release are reported if askReleases is apart", () => {
   const state = createState({
     config: aConfig("root.a"),
+    profile: "classic",
     choices: { releaseAllTakesAsks: true },
   });
   const asked = advance(state, { requests: [anApplication("app"), anAsk("app", "k", "m=1")] }, 0);
