@@ -103,6 +103,8 @@ export class Run {
     const isRelease = request.kind === "releaseAllocation";
     const faults = isRelease ? placementFaults(before, response, this.state, this.host) : [];
     this.expectNothing(response, [...faults, ...this.plainFaults(response, request)]);
+    // Only in the same call does a duplicate take its asks with it, so the script ends one.
+    if (response.rejectedApplications[0]?.code === "APP_EXISTS") this.schedule(0);
   }
 
   /** Scheduling alone. */
