@@ -32,16 +32,23 @@ describe("a table", () => {
   test.each([
     ["my $(jobs).csv", windows1252(table), "my $(jobs).utf8.csv"],
     ["packed.csv.gz", gzipSync(windows1252(table)), "packed.utf8.csv"],
+    ["unmarked.csv", gzipSync(windows1252(table)), "unmarked.utf8.csv"],
   ])("%s in Windows-1252 is refused, and the advised command converts it", (name, bytes, copy) => {
     const { stdout, stderr } = simulate(folder.file(name, bytes));
     expect([stdout, stderr]).toEqual(["", expect.stringContaining("line 3 is not UTF-8 text")]);
-    execSync(stderr.split("convert the file: ")[1]);
+    execSync(stderr.split("in its place: ")[1]);
     expect(teamsIn(join(folder.path, copy))).toEqual(teams);
   });
 
   test("with one bad byte names its line, and not that of a valid U+FFFD", () => {
     const bytes = Buffer.concat([Buffer.from(`${table}0,1,1,\ufffd\n`), windows1252("0,1,1,é")]);
-    expect(simulate(folder.file("jobs.csv", bytes)).stderr).toContain("line 6 is not UTF-8");
+    const { stderr } = simulate(folder.file("jobs.csv", bytes));
+    expect(stderr).toMatch(/line 6 is not UTF-8 text; correct or delete its damaged character\n/);
+  });
+
+  test("in UTF-16 without a byte order mark is not taken for Windows-1252", () => {
+    const file = folder.file("jobs.csv", utf16(table).subarray(2));
+    expect(simulate(file).stderr).toContain("the file is binary");
   });
 
   test("in UTF-16 that is cut within a character is refused", () => {
@@ -74,6 +81,8 @@ describe("a streamed file, wherever it is cut", () => {
 
   test.each([
     [4, Buffer.from(text).map((byte) => (byte === 0x62 ? 0xe9 : byte))],
+    [1, windows1252("# café\na\nb\n")],
+    [2, windows1252("abc\né\na\nb\n")],
     [5, Buffer.from(text).subarray(0, -1)],
   ])("names the bad line %i", (line, bytes) => {
     for (const chunks of cuts(bytes))

@@ -17,10 +17,10 @@ export function findQueueFile({ data, binaryData }: ConfigMapObject): string | E
   if (compressed === undefined) return data?.["queues.yaml"];
   try {
     const bytes = gunzipSync(Buffer.from(compressed, "base64"), { maxOutputLength });
-    return decodeText(bytes, "queues.yaml.gz");
+    return decodeText(bytes);
   } catch (error) {
     return new Error(
-      `queues.yaml.gz cannot be decompressed: ${error instanceof Error ? error.message : error}`,
+      `queues.yaml.gz cannot be read: ${error instanceof Error ? error.message : error}`,
     );
   }
 }

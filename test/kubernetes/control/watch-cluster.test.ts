@@ -140,6 +140,6 @@ test("a damaged compressed queue file is rejected, not taken as absent", async (
     path.includes("/configmaps") ? { items } : undefined,
   );
   expect(ofKind("queues")).toMatchObject([
-    { request: { refused: { message: expect.stringContaining("cannot be decompressed") } } },
+    { request: { refused: { message: expect.stringContaining("queues.yaml.gz cannot be read") } } },
   ]);
 });
