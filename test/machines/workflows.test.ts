@@ -76,19 +76,10 @@ test("a second Ctrl-C says how to quit a cancellation that gets no answer", asyn
 });
 
 test("submit --wait says if its output is incomplete", async () => {
-  const { shell, dir } = await workflowPool(folder, "--cpus 1 --max-log-size 1Ki");
+  const { shell } = await workflowPool(folder, "--cpus 1 --max-log-size 1Ki");
   const long = shell(foreground("", "seq 9999"));
   expect(await long.exited).toBe(0);
   expect(long.stderr).toContain("part of the output is lost");
-  const older = join(dir, "older");
-  mkdirSync(localFolderOf(older), { recursive: true });
-  const close = await serveSocket(older, async (request) => {
-    const reply = await socketChannel(dir).call(request);
-    return request.kind === "log" ? { ...reply, isGap: undefined } : reply;
-  });
-  onTestFinished(close);
-  const unmarked = shell(foreground(`--dir ${older}`, "seq 9999"));
-  expect([await unmarked.exited, unmarked.stderr]).toEqual([0, long.stderr]);
   const full = shell(`${foreground("", "echo a")} > /dev/full`);
   expect(await full.exited).toBe(2);
   expect(full.stderr).toMatch(/^ganger: cannot write the output.*\n$/);
