@@ -30,6 +30,7 @@ export const preemptionCauses: Readonly<Record<Preemption["rule"], string>> = {
   "required-node": "it can run only on this node",
   quota: "the queue is above its maximum",
   "degraded-gang": "the gang stayed below its minimum for its whole grace period",
+  deadlock: "its gang and that of the victim both lacked members, and only one could get them",
   window: "a window closed its node, or a node of its gang",
 };
 

@@ -19,7 +19,7 @@ const takerOrder = inOrder<ApplicationEntry>(
  * Starts a gang on the places of stalled gangs: those that have no running member, have asked for
  * their minimum, and cannot start. Two gangs of three that hold two nodes and one would otherwise
  * both wait until their places expire. Only a gang that holds places itself may take them, so new
- * work gains nothing. It is the last stage, so no gang with a demand can start on its own.
+ * work gains nothing. It follows the other starts, so no gang can start on its own.
  * Source: B-08.
  */
 export function tryStalledGangs(view: View, { holding }: PartitionEntry): Decision | undefined {

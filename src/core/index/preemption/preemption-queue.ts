@@ -83,6 +83,8 @@ export class PreemptionQueue<M extends Preemptor<M>> {
   changedAt: Millis;
   /** The last round; 0 while no preemptor waits for one. */
   retriedAt: Millis;
+  /** As in `Partition`. */
+  deadlockSearchAt: Millis;
   /** Whether nodes or allocations changed since the last `recordChange`. */
   hasChanged = false;
   /** Collected from `takeChanges` on, while `DuePreemptors` reads them. */
@@ -104,13 +106,14 @@ export class PreemptionQueue<M extends Preemptor<M>> {
    * @param classes  is told which sets wait for a round
    */
   constructor(
-    { changedAt, retriedAt = 0 }: Pick<Partition, "changedAt" | "retriedAt">,
+    { changedAt, retriedAt = 0, deadlockSearchAt = 0 }: Partition,
     private readonly retry: Millis,
     private readonly rules: PreemptorRules<M>,
     private readonly classes: Record<"add" | "delete", (set: PreemptorSet<M>) => void>,
   ) {
     this.changedAt = changedAt;
     this.retriedAt = retriedAt;
+    this.deadlockSearchAt = deadlockSearchAt;
   }
 
   /** Records the time of a change, if a preemptor is waiting for one. */
@@ -118,7 +121,14 @@ export class PreemptionQueue<M extends Preemptor<M>> {
     if (this.awaitingRound.size === 0) this.retriedAt = 0;
     if (this.stalled.size + this.awaitingRound.size === 0) this.changedAt = 0;
     else if (this.hasChanged) this.changedAt = now;
+    if (this.hasChanged) this.resumeDeadlockSearch(now);
     this.hasChanged = false;
+  }
+
+  /** A search for a deadlock reads all short gangs, so changes cause only one in each period. */
+  resumeDeadlockSearch(now: Millis): void {
+    const periodEnd = now - (now % deadlockPeriodMs) + deadlockPeriodMs;
+    this.deadlockSearchAt = Math.min(this.deadlockSearchAt, periodEnd);
   }
 
   /** When the next round is due; infinite if nothing has changed since the last. */
@@ -268,6 +278,8 @@ export class PreemptionQueue<M extends Preemptor<M>> {
     return this.rules.retriesInRounds(first) ? this.awaitingRound : this.stalled;
   }
 }
+
+const deadlockPeriodMs = 300_000;
 
 const bySearchTime: Order<{ readonly soughtAt: Millis | null; readonly arrival: number }> = (
   a,

@@ -72,6 +72,8 @@ export interface Partition extends FlavorSettings {
    * @hidden
    */
   readonly retriedAt?: Millis;
+  /** @internal When short gangs may next search for victims. Absent: at once. Source: B-09. */
+  readonly deadlockSearchAt?: Millis;
   /** The oldest of `reservations` that a gang holds; null: there is none. @hidden */
   readonly gangClaim: GangClaim | null;
   /** Oldest first. Absent: none. @hidden */

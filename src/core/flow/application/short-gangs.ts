@@ -1,0 +1,72 @@
+import { ascending } from "../../base/order.js";
+import type { Millis } from "../../base/time.js";
+import { type Demand, demandOfGang } from "../../index/asks/demand.js";
+import type { GangState } from "../../index/asks/gang-state.js";
+import { isLive } from "../../index/asks/member-status.js";
+import { demandOfSubgang } from "../../index/asks/tree/subgang-demand.js";
+import type { ApplicationEntry, MemberEntry, PartitionEntry } from "../../index/entries.js";
+import { findStopped } from "../../index/queues/find-up.js";
+import { mayBeEvicted } from "../../ledger/evictions.js";
+import { startsWithOneMember } from "../../model/application/gang.js";
+import { addTo, isWithin, newAmounts } from "../../model/resources/amounts.js";
+import { findPreemptingDemand, waitsOnlyForResources } from "../preemption/preempting-demand.js";
+import { gracePeriodOf } from "./reconcile-gangs.js";
+
+/** A gang that keeps running without members of its minimum, or of its `minResources`. */
+export interface ShortGang {
+  readonly app: ApplicationEntry;
+  readonly sequence: number;
+  /** The end of its grace period. */
+  readonly dueAt: Millis;
+  /** The asks that make it whole; undefined: some are missing, or cannot start. */
+  readonly demand: Demand | undefined;
+  /** Its members that another short gang may take: all but its driver. */
+  readonly offered: readonly MemberEntry[];
+}
+
+/** In the order of submission. A gang that grows or waits for victims is not short. Source: B-09. */
+export function listShortGangs({ gangs, reservations }: PartitionEntry): ShortGang[] {
+  return [...new Set([...gangs.degraded, ...reservations.waitingDrivers])]
+    .flatMap((app): ShortGang | [] => {
+      const { gangState: gang, submission, members } = app;
+      if (!gang?.live || app.nominatedCount > 0) return [];
+      const isDegraded = gang.degradedSince !== null;
+      if (isDegraded && (gang.disruption === "gang" || gang.isGrowing)) return [];
+      const lacking = isDegraded ? findRepair(app, gang) : findLaterMembers(app, gang);
+      const since = gang.degradedSince ?? lacking?.first.shape.createdAt;
+      if (since === undefined) return [];
+      const mayStart = !findStopped(app.queue) && lacking?.asks.every(findPreemptingDemand);
+      const [driver] = startsWithOneMember(submission.gang) ? gang.listLeaders() : [];
+      return {
+        app,
+        sequence: submission.sequence,
+        dueAt: since + gracePeriodOf(app),
+        demand: mayStart ? lacking : undefined,
+        offered: [...members.values()].filter(
+          (member) => mayBeEvicted(member) && !member.shape.originator && member !== driver,
+        ),
+      };
+    })
+    .sort(ascending(({ sequence }) => sequence));
+}
+
+function findRepair(app: ApplicationEntry, gang: GangState): Demand | undefined {
+  const { tree } = gang;
+  if (tree === undefined) return gang.isComplete ? gang.demand : undefined;
+  return tree.possible.isSatisfied(tree.root) ? demandOfSubgang(app, tree.root) : undefined;
+}
+
+/** The asks within `minResources` that join no minimum: those of a tree or with `disruption: gang`. */
+function findLaterMembers(app: ApplicationEntry, gang: GangState): Demand | undefined {
+  if (gang.listLeaders().next().done) return undefined;
+  const members = [...app.members.values()].sort(ascending(({ shape }) => shape.arrival));
+  const used = newAmounts();
+  for (const { size } of members.filter(isLive)) addTo(used, size);
+  const asks = members.filter((ask) => {
+    if (ask.status !== "pending" || !waitsOnlyForResources(ask)) return false;
+    const isAdmitted = isWithin(gang.minResources, used, ask.size);
+    if (isAdmitted) addTo(used, ask.size);
+    return isAdmitted;
+  });
+  return asks.length > 0 ? demandOfGang(app, asks) : undefined;
+}

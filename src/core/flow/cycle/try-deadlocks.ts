@@ -1,0 +1,126 @@
+// Gangs that keep running below their minimum can wait for each other for ever: two gangs of three
+// each lose one of six nodes, or two drivers each get two of their three executors. So after its
+// grace period such a gang takes what it lacks from later ones, if that makes it whole. No whole
+// gang loses a member, so each round leaves one short gang fewer. Source: B-09.
+
+import { type Demand, demandOfGang, mayPreemptOthers } from "../../index/asks/demand.js";
+import { needsFlavor, variantsOf } from "../../index/asks/variants.js";
+import type { MemberEntry, PartitionEntry } from "../../index/entries.js";
+import { mayContend } from "../../ledger/entitlement/contention.js";
+import { couldEvict } from "../../ledger/entitlement/priority.js";
+import { findGuaranteeShortage } from "../../ledger/never-preempt.js";
+import { findFull } from "../../ledger/shortages.js";
+import { tentatively } from "../../ledger/transaction.js";
+import type { View } from "../../ledger/view.js";
+import { listShortGangs, type ShortGang } from "../application/short-gangs.js";
+import { membersIn } from "../member/members-in.js";
+import { findShortBound, isPlan, planPlacement } from "../planner/plan.js";
+import type { NoVictims } from "../preemption/eviction.js";
+import { nominateInBestFlavor } from "../preemption/units/choose-flavor.js";
+import { tryAttempts } from "../preemption/units/plan-nomination.js";
+import { lowestPriorityOf, type VictimRules } from "../preemption/units/victim-rules.js";
+import type { Nomination } from "../preemption/units/victim-search.js";
+import { reachableLeaves } from "../preemption/victim-queues.js";
+import type { Decision } from "./decision.js";
+
+/** Makes one short gang whole, or says when to look again if nothing changes. */
+export function tryDeadlocks(view: View, partition: PartitionEntry): Decision | undefined {
+  if (deadlockSearchAt(partition) > view.now) return undefined;
+  const all = listShortGangs(partition);
+  const short = all.filter(({ dueAt }) => dueAt <= view.now);
+  let until = all.reduce((at, { dueAt }) => (dueAt > view.now ? Math.min(at, dueAt) : at), never);
+  const failed = new Set<ShortGang>();
+  const take = (taker: ShortGang, yielding?: ReadonlySet<ShortGang>): Decision | undefined => {
+    const donors = short.filter((each) => each.sequence > taker.sequence || yielding?.has(each));
+    const found = taker.demand && mayContend(taker.app) && search(view, taker.demand, donors);
+    if (found === "later" || found === "too-young") until = Math.min(until, view.now + retryMs);
+    else if (typeof found !== "object") failed.add(taker);
+    // Capacity that is free may be reserved by a donor.
+    else if (found.units.length > 0 || donors.some(({ app }) => app.reservation !== null))
+      return { kind: "nominate", nomination: found };
+    return undefined;
+  };
+  const offered = short.flatMap((gang) => gang.offered);
+  for (const taker of short.length > 1 ? listFitting(view, short, offered) : []) {
+    const decision = take(taker);
+    if (decision !== undefined) return decision;
+  }
+  if (failed.size > 0) {
+    // Where waiting for all other work would help neither gang, an earlier one yields too.
+    const apps = new Set(short.map(({ app }) => app));
+    const others = [...partition.applications.values()].flatMap((app) =>
+      apps.has(app) ? [] : membersIn(app.members.values(), "allocated"),
+    );
+    const yielding = new Set(short.filter(({ demand }) => demand !== undefined));
+    for (const gang of listFitting(view, short, [...others, ...offered]))
+      if (!failed.has(gang)) yielding.delete(gang);
+    for (const gang of listFitting(view, [...failed], others)) failed.delete(gang);
+    for (const taker of [...failed]) {
+      const decision = take(taker, yielding);
+      if (decision !== undefined) return decision;
+    }
+  }
+  return { kind: "postponeDeadlocks", partition, until };
+}
+
+const never = Number.MAX_SAFE_INTEGER;
+/** How soon a search is repeated that an eviction limit or a minimum run time has stopped. */
+const retryMs = 60_000;
+
+/** When `tryDeadlocks` is due; infinite: not before a change. */
+export function deadlockSearchAt(partition: PartitionEntry): number {
+  const { gangs, reservations, preemption, preemptionQueue } = partition;
+  const mayBlock = preemption.enabled && gangs.degraded.size + reservations.waitingDrivers.size > 1;
+  const at = mayBlock ? preemptionQueue.deadlockSearchAt : never;
+  return at < never ? at : Number.POSITIVE_INFINITY;
+}
+
+/** The gangs that could become whole if some members ended, except for their own. */
+function listFitting(
+  view: View,
+  gangs: readonly ShortGang[],
+  ended: readonly MemberEntry[],
+): ShortGang[] {
+  const [first] = ended;
+  if (first === undefined) return [];
+  const isEnded = new Set(ended);
+  return tentatively(first.app.partition, (transaction) => {
+    for (const member of ended) transaction.evict(member);
+    return gangs.filter(({ app, demand, offered }) => {
+      if (demand === undefined || findShortBound(transaction.nodes, demand)) return false;
+      const checkpoint = transaction.checkpoint();
+      for (const member of offered) if (isEnded.has(member)) transaction.restore(member);
+      transaction.liftHeldPlaces(demand);
+      const fits = variantsOf(demand).some((each) =>
+        isPlan(findFull(app.scopes, each.total) ?? planPlacement(view, transaction, each)),
+      );
+      transaction.rollback(checkpoint);
+      return fits;
+    });
+  });
+}
+
+/** Every protection of a victim holds, except that of its queue's guarantee. */
+function search(view: View, demand: Demand, donors: readonly ShortGang[]): Nomination | NoVictims {
+  if (needsFlavor(demand))
+    return nominateInBestFlavor(view, demand, (each) => search(view, each, donors));
+  const { app, asks, total } = demand;
+  if (findGuaranteeShortage(app, asks) !== undefined) return "guarantee";
+  const priority = lowestPriorityOf(demand);
+  const leaves = new Map(reachableLeaves(app.queue, priority));
+  if (app.queue.settings.preemptionPolicy !== "disabled") leaves.set(app.queue, priority);
+  const offered = new Set(donors.flatMap((gang) => gang.offered));
+  const ruleFor: VictimRules["ruleFor"] = ({ app: donor, members, size, cost }) => {
+    if (!members.every((member) => offered.has(member))) return undefined;
+    if (donor.gangState?.disruption === "gang" && !cost.isSurplus) return undefined;
+    // The victims still count for their queue, so their replacements would add nothing to it.
+    const added = { types: size.types, amounts: size.types.map(() => 0) };
+    const retry = { ...demandOfGang(donor, members), total: added };
+    return mayPreemptOthers(retry) && couldEvict(retry, demand) ? undefined : "deadlock";
+  };
+  return tentatively(app.partition, (transaction) => {
+    transaction.liftHeldPlaces(demand);
+    const rules = { leaves, preemptor: app, types: total.types, ruleFor };
+    return tryAttempts(view, transaction, demand, [[rules, null]]);
+  });
+}
