@@ -492,7 +492,10 @@ export class Cluster {
 }
 
 function declare(gang: Job["gang"], placeholderAsk?: Size, isSoft = false) {
-  const disruption = gang?.disruption ?? (isSoft ? "member" : "gang");
+  const minimums = gang?.taskGroups.map(({ minMember }) => minMember);
+  const hasLaterMembers =
+    gang?.minResources && !isTree(gang) && (minimums.includes(0) || `${minimums}` === "1");
+  const disruption = gang?.disruption ?? (isSoft || hasLaterMembers ? "member" : "gang");
   return {
     gang,
     isTree: isTree(gang),

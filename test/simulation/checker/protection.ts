@@ -12,6 +12,7 @@ import {
   usageOf,
   without,
 } from "./cluster.js";
+import { endsDeadlock } from "./deadlocks.js";
 import {
   branchOf,
   findProtection,
@@ -128,11 +129,16 @@ export function protection(checker: Checker): Check {
       for (const pod of victims) {
         const reason = findProtection(cluster, pod, job);
         checker.verify("3-protected", reason && `${pod.key} is protected by ${reason}`);
-        const isAllowed = job.policy.allowPreemptOther && isEnabled(eviction, pod);
+        const isAllowed =
+          rules.get(pod) === "deadlock"
+            ? endsDeadlock(cluster, eviction, pod)
+            : job.policy.allowPreemptOther && isEnabled(eviction, pod);
         checker.verify("3-rule", !isAllowed && `no rule lets ${job.id} evict ${pod.key}`);
       }
       const reclaimed = victims.filter(
-        (pod) => rules.get(pod) !== "consolidation" && pod.job.queues[0] !== job.queues[0],
+        (pod) =>
+          !["consolidation", "deadlock"].includes(rules.get(pod)) &&
+          pod.job.queues[0] !== job.queues[0],
       );
       if (reclaimed.length > 0) checkBorrowing(preemptor, reclaimed);
     },

@@ -2,10 +2,12 @@ import { generateDefaults } from "../defaults/generate.js";
 import { generateLong } from "../long/generate.js";
 import type { Scenario } from "../scenario.js";
 import { generateBursts } from "./bursts.js";
+import { generateDeadlocks } from "./deadlocks.js";
 import { generateKnownEnds } from "./known-ends.js";
 import { generateLimitedUsers } from "./limited-users.js";
 import { generateLoneDrivers } from "./lone-drivers.js";
 import { generateOutgrown } from "./outgrown.js";
+import { generateOverdue } from "./overdue.js";
 import { generateOvertaken } from "./overtaken.js";
 import { generatePassed } from "./passed.js";
 import { generatePostponed } from "./postponed.js";
@@ -19,11 +21,13 @@ import { generateVictims } from "./victims.js";
 /** Generators of situations that ordinary seeds rarely reach, by their name in `--with`. */
 export const focusedKinds: Record<string, (seed: number) => Scenario> = {
   bursts: generateBursts,
+  deadlocks: generateDeadlocks,
   defaults: generateDefaults,
   knownEnds: generateKnownEnds,
   limitedUsers: generateLimitedUsers,
   loneDrivers: generateLoneDrivers,
   outgrown: generateOutgrown,
+  overdue: generateOverdue,
   overtaken: generateOvertaken,
   passed: generatePassed,
   postponed: generatePostponed,
