@@ -102,29 +102,21 @@ describe("B-05 executors within minResources", () => {
     },
   );
 
-  // A known harm, and an exception to promises 2 and 8: the totals fit, but a node has space for one executor.
-  test.each([
-    ["can wait forever", { total: 3 }, [3, 3]],
-    ["also with disruption: gang", { total: 3, disruption: "gang" }, [3, 3]],
-    ["but not with placeholders instead", { stated: size(4) }, ["ended", "ended"]],
-  ])("of two jobs that need all of them %s", (_, declaration, outcomes) => {
+  test("of two jobs with placeholders start without an eviction", () => {
     const cluster = new SparkCluster(4, size(7));
     const jobs = ["one", "two"].map((id) =>
-      cluster.spark(id, 3, size(4), { ...declaration, runs }),
+      cluster.spark(id, 3, size(4), { stated: size(4), runs }),
     );
-    cluster.wait(7 * day);
-    expect(jobs.map(({ id, hasEnded }) => (hasEnded ? "ended" : cluster.running(id)))).toEqual(
-      outcomes,
-    );
+    cluster.wait(day);
+    expect([jobs.map(({ hasEnded }) => hasEnded), cluster.evicted]).toEqual([[true, true], []]);
   });
 
-  // These seeds end. Others deadlock as above.
-  testMany(range(10))("usually all start in a stream of jobs: seed %i", slow, (seed) => {
+  testMany(range(20))("all start in a stream of jobs: seed %i", slow, (seed) => {
     const { int, pick } = dice(seed);
     const cluster = new SparkCluster(6, size(31, 120));
     for (const i of range(30)) {
       const [cores, count, queue] = [pick(4, 5, 8), pick(4, 6, 10, 16), pick("a", "b")];
-      const common = { queue, runs: int(10, 60) * minute };
+      const common = { queue, runs: int(10, 60) * minute, retry: true };
       cluster.spark(`spark${i}`, count, size(cores, 3 * cores), { ...common, total: count });
       cluster.tasks(`task${i}`, queue, 1, size(int(1, 8)), common);
       cluster.wait(int(0, 8) * minute);

@@ -77,12 +77,54 @@ describeBothForms("B-13 overdue releases", (newCluster) => {
     expectStart(cluster, "g", 31 * minute);
   });
 
-  test("victims that still hang are exchanged again once their rounds are forgotten", () => {
+  test.each([
+    [1, 4 * minute],
+    [2, 6 * minute],
+    [3, 3 * hour],
+    [5, 15 * hour],
+  ])("%i victims in a row hang, and the preemptor starts within %i ms", (count, withinMs) => {
     const cluster = clusterOf(nodesOf(10, 8), owner(8));
-    cluster.tasks("old", "b", 5, 8, { retry });
-    cluster.tasks("stuck", "b", 5, 8, stuck);
+    cluster.tasks("old", "b", 10 - count, 8, { retry });
+    cluster.tasks("stuck", "b", count, 8, stuck);
     cluster.gang("g", "a", [[1, 8]]);
-    expectStart(cluster, "g", 127 * minute);
+    expectStart(cluster, "g", withinMs);
+  });
+
+  test("a week in which all victims hang costs few of them", () => {
+    const cluster = newCluster(nodesOf(40, 8), owner(8));
+    cluster.tasks("stuck", "b", 40, 8, stuck);
+    cluster.gang("g", "a", [[1, 8]]);
+    cluster.wait(7 * day);
+    expect(cluster.evicted.length).toBeLessThanOrEqual(12);
+  });
+
+  test.each([
+    [1, 3, 10],
+    [6, 3, 10],
+    [1, 24, 96],
+  ])("on %i nodes, victims take %i hours, and the owner waits under %i", (nodes, hours, most) => {
+    const cluster = clusterOf(nodesOf(nodes, 8), owner(8));
+    for (let i = 0; i < 2 * nodes; i++)
+      cluster.tasks(`v${i}`, "b", 1, 4, { stopsAfter: hours * hour, retry });
+    cluster.gang("g", "a", [[1, 8]]);
+    cluster.wait(7 * day);
+    expect(cluster.waitOf("g")).toBeLessThan(most * hour);
+    expect(cluster.evicted.length).toBeLessThanOrEqual(8);
+  });
+
+  test.each([
+    [20, [20, 20, 20, 20], 8, 90],
+    [100, [20, 20, 20, 20], 8, 90],
+    [20, [1, Infinity], 2, 15],
+  ])("%i pods that hang elsewhere cost no evictions: %j", (hung, stopMinutes, most, minutes) => {
+    const cluster = newCluster([...nodesOf(2, 8), { size: { disk: 100 } }], owner(8));
+    cluster.tasks("hung", "b", hung, { disk: 1 }, { on: Array(hung).fill(3), ask: { stopsAt: 1 } });
+    for (const [i, each] of stopMinutes.entries())
+      cluster.tasks(`v${i}`, "b", 1, 16 / stopMinutes.length, { stopsAfter: each * minute, retry });
+    cluster.wait(3 * hour);
+    cluster.gang("g", "a", [[1, 8]]);
+    expectStart(cluster, "g", minutes * minute);
+    expect(cluster.evicted.length).toBeLessThanOrEqual(most);
   });
 
   const gangOf8 = (cluster) => cluster.gang("g", "a", [[1, 8]]);

@@ -26,7 +26,12 @@ export class SparkCluster extends Cluster {
       { name: "driver", minMember: 1 },
       { name: "worker", minMember: stated ? count : 0 },
     ];
-    const gang = { taskGroups, disruption, ...(total && { minResources: sumWith(total, each) }) };
+    const gang = {
+      taskGroups,
+      ...(disruption && { disruption }),
+      ...(total && { minResources: sumWith(total, each) }),
+      ...options.spec,
+    };
     const app = {
       ...((total || stated) && isDeclared && { gang }),
       ...(stated && { placeholderAsk: sumWith(count, stated), gangSchedulingStyle: "Hard" }),

@@ -80,3 +80,22 @@ describe.each([
     expect([bound(cluster, "executor"), bound(cluster, "later")]).toEqual([8, 0]);
   });
 });
+
+test("B-09 of two applications that each get two of three executors, the first gets all", () => {
+  const member = (app: string, role: string, gpus: number) => [
+    container(gpus),
+    labelled({ "spark-app-selector": app, "spark-role": role }),
+    inGroup(app),
+  ];
+  const cluster = clusterOf(names.join(" "), []);
+  const apps = ["one", "two"];
+  for (const app of apps) {
+    const total = group(app, 1, undefined, { spec: { minResources: { [gpu]: 15 } } });
+    cluster.add(total, pod(`${app}-driver`, ...member(app, "driver", 0))).wait(second);
+  }
+  for (const i of [0, 1, 2])
+    for (const app of apps) cluster.add(pod(`${app}-executor-${i}`, ...member(app, "executor", 5)));
+  expect(cluster.wait(4 * minute).evicted).toEqual([]);
+  expect(cluster.wait(2 * minute).evicted).toEqual([expect.stringMatching(/^two-executor/)]);
+  expect(bound(cluster.delete(`Pod/${cluster.evicted[0]}`), "one-executor")).toBe(3);
+});

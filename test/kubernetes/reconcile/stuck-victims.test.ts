@@ -38,8 +38,8 @@ test("B-13 a preemptor backs off after three victims in a row are stuck", slow, 
   const cluster = new ObjectCluster([...nodes("a1 a2 a3 a4 a5"), ...pods("x", 5)]).add(
     pod("urgent", inQueue("org.prod")),
   );
-  expect(cluster.wait(119 * minute).evicted).toHaveLength(3);
-  expect(cluster.wait(2 * minute).evicted).toHaveLength(4);
+  expect(cluster.wait(120 * minute).evicted).toHaveLength(3);
+  expect(cluster.wait(10 * minute).evicted).toHaveLength(4);
   expect(cluster.delete(`Pod/${cluster.evicted[0]}`).nodesOf("urgent")).toMatch(/^a.$/);
 });
 

@@ -1,0 +1,139 @@
+import { describe, expect, onTestFinished, test } from "vitest";
+import { advance } from "../../../src/index.js";
+import { Cluster, day, guaranteed, hour, minute, nodesOf } from "../support/cluster.js";
+import { SparkCluster, size } from "../support/spark-cluster.js";
+
+const rulesOf = ({ evictions }) => evictions.map(({ preemption }) => preemption.rule);
+
+/** Checks the invariants, and each call against a copy of its state, which has no index. */
+function checked(cluster) {
+  cluster.observe = ([before, ...rest], { response }) =>
+    expect(advance({ ...before }, ...rest).response).toEqual(response);
+  onTestFinished(() => expect(cluster.faults).toEqual([]));
+  return cluster;
+}
+
+describe("B-09 gangs that have lost nodes", () => {
+  /** Gangs fill nodes of 8 GPUs. After an hour, each loses `lost` of them for good. */
+  function afterLoss(gangs, queues = { a: {}, b: {} }, options = {}) {
+    const total = gangs.reduce((sum, { count = 3 }) => sum + count, 0);
+    const cluster = checked(new Cluster(nodesOf(total, 8), queues, options));
+    for (const [i, { count = 3, queue = "ab"[i % 2], spec, ...more }] of gangs.entries()) {
+      const declared = { disruption: "member", ...spec };
+      cluster.gang(`g${i}`, queue, [[count, 8]], { retry: true, spec: declared, ...more });
+    }
+    cluster.wait(hour);
+    const nodes = gangs.flatMap(({ lost = 1 }, i) => cluster.nodesOf(`g${i}`).slice(0, lost));
+    for (const node of nodes) cluster.loseNode(node.slice(1));
+    return cluster;
+  }
+  const running = (cluster) => [...cluster.jobs.keys()].map((id) => cluster.running(id));
+
+  test.each([
+    ["declared gangs", {}],
+    ["group trees", { spec: { minGroups: 1 } }],
+    ["gangs that may not preempt", { policy: { allowPreemptOther: false } }],
+    [
+      "placeholder gangs without a style",
+      { placeholders: true, app: { gang: undefined, gangSchedulingStyle: undefined } },
+    ],
+  ])("become whole one after the other: %s", (_, gang) => {
+    const cluster = afterLoss([gang, gang]);
+    cluster.wait(5 * minute - 1);
+    expect(running(cluster)).toEqual([2, 2]);
+    cluster.wait(minute);
+    expect(running(cluster)).toEqual([3, 1]);
+    cluster.wait(day);
+    cluster.end("g0");
+    expect([running(cluster), rulesOf(cluster)]).toEqual([[0, 3], ["deadlock"]]);
+  });
+
+  const disabled = { properties: { "preemption.policy": "disabled" } };
+  const unequal = { a: {}, b: guaranteed(16) };
+  test.each([
+    ["from several later gangs", [{ count: 5, lost: 3 }, {}, {}], undefined, [5, 1, 0]],
+    ["within a guarantee", [{}, {}], { a: guaranteed(24), b: guaranteed(24) }, [3, 1]],
+    ["a higher priority goes first", [{}, { priority: 1 }], undefined, [1, 3]],
+    ["so does neverPreempt", [{}, { policy: { neverPreempt: true } }], undefined, [1, 3]],
+    ["and a queue without preemption", [{}, {}], { a: {}, b: disabled }, [1, 3]],
+    ["and a gang that would reclaim its members", [{}, {}], unequal, [1, 3]],
+    ["a gang that no longer fits yields", [{ count: 6, lost: 3 }, {}], undefined, [2, 3]],
+  ])("take what they lack: %s", (_, gangs, queues, expected) => {
+    const cluster = afterLoss(gangs, queues);
+    cluster.wait(day);
+    const [first, ...later] = running(cluster);
+    expect([first, ...later.sort().reverse()]).toEqual(expected);
+    expect(new Set(rulesOf(cluster))).toEqual(new Set(["deadlock"]));
+  });
+
+  const large = { count: 6, lost: 4 };
+  test.each([
+    ["from a whole gang", [{}, { lost: 0 }], {}],
+    ["if it would make none whole", [large, large], {}],
+    ["if preemption is off", [{}, {}], { partition: { preemption: { enabled: false } } }],
+  ])("take nothing %s", (_, gangs, options) => {
+    const cluster = afterLoss(gangs, undefined, options);
+    cluster.wait(day);
+    expect([cluster.evicted, cluster.wakeAt]).toEqual([[], null]);
+  });
+
+  test("leave an earlier gang alone that waits for other work", () => {
+    const cluster = afterLoss([large, {}, { count: 4, lost: 0 }]);
+    cluster.wait(day);
+    expect(cluster.evicted).toEqual([]);
+    cluster.end("g2");
+    expect(cluster.running("g0")).toBe(6);
+  });
+
+  test("wait for a minimum run time", () => {
+    const cluster = afterLoss([{}, {}], undefined, { evictions: { minimumRunMs: 2 * hour } });
+    cluster.wait(59 * minute);
+    expect(cluster.evicted).toEqual([]);
+    cluster.wait(3 * minute);
+    expect(running(cluster)).toEqual([3, 1]);
+  });
+
+  test("outlast victims that are slow to stop", () => {
+    const cluster = afterLoss([{}, { stopsAfter: 3 * hour }]);
+    cluster.wait(4 * hour);
+    expect([cluster.running("g0"), cluster.evicted]).toEqual([3, ["g1", "g1"]]);
+  });
+});
+
+describe("B-09 jobs whose totals fit only in sum", () => {
+  const common = { total: 3, runs: 10 * minute, retry: true };
+
+  test.each([
+    ["the default disruption", { disruption: null }],
+    ["disruption: member", {}],
+    ["disruption: gang", { disruption: "gang" }],
+    ["a group tree", { spec: { minGroups: 2 } }],
+  ])("both end: %s", (_, options) => {
+    const cluster = checked(new SparkCluster(4, size(7)));
+    const jobs = ["one", "two"].map((id) =>
+      cluster.spark(id, 3, size(4), { ...common, ...options }),
+    );
+    cluster.wait(30 * minute);
+    expect(jobs.map(({ hasEnded }) => hasEnded)).toEqual([true, true]);
+    expect([cluster.evicted, rulesOf(cluster)]).toEqual([["two"], ["deadlock"]]);
+  });
+
+  test.each([true, false])("never lose a driver; originators: %s", (isOriginator) => {
+    // Each executor needs an empty node, which only the eviction of a driver would give it.
+    const cluster = checked(new SparkCluster(3, size(8)));
+    const options = { ...common, total: 1, driver: size(2), isOriginator };
+    cluster.tasks("old", "a", 1, size(2));
+    for (const id of ["one", "two"]) cluster.spark(id, 1, size(7), options);
+    cluster.wait(day);
+    expect([cluster.running("one"), cluster.running("two"), cluster.evicted]).toEqual([1, 1, []]);
+  });
+
+  test("B-04 default to disruption: member, so their executors go before other jobs", () => {
+    const cluster = checked(new SparkCluster(4, size(7)));
+    cluster.tasks("old", "a", 2, size(4), { runs: hour });
+    cluster.spark("spark", 3, size(4), { total: 3, disruption: null });
+    cluster.tasks("other", "b", 2, size(4));
+    cluster.wait(hour + minute);
+    expect(cluster.running("spark")).toBe(4);
+  });
+});
