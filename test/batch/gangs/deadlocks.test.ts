@@ -119,11 +119,13 @@ describe("B-09 jobs whose totals fit only in sum", () => {
   });
 
   test.each([true, false])("never lose a driver; originators: %s", (isOriginator) => {
-    // Each executor needs an empty node, which only the eviction of a driver would give it.
-    const cluster = checked(new SparkCluster(3, size(8)));
-    const options = { ...common, total: 1, driver: size(2), isOriginator };
-    cluster.tasks("old", "a", 1, size(2));
-    for (const id of ["one", "two"]) cluster.spark(id, 1, size(7), options);
+    // Only the nodes of the drivers remain, and an executor does not fit beside one.
+    const cluster = checked(new SparkCluster(4, size(8)));
+    const options = { total: 1, driver: size(5), retry: true, isOriginator };
+    for (const id of ["one", "two"]) cluster.spark(id, 1, size(4), options);
+    const kept = [...cluster.nodesOf("one"), ...cluster.nodesOf("two")];
+    cluster.wait(minute);
+    for (const node of [1, 2, 3, 4]) if (!kept.includes(`n${node}`)) cluster.loseNode(node);
     cluster.wait(day);
     expect([cluster.running("one"), cluster.running("two"), cluster.evicted]).toEqual([1, 1, []]);
   });

@@ -13,7 +13,12 @@ export function generateOverdue(seed: number): Scenario {
     pick(20 * minute, 3 * hour, 5 * hour),
   ];
   const borrowers = range((8 * count) / gpu).map((i) =>
-    jobOf(`v${i}`, "root.b", { at: i * 11 * minute, gpu, stopsAfter, runs: 200 * hour }),
+    jobOf(`v${i}`, "root.b", {
+      at: i * 11 * minute,
+      gpu,
+      stopsAfter: stopsAfter + i,
+      runs: 200 * hour,
+    }),
   );
   const owner = { at: 3 * hour, runs: hour, ...pick({}, { gang: {} }, { count: 2, gpu: 4 }) };
   return {
