@@ -28,7 +28,7 @@ export function drawDriver({ int, pick }: Dice, size: Size) {
     groups,
     ...pick(
       { driver: { ...driver, after: pick(20, 20 * minute, 80 * minute) }, gang: undefined },
-      { driver, gang: { disruption, surplus: pick(undefined, 1) } },
+      { driver, gang: { disruption: disruption ?? "gang", surplus: pick(undefined, 1) } },
       { driver: { ...driver, statedGpu }, gang: { disruption, placeholdersFor: 1 } },
     ),
   };
