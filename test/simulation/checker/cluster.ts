@@ -442,8 +442,9 @@ export class Cluster {
 
   private editJob({ applicationID, gang, members, runTimeLimitMs }): void {
     const job = this.jobs.get(applicationID);
-    const isRunning = this.placed.some((pod) => pod.job === job && !pod.isPlaceholder);
-    const growsTogether = job.gang?.growsTogether || (isRunning && isRaised(job, gang));
+    const own = this.placed.filter((pod) => pod.job === job && !pod.stopping);
+    const isWhole = own.some((pod) => !pod.isPlaceholder) && hasMinimum(job, own);
+    const growsTogether = job.gang?.growsTogether || (isWhole && isRaised(job, gang));
     Object.assign(job, declare(gang && { growsTogether, ...gang }));
     job.limitMs = runTimeLimitMs ?? job.limitMs;
     job.changedAt = this.now;
