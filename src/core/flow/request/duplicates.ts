@@ -5,6 +5,7 @@
 import type { AddApplication, AllocationAsk, Request } from "../../contract/input.js";
 import type { ApplicationEntry } from "../../index/entries.js";
 import type { View } from "../../ledger/view.js";
+import type { GangSpec, GangTaskGroup } from "../../model/application/gang.js";
 import { findPartition } from "../../model/partition/partition.js";
 import { isIdleState } from "../../model/profile/life-cycle.js";
 import { isSame, noResources } from "../../model/resources/resources.js";
@@ -20,14 +21,20 @@ export class Duplicates {
   rejects(view: View, request: Request): boolean {
     const { kinds } = this;
     if (request.kind !== "addApplication" && kinds.size === 0) return false;
-    if (!("applicationID" in request) || request.kind === "allocation") return false;
+    if (!("applicationID" in request)) return false;
     const app = findPartition(view, request.partitionName)?.applications.get(request.applicationID);
     if (app === undefined) return false;
+    if (request.kind === "allocation") {
+      // It runs, so it must be counted. But it is not the member that has its key.
+      const known = app.members.get(request.allocationKey)?.size.resources;
+      return kinds.get(app) === "other job" && !!known && !isSame(known, request.resourcePerAlloc);
+    }
     if (request.kind === "addApplication")
       kinds.set(app, isSameJob(app, request) ? "repetition" : "other job");
-    // A release or an update is meant for the job that has the id, and so are the asks behind it.
-    else if (request.kind !== "ask") kinds.delete(app);
-    else if (kinds.has(app) && !continuesJob(app, request)) kinds.set(app, "other job");
+    else if (!kinds.has(app)) return false;
+    // A release or an update is meant for the job that has the id, and so may be the asks behind it.
+    else if (request.kind !== "ask") kinds.set(app, "repetition");
+    else if (!continuesJob(app, request)) kinds.set(app, "other job");
     return request.kind === "ask" && kinds.get(app) === "other job";
   }
 }
@@ -39,10 +46,17 @@ function isSameJob(app: ApplicationEntry, request: AddApplication): boolean {
   if (applicant.user !== submission.user || refuseBatchFields(partition, request)) return false;
   if (![applicant.queueName, decideLeaf(partition, applicant)].includes(submission.queue))
     return false;
-  if (JSON.stringify(gang && keepGangSpec(gang)) !== JSON.stringify(submission.gang)) return false;
-  return gang
-    ? gangState?.isAsDeclared === true
-    : isSame(placeholderAsk, submission.placeholderAsk);
+  if (textOf(gang) !== textOf(submission.gang)) return false;
+  if (!gang || !gangState) return isSame(placeholderAsk, submission.placeholderAsk);
+  // Members within `minResources` raise a minimum.
+  const isKept = ({ name, minMember }: GangTaskGroup): boolean =>
+    gangState.minimumOf(name) >= minMember;
+  return gangState.isDeclaredTree ? gangState.isAsDeclared : gang.taskGroups.every(isKept);
+}
+
+/** Without `growsTogether`, which an update may have set. */
+function textOf(gang: GangSpec | undefined): string | undefined {
+  return JSON.stringify(gang && keepGangSpec({ ...gang, growsTogether: false }));
 }
 
 /** False for an ask that would resize a member, or begin a second set of placeholders. */

@@ -5,6 +5,7 @@ import {
   aConfig,
   aGang,
   aNode,
+  anAllocation,
   anApplication,
   anAsk,
   aPlaceholder,
@@ -51,6 +52,16 @@ describe.each(["batch", "modern", "classic"] as const)("A-07 under %s", (profile
     ["an invalid gang", [anApplication("job", { gang: {} }), ...members("c")], "c"],
     ["no gang", [anApplication("job"), ...members("c")], "c"],
     ["another job before its asks", [gangOf(2, bob), ...other, ...members("c d")], "c d"],
+    [
+      "an update before its asks",
+      [
+        gangOf(2, bob),
+        { kind: "updateApplication", applicationID: "job" },
+        ...members("a", "gpu=1"),
+      ],
+      "a",
+    ],
+    ["a reported member", [gangOf(2, bob), anAllocation("job", "a", "gpu=1", "n0")], "a"],
   ])("a duplicate with %s leaves the running job as it is", (_, duplicate, rejected) => {
     const result = play(5, [gangOf(2), ...members("a b")], duplicate);
     expect(result).toEqual({ running: "a:8 b:8", rejected });
@@ -94,6 +105,16 @@ describe.each(["batch", "modern", "classic"] as const)("A-07 under %s", (profile
     ],
   ])("a repeated addApplication does not cost %s", (_, first, second, keys) => {
     expect(play(2, first, second)).toEqual({ running: keys.replace(/\w/g, "$&:8"), rejected: "" });
+  });
+
+  test("a repetition costs no ask after later members have started, or after a raise", () => {
+    const taskGroups = [{ name: "w", minMember: 1 }];
+    const spark = anApplication("job", { gang: { taskGroups, minResources: { gpu: 24 } } });
+    const later = play(3, [spark, ...members("a")], members("b"), [spark, ...members("c")]);
+    expect(later).toEqual({ running: "a:8 b:8 c:8", rejected: "" });
+    const raise = { kind: "updateGang", applicationID: "job", gang: gangOf(2).gang } as const;
+    const raised = play(2, [gangOf(1), ...members("a")], [raise], [gangOf(2), ...members("b")]);
+    expect(raised).toEqual({ running: "a:8 b:8", rejected: "" });
   });
 
   test("an ask is valid again in the next call, or behind a release of the running job", () => {
