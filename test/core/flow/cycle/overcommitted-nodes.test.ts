@@ -22,6 +22,9 @@ const inGroup = { taskGroupName: "w" };
 const asks = ["a", "b"].map((key) => anAsk("job", key, "gpu=4", inGroup));
 
 describe.each(["batch", "modern"] as const)("G-36 under %s", (profile) => {
+  /** Requests that arrive just before the first confirmation. */
+  let duringRelease: Request[] = [];
+
   /** Two placeholders of 4 fill n1. Returns the nodes of the members after these calls. */
   function play(...calls: Request[][]): string {
     const placeholders = ["p", "q"].map((key) => aPlaceholder("job", key, "gpu=4", "w"));
@@ -34,6 +37,7 @@ describe.each(["batch", "modern"] as const)("G-36 under %s", (profile) => {
         requests = next.response.releasedAllocations
           .filter(({ terminationType }) => terminationType === "PLACEHOLDER_REPLACED")
           .map(({ allocationKey }) => aRelease("job", allocationKey, "PLACEHOLDER_REPLACED"));
+        if (requests.length > 0) requests.unshift(...duringRelease.splice(0));
       }
     const members = listAllocations(state).filter((each) => "ab".includes(each.allocationKey));
     return members
@@ -54,6 +58,11 @@ describe.each(["batch", "modern"] as const)("G-36 under %s", (profile) => {
 
     test("the members leave a node that is full", () => {
       expect(play([...take(8), spare], asks)).toBe("n2 n2");
+    });
+
+    test("so do members whose placeholders are being released", () => {
+      duringRelease = take(4);
+      expect(play([spare], asks)).toBe("n1 n2");
     });
 
     test("a member that still fits keeps the node, whether they ask together or not", () => {
