@@ -18,15 +18,30 @@ test("a script gives each of its programs one of the job's own GPUs", async () =
   expect(read("own")).toBe("1\n");
 });
 
-test("wait misses a failed job that shares a name, and each id finds it", async () => {
+test("wait and --after refuse an ambiguous name, and each id finds its job", async () => {
   const { run, exit, submit } = await userPool(folder);
   const failed = await submit("--name train", "exit 7");
   await exit(7, "wait", failed);
   const other = await submit("--name train", "true");
-  await run("wait train");
+  for (const line of ["wait train", "submit --after train -- true"])
+    expect(await exit(2, line)).toContain(`${failed} failed before you submitted ${other}`);
   await run("wait", other);
-  await exit(7, "wait", failed);
   await exit(1, "wait", await submit(`--after ${failed} --after ${other}`, "true"));
+});
+
+test("wait and --after see that one of three jobs of a name has failed, until its rerun", async () => {
+  const { run, exit, submit, write } = await userPool(folder);
+  const awaits = (file: string) => `until [ -e ${file} ]; do sleep 0.1; done`;
+  const failed = await submit("--name prep", `${awaits("first")}; [ -e fixed ] || exit 3`);
+  for (let i = 0; i < 2; i++) await submit("--name prep", awaits("rest"));
+  write("first");
+  await exit(3, "wait", failed);
+  await exit(1, "wait", await submit("--after prep", "true"));
+  write("rest");
+  expect(await exit(3, "wait prep")).toContain("2 of 3 jobs succeeded");
+  write("fixed");
+  await run("rerun", failed);
+  expect(await run("wait prep")).toContain("3 of 3 jobs succeeded");
 });
 
 test("a user's limit on root throttles an array that already waits", async () => {

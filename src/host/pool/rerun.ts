@@ -3,7 +3,7 @@ import type { Assigned, JobSpec } from "./job-spec.js";
 
 /**
  * The spec of a copy of a job that has failed or was cancelled. It waits for the latest copies of the
- * jobs in `after`, and throws if one of those has not been run again.
+ * jobs in `after`, and throws if one of those has not been run again, or may have failed and is forgotten.
  *
  * @returns undefined if the job, or its latest copy, has succeeded or still may
  */
@@ -17,6 +17,12 @@ export function planRerun(
   const latestOf = (it: JobController): JobController => copies.get(originOf(it)) ?? it;
   if (!needsRerun(latestOf(job))) return undefined;
   const { spec, progress } = job;
+  // A job that was unblocked needs no proof that they have succeeded.
+  const unknown = progress.isBlocked && spec.after?.find((id) => !jobs.has(id));
+  if (unknown)
+    throw new Error(
+      `job "${spec.id}" needs job "${unknown}", which this pool no longer keeps: use submit instead`,
+    );
   const awaited = spec.after?.flatMap((id) => jobs.get(id) ?? []).map(latestOf);
   const failed = awaited?.find(needsRerun)?.spec.id;
   if (failed !== undefined)
