@@ -1,11 +1,8 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
-import { existsSync, mkdtempSync } from "node:fs";
+import { mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { Folder } from "../support/folder.js";
-import { blockIn, readPage, sectionNamed } from "../support/markdown.js";
 import { poolCommand } from "./pool-command.js";
 import { startPostgres } from "./servers.mjs";
 import { userPool } from "./user-pool.js";
@@ -50,22 +47,8 @@ test("a limit that one run has passed changes no run of its array", async () => 
   expect(await limits()).toEqual(Array(3).fill(7_200_000));
 });
 
-const page = readPage("guides/training-jobs.md");
-const trap = blockIn(sectionNamed(page, "Checkpoints at the time limit"), "sh");
-
-// `timeout` signals the shell and then its process group. Many signals make that race likely.
-test.each(["bash", "dash"])("the guide's trap for %s outlasts repeated signals", async (shell) => {
-  const train = `sleep 0.1; for i in {1..200}; do kill $PPID; done; sleep 0.2; echo saved > $0`;
-  for (let i = 0; i < 20; i++) {
-    const file = join(folder.path, `${shell}-${i}`);
-    const script = `${trap}\nbash -c '${train}' "$0" &\nwait`;
-    await once(spawn(shell, ["-c", script, file], { stdio: "ignore" }), "exit");
-    expect(existsSync(file)).toBe(true);
-  }
-});
-
 test.each(["bash", "dash"])(
-  "by the guide, each form of a script for %s saves its checkpoint under timeout, and continues",
+  "each form of a script for %s saves its checkpoint under timeout, and continues",
   async (shell) => {
     // These attempts fail within seconds, which would look like a broken machine.
     const { run, read, write } = await userPool(folder, "--cpus 8 --no-quarantine");
@@ -80,21 +63,23 @@ test.each(["bash", "dash"])(
       kill -ALRM $TIMER
       while :; do sleep 0.2; done`,
     );
-    write("inner.sh", `${trap}\n./train &\nwait`);
+    write("inner.sh", "./train &\nwait");
     const forms = {
       foreground: "./train",
       background: "./train &\nwait",
-      subshell: `(\n${trap}\n./train\ntrue\n) &\nwait`,
+      subshell: "(\n./train\ntrue\n) &\nwait",
       logged: "./train > log",
       called: `${shell} inner.sh`,
+      preserved: "./train",
+      nested: `timeout 1h ${shell} -c 'TIMER=$PPID ./train; true' || exit`,
     };
     const ids = [];
     for (const [form, body] of Object.entries(forms)) {
       const script = `export FORM=${form} TIMER=$PPID\n${body}\necho $GANGER_ATTEMPT >> ${form}.done`;
-      write(`${form}.sh`, `${trap}\n${script}\n`);
-      ids.push(
-        (await run(`submit --time 2h --retries 1 -- timeout 1h ${shell} ${form}.sh`)).trim(),
-      );
+      write(`${form}.sh`, `${script}\n`);
+      const limit =
+        { preserved: "timeout --preserve-status 1h ", nested: "" }[form] ?? "timeout 1h ";
+      ids.push((await run(`submit --time 2h --retries 1 -- ${limit}${shell} ${form}.sh`)).trim());
     }
     for (const id of ids) await run("wait", id);
     for (const form of Object.keys(forms))
