@@ -96,3 +96,28 @@ test("an nvidia-smi that has never found a driver withholds nothing", async () =
   smi.fail(9);
   expect((await open([])).occupied()).toEqual([]);
 });
+
+const lost = "Unable to determine the device handle for GPU5: 0000:02:00.0: Unknown Error";
+
+test.each([
+  ["exits with 15", () => smi.fail(15, "GPU is lost")],
+  ["names it, and exits with 255", () => smi.fail(255, lost)],
+  ["finds no device", () => smi.fail(6, "No devices were found")],
+  ["names it, and lists the others", () => smi.lose(lost, 5)],
+  ["only lists the others", () => smi.lose("", 5)],
+])("a lost GPU withholds all until the repair, if nvidia-smi %s", async (_, lose) => {
+  const { run, occupied } = await open([]);
+  await run(0, async () => lose());
+  expect(occupied()).toEqual([0, 1]);
+  await run(0, async () => smi.repair());
+  expect(occupied()).toEqual([]);
+});
+
+test("an agent that starts after a loss offers the listed GPUs, until the next loss", async () => {
+  smi.lose(lost, 5);
+  const { run, occupied } = await open([]);
+  await run(0);
+  expect(occupied()).toEqual([]);
+  await run(0, async () => smi.lose(lost, 4));
+  expect(occupied()).toEqual([0, 1]);
+});

@@ -19,8 +19,14 @@ esac`;
   };
   const fail = (code: number, text = "") =>
     writeFileSync(`${file}.failure`, `echo "${text}"; exit ${code}`);
+  /** A newer driver lists the GPUs that are left, and exits with 0. */
+  const lose = (text: string, left: number) =>
+    writeFileSync(
+      `${file}.failure`,
+      `echo "${text}"; case $1 in --query-gpu=*) seq -f 'GPU-%ga, 16000' 0 ${left - 1}; exit; esac`,
+    );
   const repair = () => writeFileSync(`${file}.failure`, "");
   repair();
   setProcesses();
-  return { PATH: `${folder}:${process.env.PATH}`, file, setProcesses, fail, repair };
+  return { PATH: `${folder}:${process.env.PATH}`, file, setProcesses, fail, lose, repair };
 }
