@@ -53,6 +53,36 @@ test("it passes checkStore", async () => {
   expect(await checkStore(() => postgresStore(url, { schema: "Checked" }))).toEqual([]);
 });
 
+test("a database in LATIN1 takes any text, in calls, notes, their keys and snapshots", async () => {
+  await query("CREATE DATABASE latin ENCODING 'LATIN1' TEMPLATE template0");
+  const latin = url.replace(/postgres$/, "latin");
+  expect(await checkStore(() => postgresStore(latin, { schema: "checked" }))).toEqual([]);
+  const data = "研究 😀 \ud800 \\u00e9 \\é";
+  const open = async () =>
+    openPool({ store: await postgresStore(latin), start: async (member) => member.data });
+  const first = await open();
+  await first.setMachine({ name: "研究", capacity: { vcore: 1 } });
+  await (await first.submit({ id: "job", each: { vcore: 1 }, data })).ended;
+  await first.drainMachine("研究");
+  await first.close();
+  const second = await open();
+  expect(second.job("job").results).toEqual([data]);
+  expect(second.machines.statuses).toMatchObject([{ name: "研究", isDrained: true }]);
+  await second.close();
+});
+
+test("a note whose key an earlier release wrote unescaped is changed and deleted", async () => {
+  const open = () => postgresStore(url, { schema: "raw" });
+  await (await open()).close();
+  await query(`INSERT INTO raw.notes VALUES ('"é"', '"old"'), ('"ü"', '"old"')`);
+  const store = await open();
+  await store.append(call, new Map(Object.entries({ é: "new", ü: null })));
+  await store.close();
+  const reopened = await open();
+  expect([...reopened.load().notes]).toEqual([["é", "new"]]);
+  await reopened.close();
+});
+
 test("a standby waits for the leader, and continues with its jobs", async () => {
   const machines = [{ name: "m", capacity: { vcore: 1 } }];
   const start = () => new Promise(() => undefined);
