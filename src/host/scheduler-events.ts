@@ -16,6 +16,12 @@ export type SchedulerEvents = {
   response: UpdateResponse;
 };
 
+/** How a job has finished. */
+export type JobOutcome = "completed" | "failed";
+
+/** Receives each finished job from a host that removes its applications itself. */
+export type OutcomeListener = (queue: string, outcome: JobOutcome) => void;
+
 /** The names that `Scheduler.on` accepts. */
 export const eventNames: OptionNames<SchedulerEvents> = {
   newAllocation: true,

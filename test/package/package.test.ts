@@ -103,16 +103,29 @@ test("the installed command writes the report of a built-in workload", () => {
   );
 });
 
-test("the shim of docs/guides/embedding.md compiles, runs its gangs and exits by itself", () => {
-  const page = readFileSync("docs/guides/embedding.md", "utf8");
-  const [, example = ""] = /```ts\n(.*?)```/s.exec(page) ?? [];
+/** Compiles and runs the program below a heading of the embedding guide. */
+function runEmbedded(heading: string) {
+  const [, section] = readFileSync("docs/guides/embedding.md", "utf8").split(`## ${heading}`);
+  const [, example = ""] = /```ts\n(.*?)```/s.exec(section) ?? [];
   writeFileSync(join(installed.folder, "shim.ts"), example);
   expect(compile(["./shim.js"], { module: "nodenext", types: ["node"], noEmit: false })).toBe("");
   const options = { cwd: installed.folder, encoding: "utf8", timeout: 100_000 } as const;
   const { status, stdout, stderr } = spawnSync(process.execPath, ["shim.js"], options);
   expect([status, stderr]).toEqual([0, ""]);
+  return stdout.trimEnd().split("\n");
+}
+
+test("the service of docs/guides/embedding.md is updated without a gap, beside two gangs", () => {
+  expect(runEmbedded("A service beside training gangs")).toEqual([
+    ...["a-v1 serves", "b-v1 serves"],
+    ...["a-v2 serves", "a-v1 cancelled", "b-v2 serves", "b-v1 cancelled"],
+    ...["small succeeded", "large succeeded"],
+  ]);
+});
+
+test("the shim of docs/guides/embedding.md compiles, runs its gangs and exits by itself", () => {
   // It runs in real time, so on a slow machine the node loss may hit either gang.
-  expect(stdout.split("\n")).toEqual(
+  expect(runEmbedded("A shim for child processes")).toEqual(
     expect.arrayContaining(["sweep requeued", "train succeeded", "sweep succeeded"]),
   );
 });

@@ -1,6 +1,8 @@
 import type { NewConfig } from "../../core/contract/input.js";
 import type { ConfigFault } from "../../core/model/config-fault.js";
-import type { Partition } from "../../core/model/partition/partition.js";
+import { findPartition, type Partition } from "../../core/model/partition/partition.js";
+import { hasSameSettings, isSameData, partitionsUnder } from "../../core/model/reconfigure.js";
+import type { SchedulerState } from "../../core/model/state.js";
 import { decodeConfig } from "../../protocol/config/decode-config.js";
 import { decodeConfigFile } from "../../protocol/config/decode-file.js";
 import type { ConfigIssue, ConfigWarning } from "../../protocol/config/issue.js";
@@ -72,6 +74,21 @@ export function withLevels(
   }));
   // The file's checksum would make the scheduler skip a reload that changes only the levels.
   return { kind: "configure", config: { partitions }, checksum: null };
+}
+
+/** A pool's partition as it would be after a reload; undefined if its jobs rule that out. */
+export function findReloaded(state: SchedulerState, { config }: NewConfig): Partition | undefined {
+  const partitions = partitionsUnder(config, state.partitions, state.now, state.profile.choices);
+  return "code" in partitions ? undefined : findPartition({ ...state, partitions }, undefined);
+}
+
+/** Whether a reload would change more of a pool than its topology levels. */
+export function hasOtherQueues(state: SchedulerState, queues: NewConfig): boolean {
+  const [before, after] = [findPartition(state, undefined), findReloaded(state, queues)];
+  if (before === undefined || after === undefined) return true;
+  const hasSameRules = isSameData(before.placementRules, after.placementRules);
+  const noLevels = { topologyLevels: [] };
+  return !hasSameRules || !hasSameSettings({ ...before, ...noLevels }, { ...after, ...noLevels });
 }
 
 /**

@@ -1,0 +1,114 @@
+// What preemption, retries and services do to a job and to those beside it.
+import { once } from "node:events";
+import { expect, test } from "vitest";
+import { jobRequests } from "../../../src/host/index.js";
+import { SchedulerMetrics } from "../../../src/watch/index.js";
+import { each, machinesOf, minute, open, pass, queuesOf, quiet } from "./machines.js";
+
+const teams = queuesOf({ name: "lab" }, { name: "owner", resources: { guaranteed: { vcore: 4 } } });
+
+test.each([1, 2])("a preempted job of %i that saves and returns runs again", async (members) => {
+  const start = async ({ job, attempt, signal }) =>
+    job === "train" && attempt === 1 && once(signal, "abort");
+  const { pool, clock } = await open({ queues: teams, machines: machinesOf(members), start });
+  const train = await pool.submit({ id: "train", queue: "root.lab", members, each });
+  await pool.submit({ queue: "root.owner", each });
+  await pass(clock, 20 * minute, 20);
+  expect(train.state).toBe("succeeded");
+  expect(train.attempts.map(({ stoppedBy, state }) => stoppedBy ?? state)).toEqual([
+    ...Array(members).fill("preempted"),
+    ...Array(members).fill("succeeded"),
+  ]);
+});
+
+const within = queuesOf({ name: "lab", properties: { "preemption.withinqueue": "enabled" } });
+
+test.each([
+  ["a guarantee", teams, { queue: "root.owner" }],
+  ["a guarantee for a gang", teams, { queue: "root.owner", members: 2 }],
+  ["a priority", within, { queue: "root.lab", priority: 9 }],
+])("a job with a bug and %s evicts at most one other", async (_, queues, options) => {
+  const { pool, machines, clock } = await open({ queues, machines: machinesOf(8) });
+  for (let i = options.members ?? 1; i < 8; i++) await pool.submit({ queue: "root.lab", each });
+  const bug = await pool.submit({ id: "bug", each, retries: 6, ...options });
+  for (let step = 0; step < 200 && !bug.isOver; step++) {
+    await pass(clock, 30_000);
+    if (bug.state === "running") await machines.end("bug", "crash");
+  }
+  const evicted = pool.jobs
+    .flatMap(({ attempts }) => attempts)
+    .filter((it) => it.stoppedBy === "preempted");
+  expect(bug.state).toBe("failed");
+  expect(evicted.length).toBeLessThanOrEqual(1);
+});
+
+test("a gang that crashes once a day keeps its machines", async () => {
+  const { pool, machines, clock } = await open();
+  const gang = await pool.submit({ id: "gang", members: 2, each, retries: 20 });
+  const other = await pool.submit({ each });
+  for (let day = 0; day < 10; day++) {
+    await pass(clock, 24 * 60 * minute);
+    await machines.end("gang", "crash");
+    await quiet();
+    expect([gang.state, other.state], `day ${day}`).toEqual(["running", "waiting"]);
+  }
+});
+
+test("a long run that ends with its machine resets the backoff too", async () => {
+  const { pool, machines, clock } = await open({ machines: machinesOf(1), quarantine: false });
+  const job = await pool.submit({ id: "job", each, retries: 9, retryDelay: "1m" });
+  await quiet();
+  await machines.end("job", "crash");
+  await pass(clock, 10 * minute);
+  await pool.removeMachine("m1");
+  await pool.setMachine(machinesOf(1)[0]);
+  await quiet();
+  await machines.end("job", "crash");
+  expect(job.state).toBe("running");
+  await machines.end("job", "crash");
+  expect(job.why).toContain("next retry in 1m");
+});
+
+test.each([
+  [true, "running"],
+  [false, "waiting"],
+])(
+  "with service: %s, a job behind a gang that needs every machine is %s",
+  async (service, state) => {
+    const { pool, clock } = await open({ machines: machinesOf(4) });
+    await pool.submit({ each, service });
+    await pool.submit({ each, members: 4 });
+    await pass(clock, 20 * minute, 20);
+    const small = await pool.submit({ each });
+    await quiet();
+    expect(small.state).toBe(state);
+  },
+);
+
+test("jobRequests marks a service, and checks the option", () => {
+  expect(jobRequests({ id: "a", each, service: true })[0].tags).toEqual({
+    "ganger/service": "true",
+  });
+  expect(() => jobRequests({ id: "a", each, service: "no" })).toThrow(
+    "service must be true or false",
+  );
+});
+
+test("the metrics count each finished job once, whatever its retries", async () => {
+  const { pool, machines, clock } = await open({ machines: machinesOf(3) });
+  const metrics = new SchedulerMetrics(pool.scheduler);
+  for (const id of ["good", "retried"])
+    await pool.submit({ id, each, retries: 2, retryDelay: "2m" });
+  await pool.submit({ id: "bad", each });
+  await (await pool.submit({ each })).cancel();
+  await quiet();
+  for (const id of ["bad", "retried", "retried"]) await machines.end(id, "crash");
+  await pass(clock, 10 * minute, 10);
+  for (const id of ["good", "retried"]) await machines.end(id);
+  expect(metrics.render().match(/^.*app.*"(completed|failed)".*/gm)).toEqual([
+    'yunikorn_scheduler_application_total{state="completed"} 2',
+    'yunikorn_scheduler_application_total{state="failed"} 1',
+    'yunikorn_queue_app_total{queue="root.jobs",state="failed"} 1',
+    'yunikorn_queue_app_total{queue="root.jobs",state="completed"} 2',
+  ]);
+});
