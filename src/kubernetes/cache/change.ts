@@ -1,4 +1,5 @@
 import type { Configure } from "../../core/contract/input.js";
+import type { JobOutcome } from "../../host/scheduler-events.js";
 import type { PodGroupFacts } from "../objects/declarations/read-pod-group.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
 import type { Budget } from "../objects/read-budget.js";
@@ -13,7 +14,12 @@ import type { Keyed, StorageChange } from "./storage.js";
 /** A change in the cluster. */
 export type Change =
   | { readonly kind: "pod"; readonly pod: PodFacts }
-  | { readonly kind: "podGone"; readonly uid: string }
+  | {
+      readonly kind: "podGone";
+      readonly uid: string;
+      /** Set if it has ended by itself. @internal */
+      readonly outcome?: JobOutcome | undefined;
+    }
   | { readonly kind: "node"; readonly node: NodeFacts }
   | { readonly kind: "nodeGone"; readonly name: string }
   | { readonly kind: "namespace"; readonly namespace: NamespaceFacts }

@@ -1,7 +1,7 @@
 import { EventEmitter } from "node:events";
 import type { HostCallbacks } from "../../core/contract/host.js";
 import type { SchedulerState } from "../../core/model/state.js";
-import type { SchedulerEvents } from "../../host/scheduler-events.js";
+import type { OutcomeListener, SchedulerEvents } from "../../host/scheduler-events.js";
 import { isStandInKey } from "../cache/entries.js";
 import type { CoreCall, Shim } from "../reconcile/shim.js";
 
@@ -10,6 +10,7 @@ import type { CoreCall, Shim } from "../reconcile/shim.js";
  * present state, and the effects and events of each call.
  */
 export class CallFeed {
+  readonly outcomeListeners: OutcomeListener[] = [];
   private readonly emitter = new EventEmitter();
 
   constructor(private readonly currentShim: () => Shim) {}

@@ -1,4 +1,5 @@
 import { Histogram, type Metric, renderMetrics, type Sample, Tally } from "../../watch/index.js";
+import { QueueTally } from "../../watch/metrics/queue-tally.js";
 import {
   type GaugeSource,
   nodeRefusals,
@@ -50,7 +51,7 @@ export class Metrics {
   private readonly bindings = new Histogram([0.1, 0.3, 1, 3, 10, 30, 100, 300, 1000, 3000, 10_000]);
   private readonly reactions = new Histogram([0.001, 0.003, 0.01, 0.03, 0.1, 0.3, 1, 3]);
   private readonly failures = new Tally();
-  private readonly scaleUpTimeouts = new Tally();
+  private readonly scaleUpTimeouts = new QueueTally();
   private readonly counted: readonly Metric[] = [
     {
       name: "ganger_binding_seconds",
@@ -72,13 +73,6 @@ export class Metrics {
       type: "counter",
       labels: ["status"],
       read: () => this.failures.read(),
-    },
-    {
-      name: "ganger_scale_up_timeouts_total",
-      help: "Requests for the nodes of a gang that were withdrawn from the autoscaler",
-      type: "counter",
-      labels: ["queue"],
-      read: () => this.scaleUpTimeouts.read(),
     },
   ];
 
@@ -107,8 +101,8 @@ export class Metrics {
   }
 
   /** Records that the nodes for a gang did not arrive in time. */
-  scaleUpTimedOut(queue: string): void {
-    this.scaleUpTimeouts.add({ queue });
+  scaleUpTimedOut(queue: string, state: GaugeSource["state"]): void {
+    this.scaleUpTimeouts.add({ queue }, state);
   }
 
   /** The body of `/metrics`. */
@@ -117,6 +111,13 @@ export class Metrics {
     const found = gauges.map(([name, help, labels, read]): Metric => {
       return { name, help, type: "gauge", labels, read: () => read(source) };
     });
-    return renderMetrics([...this.counted, ...found, ...this.listOthers()]);
+    const timeouts: Metric = {
+      name: "ganger_scale_up_timeouts_total",
+      help: "Requests for the nodes of a gang that were withdrawn from the autoscaler",
+      type: "counter",
+      labels: ["queue"],
+      read: () => this.scaleUpTimeouts.read(source.state),
+    };
+    return renderMetrics([...this.counted, timeouts, ...found, ...this.listOthers()]);
   }
 }
