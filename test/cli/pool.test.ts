@@ -42,3 +42,9 @@ test("everything after -- belongs to the job", () => {
     command: { job: { data, priority: -1, env: { A: "1,B=2", C: "" } } },
   });
 });
+
+test("--service marks the job", () => {
+  expect(readArguments(["pool", "submit", "--service", "--", "x"])).toMatchObject({
+    command: { job: { service: true } },
+  });
+});

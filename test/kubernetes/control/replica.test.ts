@@ -8,7 +8,7 @@ import { Forecast } from "../../../src/query/forecast.js";
 import { slow } from "../../support/tiers.js";
 import type { Json } from "../bed/api.js";
 import { ObjectCluster } from "../support/object-cluster.js";
-import { nodes, pod, runningOn } from "../support/objects.js";
+import { merge, nodes, pod, runningOn } from "../support/objects.js";
 import { inPhase } from "../support/operator-pods.js";
 import { fakeApi } from "./fake-api.js";
 
@@ -26,7 +26,7 @@ function savedHistory(): Json {
 }
 
 /** Leads a cluster in which a pod has just started and another waits. Returns the latter's messages. */
-function lead(): string[] {
+function lead(): { messages: string[]; replica: Replica; finish: () => void } {
   const since = new Date().toISOString();
   const now = (uid: string) => ({
     metadata: { uid, namespace: "default", creationTimestamp: since },
@@ -34,14 +34,16 @@ function lead(): string[] {
   const running = pod("running", now("1"), runningOn("a1"), { status: { startTime: since } });
   const lists: Json = { nodes: nodes("a1"), pods: [running, pod("next", now("2"))] };
   const [history, messages] = [savedHistory(), [] as string[]];
+  let podWatch: Readable | undefined;
   const api = fakeApi(
     ({ path, body }: Json) => {
       if (path.endsWith("/next/status")) messages.push(body.status.conditions[0].message);
       if (path.endsWith("/ganger-history")) return history;
       return { items: lists[path.replace(/^\/api\/v1\/|\?.*/g, "")] ?? [] };
     },
-    async (_, { signal } = {}) => {
+    async (path, { signal } = {}) => {
       const stream = new Readable({ read: () => {} });
+      if (path.startsWith("/api/v1/pods")) podWatch = stream;
       signal?.addEventListener("abort", () => stream.destroy(new Error("stopped")));
       return stream;
     },
@@ -49,22 +51,33 @@ function lead(): string[] {
   const queues = { namespace: "ganger", names: [] };
   const settings = { schedulerName: "ganger", gatherMs: 0, startGate: "fit", queues } as const;
   const stop = new AbortController();
-  const leading = new Replica(api, settings, {}).lead(() => true, stop.signal);
+  const replica = new Replica(api, settings, {});
+  const leading = replica.lead(() => true, stop.signal);
   onTestFinished(() => {
     stop.abort();
     return leading;
   });
-  return messages;
+  const finished = { type: "MODIFIED", object: merge(running, inPhase("Succeeded")) };
+  return { messages, replica, finish: () => podWatch?.push(`${JSON.stringify(finished)}\n`) };
 }
 
 const timeout = 20_000;
 
 test("a new leader writes a likely start from the saved run history", { timeout }, async () => {
   const begunAt = Date.now();
-  const messages = lead();
+  const { messages } = lead();
   await expect.poll(() => messages, { timeout }).toHaveLength(1);
   const [, time] = /position 1 in queue \S+, likely to start at (.*?) UTC/.exec(messages[0]) ?? [];
   expect((Date.parse(`${time}Z`) - begunAt) / hour).toBeCloseTo(1, 1);
+});
+
+test("the metrics count a job that a new leader sees finish", { timeout }, async () => {
+  const { messages, replica, finish } = lead();
+  await expect.poll(() => messages, { timeout }).toHaveLength(1);
+  finish();
+  await expect
+    .poll(() => replica.metrics.render(), { timeout })
+    .toContain('yunikorn_scheduler_application_total{state="completed"} 1');
 });
 
 test("a forecast does not wait for the pending reasons of a long backlog", {
@@ -75,7 +88,7 @@ test("a forecast does not wait for the pending reasons of a long backlog", {
     while (hasAsks) yield [];
   });
   const run = vi.spyOn(Forecast.prototype, "run");
-  const messages = lead();
+  const { messages } = lead();
   await expect.poll(() => run.mock.calls.length, { timeout }).toBeGreaterThan(0);
   expect(messages).toEqual([]);
 });
@@ -92,7 +105,7 @@ test("reasons that took long to compute are written before the next are due", {
     if (pods.length > 0) costlyPasses++;
     return pods;
   });
-  const messages = lead();
+  const { messages } = lead();
   await expect.poll(() => messages, { timeout }).toHaveLength(1);
   expect(costlyPasses).toBe(1);
 });
