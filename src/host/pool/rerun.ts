@@ -29,9 +29,13 @@ export function planRerun(
     throw new Error(
       `job "${spec.id}" needs job "${failed}", which did not succeed: rerun that first`,
     );
+  const queue = job.findQueue();
+  if (queue === undefined)
+    throw new Error(`the queue of job "${spec.id}" no longer takes it: use submit with a queue`);
   return {
     ...spec,
     ...assigned,
+    queue,
     copyOf: originOf(job),
     after: awaited?.map((it) => it.spec.id),
     priority: progress.priority ?? spec.priority,

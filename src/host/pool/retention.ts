@@ -1,27 +1,23 @@
+import type { Millis } from "../../core/base/time.js";
 import type { JobController } from "./job-controller.js";
-import { findArrayID, namePauseMs } from "./job-sets.js";
+import { findArrayID, isCancelled, maxGroupSize } from "./job-sets.js";
+import type { JobSpec } from "./job-spec.js";
 
-/** The jobs of an array, or those of one user with one name. */
-interface JobSet {
-  /** Unfinished, or among the last that have ended. In submission order. */
-  readonly recent: Set<JobController>;
-  /** Older ones that stay for the sake of those. */
-  readonly held: JobController[];
-}
-
-/** Bounds what a name that is always in use can hold. */
-const maxHeldByName = 1000;
+/** A job may fail before the next of its name is submitted, so its group stays open this long. */
+const openAfterFailureMs = 60 * 60_000;
 
 /**
- * Decides when ended jobs are forgotten: the oldest first, but a set must not seem to have succeeded
- * because its failed jobs are gone. So an array goes as a whole, and a failure stays while its name
- * may mean it.
+ * Puts arrays and named jobs into groups, and forgets ended jobs: the oldest first, but a group only
+ * as a whole, since it would seem to have succeeded without its failed jobs.
  */
 export class Retention {
   /** Ended jobs, oldest first. The first `expired` of them are no longer recent. */
   private readonly ended: JobController[] = [];
   private expired = 0;
-  private readonly sets = new Map<string, JobSet>();
+  /** `recent` counts the jobs that are unfinished, or among the last that have ended. */
+  private readonly groups = new Map<number, { jobs: Set<JobController>; recent: number }>();
+  /** By array, and by user and name, the jobs whose group a new job may join. */
+  private readonly open = new Map<string, Set<JobController>>();
 
   /** @param keepEnded  how many ended jobs are recent */
   constructor(
@@ -29,13 +25,29 @@ export class Retention {
     private readonly forget: (id: string) => void,
   ) {}
 
-  add(job: JobController): void {
-    for (const key of [findArrayID(job.spec.id), findNameKey(job)]) {
-      if (key === undefined) continue;
-      const set = this.sets.get(key) ?? { recent: new Set(), held: [] };
-      set.recent.add(job);
-      this.sets.set(key, set);
+  /** The group of a new job: that of its array, the open one of its name, its original's, or a new one. */
+  findGroup(spec: JobSpec): number | undefined {
+    const [array, name] = keysOf(spec);
+    if ((array ?? name) === undefined) return undefined;
+    const [run] = this.open.get(array ?? "") ?? [];
+    if (run !== undefined) return run.spec.group;
+    const named = this.open.get(name ?? "") ?? new Set();
+    for (const job of named) {
+      if (keepsOpen(job, spec.submittedAt)) break;
+      named.delete(job);
     }
+    const [first] = named;
+    const group = first?.spec.group ?? spec.group ?? spec.number;
+    const isFull = group < 0 || (this.groups.get(group)?.jobs.size ?? 0) >= maxGroupSize;
+    return isFull ? -spec.number : group;
+  }
+
+  add(job: JobController): void {
+    if (job.spec.group === undefined) return;
+    const { jobs = new Set<JobController>(), recent = 0 } = this.groups.get(job.spec.group) ?? {};
+    this.groups.set(job.spec.group, { jobs: jobs.add(job), recent: recent + 1 });
+    for (const key of keysOf(job.spec))
+      if (key !== undefined) this.open.set(key, (this.open.get(key) ?? new Set()).add(job));
   }
 
   onEnded(job: JobController): void {
@@ -49,35 +61,31 @@ export class Retention {
     this.expired = 0;
   }
 
-  /** Ends the retention of a job. One that was rejected is already forgotten. */
+  /** Ends the retention of a job. One that was rejected does not stay for its group. */
   expire(job: JobController): void {
-    const array = this.leave(findArrayID(job.spec.id), job);
-    const named = this.leave(findNameKey(job), job);
-    const own = job.rejection === undefined ? [job] : [];
-    array?.held.push(...own);
-    const due = array === undefined ? own : array.recent.size === 0 ? array.held : [];
-    for (const { spec } of named ? holdFailures(named, due) : due) this.forget(spec.id);
+    const { group: id = 0 } = job.spec;
+    const group = this.groups.get(id);
+    if (group === undefined || (job.rejection && group.jobs.delete(job))) this.remove(job);
+    if (group === undefined || --group.recent > 0) return;
+    this.groups.delete(id);
+    for (const member of group.jobs) this.remove(member);
   }
 
-  private leave(key: string | undefined, job: JobController): JobSet | undefined {
-    if (key === undefined) return undefined;
-    const set = this.sets.get(key);
-    if (set?.recent.delete(job) && set.recent.size === 0) this.sets.delete(key);
-    return set;
+  private remove(job: JobController): void {
+    for (const key of keysOf(job.spec)) {
+      const jobs = this.open.get(key ?? "");
+      if (jobs?.delete(job) && jobs.size === 0) this.open.delete(key ?? "");
+    }
+    this.forget(job.spec.id);
   }
 }
 
-function findNameKey({ spec: { user, name } }: JobController): string | undefined {
-  return name === undefined ? undefined : `${user} ${name}`;
+function keysOf({ id, user, name }: JobSpec): [string | undefined, string | undefined] {
+  return [findArrayID(id), name === undefined ? undefined : `${user} ${name}`];
 }
 
-/** Returns the jobs to forget. Those after a failure are held too, since one may be its repeat. */
-function holdFailures({ recent, held }: JobSet, due: readonly JobController[]): JobController[] {
-  const hasFailed = ({ outcome }: JobController): boolean => outcome === "failed";
-  const isHeld = held.length < maxHeldByName && (held.length > 0 || due.some(hasFailed));
-  if (isHeld) held.push(...due);
-  const [oldest] = recent;
-  const failedAt = held.filter(hasFailed).at(-1)?.progress.endedAt ?? -Infinity;
-  const isNeeded = oldest !== undefined && oldest.spec.submittedAt <= failedAt + namePauseMs;
-  return [...(isHeld ? [] : due), ...(isNeeded ? [] : held.splice(0))];
+function keepsOpen(job: JobController, at: Millis): boolean {
+  const { endedAt } = job.progress;
+  if (endedAt === null) return !isCancelled(job);
+  return at < endedAt + (job.outcome === "failed" ? openAfterFailureMs : 0);
 }
