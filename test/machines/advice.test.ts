@@ -40,8 +40,23 @@ test("wait and --after see that one of three jobs of a name has failed, until it
   write("rest");
   expect(await exit(3, "wait prep")).toContain("2 of 3 jobs succeeded");
   write("fixed");
-  await run("rerun", failed);
+  await run("rerun prep");
   expect(await run("wait prep")).toContain("3 of 3 jobs succeeded");
+});
+
+test("drain --wait names a service, and ends once that is cancelled and rerun", async () => {
+  const { run, start, submit } = await userPool(folder);
+  const id = await submit("--service", "exec sleep 300");
+  await expect.poll(() => run("jobs")).toContain("running");
+  const drain = start("drain m --wait");
+  await expect.poll(() => drain.output).toContain(`service ${id} does not end by itself`);
+  await run("cancel", id);
+  expect(await drain.exited).toBe(0);
+  const copy = (await run("rerun", id)).trim();
+  await run("resume m");
+  await expect
+    .poll(async () => JSON.parse(await run("jobs --json --state running")))
+    .toMatchObject([{ id: copy, service: true }]);
 });
 
 test("a user's limit on root throttles an array that already waits", async () => {

@@ -10,10 +10,10 @@ import { startPostgres } from "./servers.mjs";
 const folder = new Folder();
 const seeds = (process.env["SEEDS"] ?? "1").split(",").map(Number);
 const runs = seeds.flatMap((seed) => [["SQLite", seed] as const, ["PostgreSQL", seed] as const]);
-const [total, arraySize] = [200, 10];
+const [total, arraySize] = [process.env["ALL_PAIRS"] ? 200 : 40, 10];
 
 test.each(runs)(
-  "200 jobs and their logs outlast kills of serve at random moments: %s, seed %i",
+  `${total} jobs and their logs outlast kills of serve at random moments: %s, seed %i`,
   { timeout: 900_000 },
   async (store, seed) => {
     const postgres = store === "PostgreSQL" ? await startPostgres() : undefined;
@@ -39,7 +39,7 @@ test.each(runs)(
       isDone = true;
     });
 
-    while (acknowledged.length < total) {
+    while (acknowledged.length < total || kills <= 3) {
       const script = "echo begun $GANGER_JOB; sleep 0.1; echo ended $GANGER_JOB";
       const client = start(`submit --array 1-${arraySize} -- sh -c`, script);
       const id = (await client.exited) === 0 && /^[0-9a-f]{10}$/m.exec(client.output)?.[0];

@@ -58,7 +58,7 @@ test.each(["bash", "dash"])(
       "train",
       `#!/bin/bash
       [ -s $FORM.saved ] && exit
-      trap 'trap "" TERM; echo saving; sleep 1; echo weights > $FORM.saved; exit 1' TERM
+      trap 'trap "" TERM USR1; echo saving; sleep 1; echo weights > $FORM.saved; exit 1' TERM USR1
       until grep -q '^State:.S' /proc/$TIMER/status; do sleep 0.05; done
       kill -ALRM $TIMER
       while :; do sleep 0.2; done`,
@@ -71,6 +71,8 @@ test.each(["bash", "dash"])(
       logged: "./train > log",
       called: `${shell} inner.sh`,
       preserved: "./train",
+      signalled: "./train",
+      wrapped: `timeout 1h ${shell} -c 'TIMER=$PPID ./train; true' || exit 1`,
       nested: `timeout 1h ${shell} -c 'TIMER=$PPID ./train; true' || exit`,
     };
     const ids = [];
@@ -78,7 +80,12 @@ test.each(["bash", "dash"])(
       const script = `export FORM=${form} TIMER=$PPID\n${body}\necho $GANGER_ATTEMPT >> ${form}.done`;
       write(`${form}.sh`, `${script}\n`);
       const limit =
-        { preserved: "timeout --preserve-status 1h ", nested: "" }[form] ?? "timeout 1h ";
+        {
+          preserved: "timeout --preserve-status 1h ",
+          signalled: "timeout --preserve-status -s USR1 1h ",
+          nested: "",
+          wrapped: "",
+        }[form] ?? "timeout 1h ";
       ids.push((await run(`submit --time 2h --retries 1 -- ${limit}${shell} ${form}.sh`)).trim());
     }
     for (const id of ids) await run("wait", id);
@@ -86,3 +93,14 @@ test.each(["bash", "dash"])(
       expect([read(`${form}.saved`), read(`${form}.done`)], form).toEqual(["weights\n", "2\n"]);
   },
 );
+
+test("the workers that a command leaves behind get SIGTERM, and time to save", async () => {
+  const { exit, submit, read, write } = await userPool(folder);
+  const save = "trap 'sleep 1; echo saved > $1; exit' TERM; touch $1.up";
+  write("worker", `#!/bin/bash\n${save}\nwhile :; do sleep 0.1; done`);
+  for (const code of [0, 1]) {
+    const script = `./worker ${code} & until [ -e ${code}.up ]; do sleep 0.1; done; exit ${code}`;
+    await exit(code, "wait", await submit("", script));
+    expect(read(`${code}`)).toBe("saved\n");
+  }
+});

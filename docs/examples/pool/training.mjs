@@ -35,8 +35,6 @@ export async function runProcess(member, killAfterMs = 10_000) {
   await new Promise((resolve) => child.on("close", resolve));
   signal.removeEventListener("abort", stop);
   clearTimeout(timer);
-  // A process that saves a checkpoint on SIGTERM and exits with 0 has not finished its work.
-  signal.throwIfAborted();
   if (cause?.code === "ENOENT") throw new NonRetryableError("no such command", { cause });
   if (child.exitCode !== 0)
     throw new Error(`exit ${child.signalCode ?? child.exitCode}`, { cause });

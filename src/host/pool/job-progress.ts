@@ -45,6 +45,8 @@ export interface JobProgress extends EndedRecords {
   readonly isBlocked?: boolean;
   /** By scope, how many machines in a row were lost soon after the start. */
   readonly losses?: Readonly<Record<string, number>>;
+  /** It has preempted another job. */
+  readonly hasEvicted?: boolean;
   /** From `setPriority`; replaces that of the spec. */
   readonly priority?: number;
 }

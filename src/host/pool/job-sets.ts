@@ -56,7 +56,7 @@ function submissionOf({ spec }: JobController): string {
 }
 
 function hasEndedBefore({ progress }: JobController, { spec }: JobController): boolean {
-  return Number(progress.endedAt) <= spec.submittedAt;
+  return Number(progress.endedAt) < spec.submittedAt;
 }
 
 /** By its rerun, or a later job with the same command, each job that did not succeed. */

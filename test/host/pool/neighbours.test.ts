@@ -23,24 +23,31 @@ test.each([1, 2])("a preempted job of %i that saves and returns runs again", asy
 
 const within = queuesOf({ name: "lab", properties: { "preemption.withinqueue": "enabled" } });
 
-test.each([
+const bugs = [
   ["a guarantee", teams, { queue: "root.owner" }],
   ["a guarantee for a gang", teams, { queue: "root.owner", members: 2 }],
+  ["a guarantee for a gang of one", teams, { queue: "root.owner", gang: true }],
   ["a priority", within, { queue: "root.lab", priority: 9 }],
-])("a job with a bug and %s evicts at most one other", async (_, queues, options) => {
-  const { pool, machines, clock } = await open({ queues, machines: machinesOf(8) });
-  for (let i = options.members ?? 1; i < 8; i++) await pool.submit({ queue: "root.lab", each });
-  const bug = await pool.submit({ id: "bug", each, retries: 6, ...options });
-  for (let step = 0; step < 200 && !bug.isOver; step++) {
-    await pass(clock, 30_000);
-    if (bug.state === "running") await machines.end("bug", "crash");
-  }
-  const evicted = pool.jobs
-    .flatMap(({ attempts }) => attempts)
-    .filter((it) => it.stoppedBy === "preempted");
-  expect(bug.state).toBe("failed");
-  expect(evicted.length).toBeLessThanOrEqual(1);
-});
+] as const;
+
+test.each(bugs.flatMap((bug) => [0, 20].map((backlog) => [backlog, ...bug] as const)))(
+  "before %i waiting jobs, one with a bug and %s evicts at most one",
+  async (backlog, _, queues, options) => {
+    const { pool, machines, clock } = await open({ queues, machines: machinesOf(8) });
+    for (let i = options.members ?? 1; i < 8; i++) await pool.submit({ queue: "root.lab", each });
+    const bug = await pool.submit({ id: "bug", each, retries: 14, ...options });
+    for (let i = 0; i < backlog; i++) await pool.submit({ queue: "root.lab", each });
+    for (let step = 0; step < 200 && !bug.isOver; step++) {
+      await pass(clock, 30_000);
+      if (bug.state === "running") await machines.end("bug", "crash");
+    }
+    const evicted = pool.jobs
+      .flatMap(({ attempts }) => attempts)
+      .filter((it) => it.stoppedBy === "preempted");
+    expect(bug.state).toBe("failed");
+    expect(evicted.length).toBeLessThanOrEqual(1);
+  },
+);
 
 test("a gang that crashes once a day keeps its machines", async () => {
   const { pool, machines, clock } = await open();
@@ -84,6 +91,12 @@ test.each([
     expect(small.state).toBe(state);
   },
 );
+
+test("under a maximum run time, a service must state its limit", async () => {
+  const { pool } = await open({ maxRunTime: "8h" });
+  await expect(pool.submit({ each, service: true })).rejects.toThrow("ends every job after 8h");
+  expect((await pool.submit({ each, service: true, runTimeLimit: "8h" })).state).toBe("running");
+});
 
 test("jobRequests marks a service, and checks the option", () => {
   expect(jobRequests({ id: "a", each, service: true })[0].tags).toEqual({

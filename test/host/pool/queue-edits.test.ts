@@ -137,3 +137,74 @@ test("the default queues take new topology levels", async () => {
   const { pool } = await open({ store, topologyLevels: ["block", "rack"] });
   expect(pool.scheduler.state.partitions[0].topologyLevels).toEqual(["block", "rack"]);
 });
+
+test("a job that has moved to the only leaf stays there when a second one appears", async () => {
+  const { pool, machines, clock } = await open();
+  await pool.submit({ id: "first", each });
+  const moved = await pool.submit({
+    id: "job",
+    each,
+    members: 2,
+    after: ["first"],
+    retries: 5,
+    retryDelay: "2m",
+  });
+  await pool.setQueues(queuesOf({ name: "main" }));
+  await machines.end("first");
+  await pool.setQueues(queuesOf({ name: "main" }, other));
+  for (let i = 0; i < 2; i++) await machines.end("job", "crash");
+  await pass(clock, 10 * minute, 10);
+  expect(moved.toJSON()).toMatchObject({ state: "running", queue: "root.main" });
+});
+
+test.each([{}, { gang: false }, { gang: false, restart: "all" }])(
+  "a job with %j ends although only one of its task groups was refused",
+  async (options) => {
+    const store = new MemoryStore();
+    const first = await open({ store, machines, queues: good });
+    const taskGroups = [
+      { name: "leader", each },
+      { name: "worker", each, flavors: ["fast"] },
+    ];
+    await first.pool.submit({ id: "first", queue: "root.lab", each });
+    await first.pool.submit({
+      id: "job",
+      queue: "root.lab",
+      after: ["first"],
+      taskGroups,
+      ...options,
+    });
+    await first.pool.setQueues(edits["a misspelled flavor"][0]);
+    await first.machines.end("first");
+    await first.pool.close();
+    const { clock, machines: members } = first;
+    const { start, attach } = members;
+    const { pool } = await open({ store, machines, queues: good, clock, start, attach });
+    await pass(clock, 5 * minute, 5);
+    for (let i = 0; i < 2; i++) await members.end("job");
+    expect([pool.job("job").state, members.started.length]).toEqual(["succeeded", 3]);
+  },
+);
+
+test("a job with `after` and an unknown flavor is rejected at its submission", async () => {
+  const { pool } = await open();
+  await pool.submit({ id: "first", each });
+  const taskGroups = [
+    { name: "leader", each },
+    { name: "worker", each, flavors: ["nosuch"] },
+  ];
+  for (const size of [{ each, flavors: ["nosuch"] }, { taskGroups }])
+    await expect(pool.submit({ ...size, after: ["first"] })).rejects.toThrow('flavor "nosuch"');
+  expect(pool.jobs).toHaveLength(1);
+});
+
+test("a rerun whose queue is gone goes to the only leaf, or says what to do", async () => {
+  const { pool, machines } = await open();
+  await pool.submit({ id: "job", each });
+  await quiet();
+  await machines.end("job", "crash");
+  await pool.setQueues(queuesOf({ name: "main" }, other));
+  await expect(pool.rerun("job", "again")).rejects.toThrow("use submit with a queue");
+  await pool.setQueues(queuesOf({ name: "main" }));
+  expect((await pool.rerun("job", "again")).toJSON().queue).toBe("root.main");
+});
