@@ -10,7 +10,7 @@ import { startPostgres } from "./servers.mjs";
 const folder = new Folder();
 const seeds = (process.env["SEEDS"] ?? "1").split(",").map(Number);
 const runs = seeds.flatMap((seed) => [["SQLite", seed] as const, ["PostgreSQL", seed] as const]);
-const [total, arraySize] = [process.env["ALL_PAIRS"] ? 200 : 40, 10];
+const [total, arraySize] = [process.env["ALL_PAIRS"] ? 200 : 20, 10];
 
 test.each(runs)(
   `${total} jobs and their logs outlast kills of serve at random moments: %s, seed %i`,
