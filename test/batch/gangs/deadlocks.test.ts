@@ -13,6 +13,12 @@ function checked(cluster) {
   return cluster;
 }
 
+/** Removes the nodes of the youngest members of each job. */
+function loseYoungest(cluster, counts) {
+  for (const [id, { live }] of cluster.jobs)
+    for (const node of [...live.values()].slice(-counts[id])) cluster.loseNode(node.slice(1));
+}
+
 describe("B-09 gangs that have lost nodes", () => {
   /** Gangs fill nodes of 8 GPUs. After an hour, each loses `lost` of them for good. */
   function afterLoss(gangs, queues = { a: {}, b: {} }, options = {}) {
@@ -77,20 +83,72 @@ describe("B-09 gangs that have lost nodes", () => {
     expect([cluster.evicted, cluster.wakeAt]).toEqual([[], null]);
   });
 
-  test("leave an earlier gang alone that waits for other work", () => {
-    const cluster = afterLoss([large, {}, { count: 4, lost: 0 }]);
+  test.each([
+    ["a higher priority", [{}, { priority: 1 }], [1, 3]],
+    ["a protected gang", [{}, { policy: { neverPreempt: true } }], [1, 3]],
+    ["a gang that no longer fits", [{ count: 6, lost: 3 }, { count: 2 }], [2, 2]],
+  ])("do not wait for work that may never end: %s", (_, gangs, expected) => {
+    const cluster = afterLoss([...gangs, { count: 2, lost: 0 }]);
     cluster.wait(day);
-    expect(cluster.evicted).toEqual([]);
-    cluster.end("g2");
-    expect(cluster.running("g0")).toBe(6);
+    expect(running(cluster)).toEqual([...expected, 2]);
+  });
+
+  test("leave an earlier gang alone that waits for work with a near end", () => {
+    const other = { count: 4, lost: 0, limit: 2 * hour, runs: 2 * hour };
+    const cluster = afterLoss([large, {}, other]);
+    cluster.wait(hour);
+    expect([cluster.running("g0"), cluster.evicted]).toEqual([6, []]);
+  });
+
+  test.each([
+    ["is far away", 2 * day, 6 * minute],
+    ["has passed", 2 * hour, hour + 6 * minute],
+  ])("take from an earlier gang if the limit of other work %s", (_, limit, waitMs) => {
+    const cluster = afterLoss([large, {}, { count: 4, lost: 0, limit }]);
+    cluster.wait(waitMs);
+    expect(running(cluster)).toEqual([1, 3, 4]);
+  });
+
+  test("take nothing that a guarantee would reclaim", () => {
+    const cluster = afterLoss([{}, {}], { a: guaranteed(16), b: guaranteed(16) });
+    cluster.wait(day);
+    expect([running(cluster), cluster.evicted]).toEqual([[2, 2], []]);
+  });
+
+  test.each([
+    ["of two", [{ count: 2 }, { count: 2 }]],
+    [
+      "whose total is their minimum",
+      [2, 2].map((count) => ({ count, spec: { minResources: { gpu: 16 } } })),
+    ],
+  ])("take the last member of gangs %s", (_, gangs) => {
+    const cluster = afterLoss(gangs);
+    cluster.wait(day);
+    expect(running(cluster)).toEqual([2, 0]);
   });
 
   test("wait for a minimum run time", () => {
     const cluster = afterLoss([{}, {}], undefined, { evictions: { minimumRunMs: 2 * hour } });
     cluster.wait(59 * minute);
     expect(cluster.evicted).toEqual([]);
-    cluster.wait(3 * minute);
+    cluster.wait(7 * minute);
     expect(running(cluster)).toEqual([3, 1]);
+  });
+
+  test("wait for an overdue victim rather than take another", () => {
+    const cluster = afterLoss([{}, { stopsAfter: hour }]);
+    cluster.wait(hour + 6 * minute);
+    expect([running(cluster), cluster.evicted]).toEqual([[3, 1], ["g1"]]);
+  });
+
+  test("wait for an overdue victim that makes space for two members", () => {
+    const cluster = checked(new Cluster(nodesOf(5, 8)));
+    const options = { retry: true, stopsAfter: hour, spec: { disruption: "member" } };
+    cluster.gang("small", "a", [[4, 4]], { ...options, on: [1, 1, 2, 2] });
+    cluster.gang("large", "a", [[3, 8]], options);
+    for (const node of [1, 3]) cluster.loseNode(node);
+    cluster.wait(hour + 11 * minute);
+    expect([running(cluster), cluster.evicted]).toEqual([[4, 1], ["large"]]);
   });
 
   test("outlast victims that are slow to stop", () => {
@@ -128,6 +186,39 @@ describe("B-09 jobs whose totals fit only in sum", () => {
     for (const node of [1, 2, 3, 4]) if (!kept.includes(`n${node}`)) cluster.loseNode(node);
     cluster.wait(day);
     expect([cluster.running("one"), cluster.running("two"), cluster.evicted]).toEqual([1, 1, []]);
+  });
+
+  test("keep a driver that is no originator, and has started alone on its placeholder", () => {
+    const cluster = checked(new SparkCluster(6, size(8)));
+    const options = { stated: size(8), driver: size(8), retry: true, isOriginator: false };
+    for (const id of ["one", "two"]) cluster.spark(id, 2, size(8), options);
+    cluster.wait(hour);
+    loseYoungest(cluster, { one: 2, two: 1 });
+    cluster.wait(day);
+    expect([cluster.running("one"), cluster.running("two"), cluster.evicted]).toEqual([1, 2, []]);
+  });
+
+  test("keep all declared members with which they have started", () => {
+    const cluster = checked(new Cluster(nodesOf(8, 8)));
+    const spec = { minResources: { gpu: 32 } };
+    for (const id of ["one", "two"])
+      cluster.gang(
+        id,
+        "a",
+        [
+          [1, 8],
+          [1, 8],
+          [0, 8],
+        ],
+        { retry: true, spec },
+      );
+    cluster.wait(minute);
+    const worker = { size: { gpu: 8 }, group: "g2" };
+    for (const job of cluster.jobs.values())
+      cluster.send([cluster.ask(job, worker), cluster.ask(job, worker)]);
+    loseYoungest(cluster, { one: 2, two: 1 });
+    cluster.wait(day);
+    expect([cluster.running("one"), cluster.running("two"), cluster.evicted]).toEqual([2, 3, []]);
   });
 
   test("B-04 default to disruption: member, so their executors go before other jobs", () => {

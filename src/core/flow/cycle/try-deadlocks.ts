@@ -6,13 +6,13 @@
 import { type Demand, demandOfGang, mayPreemptOthers } from "../../index/asks/demand.js";
 import { needsFlavor, variantsOf } from "../../index/asks/variants.js";
 import type { MemberEntry, PartitionEntry } from "../../index/entries.js";
+import { deadlockPeriodMs } from "../../index/preemption/preemption-queue.js";
 import { mayContend } from "../../ledger/entitlement/contention.js";
 import { couldEvict } from "../../ledger/entitlement/priority.js";
 import { findGuaranteeShortage } from "../../ledger/never-preempt.js";
 import { findFull } from "../../ledger/shortages.js";
 import { tentatively } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
-import { membersIn } from "../member/members-in.js";
 import { findShortBound, isPlan, planPlacement } from "../planner/plan.js";
 import type { NoVictims } from "../preemption/eviction.js";
 import { listShortGangs, type ShortGang } from "../preemption/short-gangs.js";
@@ -29,11 +29,14 @@ export function tryDeadlocks(view: View, partition: PartitionEntry): Decision | 
   const all = listShortGangs(partition);
   const short = all.filter(({ dueAt }) => dueAt <= view.now);
   let until = all.reduce((at, { dueAt }) => (dueAt > view.now ? Math.min(at, dueAt) : at), never);
+  const lookAgain = (): void => {
+    until = Math.min(until, view.now + deadlockPeriodMs);
+  };
   const failed = new Set<ShortGang>();
   const take = (taker: ShortGang, yielding?: ReadonlySet<ShortGang>): Decision | undefined => {
     const donors = short.filter((each) => each.sequence > taker.sequence || yielding?.has(each));
     const found = taker.demand && mayContend(taker.app) && search(view, taker.demand, donors);
-    if (found === "later" || found === "too-young") until = Math.min(until, view.now + retryMs);
+    if (found === "later" || found === "too-young") lookAgain();
     else if (typeof found !== "object") failed.add(taker);
     // Capacity that is free may be reserved by a donor.
     else if (found.units.length > 0 || donors.some(({ app }) => app.reservation !== null))
@@ -46,15 +49,10 @@ export function tryDeadlocks(view: View, partition: PartitionEntry): Decision | 
     if (decision !== undefined) return decision;
   }
   if (failed.size > 0) {
-    // Where waiting for all other work would help neither gang, an earlier one yields too.
-    const apps = new Set(short.map(({ app }) => app));
-    const others = [...partition.applications.values()].flatMap((app) =>
-      apps.has(app) ? [] : membersIn(app.members.values(), "allocated"),
-    );
-    const yielding = new Set(short.filter(({ demand }) => demand !== undefined));
-    for (const gang of listFitting(view, short, [...others, ...offered]))
-      if (!failed.has(gang)) yielding.delete(gang);
-    for (const gang of listFitting(view, [...failed], others)) failed.delete(gang);
+    // An earlier gang yields too, unless it is about to become whole by waiting.
+    const waiting = listFitting(view, short, listEndingSoon(view, partition));
+    if (waiting.length > 0) lookAgain();
+    const yielding = new Set(short.filter((gang) => gang.demand && !waiting.includes(gang)));
     for (const taker of [...failed]) {
       const decision = take(taker, yielding);
       if (decision !== undefined) return decision;
@@ -64,8 +62,8 @@ export function tryDeadlocks(view: View, partition: PartitionEntry): Decision | 
 }
 
 const never = Number.MAX_SAFE_INTEGER;
-/** How soon a search is repeated that an eviction limit or a minimum run time has stopped. */
-const retryMs = 60_000;
+/** An earlier gang keeps its members if work that ends within this time makes it whole. */
+const soonMs = 3_600_000;
 
 /** When `tryDeadlocks` is due; infinite: not before a change. */
 export function deadlockSearchAt(partition: PartitionEntry): number {
@@ -73,6 +71,12 @@ export function deadlockSearchAt(partition: PartitionEntry): number {
   const mayBlock = preemption.enabled && gangs.degraded.size + reservations.waitingDrivers.size > 1;
   const at = mayBlock ? preemptionQueue.deadlockSearchAt : never;
   return at < never ? at : Number.POSITIVE_INFINITY;
+}
+
+/** The allocations that are being released, or reach their run-time limit soon. */
+function listEndingSoon({ now }: View, { ends }: PartitionEntry): MemberEntry[] {
+  const all = [...ends.inOrder({ plannedAt: now, timeoutMs: 0, limitsOnly: true })];
+  return all.filter(({ at }) => at <= now + soonMs).map(({ member }) => member);
 }
 
 /** The gangs that could become whole if some members ended, except for their own. */

@@ -279,7 +279,7 @@ export class PreemptionQueue<M extends Preemptor<M>> {
   }
 }
 
-const deadlockPeriodMs = 300_000;
+export const deadlockPeriodMs = 300_000;
 
 const bySearchTime: Order<{ readonly soughtAt: Millis | null; readonly arrival: number }> = (
   a,
