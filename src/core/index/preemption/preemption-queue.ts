@@ -279,6 +279,7 @@ export class PreemptionQueue<M extends Preemptor<M>> {
   }
 }
 
+/** The longest delay of a search for a deadlock that is due. */
 export const deadlockPeriodMs = 300_000;
 
 const bySearchTime: Order<{ readonly soughtAt: Millis | null; readonly arrival: number }> = (
