@@ -11,9 +11,9 @@ const openAfterFailureMs = 60 * 60_000;
  * as a whole, since it would seem to have succeeded without its failed jobs.
  */
 export class Retention {
-  /** Ended jobs, oldest first. The first `expired` of them are no longer recent. */
-  private readonly ended: JobController[] = [];
-  private expired = 0;
+  /** The recent ended jobs, by their position in the order of ending. */
+  private readonly ended = new Map<number, JobController>();
+  private endedCount = 0;
   /** `recent` counts the jobs that are unfinished, or among the last that have ended. */
   private readonly groups = new Map<number, { jobs: Set<JobController>; recent: number }>();
   /** By array, and by user and name, the jobs whose group a new job may join. */
@@ -51,14 +51,11 @@ export class Retention {
   }
 
   onEnded(job: JobController): void {
-    this.ended.push(job);
-    const oldest = this.ended[this.expired];
-    if (oldest === undefined || this.ended.length - this.expired <= this.keepEnded) return;
-    this.expire(oldest);
-    this.expired += 1;
-    if (this.expired <= this.keepEnded) return;
-    this.ended.splice(0, this.expired);
-    this.expired = 0;
+    this.ended.set(++this.endedCount, job);
+    const position = this.endedCount - Math.floor(this.keepEnded);
+    const oldest = this.ended.get(position);
+    this.ended.delete(position);
+    if (oldest !== undefined) this.expire(oldest);
   }
 
   /** Ends the retention of a job. One that was rejected does not stay for its group. */
