@@ -47,6 +47,8 @@ export interface JobProgress extends EndedRecords {
   readonly losses?: Readonly<Record<string, number>>;
   /** It has preempted another job. */
   readonly hasEvicted?: boolean;
+  /** The machine of its last failure soon after a start, unless a long run has followed. */
+  readonly failedEarlyOn?: string | undefined;
   /** From `setPriority`; replaces that of the spec. */
   readonly priority?: number;
 }

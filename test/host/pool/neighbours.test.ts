@@ -49,6 +49,60 @@ test.each(bugs.flatMap((bug) => [0, 20].map((backlog) => [backlog, ...bug] as co
   },
 );
 
+/** A job that has preempted on a full pool, where `broken` machines fail every member at once. */
+async function openAfterEviction(options: object) {
+  const broken = new Set<string>();
+  const running = new Map<string, () => void>();
+  const start = ({ job, machine, signal }) =>
+    new Promise((resolve, reject) => {
+      const crash = () => reject(new Error("crash"));
+      signal.addEventListener("abort", resolve);
+      if (job !== "job") return;
+      if (broken.has(machine)) crash();
+      else running.set(machine, crash);
+    });
+  const machines = machinesOf(6);
+  const { pool, clock } = await open({ queues: teams, machines, start, quarantine: false });
+  for (const _ of machines) await pool.submit({ queue: "root.lab", each });
+  const job = await pool.submit({ id: "job", queue: "root.owner", each, retries: 6, ...options });
+  await pass(clock, 5 * minute, 10);
+  const crash = async (isBroken: boolean) => {
+    const { machine } = job.attempts.findLast(({ state }) => state === "running");
+    if (isBroken) broken.add(machine);
+    running.get(machine)();
+    await pass(clock, 5 * minute, 20);
+  };
+  return { job, clock, crash };
+}
+
+test.each(
+  [{}, { members: 2 }, { members: 2, restart: "member" }, { members: 2, gang: false }].flatMap(
+    (options) => [0, 24].map((hours) => [options, hours] as const),
+  ),
+)("a job (%j) leaves a machine that breaks %i hours after a crash", async (options, hours) => {
+  const { job, clock, crash } = await openAfterEviction(options);
+  await pass(clock, 24 * 60 * minute);
+  await crash(false);
+  await pass(clock, hours * 60 * minute);
+  await crash(true);
+  await pass(clock, 30 * minute, 60);
+  expect(job.state).toBe("running");
+});
+
+test("independent members leave the one machine on which they all fail", async () => {
+  const start = ({ job, machine, signal }) =>
+    job === "job" && machine === "m1" ? Promise.reject(new Error("crash")) : once(signal, "abort");
+  const machines = machinesOf(4);
+  const { pool, clock } = await open({ queues: teams, machines, start, quarantine: false });
+  await pool.drainMachine("m1");
+  for (let i = 0; i < 3; i++) await pool.submit({ queue: "root.lab", each });
+  const options = { queue: "root.owner", members: 3, gang: false, retries: 5 };
+  await pool.reopenMachine("m1");
+  const job = await pool.submit({ id: "job", each, ...options });
+  await pass(clock, 30 * minute, 120);
+  expect(job.state).toBe("running");
+});
+
 test("a gang that crashes once a day keeps its machines", async () => {
   const { pool, machines, clock } = await open();
   const gang = await pool.submit({ id: "gang", members: 2, each, retries: 20 });
