@@ -49,6 +49,21 @@ test.each(bugs.flatMap((bug) => [0, 20].map((backlog) => [backlog, ...bug] as co
   },
 );
 
+test("members that restart alone and crash together keep both their machines", async () => {
+  const { pool, machines, clock } = await open({ queues: teams, machines: machinesOf(8) });
+  const options = { queue: "root.owner", members: 2, restart: "member", retries: 7 };
+  const bug = await pool.submit({ id: "bug", each, ...options });
+  for (let i = 0; i < 12; i++) await pool.submit({ queue: "root.lab", each });
+  for (let step = 0; step < 200 && !bug.isOver; step++) {
+    await pass(clock, 30_000, 2);
+    for (const { state } of bug.attempts)
+      if (state === "running") await machines.end("bug", "crash");
+  }
+  const attempts = pool.jobs.flatMap((job) => job.attempts);
+  expect(bug.state).toBe("failed");
+  expect(attempts.filter((it) => it.stoppedBy === "preempted").length).toBeLessThanOrEqual(1);
+});
+
 /** A job that has preempted on a full pool, where `broken` machines fail every member at once. */
 async function openAfterEviction(options: object) {
   const broken = new Set<string>();
