@@ -104,17 +104,18 @@ test.each(
   expect(job.state).toBe("running");
 });
 
-test("independent members leave the one machine on which they all fail", async () => {
+test("independent members wait for others than the one machine on which they fail", async () => {
   const start = ({ job, machine, signal }) =>
-    job === "job" && machine === "m1" ? Promise.reject(new Error("crash")) : once(signal, "abort");
-  const machines = machinesOf(4);
+    job === "job" && machine === "m3" ? Promise.reject(new Error("crash")) : once(signal, "abort");
+  const machines = machinesOf(2);
   const { pool, clock } = await open({ queues: teams, machines, start, quarantine: false });
-  await pool.drainMachine("m1");
-  for (let i = 0; i < 3; i++) await pool.submit({ queue: "root.lab", each });
-  const options = { queue: "root.owner", members: 3, gang: false, retries: 5 };
-  await pool.reopenMachine("m1");
+  for (const _ of machines) await pool.submit({ queue: "root.lab", each });
+  const options = { queue: "root.owner", members: 4, gang: false, retries: 3 };
   const job = await pool.submit({ id: "job", each, ...options });
-  await pass(clock, 30 * minute, 120);
+  await pass(clock, 5 * minute, 10);
+  for (const other of pool.jobs) if (other !== job) await other.cancel();
+  await pool.setMachine(machinesOf(3)[2]);
+  await pass(clock, 2 * minute, 20);
   expect(job.state).toBe("running");
 });
 
