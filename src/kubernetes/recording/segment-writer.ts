@@ -10,7 +10,7 @@ import { segmentName, timeInName } from "./format.js";
 export interface RecordSettings {
   /** It is created if necessary. Several replicas may share it. */
   readonly directory: string;
-  /** The oldest segments are deleted to stay below this size. */
+  /** The oldest segments are deleted to stay within this size. */
   readonly maxBytes: number;
 }
 

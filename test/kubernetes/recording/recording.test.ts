@@ -187,7 +187,8 @@ test("only the oldest segments are deleted to stay within the limit", slow, asyn
     cluster.add(pod(`p${i}`, labelled({ noise: randomBytes(2000).toString("hex") })));
     cluster.wait(3000).delete(`Pod/p${i}`);
     await recording.flush();
-    expect(filesIn(path).reduce((sum, file) => sum + statSync(file).size, 0)).toBeLessThan(limit);
+    const size = filesIn(path).reduce((sum, file) => sum + statSync(file).size, 0);
+    expect(size).toBeLessThanOrEqual(limit);
   }
   expect(readdirSync(path)).toContain("notes.txt");
   expect([recording.notices, ganger("replay", path).code]).toEqual([[], 0]);
