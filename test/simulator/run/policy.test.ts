@@ -3,6 +3,7 @@ import { renderSummary, summarize } from "../../../src/report/index.js";
 import { type Job, type Policy, simulate, type Workload } from "../../../src/sim/index.js";
 import { WaitClock } from "../../../src/sim/run/wait-split.js";
 import { aConfig } from "../../../src/testing/a-config.js";
+import { range } from "../../batch/support/cluster.js";
 import { aJob, aWorkload, minutes, promptly } from "./a-workload.js";
 
 const fcfs: Policy = ({ waiting }) => waiting.slice(0, 1);
@@ -58,6 +59,42 @@ describe("the order", () => {
     expect(startsOf(workload, newestFirst)).toEqual([0, 10]);
     expect(startsOf(workload, newestOnly)).toEqual([10, 0]);
   });
+});
+
+describe("a job that has not moved costs no request", () => {
+  const count = 150;
+  const scattered = ({ id }: Job) => (Number(id) * 7919) % 1009;
+
+  test.each([
+    ["scattered", scattered, 1000],
+    ["scattered, with jobs that arrive together", scattered, 0.1],
+    ["newest first", ({ id }: Job) => -Number(id), 1000],
+  ])("in a fixed order: %s", (_, rank, intervalMs) => {
+    const jobs = range(count).map((at) =>
+      aJob(`${at}`, { size: { gpu: 2 }, submitAt: Math.floor(at * intervalMs) }),
+    );
+    const workload = aWorkload(jobs, { nodes: [{ id: "n1", capacity: { gpu: 2 } }] });
+    const record = run(workload, ({ waiting }) => waiting.sort((a, b) => rank(a) - rank(b)));
+    const [, ...later] = record.jobs.toSorted((a, b) => a.startedAt - b.startedAt).map(rank);
+    expect(later).toEqual(later.toSorted((a, b) => a - b));
+    expect(record.requests - run(workload, undefined).requests).toBeLessThan(2 * count);
+  });
+
+  test("when another goes from the back to the front", () => {
+    const workload = aWorkload(range(9).map((at) => whole(`${at}`, { submitAt: at })));
+    const isLate = (job: Job, now: number) => Number(job.id !== "8" || now < minutes(10));
+    const record = run(workload, ({ now, waiting }) =>
+      waiting.sort((a, b) => isLate(a, now) - isLate(b, now)),
+    );
+    expect(record.jobs[8].startedAt).toBe(minutes(10));
+    expect(record.requests).toBe(run(workload, undefined).requests + 1);
+  });
+});
+
+test("a job that moves to the front stays behind the tasks of a started job", () => {
+  const tasks = aJob("tasks", { members: 8, gang: false });
+  const later = [1, 2, 3].map((at) => aJob(`job-${at}`, { submitAt: at }));
+  expect(startsOf(aWorkload([tasks, ...later]), newestFirst)).toEqual([10, 20, 20, 20]);
 });
 
 describe("a policy sees", () => {
