@@ -62,3 +62,30 @@ export function naiveWaits(rows: readonly Row[], cores: number, rules: Rules): n
     if (rows.some((row) => row.at === now || endOf(row) === now)) schedule(now);
   return rows.map((row) => endOf(row) - row.run - row.at);
 }
+
+/**
+ * The end of each row if, in every tick, the rows of the lowest rank that fit run. A row that was
+ * stopped first spends `cost` ticks on its cores.
+ */
+export function naivePreemptiveEnds(
+  rows: readonly Row[],
+  cores: number,
+  rank: (row: Row, worked: number) => number,
+  cost: number,
+): number[] {
+  const jobs = rows.map((row) => ({ row, worked: 0, owed: 0, runs: false, end: Infinity }));
+  for (let now = 0; jobs.some(({ end }) => end === Infinity); now++) {
+    const present = jobs.filter(({ row, end }) => row.at <= now && end === Infinity);
+    let free = cores;
+    for (const job of present.sort((a, b) => rank(a.row, a.worked) - rank(b.row, b.worked))) {
+      const fits = job.row.cores <= free;
+      if (job.runs && !fits) job.owed = cost;
+      job.runs = fits;
+      if (!fits) continue;
+      free -= job.row.cores;
+      if (job.owed > 0) job.owed -= 1;
+      else if (++job.worked === job.row.run) job.end = now + 1;
+    }
+  }
+  return jobs.map(({ end }) => end);
+}

@@ -5,7 +5,7 @@ import { dice, range } from "../batch/support/cluster.js";
 import { readPage } from "../support/markdown.js";
 import { runExample } from "../support/run-example.js";
 import { slow, testMany } from "../support/tiers.js";
-import { naiveWaits, type Row } from "./naive-scheduler.js";
+import { naivePreemptiveEnds, naiveWaits, type Row } from "./naive-scheduler.js";
 import { aJob, aWorkload } from "./run/a-workload.js";
 
 const blocks = readPage("guides/scheduling-policies.md")
@@ -14,7 +14,8 @@ const blocks = readPage("guides/scheduling-policies.md")
   .map(({ text }) => text.trimEnd());
 const recipes = {};
 runExample(blocks.join("\n"), recipes);
-const { fcfs, wfp3, multifactor, conservative, easyPlusPlus } = recipes;
+const { fcfs, wfp3, multifactor, conservative, easyPlusPlus, shortestRemaining, tiresias } =
+  recipes;
 
 const [cores, second, hour] = [8, 1000, 3_600_000];
 const textbook = { timing: { gangClaimTimeoutMs: 1e11 } };
@@ -31,15 +32,15 @@ function generate(seed: number): Row[] {
   });
 }
 
-/** ganger's waits in ticks, on nodes of one core. */
-function waitsOf(
+/** ganger's records, on nodes of one core. */
+function recordsOf(
   rows: readonly Row[],
   tickMs: number,
   settings: object,
   change = (_: Row): Partial<Job> => ({}),
-): number[] {
+) {
   const jobs = rows.map((row, at) =>
-    aJob(`job-${at}`, {
+    aJob(`job-${100 + at}`, {
       user: row.user,
       submitAt: tickMs * row.at,
       members: row.cores,
@@ -52,7 +53,13 @@ function waitsOf(
   const nodes = range(cores).map((at) => ({ id: `n${at}`, capacity: { vcore: 1000 } }));
   const config = aConfig("root.a", "root.b");
   const workload = aWorkload(jobs, { config, nodes, resource: "vcore" });
-  return simulate(workload, { profile: "batch", ...settings }).jobs.map(
+  return simulate(workload, { profile: "batch", ...settings }).jobs;
+}
+
+/** ganger's waits in ticks. */
+function waitsOf(...args: Parameters<typeof recordsOf>): number[] {
+  const [, tickMs] = args;
+  return recordsOf(...args).map(
     ({ startedAt, submittedAt }) => ((startedAt ?? Infinity) - submittedAt) / tickMs,
   );
 }
@@ -75,6 +82,29 @@ describe.each([
     const rows = generate(seed);
     const expected = naiveWaits(rows, cores, rules);
     expect(waitsOf(rows, second, { ...textbook, policy: newPolicy() })).toEqual(expected);
+  });
+});
+
+describe.each([
+  [
+    "shortest remaining time first",
+    (costMs) => shortestRemaining(cores, costMs),
+    (row, worked) => row.run - worked,
+  ],
+  [
+    "Tiresias",
+    (costMs) => tiresias(cores, 24 * second, costMs),
+    (row, worked) => Number(worked * row.cores >= 24),
+  ],
+])("%s", (_, newPolicy, rank) => {
+  testMany([2, 0, 1, 3])("gives the ends of a naive scheduler, at a cost of %i", (cost) => {
+    // Tiresias then demotes at whole ticks.
+    const rows = generate(cost).map((row) => (row.cores === 5 ? { ...row, cores: 6 } : row));
+    const records = recordsOf(rows, second, { policy: newPolicy(cost * second) });
+    expect(records.map(({ endedAt }) => endedAt / second)).toEqual(
+      naivePreemptiveEnds(rows, cores, rank, cost),
+    );
+    expect(records.some(({ evictions }) => evictions > 0)).toBe(true);
   });
 });
 

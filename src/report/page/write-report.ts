@@ -46,7 +46,7 @@ interface ComparisonOptions extends Partial<Pick<ComparisonPage, "origin" | "fin
 /** Renders a comparison as one self-contained HTML file, from the same template. */
 export function writeComparison(
   comparison: Comparison,
-  warnings: readonly string[],
+  warnings: readonly string[] = [],
   { template = readFileSync(page, "utf8"), ...own }: ComparisonOptions = {},
 ): string {
   const packed = gzipSync(JSON.stringify({ ...comparisonPage(comparison, warnings), ...own }));

@@ -1,0 +1,166 @@
+import { describe, expect, test } from "vitest";
+import {
+  compareRuns,
+  Recorder,
+  resultOf,
+  Sampler,
+  summarize,
+  writeComparison,
+  writeReport,
+} from "../../../src/report/index.js";
+import { type Job, type Policy, simulate, type Workload } from "../../../src/sim/index.js";
+import { aConfig } from "../../../src/testing/a-config.js";
+import { dice, range } from "../../batch/support/cluster.js";
+import { testMany } from "../../support/tiers.js";
+import { aJob, aWorkload, minutes, promptly } from "./a-workload.js";
+
+const run = (workload: Workload, policy: Policy, settings = {}, observer = {}) =>
+  simulate(workload, { ...promptly, profile: "batch", policy, ...settings }, observer);
+
+/** Runs nothing between two minutes. */
+const pause =
+  (from: number, to: number, costMs = 0): Policy =>
+  ({ now, waiting, running, suspend, callAt }) => {
+    for (const at of [from, to].map(minutes)) if (at > now) callAt(at);
+    if (now < minutes(from) || now >= minutes(to)) return waiting;
+    for (const { job } of running) suspend(job, costMs);
+    return [];
+  };
+
+/** Suspends every job that has run for so long, and offers the least served first. */
+const inTurns =
+  (turnMs: number, costMs = 0): Policy =>
+  ({ now, waiting, running, workedMs, suspend, callAt }) => {
+    for (const { job, startedAt } of running) {
+      if (now >= startedAt + turnMs) suspend(job, costMs);
+      else callAt(startedAt + turnMs);
+    }
+    return waiting.sort((a, b) => workedMs(a) - workedMs(b));
+  };
+
+const gang = aJob("gang", { members: 4 });
+const [workers] = gang.groups;
+const withLoader = {
+  ...gang,
+  groups: [
+    { ...workers, members: 3 },
+    { ...workers, name: "loader", members: 1, runsForMs: minutes(2) },
+  ],
+};
+
+describe("a suspended job", () => {
+  test.each<[string, Job, number, number]>([
+    ["a task", aJob("task", {}), 10, 10],
+    ["a gang", gang, 10, 40],
+    ["a gang whose members restart alone", { ...gang, disruption: "member" }, 10, 40],
+    ["a gang of which a member has ended", withLoader, 10, 32],
+    ["tasks in waves", aJob("tasks", { members: 8, gang: false, runsForMs: minutes(3) }), 6, 24],
+  ])("keeps its work, uses no attempt and pays its cost: %s", (_, job, runTime, work) => {
+    for (const cost of [0, 1]) {
+      const record = run(aWorkload([job]), pause(4, 9, minutes(cost)), { maxAttempts: 1 });
+      expect(record.jobs[0]).toMatchObject({
+        outcome: "done",
+        endedAt: minutes(runTime + 5 + cost),
+        attempts: 1,
+        worked: minutes(work),
+        lost: 0,
+      });
+      expect(record.usage.worked).toBe(minutes(work));
+    }
+  });
+
+  test("waits, with its progress", () => {
+    const seen: number[] = [];
+    run(aWorkload([withLoader]), (snapshot) => {
+      seen.push(...snapshot.waiting.map(snapshot.workedMs));
+      return pause(4, 9)(snapshot);
+    });
+    expect(seen).toEqual([0, minutes(3.5), minutes(3.5)]);
+  });
+
+  test("can resume at the same instant", () => {
+    const [job] = run(aWorkload([gang]), inTurns(minutes(4), minutes(1))).jobs;
+    expect(job).toMatchObject({ endedAt: minutes(12), evictions: 2, attempts: 1 });
+  });
+
+  test("falls back to its suspension when it later loses a node", () => {
+    const faults = [{ nodeID: "n1", at: minutes(11), backAfterMs: 1 }];
+    const [job] = run(aWorkload([gang], { faults }), pause(4, 9)).jobs;
+    expect(job).toMatchObject({ endedAt: minutes(18), attempts: 2, lost: 4 * minutes(2) });
+  });
+
+  test("frees its quota", () => {
+    const config = aConfig("root.a max gpu=2");
+    const jobs = ["a", "b"].map((id) => aJob(id, { members: 2 }));
+    const record = run(aWorkload(jobs, { config }), inTurns(minutes(5)));
+    expect(record.jobs.map(({ endedAt }) => endedAt)).toEqual([15, 20].map(minutes));
+  });
+});
+
+testMany(range(30))("suspensions beside faults, quotas and reports, seed %i", (seed) => {
+  const { int, pick } = dice(seed);
+  const jobs = range(8).map((at) =>
+    aJob(`job-${at}`, {
+      members: int(1, 3),
+      gang: pick(true, true, false),
+      disruption: pick("gang", "member"),
+      queue: pick("root.a", "root.b"),
+      submitAt: minutes(int(0, 20)),
+      runsForMs: minutes(int(1, 15)),
+    }),
+  );
+  const workload = aWorkload(jobs, {
+    config: aConfig("root.a max gpu=3", "root.b guaranteed gpu=3"),
+    faults: ["n1", "n2"].map((nodeID) => ({
+      nodeID,
+      at: minutes(int(1, 40)),
+      backAfterMs: minutes(3),
+      noticeMs: pick(0, minutes(5)),
+    })),
+  });
+  const settings = {
+    seed,
+    memberFailures: pick(0, 0.1),
+    checkpointIntervalMs: pick(0, minutes(1)),
+    confirmDelay: { min: 0, max: minutes(pick(0, 2)) },
+  };
+  const [recorder, sampler] = [new Recorder(workload), new Sampler(workload)];
+  const record = run(workload, inTurns(minutes(3), pick(0, minutes(1))), settings, {
+    onCall: recorder.onCall,
+    onStay: recorder.onStay,
+    onProgress: (progress) => sampler.onProgress(progress),
+  });
+  expect(record.jobs.map(({ outcome, worked }) => [outcome, worked])).toEqual(
+    jobs.map(({ groups: [{ members, runsForMs }] }) => ["done", members * runsForMs]),
+  );
+  const spent = record.jobs.reduce((sum, { worked, lost }) => sum + worked + lost, 0);
+  expect(record.usage.worked).toBe(spent);
+  expect(sampler.samples.some(({ queues }) => queues.get("root.a")?.used > 3)).toBe(false);
+  expect(summarize(record).done).toBe(jobs.length);
+  expect(writeReport(record, recorder, sampler.samples)).toContain("<html");
+  const results = ["one", "other"].map((name) => resultOf(name, record, sampler.samples));
+  expect(writeComparison(compareRuns(results))).toContain("<html");
+});
+
+test("a run ends although its policy always asks for another call", () => {
+  const [job] = run(aWorkload([gang]), ({ now, callAt }) => {
+    callAt(now + 1000);
+    return [];
+  }).jobs;
+  expect(job.reason).toContain("the policy holds the job");
+});
+
+test.each<[string, (snapshot: Parameters<Policy>[0]) => void]>([
+  ['suspend needs a running job, got "gang"', (s) => s.suspend(s.waiting[0])],
+  ["a cost of at least 0 ms, got -1", (s) => s.running.map(({ job }) => s.suspend(job, -1))],
+  ['workedMs needs a waiting or running job, got "gang"', (s) => s.workedMs(gang)],
+  ["callAt needs a later time, got 0", (s) => s.callAt(s.now)],
+  ['"gang" was suspended 1000 times without progress', inTurns(0)],
+  ['"gang" was suspended 1000 times without progress', inTurns(1000, 2000)],
+])("a mistake of a policy is named: %s", (message, act) => {
+  const policy: Policy = (snapshot) => {
+    act(snapshot);
+    return snapshot.waiting;
+  };
+  expect(() => run(aWorkload([gang]), policy)).toThrow(message);
+});
