@@ -168,6 +168,16 @@ describe("B-27 understated limits", () => {
     expect(cluster.waitOf("x")).toBeLessThan(8 * hour);
   });
 
+  test("count on each of several equal nodes, of which the holder needs only some", () => {
+    const cluster = new SharedCluster(nodesOf(3, 8));
+    const users = ["ann", "bob", "cy"];
+    for (const user of users) cluster.tasks(user, "a", 1, 8, { limit: hour, user });
+    cluster.gang("wide", "a", [[2, 8]], lasting(hour));
+    cluster.wait(hour + 35 * minute);
+    const { overrunBy } = cluster.state.partitions[0].applications.get("wide").postponement;
+    expect(overrunBy.map(({ user }) => user).sort()).toEqual(users);
+  });
+
   test("do not keep other users from backfilling, and are named in the pending reason", () => {
     const cluster = new SharedCluster(nodesOf(2, 8));
     cluster.tasks("overrun", "a", 1, 8, { limit: hour, user: "bob" });
