@@ -2,6 +2,7 @@ import { mkdirSync } from "node:fs";
 import { dirname } from "node:path";
 import type { RunResult } from "../../report/result.js";
 import { renderShortDuration } from "../../report/short-duration.js";
+import { InputError } from "../../sim/logs/input-error.js";
 import type { SimulateArguments } from "../arguments.js";
 import { packageVersion } from "../info.js";
 import { exitCodes, type Io, printError, warn } from "../io.js";
@@ -30,7 +31,7 @@ export function writeRun(path: string, spec: SimulateArguments, io: Io): number 
     io.stdout.write(`${path}: ${text}, seed ${spec.seed}: ${outcomeOf(result)}\n`);
     return exitCodes.ok;
   } catch (error) {
-    if (!(error instanceof OutputError)) throw error;
+    if (!(error instanceof OutputError || error instanceof InputError)) throw error;
     return printError(io, error.message);
   }
 }
