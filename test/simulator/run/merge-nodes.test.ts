@@ -67,6 +67,8 @@ function draw(seed: number) {
     windowStartAt: pick(undefined, 50 * tickMs),
     period: pick(undefined, { from: 0, to: submitAt, jobs: jobs.slice(5).map(({ id }) => id) }),
   });
+  // Some jobs are then wider than the cluster.
+  if (seed % 4 === 2) workload = { ...workload, nodes: workload.nodes.slice(1) };
   if (oneIn(2)) workload = orderJobs(workload, pick("due", "due", "fifo"));
   if (oneIn(8)) workload = { ...workload, ...pick(...Object.values(hazards))(workload, random) };
   const settings = {
@@ -96,7 +98,8 @@ testMany([...savedSeeds, ...range(Number(process.env["SEEDS"] ?? 100))])(
 test("most of those runs are merged", slow, () => {
   const merged = range(40).filter((seed) => {
     const { workload, settings } = draw(seed);
-    return simulate(workload, settings).placements === workload.jobs.length;
+    const { placements, jobs } = simulate({ ...workload, period: undefined }, settings);
+    return placements === jobs.filter(({ outcome }) => outcome === "done").length;
   });
   expect(merged.length).toBeGreaterThan(24);
 });
@@ -152,6 +155,12 @@ describe("a log of over 10,000,000 whole nodes", () => {
     const options = ["--workload", path, "--seeds", "1", "--threads", "1"];
     const compared = await gangerLater("compare", "sort=due", "add-nodes=1", ...options);
     expect(compared.code).toBe(0);
+  });
+
+  test("runs although its jobs are wider than the cluster", slow, () => {
+    const { workload } = readSwf(text);
+    const { jobs } = simulate({ ...workload, nodes: workload.nodes.slice(1) });
+    expect(jobs[0].reason).toMatch(/placed: 20000 of 20000; it can never start.*its gang needs/);
   });
 
   test("is refused in one line where the real nodes are needed", slow, () => {
