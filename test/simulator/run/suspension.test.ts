@@ -89,6 +89,28 @@ describe("a suspended job", () => {
     expect(job).toMatchObject({ endedAt: minutes(18), attempts: 2, lost: 4 * minutes(2) });
   });
 
+  test.each([
+    ["a gang", gang, 12 - 4 + 1],
+    ["a gang that has overrun", { ...gang, runTimeLimitMs: minutes(3) }, 1],
+    ["tasks of which some have not started", aJob("tasks", { members: 8, gang: false }), 12],
+  ])("declares the rest of its limit, with its cost: %s", (_, job, left) => {
+    const sent = [];
+    const workload = aWorkload([{ runTimeLimitMs: minutes(12), ...job }]);
+    run(workload, pause(4, 9, minutes(1)), {}, { onCall: (_, all) => sent.push(...all) });
+    expect(sent.findLast(({ kind }) => kind === "addApplication").runTimeLimitMs).toBe(
+      minutes(left),
+    );
+  });
+
+  test("lets no backfill delay the holder that waits for it", () => {
+    const jobs = [
+      aJob("resumed", { members: 2, runTimeLimitMs: minutes(10) }),
+      aJob("holder", { members: 4, submitAt: minutes(10), runTimeLimitMs: minutes(10) }),
+      aJob("late", { submitAt: minutes(10.5), runsForMs: minutes(5), runTimeLimitMs: minutes(5) }),
+    ];
+    expect(run(aWorkload(jobs), pause(8, 9)).jobs[1].startedAt).toBe(minutes(11));
+  });
+
   test("frees its quota", () => {
     const config = aConfig("root.a max gpu=2");
     const jobs = ["a", "b"].map((id) => aJob(id, { members: 2 }));
