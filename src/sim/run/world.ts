@@ -40,10 +40,10 @@ export class World {
     this.schedule(this.now + late + this.random.within(confirmDelay), event);
   }
 
-  /** With the probability `memberFailures`, schedules a failure within a member's run time. */
-  scheduleFailure(runsForMs: Millis, event: () => void): void {
-    if (!this.happens(this.settings.memberFailures)) return;
-    this.scheduleWithin({ min: 0, max: runsForMs - 1 }, event);
+  /** With the probability `memberFailures`, a time within a member's run time; otherwise Infinity. */
+  drawFailure(runsForMs: Millis): Millis {
+    const fails = runsForMs > 0 && this.happens(this.settings.memberFailures);
+    return fails ? this.random.within({ min: 0, max: runsForMs - 1 }) : Infinity;
   }
 
   /** Runs the events that are due. */

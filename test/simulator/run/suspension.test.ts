@@ -111,6 +111,18 @@ describe("a suspended job", () => {
     expect(run(aWorkload(jobs), pause(8, 9)).jobs[1].startedAt).toBe(minutes(11));
   });
 
+  test("fails as often as without suspensions", () => {
+    const workload = aWorkload([aJob("task", {})]);
+    const failures = (policy: Policy) =>
+      range(20).map((seed) => {
+        const [job] = run(workload, policy, { seed, memberFailures: 0.3 }).jobs;
+        return job.broken - job.evictions;
+      });
+    const plain = failures(({ waiting }) => waiting);
+    expect(Math.max(...plain)).toBeGreaterThan(0);
+    expect(failures(inTurns(minutes(1)))).toEqual(plain);
+  });
+
   test("frees its quota", () => {
     const config = aConfig("root.a max gpu=2");
     const jobs = ["a", "b"].map((id) => aJob(id, { members: 2 }));
