@@ -11,7 +11,7 @@ import {
 import { type Job, type Policy, simulate, type Workload } from "../../../src/sim/index.js";
 import { aConfig } from "../../../src/testing/a-config.js";
 import { dice, range } from "../../batch/support/cluster.js";
-import { testMany } from "../../support/tiers.js";
+import { slow, testMany } from "../../support/tiers.js";
 import { aJob, aWorkload, minutes, promptly } from "./a-workload.js";
 
 const run = (workload: Workload, policy: Policy, settings = {}, observer = {}) =>
@@ -176,12 +176,60 @@ testMany(range(30))("suspensions beside faults, quotas and reports, seed %i", (s
   expect(writeComparison(compareRuns(results))).toContain("<html");
 });
 
-test("a run ends although its policy always asks for another call", () => {
+test("a run ends although its policy always asks for another call", slow, () => {
   const [job] = run(aWorkload([gang]), ({ now, callAt }) => {
     callAt(now + 1000);
     return [];
   }).jobs;
-  expect(job.reason).toContain("the policy holds the job");
+  expect(job.reason).toMatch(/the policy holds the job; the run was stopped after 10000 calls/);
+});
+
+test("a policy may poll for 20 hours, and for longer while a job is still to come", slow, () => {
+  const poll: Policy = ({ now, waiting, callAt }) => {
+    callAt(now + minutes(1));
+    return now < minutes(20 * 60) ? [] : waiting;
+  };
+  const { jobs } = run(aWorkload([gang, aJob("late", { submitAt: minutes(12_000) })]), poll);
+  expect(jobs.map(({ endedAt }) => endedAt)).toEqual([1210, 12_010].map(minutes));
+});
+
+test("a job may be suspended without progress for as long as another one runs", slow, () => {
+  const jobs = [
+    aJob("starved", {}),
+    aJob("other", { runsForMs: minutes(180), size: { vcore: 1 } }),
+  ];
+  const nodes = [{ id: "n1", capacity: { gpu: 1, vcore: 1 } }];
+  const turns = inTurns(1000, 2000);
+  const [starved] = run(aWorkload(jobs, { nodes }), (snapshot) => {
+    const running = snapshot.running.filter(({ job }) => job.id === "starved");
+    return snapshot.running.length === 1 && running.length === 1
+      ? []
+      : turns({ ...snapshot, running });
+  }).jobs;
+  expect(starved.outcome).toBe("done");
+  expect(starved.evictions).toBeGreaterThan(10_000);
+});
+
+test("round robin ends once the only node has failed", slow, () => {
+  const workload = aWorkload([aJob("a", {}), aJob("b", {})], {
+    nodes: [{ id: "n1", capacity: { gpu: 1 } }],
+    faults: [{ nodeID: "n1", at: minutes(3), backAfterMs: null }],
+  });
+  const { jobs } = run(workload, ({ now, waiting, running, suspend, callAt }) => {
+    const turn = Math.floor(now / minutes(1));
+    if (turn > 20_000) throw new Error("there is no end to it");
+    for (const { job } of running) if (job.id !== "ab"[turn % 2]) suspend(job);
+    callAt(minutes(turn + 1));
+    return waiting.filter(({ id }) => id === "ab"[turn % 2]);
+  });
+  for (const { reason } of jobs) expect(reason).toContain("stopped after 10000 calls");
+});
+
+test.each([
+  ["at once", inTurns(0)],
+  ["within their cost", inTurns(1000, 2000)],
+])("a policy that always suspends jobs %s is stopped", slow, (_, policy) => {
+  expect(() => run(aWorkload([gang]), policy)).toThrow("10000 calls in which no job arrived, ran");
 });
 
 test.each<[string, (snapshot: Parameters<Policy>[0]) => void]>([
@@ -189,8 +237,6 @@ test.each<[string, (snapshot: Parameters<Policy>[0]) => void]>([
   ["a cost of at least 0 ms, got -1", (s) => s.running.map(({ job }) => s.suspend(job, -1))],
   ['workedMs needs a waiting or running job, got "gang"', (s) => s.workedMs(gang)],
   ["callAt needs a later time, got 0", (s) => s.callAt(s.now)],
-  ['"gang" was suspended 1000 times without progress', inTurns(0)],
-  ['"gang" was suspended 1000 times without progress', inTurns(1000, 2000)],
 ])("a mistake of a policy is named: %s", (message, act) => {
   const policy: Policy = (snapshot) => {
     act(snapshot);
