@@ -125,7 +125,14 @@ describe("the nodes stay real", () => {
 
   test.each([
     ["the settings", {}, later],
+    ["the settings, as null", {}, { addedLater: null }],
     ["the workload", later],
+    ["the period", { period: { from: 0, to: 1, jobs: [], ...later } }],
+    ["a dependency", { jobs: [{ ...job, after: { jobs: [], thinkMs: 0, ...later } }] }],
+    [
+      "the node order",
+      { config: { partitions: [{ ...partition, nodeSort: { policy: "fair", ...later } }] } },
+    ],
     ["a node", { nodes: plain.nodes.map((node) => ({ ...node, ...later })) }],
     ["a job", { jobs: [{ ...job, ...later }] }],
     ["a group", { jobs: [{ ...job, groups: [{ ...job.groups[0], ...later }] }] }],
