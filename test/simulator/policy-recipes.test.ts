@@ -108,6 +108,21 @@ describe.each([
   });
 });
 
+test("Tiresias does not poll while a job resumes just before its demotion", () => {
+  const recipe = tiresias(cores, 100 * second, 60 * second);
+  let calls = 0;
+  const policy = (snapshot) => {
+    calls += 1;
+    if (snapshot.now === 0) snapshot.callAt(99_900);
+    if (snapshot.now === 99_900 && snapshot.running[0]?.startedAt === 0)
+      snapshot.suspend(snapshot.running[0].job, 60 * second);
+    return recipe(snapshot);
+  };
+  const rows = [{ user: "ann", at: 0, cores: 1, run: 200, limit: 200 }];
+  expect(recordsOf(rows, second, { policy })[0].endedAt).toBe(260 * second);
+  expect(calls).toBeLessThan(12);
+});
+
 test.each([
   ["age", [0, 9, 9, 9]],
   ["size", [0, 10, 8, 9]],
