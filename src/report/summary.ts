@@ -73,7 +73,7 @@ export interface Summary {
     readonly partlyPlaced: number;
   };
   readonly lost: {
-    /** Members that were evicted, lost with their node, or failed. */
+    /** Members that were evicted, suspended, lost with their node, or failed. */
     readonly members: number;
     /** The resource hours of interrupted work, rounded to two decimals. */
     readonly hours: number;

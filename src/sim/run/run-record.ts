@@ -63,7 +63,7 @@ export interface JobRecord extends WaitCauses {
   readonly timeouts: number;
   /** Attempts in which only some of the placeholders were placed. */
   readonly partlyPlaced: number;
-  /** How many running members were evicted, lost with their node, or failed. */
+  /** How many running members were evicted, suspended, lost with their node, or failed. */
   readonly broken: number;
   /** Amount times ms of members that succeeded. */
   readonly worked: number;
