@@ -148,6 +148,14 @@ describe("the nodes stay real", () => {
   });
 });
 
+test("a merged run strands no capacity", slow, async () => {
+  const rows = [1, 2].map((id) => `${id} ${id} -1 50 3 -1 -1 3 60 -1 1 1 1 -1 1 -1 -1 -1\n`);
+  const path = new Folder().file("log.swf", `; MaxProcs: 4\n${rows.join("")}`);
+  const options = ["--workload", path, "--seeds", "1", "--threads", "1", "--json"];
+  const { stdout } = await gangerLater("compare", "as-is", "sort=due", ...options);
+  expect(stdout.match(/(?<="stranded": )[\d.]+/g)).toEqual(["0", "0"]);
+});
+
 describe("a log of over 10,000,000 whole nodes", () => {
   const rows = range(600).map(
     (at) => `${at + 1} ${60 * at} -1 50 20000 -1 -1 20000 60 -1 1 1 1 -1 1 -1 -1 -1`,
