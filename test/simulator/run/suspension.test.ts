@@ -189,8 +189,9 @@ test("a policy may poll for 20 hours, and for longer while a job is still to com
     callAt(now + minutes(1));
     return now < minutes(20 * 60) ? [] : waiting;
   };
+  expect(run(aWorkload([gang]), poll).jobs[0].endedAt).toBe(minutes(1210));
   const { jobs } = run(aWorkload([gang, aJob("late", { submitAt: minutes(12_000) })]), poll);
-  expect(jobs.map(({ endedAt }) => endedAt)).toEqual([1210, 12_010].map(minutes));
+  expect(jobs[1].endedAt).toBe(minutes(12_010));
 });
 
 test("a job may be suspended without progress for as long as another one runs", slow, () => {
