@@ -110,6 +110,8 @@ describe("ganger replay", () => {
     "a folder that one may not write to is told in one line (%s)",
     (...command) => {
       const path = storeOf(`${command[0]}-only.db`);
+      // A new store is private, and here another account reads it.
+      chmodSync(path, 0o644);
       const { code, stderr } = withoutWriting(() => ganger(...command, path));
       expect([code, stderr]).toEqual([
         2,
