@@ -106,14 +106,14 @@ export class PreemptionQueue<M extends Preemptor<M>> {
    * @param classes  is told which sets wait for a round
    */
   constructor(
-    { changedAt, retriedAt = 0, deadlockSearchAt = 0 }: Partition,
+    partition: Partition,
     private readonly retry: Millis,
     private readonly rules: PreemptorRules<M>,
     private readonly classes: Record<"add" | "delete", (set: PreemptorSet<M>) => void>,
   ) {
-    this.changedAt = changedAt;
-    this.retriedAt = retriedAt;
-    this.deadlockSearchAt = deadlockSearchAt;
+    this.changedAt = partition.changedAt;
+    this.retriedAt = partition.retriedAt ?? 0;
+    this.deadlockSearchAt = partition.deadlockSearchAt ?? 0;
   }
 
   /** Records the time of a change, if a preemptor is waiting for one. */
