@@ -23,13 +23,35 @@ export function withContinuedLines<Result>(text: string, parse: (text: string) =
   try {
     return parse(text);
   } catch (error) {
-    if (!(error instanceof YAMLException) || error.reason !== "deficient indentation") throw error;
-    return parse(indentContinuedLines(text));
+    if (!mayBeUnclosed(error)) throw error;
+  }
+  const [indented, unclosedAt] = indentContinuedLines(text);
+  try {
+    return parse(indented);
+  } catch (error) {
+    if (!mayBeUnclosed(error)) throw error;
+    // The parser notices only further down that a bracket or quote is not closed.
+    const { position = indented.length } = error.mark ?? {};
+    const at = findStrayQuote(indented, position) ?? findOpen(indented, unclosedAt, position);
+    if (at === undefined) throw error;
+    return YAMLException.throwAt(indented, at, `this ${indented[at]} is not closed`);
   }
 }
 
-/** Stops at a bracket or quote that is not closed, so that the parser reports it where it is. */
-function indentContinuedLines(text: string): string {
+function mayBeUnclosed(error: unknown): error is YAMLException {
+  const reasons = /^(?:deficient indentation|missed comma|unexpected end of the)/;
+  return error instanceof YAMLException && reasons.test(error.reason);
+}
+
+/** A quote that the opening quote of a later line, just before `end`, has seemed to close. */
+function findStrayQuote(text: string, end: number): number | undefined {
+  const quote = text.charAt(end - 1);
+  const from = /["']/.test(quote) ? text.lastIndexOf(quote, end - 2) : -1;
+  return from >= 0 && text.slice(from, end).includes("\n") ? from : undefined;
+}
+
+/** Stops at a value that is not closed, and also returns the offset at which it has stopped. */
+function indentContinuedLines(text: string): readonly [text: string, unclosedAt: number] {
   let result = "";
   let at = 0;
   /** The column of the latest key or dash. */
@@ -47,28 +69,40 @@ function indentContinuedLines(text: string): string {
       isInText = !/["'[{#\s]/.test(first) && !/^---\s/.test(text.slice(at, at + 4));
       if (/["'[{]/.test(first)) [end, padding] = [endOfValue(text, at + start.length), column + 1];
     }
+    if (end < 0) return [result + text.slice(at), result.length + start.length];
     const lines = text.slice(at, end).split("\n");
-    if (end < 0 || result.length + lines.length * padding > at + maxGrowth) break;
+    if (result.length + lines.length * padding > at + maxGrowth) break;
     result += lines.join(`\n${" ".repeat(padding)}`) + text.charAt(end);
     at = end + 1;
   }
-  return result + text.slice(at);
+  return [result + text.slice(at), Infinity];
 }
 
 /** The end of the line on which the bracket or quote at `start` is closed; -1 if it never is. */
 function endOfValue(text: string, start: number): number {
-  let depth = 0;
-  token.lastIndex = start;
-  do {
-    const [found] = token.exec(text) ?? [];
-    if (found === "[" || found === "{") depth += 1;
-    else if (found === "]" || found === "}") depth -= 1;
-    else if (found === '"' || found === "'") token.lastIndex = afterQuote(text, token.lastIndex);
-    if (token.lastIndex === 0) return -1;
-  } while (depth > 0);
+  if (findOpen(text, start) !== undefined) return -1;
   const end = endOfLine(text, token.lastIndex);
   const isLastOnLine = /^\s*(#|$)/.test(text.slice(token.lastIndex, end));
   return isLastOnLine && !/^(---|\.\.\.)\s/m.test(text.slice(start, end)) ? end : -1;
+}
+
+/**
+ * The innermost bracket or quote of the value at `start` that is still open at `limit`. If the value
+ * is closed before that, `token.lastIndex` is its end.
+ */
+function findOpen(text: string, start: number, limit = text.length): number | undefined {
+  const open: number[] = [];
+  token.lastIndex = start;
+  do {
+    const found = token.exec(text);
+    if (found === null || found.index >= limit) break;
+    if (/^[[{]/.test(found[0])) open.push(found.index);
+    else if (/^[\]}]/.test(found[0])) open.pop();
+    else if (/^["']/.test(found[0])) token.lastIndex = afterQuote(text, token.lastIndex);
+    if (token.lastIndex === 0 || (token.lastIndex > limit && /^["']/.test(found[0])))
+      return found.index;
+  } while (open.length > 0);
+  return open.at(-1);
 }
 
 /** The offset after the quote that closes the one before `from`; 0 if there is none. */

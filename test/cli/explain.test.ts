@@ -200,7 +200,7 @@ spec: ${gpus(1)}
   });
 
   test.each([
-    ["kind: Job\nspec: [\n", "job.yaml: line 3: "],
+    ["kind: Job\nspec: [\n", "job.yaml: line 2: this [ is not closed"],
     ["kind: Service\nmetadata: { name: s }\n", "job.yaml: it contains no pods"],
     ["a: b\n", "job.yaml: expected Kubernetes objects, each with a kind"],
     [

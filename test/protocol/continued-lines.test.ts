@@ -32,12 +32,25 @@ test.each(texts)("%j is read as by kubectl", (text, value) => {
     expect(readDocuments(form)).toEqual({ ok: true, documents: [value, value] });
 });
 
-test.each(["a: [1,\nb: 2\nc: [3]", 'a: "x\nb: 2\nc: "y"', "a: 'x\nb: 2\n---\nc: y'"])(
-  "the missing end in %j is reported at the next line",
-  (text) => {
-    expect(readDocuments(`z: [\n]\n${text}`).message).toMatch(/^line 4: /);
-  },
-);
+test.each([
+  ["a: [1,\nb: 2\nc: [3]", "["],
+  ['a: "x\nb: 2\nc: "y"', '"'],
+  ["a: 'x\nb: 2\n---\nc: y'", "'"],
+  ["a: { b: [1], c: 2\nd: 3", "{"],
+  ['a: { b: "x }\nd: 3', '"'],
+  ['- { b: "* }\n- { b: "*" }', '"'],
+])("the missing end in %j is reported at its line", (text, mark) => {
+  const { message } = readDocuments(`${text.startsWith("-") ? "-" : "z:"} [\n]\n${text}`);
+  expect(message).toBe(`line 3: this ${mark} is not closed`);
+});
+
+test.each([
+  ['{\n "a": [\n  {"b": 1,\n  {"c": 2}\n ]\n}', "line 3: this { is not closed"],
+  ['{\n "a": "x,\n "b": "y"\n}', 'line 2: this " is not closed'],
+  ['{\n "a": "x"\n "b": "y"\n}', "line 3: missed comma between flow collection entries"],
+])("the outer brace of %j is not blamed", (text, message) => {
+  expect(readDocuments(text).message).toBe(message);
+});
 
 const queueFile = (resources) =>
   `partitions:\n- queues:\n  - name: a\n    resources:\n      ${resources}`;
@@ -55,6 +68,12 @@ test.each([
   ["max: {\n  vcore: 1,,\n}", 12],
 ])("an error in %j has its written position", (text, column) => {
   expect(decodeConfig(queueFile(text)).issues).toMatchObject([{ line: 6, column }]);
+});
+
+test("a queue file's missing brace has its position", () => {
+  expect(decodeConfig(queueFile("max: {vcore: 4\n  - name: b")).issues).toMatchObject([
+    { line: 5, column: 12, message: "this { is not closed" },
+  ]);
 });
 
 test("of a repeated key the last counts in a manifest, and a queue file is refused", () => {

@@ -55,12 +55,7 @@ function scalarOf({ text, quoted }: ScalarTree): unknown {
 
 /** The line of a path, or of its nearest existing ancestor. */
 function lineAt(tree: Tree, [key, ...rest]: Path): number | undefined {
-  const below = key === undefined ? undefined : childOf(tree, key);
-  return below && (lineAt(below, rest) ?? below.at?.line);
-}
-
-function childOf(tree: Tree, key: PropertyKey): Tree | undefined {
-  if (tree.kind === "list") return tree.items[Number(key)];
-  if (tree.kind === "map") return tree.fields.find((field) => field.key === key)?.value;
-  return undefined;
+  const field = tree.kind === "map" ? tree.fields.find((each) => each.key === key) : undefined;
+  const below = tree.kind === "list" ? tree.items[Number(key)] : field?.value;
+  return below && (lineAt(below, rest) ?? (field ?? below).at?.line);
 }

@@ -98,7 +98,7 @@ describe("after", () => {
   test("L-25 dependencies are counted before they are expanded", slow, () => {
     const joins = Array.from({ length: 11 }, (_, at) => `name: j${at}, members: 1, after: a`);
     expect(complaintWith(["name: a, count: 100000, members: 1", ...joins])).toBe(
-      "line 2: applications: wait for others 1100000 times in all, at most 1000000 are possible",
+      "line 1: applications: wait for others 1100000 times in all, at most 1000000 are possible",
     );
   });
 });

@@ -142,7 +142,7 @@ describe("L-25 samples stay within the limits", () => {
     const nodes = "nodes: [{ name: n, count: 100, capacity: { vcore: 100 } }]";
     const many = "name: a, count: 100000, size: { vcore: 1 }, runTime: 1m, members: [1, 20]";
     const said = complaintWith([many], nodes);
-    const [, wanted] = /^line 2: applications: want (\d+) members in all, at most/.exec(said) ?? [];
+    const [, wanted] = /^line 1: applications: want (\d+) members in all, at most/.exec(said) ?? [];
     expect(Number(wanted)).toBeGreaterThan(atMostInAll.members);
   });
 });

@@ -251,9 +251,9 @@ describe("an invalid scenario gives a one-line error with its location", () => {
       return !read.ok && read.message;
     });
     expect(messages).toEqual([
-      `line 17: applications: want 8000004 ${members}, at most 1000000 ${most}`,
-      `line 17: applications: want 100000012 ${members}, at most 1000000 ${most}`,
-      `line 14: nodes: are 100000010 in all, at most 100000 ${most}`,
+      `line 16: applications: want 8000004 ${members}, at most 1000000 ${most}`,
+      `line 16: applications: want 100000012 ${members}, at most 1000000 ${most}`,
+      `line 13: nodes: are 100000010 in all, at most 100000 ${most}`,
     ]);
   });
 
@@ -280,5 +280,11 @@ describe("an invalid scenario gives a one-line error with its location", () => {
     );
     const scenario = readScenario(levels.join("\n"));
     expect(scenario.ok ? "" : scenario.message).toContain("aliases expand to too many values");
+  });
+});
+
+test("a misspelt key above a block is reported in its own line", () => {
+  expect(readScenario(good.replace("nodes:", "nodse:"))).toMatchObject({
+    message: expect.stringMatching(/^line 13: nodse: /),
   });
 });
