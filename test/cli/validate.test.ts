@@ -1,8 +1,10 @@
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
+import { readQueueFiles } from "../../src/cli/input-files.js";
 import { ganger } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
+import { slow } from "../support/tiers.js";
 
 const folder = new Folder();
 const file = folder.file.bind(folder);
@@ -265,4 +267,35 @@ describe("a file with several ConfigMaps", () => {
     );
     expect(stdout).toContain("root.lab");
   });
+});
+
+test.each([
+  ["that are not used", (i: number) => `map-${i}`, 1],
+  ["with the same name", () => "yunikorn-configs", 20],
+])(
+  "compressed ConfigMaps %s are not all held in memory",
+  { ...slow, timeout: 120_000 },
+  (_, nameOf, count) => {
+    const binaryData = { "queues.yaml.gz": gzipSync("#".repeat(30 << 20)).toString("base64") };
+    const items = Array.from({ length: 20 }, (_, i) => ({
+      kind: "ConfigMap",
+      metadata: { name: nameOf(i) },
+      binaryData,
+    }));
+    const before = process.memoryUsage().heapUsed;
+    const reads = readQueueFiles(file("maps.json", JSON.stringify({ kind: "List", items })));
+    reads.next();
+    expect(process.memoryUsage().heapUsed - before).toBeLessThan(200e6);
+    expect(1 + [...reads].length).toBe(count);
+  },
+);
+
+test("errors do not repeat a ConfigMap's name of any length", () => {
+  const data = { "queues.yaml": "partitions: [{ name: default, queues: [{ name: a.b }] }]" };
+  const items = [{ kind: "ConfigMap", metadata: { name: "n".repeat(100_000) }, data }];
+  const { code, stdout } = ganger(
+    "validate",
+    file("long.json", JSON.stringify({ kind: "List", items })),
+  );
+  expect([code, stdout.length < 1000]).toEqual([1, true]);
 });

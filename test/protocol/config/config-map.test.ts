@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
 import { decodeConfigFile } from "../../../src/protocol/config/index.js";
-import { slow } from "../../support/tiers.js";
 
 const map = (data: string) => `kind: ConfigMap\ndata: ${data}\n`;
 const queues = "{queues.yaml: 'partitions: [{queues: [{name: a, submitacl: x}]}]'}";
@@ -39,11 +38,9 @@ test("syntax errors and duplicate keys of a ConfigMap are reported", () => {
   });
 });
 
-test("L-25 a queues.yaml behind a thousand other ConfigMaps is not looked for", slow, () => {
-  const behind = (others: number) =>
-    decodeConfigFile([...Array(others).fill(map("{other: x}")), map(queues)].join("---\n"));
-  expect(behind(999)).toMatchObject({ ok: true });
-  expect(behind(1000)).toMatchObject({ ok: false, issues: [{ line: 2 }] });
+test("a queues.yaml behind a thousand other ConfigMaps is found", () => {
+  const stream = [...Array(1001).fill(map("{other: x}")), map(queues)].join("---\n");
+  expect(decodeConfigFile(stream)).toMatchObject({ ok: true });
 });
 
 test.each([
