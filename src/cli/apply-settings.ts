@@ -74,6 +74,7 @@ function withCluster(
   const replaced = replaceNodes(workload, readNodes(nodes, workload));
   if (capacityOf(replaced) === 0) throw new UsageError(`these nodes have no '${resource}'`);
   const log = selectPeriod(loadWorkload({ ...spec.workload, nodes }, spec.seed), spec.workload);
+  if (!log.ok && spec.workload.nodes !== undefined) throw new UsageError(log.message);
   if (!log.ok) return { workload: replaced, warnings: [] };
   const prefix = `${spec.workload.file}: `;
   const warnings = (log.warnings ?? []).map((text) =>

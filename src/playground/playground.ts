@@ -201,8 +201,8 @@ export class Playground {
 
   private showError(message: string): void {
     const { log } = this.input;
-    // The reader proposes a mapping for a table that has none.
-    const [, columns] = /map it with --columns ([\w=,]*\w)/.exec(message) ?? [];
+    // The reader proposes a mapping for a table that has none. Any column left out follows a `;`.
+    const [, columns] = /map it with --columns '?([^';]+)'?$/.exec(message) ?? [];
     if (log && columns && log.options["columns"] === undefined)
       return this.edit({ log: { ...log, options: { ...log.options, columns } } }, 0);
     const [, file, line] = /^([^:]*):(?: line )?(\d+)/.exec(message) ?? [];

@@ -103,7 +103,7 @@ test.each([
   [
     "sacct without Submit",
     `JobID|Start|End|ReqTRES\n1|None|${one}|cpu=8\n2|${midnight}|${one}|cpu=2\n`,
-    [],
+    ["--columns=submit=Start"],
   ],
   [
     "sacct with only Eligible",

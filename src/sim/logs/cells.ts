@@ -3,7 +3,7 @@ import { readQuantity } from "../../kubernetes/objects/parsing/read-quantity.js"
 import { show } from "../scenario/messages.js";
 import type { Column } from "./columns.js";
 import type { Row, Table } from "./csv.js";
-import { type DateOrder, findDateOrder, parseDate } from "./dates.js";
+import { type DateOrder, findDateOrder, isCalendarTime, parseDate } from "./dates.js";
 import { InputError } from "./input-error.js";
 import { once } from "./job-log.js";
 import {
@@ -19,17 +19,15 @@ const unknown = /^(?:-1(?:\.0)?|-|unknown|none|null|nan|#?n\/a|\\N)$/i;
 /** Missing values of R, pandas and Slurm. These could also be the name of a user or team. */
 const unknownNumber = /^(?:NA|NaT|<NA>|INVALID)$/;
 
-/** The unit of a Unix timestamp that is at least this large. 1e11 seconds is the year 5138. */
-const epochUnits = [
-  [1e17, "ns"],
-  [1e14, "us"],
-  [1e11, "ms"],
-] as const;
+/** A date without separators, such as `20260131` or `20260131083000`, and its four parts. */
+const compactDate = /^((?:19[89]|20\d)\d)(0[1-9]|1[0-2])([0-3]\d)((?:[0-5]\d){0,3})(?:\.0+)?$/;
 
 /** The text of a cell; empty if the column is absent or the value is unknown. */
 export function textIn(row: Row, column: Column | undefined): string {
   if (column === undefined) return "";
   const text = column.index === -1 ? column.name : (row.fields[column.index] ?? "").trim();
+  if (column.twins?.some((at) => row.fields[at]?.trim() !== text))
+    throw new InputError(`two columns called ${show(column.name)} differ; rename one`, row.line);
   return unknown.test(text) ? "" : text;
 }
 
@@ -48,6 +46,9 @@ export function cellError(row: Row, column: Column, expected: string, remedy = "
  */
 export class Cells {
   readonly warnings = new Set<string>();
+  /** The columns in which a number had no unit, so that the default applied. */
+  readonly unitless = new Set<Column>();
+  private readonly hasSeconds = new Map<Column, boolean>();
   private readonly marks = new Map<Column, readonly DecimalMark[]>();
   private readonly orders = new Map<Column, readonly DateOrder[]>();
 
@@ -83,7 +84,7 @@ export class Cells {
     const value =
       number === undefined
         ? parseClock(text, column.unit || clockUnit)
-        : millisOf(Number(number), unit || column.unit);
+        : millisOf(Number(number), unit || this.unitOf(Number(number), column));
     if (value !== undefined) return value;
     const { field, name } = column;
     const remedy = /^\d+:\d\d$/.test(text)
@@ -93,13 +94,14 @@ export class Cells {
   }
 
   timestamp(row: Row, column: Column | undefined): Millis | undefined {
-    const text = valueIn(row, column);
-    if (column === undefined || text === "") return undefined;
+    if (column === undefined) return undefined;
+    const text = this.withSeparators(valueIn(row, column), column);
+    if (text === "") return undefined;
     const number = this.plain(text, row, column);
     const value =
       number === undefined
         ? parseDate(text, () => this.dateOrder(row, column))
-        : millisOf(Number(number), column.unit || this.epochUnit(Number(number), column));
+        : millisOf(Number(number), column.unit || this.epochUnit(Number(number), row, column));
     if (value !== undefined) return value;
     const expected = "seconds, or a date such as 2026-01-31 08:30:00";
     throw cellError(row, column, expected, unitRemedy(column));
@@ -111,7 +113,7 @@ export class Cells {
     if (text === "") return undefined;
     const [digits, unit] = splitUnit(text);
     const number = this.plain(digits, row, column) ?? digits;
-    const suffix = (unit || column.unit)
+    const suffix = (unit || this.unitOf(Number(number), column))
       .replace(/^([kmgtp]?)(i?)b$/i, (_, p: string, i: string) => p.toUpperCase() + (i && "i"))
       .replace(/^K$/, "k");
     const quantity = `${suffix !== "" && /e/i.test(number) ? Number(number) : number}${suffix}`;
@@ -130,16 +132,24 @@ export class Cells {
         this.evidence(column, (cell) => findDecimalMark(splitUnit(cell)[0])),
       );
       if (mark !== undefined && other === undefined) return mark;
-      if (!hasPoint) {
-        const remedy = `write ${text.replace(",", "")} or ${text.replace(",", ".")}`;
-        throw cellError(row, column, "an unambiguous number", remedy);
-      }
-      if (separator === ";") {
-        const remedy = "remove the points if they separate thousands";
-        this.warnings.add(`column ${show(column.name)} is read with decimal points; ${remedy}`);
-      }
-      return ".";
+      const remedy = `write ${text.replace(/[.,]/, "")}, or ${text}0 for a fraction`;
+      throw cellError(row, column, "an unambiguous number", remedy);
     });
+  }
+
+  private unitOf(value: number, column: Column): string {
+    if (value > 0 && column.unit === "" && column.index !== -1) this.unitless.add(column);
+    return column.unit;
+  }
+
+  /** `20260131` is a date, and not seconds, if all numbers in its column have that form. */
+  private withSeparators(text: string, column: Column): string {
+    const [, year, month, day, time] = compactDate.exec(text) ?? [];
+    if (time === undefined || column.unit !== "") return text;
+    const isOther = (cell: string) => /^[1-9][\d.]*$/.test(cell) && !compactDate.test(cell);
+    if (once(this.hasSeconds, column, () => this.evidence(column, isOther).includes(true)))
+      return text;
+    return `${year}-${month}-${day} ${time.padEnd(6, "0").match(/../g)?.join(":")}`;
   }
 
   private dateOrder(row: Row, column: Column): DateOrder {
@@ -169,16 +179,19 @@ export class Cells {
     return [...(own.size > 0 ? own : others)];
   }
 
-  private epochUnit(value: number, { field, name }: Column): string {
-    const unit = epochUnits.find(([least]) => value >= least)?.[1];
-    if (unit === undefined) return "";
+  /** 1e11 seconds is the year 5138. Only one smaller unit can give a calendar time. */
+  private epochUnit(value: number, row: Row, column: Column): string {
+    if (value < 1e11) return this.unitOf(value, column);
+    const { field, name } = column;
+    const unit = ["ms", "us", "ns"].find((each) => isCalendarTime(millisOf(value, each) ?? 0));
+    if (unit === undefined)
+      throw cellError(row, column, "seconds or a date", `add a unit, such as ${field}=${name}:ms`);
     const reading = `it is read as ${field}=${name}:${unit}`;
     this.warnings.add(`column "${name}" is too large for seconds; ${reading}`);
     return unit;
   }
 }
 
-/** The text of a number or date, with no-break spaces and full-width digits made plain. */
 /** The text of a cell that holds a number or a time; empty if the value is unknown. */
 export function valueIn(row: Row, column: Column | undefined): string {
   const text = textIn(row, column);

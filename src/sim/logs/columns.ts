@@ -7,6 +7,9 @@ const basicFields = "submit run start end id members queue user group priority".
 /** These name a resource instead if the nodes have a resource of that name. */
 const furtherFields = "limit wait nodes partition sortKey required preferred disruption".split(" ");
 
+/** Every field of a job. Any other name in a mapping is a resource. */
+export const jobFields: readonly string[] = [...basicFields, ...furtherFields];
+
 /** Maps each job field or resource to a column (`NAME` or `NAME:UNIT`) or to a constant. */
 export type Columns = ReadonlyMap<string, string>;
 
@@ -19,6 +22,8 @@ export interface Column {
   /** -1 for a constant. */
   readonly index: number;
   readonly unit: string;
+  /** The indexes of further columns with the same name. */
+  readonly twins?: readonly number[];
 }
 
 /** Parses a column mapping such as `submit=timestamp,run=minutes:m,gpu=1`. Never throws. */
@@ -79,9 +84,11 @@ export function getColumn(header: Row, field: string, source: string): Column {
 /** The first of these columns that a header has. Case matters only between similar names. */
 export function findColumn({ fields }: Row, ...names: readonly string[]): Column | undefined {
   for (const name of names) {
-    const exact = fields.indexOf(name);
-    const index = exact === -1 ? fields.map(foldName).indexOf(foldName(name)) : exact;
-    if (index !== -1) return { field: name, name, index, unit: "" };
+    const fold = fields.includes(name) ? String : foldName;
+    const [index, ...twins] = [...fields.keys()].filter(
+      (at) => fold(fields[at] ?? "") === fold(name),
+    );
+    if (index !== undefined) return { field: name, name, index, unit: "", twins };
   }
   return undefined;
 }

@@ -14,6 +14,8 @@ export interface Table {
   readonly header: Row;
   /** Empty if the fields are not delimited. */
   readonly separator: string;
+  /** The lines of a delimited table, from its header on. */
+  readonly text?: string;
   /** Visits the rows below the header that are not blank. May be called again, also by `visit`. */
   forEachRow(visit: (row: Row) => void): void;
 }
@@ -28,6 +30,8 @@ export interface HeaderLine extends Row {
 const separators = [",", ";", "\t", "|"] as const;
 /** The header must be within this many lines and characters of the start. */
 const headerWithin = Object.freeze({ lines: 50, characters: 65_536 });
+/** That limit, for error messages. */
+export const headerRule: string = `a header must be within the first ${headerWithin.lines} lines`;
 const maxRowBytes = 2 ** 20;
 
 /**
@@ -96,7 +100,14 @@ export function openTable(
   if (found === undefined) throw new InputError("is empty; expected a header and one row per job");
   const whole = normalizeLines(text);
   const { line, separator, ruler } = found;
-  const body = whole.slice(whole.split("\n", line - 1).join("").length + line - 1);
+  const above = whole.split("\n", line - 1);
+  const at = above.findIndex((content) => holdsData(content, found));
+  if (at >= 0) {
+    const remedy =
+      "put the header first, join only exports with the same columns, or delete titles";
+    throw new InputError(`has data above the header in line ${line}; ${remedy}`, at + 1);
+  }
+  const body = whole.slice(above.join("").length + line - 1);
   if (ruler !== undefined) return openFixedWidth(body, found, ruler);
   const quote = quoting === "csv" || body.startsWith('"');
   let header: Row = found;
@@ -106,8 +117,17 @@ export function openTable(
   return {
     header,
     separator,
+    text: body,
     forEachRow: (visit) => parseRows(body, found, { quote }, (r) => r.line > line && visit(r)),
   };
+}
+
+/** Whether a line is a row rather than a title, which has few numbers and fills few columns. */
+function holdsData(line: string, { separator, fields }: HeaderLine): boolean {
+  if (line.startsWith("#") || (separator === "" && !/^ *\d/.test(line))) return false;
+  const cells = line.split(separator || " ").filter((cell) => /[^\s"]/.test(cell));
+  const numbers = cells.filter((cell) => /^[\s"]*\d/.test(cell)).length;
+  return numbers >= (cells.length < fields.length ? 3 : 2);
 }
 
 const unclosedQuote = 'a quote is not closed; close it, or write "" for a quote in a quoted field';

@@ -35,6 +35,11 @@ export function parseDate(text: string, order: () => DateOrder): Millis | undefi
   return day + (hour * 60 + Number(minutes) - offset) * 60_000 + millis;
 }
 
+/** Whether a timestamp is in the years 1980 to 2199. Others are offsets, not calendar times. */
+export function isCalendarTime(at: Millis): boolean {
+  return at >= Date.UTC(1980, 0) && at < Date.UTC(2200, 0);
+}
+
 /** The order that a date proves by a number above 12, or implies by its dots. */
 export function findDateOrder(text: string): DateOrder | undefined {
   const [, first, mark, second] = yearLast.exec(text) ?? [];

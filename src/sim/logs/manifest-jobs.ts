@@ -10,12 +10,14 @@ import { priorityClassKey } from "../../kubernetes/exports/local-queues.js";
 import { OfflineCluster } from "../../kubernetes/exports/offline-cluster.js";
 import type { KubernetesObject } from "../../kubernetes/exports/read-objects.js";
 import { isWork } from "../../kubernetes/exports/workloads/controllers.js";
+import { replicatedJobKey } from "../../kubernetes/exports/workloads/job-set.js";
 import { kueueQueueKey } from "../../kubernetes/exports/workloads/pod-groups.js";
 import { findController } from "../../kubernetes/objects/parsing/object-meta.js";
 import type { Report } from "../../kubernetes/objects/parsing/read-amounts.js";
 import type { PodFacts } from "../../kubernetes/objects/pods/read-pod.js";
 import { planSubmission } from "../../kubernetes/reconcile/submission.js";
 import { plural, type RowTally } from "../row-account.js";
+import { longest } from "../scenario/scalars.js";
 import type { Job } from "../workload.js";
 import type { LogFault } from "./input-error.js";
 import { UniqueNames } from "./job-log.js";
@@ -146,7 +148,8 @@ function podsOf(
     }
     const planned = cluster.plan([asCreated(object, reused.take(key).slice(key.length))]);
     const parallel = planned.ok ? planned.pods.flat().length : 1;
-    const times = history.timesOf(object, parallel) ?? timesOf(object, runTime);
+    const recorded = history.timesOf(object, parallel);
+    const times = recorded ?? timesOf(object, runTime);
     if (times === undefined) return { message: `${name} has no run time; add --run-time` };
     if (typeof times === "string") {
       tally.skip(times, name);
@@ -163,7 +166,10 @@ function podsOf(
     for (const warning of planned.warnings) if (!aboutAdmission.test(warning)) warn(warning);
     const local = optional(kueueQueueKey, metadata.labels?.[kueueQueueKey] || undefined);
     for (const { uid, labels } of planned.pods.flat()) {
-      timesByPod.set(uid, times);
+      const isReplica = kind === "JobSet" && recorded === undefined;
+      const own = (isReplica && timesOf(object, runTime, labels[replicatedJobKey])) || times;
+      if (own.runsForMs > longest) return { message: `${name} runs for more than 10000 days` };
+      timesByPod.set(uid, own);
       const priorityClass = metadata.labels?.[priorityClassKey] || labels[priorityClassKey];
       kueueTags.set(uid, { ...local, ...optional(priorityClassKey, priorityClass || undefined) });
     }

@@ -1,8 +1,11 @@
+import { renderTaint } from "../../constraints/taints.js";
+import { optional } from "../../core/base/optional.js";
 import { plus, resourcesOf } from "../../core/model/resources/resources.js";
 import { type KubernetesObject, readObjects } from "../../kubernetes/exports/read-objects.js";
 import { readNode } from "../../kubernetes/objects/read-node.js";
 import type { NodePlan } from "../workload.js";
 import type { LogFault } from "./input-error.js";
+import { taintsKey } from "./taints.js";
 
 /** Reads the output of `kubectl get nodes -o yaml`. Never throws. */
 export function readNodes(text: string): readonly NodePlan[] | LogFault {
@@ -18,10 +21,13 @@ export function nodesIn(objects: readonly KubernetesObject[]): readonly NodePlan
     .filter(({ kind }) => kind === "Node")
     .map(readNode)
     .filter(({ isSchedulable }) => isSchedulable)
-    .map(({ name, allocatable, labels }) => ({
+    .map(({ name, allocatable, labels, taints }) => ({
       id: name,
       capacity: allocatable,
-      attributes: labels,
+      attributes: {
+        ...labels,
+        ...optional(taintsKey, taints.map(renderTaint).join() || undefined),
+      },
     }));
 }
 

@@ -28,7 +28,7 @@ export function runsOf(
   const { submission } = app;
   const runOf = (part: readonly Times[], members: Members["members"]): ApplicationRun => {
     const times = part.reduce((a, b) => together(a, b));
-    const runTimeOf = (uid: string) => ((isRecorded && timesByPod.get(uid)) || times).runsForMs;
+    const runTimeOf = (uid: string) => (timesByPod.get(uid) ?? times).runsForMs;
     return { times, groups: groupsOf({ submission, members }, runTimeOf) };
   };
   // Every part would repeat the members that a gang announces.

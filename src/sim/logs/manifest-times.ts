@@ -17,11 +17,32 @@ export function createdAt({ metadata }: KubernetesObject): Millis {
   return Date.parse(String(metadata?.creationTimestamp)) || 0;
 }
 
-/** The times of an object's pods; undefined without `runTime` or a deadline. */
-export function timesOf(object: KubernetesObject, runTime: Millis | undefined): Times | undefined {
-  const limits = [...deadlinesIn(object.spec), ...(runTime === undefined ? [] : [runTime])];
-  if (limits.length === 0) return undefined;
-  return { submitAt: createdAt(object), runsForMs: Math.max(1, Math.min(...limits)) };
+/** The fields of a Job or JobSet that decide how long its pods run. */
+interface TimedSpec {
+  readonly activeDeadlineSeconds?: number;
+  readonly completions?: number;
+  readonly parallelism?: number;
+  readonly replicatedJobs?: readonly { name?: string; template?: { spec?: TimedSpec } }[];
+}
+
+/**
+ * The times of an object's pods; undefined without `runTime` or a deadline. The parallel pods of a
+ * Job share all its completions, which preserves the resource hours.
+ *
+ * @param jobName  selects a replicated Job of a valid JobSet
+ */
+export function timesOf(
+  object: KubernetesObject,
+  runTime: Millis = Infinity,
+  jobName?: string,
+): Times | undefined {
+  const whole = (object.spec ?? {}) as TimedSpec;
+  const job = jobName && whole.replicatedJobs?.find(({ name }) => name === jobName)?.template?.spec;
+  const { activeDeadlineSeconds, completions = 1, parallelism = 1, ...rest } = job || whole;
+  const rounds = Math.max(1, completions / (parallelism || 1) || 1);
+  const total = Math.round(rounds * Math.min(runTime, ...deadlinesIn(rest)));
+  const runsForMs = Math.max(1, Math.min(total, ...deadlinesIn({ activeDeadlineSeconds })));
+  return runsForMs === Infinity ? undefined : { submitAt: createdAt(object), runsForMs };
 }
 
 /** The times of two objects whose pods are one application. */

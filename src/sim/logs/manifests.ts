@@ -17,6 +17,7 @@ import { catchInputError } from "./input-error.js";
 import { jobsIn } from "./manifest-jobs.js";
 import { nodesIn, withPods } from "./manifest-nodes.js";
 import { missingNodes } from "./nodes.js";
+import { withTaints } from "./taints.js";
 import { withAccount } from "./workload-of-log.js";
 
 /** The options of `readManifests`. */
@@ -41,17 +42,21 @@ export function isManifest(text: string): boolean {
 export function readManifests(text: string, options: ManifestOptions = {}): WorkloadRead {
   const read = readObjects(text);
   if (!read.ok) return read;
-  const nodes = withPods(options.nodes ?? nodesIn(read.objects));
-  if (nodes.length === 0) return refuse(missingNodes("4xvcore=64,memory=256Gi"));
+  const given = withPods(options.nodes ?? nodesIn(read.objects));
+  if (given.length === 0) return refuse(missingNodes("4xvcore=64,memory=256Gi"));
   const warnings: string[] = [];
   const config = withTopologyLevels(defaultConfig(), options.topologyLevels);
   const tally = new RowTally();
   const all = jobsIn(read.objects, config, options.runTime, (text) => warnings.push(text), tally);
   if ("message" in all) return refuse(all.message);
+  const confined = catchInputError(() => withTaints(all, given));
+  if ("message" in confined) return confined;
+  const { nodes } = confined;
+  warnings.unshift(...confined.warnings);
   const resource = mainResource(typesOn(nodes));
   const startAt = all[0]?.submitAt ?? 0;
   const calendar = startAt > 0 && { calendarStartAt: startAt };
-  const jobs = keepFitting(all, nodes, resource, tally).map((job) => ({
+  const jobs = keepFitting(confined.jobs, nodes, resource, tally).map((job) => ({
     ...job,
     submitAt: job.submitAt - startAt,
   }));

@@ -4,10 +4,12 @@ import { amountOf, type Resources } from "../../core/model/resources/resources.j
 import { clusterCapacityOf } from "../fit.js";
 import { show } from "../scenario/messages.js";
 import { type MemberPlan, modelLabel, type NodePlan, type Workload } from "../workload.js";
+import { InputError } from "./input-error.js";
 import { type LoggedJob, once } from "./job-log.js";
 import { Packer } from "./packer.js";
 
 const prefix = "slurm-partition/";
+const remedy = "define each partition in slurm.conf, or as in --nodes 4xvcore=64,partition=NAME";
 const modelLabels = [modelLabel, "nvidia.com/gpu.product"];
 
 /** A partition's name as a table's reader spells it. */
@@ -111,6 +113,9 @@ export class Partitions {
     const list = partition ?? queue;
     const whole = once(this.packers, list, () => {
       const allowed = this.nodesOf(list);
+      const isPartitioned = this.nodes.every((node) => partitionsOf(node).length > 0);
+      if (allowed.length === 0 && partition !== undefined && isPartitioned)
+        throw new InputError(`the partition ${show(list)} has no nodes; ${remedy}`, job.line);
       if (allowed.length === 0 && (partition !== undefined || this.members.size > 0))
         this.unknown.add(list);
       const isAnywhere = allowed.length === 0 || allowed.length === this.nodes.length;
@@ -149,7 +154,6 @@ export class Partitions {
       this.members.size > 0 || (size > 1 && clusterCapacityOf(this.nodes).kinds.length > 1);
     if (size === 0 || !matters) return [];
     const names = [...this.unknown].slice(0, 10).map(show).join(", ");
-    const remedy = "define them in slurm.conf, or as in --nodes 4xvcore=64,partition=NAME";
     return [`jobs may use any node, because these partitions have no nodes: ${names}; ${remedy}`];
   }
 }

@@ -1,10 +1,12 @@
+import { shellWord } from "../../protocol/shell-word.js";
 import { show } from "../scenario/messages.js";
-import { type Columns, findColumn } from "./columns.js";
-import { findHeader, foldName, openTable, type Row } from "./csv.js";
+import { splitName } from "./column-units.js";
+import { type Columns, jobFields } from "./columns.js";
+import { findHeader, foldName, headerRule, openTable, type Row } from "./csv.js";
 import { InputError } from "./input-error.js";
 
-/** Common column names of each field, best first. */
-const commonNames = Object.entries({
+/** Common column names of each field, best first. The other fields go by their own names. */
+const commonNames: Readonly<Record<string, string>> = {
   submit: "submit submit_time submitted submitted_at submission_time created created_at timestamp",
   start: "start start_time started started_at",
   end: "end end_time ended_at finished finished_at",
@@ -12,40 +14,43 @@ const commonNames = Object.entries({
   wait: "wait wait_time waittime waiting_time queue_wait queue_time queued_wait",
   limit: "limit time_limit timelimit wallclock_req wall_time walltime wallclock requested_time",
   gpu: "gpu gpus gpu_num num_gpu num_gpus gpu_count",
-  vcore: "cpu cpus cores processors cpu_num num_cpus",
+  vcore: "vcore vcores cpu cpus cores processors cpu_num num_cpus num_cores ncpus cpu_count",
+  memory: "memory mem ram",
+  nodes: "nodes num_nodes node_num nnodes node_count",
   queue: "queue team project account vc",
-  user: "user username",
-}).map(([field, names]) => [field, withVariants(field, names.split(" "))] as const);
+  user: "user username user_name",
+  id: "job_id jobid id",
+  sortKey: "sort_key sortkey",
+};
 
-/** Requests also appear as in `gpus_req` or `alloc_cpus`, and durations as in `wait_s`. */
-function withVariants(field: string, names: readonly string[]): string[] {
-  const words = [
-    ...(["gpu", "vcore", "limit"].includes(field)
-      ? ["req", "requested", "alloc", "allocated"]
-      : []),
-    ...(["run", "wait", "limit"].includes(field) ? ["s", "sec", "seconds"] : []),
-  ];
-  return names.concat(...words.flatMap((w) => names.map((it) => [`${it}_${w}`, `${w}_${it}`])));
+/** The name of the column that most likely holds a field, in any spelling and with any unit. */
+export function guessColumn({ fields }: Row, field: string): string | undefined {
+  const isRequest = ["gpu", "vcore", "memory", "nodes", "limit"].includes(field);
+  const words = isRequest ? ["req", "requested", "alloc", "allocated"] : [];
+  const names = (commonNames[field] ?? field).split(" ");
+  const variants = words.flatMap((w) => names.flatMap((it) => [`${it}_${w}`, `${w}_${it}`]));
+  // A mapping cannot name a column that has a comma.
+  const bare = fields.map((name) => (name.includes(",") ? "" : splitName(field, name)[0]));
+  return fields[bare.indexOf([...names, ...variants].find((name) => bare.includes(name)) ?? ",")];
 }
 
 /** Warns of recorded waits and limits that a mapping leaves out, since no error would show that. */
 export function warnOfUnmapped(header: Row, columns: Columns): string[] {
   const used = new Set([...columns.values()].map((source) => foldName(source.split(":")[0] ?? "")));
-  return commonNames.flatMap(([field, names]) => {
-    const matters = field === "limit" || (field === "wait" && !columns.has("start"));
-    const name = findColumn(header, ...names.filter((each) => !used.has(each)))?.name;
+  const fields = header.fields.filter((name) => !used.has(foldName(name)));
+  return (columns.has("start") ? ["limit"] : ["wait", "limit"]).flatMap((field) => {
+    const name = guessColumn({ ...header, fields }, field);
     const advice = `the column ${name} is not read; to use it, add ${field}=${name} to --columns`;
-    return matters && name && !columns.has(field) ? advice : [];
+    return name && !columns.has(field) ? advice : [];
   });
 }
 
-/** The error for a table without a mapping: it lists the columns and proposes one. */
+/** The error for a table without a mapping: it proposes one, and lists the other columns. */
 export function unmappedTableError(text: string): InputError {
-  const expected = commonNames.flatMap(([, names]) => names);
+  const expected = Object.values(commonNames).flatMap((names) => names.split(" "));
   const { header, separator } = openTable(text, findHeader(text, expected));
-  const found = new Map(
-    commonNames.map(([field, names]) => [field, findColumn(header, ...names)?.name]),
-  );
+  const fields = [...Object.keys(commonNames), ...jobFields];
+  const found = new Map(fields.map((field) => [field, guessColumn(header, field)]));
   const isRequired = (field: string): boolean =>
     field === "submit" ||
     (field === "run" && !(found.get("start") && found.get("end"))) ||
@@ -53,10 +58,13 @@ export function unmappedTableError(text: string): InputError {
   const pairs = [...found].flatMap(([field, name]) =>
     name || isRequired(field) ? `${field}=${name ?? "COLUMN"}` : [],
   );
-  const slurm = separator === "|" ? ", or run sacct without --noheader" : "";
-  const columns = header.fields.filter(Boolean).slice(0, 40).map(show).join(", ");
-  return new InputError(
-    `unknown header; map it with --columns ${pairs.join(",")}${slurm}; its columns are ${columns}`,
-    header.line,
-  );
+  const used = [...found.values()].filter(Boolean);
+  const others = header.fields.filter((name) => name !== "" && !used.includes(name)).slice(0, 40);
+  const parts = [
+    `unknown header; map it with --columns ${shellWord(pairs.join(","))}`,
+    others.length > 0 && `that leaves out ${others.map(show).join(", ")}`,
+    used.length === 0 &&
+      headerRule + (separator === "|" ? ", so run sacct without --noheader" : ""),
+  ];
+  return new InputError(parts.filter(Boolean).join("; "), header.line);
 }

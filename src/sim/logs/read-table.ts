@@ -1,8 +1,8 @@
 import type { Millis } from "../../core/base/time.js";
 import type { NodePlan } from "../workload.js";
 import type { WorkloadRead } from "../workload-read.js";
-import { type Columns, expectedNames, findMissingField } from "./columns.js";
-import { findHeader, openTable } from "./csv.js";
+import { type Columns, expectedNames, findColumn, findMissingField } from "./columns.js";
+import { findHeader, headerRule, openTable } from "./csv.js";
 import { catchInputError, InputError } from "./input-error.js";
 import type { JobLog } from "./job-log.js";
 import { missingNodes } from "./nodes.js";
@@ -64,7 +64,12 @@ function readMapped(text: string, columns: Columns, nodes: readonly NodePlan[]):
   const table = openTable(text, findHeader(text, expectedNames(columns)));
   const missing = findMissingField(columns);
   if (missing !== undefined) throw new InputError(`--columns: ${missing}`);
+  const [names, { header }] = [expectedNames(columns), table];
+  if (names.length > 0 && findColumn(header, ...names) === undefined) {
+    const found = header.fields.join(", ").slice(0, 1000);
+    throw new InputError(`has no column that --columns names, only ${found}; ${headerRule}`);
+  }
   if (nodes.length === 0) throw new InputError(missingNodes("64xgpu=8,memory=512Gi"));
   const log = new TableJobs(table, columns, nodes).read("jobs of a table");
-  return { ...log, warnings: [...log.warnings, ...warnOfUnmapped(table.header, columns)] };
+  return { ...log, warnings: [...log.warnings, ...warnOfUnmapped(header, columns)] };
 }

@@ -14,6 +14,7 @@ import { catchInputError } from "./input-error.js";
 import { keepFitting } from "./manifests.js";
 import { jobsOf, type RecordedJobs } from "./recorded-jobs.js";
 import type { RecordedPod } from "./recorded-pods.js";
+import { avoiding, taintsKey } from "./taints.js";
 import { withAccount } from "./workload-of-log.js";
 
 /** What a replay of a Kubernetes recording has found. */
@@ -26,9 +27,6 @@ export interface Replayed {
   /** Whether the queues were reloaded with another file. */
   readonly hasReloads: boolean;
 }
-
-/** The simulator knows no taints, so each set of them becomes a value of this node label. */
-const taintsKey = "ganger/taints";
 
 /** The jobs of a recording, with the queues and nodes that the cluster had at its end. */
 export function workloadOfRecording(replayed: Replayed): WorkloadRead {
@@ -115,22 +113,4 @@ function tolerates(constraints: Constraints | null | undefined, taints: readonly
 function planOf({ id, total, occupied, attributes }: Node, taints: string): NodePlan {
   const capacity = excessOf(total, occupied);
   return { id, capacity, attributes: { ...attributes, [taintsKey]: taints } };
-}
-
-function avoiding(constraints: Constraints, values: readonly string[]): Constraints {
-  if (values.length === 0) return constraints;
-  const { affinity } = constraints;
-  const required = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
-  const nodeSelectorTerms = (required?.nodeSelectorTerms ?? [{}]).map((term) => ({
-    ...term,
-    matchExpressions: [
-      ...(term.matchExpressions ?? []),
-      { key: taintsKey, operator: "NotIn", values },
-    ],
-  }));
-  const nodeAffinity = {
-    ...affinity?.nodeAffinity,
-    requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms },
-  };
-  return { ...constraints, affinity: { ...affinity, nodeAffinity } };
 }

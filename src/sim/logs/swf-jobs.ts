@@ -54,6 +54,11 @@ export class SwfJobs {
       this.tally.skip(ran < 0 ? "no-run-time" : "no-resources", line);
       return;
     }
+    // Cancelled while it was pending.
+    if (status === 5 && ran === 0) {
+      this.tally.skip("never-started", line);
+      return;
+    }
     const user = read("user");
     const group = read("group");
     const after = precedenceOf(read("precedingJob"), read("thinkTime"));

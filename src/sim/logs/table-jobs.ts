@@ -6,9 +6,11 @@ import { findSynonym, typesOn } from "../main-resource.js";
 import { RowTally, type SkipReason } from "../row-account.js";
 import type { NodePlan } from "../workload.js";
 import { Cells, cellError, textIn, valueIn } from "./cells.js";
-import { type Column, type Columns, getColumn, resourcesIn } from "./columns.js";
+import { checkUnit, isSerialDate } from "./column-units.js";
+import { type Column, type Columns, findColumn, getColumn, resourcesIn } from "./columns.js";
 import type { Row, Table } from "./csv.js";
-import { forEachDataRow } from "./data-rows.js";
+import { forEachDataRow, hasMoreRows } from "./data-rows.js";
+import { isCalendarTime } from "./dates.js";
 import { gpuModelReader } from "./gpu-models.js";
 import { InputError } from "./input-error.js";
 import {
@@ -21,12 +23,10 @@ import {
   unknownUser,
 } from "./job-log.js";
 import { isPath } from "./leaf-queues.js";
-import { isSerialDate, warnOfUnits } from "./unit-warnings.js";
+import { guessColumn } from "./propose-columns.js";
 
 const day = 86_400_000;
 const spreadsheetEpoch = Date.UTC(1899, 11, 30);
-/** Timestamps outside these years are offsets, not calendar times. */
-const calendar = Object.freeze({ from: Date.UTC(1980, 0), to: Date.UTC(2200, 0) });
 const textFields = ["id", "queue", "user", "group", "partition", "required", "preferred"];
 
 type Request = Pick<LoggedJob, "size" | "roundedUpBy">;
@@ -48,7 +48,9 @@ export class TableJobs {
   private logStartAt = Infinity;
   private logEndAt = 0;
   private readonly queueSpellings = new Map<string, string>();
-  private firstRow: Row | undefined;
+  /** The column of job IDs, even if it is not mapped. */
+  protected readonly id: Column | undefined;
+  private lastJobID = "";
   private readonly names = new Map<string, string>();
   private readonly users = new Map<string, string>();
   private readonly groups = new Map<string, readonly string[]>();
@@ -69,21 +71,30 @@ export class TableJobs {
       all.filter(({ field }) => !textFields.includes(field)),
     );
     for (const column of all) {
-      const { field, name, index } = column;
+      const { field } = column;
       const unmapped = types.includes(field) ? [] : types.filter((type) => !columns.has(type));
       if (!resources.includes(field)) this.fields.set(field, column);
       else this.resources.push([findSynonym(field, unmapped) ?? field, column]);
-      if (table.header.fields.lastIndexOf(name) > index) {
-        this.cells.warnings.add(`several columns are called "${name}"; the first is used`);
-      }
     }
+    // A job that needs cores, memory or GPUs which the nodes lack is skipped as too large.
+    const known = [...types, "vcore", "memory", "gpu"];
+    const [unknown] = this.resources.find(([type]) => !known.includes(type)) ?? [];
+    if (unknown !== undefined) {
+      const remedy = `leave it out, or add it to the nodes, which have ${types.join(", ")}`;
+      throw new InputError(`--columns: ${unknown} is neither a field nor a resource; ${remedy}`);
+    }
+    const guessed = guessColumn(table.header, "id") ?? "JobID";
+    const slurmID = findColumn(table.header, "JobID", "JobIDRaw");
+    this.id = slurmID ?? this.fields.get("id") ?? findColumn(table.header, guessed);
   }
 
   /** Reads all rows. */
   read(title: string): JobLog {
     const { jobs, tally } = this;
+    if (hasMoreRows(this.table, maxJobs, (row) => this.isSurelyJob(row)))
+      throw new InputError(tooManyJobs);
     forEachDataRow(this.table, tally, (row) => {
-      const reason = this.add(row);
+      const reason = this.isStep(row) ? "step" : this.add(row);
       if (reason !== undefined) tally.skip(reason, row.line);
       if (jobs.length > maxJobs) throw new InputError(tooManyJobs);
     });
@@ -92,7 +103,9 @@ export class TableJobs {
       jobs[index] = { ...job, runsForMs: this.logEndAt - startAt, isRunning: true };
     }
     this.startOlderJobs();
-    const warnings = [...this.cells.warnings, ...warnOfUnits(this.unitless(), jobs, this.nodes)];
+    const submitUnit = this.fields.get("submit")?.unit ?? "";
+    for (const column of this.cells.unitless) checkUnit(column, submitUnit, jobs, this.nodes);
+    const warnings = [...this.cells.warnings];
     const respelled = [...this.users].filter(([text, name]) => !name.endsWith(text));
     const users = new Map(respelled.map(([text, name]) => [name, text.normalize()]));
     const spellings = { queues: this.queueSpellings, users };
@@ -107,6 +120,22 @@ export class TableJobs {
       const runsForMs = Math.max(0, (endAt ?? this.logEndAt) - submitAt);
       jobs[index] = { ...job, submitAt, runsForMs, isOlder: true };
     }
+  }
+
+  /** Slurm's steps, `501.batch` or `501.0` below `501`, are also in tables made from its output. */
+  protected isStep(row: Row): boolean {
+    const id = textIn(row, this.id);
+    const [, job, name] = /^(\d[\d_+]*)\.(?:(batch|extern|interactive)|\d+)$/.exec(id) ?? [];
+    if (job === undefined) this.lastJobID = id;
+    return name !== undefined || job === this.lastJobID;
+  }
+
+  /** A quick test that parses no cell, and may miss some jobs. */
+  protected isSurelyJob(row: Row): boolean {
+    const [start, run] = [this.fields.get("start"), this.fields.get("run")];
+    const isSet = (column?: Column) => /^(?!.*\b1970-).*[1-9]/.test(textIn(row, column));
+    const hasRun = start ? isSet(run) || isSet(start) : /\d/.test(textIn(row, run));
+    return !this.isStep(row) && hasRun && this.resources.some(([, column]) => isSet(column));
   }
 
   /** Adds the job of a row, or returns why it has none. */
@@ -127,7 +156,6 @@ export class TableJobs {
     if (isOlder) this.older.set(this.jobs.length, endAt);
     else if (runsForMs === undefined) this.unfinished.set(this.jobs.length, startAt ?? submitAt);
     const waitedMs = startAt === undefined || startAt < submitAt ? undefined : startAt - submitAt;
-    if (!isOlder) this.firstRow ??= row;
     const queue = this.queueIn(row);
     if (!this.queueSpellings.has(queue) && !isPath(queue))
       this.queueSpellings.set(queue, textIn(row, fields.get("queue")).normalize());
@@ -216,7 +244,7 @@ export class TableJobs {
     const at = this.cells.timestamp(row, this.fields.get(field));
     if (at === undefined || at >= day) return at;
     const submitAt = this.cells.timestamp(row, this.fields.get("submit")) ?? 0;
-    return submitAt >= calendar.from ? undefined : at;
+    return isCalendarTime(submitAt) ? undefined : at;
   }
 
   private runTimeIn(row: Row, startAt: Millis | undefined): Millis | undefined {
@@ -269,23 +297,11 @@ export class TableJobs {
     });
   }
 
-  /** The columns that are read in a default unit, judged by the first job. */
-  private unitless(): Column[] {
-    const { firstRow: row } = this;
-    return [...this.fields.values(), ...this.resources.map(([, column]) => column)].filter(
-      (column) =>
-        row !== undefined &&
-        column.index !== -1 &&
-        column.unit === "" &&
-        /^\d{1,11}(?:[.,]\d+)?$/.test(textIn(row, column)),
-    );
-  }
-
   private originAt(): Millis | undefined {
     const submitAt = this.jobs[0]?.submitAt ?? 0;
     const isInDays = this.fields.get("submit")?.unit === "d";
     if (isInDays && isSerialDate(submitAt / day)) return spreadsheetEpoch;
-    return submitAt >= calendar.from && submitAt < calendar.to ? 0 : undefined;
+    return isCalendarTime(submitAt) ? 0 : undefined;
   }
 }
 

@@ -64,7 +64,7 @@ test.each([
 test("another row decides between a decimal mark and a thousands separator", () => {
   expect(runTimes(["1,200", "1.200", "2,5"])).toEqual([1200, 1_200_000, 2500]);
   expect(runTimes(["1,200", "1.200", "2.5"])).toEqual([1_200_000, 1200, 2500]);
-  expect(() => runTimes(["1,200"])).toThrow(/line 2: .*column "r".*write 1200 or 1\.200/);
+  expect(() => runTimes(["1,200"])).toThrow(/line 2: .*column "r".*write 1200, or 1,2000 /);
   expect(() => runTimes(["1:30"])).toThrow("run=r:h for HH:MM");
 });
 
@@ -117,12 +117,4 @@ test("limits, waits and node counts have columns, unless the nodes have such a r
   ]);
   const { jobs } = readLog(text, "submit=s,run=1,nodes=n", "1xnodes=4");
   expect(jobs[0]?.groups[0]?.size).toEqual({ nodes: 3 });
-});
-
-test("a column whose name has a unit gets a warning until the mapping has one", () => {
-  const text = "s,runtime_minutes\n0,5";
-  expect(readLog(text, "submit=s,run=runtime_minutes,gpu=1").warnings.join()).toContain(
-    "run=runtime_minutes:m",
-  );
-  expect(readLog(text, "submit=s,run=runtime_minutes:m,gpu=1").warnings).toEqual([]);
 });

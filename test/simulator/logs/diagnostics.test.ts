@@ -55,14 +55,14 @@ test("names are shown with composed accents", () => {
 });
 
 test.each([
-  [",job,created,seconds,gpus\n0,1,17,36,8\n", "submit=created,run=seconds,gpu=gpus; its columns"],
+  [",job,created,seconds,gpus\n0,1,17,36,8\n", "submit=created,run=seconds,gpu=gpus; that leaves"],
   [
     "wallclock_req,processors_req,gpus_req,submit_time,run_time\n1,2,3,4,5\n",
-    "submit=submit_time,run=run_time,limit=wallclock_req,gpu=gpus_req,vcore=processors_req;",
+    "submit=submit_time,run=run_time,limit=wallclock_req,gpu=gpus_req,vcore=processors_req",
   ],
-  ["created,seconds,requested_gpus\n1,2,3\n", "submit=created,run=seconds,gpu=requested_gpus;"],
-  [",a,b\n0,1,2\n", 'submit=COLUMN,run=COLUMN,gpu=COLUMN; its columns are "a", "b"'],
-  ["Submitted;;Start;End;CPUs\n1;2;3;4;5\n", "submit=submitted,start=start,end=end,vcore=cpus"],
+  ["created,seconds,requested_gpus\n1,2,3\n", "submit=created,run=seconds,gpu=requested_gpus"],
+  [",a,b\n0,1,2\n", 'submit=COLUMN,run=COLUMN,gpu=COLUMN; that leaves out "a", "b"'],
+  ["Submitted;;Start;End;CPUs\n1;2;3;4;5\n", "submit=Submitted,start=Start,end=End,vcore=CPUs"],
 ])("a mapping is proposed for %j", (text, proposal) => {
   expect(() => readLog(text)).toThrow(`line 1: unknown header; map it with --columns ${proposal}`);
 });

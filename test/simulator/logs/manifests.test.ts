@@ -261,3 +261,35 @@ test("a Volcano network tier is one of the given topology levels", () => {
     workload: { jobs: [{ topology: { required: "block" } }] },
   });
 });
+
+describe("completions", () => {
+  const hoursOf = (text: string) =>
+    workloadOf(text).jobs.flatMap(({ groups }) =>
+      groups.map((it) => (it.members * it.runsForMs) / hour),
+    );
+  const sweep = { completions: 100, parallelism: 4 };
+
+  test.each([
+    ["are shared by the parallel pods", sweep, {}, 100],
+    ["may be fewer than those", { completions: 2, parallelism: 4 }, {}, 2],
+    ["end at the Job's deadline", { ...sweep, activeDeadlineSeconds: 7200 }, {}, 8],
+    ["each have the pod's deadline", sweep, { activeDeadlineSeconds: 1800 }, 50],
+  ])("%s", (_, fields, pod, hours) => {
+    expect(hoursOf(job("a", fields, pod))).toEqual([hours]);
+  });
+
+  test("count for each Job of a JobSet", () => {
+    const replicatedJobs = [sweep, {}].map((fields, i) => ({
+      name: `j${i}`,
+      template: { spec: JSON.parse(job("", fields)).spec },
+    }));
+    const set = { kind: "JobSet", metadata: { name: "s" }, spec: { replicatedJobs } };
+    expect(hoursOf(JSON.stringify(set))).toEqual([100, 1]);
+  });
+
+  test("beyond the longest run time are refused", () => {
+    expect(read(job("a", { completions: 1e6 }))).toMatchObject({
+      message: expect.stringContaining("10000 days"),
+    });
+  });
+});

@@ -56,10 +56,20 @@ describe("sacct", () => {
     expect(readLog(text, "priority=Priority").jobs.map((job) => job.priority)).toEqual([1, 2, 0]);
   });
 
-  test("a log without GPU jobs counts cores, and mixed clusters get a warning", () => {
-    const { resource, warnings, jobs } = readLog(`#${sacct("NCPUS|Cluster", "1|a", "1|b")}`);
+  test("a log without GPU jobs counts cores", () => {
+    const { resource, jobs } = readLog(`#${sacct("NCPUS|Cluster", "1|a", "1|a")}`);
     expect([resource, jobs[0]?.id]).toEqual(["vcore", "1"]);
-    expect(warnings.join()).toContain("several clusters");
+  });
+
+  test("two clusters are refused", () => {
+    const text = sacct("NCPUS|Cluster", "8|a", "8|", "8|b");
+    expect(() => readLog(text)).toThrow(/line 4: lists a second cluster.*--clusters NAME/);
+  });
+
+  test("a partition that the cluster lacks is refused", () => {
+    const [text, conf] = [sacct("NCPUS|Partition", "1|old"), "NodeName=a\nPartitionName=p Nodes=a"];
+    expect(() => readLog(text, "", conf)).toThrow('line 2: the partition "old" has no nodes');
+    expect(readLog(text, "", `${conf}\nPartitionName=old Nodes=ALL`).jobs).toHaveLength(1);
   });
 
   test.each([
@@ -156,6 +166,9 @@ describe("slurm.conf", () => {
     ["nodename=a Sockets=2 CoresPerSocket=4 \\\r\n  ThreadsPerCore=2 # CPUs=1", { vcore: 16_000 }],
     ['NodeName=a Gres="gpu:a:2(S:0,1),gpu:b,gpumem:9G" Procs = 2', { vcore: 2000, gpu: 3 }],
     ["NodeName=a Feature= RealMemory=2048 MemSpecLimit=1024", { vcore: 1000, memory: gib }],
+    ["NodeName=a Boards=2 Sockets=4 CoresPerSocket=8", { vcore: 32_000 }],
+    ["NodeName=a Boards=2 SocketsPerBoard=4 CoresPerSocket=8", { vcore: 64_000 }],
+    ["NodeName=a Boards=2 CoresPerSocket=8", { vcore: 16_000 }],
     ["SelectTypeParameters=CR_Core\nNodeName=a RealMemory=2048", { vcore: 1000 }],
     ["NodeName=a Arch=x86_64\n   CPUAlloc=0 CPUTot=8\n   Gres=(null)\n", { vcore: 8000 }],
   ])("%j", (text, capacity) => {
@@ -163,13 +176,12 @@ describe("slurm.conf", () => {
   });
 
   test("host lists, node sets and includes", () => {
-    const text =
-      "Include n.conf\ninclude lost.conf\nNodeSet=s Feature=ib\nPartitionName=p Nodes=s,x";
+    const text = "include n.conf\nNodeSet=s Feature=ib\nPartitionName=p Nodes=s,x";
     const included =
       "NodeName=r[1-2]n[09-10] Features=a,ib\nNodeName=login\nNodeName=x State=FUTURE";
     const { nodes, warnings } = read(text, { "n.conf": `${included}\nInclude n.conf` });
     expect(nodes.map(({ id }) => id)).toEqual(["r1n09", "r1n10", "r2n09", "r2n10"]);
-    expect(warnings?.join()).toMatch(/lost\.conf.*2 nodes left out.*login/);
+    expect(warnings?.join()).toMatch(/2 nodes left out.*login/);
   });
 
   test("switches become topology levels", () => {
@@ -188,7 +200,8 @@ describe("slurm.conf", () => {
     ["\nNodeName=a CPUs=many", "line 2: CPUs must be an integer"],
     ["NodeName={{ hosts }}", "is not a host list"],
     ["NodeName=a\nNodeName=a", "defined twice"],
-    ["Include nodes.conf", 'cannot read the included file "nodes.conf"'],
+    ["NodeName=a\nPartitionName=p Nodes=a,b", 'line 2: node "b" is not defined'],
+    ["NodeName=a\nInclude nodes.conf", 'cannot read the included file "nodes.conf"'],
     ["NodeName=a\nSwitchName=s Nodes=a Switches=s", "cycle"],
   ])("%j is rejected", (text, message) => {
     expect(() => read(text)).toThrow(message);

@@ -33,6 +33,11 @@ test("a job without a submission time runs from the start of the log, with a war
   expect(workloadOf(read).jobs[0]).not.toHaveProperty("recordedWaitMs");
 });
 
+test("a job that was cancelled in the queue is skipped", () => {
+  const lines = [line(1, { 4: 0, 11: 5 }), line(2, { 4: 0, 11: 1 }), line(3, { 11: 5 })];
+  expect(jobsOf(...lines).map(({ id }) => id)).toEqual(["job-2", "job-3"]);
+});
+
 describe("the header", () => {
   test("gives the installation, nodes and cores", () => {
     const { name, nodes } = workloadOf(readSwf(`${header}${line(1)}\n`));

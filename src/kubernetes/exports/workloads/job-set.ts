@@ -18,7 +18,8 @@ import {
   withOwner,
 } from "./workload.js";
 
-const replicatedJobKey = "jobset.sigs.k8s.io/replicatedjob-name";
+/** The pod label that names its replicated Job. */
+export const replicatedJobKey = "jobset.sigs.k8s.io/replicatedjob-name";
 const jobKey = "jobset.sigs.k8s.io/job-key";
 const exclusiveKey = "alpha.jobset.sigs.k8s.io/exclusive-topology";
 

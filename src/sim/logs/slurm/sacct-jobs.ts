@@ -4,6 +4,7 @@ import type { NodePlan } from "../../workload.js";
 import { textIn } from "../cells.js";
 import { type Column, type Columns, findColumn } from "../columns.js";
 import type { Row, Table } from "../csv.js";
+import { InputError } from "../input-error.js";
 import type { JobLog } from "../job-log.js";
 import { TableJobs } from "../table-jobs.js";
 import { SacctRequests } from "./sacct-requests.js";
@@ -36,13 +37,12 @@ export class SacctJobs extends TableJobs {
   protected override readonly clockUnit: string = "m";
   private readonly amounts: SacctRequests;
   private readonly columns: ReadonlyMap<(typeof consulted)[number], Column>;
-  private readonly id: Column | undefined;
   /** The index in `jobs` of each run that has been read. */
   private readonly seen = new Map<string, number>();
   /** The lines of the jobs whose Elapsed is the run time so far, by index in `jobs`. */
   private readonly running = new Map<number, number>();
   private readonly clusters = new Set<string>();
-  private lastJobID = "";
+  private readonly counted = new Set<string>();
   private isHeld = false;
 
   constructor(
@@ -53,13 +53,16 @@ export class SacctJobs extends TableJobs {
   ) {
     super(table, columns, nodes);
     this.amounts = new SacctRequests(table.header);
-    this.id = findColumn(table.header, "JobID", "JobIDRaw");
     this.columns = new Map(
       consulted.flatMap((name) => {
         const column = findColumn(table.header, name);
         return column === undefined ? [] : [[name, column] as const];
       }),
     );
+    if (this.id === undefined && !this.columns.has("User") && !this.columns.has("Partition")) {
+      const remedy = "export JobID too, or name its column with --columns id=COLUMN";
+      throw new InputError(`has no JobID column to tell steps from jobs; ${remedy}`);
+    }
   }
 
   override read(title: string): JobLog {
@@ -70,8 +73,6 @@ export class SacctJobs extends TableJobs {
 
   protected override add(row: Row): SkipReason | undefined {
     const id = textIn(row, this.id);
-    if (this.isStep(row, id)) return "step";
-    this.lastJobID = id;
     if (this.neverStarted(row, id)) return "never-started";
     const key = this.runKeyOf(row, id);
     const earlier = this.seen.get(key);
@@ -84,11 +85,12 @@ export class SacctJobs extends TableJobs {
     const reason = super.add(row);
     if (reason !== undefined) return reason;
     if (key !== "") this.seen.set(key, index);
-    if (this.clusters.add(this.text(row, "Cluster")).size > 1) {
-      this.cells.warnings.add(
-        "jobs of several clusters share the nodes; use sacct --clusters NAME",
+    const cluster = this.text(row, "Cluster");
+    if (cluster !== "" && this.clusters.add(cluster).size > 1)
+      throw new InputError(
+        "lists a second cluster; export one, with sacct --clusters NAME",
+        row.line,
       );
-    }
     if (this.isHeld) this.tally.adjust("held", row.line);
     if (/\+\d/.test(id)) this.tally.adjust("heterogeneous", row.line);
     // Elapsed is the run time so far. Without it, the base class finds and counts running jobs.
@@ -96,6 +98,13 @@ export class SacctJobs extends TableJobs {
       this.running.set(index, row.line);
     }
     return undefined;
+  }
+
+  /** Overlapping exports list a job twice. */
+  protected override isSurelyJob(row: Row): boolean {
+    const id = textIn(row, this.id);
+    if (!super.isSurelyJob(row) || this.neverStarted(row, id)) return false;
+    return this.counted.size < this.counted.add(id).size;
   }
 
   /** sacct gives the real times of older jobs. A job without `Eligible` and `Start` never ran. */
@@ -155,12 +164,12 @@ export class SacctJobs extends TableJobs {
   }
 
   /** Steps are `501.batch` or `501.0`, and have no partition or user. */
-  private isStep(row: Row, id: string): boolean {
+  protected override isStep(row: Row): boolean {
+    if (super.isStep(row)) return true;
+    const id = textIn(row, this.id);
     const hasOwner = this.text(row, "Partition") !== "" || this.text(row, "User") !== "";
-    const [job, step] = id.split(".");
-    if (step !== undefined) {
-      return namedStep.test(step) || job === this.lastJobID || (!hasOwner && /^\d|\+$/.test(step));
-    }
+    const [, step] = id.split(".");
+    if (step !== undefined) return namedStep.test(step) || (!hasOwner && /^\d|\+$/.test(step));
     const isWholeID = id !== "" && !id.endsWith("+");
     if (isWholeID || hasOwner) return false;
     const canHaveOwner = this.columns.has("Partition") || this.columns.has("User");

@@ -23,13 +23,14 @@ const known = [...slurmOnly, ...typical, "Submit", "Start", "End", "State"].map(
 
 /** The default columns of job fields, best first. */
 const scheduleColumns = {
-  submit: ["Submit", "Eligible", "Start"],
+  submit: ["Submit", "Eligible"],
   run: ["ElapsedRaw", "Elapsed"],
   start: ["Start"],
   end: ["End"],
   limit: ["Timelimit", "TimelimitRaw"],
   partition: ["Partition"],
 };
+const rawUnits: Readonly<Record<string, string>> = { ElapsedRaw: ":s", TimelimitRaw: ":m" };
 const nameColumns = {
   id: ["JobID", "JobIDRaw"],
   queue: ["Partition"],
@@ -76,7 +77,11 @@ export function readSacct(
   if (given.has("end") && !given.has("run")) columns.delete("run");
   const lacking = findLacking(columns, isComplete);
   if (lacking !== undefined) {
-    throw new InputError(`this sacct output has no ${lacking} column; run: ${sacctCommand}`);
+    const canStandIn = lacking === "Submit" && columns.has("start");
+    const other = canStandIn ? "add --columns submit=Start, which hides all waits, or " : "";
+    throw new InputError(
+      `this sacct output has no ${lacking} column; ${other}run: ${sacctCommand}`,
+    );
   }
   if (nodes.length === 0) throw new InputError(missingNodes("slurm.conf or 40xvcore=64"));
   const types = typesOn(nodes);
@@ -105,8 +110,7 @@ export function readSacct(
       `not simulated: ArrayTaskThrottle (${throttle}); all tasks of a job array can run at once`,
     );
   }
-  if (columns.get("submit") !== "Start") return { ...log, warnings };
-  warnings.push("jobs arrive at their Start time, which understates waits; export Submit too");
+  if (foldName(columns.get("submit") ?? "") !== "start") return { ...log, warnings };
   return { ...log, warnings, jobs: log.jobs.map((job) => ({ ...job, recordedWaitMs: undefined })) };
 }
 
@@ -119,7 +123,7 @@ function openSacctTable(text: string): Table {
 function columnsIn(header: Row, defaults: Record<string, readonly string[]>): [string, string][] {
   return Object.entries(defaults).flatMap(([field, names]): [string, string][] => {
     const name = findColumn(header, ...names)?.name;
-    return name === undefined ? [] : [[field, name === "TimelimitRaw" ? `${name}:m` : name]];
+    return name === undefined ? [] : [[field, name + (rawUnits[name] ?? "")]];
   });
 }
 

@@ -40,11 +40,14 @@ export function readSlurmConf(
 ): ClusterPlan | LogFault {
   return catchInputError(() => {
     const { entries, unreadable } = parseConf(`${text}\n\nInclude topology.conf`, readInclude);
-    const warnings = unreadable
-      .filter((path) => path !== '"topology.conf"')
-      .map((path) => `cannot read the included file ${path}; copy it next to slurm.conf`);
+    const missing = unreadable.find((path) => path !== '"topology.conf"');
+    if (missing !== undefined) {
+      const remedy = "copy it next to slurm.conf, or delete its Include line";
+      throw new InputError(`cannot read the included file ${missing}; ${remedy}`);
+    }
+    const warnings: string[] = [];
     const defined = nodesIn(entries);
-    warnings.push(...assignPartitions(entries, defined));
+    assignPartitions(entries, defined);
     const hasPartitions = [...defined.values()].some(({ partitions }) => partitions.size > 0);
     const topology = readTopology(entries);
     const nodes: NodePlan[] = [];
@@ -120,7 +123,8 @@ function capacityOf({ values, where }: ConfEntry, hasMemory: boolean): Resources
     if (/^\d{1,9}$/.test(text)) return Number(text);
     throw new InputError(`${where}: ${key} must be an integer, not ${show(text)}`);
   };
-  const sockets = (count("Boards") ?? 1) * (count("SocketsPerBoard") ?? count("Sockets") ?? 1);
+  const [boards, perBoard] = [count("Boards") ?? 1, count("SocketsPerBoard")];
+  const sockets = perBoard === undefined ? (count("Sockets") ?? boards) : boards * perBoard;
   const cores = sockets * (count("CoresPerSocket") ?? 1);
   const threads = count("ThreadsPerCore") ?? 1;
   const total = count("CPUs") ?? count("Procs") ?? count("CPUTot") ?? cores * threads;
@@ -138,11 +142,11 @@ function capacityOf({ values, where }: ConfEntry, hasMemory: boolean): Resources
   ]);
 }
 
-/** Adds each partition to its nodes, and returns warnings about nodes that are not defined. */
+/** Adds each partition to its nodes. Like Slurm, it refuses a node that is not defined. */
 function assignPartitions(
   entries: readonly ConfEntry[],
   nodes: ReadonlyMap<string, SlurmNode>,
-): string[] {
+): void {
   const sets = new Map<string, readonly string[]>();
   const listedIn = ({ values, where }: ConfEntry): string[] =>
     [...new Set(expandHostlist(values.get("nodes") ?? "", where))].flatMap((name) =>
@@ -153,16 +157,13 @@ function assignPartitions(
     const featured = [...nodes].filter(([, { features }]) => features.includes(feature));
     sets.set(set.name, [...new Set([...listedIn(set), ...featured.map(([id]) => id)])]);
   }
-  return entries
-    .filter(({ kind }) => kind === "partitionname")
-    .flatMap((partition) => {
-      const ids = listedIn(partition);
-      for (const id of ids) nodes.get(id)?.partitions.add(partition.name);
-      const missing = ids.find((id) => !nodes.has(id));
-      return missing === undefined
-        ? []
-        : `${partition.where}: node ${show(missing)} is not defined`;
-    });
+  for (const partition of entries.filter(({ kind }) => kind === "partitionname")) {
+    for (const id of listedIn(partition)) {
+      if (nodes.get(id)?.partitions.add(partition.name)) continue;
+      const remedy = "add a NodeName line for it, or remove it from the partition";
+      throw new InputError(`${partition.where}: node ${show(id)} is not defined; ${remedy}`);
+    }
+  }
 }
 
 /** The older key `Priority` also sets the tier. */
