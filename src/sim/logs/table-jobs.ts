@@ -83,9 +83,11 @@ export class TableJobs {
       const remedy = `leave it out, or add it to the nodes, which have ${types.join(", ")}`;
       throw new InputError(`--columns: ${unknown} is neither a field nor a resource; ${remedy}`);
     }
-    const guessed = guessColumn(table.header, "id") ?? "JobID";
-    const slurmID = findColumn(table.header, "JobID", "JobIDRaw");
-    this.id = slurmID ?? this.fields.get("id") ?? findColumn(table.header, guessed);
+    const { header } = table;
+    const guessed = findColumn(header, guessColumn(header, "id") ?? "JobID");
+    const given = findColumn(header, "JobID", "JobIDRaw") ?? this.fields.get("id");
+    // A join of two tables can have two columns `id` that no mapping needs.
+    this.id = given ?? (guessed && { ...guessed, twins: [] });
   }
 
   /** Reads all rows. */

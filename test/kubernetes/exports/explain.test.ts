@@ -133,7 +133,7 @@ test.each([
 ])("--%s with %j reports: %s", (option, text, message) => {
   const files = {
     nodes: JSON.stringify(nodes("a1")[0]),
-    pods: "",
+    pods: "{ kind: List, items: [] }",
     queues: queueFile,
     [option]: text,
   };

@@ -181,7 +181,7 @@ describe("rows", () => {
   });
 
   test("two columns of one name must agree", () => {
-    expect(readLog("s,r,g,g\n0,60,1,1", least).warnings).toEqual([]);
+    expect(readLog("s,r,g,g,id,id\n0,60,1,1,7,8", least).warnings).toEqual([]);
     expect(errorOf("s,r,g,g\n0,60,1,1\n0,60,1,8", least)).toMatch(
       /^line 3: two columns called "g"/,
     );

@@ -53,7 +53,7 @@ test.each(
     [format, "the control plane", [controlPlane, ""], [0, 0], [0, 1], 1],
     [format, "a dedicated node", ["team", ""], [0, 0], [0, 1], 1],
     [format, "a GPU node, without GPUs", [gpu, gpu, ""], [0, 0, 1], [0, 0, 1], 3],
-    [format, "no node that alone can hold them", ["sku", "sku", ""], [1, 1, 0, 0], [0, 0, 0, 1], 3],
+    [format, "tainted nodes unless they need them", ["sku", "sku", ""], [1, 0, 0], [0, 0, 1], 3],
   ]),
 )("%s: jobs keep off %s", (format, _, taints, gpus, waits, count) => {
   const read = readers[format](nodesWith(taints), gpus);
