@@ -1,6 +1,7 @@
 import { CORE_SCHEMA, dump, loadAll, mergeTag, YAMLException } from "js-yaml";
 import { withContinuedLines } from "./continued-lines.js";
 import { isPlainObject } from "./plain-object.js";
+import { findSyntaxHint } from "./syntax-hint.js";
 
 /** The documents of a YAML or JSON text, or its first error in one line. */
 export type DocumentsRead =
@@ -19,14 +20,6 @@ const options = { schema: CORE_SCHEMA.withTags(mergeTag), json: true, maxDepth: 
 /** The error message for deeper nesting. */
 export const tooDeep = `is nested more than ${maxNesting} levels deep`;
 
-/** Likely causes of a syntax error in the lines before it. */
-const hints: readonly (readonly [RegExp, string])[] = [
-  [/^```/m, "remove the Markdown fence"],
-  [/\u00a0/, "replace the no-break spaces"],
-  [/^ *\/\//m, "remove the // comment"],
-  [/\{\{/, "render the template first"],
-];
-
 /** Reads all documents of a text as plain data, without fields that are null. Never throws. */
 export function readDocuments(text: string): DocumentsRead {
   try {
@@ -38,11 +31,7 @@ export function readDocuments(text: string): DocumentsRead {
     if (!(error instanceof YAMLException)) throw error;
     const { reason, mark } = error;
     if (mark === undefined) return { ok: false, message: reason };
-    const nearby = text
-      .split("\n", mark.line + 1)
-      .slice(-3)
-      .join("\n");
-    const hint = hints.find(([pattern]) => pattern.test(nearby))?.[1];
+    const hint = findSyntaxHint(text, mark.line);
     return { ok: false, message: `line ${mark.line + 1}: ${reason}${hint ? `; ${hint}` : ""}` };
   }
 }

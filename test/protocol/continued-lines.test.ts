@@ -76,6 +76,13 @@ test("a queue file's missing brace has its position", () => {
   ]);
 });
 
+test.each([
+  [`\`\`\`yaml\n${queueFile("max: {}")}\n\`\`\``, "remove the Markdown fence"],
+  ["partitions:\n  - name:\u00a0default\n    queues: []", "replace the no-break spaces"],
+])("a pasted queue file %j gets the cause of its error", (text, hint) => {
+  expect(decodeConfig(text).issues).toMatchObject([{ message: expect.stringContaining(hint) }]);
+});
+
 test("of a repeated key the last counts in a manifest, and a queue file is refused", () => {
   expect(readDocuments("a: {b: 1}\na: {c: 2}").documents).toEqual([{ a: { c: 2 } }]);
   expect(decodeConfig(queueFile("max: {}\n      max: {}")).issues).toMatchObject([

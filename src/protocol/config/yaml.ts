@@ -1,6 +1,7 @@
 import { parseEvents, YAMLException } from "js-yaml";
 import { withContinuedLines } from "../continued-lines.js";
 import { clip } from "../issue.js";
+import { findSyntaxHint } from "../syntax-hint.js";
 import { type Report, startOfText } from "./issue.js";
 import { Places } from "./places.js";
 import { deepest, type Tree } from "./tree.js";
@@ -58,7 +59,8 @@ function readFirst(text: string, end: number, report: Report): Tree | undefined 
     const { reason, mark = { line: 0, column: 0 } } = fault;
     const [, message = reason] = words.find(([pattern]) => pattern.test(reason)) ?? [];
     const place = { path: "", ...new Places(parsed, document).at(mark.line + 1, mark.column + 1) };
-    report("CFG_YAML", place, clip(message));
+    const hint = findSyntaxHint(document, mark.line);
+    report("CFG_YAML", place, clip(message) + (hint ? `; ${hint}` : ""));
     return undefined;
   }
 }
