@@ -182,6 +182,35 @@ function backlog(count, applicationSortPolicy) {
   });
 }
 
+/** The replacement that a degraded gang asks for, by the reason why it cannot start. */
+const replacements = { "too large": { gpu: 9 }, blocked: { gpu: 4 }, "over quota": { vcore: 9 } };
+
+/** Small jobs come and go beside 500 gangs of three that have each lost a member. */
+function besideDegraded(core, resourceAsk, gapMs) {
+  const queues = [{ name: "a", max: { vcore: 8 } }, { name: "b" }];
+  const shim = new Shim(queues, undefined, core).send([
+    ...nodes(500, { gpu: 8, vcore: 64 }),
+    ...tasks("long", "root.b", 500, { gpu: 5 }),
+  ]);
+  const ids = range(500).map((i) => key("g", i));
+  for (const id of ids) {
+    const [add, ...members] = gang(id, [[3, { gpu: 1 }]]);
+    shim.send([{ ...add, gang: { ...add.gang, disruption: "member" } }, ...members]);
+  }
+  for (const applicationID of ids) {
+    const lost = { applicationID, allocationKey: "0-0", terminationType: "STOPPED_BY_RM" };
+    shim.send([
+      { kind: "releaseAllocation", ...lost },
+      ...asks(applicationID, 1, resourceAsk, { taskGroupName: "g0", preemptionPolicy }),
+    ]);
+  }
+  shim.send([], hour);
+  return shim.cost(500, () => {
+    for (const i of range(500))
+      shim.send(tasks(`j${i}`, "root.b", 1, { vcore: 1 }), gapMs).send(removal(`j${i}`), gapMs);
+  });
+}
+
 const mixed = [
   [1000, 5],
   [1000, 6],
@@ -212,6 +241,14 @@ const betweenBuilds = {
   ],
   "plain heap in MB / other build": [2, () => heapMegabytes(ours), () => heapMegabytes(other)],
   "gangs: 1,000 of 100 / other build": [1, () => manyGangs(ours), () => manyGangs(other)],
+  ...Object.fromEntries(
+    Object.entries(replacements).flatMap(([reason, size]) =>
+      [1, 60, 300].map((seconds) => [
+        `degraded gangs, ${reason}, ${seconds} s apart / other build`,
+        [5, ...[ours, other].map((core) => () => besideDegraded(core, size, seconds * 1000))],
+      ]),
+    ),
+  ),
 };
 const ratios = {
   ...(other && betweenBuilds),

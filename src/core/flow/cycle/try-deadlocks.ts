@@ -15,7 +15,7 @@ import { tentatively } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
 import { findShortBound, isPlan, planPlacement } from "../planner/plan.js";
 import type { NoVictims } from "../preemption/eviction.js";
-import { listShortGangs, type ShortGang } from "../preemption/short-gangs.js";
+import { listShortGangs, mayBlockEachOther, type ShortGang } from "../preemption/short-gangs.js";
 import { nominateInBestFlavor } from "../preemption/units/choose-flavor.js";
 import { tryAttempts } from "../preemption/units/plan-nomination.js";
 import { lowestPriorityOf, type VictimRules } from "../preemption/units/victim-rules.js";
@@ -26,6 +26,7 @@ import type { Decision } from "./decision.js";
 /** Makes one short gang whole, or says when to look again if nothing changes. */
 export function tryDeadlocks(view: View, partition: PartitionEntry): Decision | undefined {
   if (deadlockSearchAt(partition) > view.now) return undefined;
+  if (!mayBlockEachOther(partition)) return { kind: "postponeDeadlocks", partition, until: never };
   const all = listShortGangs(partition);
   const short = all.filter(({ dueAt }) => dueAt <= view.now);
   let until = all.reduce((at, { dueAt }) => (dueAt > view.now ? Math.min(at, dueAt) : at), never);
