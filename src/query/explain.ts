@@ -9,14 +9,13 @@ import type { ApplicationEntry, MemberEntry } from "../core/index/entries.js";
 import { usesGangPreemption } from "../core/index/preemption/preemptor-rules.js";
 import { isGuaranteedAgainst } from "../core/ledger/entitlement/guarantees.js";
 import type { View } from "../core/ledger/view.js";
-import type { Obstacle } from "../core/model/obstacle.js";
-import { rootPath } from "../core/model/queue/tree.js";
 import type { SchedulerState } from "../core/model/state.js";
 import type { Explanation } from "./explain/explanation.js";
 import { findAsk } from "./explain/find-ask.js";
 import { findConsumers, levelOf, otherConsumers, queueHeadroom } from "./explain/find-consumers.js";
 import { findPosition } from "./explain/find-position.js";
 import { findRemedies } from "./explain/find-remedies.js";
+import { lacksNodes } from "./explain/lacks-nodes.js";
 import { findPreemptionTime } from "./explain/preemption-time.js";
 import { findPropertyRemedies } from "./explain/property-remedies.js";
 import { tallyNodes } from "./explain/tally-nodes.js";
@@ -107,26 +106,19 @@ function listHeld(view: View, ask: MemberEntry): Explanation["held"] {
   return held.length === 0 ? undefined : Object.freeze(held);
 }
 
-function lacksNodes(obstacle: Obstacle): boolean {
-  if ("resource" in obstacle) return obstacle.at.kind === "queue" && obstacle.at.path === rootPath;
-  return ["no-node", "no-domain", "gang-does-not-pack"].includes(obstacle.kind);
-}
-
 function whyNoPreemption(
   view: View,
   demand: Demand,
   others: readonly ApplicationEntry[],
-): Pick<Explanation, "noPreemption" | "exceedsEvictionLimit"> | undefined {
+): Pick<Explanation, "noPreemption" | "exceedsEvictionLimit" | "needsGuarantee"> | undefined {
   if (!usesGangPreemption(demand.app)) return undefined;
-  const queues = [...new Set(others.map(({ queue }) => queue))];
-  if (
-    !queues.some(
-      (queue) =>
-        queue !== demand.app.queue &&
-        variantsOf(baseOf(demand)).some((each) => isGuaranteedAgainst(each, queue)),
-    )
-  )
-    return undefined;
+  const elsewhere = others.filter(({ queue }) => queue !== demand.app.queue);
+  const isGuaranteed = [...new Set(elsewhere.map(({ queue }) => queue))].some((queue) =>
+    variantsOf(baseOf(demand)).some((each) => isGuaranteedAgainst(each, queue)),
+  );
+  const isOutranked = ({ members }: ApplicationEntry): boolean =>
+    [...members.values()].every(({ shape }) => shape.priority < demand.priority);
+  if (!isGuaranteed) return elsewhere.some(isOutranked) ? { needsGuarantee: true } : undefined;
   if (!mayPreemptOthers(demand)) return { noPreemption: "not-allowed" };
   const preemptor = baseOf(demand).asks.find(
     ({ preemptorSet }) => preemptorSet !== null && preemptorSet.soughtAt !== null,

@@ -4,6 +4,7 @@ import type { HoldPurpose } from "../core/model/application/held-place.js";
 import type { Obstacle } from "../core/model/obstacle.js";
 import type { AccountName } from "../core/model/queue/account-name.js";
 import type { Change, Explanation } from "./explain/explanation.js";
+import { lacksNodes } from "./explain/lacks-nodes.js";
 import {
   count,
   quote,
@@ -33,6 +34,7 @@ export function renderExplanation(explanation: Explanation): string {
   const sentences = [
     `${ask} is pending: ${renderObstacleAt(obstacle, explanation.now)}.`,
     renderQueueHeadroom(explanation),
+    renderDrained(explanation),
     renderLargestConsumer(explanation),
     renderHeld(explanation),
     renderNoReservation(explanation),
@@ -54,6 +56,13 @@ function renderQueueHeadroom({ left, queuePath }: Explanation): string {
   if (left === null) return "";
   const amount = renderResources({ [left.resource]: left.amount }, [left.resource], "down");
   return `Queue ${queuePath} itself has ${amount} left.`;
+}
+
+function renderDrained({ nodes: { draining }, obstacle }: Explanation): string {
+  const cause = obstacle?.kind === "never" ? obstacle.because : obstacle;
+  if (draining === 0 || cause === null) return "";
+  if (!lacksNodes(cause) && cause.kind !== "refused" && cause.kind !== "no-capacity") return "";
+  return `${count(draining, "node")} ${draining === 1 ? "is" : "are"} drained or cordoned.`;
 }
 
 function renderLargestConsumer({ holders: [largest] }: Explanation): string {
@@ -114,6 +123,8 @@ function renderNoPreemption(explanation: Explanation): string {
   const when = preemptionStarts[preemptsBy];
   if (preemptsAt !== undefined && now !== undefined)
     return `It can preempt in ${renderDuration(preemptsAt - now)}, when ${when}.`;
+  if (explanation.needsGuarantee)
+    return "Its higher priority evicts nothing in another queue, because no guarantee covers it.";
   if (noPreemption === undefined) return "";
   const cause =
     noPreemption === "not-allowed"
@@ -172,7 +183,7 @@ export function renderChange(change: Change, now?: Millis, obstacle?: Obstacle |
       return `unblock or withdraw ${renderKeys(change.allocationKeys)}`;
     case "confirm-releases": {
       const keys = change.releases.map(({ allocationKey }) => allocationKey);
-      return `confirm the release of ${renderKeys(keys)}`;
+      return `confirm the release of ${renderKeys(keys)} of ${renderOwners(change.releases)}`;
     }
     case "set-property":
       return `set ${change.name}: ${change.value} on ${renderSome(change.paths, 5)}`;

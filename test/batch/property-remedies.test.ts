@@ -38,6 +38,12 @@ test.each([
   ["preemption.consolidation", "guaranteed", tenants(halves), onBothNodes(1)],
   ["preemption.consolidation", "always", tenants({ a: 0, b: 8 }), onBothNodes(1)],
   ["preemption.consolidation", "always", tenants({ a: 0, b: 0 }), onBothNodes(1)],
+  [
+    "preemption.withinqueue",
+    "enabled",
+    tenants(halves),
+    (cluster) => cluster.tasks("low", "a", 2, 8, { priority: -1 }),
+  ],
   ["preemption.withinqueue", "newer", tenants(halves), overtaken],
   [
     "preemption.minruntime",

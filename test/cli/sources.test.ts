@@ -100,6 +100,17 @@ the limit of user "ada" in queue root.research: 6 of 8 nvidia.com/gpu used
     );
   });
 
+  test("a guarantee that no queue borrows is called unused", () => {
+    const guaranteed = JSON.stringify(queues).replace(
+      '"a"',
+      '"a","resources":{"guaranteed":{"gpu":4}}',
+    );
+    const text = readFileSync(scenario, "utf8").replace(JSON.stringify(queues), guaranteed);
+    const state = folder.file("guaranteed.yaml", text);
+    const { stdout } = ganger("entitlement", "root.a", "--state", state, "--at", "10m");
+    expect(stdout).toContain("root.a leaves 1 gpu of its guarantee unused");
+  });
+
   test("an unknown queue is an error that lists the existing ones", () => {
     const { code, stderr } = ganger("entitlement", "root.vision", ...files);
     expect([code, stderr]).toEqual([2, expect.stringContaining("only root, root.research, root.")]);

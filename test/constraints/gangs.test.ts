@@ -58,5 +58,6 @@ test("a gang whose anti-affinity cannot be met holds nothing, and has a reason",
   const cluster = gangOn(2, apart, "modern").schedule();
   expect(cluster.placed).toEqual([]);
   const said = obstacles(cluster.state, cluster.host).map(({ obstacle }) => obstacle);
-  expect(said).toEqual(members.map(() => ({ kind: "gang-does-not-pack", members: 3 })));
+  const reasons = [{ reason: "pod anti-affinity over host", nodes: 2 }];
+  expect(said).toEqual(members.map(() => ({ kind: "gang-does-not-pack", members: 3, reasons })));
 });

@@ -81,8 +81,9 @@ function renderFairShare({ fairShare }: Entitlement): readonly string[] {
 }
 
 function renderLoan({ path, lends, borrows }: Loan): string {
+  const unused = `leaves ${renderResources(lends)} of its guarantee unused`;
   const parts = [
-    ...(Object.keys(lends).length === 0 ? [] : [`lends ${renderResources(lends)}`]),
+    ...(Object.keys(lends).length === 0 ? [] : [unused]),
     ...(Object.keys(borrows).length === 0 ? [] : [`borrows ${renderResources(borrows)}`]),
   ];
   return `${path} ${parts.join(" and ")}`;

@@ -46,6 +46,7 @@ export function findConsumers(
   obstacle: Obstacle | null,
   consumers: readonly ApplicationEntry[],
 ): readonly Holder[] {
+  if (obstacle?.kind === "never") return Object.freeze([]);
   const level = levelOf(obstacle);
   const scope = level === null ? app.partition.root : accountAt(app, level);
   const { flavors } = app.partition;
@@ -94,9 +95,7 @@ function accountAt({ scopes, partition }: ApplicationEntry, level: AccountName):
 
 /** The blocking resource of a quota, or else all resources of the ask. */
 function wantedOf(flavors: Flavors, size: Sum, obstacle: Obstacle | null): Sum {
-  if (obstacle === null) return size;
-  if (obstacle.kind === "never") return wantedOf(flavors, size, obstacle.because);
-  if (!("resource" in obstacle)) return size;
+  if (obstacle === null || !("resource" in obstacle)) return size;
   return { types: [flavors.numberOf(obstacle.resource)], amounts: [1] };
 }
 

@@ -58,6 +58,12 @@ const options: readonly Option[] = [
   },
   {
     name: "preemption.withinqueue",
+    value: "enabled",
+    settings: { preemptsWithinQueue: true },
+    queuesFor: (own) => [own],
+  },
+  {
+    name: "preemption.withinqueue",
     value: "newer",
     settings: { preemptsWithinQueue: true, preemptsNewer: true },
     appliesAt: ({ createdAt }) => createdAt + newerDelayMs,

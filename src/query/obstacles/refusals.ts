@@ -15,7 +15,7 @@ const maxPeers = 64;
 const maxKinds = 16;
 
 /**
- * Why node filters keep an ask from starting. Undefined: the members conflict with each other.
+ * Why node filters keep an ask from starting. Undefined: no filter is to blame.
  *
  * @param members  the asks that start together, including this one
  */
@@ -28,7 +28,7 @@ export function describeRefusals(
   const ofPeer = fitsAlone ? tallyRefusedMember(view, sampleOf(view, members)) : [];
   if (ofPeer.length > 0) return { kind: "refused", reasons: ofPeer, isDueToPeer: true };
   const alone = tallyRefusals(view, ask);
-  if (alone.length === 0) return undefined;
+  if (alone.length === 0) return fitsAlone ? describeConflict(view, ask, members) : undefined;
   const mayDiffer = fitsAlone || (members.length > 1 && !nodeFilterOf(view, ask).ignoresMembers);
   if (!mayDiffer || members.length > maxPeers) return { kind: "refused", reasons: alone };
   return besidePeers(view, ask, members, (areAllPlaced) => {
@@ -38,6 +38,20 @@ export function describeRefusals(
     const beside = tallyRefusals(view, ask);
     return { kind: "refused", reasons: beside.length > alone.length ? beside : alone };
   });
+}
+
+/** The filters by which the members of a gang exclude each other. */
+function describeConflict(
+  view: View,
+  ask: MemberEntry,
+  members: readonly MemberEntry[],
+): Obstacle | undefined {
+  if (members.length > maxPeers && ask !== members[0]) return undefined;
+  const reasons = besidePeers(view, ask, members, () =>
+    hasNode(view, ask) ? [] : tallyRefusals(view, ask),
+  );
+  if (reasons.length === 0) return undefined;
+  return { kind: "gang-does-not-pack", members: members.length, reasons };
 }
 
 /** One member for each of the different sizes, task groups and node filters in a sample. */

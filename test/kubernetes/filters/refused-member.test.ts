@@ -58,7 +58,10 @@ test("a launcher's reason names the error in the claim of its workers", () => {
 });
 
 test("the selector of a launcher is not blamed if its workers do not fit together", () => {
-  expect(reasonsOf(3, rackWorker, selecting("a1"))).toEqual([doesNotPack, doesNotPack]);
+  expect(reasonsOf(3, rackWorker, selecting("a1"))).toEqual([
+    doesNotPack,
+    `${doesNotPack} (2 nodes: pod affinity over ${rack})`,
+  ]);
 });
 
 test("a launcher that follows its workers is not blamed if they do not fit together", () => {
