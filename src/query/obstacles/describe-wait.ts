@@ -7,6 +7,7 @@ import type { View } from "../../core/ledger/view.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
 import { type Amounts, shift } from "../../core/model/resources/amounts.js";
 import { describeIncomplete } from "./incomplete-tree.js";
+import { describeClosedPlaceholder } from "./windows.js";
 
 /** The pending reason of an ask that waits for its own application. */
 export function describeWait(
@@ -40,7 +41,8 @@ export function describeWait(
       };
     case "replacement": {
       const placeholder = app.groups.get(group ?? "")?.free.first ?? null;
-      return { kind: "refused", reasons: tallyRefusals(view, ask, placeholder) };
+      const window = placeholder && describeClosedPlaceholder(view, ask, placeholder);
+      return window ?? { kind: "refused", reasons: tallyRefusals(view, ask, placeholder) };
     }
     default:
       return unreachable(eligibility);
