@@ -142,11 +142,12 @@ export class Cells {
     return column.unit;
   }
 
-  /** `20260131` is a date, and not seconds, if all numbers in its column have that form. */
+  /** `20260131` is a date, unless its column has other numbers than dates, right or mistyped. */
   private withSeparators(text: string, column: Column): string {
     const [, year, month, day, time] = compactDate.exec(text) ?? [];
     if (time === undefined || column.unit !== "") return text;
-    const isOther = (cell: string) => /^[1-9][\d.]*$/.test(cell) && !compactDate.test(cell);
+    const isOther = (cell: string) =>
+      /^(?!20[0-3]\d{4,5}$)[1-9][\d.]*$/.test(cell) && !compactDate.test(cell);
     if (once(this.hasSeconds, column, () => this.evidence(column, isOther).includes(true)))
       return text;
     return `${year}-${month}-${day} ${time.padEnd(6, "0").match(/../g)?.join(":")}`;

@@ -13,18 +13,19 @@ const timeFields = ["submit", "start", "end", "run", "limit", "wait"];
 const unitsInNames: Readonly<Record<string, Readonly<Record<string, RegExp>>>> = {
   time: {
     ns: /nanos\w*|\b(?:ns|nsecs?)\b/,
-    us: /micros\w*| (?:[uμ]s|[uμ]secs?)\b/,
+    us: /micros\w*| (?:[uμ]s$|[uμ]secs?\b)/,
     ms: /millis\w*|\b(?:ms|msecs?)\b/,
+    m: /minute\w*|\bmins\b| (?:m|min)\b/,
     s: /seconds| (?:s|secs?)\b/,
-    m: /minute\w*|\bmins\b| (?:m|min)$/,
-    h: /hours?|\bhrs?\b| h$/,
+    h: /hours?|\bhrs?\b| h\b/,
     d: /days| (?:d|day)$/,
   },
   memory: {
-    Ki: /ki? ?b(?:ytes)?\b|kilobytes| ki?$/,
-    Mi: /mi? ?b(?:ytes)?\b|megabytes| mi?$/,
-    Gi: /gi? ?b(?:ytes)?\b|gigabytes| gi?$/,
-    Ti: /ti? ?b(?:ytes)?\b|terabytes| ti?$/,
+    Ki: /\bki? ?b(?:ytes?)?\b|ki?b\b|kilobytes?| ki?$/,
+    Mi: /\bmi? ?b(?:ytes?)?\b|mi?b\b|megabytes?| mi?$/,
+    Gi: /\bgi? ?b(?:ytes?)?\b|gi?b\b|gigabytes?| gi?$/,
+    Ti: /\bti? ?b(?:ytes?)?\b|ti?b\b|terabytes?| ti?$/,
+    B: / (?:bytes?|b)$/,
   },
   vcore: { m: /milli|\bm(?=cores|cpu)| m$/ },
   gpu: { m: /milli/ },
@@ -69,7 +70,7 @@ export function checkUnit(
   const hasBytes = nodes.some(({ capacity }) => amountOf(capacity, field) >= plausibleBytes);
   if (field === "memory" && !hasBytes) return;
   const [, named] = splitName(field, name);
-  if (named === "s") return;
+  if (named === "s" || named === "B") return;
   if (named !== "") refuse("its name states one", named);
   if (field === "memory" && isUsual((job) => bytesOf(job) < plausibleBytes, jobs.filter(bytesOf)))
     refuse("most jobs would request under 4 MiB", "Mi");

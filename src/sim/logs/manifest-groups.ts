@@ -24,13 +24,19 @@ interface Member {
 
 /**
  * Groups the identical members of an application: its pods, and the members that its gang
- * announces, such as a driver's executors. A group runs for the mean time of its members, which
- * preserves the resource hours.
+ * announces, such as a driver's executors.
+ *
+ * @param isRecorded  members that differ only in run time form one group with their mean, which
+ * preserves the resource hours
  */
-export function groupsOf(app: Members, runTimeOf: (uid: string) => Millis): readonly MemberPlan[] {
+export function groupsOf(
+  app: Members,
+  runTimeOf: (uid: string) => Millis,
+  isRecorded: boolean,
+): readonly MemberPlan[] {
   const kinds = new Map<string, Member & { members: number; totalMs: Millis }>();
   for (const { uid = "", ...member } of [...podsOf(app), ...announcedIn(app)]) {
-    const key = JSON.stringify(member);
+    const key = JSON.stringify([member, isRecorded || runTimeOf(uid)]);
     const kind = kinds.get(key) ?? { ...member, members: 0, totalMs: 0 };
     kind.members += 1;
     kind.totalMs += runTimeOf(uid);

@@ -165,9 +165,9 @@ function podsOf(
     if (times.isRunning) tally.adjust("still-running", name);
     for (const warning of planned.warnings) if (!aboutAdmission.test(warning)) warn(warning);
     const local = optional(kueueQueueKey, metadata.labels?.[kueueQueueKey] || undefined);
-    for (const { uid, labels } of planned.pods.flat()) {
-      const isReplica = kind === "JobSet" && recorded === undefined;
-      const own = (isReplica && timesOf(object, runTime, labels[replicatedJobKey])) || times;
+    for (const [index, { uid, labels }] of planned.pods.flat().entries()) {
+      const isPerPod = recorded === undefined && (kind === "Job" || kind === "JobSet");
+      const own = (isPerPod && timesOf(object, runTime, index, labels[replicatedJobKey])) || times;
       if (own.runsForMs > longest) return { message: `${name} runs for more than 10000 days` };
       timesByPod.set(uid, own);
       const priorityClass = metadata.labels?.[priorityClassKey] || labels[priorityClassKey];

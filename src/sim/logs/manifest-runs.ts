@@ -29,7 +29,7 @@ export function runsOf(
   const runOf = (part: readonly Times[], members: Members["members"]): ApplicationRun => {
     const times = part.reduce((a, b) => together(a, b));
     const runTimeOf = (uid: string) => (timesByPod.get(uid) ?? times).runsForMs;
-    return { times, groups: groupsOf({ submission, members }, runTimeOf) };
+    return { times, groups: groupsOf({ submission, members }, runTimeOf, isRecorded) };
   };
   // Every part would repeat the members that a gang announces.
   if (!isRecorded || submission?.plan?.slots.length) return [runOf(all, app.members)];

@@ -26,21 +26,23 @@ interface TimedSpec {
 }
 
 /**
- * The times of an object's pods; undefined without `runTime` or a deadline. The parallel pods of a
- * Job share all its completions, which preserves the resource hours.
+ * The times of an object's pod; undefined without `runTime` or a deadline. The parallel pods of a
+ * Job take turns at its completions: of 5 completions on 4 pods, the first pod runs two.
  *
+ * @param index  the pod's position among the object's pods
  * @param jobName  selects a replicated Job of a valid JobSet
  */
 export function timesOf(
   object: KubernetesObject,
   runTime: Millis = Infinity,
+  index: number = 0,
   jobName?: string,
 ): Times | undefined {
   const whole = (object.spec ?? {}) as TimedSpec;
   const job = jobName && whole.replicatedJobs?.find(({ name }) => name === jobName)?.template?.spec;
   const { activeDeadlineSeconds, completions = 1, parallelism = 1, ...rest } = job || whole;
-  const rounds = Math.max(1, completions / (parallelism || 1) || 1);
-  const total = Math.round(rounds * Math.min(runTime, ...deadlinesIn(rest)));
+  const rounds = Math.max(1, Math.ceil((completions - (index % parallelism)) / parallelism) || 1);
+  const total = rounds * Math.min(runTime, ...deadlinesIn(rest));
   const runsForMs = Math.max(1, Math.min(total, ...deadlinesIn({ activeDeadlineSeconds })));
   return runsForMs === Infinity ? undefined : { submitAt: createdAt(object), runsForMs };
 }

@@ -49,17 +49,16 @@ export function readManifests(text: string, options: ManifestOptions = {}): Work
   const tally = new RowTally();
   const all = jobsIn(read.objects, config, options.runTime, (text) => warnings.push(text), tally);
   if ("message" in all) return refuse(all.message);
-  const confined = catchInputError(() => withTaints(all, given));
-  if ("message" in confined) return confined;
-  const { nodes } = confined;
-  warnings.unshift(...confined.warnings);
+  const { jobs: confined, nodes, warnings: ofTaints } = withTaints(all, given);
+  warnings.unshift(...ofTaints);
   const resource = mainResource(typesOn(nodes));
   const startAt = all[0]?.submitAt ?? 0;
   const calendar = startAt > 0 && { calendarStartAt: startAt };
-  const jobs = keepFitting(confined.jobs, nodes, resource, tally).map((job) => ({
+  const jobs = keepFitting(confined, nodes, resource, tally).map((job) => ({
     ...job,
     submitAt: job.submitAt - startAt,
   }));
+  if (jobs.length === 0 && ofTaints[0]) return refuse(`no job fits the nodes; ${ofTaints[0]}`);
   // System pods, even finished ones, are kept for months longer than the jobs that use GPUs.
   const counted = jobs.filter((job) => amountOf(jobSize(job), resource) > 0);
   const window = optional(

@@ -9,7 +9,8 @@ import { type LoggedJob, once } from "./job-log.js";
 import { Packer } from "./packer.js";
 
 const prefix = "slurm-partition/";
-const remedy = "define each partition in slurm.conf, or as in --nodes 4xvcore=64,partition=NAME";
+const remedy =
+  "give each partition nodes that are up, in slurm.conf or as in --nodes 4xvcore=64,partition=NAME";
 const modelLabels = [modelLabel, "nvidia.com/gpu.product"];
 
 /** A partition's name as a table's reader spells it. */

@@ -14,7 +14,8 @@ const commonNames: Readonly<Record<string, string>> = {
   wait: "wait wait_time waittime waiting_time queue_wait queue_time queued_wait",
   limit: "limit time_limit timelimit wallclock_req wall_time walltime wallclock requested_time",
   gpu: "gpu gpus gpu_num num_gpu num_gpus gpu_count",
-  vcore: "vcore vcores cpu cpus cores processors cpu_num num_cpus num_cores ncpus cpu_count",
+  vcore:
+    "vcore vcores cpu cpus cores processors cpu_num num_cpus num_cores ncpus cpu_count cpu_cores",
   memory: "memory mem ram",
   nodes: "nodes num_nodes node_num nnodes node_count",
   queue: "queue team project account vc",

@@ -80,7 +80,7 @@ export class TableJobs {
     const known = [...types, "vcore", "memory", "gpu"];
     const [unknown] = this.resources.find(([type]) => !known.includes(type)) ?? [];
     if (unknown !== undefined) {
-      const remedy = `leave it out, or add it to the nodes, which have ${types.join(", ")}`;
+      const remedy = `correct it, leave it out, or add it to the nodes, which have ${types.join(", ")}`;
       throw new InputError(`--columns: ${unknown} is neither a field nor a resource; ${remedy}`);
     }
     const { header } = table;

@@ -1,70 +1,77 @@
 import type { Constraints, Taint } from "../../constraints/constraints.js";
-import { refuseLabels } from "../../constraints/node-rules.js";
 import { constraintTagIn, podTags, readPod } from "../../constraints/tags.js";
 import { findTaint } from "../../constraints/taints.js";
-import { labelsBy } from "../../constraints/topology-counts.js";
-import { clusterCapacityOf, findFitError } from "../fit.js";
 import { plural } from "../row-account.js";
 import { show } from "../scenario/messages.js";
 import type { Job, MemberPlan, NodePlan } from "../workload.js";
 import { InputError } from "./input-error.js";
-import { once } from "./job-log.js";
 
 /** The simulator knows no taints, so each set of them becomes a value of this node label. */
 export const taintsKey = "ganger/taints";
 
-const controlPlane = /node-role\.kubernetes\.io\/(?:control-?plane|master|etcd)[^,]*:No/;
-const onlyControlPlane = "all nodes have the control plane's taint; add worker nodes, or delete it";
+/** The taints of the control plane, of nodes for system pods, and of nodes that are not healthy. */
+const systemTaint =
+  /^(?:node-role\.kubernetes\.io\/(?:control-?plane|master|etcd)$|CriticalAddonsOnly$|node\.kubernetes\.io\/)/;
+
+/** The nodes that jobs may use, and warnings about the others. */
+interface UsableNodes {
+  readonly nodes: readonly NodePlan[];
+  readonly warnings: readonly string[];
+}
 
 /**
- * Keeps jobs off the nodes whose taints they do not tolerate, and leaves out the nodes that no job
- * may use. Admission can add tolerations, and a table shows none. So a job is taken to tolerate the
- * taint of a device that it requests and, if no other nodes could hold it, all but the control plane's.
+ * Keeps pods off the nodes whose taints they do not tolerate, and leaves out the nodes that no pod
+ * may use.
  */
 export function withTaints(
   all: readonly Job[],
   nodes: readonly NodePlan[],
-): { jobs: readonly Job[]; nodes: readonly NodePlan[]; warnings: readonly string[] } {
-  const sets = [...new Set(nodes.map(taintsOn))];
-  if (all.length === 0 || !sets.some(Boolean)) return { jobs: all, nodes, warnings: [] };
-  const refusals = new Map<string, readonly string[]>();
-  const refusedBy = ({ tags = {}, size, members }: MemberPlan, job: Job): readonly string[] => {
-    const constraints = readPod(constraintTagIn(tags)).constraints ?? {};
-    const group = { name: "", size, members: job.gang ? members : 1 };
-    return once(refusals, JSON.stringify([constraints, group]), () => {
-      const devices = Object.keys(size).map((key) => ({ key, operator: "Exists" }));
-      const tolerations = [...(constraints.tolerations ?? []), ...devices];
-      const refused = sets.filter((text) => findTaint(parseTaints(text), tolerations));
-      const isAllowed = ({ id, attributes = {} }: NodePlan): boolean =>
-        !refused.includes(attributes[taintsKey] ?? "") &&
-        !refuseLabels(constraints, { id, labels: labelsBy(id, attributes) });
-      const fits = !findFitError("", [group], clusterCapacityOf(nodes.filter(isAllowed)));
-      return refused.filter((text) => fits || controlPlane.test(text));
-    });
-  };
+): UsableNodes & { readonly jobs: readonly Job[] } {
+  const sets = [...new Set(nodes.map(taintsOn))].filter(Boolean);
+  if (all.length === 0 || sets.length === 0) return { jobs: all, nodes, warnings: [] };
   const unused = sets.filter((text) =>
-    all.every((job) => job.groups.every((group) => refusedBy(group, job).includes(text))),
+    all.every(({ groups }) => groups.every((group) => isRefused(group, text))),
   );
-  const confine = (group: MemberPlan, job: Job): MemberPlan => {
-    const refused = refusedBy(group, job).filter((text) => !unused.includes(text));
+  const confine = (group: MemberPlan): MemberPlan => {
+    const refused = sets.filter((text) => !unused.includes(text) && isRefused(group, text));
     if (refused.length === 0) return group;
     const pod = readPod(constraintTagIn(group.tags ?? {}));
     const tags = podTags({ ...pod, constraints: avoiding(pod.constraints ?? {}, refused) });
     return { ...group, tags: { ...group.tags, ...tags } };
   };
-  const jobs = all.map((job) => ({ ...job, groups: job.groups.map((it) => confine(it, job)) }));
-  const kept = nodes.filter((node) => !unused.includes(taintsOn(node)));
-  const count = plural(nodes.length - kept.length, "node");
-  const warning = `${count} left out: no job tolerates their taints (first: ${show(unused[0])})`;
-  if (kept.length === 0) throw new InputError(onlyControlPlane);
-  return { jobs, nodes: kept, warnings: unused.length > 0 ? [warning] : [] };
+  const jobs = all.map((job) => ({ ...job, groups: job.groups.map(confine) }));
+  return { jobs, ...without(nodes, unused, "add tolerations, or delete the taints") };
 }
 
-/** The nodes without the control plane's taint. Throws `InputError` if there are none. */
-export function workersOf(nodes: readonly NodePlan[]): readonly NodePlan[] {
-  const workers = nodes.filter((node) => !controlPlane.test(taintsOn(node)));
-  if (workers.length > 0) return workers;
-  throw new InputError(onlyControlPlane);
+/** As after admission, a pod tolerates the taint of a device that it requests. */
+function isRefused({ tags = {}, size }: MemberPlan, taints: string): boolean {
+  const { tolerations = [] } = readPod(constraintTagIn(tags)).constraints ?? {};
+  const devices = Object.keys(size).map((key) => ({ key, operator: "Exists" }));
+  return findTaint(parseTaints(taints), [...tolerations, ...devices]) !== undefined;
+}
+
+/**
+ * The nodes for the jobs of a log. It shows no tolerations, so only the system's taints apply.
+ * Throws `InputError` if no node is left.
+ */
+export function workersOf(all: readonly NodePlan[]): UsableNodes {
+  const sets = [...new Set(all.map(taintsOn))];
+  const hardIn = (text: string) => parseTaints(text).filter((taint) => findTaint([taint], []));
+  const unused = sets.filter((text) => hardIn(text).some(({ key }) => systemTaint.test(key)));
+  const { nodes, warnings } = without(all, unused, "delete the taints");
+  if (nodes.length === 0 && warnings[0]) throw new InputError(warnings[0]);
+  const [ignored] = sets.filter((text) => !unused.includes(text)).flatMap(hardIn);
+  if (ignored === undefined) return { nodes, warnings };
+  const warning = `not simulated: taints such as ${show(ignored.key)}; a log has no tolerations`;
+  return { nodes, warnings: [...warnings, warning] };
+}
+
+function without(all: readonly NodePlan[], sets: readonly string[], remedy: string): UsableNodes {
+  if (sets.length === 0) return { nodes: all, warnings: [] };
+  const nodes = all.filter((node) => !sets.includes(taintsOn(node)));
+  const count = plural(all.length - nodes.length, "node");
+  const warning = `${count} left out: no job tolerates their taints (first: ${show(sets[0])})`;
+  return { nodes, warnings: [`${warning}; to use them, ${remedy}`] };
 }
 
 function taintsOn({ attributes }: NodePlan): string {

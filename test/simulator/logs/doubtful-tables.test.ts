@@ -28,6 +28,7 @@ describe("the proposed mapping", () => {
       "submit,run,num_cores,memory,nodes",
       "submit=submit,run=run,vcore=num_cores,memory=memory,nodes=nodes",
     ],
+    ["submit,run,CPU Cores,mem_bytes", "'submit=submit,run=run,vcore=CPU Cores,memory=mem_bytes'"],
     [
       "submit,run,vcore,sortKey,partition",
       "submit=submit,run=run,vcore=vcore,sortKey=sortKey,partition=partition",
@@ -67,6 +68,8 @@ describe("a doubtful unit is refused, and the advice gives the right figure", ()
     ["durationMs", "3600000"],
     ["duration_us", "3600000000"],
     ["hours_run", "1"],
+    ["Run time [h] total", "1"],
+    ["Time (minutes.seconds)", "60"],
   ])("%s", (name, cell) => {
     // The first row does not show the unit's absence.
     const [text, mapping] = [`s,${name}\n0,1h\n0,${cell}`, `submit=s,run=${name},gpu=1`];
@@ -92,6 +95,19 @@ describe("a doubtful unit is refused, and the advice gives the right figure", ()
       calendarStartAt: Date.UTC(2026, 0, 1),
       jobs: [{ submitAt: 6 * hour, groups: [{ runsForMs: 6 * hour }] }],
     });
+  });
+
+  test.each(["mem_bytes", "memBytes", "rambytes", "Mem [B]", "mem_limit_bytes"])(
+    "%s is in bytes",
+    (name) => {
+      const { jobs } = readLog(`${name}\n${2 ** 34}`, `submit=0,run=1h,memory=${name}`);
+      expect(jobs.map(jobSize)).toEqual([{ memory: 2 ** 34 }]);
+    },
+  );
+
+  test("a time zone is no unit", () => {
+    const read = readLog("Time (US Eastern)\n1767225600", "submit=Time (US Eastern),run=1,gpu=1");
+    expect(read.calendarStartAt).toBe(Date.UTC(2026, 0, 1));
   });
 
   test("the default unit can be confirmed", () => {
@@ -131,6 +147,13 @@ describe("dates without separators", () => {
     expect(readLog("s,r,g\n5,60,1\n20260131,60,1", least).jobs[1]?.submitAt).toBe(20_260_131_000);
     expect(errorOf("s,r,g\n20260231,60,1", least)).toContain("line 2: submit must be");
   });
+
+  test.each(["20261301", "2026021"])(
+    "do not become seconds through the typing error %s",
+    (cell) => {
+      expect(errorOf(`s,r,g\n20260131,60,1\n${cell},60,1`, least)).toContain("line 3");
+    },
+  );
 });
 
 describe("rows", () => {

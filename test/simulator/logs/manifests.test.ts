@@ -278,6 +278,13 @@ describe("completions", () => {
     expect(hoursOf(job("a", fields, pod))).toEqual([hours]);
   });
 
+  test("that do not divide evenly take a whole last round", () => {
+    expect(workloadOf(job("a", { completions: 5, parallelism: 4 })).jobs[0]?.groups).toMatchObject([
+      { members: 1, runsForMs: 2 * hour },
+      { members: 3, runsForMs: hour },
+    ]);
+  });
+
   test("count for each Job of a JobSet", () => {
     const replicatedJobs = [sweep, {}].map((fields, i) => ({
       name: `j${i}`,

@@ -193,6 +193,12 @@ describe("slurm.conf", () => {
     expect(cluster.nodes[2]?.attributes).toEqual({ switch: "s2", "switch-2": "t" });
   });
 
+  test("a partition may be empty, as scontrol prints it", () => {
+    expect(() =>
+      read("NodeName=a\nPartitionName=p Nodes=a\nPartitionName=q Nodes=(null)"),
+    ).not.toThrow();
+  });
+
   test.each([
     ["NodeName=n[1-999999999]", "more than 100000 nodes"],
     ["NodeName=n[1-999][1-999]", "more than 100000 nodes"],

@@ -48,17 +48,30 @@ function waitsOf({ workload, settings }): number[] {
     .sort();
 }
 
-test.each(
-  Object.keys(readers).flatMap((format) => [
-    [format, "the control plane", [controlPlane, ""], [0, 0], [0, 1], 1],
-    [format, "a dedicated node", ["team", ""], [0, 0], [0, 1], 1],
-    [format, "a GPU node, without GPUs", [gpu, gpu, ""], [0, 0, 1], [0, 0, 1], 3],
-    [format, "tainted nodes unless they need them", ["sku", "sku", ""], [1, 0, 0], [0, 0, 1], 3],
-  ]),
-)("%s: jobs keep off %s", (format, _, taints, gpus, waits, count) => {
+test.each([
+  ["manifests", "the control plane", [controlPlane, ""], [0, 0], [0, 1], 1],
+  ["manifests", "a dedicated node", ["team", ""], [0, 0], [0, 1], 1],
+  ["manifests", "a GPU node, without GPUs", [gpu, gpu, ""], [0, 0, 1], [0, 0, 1], 3],
+  ["table", "the control plane", [controlPlane, ""], [0, 0], [0, 1], 1],
+  ["table", "a system node", ["CriticalAddonsOnly", ""], [0, 0], [0, 1], 1],
+  ["table", "a lost node", ["node.kubernetes.io/unreachable", "sku"], [0, 0], [0, 1], 1],
+])("%s: jobs keep off %s", (format, _, taints, gpus, waits, count) => {
   const read = readers[format](nodesWith(taints), gpus);
   expect([waitsOf(read), read.workload.nodes.length]).toEqual([waits, count]);
   expect(read.warnings.join().includes("1 node left out")).toBe(count === 1);
+});
+
+test("a table's jobs use nodes with other taints, which are named as ignored", () => {
+  const read = readers.table(nodesWith([gpu, "sku", "sku"]), [8, 8, 8]);
+  expect(waitsOf(read)).toEqual([0, 0, 0]);
+  expect(read.warnings).toEqual([expect.stringContaining("not simulated: taints")]);
+});
+
+test("a pod that only tainted nodes can hold needs a toleration", () => {
+  const nodes = nodesWith(["sku", ""]);
+  expect(readers.manifests(nodes, [1]).message).toMatch(/"sku:NoSchedule".*add tolerations/);
+  expect(readers.manifests(nodes, [1, 0]).workload.rows).toMatchObject({ simulated: 1 });
+  expect(waitsOf(readers.manifests(nodes, [1], [{ key: "sku" }]))).toEqual([0]);
 });
 
 test.each(Object.keys(readers))(
@@ -66,9 +79,7 @@ test.each(Object.keys(readers))(
   (format) => {
     const soft = nodesWith([controlPlane, ""], "PreferNoSchedule");
     expect(waitsOf(readers[format](soft, [0, 0]))).toEqual([0, 0]);
-    expect(readers[format](nodesWith([controlPlane]), [0]).message).toContain(
-      "control plane's taint",
-    );
+    expect(readers[format](nodesWith([controlPlane]), [0]).message).toContain("delete the taints");
   },
 );
 

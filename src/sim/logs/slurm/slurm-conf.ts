@@ -159,7 +159,8 @@ function assignPartitions(
   }
   for (const partition of entries.filter(({ kind }) => kind === "partitionname")) {
     for (const id of listedIn(partition)) {
-      if (nodes.get(id)?.partitions.add(partition.name)) continue;
+      // scontrol prints `(null)` for an empty list.
+      if (id === "(null)" || nodes.get(id)?.partitions.add(partition.name)) continue;
       const remedy = "add a NodeName line for it, or remove it from the partition";
       throw new InputError(`${partition.where}: node ${show(id)} is not defined; ${remedy}`);
     }
