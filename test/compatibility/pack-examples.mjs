@@ -25,7 +25,8 @@ for (const page of ["README.md", ...docs.filter((name) => name.endsWith(".md")).
   }
   for (const [i, [, language, code]] of blocks.entries()) {
     const [, next, text] = blocks[i + 1] ?? [];
-    if (language === "ts" && next === "text") examples.push({ page, code, output: text.trimEnd() });
+    const isProgram = language === (page === "README.md" ? "js" : "ts");
+    if (isProgram && next === "text") examples.push({ page, code, output: text.trimEnd() });
   }
 }
 for (const page of JSON.parse(read("typedoc.json")).entryPoints) {

@@ -30,7 +30,6 @@ const guides = ["embedding", "node-filters", "simulation", "surviving-faults"].m
 );
 /** The examples of the manual. The expected output is in the text block after each. */
 const manual = [
-  "../README.md",
   "internals/planner.md",
   "reference/wire.md",
   ...guides,

@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { main } from "../../src/cli/ganger.js";
+import { runExample } from "../support/run-example.js";
 import { slow } from "../support/tiers.js";
 
 const readme = pageAt("README.md");
@@ -17,6 +18,11 @@ function blocks(page: string, language: string): string[] {
 }
 
 describe("the README", () => {
+  test("shows the output of its first program", () => {
+    const [program] = blocks(readme, "js");
+    expect(`${runExample(program).join("\n")}\n`).toBe(blocks(readme, "text")[0]);
+  });
+
   test("and the simulation guide match the output of the built-in simulation", slow, async () => {
     let printed = "";
     const write = (text: string) => {
