@@ -25,7 +25,10 @@ export class Namespaces {
       const labels = this.find(namespace);
       if (labels === old) continue;
       this.known.set(namespace, labels);
-      if (!hasAll(labels, old) || !hasAll(old, labels)) this.version += 1;
+      if (hasAll(labels, old) && hasAll(old, labels)) continue;
+      this.version += 1;
+      // It has probably been deleted. Otherwise the new version has it looked up again.
+      if (Object.keys(labels).length === 0) this.known.delete(namespace);
     }
     return this;
   }

@@ -23,6 +23,7 @@ export type Change =
   | { readonly kind: "node"; readonly node: NodeFacts }
   | { readonly kind: "nodeGone"; readonly name: string }
   | { readonly kind: "namespace"; readonly namespace: NamespaceFacts }
+  | { readonly kind: "namespaceGone"; readonly name: string }
   | { readonly kind: "podGroup"; readonly podGroup: PodGroupFacts }
   /** `namespace/name`, followed by `/format` unless the group is native. */
   | { readonly kind: "podGroupGone"; readonly key: string }

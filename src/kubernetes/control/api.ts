@@ -56,6 +56,11 @@ export class ApiError extends Error {
   }
 }
 
+/** Whether an admission webhook has denied a request, for which it may choose any status. @internal */
+export function isWebhookDenial({ message }: ApiError): boolean {
+  return message.includes("denied the request");
+}
+
 /** The default limit on concurrent requests. */
 export const defaultConnections = 32;
 

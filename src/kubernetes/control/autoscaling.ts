@@ -7,7 +7,7 @@ import {
 } from "../objects/read-buffer.js";
 import { ScaleUps } from "../reconcile/scale-up/scale-ups.js";
 import type { Shim } from "../reconcile/shim.js";
-import { type Api, ApiError } from "./api.js";
+import { type Api, ApiError, isWebhookDenial } from "./api.js";
 import { BufferWriter } from "./buffer-writer.js";
 import { isUnavailable } from "./list.js";
 import { pauseFor } from "./pause.js";
@@ -101,10 +101,11 @@ export class Autoscaling {
 
   private onWriteFault(fault: ApiError, applicationID: string): void {
     this.relistAt = 0;
-    if (fault.status === 404 || fault.status === 409) return;
+    const isDenied = isWebhookDenial(fault) || [400, 403, 413, 422].includes(fault.status ?? 0);
+    if (!isDenied && (fault.status === 404 || fault.status === 409)) return;
     // The gang is about to be deleted with its namespace.
     if (fault.message.includes("because it is being terminated")) return;
-    if (![400, 403, 413, 422].includes(fault.status ?? 0)) return this.listener.onFault(fault);
+    if (!isDenied) return this.listener.onFault(fault);
     this.refuse(applicationID, "the API server", fault, Date.now());
   }
 

@@ -3,7 +3,7 @@ import type { Millis } from "../../core/base/time.js";
 import { findText, type ObjectMeta } from "../objects/parsing/object-meta.js";
 import { applicationOfBuffer, type BufferObject, bufferKeys } from "../objects/read-buffer.js";
 import type { Buffer } from "../reconcile/scale-up/virtual-pods.js";
-import { type Api, ApiError, mergePatch, orElse } from "./api.js";
+import { type Api, ApiError, mergePatch } from "./api.js";
 import { isUnavailable, type Page } from "./list.js";
 import { pauseFor } from "./pause.js";
 import { Semaphore } from "./semaphore.js";
@@ -189,12 +189,10 @@ export class BufferWriter {
       template: buffer.template,
     };
     const path = `/api/v1/namespaces/${buffer.namespace}/podtemplates`;
-    // The previous leader may have created it.
-    await orElse(
-      () => this.api.request("POST", path, body),
-      409,
-      async () => body,
-    );
+    await this.api.request("POST", path, body).catch((fault: ApiError) => {
+      // The previous leader may have created it. But a conflict on a quota has this status too.
+      if (fault.status !== 409 || !fault.message.endsWith("already exists")) throw fault;
+    });
     stored.hasTemplate = true;
   }
 

@@ -7,7 +7,7 @@ import { MultiMap } from "../cache/multi-map.js";
 import { noteSentPlaceholder } from "../cache/sent-placeholders.js";
 import { stillFits } from "../filters/recheck-node.js";
 import { listRefusals } from "../filters/refused-nodes.js";
-import { type Api, ApiError, defaultConnections } from "./api.js";
+import { type Api, ApiError, defaultConnections, isWebhookDenial } from "./api.js";
 import { BackOff } from "./back-off.js";
 import { execute } from "./execute.js";
 import { pauseFor } from "./pause.js";
@@ -30,7 +30,7 @@ type Refusal = Pick<Denial, "action" | "reason" | "isOutdated" | "isGangSent">;
 
 /** For this long after a denied binding, the bindings of each gang are dry-run first. */
 const dryRunPeriodMs = 60 * 60_000;
-/** A failing admission webhook shows as status 500, which counts as a denial if it persists. */
+/** A webhook fails with status 500, and may deny with any. Either is a denial if it persists. */
 const maxInternalErrors = 5;
 /** The node of a binding that has waited this long is checked again. Each retry waits longer. */
 const recheckAfterMs = 100;
@@ -123,9 +123,9 @@ export class Dispatcher {
         await pauseFor(backOff.fail(), signal);
       } catch (fault) {
         if (!(fault instanceof ApiError)) throw fault;
-        if (fault.status === 409 && action.kind === "createPlaceholder") break;
-        // The object has changed or is gone. The watch shows whether the action is still wanted.
-        if (fault.status !== 404 && fault.status !== 409) onFault(fault, action);
+        // The object or a quota has changed meanwhile. The watch shows whether the action is still wanted.
+        const isRace = (fault.status === 404 || fault.status === 409) && !isWebhookDenial(fault);
+        if (!isRace) onFault(fault, action);
         if (isDenial(fault, attempt)) {
           if (replannedKinds.includes(action.kind)) return await this.giveUp(action, fault);
           if (action.kind === "delete") this.deny([{ action, reason: fault.message }], []);
@@ -198,9 +198,7 @@ export class Dispatcher {
   }
 }
 
-function isDenial({ status }: ApiError, attempt: number): boolean {
-  return (
-    [400, 401, 403, 413, 422].includes(status ?? 0) ||
-    (status === 500 && attempt >= maxInternalErrors)
-  );
+function isDenial(fault: ApiError, attempt: number): boolean {
+  if ([400, 401, 403, 413, 422].includes(fault.status ?? 0)) return true;
+  return (fault.status === 500 || isWebhookDenial(fault)) && attempt >= maxInternalErrors;
 }
