@@ -39,13 +39,14 @@ export interface QueueInForce extends Required<Omit<QueueConfig, "template">> {
  */
 export function configInForce(state: SchedulerState): ConfigInForce {
   checkNotCopied(state);
-  return { partitions: state.partitions.map(partitionConfig) };
+  return { partitions: state.partitions.map((each) => partitionConfig(each)) };
 }
 
-function partitionConfig(partition: Partition): PartitionInForce {
+/** The effective configuration of one partition. @internal */
+export function partitionConfig(partition: Partition, withDraining = false): PartitionInForce {
   const { name, nodeSort, placementRules, preemption, queues } = partition;
   const configured = [...queues.rows()]
-    .filter(({ state, settings }) => settings.managed && state !== "Draining")
+    .filter(({ state, settings }) => settings.managed && (withDraining || state !== "Draining"))
     .map(({ settings }) => settings);
   const below = groupBy(configured, ({ parent }) => parent);
   const root = must(below.get(null)?.[0], "a partition has a root");

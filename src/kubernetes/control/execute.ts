@@ -12,6 +12,9 @@ type Eviction = Extract<Action, { readonly kind: "evict" }>;
 /** A webhook may take 30 s to time out. Without the answer, the outcome of a write stays unknown. */
 const pastWebhooks = { timeoutMs: 35_000 };
 
+/** A Job counts only pods with this finalizer. Its controller removes it too, to suspend a Job. */
+const untracked = { "$deleteFromPrimitiveList/finalizers": ["batch.kubernetes.io/job-tracking"] };
+
 /**
  * Sends the requests of one action. Throws an `ApiError`.
  *
@@ -70,7 +73,7 @@ export async function execute(api: Api, action: Action, isDryRun = false): Promi
  * Records the reason before the deletion. The `podFailurePolicy` of a Job can match the condition.
  */
 async function evict(api: Api, eviction: Eviction): Promise<void> {
-  const { pod, cause, reason: message, gracePeriodSeconds } = eviction;
+  const { pod, cause, reason: message, gracePeriodSeconds, isUncounted } = eviction;
   const { uid, namespace, name } = pod;
   await warn(api, { kind: "Pod", namespace, name, uid }, cause, message);
   const lastTransitionTime = timeOf(Date.now());
@@ -81,7 +84,7 @@ async function evict(api: Api, eviction: Eviction): Promise<void> {
   await api.request(
     "PATCH",
     `${pathOf(pod)}/status`,
-    { metadata: { uid }, status },
+    { metadata: { uid, ...(isUncounted && untracked) }, status },
     { contentType },
   );
   await deletePod(api, pod, gracePeriodSeconds === undefined ? {} : { gracePeriodSeconds });

@@ -87,7 +87,8 @@ export function isMultipleOf(total: Resources, size: Resources): boolean {
   return ratios.every((ratio) => Number.isInteger(ratio) && ratio === ratios[0]);
 }
 
-function couldHold(
+/** Whether the empty cluster could hold so many pods of a size, or without `count` their sum. */
+export function couldHold(
   { nodes }: ClusterBook,
   constraints: Constraints,
   size: Resources,

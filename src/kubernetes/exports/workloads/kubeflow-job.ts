@@ -15,7 +15,6 @@ const schedulingPolicy = z
     minResources: amounts,
     queue: text,
     priorityClass: text,
-    scheduleTimeoutSeconds: count,
   })
   .partial();
 
@@ -60,11 +59,10 @@ export function expandKubeflowJob(field: string): Controller {
       queue = job.annotations[volcanoQueueKey],
       priorityClass: priorityClassName,
       minResources = minResourcesFor(launchersFirst(pods).slice(0, minMember)),
-      scheduleTimeoutSeconds,
     } = policy ?? {};
     const settings = {
       volcano: { minResources, queue, priorityClassName },
-      "scheduler-plugins": { minResources, scheduleTimeoutSeconds },
+      "scheduler-plugins": { minResources },
       kai: {},
     };
     return inPodGroup(job, format, { minMember, ...settings[format] }, pods);

@@ -1,5 +1,4 @@
 import * as z from "zod";
-import type { Millis } from "../../../core/base/time.js";
 import { isPlainObject } from "../../../protocol/plain-object.js";
 import { parseObject } from "../parsing/parse-object.js";
 import type { Quantities } from "../parsing/pod-object.js";
@@ -24,7 +23,6 @@ export interface PodGroupSpec {
   readonly subgroups?: Subgroups | undefined;
   readonly topology?: TopologyRequest | undefined;
   readonly disruption?: DisruptionPolicy["disruption"];
-  readonly timeoutMs?: Millis;
   readonly minResources?: Quantities | undefined;
   readonly queue?: string | undefined;
   readonly priorityClassName?: string | undefined;

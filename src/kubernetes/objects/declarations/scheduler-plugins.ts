@@ -5,16 +5,13 @@ const schema = z
   .object({
     minMember: memberCount,
     minResources: quantities,
-    scheduleTimeoutSeconds: z.int32().min(0),
+    // It limits the wait of a gang that is placed in part, which ganger does not do.
+    scheduleTimeoutSeconds: z.unknown(),
   })
   .partial();
 
 /** Reads a PodGroup of scheduling.x-k8s.io, the API of the coscheduling plugin. */
 export const readSchedulerPluginsSpec: SpecReader = (given, _, warn) => {
-  const {
-    minMember = 0,
-    minResources,
-    scheduleTimeoutSeconds = 0,
-  } = parseSpec(schema, given, warn);
-  return { minMember, minResources, timeoutMs: scheduleTimeoutSeconds * 1000 };
+  const { minMember = 0, minResources } = parseSpec(schema, given, warn);
+  return { minMember, minResources };
 };

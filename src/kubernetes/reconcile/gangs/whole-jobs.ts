@@ -1,0 +1,49 @@
+// The pods of a Job often need each other, so that the preemption of one fails the others and then
+// the Job. Its gang is therefore preempted whole, but only while its minimum is bound: the mode
+// `gang` would also evict a gang that waits for a replacement, although its pods may work alone.
+
+import { groupBy } from "../../../core/base/group-by.js";
+import { type ClusterBook, jobKeyOf } from "../../cache/cluster-book.js";
+import { type Application, findFirst } from "../../cache/entries.js";
+import { isBound } from "../../cache/pod-state.js";
+import type { GangPlan } from "../../cache/submission.js";
+import type { PodFacts } from "../../objects/pods/read-pod.js";
+import { findMinimum } from "../trees/group-node.js";
+import { findTree } from "../trees/group-tree.js";
+import { testOf } from "../trees/tree-start.js";
+import { selectMinimum } from "./minimum.js";
+
+/** Whether a gang states no disruption mode, and its minimum is bound and includes a whole Job. */
+export function runsWholeJob(book: ClusterBook, app: Application, plan: GangPlan): boolean {
+  if (!app.hasStarted || plan.gang.disruption !== undefined) return false;
+  // A Job of one pod may be the launcher of an operator.
+  const sizeOf = (key: string): number => book.jobs.get(key)?.size ?? 0;
+  if (!findFirst(app, (pod) => sizeOf(jobKeyOf(pod)) > 1)) return false;
+  const byJob = groupBy(listBoundMinimum(book, app, plan), jobKeyOf);
+  return [...byJob].some(([key, pods]) => sizeOf(key) > 1 && pods.length >= sizeOf(key));
+}
+
+/** Empty if a member is neither bound nor has succeeded. */
+function listBoundMinimum(
+  book: ClusterBook,
+  app: Application,
+  plan: GangPlan,
+): readonly PodFacts[] {
+  const tree = plan.isTree ? findTree(book, app) : undefined;
+  if (tree !== undefined) {
+    const found = findMinimum(
+      tree.root,
+      testOf(book, tree, (pod) => isBound(book, pod)),
+    );
+    return typeof found === "string" ? [] : found;
+  }
+  const { pods, shortfalls } = selectMinimum(book, app, plan.gang);
+  const isShort = shortfalls.some(({ missing }) => missing > 0);
+  return isShort || pods.some(({ nodeName }) => nodeName === null) ? [] : pods;
+}
+
+/** Makes a gang one unit of preemption if it `runsWholeJob`. */
+export function withWholeJob(book: ClusterBook, app: Application, plan: GangPlan): GangPlan {
+  if (!runsWholeJob(book, app, plan)) return plan;
+  return { ...plan, hasWholeJob: true, declaration: { ...plan.declaration, disruption: "gang" } };
+}
