@@ -155,7 +155,7 @@ step_image_node() {
 
 step_oldest() {
   from_conda oldest kubernetes-server=1.33 || lacks "Kubernetes 1.33"
-  need_cluster && GANGER_BED_BIN="$work/oldest/bin" npm run test:kubernetes -- trial user-info
+  need_cluster && GANGER_BED_BIN="$work/oldest/bin" npm run test:kubernetes -- trial user-info preempted-jobs queue-handover
 }
 
 step_add_ons() { build_programs --add-ons; }

@@ -57,6 +57,7 @@ test.each([
   [/POST .*capacitybuffers/, 403],
   [/PATCH/, 403],
   [/podtemplates/, 422],
+  [/podtemplates/, 409, 'admission webhook "w" denied the request: no'],
 ])("if %s gets %i, one warning is logged and the pods are Unschedulable", async (...failure) => {
   const setup = Object.assign(new Setup().lead(), { failure });
   for (let i = 0; i < 3; i++) await setup.step(60_000);
@@ -88,6 +89,17 @@ test("a terminating namespace gets neither a warning nor Unschedulable pods", as
   const setup = Object.assign(new Setup().lead(), { failure: [/POST/, 403, message] });
   await setup.step();
   expect([await setup.step(), setup.log]).toEqual([[undefined, "scale-up"], []]);
+});
+
+test.each([
+  ['Operation cannot be fulfilled on resourcequotas "q": the object has been modified', 2],
+  ['podtemplates "t" already exists', 1],
+])("after the conflict '%s', a template is sent %i times", async (message, count) => {
+  const setup = Object.assign(new Setup().lead(), { failure: [/podtemplates/, 409, message] });
+  await setup.step();
+  setup.failure = undefined;
+  for (let i = 0; i < 3; i++) await setup.step(15_000);
+  expect(setup.api.asked.filter(({ path }) => path.endsWith("podtemplates"))).toHaveLength(count);
 });
 
 test("a deleted template is created again", async () => {

@@ -1,3 +1,4 @@
+import { createHash } from "node:crypto";
 import { expect, test } from "vitest";
 import { ApiError } from "../../../src/kubernetes/control/api.js";
 import { HistoryStore } from "../../../src/kubernetes/control/history-store.js";
@@ -130,4 +131,38 @@ test("the next leader reads a saved turn, and clears it even if it has no other 
   expect((await next.load()).turns).toEqual(turns);
   await next.save(state);
   expect((await next.load()).turns).toBeUndefined();
+});
+
+/** Queues whose names cannot be compressed. */
+function manyQueues(count: number) {
+  const nameOf = (i: number) => `q${createHash("sha256").update(`${i}`).digest("hex").slice(4)}`;
+  const list = Array.from({ length: count }, (_, i) => ({ name: nameOf(i) }));
+  const config = { partitions: [{ name: "default", root: { name: "root", queues: list } }] };
+  return { config, checksum: "sum" };
+}
+
+test.each([
+  ["5,000 queues are saved", 5000, Infinity, true],
+  ["queues above 1 MiB are left out", 36_000, Infinity, false],
+  ["so are queues that another scheduler's key leaves no space for", 5000, 50_000, false],
+])("%s", async (_, count, freeBytes, fits) => {
+  const [{ state }, configMap, notices] = [usedCluster().shim, {}, []];
+  const api = fakeApi(({ body }) => {
+    if (JSON.stringify(body ?? "").length > freeBytes) throw new ApiError(422, "Too long");
+    return Object.assign(configMap, body);
+  });
+  const store = new HistoryStore(api, "ns", "ganger", (text) => notices.push(text));
+  await store.load();
+  for (let i = 0; i < 2; i++) await store.save(state, [], manyQueues(count));
+  const history = await store.load();
+  expect(history).toMatchObject(historyOf(state));
+  expect(history.queues?.checksum).toBe(fits ? "sum" : undefined);
+  expect(notices).toHaveLength(fits ? 0 : 1);
+});
+
+test("saved queues that are invalid cost no other part of the history", async () => {
+  const [{ state }, { store }] = [usedCluster().shim, storeWith({})];
+  await store.load();
+  await store.save(state, [], { config: { partitions: [{}] }, checksum: null });
+  expect(await store.load()).toEqual({ format: 1, ...historyOf(state) });
 });

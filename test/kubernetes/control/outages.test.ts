@@ -300,22 +300,7 @@ describe("after an early crash", () => {
   );
 });
 
-test.each([
-  ["Job", true],
-  ["StatefulSet", false],
-])("the event of a preempted pod of a %s names podFailurePolicy: %s", (kind, isNamed) =>
-  run(1, async (cluster) => {
-    cluster.put(namespaceWith("owner", { guaranteed: 8 }));
-    cluster.submit("lab", "train", { kind });
-    await cluster.wait(hour);
-    cluster.submit("owner", "urgent");
-    await cluster.wait(hour);
-    const event = cluster.messages.find((text) => text.startsWith("Preempted"));
-    expect(event.includes("podFailurePolicy")).toBe(isNamed);
-  }),
-);
-
-test("the Job of the manual pays no retry for a preemption", () => {
+test("the Job of the manual pays no retry for a drain", () => {
   const job = load(readFileSync("docs/kubernetes/gang-job.yaml", "utf8"));
   expect(readJob(job).onEviction).toBe("Ignore");
 });

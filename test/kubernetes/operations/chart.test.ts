@@ -67,12 +67,8 @@ test("a value turns off node refusals", async () => {
   expect(JSON.stringify(await render("nodeRefusals=false"))).toContain("--node-refusals=off");
 });
 
-test("the policy for retries is optional, and refused where it cannot work", async () => {
-  expect(JSON.stringify(await render())).not.toContain("ganger-retries");
-  const options = ["--kube-version=1.33.4", "--set=addPodFailurePolicy=true"];
-  await expect(run("helm", ["template", "ganger", chart, ...options])).rejects.toThrow(
-    "needs MutatingAdmissionPolicies",
-  );
+test("a values file with addPodFailurePolicy gives the same objects", async () => {
+  expect(await render("addPodFailurePolicy=true")).toEqual(await render());
 });
 
 test("the ServiceMonitor selects a Service with the port of the metrics", async () => {

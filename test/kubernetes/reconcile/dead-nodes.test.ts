@@ -224,6 +224,12 @@ describe("a gang that its operator restarts whole is preempted whole", () => {
       spec: { leaderWorkerTemplate: { restartPolicy } },
     });
   const jobWith = (spec) => job("g", 2, { spec });
+  const singleJobs = (spec) =>
+    ["x", "y"].flatMap((name) => [
+      job(name, 1, { spec }),
+      jobSetPod(name, name, inGroup("g"), inTeam),
+    ]);
+  const rules = [{ action: "Ignore", onPodConditions: [{ type: "DisruptionTarget" }] }];
   const singly = annotated({ "ganger/disruption": "member" });
   const start = (objects) =>
     new ObjectCluster([...nodes("a1 a2"), group("g", 2), ...objects], {}, queues).wait(minute);
@@ -236,8 +242,9 @@ describe("a gang that its operator restarts whole is preempted whole", () => {
     ["not if the set cannot be read", servers(), 1],
     ["not with disruption: member", [set(), ...servers(singly)], 1],
     ["a JobSet without retries", [jobWith({ backoffLimit: 0 }), ...trainers], 2],
-    ["not with retries", [jobWith({ backoffLimit: 6 }), ...trainers], 1],
-    ["not with a policy", [jobWith({ backoffLimit: 0, podFailurePolicy: {} }), ...trainers], 1],
+    ["in Jobs of one pod", singleJobs({ backoffLimit: 0 }), 2],
+    ["not with retries", singleJobs({ backoffLimit: 6 }), 1],
+    ["not with a policy", singleJobs({ backoffLimit: 0, podFailurePolicy: { rules } }), 1],
   ])("%s", (_, objects, victims) => {
     expect(victimsIn(start(objects))).toHaveLength(victims);
   });

@@ -10,7 +10,7 @@ import {
   pods,
   yunikorn,
 } from "../support/objects.js";
-import { clusterOf, group, inGroup, lwsPod } from "../support/operator-pods.js";
+import { clusterOf, group, inGroup } from "../support/operator-pods.js";
 
 const minute = 60_000;
 const logged = (cluster, event) => cluster.decisions.filter((each) => each.event === event);
@@ -88,7 +88,7 @@ test.each([
 });
 
 test.each([
-  ["a leader's workers after a restart", [group("train", 1, 2), lwsPod("train", 0, 2)], true],
+  ["minResources after a restart", [group("train", 1, 2), pod("driver", inGroup("train"))], true],
   ["minResources", [group("train", 1, 2), pod("driver", inGroup("train"))], false],
 ])("reclaiming the capacity held for %s is logged", (_, objects, restarts) => {
   const cluster = clusterOf("a1 a2", objects);

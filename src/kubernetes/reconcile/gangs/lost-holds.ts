@@ -18,12 +18,14 @@ export interface KnownSize {
   /** A run that has finished in part no longer needs its whole size. */
   readonly hasSuccesses: boolean;
   /** Set if a started gang lacks members that are created later, and that are like no pod. */
-  readonly later?: {
-    /** Empty: they are known only in sum, from `minResources`. */
-    readonly slots: readonly PlaceholderSlot[];
-    /** The members of the minimum that exist but are not bound. */
-    readonly pending: readonly PodFacts[];
-  };
+  readonly later?:
+    | {
+        /** Empty: they are known only in sum, from `minResources`. */
+        readonly slots: readonly PlaceholderSlot[];
+        /** The members of the minimum that exist but are not bound. */
+        readonly pending: readonly PodFacts[];
+      }
+    | undefined;
 }
 
 /** Capacity that the previous leader held for a started gang. */

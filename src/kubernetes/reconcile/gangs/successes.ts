@@ -68,7 +68,8 @@ export function findCollectedSuccesses(
     // Other Jobs of the JobSet, such as an initializer, may be outside the gang.
     .filter(({ applicationID }) => applicationID === id);
   const byJob = groupBy([...current, ...withoutEarlierAttempts(templates, current)], jobKeyOf);
-  const existing = groupBy([...book.succeeded.get(id)], ({ facts }) => facts.controller);
+  const succeeded = [...book.succeeded.get(id), ...book.internal.delayedSuccesses.keys()];
+  const existing = groupBy(succeeded, ({ facts }) => facts.controller);
   return [...byJob].flatMap(([key, [like]]) => {
     const { size = 0, completionsLeft = size } = book.jobs.get(key) ?? {};
     const count = size - completionsLeft - (existing.get(like?.controller)?.length ?? 0);

@@ -1,0 +1,140 @@
+import { describe, expect, test } from "vitest";
+import { execute } from "../../../src/kubernetes/control/execute.js";
+import type { Json } from "../bed/api.js";
+import { fakeApi } from "../control/fake-api.js";
+import {
+  annotated,
+  composite,
+  container,
+  inGang,
+  inPodGroup,
+  inQueue,
+  pod,
+  podGroup,
+  pods,
+} from "../support/objects.js";
+import {
+  bound,
+  clusterOf,
+  group,
+  inGroup,
+  inPhase,
+  job,
+  jobSetPod,
+  mpiPod,
+  ownedBy,
+  rayPod,
+} from "../support/operator-pods.js";
+
+const minute = 60_000;
+const owner = pod("owner", inQueue("org.prod"), container(1));
+const policy = (
+  action: string,
+  match: Json = { onPodConditions: [{ type: "DisruptionTarget" }] },
+) => ({
+  podFailurePolicy: { rules: [{ action, ...match }] },
+});
+const failsOn42 = policy("FailJob", { onExitCodes: { operator: "In", values: [42] } });
+
+/** Preempts the only pod of a cluster, and returns the patch of its status. */
+async function patchOfVictim(...objects: Json[]): Promise<Json> {
+  const [cluster, api] = [clusterOf("a1", objects), fakeApi(() => ({}))];
+  const evictions = [];
+  cluster.isSlow = (action) => action.kind === "evict" && evictions.push(action) > 0;
+  cluster.add(owner).wait(minute);
+  await execute(api, evictions[0]);
+  return api.asked.find(({ method }) => method === "PATCH").body;
+}
+
+describe("a victim", () => {
+  const ofJob = pod("train", ownedBy("Job", "train"));
+
+  test.each([
+    ["the defaults", {}],
+    ["its last retry", { backoffLimit: 1 }],
+    ["no retry for each index", { backoffLimitPerIndex: 0 }],
+    ["a policy for other failures", failsOn42],
+    ["no retries, but a policy that ignores evictions", { backoffLimit: 0, ...policy("Ignore") }],
+  ])("is hidden from a Job with %s", async (_, spec) => {
+    const own = job("train", 1, { spec, status: { failed: spec.backoffLimit } });
+    const { metadata, status } = await patchOfVictim(own, ofJob);
+    expect(metadata["$deleteFromPrimitiveList/finalizers"]).toEqual([
+      "batch.kubernetes.io/job-tracking",
+    ]);
+    expect(status.conditions[0].message).toMatch(/rule guarantee\)$/);
+  });
+
+  test.each([
+    ["no retries", { backoffLimit: 0 }, /backoffLimit: 0.*raise that limit/],
+    ["no retries and a policy for other failures", { backoffLimit: 0, ...failsOn42 }, /raise that/],
+    ["a rule that counts evictions", policy("Count"), /Count.*ignores DisruptionTarget/],
+    ["a rule that fails on them", policy("FailJob"), /FailJob.*ignores DisruptionTarget/],
+  ])("counts for a Job with %s, and names the remedy", async (_, spec, remedy) => {
+    const { metadata, status } = await patchOfVictim(job("train", 1, { spec }), ofJob);
+    expect(Object.keys(metadata)).toEqual(["uid"]);
+    expect(status.conditions[0].message).toMatch(remedy);
+  });
+
+  test("without a Job keeps its finalizers", async () => {
+    const { metadata } = await patchOfVictim(pod("web", ownedBy("StatefulSet", "web")));
+    expect(Object.keys(metadata)).toEqual(["uid"]);
+  });
+});
+
+describe("an owner reclaims one GPU from a gang on four nodes", () => {
+  const four = "a1 a2 a3 a4";
+  const workers = (...more: Json[]) => [job("w", 4), ...pods("w", 4, ownedBy("Job", "w"), ...more)];
+  const inG = [group("g", 4), ...workers(inGroup("g"))];
+  const launcher = [job("first", 1), jobSetPod("first", "first", inGroup("g"), container(0))];
+  const inPair = (name: string) => [
+    job(name, 2),
+    ...pods(name, 2, ownedBy("Job", name), inPodGroup(name)),
+  ];
+  const victimsIn = (cluster) => cluster.add(owner).wait(minute).evicted.length;
+
+  test.each([
+    ["a Job with a PodGroup", 4, inG],
+    ["a Job with a native PodGroup", 4, [podGroup("g", 4), ...workers(inPodGroup("g"))]],
+    ["a Job with task groups", 4, workers(inGang("g", 4))],
+    ["a JobSet with a launcher", 5, [group("g", 5), ...launcher, ...workers(inGroup("g"))]],
+    ["a tree of two Jobs", 4, [...composite(2, ["x", "y"]), ...inPair("x"), ...inPair("y")]],
+    ["a Job above its minimum", 1, [group("g", 2), ...workers(inGroup("g"))]],
+    [
+      "a Job that states member",
+      1,
+      [group("g", 4), ...workers(inGroup("g"), annotated({ "ganger/disruption": "member" }))],
+    ],
+    [
+      "a Ray cluster",
+      1,
+      [group("g", 4), ...["head", "r1", "r2", "r3"].map((name) => rayPod(name, inGroup("g")))],
+    ],
+    [
+      "an MPIJob",
+      1,
+      [
+        group("mpi", 4),
+        job("mpi-launcher", 1),
+        mpiPod("z", "launcher"),
+        ...[1, 2, 3].map((i) => mpiPod(`m${i}`, "worker")),
+      ],
+    ],
+  ])("%s loses %i, also under a new leader", (_, victims, objects) => {
+    expect(victimsIn(clusterOf(four, objects))).toBe(victims);
+    expect(victimsIn(clusterOf(four, objects).restart())).toBe(victims);
+  });
+
+  test("trainers are one unit after their initializer has succeeded", () => {
+    const cluster = clusterOf(four, [group("g", 5), ...launcher, ...workers(inGroup("g"))]);
+    expect(victimsIn(cluster.patch("Pod/first", inPhase("Succeeded")).wait(minute))).toBe(4);
+  });
+
+  test("a Job runs on while it lacks a replacement, and is one unit again with it", () => {
+    const cluster = clusterOf(four, inG)
+      .delete("Pod/w-0")
+      .wait(60 * minute);
+    expect([cluster.evicted, bound(cluster, "w")]).toEqual([[], 3]);
+    cluster.add(pod("w-4", ownedBy("Job", "w"), inGroup("g")));
+    expect(victimsIn(cluster)).toBe(4);
+  });
+});
