@@ -105,14 +105,14 @@ test("a leader keeps the nodes of its late workers, also under a new leader", as
   );
   await cluster.add(...smallNodes("a1 a2 a3 a4"), one, two);
   await cluster.untilCreated("", 2);
-  const [leader] = await cluster.bed.whilePaused("lws", async () => {
+  let leader = "";
+  await cluster.bed.whilePaused("lws", async () => {
     await cluster.start();
-    const running = await cluster.untilRunning("", 1);
+    [leader] = await cluster.untilRunning("", 1);
     await cluster.start();
     // A gang without its places would be evicted after its grace period.
     await sleep(3000);
-    expect(await cluster.running()).toEqual(running);
-    return running;
+    expect(await cluster.running()).toEqual([leader]);
   });
   await cluster.untilRunning(leader, 3);
   await remove(cluster.bed, leader.startsWith("one") ? one : two);

@@ -24,8 +24,8 @@ const jobOf = (...ofPods: Json[]) =>
     spec: { schedulerName: "ganger" },
   });
 const statusOf = async (job: Json) => (await cluster.bed.api.get(pathOf(job))).status;
-const untilReady = (job: Json) =>
-  until(async () => expect((await statusOf(job)).ready).toBe(8), 90_000);
+const untilReady = (job: Json, count = 8) =>
+  until(async () => expect((await statusOf(job)).ready).toBe(count), 90_000);
 
 /** An owner takes some GPUs and ends. All eight pods must be evicted, and they exit in this phase. */
 async function preempt(job: Json, gpus: number, phase: string): Promise<void> {
@@ -39,10 +39,10 @@ async function preempt(job: Json, gpus: number, phase: string): Promise<void> {
     expect(leaving).toHaveLength(8);
     return leaving;
   });
-  for (const { metadata } of victims) {
-    await endPod(cluster.bed, metadata.name, phase);
+  for (const { metadata } of victims) await endPod(cluster.bed, metadata.name, phase);
+  await untilReady(job, 0);
+  for (const { metadata } of victims)
     await cluster.bed.api.delete(`${podsPath}/${metadata.name}?gracePeriodSeconds=0`);
-  }
   await cluster.untilBound("owner", 1);
   await remove(cluster.bed, owner);
 }
