@@ -57,12 +57,6 @@ test("the guide's Job keeps its nodes through two crashes, and runs next after a
   expect(await cluster.nodesOf("later")).toEqual([]);
 
   await cluster.add(urgent);
-  // Unlike a kubelet, KWOK does not fail a deleted pod, and a Job with a podFailurePolicy waits for that.
-  await until(async () => {
-    for (const { metadata } of await untilAll("Running"))
-      expect(metadata.deletionTimestamp).toBeDefined();
-  });
-  await failAll();
   await cluster.untilBound("urgent", 8);
   for (const { metadata } of await untilAll("Pending"))
     await cluster.untilPending(metadata.name, /position 1 /);
