@@ -61,8 +61,23 @@ export class Dispatcher {
   /** Resolves when none of the actions is in progress any more. */
   async dispatch(actions: readonly Action[]): Promise<void> {
     const batches = new MultiMap<string | Action, Action>();
-    for (const action of actions) batches.add(this.gangOf(action) ?? action, action);
-    await Promise.all([...batches.entries()].map(([, batch]) => this.runBatch([...batch])));
+    const victims = new MultiMap<string, Action>();
+    for (const action of actions) {
+      if (action.kind === "evict" && action.isUncounted)
+        victims.add(action.pod.applicationID, action);
+      else batches.add(this.gangOf(action) ?? action, action);
+    }
+    await Promise.all([
+      ...[...victims.entries()].map(([, batch]) => this.evictTogether([...batch])),
+      ...[...batches.entries()].map(([, batch]) => this.runBatch([...batch])),
+    ]);
+  }
+
+  /** The first deletion can fail all peers, so none of them may still count for its Job by then. */
+  private async evictTogether(batch: readonly Action[]): Promise<void> {
+    const plannedAt = performance.now();
+    if (batch.length > 1) await Promise.all(batch.map((each) => this.run(each, plannedAt, true)));
+    await Promise.all(batch.map((each) => this.run(each, plannedAt)));
   }
 
   private gangOf(action: Action): string | undefined {
@@ -108,14 +123,14 @@ export class Dispatcher {
   private async run(
     action: Action,
     plannedAt: number,
-    isDryRun = false,
+    isFirstStep = false,
   ): Promise<Refusal | undefined> {
     const { signal, onFault } = this.options;
     const backOff = new BackOff();
     for (let attempt = 1; !signal.aborted; attempt++) {
       try {
         const outcome = await this.withConnection(action, () =>
-          this.attempt(action, plannedAt, isDryRun),
+          this.attempt(action, plannedAt, isFirstStep),
         );
         if (outcome === "done") break;
         if (outcome === "outdated")
@@ -155,7 +170,7 @@ export class Dispatcher {
   private async attempt(
     action: Action,
     plannedAt: number,
-    isDryRun: boolean,
+    isFirstStep: boolean,
   ): Promise<"done" | "postponed" | "outdated"> {
     const { signal, mayAct, onDone } = this.options;
     if (signal.aborted || !isWanted(this.book, action)) return "done";
@@ -163,8 +178,8 @@ export class Dispatcher {
     if (performance.now() - plannedAt > recheckAfterMs && this.isOutdated(action))
       return "outdated";
     noteSentPlaceholder(this.book, action, true);
-    await execute(this.api, this.withLatestVersions(action), isDryRun);
-    if (!isDryRun) onDone(action);
+    await execute(this.api, this.withLatestVersions(action), isFirstStep);
+    if (!isFirstStep) onDone(action);
     return "done";
   }
 

@@ -18,9 +18,9 @@ const untracked = { "$deleteFromPrimitiveList/finalizers": ["batch.kubernetes.io
 /**
  * Sends the requests of one action. Throws an `ApiError`.
  *
- * @param isDryRun  a binding passes admission, but is not stored
+ * @param isFirstStep  a binding only passes admission, and a victim is only marked
  */
-export async function execute(api: Api, action: Action, isDryRun = false): Promise<void> {
+export async function execute(api: Api, action: Action, isFirstStep = false): Promise<void> {
   switch (action.kind) {
     case "bind": {
       const { pod, nodeName, annotations } = action;
@@ -30,7 +30,7 @@ export async function execute(api: Api, action: Action, isDryRun = false): Promi
       const binding = { apiVersion: "v1", kind: "Binding", metadata, target };
       await api.request(
         "POST",
-        `${pathOf(pod)}/binding${isDryRun ? "?dryRun=All" : ""}`,
+        `${pathOf(pod)}/binding${isFirstStep ? "?dryRun=All" : ""}`,
         binding,
         pastWebhooks,
       );
@@ -55,7 +55,7 @@ export async function execute(api: Api, action: Action, isDryRun = false): Promi
       return;
     }
     case "evict":
-      return await evict(api, action);
+      return await (isFirstStep ? markVictim(api, action) : evict(api, action));
     case "fail": {
       const status = { phase: "Failed", reason: "GangFailed", message: action.reason };
       const metadata = { uid: action.pod.uid };
@@ -69,13 +69,17 @@ export async function execute(api: Api, action: Action, isDryRun = false): Promi
   }
 }
 
-/**
- * Records the reason before the deletion. The `podFailurePolicy` of a Job can match the condition.
- */
 async function evict(api: Api, eviction: Eviction): Promise<void> {
-  const { pod, cause, reason: message, gracePeriodSeconds, isUncounted } = eviction;
+  const { pod, cause, reason, gracePeriodSeconds } = eviction;
   const { uid, namespace, name } = pod;
-  await warn(api, { kind: "Pod", namespace, name, uid }, cause, message);
+  await warn(api, { kind: "Pod", namespace, name, uid }, cause, reason);
+  await markVictim(api, eviction);
+  await deletePod(api, pod, gracePeriodSeconds === undefined ? {} : { gracePeriodSeconds });
+}
+
+/** Records the reason. The `podFailurePolicy` of a Job can match the condition. */
+async function markVictim(api: Api, eviction: Eviction): Promise<void> {
+  const { pod, cause, reason: message, isUncounted } = eviction;
   const lastTransitionTime = timeOf(Date.now());
   const reason = cause === "Preempted" ? "PreemptionByScheduler" : cause;
   const why = { status: "True", reason, message, lastTransitionTime };
@@ -84,10 +88,9 @@ async function evict(api: Api, eviction: Eviction): Promise<void> {
   await api.request(
     "PATCH",
     `${pathOf(pod)}/status`,
-    { metadata: { uid, ...(isUncounted && untracked) }, status },
+    { metadata: { uid: pod.uid, ...(isUncounted && untracked) }, status },
     { contentType },
   );
-  await deletePod(api, pod, gracePeriodSeconds === undefined ? {} : { gracePeriodSeconds });
 }
 
 /** The volume controller or the provisioner completes the binding. */

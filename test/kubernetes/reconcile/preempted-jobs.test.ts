@@ -9,9 +9,11 @@ import {
   inGang,
   inPodGroup,
   inQueue,
+  merge,
   pod,
   podGroup,
   pods,
+  queueFile,
 } from "../support/objects.js";
 import {
   bound,
@@ -25,6 +27,7 @@ import {
   ownedBy,
   rayPod,
 } from "../support/operator-pods.js";
+import { SimulatedCluster } from "../support/simulated-cluster.js";
 
 const minute = 60_000;
 const owner = pod("owner", inQueue("org.prod"), container(1));
@@ -34,7 +37,9 @@ const policy = (
 ) => ({
   podFailurePolicy: { rules: [{ action, ...match }] },
 });
-const failsOn42 = policy("FailJob", { onExitCodes: { operator: "In", values: [42] } });
+const onCodes = (action: string, operator: string, ...values: number[]) =>
+  policy(action, { onExitCodes: { operator, values } });
+const failsOn42 = onCodes("FailJob", "In", 42);
 
 /** Preempts the only pod of a cluster, and returns the patch of its status. */
 async function patchOfVictim(...objects: Json[]): Promise<Json> {
@@ -54,6 +59,9 @@ describe("a victim", () => {
     ["its last retry", { backoffLimit: 1 }],
     ["no retry for each index", { backoffLimitPerIndex: 0 }],
     ["a policy for other failures", failsOn42],
+    ["a policy that fails it when it runs out of memory", onCodes("FailJob", "In", 137)],
+    ["a policy that fails it on most exit codes", onCodes("FailJob", "NotIn", 143)],
+    ["no retries, but an ignored exit code", { backoffLimit: 0, ...onCodes("Ignore", "In", 137) }],
     ["no retries, but a policy that ignores evictions", { backoffLimit: 0, ...policy("Ignore") }],
   ])("is hidden from a Job with %s", async (_, spec) => {
     const own = job("train", 1, { spec, status: { failed: spec.backoffLimit } });
@@ -138,3 +146,15 @@ describe("an owner reclaims one GPU from a gang on four nodes", () => {
     expect(victimsIn(cluster)).toBe(4);
   });
 });
+
+test("no peer of a large gang is counted because it fails before its own eviction", () =>
+  SimulatedCluster.run(12, async (cluster) => {
+    cluster.setQueues(queueFile);
+    const train = cluster.submit("lab", "train", { members: 96, gpus: 1, peerTimeoutMs: minute });
+    cluster.put(job("train", 96, { metadata: { namespace: "lab", uid: train.uid } }));
+    await cluster.wait(minute);
+    cluster.admit = (write) => write === "eviction" && new Promise((go) => setTimeout(go, 600));
+    cluster.put(merge(owner, { metadata: { namespace: "prod" } }, inPhase("Pending")));
+    await cluster.wait(minute);
+    expect([train.losses, train.outcome, cluster.running(train)]).toEqual([0, undefined, 0]);
+  }));
