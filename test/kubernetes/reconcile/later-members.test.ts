@@ -86,6 +86,24 @@ describe.each([false, true])("with a change of leader: %s", (restarts) => {
     expectWhole(cluster.wait(hour), "s1", 4);
   });
 
+  test.each([
+    ["one Job", [[4, 8]]],
+    [
+      "two Jobs",
+      [
+        [3, 8],
+        [1, 8],
+      ],
+    ],
+  ])("%s after two initializers, of which one has succeeded", (_, sizes) => {
+    const [dataset, model, ...trainers] = jobsOf("s", inGroup("s"), [1, 0], [1, 0], ...sizes);
+    const cluster = start([group("s", 6, undefined, total(6, 32)), ...dataset, ...model]);
+    complete(cluster, "s0");
+    complete(meanwhile(cluster.wait(minute), minute), "s1");
+    create(cluster, trainers.flat());
+    expectWhole(cluster.wait(minute), "s2", sizes[0][0]);
+  });
+
   test("an initializer, then nodes, and then their launcher", () => {
     const [initializer, nodes, launcher] = jobsOf("s", inGroup("s"), [1, 0], [3, 8], [1, 8]);
     const cluster = start([group("s", 5, undefined, total(5, 32)), ...initializer]);

@@ -1,3 +1,4 @@
+import { sumOf } from "../../../core/model/resources/amounts.js";
 import {
   excessOf,
   isZero,
@@ -26,6 +27,12 @@ export function minResourcesOf(book: ClusterBook, app: Application): Resources {
   return findRoot(book, firstOf(app))?.minResources ?? noResources;
 }
 
+/** What its `minResources` leave for the members that have not succeeded. */
+export function unfinishedResourcesOf(book: ClusterBook, app: Application): Resources {
+  const done = [...book.succeeded.get(app.id)].map(({ facts }) => facts.resources);
+  return excessOf(minResourcesOf(book, app), sumOf(done));
+}
+
 /**
  * Passes `minResources` on to the core if the known members request less, as those of a Spark
  * driver do. A new leader also holds again what the previous one held, which no object shows.
@@ -39,7 +46,8 @@ export function planRemainder(
   const stated = known.hasSuccesses ? noResources : admitMinResources(book, app);
   const hasRemainder = !isZero(excessOf(stated, known.total));
   const isRecovered = known.hasStarted && app.submission === null && !app.isGroupedLate;
-  const hold = isRecovered ? findLostHold(book, app, gang, stated, known) : undefined;
+  const held = known.hasSuccesses && known.later ? unfinishedResourcesOf(book, app) : stated;
+  const hold = isRecovered ? findLostHold(book, app, gang, held, known) : undefined;
   if (!hasRemainder && hold === undefined) return {};
   const leader = findFirst(app, (pod) => pod.isLeader === true) ?? firstOf(app);
   const rest = hold?.resources ?? excessOf(stated, known.total);
