@@ -7,7 +7,7 @@ import { MultiMap } from "../cache/multi-map.js";
 import { noteSentPlaceholder } from "../cache/sent-placeholders.js";
 import { stillFits } from "../filters/recheck-node.js";
 import { listRefusals } from "../filters/refused-nodes.js";
-import { type Api, ApiError, defaultConnections } from "./api.js";
+import { type Api, ApiError, defaultConnections, isWebhookDenial } from "./api.js";
 import { BackOff } from "./back-off.js";
 import { execute } from "./execute.js";
 import { pauseFor } from "./pause.js";
@@ -30,7 +30,7 @@ type Refusal = Pick<Denial, "action" | "reason" | "isOutdated" | "isGangSent">;
 
 /** For this long after a denied binding, the bindings of each gang are dry-run first. */
 const dryRunPeriodMs = 60 * 60_000;
-/** A failing admission webhook shows as status 500, which counts as a denial if it persists. */
+/** A webhook fails with status 500, and may deny with any. Either is a denial if it persists. */
 const maxInternalErrors = 5;
 /** The node of a binding that has waited this long is checked again. Each retry waits longer. */
 const recheckAfterMs = 100;
@@ -61,8 +61,23 @@ export class Dispatcher {
   /** Resolves when none of the actions is in progress any more. */
   async dispatch(actions: readonly Action[]): Promise<void> {
     const batches = new MultiMap<string | Action, Action>();
-    for (const action of actions) batches.add(this.gangOf(action) ?? action, action);
-    await Promise.all([...batches.entries()].map(([, batch]) => this.runBatch([...batch])));
+    const victims = new MultiMap<string, Action>();
+    for (const action of actions) {
+      if (action.kind === "evict" && action.isUncounted)
+        victims.add(action.pod.applicationID, action);
+      else batches.add(this.gangOf(action) ?? action, action);
+    }
+    await Promise.all([
+      ...[...victims.entries()].map(([, batch]) => this.evictTogether([...batch])),
+      ...[...batches.entries()].map(([, batch]) => this.runBatch([...batch])),
+    ]);
+  }
+
+  /** The first deletion can fail all peers, so none of them may still count for its Job by then. */
+  private async evictTogether(batch: readonly Action[]): Promise<void> {
+    const plannedAt = performance.now();
+    if (batch.length > 1) await Promise.all(batch.map((each) => this.run(each, plannedAt, true)));
+    await Promise.all(batch.map((each) => this.run(each, plannedAt)));
   }
 
   private gangOf(action: Action): string | undefined {
@@ -108,14 +123,14 @@ export class Dispatcher {
   private async run(
     action: Action,
     plannedAt: number,
-    isDryRun = false,
+    isFirstStep = false,
   ): Promise<Refusal | undefined> {
     const { signal, onFault } = this.options;
     const backOff = new BackOff();
     for (let attempt = 1; !signal.aborted; attempt++) {
       try {
         const outcome = await this.withConnection(action, () =>
-          this.attempt(action, plannedAt, isDryRun),
+          this.attempt(action, plannedAt, isFirstStep),
         );
         if (outcome === "done") break;
         if (outcome === "outdated")
@@ -123,9 +138,9 @@ export class Dispatcher {
         await pauseFor(backOff.fail(), signal);
       } catch (fault) {
         if (!(fault instanceof ApiError)) throw fault;
-        if (fault.status === 409 && action.kind === "createPlaceholder") break;
-        // The object has changed or is gone. The watch shows whether the action is still wanted.
-        if (fault.status !== 404 && fault.status !== 409) onFault(fault, action);
+        // The object or a quota has changed meanwhile. The watch shows whether the action is still wanted.
+        const isRace = (fault.status === 404 || fault.status === 409) && !isWebhookDenial(fault);
+        if (!isRace) onFault(fault, action);
         if (isDenial(fault, attempt)) {
           if (replannedKinds.includes(action.kind)) return await this.giveUp(action, fault);
           if (action.kind === "delete") this.deny([{ action, reason: fault.message }], []);
@@ -155,7 +170,7 @@ export class Dispatcher {
   private async attempt(
     action: Action,
     plannedAt: number,
-    isDryRun: boolean,
+    isFirstStep: boolean,
   ): Promise<"done" | "postponed" | "outdated"> {
     const { signal, mayAct, onDone } = this.options;
     if (signal.aborted || !isWanted(this.book, action)) return "done";
@@ -163,8 +178,8 @@ export class Dispatcher {
     if (performance.now() - plannedAt > recheckAfterMs && this.isOutdated(action))
       return "outdated";
     noteSentPlaceholder(this.book, action, true);
-    await execute(this.api, this.withLatestVersions(action), isDryRun);
-    if (!isDryRun) onDone(action);
+    await execute(this.api, this.withLatestVersions(action), isFirstStep);
+    if (!isFirstStep) onDone(action);
     return "done";
   }
 
@@ -198,9 +213,7 @@ export class Dispatcher {
   }
 }
 
-function isDenial({ status }: ApiError, attempt: number): boolean {
-  return (
-    [400, 401, 403, 413, 422].includes(status ?? 0) ||
-    (status === 500 && attempt >= maxInternalErrors)
-  );
+function isDenial(fault: ApiError, attempt: number): boolean {
+  if ([400, 401, 403, 413, 422].includes(fault.status ?? 0)) return true;
+  return (fault.status === 500 || isWebhookDenial(fault)) && attempt >= maxInternalErrors;
 }
