@@ -25,8 +25,8 @@ import { fillJobTable } from "./tables/job-table.js";
 import { fillQueueTable } from "./tables/queue-table.js";
 import { fillCosts, fillFlavors, fillPartitions } from "./tables/summary-tables.js";
 import { Theme } from "./theme.js";
-import { TimeWindow } from "./time/time-window.js";
 import { fillToolbar } from "./time/toolbar.js";
+import { View } from "./time/view.js";
 
 const theme = new Theme();
 try {
@@ -44,21 +44,21 @@ function draw(data: PageData): void {
   find("data").remove();
   fillHeader(find("run"), head, theme);
   find("main").hidden = false;
-  const window = new TimeWindow(endOf(data), head.beginsAt);
+  const view = new View(endOf(data), head.beginsAt);
   const usage = usageOf(columns);
-  const to = busyUntil(usage, window.end);
+  const to = busyUntil(usage, view.end);
   // A log's time starts at midnight, which can be long before its first job.
   const firstAt = columns.jobSubmitted.reduce((first, at) => Math.min(first, at), to);
   // Before its export window, a log has only the few jobs that lasted until then.
   const windowAt = head.summary.utilisation.window?.from ?? 0;
   const from = windowAt > firstAt ? windowAt : firstAt > to / 10 ? firstAt : 0;
   const { period } = head;
-  if (period && period.from < period.to) window.show(period.from, period.to);
-  else window.show(from < to ? from : 0, to);
-  const charts = { window, theme };
+  if (period && period.from < period.to) view.show(period.from, period.to);
+  else view.show(from < to ? from : 0, to);
+  const charts = { view, theme };
   const selection = new Selection();
   const queues = rankQueues(columns, head.queues.length);
-  fillToolbar(find("toolbar"), window);
+  fillToolbar(find("toolbar"), view);
   fillNodes(find("nodes"), data, nodeBars(columns), queues, charts, selection);
   fillCluster(find("cluster"), data, usage, charts);
   fillQueues(find("queues"), data, queues.order, charts);

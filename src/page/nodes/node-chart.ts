@@ -61,7 +61,7 @@ export class NodeChart {
   }
 
   private plan(): ChartPlan {
-    const { theme, window } = this.charts;
+    const { theme, view } = this.charts;
     const { head } = this.data;
     const { nodes, domains } = head;
     return {
@@ -70,7 +70,7 @@ export class NodeChart {
         "Arrow keys go from bar to bar, Enter shows the job.",
       height: this.rows.height + axesHeight,
       dataIn: () => [
-        [0, window.end],
+        [0, view.end],
         [null, null],
       ],
       series: [{}],
@@ -87,31 +87,31 @@ export class NodeChart {
   }
 
   private panZoom(): PanZoom {
-    const { window } = this.charts;
+    const { view } = this.charts;
     const { rows } = this;
     return {
       get isWhole() {
-        return window.isWhole && rows.isWhole;
+        return view.isWhole && rows.isWhole;
       },
       zoom: (factor, x, y) => {
         rows.zoom(factor, y);
-        window.zoom(factor, x);
+        view.zoom(factor, x);
       },
       pan: (x, y) => {
         rows.pan(y);
-        window.pan(x);
+        view.pan(x);
       },
       showAll: () => {
         rows.showAll();
-        window.showAll();
+        view.showAll();
       },
     };
   }
 
   private draw(chart: uPlot): void {
-    const { window, theme } = this.charts;
+    const { view, theme } = this.charts;
     const { top, bottom } = this.rows;
-    const part = { from: window.from, to: window.to, top, bottom };
+    const part = { from: view.from, to: view.to, top, bottom };
     this.picture.draw(chart.ctx, chart.bbox, part, devicePixelRatio);
     drawDomainBorders(chart, this.data.head, this.rows, theme);
     const job = this.bar === undefined ? this.selection.job : this.bars.job[this.bar];
@@ -142,7 +142,7 @@ export class NodeChart {
   /** Looks up what is under the pointer. */
   private point({ clientX, clientY }: MouseEvent): void {
     const { left, top, width, height } = this.chart.over.getBoundingClientRect();
-    const { from, to } = this.charts.window;
+    const { from, to } = this.charts.view;
     const x = (clientX - left) / width;
     const y = (clientY - top) / height;
     const row = this.rows.top + y * (this.rows.bottom - this.rows.top);
@@ -174,7 +174,7 @@ export class NodeChart {
     const { bars, rows, charts } = this;
     const next =
       this.bar === undefined
-        ? firstVisible(bars, rows.top, charts.window.from)
+        ? firstVisible(bars, rows.top, charts.view.from)
         : stepFrom(bars, this.bar, key);
     if (next !== undefined) this.goTo(next);
     return true;
@@ -182,19 +182,18 @@ export class NodeChart {
 
   /** Scrolls to a bar and announces it. */
   private goTo(bar: number): void {
-    const { window } = this.charts;
+    const { view } = this.charts;
     const [from, to] = [this.bars.from[bar] ?? 0, this.bars.to[bar] ?? 0];
-    const length = window.to - window.from;
+    const length = view.to - view.from;
     const node = nodeOf(this.bars, bar);
     this.rows.reveal(node);
-    if (to < window.from || from > window.to)
-      window.show(from - length / 4, from + (3 * length) / 4);
-    else window.show(window.from, window.to);
+    if (to < view.from || from > view.to) view.show(from - length / 4, from + (3 * length) / 4);
+    else view.show(view.from, view.to);
     this.reach(bar);
     const lines = describeBar(this.data, this.bars, bar);
     this.announcement.textContent = lines.join(", ");
     const { clientWidth, clientHeight } = this.chart.over;
-    const x = (Math.max(from, window.from) - window.from) / (window.to - window.from);
+    const x = (Math.max(from, view.from) - view.from) / (view.to - view.from);
     const y = (node + 1 - this.rows.top) / (this.rows.bottom - this.rows.top);
     this.tooltip.show(lines, x * clientWidth, y * clientHeight - 8);
   }
@@ -210,7 +209,7 @@ export class NodeChart {
     if (span === undefined) return;
     const margin = Math.max(1000, (span.to - span.from) / 2);
     this.rows.reveal(nodeOf(this.bars, span.first));
-    this.charts.window.show(span.from - margin, span.to + margin);
+    this.charts.view.show(span.from - margin, span.to + margin);
     this.host.scrollIntoView({ block: "center" });
   }
 }

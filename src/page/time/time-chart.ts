@@ -3,11 +3,11 @@ import { make } from "../dom.js";
 import type { Theme } from "../theme.js";
 import { bindGestures, handleKey, type PanZoom } from "./pan-zoom.js";
 import { timeAxis } from "./time-axis.js";
-import type { TimeWindow } from "./time-window.js";
+import type { View } from "./view.js";
 
 /** The state shared by all charts. */
 export interface ChartContext {
-  readonly window: TimeWindow;
+  readonly view: View;
   readonly theme: Theme;
   /** Destroys the charts when it is aborted. */
   readonly signal?: AbortSignal;
@@ -32,11 +32,11 @@ export interface ChartPlan {
   readonly onKey?: (key: string, shift: boolean) => boolean;
 }
 
-/** Draws a chart that fills its host's width and follows the shared time window. */
+/** Draws a chart that fills its host's width and follows the shared view. */
 export function timeChart(
   host: HTMLElement,
   plan: ChartPlan,
-  { window, theme, signal }: ChartContext,
+  { view, theme, signal }: ChartContext,
 ): uPlot {
   const box = make("div", {
     class: "chart",
@@ -45,9 +45,9 @@ export function timeChart(
     "aria-label": plan.label,
   });
   host.append(box);
-  const data = (): uPlot.AlignedData => plan.dataIn(window.from, window.to);
-  const chart = new uPlot(optionsOf(plan, { window, theme }, box.clientWidth), data(), box);
-  const panZoom = plan.panZoom ?? panZoomOf(window);
+  const data = (): uPlot.AlignedData => plan.dataIn(view.from, view.to);
+  const chart = new uPlot(optionsOf(plan, { view, theme }, box.clientWidth), data(), box);
+  const panZoom = plan.panZoom ?? panZoomOf(view);
   bindGestures(chart.over, panZoom, signal);
   box.addEventListener("keydown", (event) => {
     if (plan.onKey?.(event.key, event.shiftKey) === true) event.preventDefault();
@@ -56,11 +56,11 @@ export function timeChart(
   const draw = whenVisible(box, () => {
     chart.batch(() => {
       chart.setData(data(), false);
-      chart.setScale("x", { min: window.from, max: window.to });
+      chart.setScale("x", { min: view.from, max: view.to });
       if (plan.yShown !== undefined) chart.setScale("y", plan.yShown());
     });
   });
-  window.onChange(draw);
+  view.onChange(draw);
   theme.onChange(() => chart.redraw(false, true), signal);
   const resize = new ResizeObserver(() => {
     if (box.clientWidth > 0 && box.clientWidth !== chart.width) {
@@ -75,7 +75,7 @@ export function timeChart(
   return chart;
 }
 
-function optionsOf(plan: ChartPlan, { window, theme }: ChartContext, width: number): uPlot.Options {
+function optionsOf(plan: ChartPlan, { view, theme }: ChartContext, width: number): uPlot.Options {
   return {
     width: Math.max(width, 100),
     height: plan.height,
@@ -83,8 +83,8 @@ function optionsOf(plan: ChartPlan, { window, theme }: ChartContext, width: numb
     padding: [8, plan.yAxes.length > 1 ? 0 : 38, 0, 0],
     legend: { show: false },
     series: [{}, ...plan.series],
-    axes: [timeAxis(theme, window.calendarStartAt), ...plan.yAxes],
-    scales: { x: { time: false, min: window.from, max: window.to, auto: false }, y: plan.yScale },
+    axes: [timeAxis(theme, view.calendarStartAt), ...plan.yAxes],
+    scales: { x: { time: false, min: view.from, max: view.to, auto: false }, y: plan.yScale },
     cursor: {
       y: false,
       points: { show: false },
@@ -96,14 +96,14 @@ function optionsOf(plan: ChartPlan, { window, theme }: ChartContext, width: numb
   };
 }
 
-function panZoomOf(window: TimeWindow): PanZoom {
+function panZoomOf(view: View): PanZoom {
   return {
     get isWhole() {
-      return window.isWhole;
+      return view.isWhole;
     },
-    zoom: (factor, x) => window.zoom(factor, x),
-    pan: (x) => window.pan(x),
-    showAll: () => window.showAll(),
+    zoom: (factor, x) => view.zoom(factor, x),
+    pan: (x) => view.pan(x),
+    showAll: () => view.showAll(),
   };
 }
 

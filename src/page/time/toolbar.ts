@@ -1,31 +1,31 @@
 import { button, make } from "../dom.js";
 import { renderInstant, renderTime } from "../format.js";
-import type { TimeWindow } from "./time-window.js";
+import type { View } from "./view.js";
 
-/** Fills the toolbar that shows and changes the time window. */
-export function fillToolbar(bar: HTMLElement, window: TimeWindow): void {
+/** Fills the toolbar that shows and changes the view. */
+export function fillToolbar(bar: HTMLElement, view: View): void {
   const shown = make("output", { class: "shown" });
-  const all = button("Whole run", () => window.showAll());
+  const all = button("Whole run", () => view.showAll());
   const show = () => {
-    const { from, to, calendarStartAt } = window;
+    const { from, to, calendarStartAt } = view;
     const length = renderTime(to - from);
     const part = make(
       "span",
       { class: "pan" },
       `, from ${renderInstant(calendarStartAt, from)} to ${renderInstant(calendarStartAt, to)}`,
     );
-    if (window.isWhole) shown.replaceChildren(`The whole run: ${length}`);
-    else shown.replaceChildren(`${length} of ${renderTime(window.end)}`, part);
-    all.disabled = window.isWhole;
+    if (view.isWhole) shown.replaceChildren(`The whole run: ${length}`);
+    else shown.replaceChildren(`${length} of ${renderTime(view.end)}`, part);
+    all.disabled = view.isWhole;
   };
-  window.onChange(show);
+  view.onChange(show);
   show();
   bar.append(
     shown,
-    button("◂", () => window.pan(-0.3), { class: "pan", "aria-label": "Earlier" }),
-    button("▸", () => window.pan(0.3), { class: "pan", "aria-label": "Later" }),
-    button("−", () => window.zoom(2), { "aria-label": "Zoom out" }),
-    button("+", () => window.zoom(0.5), { "aria-label": "Zoom in" }),
+    button("◂", () => view.pan(-0.3), { class: "pan", "aria-label": "Earlier" }),
+    button("▸", () => view.pan(0.3), { class: "pan", "aria-label": "Later" }),
+    button("−", () => view.zoom(2), { "aria-label": "Zoom out" }),
+    button("+", () => view.zoom(0.5), { "aria-label": "Zoom in" }),
     all,
   );
   bar.hidden = false;

@@ -7,14 +7,14 @@ import { markLegend } from "../../page/nodes/nodes-section.js";
 import { Picture } from "../../page/nodes/picture.js";
 import { Selection } from "../../page/selection.js";
 import type { Theme } from "../../page/theme.js";
-import { TimeWindow } from "../../page/time/time-window.js";
+import { View } from "../../page/time/view.js";
 import type { Run } from "../messages.js";
 
 /** The report's chart of allocations by node, with a time cursor. */
 export class Timeline {
   private readonly lifetime = new AbortController();
   private readonly cursor = make("div", { class: "cursor" });
-  private readonly window: TimeWindow;
+  private readonly view: View;
   private at: Millis = 0;
 
   constructor(
@@ -24,23 +24,23 @@ export class Timeline {
   ) {
     const { head, columns } = page;
     const { signal } = this.lifetime;
-    const window = new TimeWindow(Math.max(1000, times.at(-1) ?? 0), head.beginsAt);
-    this.window = window;
+    const view = new View(Math.max(1000, times.at(-1) ?? 0), head.beginsAt);
+    this.view = view;
     const bars = nodeBars(columns);
     const colours = paintByRank((job) => job % hues, head.jobs.length);
     const picture = new Picture(bars, theme, colours, signal);
     const selection = new Selection();
     const host = make("div");
     find("timeline").replaceChildren(host, markLegend(bars));
-    const chart = new NodeChart(host, page, bars, picture, { window, theme, signal }, selection);
+    const chart = new NodeChart(host, page, bars, picture, { view, theme, signal }, selection);
     chart.addCursor(this.cursor, (at) => actions.seek(at));
     selection.onChange(() => actions.select(head.jobs[selection.job ?? -1]));
-    window.onChange(() => this.moveCursor(this.at));
+    view.onChange(() => this.moveCursor(this.at));
   }
 
   /** Draws the cursor at a time. */
   moveCursor(at: Millis): void {
-    const { from, to } = this.window;
+    const { from, to } = this.view;
     this.at = at;
     this.cursor.hidden = at < from || at > to;
     this.cursor.style.left = `${(100 * (at - from)) / (to - from)}%`;

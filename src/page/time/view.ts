@@ -1,7 +1,7 @@
 const minimum = 1000;
 
 /** The period that all charts show. */
-export class TimeWindow {
+export class View {
   from = 0;
   to: number;
   private readonly listeners: (() => void)[] = [];
