@@ -117,7 +117,9 @@ export class Follower implements Scene {
   record(workload: string, seed: number | null): ReportedRun {
     this.sample(null);
     const { meter, most: nodes, capacity } = this.cluster;
-    if (this.jobs.some(({ pods }) => pods.size > 0)) meter.noteEnd(this.world.now);
+    const isRunning = ({ pods }: PastJob): boolean =>
+      [...pods].some((pod) => pod.worksSince !== null);
+    if (this.jobs.some(isRunning)) meter.noteEnd(this.world.now);
     const jobs = this.jobs.map((job): JobRecord => job.history.record(job.pods, this.resource));
     const { resource, placements, requests, calls } = this;
     const { name: profile, choices } = this.state.profile;
