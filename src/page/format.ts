@@ -8,17 +8,16 @@ const parts: readonly (readonly [unit: string, ms: number])[] = [
   ["s", 1000],
 ];
 
-/** Formats a duration with its largest units: `2d 4h`, `12m 30s`, `0.4s`, `0 s`. */
+/** Formats a duration, rounded to its largest units: `2d 4h`, `12m 30s`, `0.4s`, `0 s`. */
 export function renderTime(ms: number, maximum = 2): string {
   if (ms < 1000) return ms <= 0 ? "0 s" : `${Math.ceil(ms / 100) / 10}s`;
   const words: string[] = [];
-  let rest = Math.round(ms / 1000) * 1000;
+  const first = parts.findIndex(([, size]) => size <= ms);
+  const step = parts[first + maximum - 1]?.[1] ?? 1000;
+  let rest = Math.round(ms / step) * step;
   for (const [unit, size] of parts) {
-    const count = Math.floor(rest / size);
-    rest -= count * size;
-    if (count > 0) words.push(`${count}${unit}`);
-    // In the short form, 2d 0h 5m becomes 2d.
-    if (words.length === maximum || (words.length > 0 && count === 0 && maximum === 2)) break;
+    if (rest >= size) words.push(`${Math.floor(rest / size)}${unit}`);
+    rest %= size;
   }
   return words.join(" ");
 }

@@ -44,7 +44,7 @@ function draw(data: PageData): void {
   find("data").remove();
   fillHeader(find("run"), head, theme);
   find("main").hidden = false;
-  const view = new View(endOf(data), head.beginsAt);
+  const view = new View(endOf(data), head.beginsAt, head.nodes.length);
   const usage = usageOf(columns);
   const to = busyUntil(usage, view.end);
   // A log's time starts at midnight, which can be long before its first job.
@@ -58,19 +58,20 @@ function draw(data: PageData): void {
   const charts = { view, theme };
   const selection = new Selection();
   const queues = rankQueues(columns, head.queues.length);
+  const bars = nodeBars(columns);
   fillToolbar(find("toolbar"), view);
-  fillNodes(find("nodes"), data, nodeBars(columns), queues, charts, selection);
+  fillNodes(find("nodes"), data, bars, queues, charts, selection);
   fillCluster(find("cluster"), data, usage, charts);
   fillQueues(find("queues"), data, queues.order, charts);
   fillPendingReasons(find("obstacles"), data, charts);
-  fillWaits(find("waits"), data, queues.order, theme);
+  fillWaits(find("waits"), data, theme);
   fillCauses(find("causes"), head.summary);
   fillCalibration(find("calibration"), head.summary);
   fillPartitions(find("cluster"), head.summary);
   fillFlavors(find("cluster"), head.summary);
   fillCosts(find("costs"), head.summary);
   fillQueueTable(find("queue-table"), data);
-  fillJobTable(find("job-table"), data, selection);
+  fillJobTable(find("job-table"), data, bars, selection);
   const title = make("summary", {}, "Charts by uPlot");
   find("footer").append(make("details", {}, title, make("pre", {}, licence)));
 }

@@ -63,7 +63,7 @@ function figuresOf({ utilisation, total, done, gangs, ...summary }: Summary): HT
       renderCount(done),
       undone.join(", ") || "all finished",
     ),
-    figure("makespan", renderTime(makespan), `longest wait ${renderTime(wait?.max ?? 0)}`),
+    figure("makespan", renderTime(makespan), wait ? `longest wait ${renderTime(wait.max)}` : ""),
     figure(
       "gangs timed out",
       renderCount(gangs.timedOut),

@@ -24,7 +24,7 @@ export async function main(): Promise<void> {
     await page.locator("#nodes .chart").scrollIntoViewIfNeeded();
     await page.waitForTimeout(1000);
     for (const [name, deltaX, deltaY] of [
-      ["zoom", 0, -40],
+      ["zoom", 0, -8],
       ["pan", 60, 0],
     ] as const) {
       // Where the whole run is in sight there is nothing to pan.
@@ -55,7 +55,7 @@ async function measure(page: Page, deltaX: number, deltaY: number) {
     let last = performance.now();
     for (let i = 0; i < ${frames}; i++) {
       const way = i < ${frames / 2} ? 1 : -1;
-      const turn = { deltaX: way * ${deltaX}, deltaY: way * ${deltaY} };
+      const turn = { deltaX: way * ${deltaX}, deltaY: way * ${deltaY}, ctrlKey: ${deltaY !== 0} };
       over.dispatchEvent(new WheelEvent("wheel", { ...at, ...turn }));
       await new Promise(requestAnimationFrame);
       times.push(performance.now() - last);

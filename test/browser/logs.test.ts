@@ -86,7 +86,7 @@ test("both pages start with a failed calibration", async () => {
   const cells = await page
     .locator("#job-table .rows .row")
     .nth(1)
-    .getByRole("cell")
+    .locator("th, td")
     .allTextContents();
   expect(
     await page.evaluate(

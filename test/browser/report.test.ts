@@ -56,16 +56,16 @@ test("the keyboard zooms, moves between bars and selects a job", async () => {
   await expect.poll(() => said.textContent()).toMatch(/^job-\d+, .* on gpu-1, /);
   const [job = ""] = (await said.textContent())?.split(",") ?? [];
   await page.keyboard.press("Enter");
-  const picked = page.locator("#job-table .picked [role=cell]").first();
+  const picked = page.locator("#job-table .picked th");
   await expect.poll(() => picked.textContent()).toBe(job);
   await chart.focus();
   await page.keyboard.press("0");
   await expect.poll(() => shown.textContent()).toMatch(/^The whole run/);
 });
 
-test("search finds a job, and only visible rows are rendered", async () => {
+test("search finds a job, and only nearby rows are rendered", async () => {
   const rows = page.locator("#job-table .rows .row");
-  expect(await rows.count()).toBeLessThan(30);
+  expect(await rows.count()).toBeLessThanOrEqual(100);
   await page.getByLabel("Find a job").fill("JOB-321");
   await expect.poll(() => rows.count()).toBe(1);
   expect(await rows.first().textContent()).toContain("job-321");
@@ -79,9 +79,9 @@ test("all table columns fit at 1280 pixels", async () => {
     page.evaluate(`[...document.querySelectorAll("${kind}")]
       .filter(({ scrollWidth, clientWidth }) => scrollWidth > clientWidth).length`);
   await page.setViewportSize({ width: 800, height: 900 });
-  expect(await cut(".rows, .row.head")).toBe(0);
+  expect(await cut("th, td")).toBe(0);
   await page.setViewportSize({ width: 1280, height: 900 });
-  expect(await cut(".rows, .row.head, .wide")).toBe(0);
+  expect(await cut("th, td, .wide")).toBe(0);
 });
 
 test("clicking a heading sorts in descending order", async () => {
@@ -92,14 +92,15 @@ test("clicking a heading sorts in descending order", async () => {
   expect(longest).toContain(await waits.first().textContent());
 });
 
-test("a wheel on the chart zooms in, and out to the whole run again", async () => {
+test("Ctrl and the wheel zoom the chart in, and out to the whole run again", async () => {
   const shown = page.locator("#toolbar output");
   await page.locator("#nodes .u-over").scrollIntoViewIfNeeded();
-  await page.waitForTimeout(500);
   await page.locator("#nodes .u-over").hover();
+  await page.keyboard.down("Control");
   await page.mouse.wheel(0, -100);
   await expect.poll(() => shown.textContent()).toMatch(/, from .* to /);
   for (let i = 0; i < 4; i++) await page.mouse.wheel(0, 100);
+  await page.keyboard.up("Control");
   await expect.poll(() => shown.textContent()).toMatch(/^The whole run/);
 });
 

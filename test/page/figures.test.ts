@@ -3,6 +3,7 @@ import { alignSteps } from "../../src/page/charts/steps.js";
 import { busyUntil, usageOf } from "../../src/page/charts/usage.js";
 import { bySize, startedWithin } from "../../src/page/charts/wait-classes.js";
 import { renderPercent, renderQuantity, renderTime } from "../../src/page/format.js";
+import { renderHostlist } from "../../src/page/tables/hostlist.js";
 import { sortRows } from "../../src/page/tables/sorting.js";
 import { percentile } from "../../src/report/waiting.js";
 import { aPage } from "./a-page.js";
@@ -15,11 +16,23 @@ test("durations are formatted to the requested precision", () => {
     [57_970, 2, "58s"],
     [90_000, 2, "1m 30s"],
     [26 * hour + 5000, 2, "1d 2h"],
+    [24 * hour + 3_491_000, 2, "1d 1h"],
+    [hour + 2_698_000, 2, "1h 45m"],
+    [24 * hour - 20_000, 2, "1d"],
+    [59_600, 2, "1m"],
     [48 * hour + 60_000, 2, "2d"],
     [48 * hour + 60_000, 4, "2d 1m"],
   ];
   for (const [ms, maximum, text] of rows) expect(renderTime(ms, maximum)).toBe(text);
   expect([0, 0.0512, 0.8].map(renderPercent)).toEqual(["0 %", "5.1 %", "80 %"]);
+});
+
+test.each([
+  ["n10 n8 n9 n9 n12", "n[8-10, 12]"],
+  ["a-01 b-01 a-02 a- login", "a-[01-02], b-01, a-, login"],
+  ["", ""],
+])("the nodes %j are listed as %j", (names, text) => {
+  expect(renderHostlist(names.split(" "))).toBe(text);
 });
 
 test("running and idle amounts are exact", () => {

@@ -1,7 +1,13 @@
 import { describe, expect, test } from "vitest";
 import { marksIn } from "../../src/page/nodes/find-marks.js";
-import { barAt, spanOfJob } from "../../src/page/nodes/look-up.js";
-import { firstAt, type NodeBars, nodeBars, nodeOf } from "../../src/page/nodes/node-bars.js";
+import { barAt } from "../../src/page/nodes/look-up.js";
+import {
+  barsOfJob,
+  firstAt,
+  type NodeBars,
+  nodeBars,
+  nodeOf,
+} from "../../src/page/nodes/node-bars.js";
 import { firstVisible, stepFrom } from "../../src/page/nodes/walk.js";
 import { aPage, type Bar } from "./a-page.js";
 
@@ -57,8 +63,8 @@ describe("bars by node", () => {
     expect(barAt(bars, 0.1, 35, 0)).toBeUndefined();
     expect(barAt(bars, 0.1, 35, 6)).toBe(1);
     expect(barAt(bars, 0.9, 25, 0)).toBeUndefined();
-    expect(spanOfJob(bars, 1)).toEqual({ first: 1, from: 0, to: 100 });
-    expect(spanOfJob(bars, 7)).toBeUndefined();
+    expect(barsOfJob(bars, 1)).toEqual([1, 2]);
+    expect(barsOfJob(bars, 7)).toEqual([]);
   });
 
   test("are reached by arrow keys, past nodes without any", () => {

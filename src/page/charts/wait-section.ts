@@ -4,30 +4,26 @@ import { percentile } from "../../report/waiting.js";
 import { hueName } from "../colours.js";
 import { choice, make } from "../dom.js";
 import { renderCount, renderPercent, renderTime } from "../format.js";
+import { plainTable } from "../tables/plain-table.js";
 import type { Theme } from "../theme.js";
 import { axisStyle, fitLabels } from "../time/time-axis.js";
 import { byQueue, bySize, bySource, startedWithin, type WaitClass } from "./wait-classes.js";
 
 const points = 240;
 const height = 260;
-const maxClasses = 6;
 const second = 1000;
 const marks = [1, 10, 60, 600, 3600, 21_600, 86_400, 604_800, 6_048_000].map((s) => s * second);
+/** One for each curve. Further classes are only in the table. */
 const dashes: readonly number[][] = [[], [10, 4], [3, 3], [14, 4, 3, 4], [6, 6], [1, 5], [20, 5]];
 
 /** Draws the cumulative distribution of waits, against the recorded ones, by size or by queue. */
-export function fillWaits(
-  host: HTMLElement,
-  data: PageData,
-  order: readonly number[],
-  theme: Theme,
-): void {
+export function fillWaits(host: HTMLElement, data: PageData, theme: Theme): void {
   const box = make("div");
   const sources = bySource(data);
   const options = [...(sources.length > 0 ? ["source"] : []), "size", "queue"];
   const show = (chosen: string | undefined) => {
     box.replaceChildren();
-    if (chosen === "queue") drawWaits(box, byQueue(data, order, maxClasses), theme);
+    if (chosen === "queue") drawWaits(box, byQueue(data), theme);
     else drawWaits(box, chosen === "size" ? bySize(data) : sources, theme);
   };
   const grouping = choice("Jobs by", options, show);
@@ -46,7 +42,8 @@ function drawWaits(box: HTMLElement, classes: readonly WaitClass[], theme: Theme
   );
   const end = Math.log10(longest / second);
   const at = Float64Array.from({ length: points }, (_, i) => (end * i) / (points - 1));
-  const parts = classes.map((each) =>
+  const drawn = classes.slice(0, dashes.length);
+  const parts = drawn.map((each) =>
     at.map((x) => 100 * startedWithin(each, Math.round(10 ** x * second))),
   );
   const plot = make("div", {
@@ -55,7 +52,7 @@ function drawWaits(box: HTMLElement, classes: readonly WaitClass[], theme: Theme
     "aria-label": "Cumulative distribution of waits; the table has the figures",
   });
   box.append(plot, tableOf(classes));
-  const chart = new uPlot(optionsOf(classes, end, theme, plot.clientWidth), [at, ...parts], plot);
+  const chart = new uPlot(optionsOf(drawn, end, theme, plot.clientWidth), [at, ...parts], plot);
   const resize = new ResizeObserver(() => {
     if (!plot.isConnected) resize.disconnect();
     else chart.setSize({ width: plot.clientWidth, height });
@@ -108,24 +105,19 @@ function optionsOf(
 
 function tableOf(classes: readonly WaitClass[]): HTMLElement {
   const titles = ["", "median", "p95", "longest", "jobs", "started"];
-  const rows = classes.map((each, i) => {
+  const rows = classes.map(({ name, jobs, waits }, i) => {
     const line = make("i", { class: "swatch sample", "aria-hidden": "true" });
-    line.append(sampleOf(i));
-    const cells = [
-      ...[50, 95, 100].map((percent) => renderTime(percentile(each.waits, percent))),
-      renderCount(each.jobs),
-      renderPercent(each.waits.length / each.jobs),
+    if (i < dashes.length) line.append(sampleOf(i));
+    return [
+      make("span", {}, line, name),
+      ...[50, 95, 100].map((rank) =>
+        waits.length === 0 ? "–" : renderTime(percentile(waits, rank)),
+      ),
+      renderCount(jobs),
+      renderPercent(waits.length / jobs),
     ];
-    return make(
-      "tr",
-      {},
-      make("th", { scope: "row" }, line, each.name),
-      ...cells.map((text) => make("td", {}, text)),
-    );
   });
-  const head = make("tr", {}, ...titles.map((title) => make("th", { scope: "col" }, title)));
-  const table = make("table", {}, make("thead", {}, head), make("tbody", {}, ...rows));
-  return make("div", { class: "wide" }, table);
+  return plainTable(titles, rows);
 }
 
 /** A swatch with the line's colour and dash pattern. */

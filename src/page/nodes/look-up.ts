@@ -1,4 +1,4 @@
-import { firstAt, type NodeBars } from "./node-bars.js";
+import { barsOfJob, firstAt, type NodeBars, nodeOf } from "./node-bars.js";
 import type { Viewport } from "./raster.js";
 
 /**
@@ -23,20 +23,7 @@ export function barAt(bars: NodeBars, row: number, at: number, slack: number): n
   return hit ?? near;
 }
 
-/** The extent of a job's bars; undefined if it has none. */
-export function spanOfJob(bars: NodeBars, job: number) {
-  let first: number | undefined;
-  let [from, to] = [Number.POSITIVE_INFINITY, 0];
-  for (let bar = 0; bar < bars.job.length; bar++) {
-    if (bars.job[bar] !== job) continue;
-    first ??= bar;
-    from = Math.min(from, bars.from[bar] ?? 0);
-    to = Math.max(to, bars.to[bar] ?? 0);
-  }
-  return first === undefined ? undefined : { first, from, to };
-}
-
-/** Outlines the visible bars of a job. */
+/** Outlines the visible bars of a job. Clips the context to `place`. */
 export function outlineJob(
   context: CanvasRenderingContext2D,
   place: {
@@ -51,26 +38,20 @@ export function outlineJob(
 ): void {
   const across = place.width / (part.to - part.from);
   const row = place.height / (part.bottom - part.top);
-  context.save();
   context.beginPath();
   context.rect(place.left, place.top, place.width, place.height);
   context.clip();
   context.beginPath();
-  for (let node = Math.floor(part.top); node < Math.min(bars.nodes, part.bottom); node++) {
-    for (let bar = firstAt(bars, node, part.from); bar < (bars.starts[node + 1] ?? 0); bar++) {
-      const from = bars.from[bar] ?? 0;
-      if (from > part.to) break;
-      if (bars.job[bar] !== job) continue;
-      const left = place.left + (from - part.from) * across;
-      const width = Math.max(2, ((bars.to[bar] ?? 0) - from) * across);
-      for (const [lane, lanes] of runsOf(bars.taken[bar] ?? 0, bars.lanes)) {
-        const top = place.top + (node + lane / bars.lanes - part.top) * row;
-        context.rect(left, top, width, Math.max(1, (lanes / bars.lanes) * row));
-      }
+  for (const bar of barsOfJob(bars, job)) {
+    const [node, from] = [nodeOf(bars, bar), bars.from[bar] ?? 0];
+    const left = place.left + (from - part.from) * across;
+    const width = Math.max(2, ((bars.to[bar] ?? 0) - from) * across);
+    for (const [lane, lanes] of runsOf(bars.taken[bar] ?? 0, bars.lanes)) {
+      const top = place.top + (node + lane / bars.lanes - part.top) * row;
+      context.rect(left, top, width, Math.max(1, (lanes / bars.lanes) * row));
     }
   }
   context.stroke();
-  context.restore();
 }
 
 /** Merges adjacent lanes into ranges. */

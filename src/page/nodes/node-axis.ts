@@ -4,11 +4,11 @@ import { axisStyle, fitLabels } from "../time/time-axis.js";
 import type { Rows } from "./rows.js";
 
 const minimum = 15;
-const maxLength = 32;
+/** For each letter of a name, the chart needs this many pixels of width. */
+const widthPerLetter = 22;
 
 /** An axis with as many node names as fit. */
 export function nodeAxis(theme: Theme, names: readonly string[], rows: Rows): uPlot.Axis {
-  const lengthLimit = (chart: uPlot) => (chart.width < 500 ? 10 : maxLength);
   return {
     ...axisStyle(theme),
     grid: { show: false },
@@ -23,11 +23,12 @@ export function nodeAxis(theme: Theme, names: readonly string[], rows: Rows): uP
       );
     },
     values: (chart, splits) =>
-      splits.map((at) => shorten(names[Math.floor(at)] ?? "", lengthLimit(chart))),
+      splits.map((at) => shorten(names[Math.floor(at)] ?? "", chart.width / widthPerLetter)),
   };
 }
 
-/** Keeps the end of a name, where node names usually differ. */
+/** Keeps both ends of a name, where pools and their nodes usually differ. */
 function shorten(name: string, letters: number): string {
-  return name.length <= letters ? name : `…${name.slice(1 - letters)}`;
+  const end = Math.floor(letters / 2);
+  return name.length <= 2 * end + 1 ? name : `${name.slice(0, end)}…${name.slice(-end)}`;
 }

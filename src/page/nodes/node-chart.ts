@@ -2,19 +2,20 @@ import type uPlot from "uplot";
 import type { PageData } from "../../report/page/page-data.js";
 import { make } from "../dom.js";
 import type { Selection } from "../selection.js";
-import type { PanZoom } from "../time/pan-zoom.js";
 import { type ChartContext, type ChartPlan, timeChart } from "../time/time-chart.js";
 import { describeBar } from "./describe-bar.js";
 import { domainAxis, drawDomainBorders } from "./domains.js";
-import { barAt, outlineJob, spanOfJob } from "./look-up.js";
+import { barAt, outlineJob } from "./look-up.js";
 import { nodeAxis } from "./node-axis.js";
-import { type NodeBars, nodeOf } from "./node-bars.js";
+import { barsOfJob, type NodeBars, nodeOf } from "./node-bars.js";
 import type { Picture } from "./picture.js";
-import { Rows } from "./rows.js";
+import type { Rows } from "./rows.js";
 import { Tooltip } from "./tooltip.js";
 import { firstVisible, stepFrom } from "./walk.js";
 
 const axesHeight = 50;
+/** The pointer reaches a bar from this many pixels away. */
+const slack = 3;
 
 /** A timeline with one row per node and one bar per allocation. */
 export class NodeChart {
@@ -25,6 +26,9 @@ export class NodeChart {
   /** The bar under the pointer or keyboard cursor. */
   private bar: number | undefined;
   private pressedAt = 0;
+  /** A click scrolls the page to the job table, so it waits to see if it starts a double click. */
+  private clickDelayMs = 300;
+  private clickTimer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(
     private readonly host: HTMLElement,
@@ -34,7 +38,7 @@ export class NodeChart {
     private readonly charts: ChartContext,
     private readonly selection: Selection,
   ) {
-    this.rows = new Rows(bars.nodes);
+    this.rows = charts.view.rows;
     this.chart = timeChart(host, this.plan(), charts);
     this.tooltip = new Tooltip(this.chart.over);
     host.append(this.announcement);
@@ -50,6 +54,7 @@ export class NodeChart {
   addCursor(cursor: HTMLElement, onSeek: (at: number) => void): void {
     const { over } = this.chart;
     over.append(cursor);
+    this.clickDelayMs = 0;
     over.addEventListener("click", (event) => {
       const x = event.clientX - over.getBoundingClientRect().left;
       if (!this.endsDrag(event)) onSeek(this.chart.posToVal(x, "x"));
@@ -79,32 +84,9 @@ export class NodeChart {
         ...(domains.length > 0 ? [domainAxis(theme, head, this.rows)] : []),
       ],
       yScale: { dir: -1, auto: false, min: this.rows.top, max: this.rows.bottom },
-      yShown: () => ({ min: this.rows.top, max: this.rows.bottom }),
+      hasNodes: true,
       hooks: { draw: [(chart) => this.draw(chart)] },
-      panZoom: this.panZoom(),
       onKey: (key, shift) => !shift && this.walk(key),
-    };
-  }
-
-  private panZoom(): PanZoom {
-    const { view } = this.charts;
-    const { rows } = this;
-    return {
-      get isWhole() {
-        return view.isWhole && rows.isWhole;
-      },
-      zoom: (factor, x, y) => {
-        rows.zoom(factor, y);
-        view.zoom(factor, x);
-      },
-      pan: (x, y) => {
-        rows.pan(y);
-        view.pan(x);
-      },
-      showAll: () => {
-        rows.showAll();
-        view.showAll();
-      },
     };
   }
 
@@ -116,21 +98,27 @@ export class NodeChart {
     drawDomainBorders(chart, this.data.head, this.rows, theme);
     const job = this.bar === undefined ? this.selection.job : this.bars.job[this.bar];
     if (job === undefined) return;
+    // uPlot caches the styles that it has set, so they must be restored.
+    chart.ctx.save();
     chart.ctx.strokeStyle = theme.colour("--ink");
     chart.ctx.lineWidth = 2 * devicePixelRatio;
     outlineJob(chart.ctx, chart.bbox, part, this.bars, job);
+    chart.ctx.restore();
   }
 
   private listen(): void {
     const { over } = this.chart;
     over.addEventListener("pointerdown", ({ clientX, clientY }) => {
       this.pressedAt = clientX + clientY;
+      clearTimeout(this.clickTimer);
     });
     over.addEventListener("pointermove", (event) => this.point(event));
     over.addEventListener("pointerleave", () => this.reach(undefined));
     over.addEventListener("click", (event) => {
       this.point(event);
-      if (!this.endsDrag(event)) this.choose();
+      const { bar } = this;
+      if (this.endsDrag(event) || event.detail > 1) return;
+      this.clickTimer = setTimeout(() => this.choose(bar), this.clickDelayMs);
     });
     this.host.addEventListener("focusout", () => this.reach(undefined));
     this.selection.onChange((where) => {
@@ -142,11 +130,18 @@ export class NodeChart {
   /** Looks up what is under the pointer. */
   private point({ clientX, clientY }: MouseEvent): void {
     const { left, top, width, height } = this.chart.over.getBoundingClientRect();
+    const { bars, rows } = this;
     const { from, to } = this.charts.view;
-    const x = (clientX - left) / width;
-    const y = (clientY - top) / height;
-    const row = this.rows.top + y * (this.rows.bottom - this.rows.top);
-    const bar = barAt(this.bars, row, from + x * (to - from), (3 / width) * (to - from));
+    const [msPerPixel, rowsPerPixel] = [(to - from) / width, (rows.bottom - rows.top) / height];
+    const at = from + (clientX - left) * msPerPixel;
+    const row = rows.top + (clientY - top) * rowsPerPixel;
+    // Where rows are too thin to aim at, the selected job takes precedence over its neighbours.
+    const selected = slack * rowsPerPixel < 0.5 ? [] : barsOfJob(bars, this.selection.job);
+    const isNear = (bar: number): boolean =>
+      Math.abs(nodeOf(bars, bar) + 0.5 - row) <= slack * rowsPerPixel &&
+      (bars.from[bar] ?? 0) <= at &&
+      at <= (bars.to[bar] ?? 0);
+    const bar = selected.find(isNear) ?? barAt(bars, row, at, slack * msPerPixel);
     this.reach(bar);
     if (bar !== undefined) {
       this.tooltip.show(describeBar(this.data, this.bars, bar), clientX - left, clientY - top);
@@ -167,7 +162,7 @@ export class NodeChart {
       return true;
     }
     if (key === "Enter") {
-      this.choose();
+      this.choose(this.bar);
       return true;
     }
     if (!key.startsWith("Arrow")) return false;
@@ -199,17 +194,24 @@ export class NodeChart {
   }
 
   /** Shows the bar's job in the job table. */
-  private choose(): void {
-    if (this.bar !== undefined) this.selection.pick(this.bars.job[this.bar], "table");
+  private choose(bar: number | undefined): void {
+    if (bar !== undefined) this.selection.pick(this.bars.job[bar], "table");
   }
 
+  /** Brings all bars of the selected job into view, and the keyboard to the first. */
   private showJob(): void {
-    const { job } = this.selection;
-    const span = job === undefined ? undefined : spanOfJob(this.bars, job);
-    if (span === undefined) return;
-    const margin = Math.max(1000, (span.to - span.from) / 2);
-    this.rows.reveal(nodeOf(this.bars, span.first));
-    this.charts.view.show(span.from - margin, span.to + margin);
+    const { bars } = this;
+    const own = barsOfJob(bars, this.selection.job);
+    const [first, last] = [own[0], own.at(-1)];
+    if (first === undefined || last === undefined) return;
+    const from = own.reduce((least, bar) => Math.min(least, bars.from[bar] ?? 0), Infinity);
+    const to = own.reduce((most, bar) => Math.max(most, bars.to[bar] ?? 0), 0);
+    const [top, bottom] = [nodeOf(bars, first), nodeOf(bars, last) + 1];
+    const [marginMs, marginRows] = [Math.max(1000, (to - from) / 2), (bottom - top) / 20];
+    this.rows.show(top - marginRows, bottom + marginRows);
+    this.charts.view.show(from - marginMs, to + marginMs);
     this.host.scrollIntoView({ block: "center" });
+    this.chart.root.parentElement?.focus({ preventScroll: true });
+    this.goTo(first);
   }
 }

@@ -39,8 +39,8 @@ export function fillNodes(
     make(
       "p",
       { class: "hint" },
-      "Each bar is a job on a node. Drag to move, scroll to zoom, or use the arrow keys, + and −; ",
-      "click a bar to find its job in the table.",
+      "Each bar is a job on a node; click it to find the job. Drag to move, pinch or Ctrl+scroll ",
+      "to zoom, or use the arrow keys, + and −.",
     ),
     make("div", { class: "controls" }, legend, colours),
     chart,

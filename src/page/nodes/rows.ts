@@ -19,36 +19,35 @@ export class Rows {
 
   /** Whether all nodes are shown. */
   get isWhole(): boolean {
-    return this.bottom - this.top >= Math.max(1, this.count);
+    return this.bottom - this.top >= this.count;
   }
 
   /** Zooms around a point, from 0 (top) to 1 (bottom). */
   zoom(factor: number, at: number): void {
     const shown = this.bottom - this.top;
-    const next = Math.min(Math.max(shown * factor, this.minimum), Math.max(1, this.count));
-    this.show(this.top + at * (shown - next), next);
+    const next = Math.max(shown * factor, this.minimum);
+    const top = this.top + at * (shown - next);
+    this.show(top, top + next);
   }
 
   /** Pans by a fraction of the visible range. */
   pan(part: number): void {
-    const shown = this.bottom - this.top;
-    this.show(this.top + part * shown, shown);
+    const by = part * (this.bottom - this.top);
+    this.show(this.top + by, this.bottom + by);
   }
 
   /** Pans just enough to show a node. */
   reveal(node: number): void {
     const shown = this.bottom - this.top;
-    if (node < this.top) this.show(node, shown);
-    if (node + 1 > this.bottom) this.show(node + 1 - shown, shown);
+    if (node < this.top) this.show(node, node + shown);
+    if (node + 1 > this.bottom) this.show(node + 1 - shown, node + 1);
   }
 
-  /** Shows all nodes. */
-  showAll(): void {
-    this.show(0, Math.max(1, this.count));
-  }
-
-  private show(top: number, shown: number): void {
-    this.top = Math.min(Math.max(0, top), Math.max(1, this.count) - shown);
+  /** Shows a range, clamped to the cluster. One that is too small grows around its middle. */
+  show(top: number, bottom: number): void {
+    const all = Math.max(1, this.count);
+    const shown = Math.min(Math.max(bottom - top, this.minimum), all);
+    this.top = Math.min(Math.max(0, (top + bottom - shown) / 2), all - shown);
     this.bottom = this.top + shown;
   }
 }

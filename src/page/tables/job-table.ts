@@ -1,25 +1,33 @@
 import { outcomes, type PageData } from "../../report/page/page-data.js";
 import { describeWait } from "../charts/wait-causes.js";
 import { renderCount, renderInstant, renderQuantity, renderQueue, renderTime } from "../format.js";
+import { barsOfJob, type NodeBars, nodeOf } from "../nodes/node-bars.js";
 import type { Selection } from "../selection.js";
+import { renderHostlist } from "./hostlist.js";
 import { type Column, Table } from "./table.js";
 
-/** Draws the job table. Each name links to the job's bars. */
-export function fillJobTable(host: HTMLElement, data: PageData, selection: Selection): void {
+/** Draws the job table. The name of a job that has bars links to them. */
+export function fillJobTable(
+  host: HTMLElement,
+  data: PageData,
+  bars: NodeBars,
+  selection: Selection,
+): void {
   const { jobs } = data.head;
   const table = new Table(host, {
     noun: "job",
     rows: jobs.length,
-    columns: columnsOf(data),
+    columns: columnsOf(data, bars),
     filterFor: jobFilter(data),
-    onPick: (job) => selection.pick(job, "chart"),
+    actionOf: (job) =>
+      bars.firstOfJob[job] === -1 ? undefined : () => selection.pick(job, "chart"),
   });
   selection.onChange((where) => {
     if (where === "table" && selection.job !== undefined) table.reveal(selection.job);
   });
 }
 
-function columnsOf({ head, columns }: PageData): Column[] {
+function columnsOf({ head, columns }: PageData, bars: NodeBars): Column[] {
   const of = (column: Float64Array) => (job: number) => column[job] ?? 0;
   const queue = (job: number) => renderQueue(head.queues[of(columns.jobQueue)(job)]?.path ?? "");
   const user = (job: number) => head.users[of(columns.jobUser)(job)] ?? "";
@@ -33,55 +41,51 @@ function columnsOf({ head, columns }: PageData): Column[] {
   // Columns that say little about this run make way, so that the table fits a laptop's screen.
   const isInterrupted = lost.members > 0;
   const recorded =
-    total.calibration && figure("recorded wait", columns.jobRecordedWait, renderTime, "6rem");
+    total.calibration && figure("recorded wait", columns.jobRecordedWait, renderTime);
   const showsAttempts = gangs.submittedAgain > 0 && !isInterrupted;
   const isAllDone = columns.jobOutcome.every((outcome) => outcomes[outcome] === "done");
   const why = (job: number) => describeWait(columns, job);
+  const instant = (at: number): string => renderInstant(head.beginsAt, at);
+  const starts = columns.jobWait.map((wait, job) =>
+    wait < 0 ? -1 : of(columns.jobSubmitted)(job) + wait,
+  );
+  const nodes = (job: number): string => {
+    const members = barsOfJob(bars, job).filter((bar) => (bars.kind[bar] ?? 0) % 2 === 0);
+    return renderHostlist(members.map((bar) => head.nodes[nodeOf(bars, bar)] ?? "")) || "–";
+  };
   // The most useful columns come first, because a phone shows only a few.
   return [
-    { title: "job", width: "minmax(7.5rem, 2fr)", text: name, key: name },
+    label("job", name),
     figure("wait", columns.jobWait, renderTime),
     recorded,
-    { title: "why it waited", width: "minmax(5.5rem, 4fr)", text: why, key: why },
+    label("why it waited", why),
+    figure("submitted", columns.jobSubmitted, instant),
+    figure("started", starts, instant),
+    label("nodes", nodes),
     isInterrupted
       ? figure("delay", columns.jobDelay, renderTime)
       : figure("turnaround", columns.jobLasts, renderTime),
-    { title: "queue", width: "minmax(6.5rem, 1.4fr)", text: queue, key: queue },
-    { title: "user", width: "minmax(5rem, 1.2fr)", text: user, key: user },
-    figure("members", columns.jobMembers, renderCount, "4.2rem"),
-    figure(
-      resource.replace(/^.*\//, ""),
-      columns.jobAmount,
-      (amount) => renderQuantity(head, amount),
-      "4rem",
+    label("queue", queue),
+    label("user", user),
+    figure("members", columns.jobMembers, renderCount),
+    figure(resource.replace(/^.*\//, ""), columns.jobAmount, (amount) =>
+      renderQuantity(head, amount),
     ),
-    figure(
-      "submitted",
-      columns.jobSubmitted,
-      (at) => renderInstant(head.beginsAt, at),
-      head.beginsAt === null ? "8.5rem" : "10rem",
-    ),
-    showsAttempts && figure("attempts", columns.jobAttempts, renderCount, "4.2rem"),
+    showsAttempts && figure("attempts", columns.jobAttempts, renderCount),
     isInterrupted && figure("interrupted", columns.jobBroken, renderCount),
-    !isAllDone && {
-      title: "outcome",
-      width: "minmax(5rem, 2fr)",
-      text: outcomeText,
-      key: outcomeText,
-    },
+    !isAllDone && label("outcome", outcomeText),
   ].flatMap((column) => column || []);
 }
 
+function label(title: string, text: (job: number) => string): Column {
+  return { title, text, key: text };
+}
+
 /** A numeric column, in which a negative value means none. */
-function figure(
-  title: string,
-  values: Float64Array,
-  render: (value: number) => string,
-  minimum = "5rem",
-): Column {
+function figure(title: string, values: Float64Array, render: (value: number) => string): Column {
   const key = (job: number): number => values[job] ?? 0;
   const text = (job: number): string => (key(job) < 0 ? "–" : render(key(job)));
-  return { title, width: `minmax(${minimum}, 1fr)`, isNumber: true, key, text };
+  return { title, isNumber: true, key, text };
 }
 
 /** Searches the names of jobs, queues and users. */

@@ -21,7 +21,6 @@ export function fillQueueTable(host: HTMLElement, { head }: PageData): void {
     };
     return {
       title,
-      width: "minmax(5.6rem, 1fr)",
       isNumber: true,
       key: (row) => figureOf(row) ?? -1,
       text: (row) => {
@@ -36,9 +35,12 @@ export function fillQueueTable(host: HTMLElement, { head }: PageData): void {
   new Table(host, {
     noun: "queue",
     rows: queues.length,
-    filterFor: (words) => (row) => name(row).toLowerCase().includes(words),
+    filterFor: (words) => (row) =>
+      [queues[row]?.queue, head.summary.queues[row]?.queue].some((path) =>
+        path?.toLowerCase().includes(words),
+      ),
     columns: [
-      { title: "queue", width: "minmax(9rem, 2fr)", text: name, key: name },
+      { title: "queue", text: name, key: name },
       figure("jobs", (queue) => queue.applications, renderCount),
       figure("gangs", (queue) => queue.gangs, renderCount),
       figure("mean wait", ({ wait }) => wait?.mean ?? null, renderTime),

@@ -1,12 +1,11 @@
-import { make } from "../dom.js";
+import { button, make } from "../dom.js";
 import { renderPlural } from "../format.js";
+import { textCell } from "./plain-table.js";
 import { type Key, sortRows } from "./sorting.js";
 
 /** A column of a table. */
 export interface Column {
   readonly title: string;
-  /** A CSS grid track size. */
-  readonly width: string;
   readonly isNumber?: boolean;
   readonly text: (row: number) => string;
   readonly key: Key;
@@ -20,87 +19,66 @@ export interface TablePlan {
   readonly columns: readonly Column[];
   /** Creates the row filter for a search text. */
   readonly filterFor: (words: string) => (row: number) => boolean;
-  /** If set, the first cell is a button with this handler. */
-  readonly onPick?: (row: number) => void;
+  /** The action of a row's name, which is then a button. */
+  readonly actionOf?: (row: number) => (() => void) | undefined;
 }
 
-const rowHeight = 34;
-const maxVisibleRows = 15;
-/** Browsers limit the height of an element. */
-const maxHeight = 15_000_000;
+/** Rows are rendered this many at a time, which is more than the box shows. */
+const batch = 25;
 
-/** A searchable, sortable table that renders only its visible rows. */
+/** A searchable, sortable table that renders its rows as they are scrolled into view. */
 export class Table {
   private rows: Uint32Array;
   private readonly all: Uint32Array;
-  private readonly body = make("div", { class: "rows", tabindex: "0", role: "rowgroup" });
-  private readonly space = make("div", { class: "space", role: "presentation" });
+  private readonly body = make("tbody", { class: "rows" });
+  private readonly box = make("div", { class: "wide long", tabindex: "0" });
   private readonly count = make("output", { class: "hint" });
-  private readonly grid: HTMLElement;
+  private readonly input = make("input", { type: "search", spellcheck: "false" });
   private readonly heads: readonly HTMLElement[];
   private sorted: { column: Column; direction: 1 | -1 } | undefined;
-  private words = "";
+  /** The position in `rows` of the first rendered row. */
+  private first = 0;
   private picked: number | undefined;
-  private isDue = false;
 
   constructor(
     host: HTMLElement,
     private readonly plan: TablePlan,
   ) {
+    const { box, input } = this;
     this.all = Uint32Array.from({ length: plan.rows }, (_, row) => row);
     this.rows = this.all;
     this.heads = plan.columns.map((column) => this.headOf(column));
-    const head = make("div", { class: "row head", role: "row" }, ...this.heads);
-    this.grid = make("div", { class: "table", role: "table", "aria-label": `All ${plan.noun}s` });
-    this.grid.style.setProperty("--tracks", plan.columns.map(({ width }) => width).join(" "));
-    this.body.append(this.space);
-    this.grid.append(make("div", { role: "rowgroup" }, head), this.body);
-    host.append(this.search(), make("div", { class: "wide" }, this.grid));
-    this.body.addEventListener("scroll", () => this.drawSoon());
-    this.show();
-  }
-
-  /** Highlights a row and scrolls to it, even if the search had hidden it. */
-  reveal(row: number): void {
-    this.picked = row;
-    if (!this.rows.includes(row)) this.look("");
-    const at = this.rows.indexOf(row);
-    const { clientHeight, scrollHeight } = this.body;
-    const middle = (at + 0.5) / Math.max(1, this.rows.length);
-    this.body.scrollTop = middle * scrollHeight - clientHeight / 2;
-    this.draw();
-    this.grid.scrollIntoView({ block: "center" });
-    this.body.focus({ preventScroll: true });
-  }
-
-  private search(): HTMLElement {
-    const { noun } = this.plan;
-    const input = make("input", {
-      type: "search",
-      placeholder: `Find a ${noun}`,
-      spellcheck: "false",
-    });
-    input.setAttribute("aria-label", `Find a ${noun}`);
+    const head = make("thead", {}, make("tr", { class: "head" }, ...this.heads));
+    box.append(make("table", { "aria-label": `All ${plan.noun}s` }, head, this.body));
+    box.addEventListener("scroll", () => this.extend());
+    input.placeholder = `Find a ${plan.noun}`;
+    input.setAttribute("aria-label", input.placeholder);
     let waiting = 0;
     input.addEventListener("input", () => {
       clearTimeout(waiting);
-      waiting = window.setTimeout(() => this.look(input.value), 120);
+      waiting = window.setTimeout(() => this.show(), 120);
     });
-    return make("div", { class: "controls" }, input, this.count);
+    host.append(make("div", { class: "controls" }, input, this.count), box);
+    this.show();
   }
 
-  private look(words: string): void {
-    this.words = words.trim().toLowerCase();
-    this.show();
+  /** Highlights a row, and scrolls and moves the focus to it. Clears a search that hides it. */
+  reveal(row: number): void {
+    this.picked = row;
+    if (!this.rows.includes(row)) {
+      this.input.value = "";
+      this.show();
+    }
+    this.first = Math.max(0, this.rows.indexOf(row) - batch);
+    this.body.replaceChildren(...this.render(this.first, this.first + 2 * batch));
+    const picked = this.body.querySelector(".picked");
+    picked?.scrollIntoView({ block: "center" });
+    picked?.querySelector("button")?.focus({ preventScroll: true });
   }
 
   private headOf(column: Column): HTMLElement {
     const sort = make("button", { type: "button" }, column.title);
-    const head = make(
-      "div",
-      { role: "columnheader", class: column.isNumber ? "number" : "" },
-      sort,
-    );
+    const head = make("th", { scope: "col", class: column.isNumber ? "" : "text" }, sort);
     sort.addEventListener("click", () => {
       const again = this.sorted?.column === column;
       // Numeric columns sort descending first.
@@ -116,65 +94,43 @@ export class Table {
 
   /** Filters and sorts the rows. */
   private show(): void {
-    const { plan, sorted, words } = this;
+    const { plan, sorted } = this;
+    const words = this.input.value.trim().toLowerCase();
     const found = words === "" ? this.all : this.all.filter(plan.filterFor(words));
     this.rows = sorted === undefined ? found : sortRows(found, sorted.column.key, sorted.direction);
     const { length } = this.rows;
     const all = renderPlural(plan.rows, plan.noun);
     this.count.textContent = words === "" ? all : `${renderPlural(length, plan.noun)} of ${all}`;
-    this.grid.setAttribute("aria-rowcount", String(length + 1));
-    this.space.style.height = `${Math.min(length * rowHeight, maxHeight)}px`;
-    this.body.style.height = `${Math.min(Math.max(length, 1), maxVisibleRows) * rowHeight + 2}px`;
-    this.body.scrollTop = 0;
-    this.draw();
+    this.body.parentElement?.setAttribute("aria-rowcount", String(length + 1));
+    this.first = 0;
+    this.body.replaceChildren(...this.render(0, batch));
+    this.box.scrollTop = 0;
   }
 
-  private drawSoon(): void {
-    if (this.isDue) return;
-    this.isDue = true;
-    requestAnimationFrame(() => {
-      this.isDue = false;
-      this.draw();
-    });
+  /** Adds rows at the end that the scroll position is near. Rendered rows stay, with their focus. */
+  private extend(): void {
+    const { body, box, first } = this;
+    const end = first + body.childElementCount;
+    if (box.scrollTop + 2 * box.clientHeight > box.scrollHeight)
+      body.append(...this.render(end, end + batch));
+    if (first === 0 || box.scrollTop > box.clientHeight / 2) return;
+    const below = box.scrollHeight - box.scrollTop;
+    this.first = Math.max(0, first - batch);
+    body.prepend(...this.render(this.first, first));
+    box.scrollTop = box.scrollHeight - below;
   }
 
-  /** Renders the visible rows. */
-  private draw(): void {
-    const { rows, body } = this;
-    const height = Math.min(rows.length * rowHeight, maxHeight);
-    const scrollable = Math.max(1, height - body.clientHeight);
-    const hidden = Math.max(0, rows.length * rowHeight - body.clientHeight);
-    // If the height is capped, the scroll position maps proportionally to the rows.
-    const above = (Math.min(body.scrollTop, scrollable) / scrollable) * hidden;
-    const first = Math.max(0, Math.floor(above / rowHeight) - 2);
-    const offset = body.scrollTop - above;
-    const made = Array.from(rows.subarray(first, first + maxVisibleRows + 5), (row, i) =>
-      this.rowOf(row, first + i, (first + i) * rowHeight + offset),
-    );
-    this.space.replaceChildren(...made);
-  }
-
-  private rowOf(row: number, index: number, top: number): HTMLElement {
-    const { columns, onPick } = this.plan;
-    const cells = columns.map((column, i) => {
-      const text = column.text(row);
-      const cell = make("div", {
-        role: "cell",
-        title: text,
-        class: column.isNumber ? "number" : "",
+  private render(from: number, to: number): HTMLElement[] {
+    return Array.from(this.rows.subarray(from, to), (row, i) => {
+      const action = this.plan.actionOf?.(row);
+      const cells = this.plan.columns.map((column, at) => {
+        const text = column.text(row);
+        if (at === 0)
+          return textCell("th", action ? button(text, action, { class: "link" }) : text);
+        return column.isNumber ? make("td", {}, text) : textCell("td", text);
       });
-      if (i > 0 || onPick === undefined) cell.append(text);
-      else {
-        const link = make("button", { type: "button", class: "link" }, text);
-        link.addEventListener("click", () => onPick(row));
-        cell.append(link);
-      }
-      return cell;
+      const kind = row === this.picked ? "row picked" : "row";
+      return make("tr", { class: kind, "aria-rowindex": String(from + i + 2) }, ...cells);
     });
-    const element = make("div", { class: "row", role: "row", "aria-rowindex": String(index + 2) });
-    element.classList.toggle("picked", row === this.picked);
-    element.style.top = `${top}px`;
-    element.append(...cells);
-    return element;
   }
 }

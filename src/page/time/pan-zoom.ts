@@ -6,13 +6,8 @@ export interface PanZoom {
   showAll(): void;
 }
 
-/** For this long after a page scroll, the wheel keeps scrolling the page. */
-const scrollingMs = 400;
 const zoomStep = 0.7;
 const panStep = 0.2;
-
-let scrolledAt = Number.NEGATIVE_INFINITY;
-addEventListener("scroll", () => (scrolledAt = performance.now()), { passive: true });
 
 /** Binds wheel, mouse and touch gestures to a chart. */
 export function bindGestures(element: HTMLElement, chart: PanZoom, signal?: AbortSignal): void {
@@ -43,25 +38,22 @@ const keys: ReadonlyMap<string, (chart: PanZoom) => void> = new Map([
   ["ArrowDown", (chart) => chart.pan(0, panStep)],
 ]);
 
-/** A chart that passes under the pointer does not interrupt page scrolling. */
+/** The wheel alone scrolls the page. With Ctrl or Command it zooms, and sideways it pans. */
 function bindWheel(element: HTMLElement, chart: PanZoom): void {
   element.addEventListener(
     "wheel",
     (event) => {
       const { width, height, left, top } = element.getBoundingClientRect();
-      const isSideways = Math.abs(event.deltaX) > Math.abs(event.deltaY);
-      const isScrolling = performance.now() - scrolledAt < scrollingMs && !event.ctrlKey;
-      const hasNoEffect = chart.isWhole && (event.deltaY > 0 || isSideways);
-      if (isScrolling || hasNoEffect) return;
-      event.preventDefault();
-      if (isSideways || event.shiftKey) {
+      const isSideways = event.shiftKey || Math.abs(event.deltaX) > Math.abs(event.deltaY);
+      if (event.ctrlKey || event.metaKey) {
+        event.preventDefault();
+        // A touchpad pinch arrives as Ctrl+wheel with small deltas.
+        const factor = Math.exp(Math.max(-30, Math.min(30, event.deltaY)) / 100);
+        chart.zoom(factor, (event.clientX - left) / width, (event.clientY - top) / height);
+      } else if (isSideways && !chart.isWhole) {
+        event.preventDefault();
         chart.pan((event.deltaX || event.deltaY) / width, 0);
-        return;
       }
-      // A touchpad pinch arrives as Ctrl+wheel with small deltas.
-      const speed = event.ctrlKey ? 0.01 : 0.002;
-      const factor = Math.exp(Math.max(-100, Math.min(100, event.deltaY)) * speed);
-      chart.zoom(factor, (event.clientX - left) / width, (event.clientY - top) / height);
     },
     { passive: false },
   );

@@ -24,10 +24,8 @@ export interface ChartPlan {
   readonly yAxes: readonly uPlot.Axis[];
   readonly yScale: uPlot.Scale;
   readonly hooks?: uPlot.Hooks.Arrays;
-  /** Default: gestures move only the time axis. */
-  readonly panZoom?: PanZoom;
-  /** The visible range of the vertical axis, if that can pan. */
-  readonly yShown?: () => { readonly min: number; readonly max: number };
+  /** Whether the vertical axis shows the nodes of the view. Otherwise gestures move only time. */
+  readonly hasNodes?: boolean;
   /** An extra key handler; returns true if it handled the key. */
   readonly onKey?: (key: string, shift: boolean) => boolean;
 }
@@ -47,7 +45,7 @@ export function timeChart(
   host.append(box);
   const data = (): uPlot.AlignedData => plan.dataIn(view.from, view.to);
   const chart = new uPlot(optionsOf(plan, { view, theme }, box.clientWidth), data(), box);
-  const panZoom = plan.panZoom ?? panZoomOf(view);
+  const panZoom = plan.hasNodes ? view : panZoomOf(view);
   bindGestures(chart.over, panZoom, signal);
   box.addEventListener("keydown", (event) => {
     if (plan.onKey?.(event.key, event.shiftKey) === true) event.preventDefault();
@@ -57,7 +55,7 @@ export function timeChart(
     chart.batch(() => {
       chart.setData(data(), false);
       chart.setScale("x", { min: view.from, max: view.to });
-      if (plan.yShown !== undefined) chart.setScale("y", plan.yShown());
+      if (plan.hasNodes) chart.setScale("y", { min: view.rows.top, max: view.rows.bottom });
     });
   });
   view.onChange(draw);

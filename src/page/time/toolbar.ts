@@ -1,5 +1,5 @@
 import { button, make } from "../dom.js";
-import { renderInstant, renderTime } from "../format.js";
+import { renderCount, renderInstant, renderTime } from "../format.js";
 import type { View } from "./view.js";
 
 /** Fills the toolbar that shows and changes the view. */
@@ -7,7 +7,10 @@ export function fillToolbar(bar: HTMLElement, view: View): void {
   const shown = make("output", { class: "shown" });
   const all = button("Whole run", () => view.showAll());
   const show = () => {
-    const { from, to, calendarStartAt } = view;
+    const { from, to, calendarStartAt, rows } = view;
+    const nodes = rows.isWhole
+      ? ""
+      : ` on ${renderCount(rows.bottom - rows.top)} of ${renderCount(rows.count)} nodes`;
     const length = renderTime(to - from);
     const part = make(
       "span",
@@ -15,7 +18,7 @@ export function fillToolbar(bar: HTMLElement, view: View): void {
       `, from ${renderInstant(calendarStartAt, from)} to ${renderInstant(calendarStartAt, to)}`,
     );
     if (view.isWhole) shown.replaceChildren(`The whole run: ${length}`);
-    else shown.replaceChildren(`${length} of ${renderTime(view.end)}`, part);
+    else shown.replaceChildren(`${length} of ${renderTime(view.end)}${nodes}`, part);
     all.disabled = view.isWhole;
   };
   view.onChange(show);

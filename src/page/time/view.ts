@@ -1,9 +1,12 @@
+import { Rows } from "../nodes/rows.js";
+
 const minimum = 1000;
 
-/** The period that all charts show. */
+/** The period that all charts show, and the nodes that the node chart shows. */
 export class View {
   from = 0;
   to: number;
+  readonly rows: Rows;
   private readonly listeners: (() => void)[] = [];
   private isDue = false;
 
@@ -14,13 +17,15 @@ export class View {
   constructor(
     readonly end: number,
     readonly calendarStartAt: number | null,
+    nodes: number,
   ) {
     this.to = end;
+    this.rows = new Rows(nodes);
   }
 
-  /** Whether the whole run is visible. */
+  /** Whether the whole run is visible, on all nodes. */
   get isWhole(): boolean {
-    return this.from <= 0 && this.to >= this.end;
+    return this.from <= 0 && this.to >= this.end && this.rows.isWhole;
   }
 
   /** Subscribes to changes, at most once per frame. */
@@ -46,22 +51,26 @@ export class View {
    *
    * @param factor  multiplies the visible duration
    * @param at  the fixed point, from 0 (left) to 1 (right)
+   * @param y  likewise from top to bottom. Without it, nodes only come into view, and never leave it.
    */
-  zoom(factor: number, at = 0.5): void {
+  zoom(factor: number, at = 0.5, y?: number): void {
+    if (y !== undefined || factor > 1) this.rows.zoom(factor, y ?? 0.5);
     const length = this.to - this.from;
     const point = this.from + at * length;
     const next = Math.max(length * factor, minimum);
     this.show(point - at * next, point + (1 - at) * next);
   }
 
-  /** Pans by a fraction of the visible duration; positive is later. */
-  pan(part: number): void {
+  /** Pans by fractions of the visible duration and nodes; positive is later and further down. */
+  pan(part: number, down = 0): void {
+    this.rows.pan(down);
     const by = part * (this.to - this.from);
     this.show(this.from + by, this.to + by);
   }
 
-  /** Shows the whole run. */
+  /** Shows the whole run on all nodes. */
   showAll(): void {
+    this.rows.show(0, this.rows.count);
     this.show(0, this.end);
   }
 }

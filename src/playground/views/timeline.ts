@@ -24,7 +24,7 @@ export class Timeline {
   ) {
     const { head, columns } = page;
     const { signal } = this.lifetime;
-    const view = new View(Math.max(1000, times.at(-1) ?? 0), head.beginsAt);
+    const view = new View(Math.max(1000, times.at(-1) ?? 0), head.beginsAt, head.nodes.length);
     this.view = view;
     const bars = nodeBars(columns);
     const colours = paintByRank((job) => job % hues, head.jobs.length);
