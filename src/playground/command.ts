@@ -5,8 +5,13 @@ import type { Input } from "./messages.js";
 /** The name of the edited text in commands, errors and downloads. */
 export function textNameOf({ log }: Input): string {
   if (log === undefined) return "scenario.yaml";
-  const isTaken = [log.file, ...log.attachments].some(({ name }) => name === "queues.yaml");
+  const isTaken = [log, ...log.attachments].some(({ name }) => name === "queues.yaml");
   return isTaken ? "edited-queues.yaml" : "queues.yaml";
+}
+
+/** Whether the text that accompanies a log holds more than comments. */
+export function hasQueues(text: string): boolean {
+  return /^ *[^#\s]/m.test(text);
 }
 
 /** The file and the options with which `ganger simulate` runs an input. */
@@ -17,9 +22,9 @@ export function argumentsOf(input: Input): [file: string, options: OptionValues]
     nodes: "",
     columns: "",
     ...log.options,
-    queues: /^ *[^#\s]/m.test(text) ? textNameOf(input) : "",
+    queues: hasQueues(text) ? textNameOf(input) : "",
   };
-  return [log.file.name, new Map(Object.entries(options).filter(([, value]) => value !== ""))];
+  return [log.name, new Map(Object.entries(options).filter(([, value]) => value !== ""))];
 }
 
 /** The shell command that gives the same results. */

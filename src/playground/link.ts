@@ -8,8 +8,8 @@ export interface Link {
   readonly text: string;
   readonly job?: string | undefined;
   readonly at?: Millis | undefined;
-  /** Whether the end of the text was lost. The rest may still be a valid scenario. */
-  readonly isTruncated?: true;
+  /** Why the link is not simulated. */
+  readonly error?: string;
 }
 
 /** Chromium refuses addresses above 2 MiB, and encoding can triple a text. */
@@ -20,15 +20,23 @@ export function isScenario(text: string): boolean {
   return /(^|[{,]) {0,8}"?applications"?:/m.test(text) && !/^ {0,8}"?apiVersion"?:/m.test(text);
 }
 
-/** Reads a fragment. Without a scenario or a known preset, it stands for the first preset. */
+/** Reads a fragment. An empty one stands for the first preset. */
 export function decodeLink(fragment: string): Link {
   const fields = new URLSearchParams(fragment.slice(1));
-  const named = presets.find(({ title }) => title.toLowerCase() === fields.get("preset"));
-  const preset = fields.has("scenario") ? named : (named ?? presets[0]);
+  const name = fields.get("preset")?.trim().toLowerCase();
+  const preset =
+    fields.size === 0 ? presets[0] : presets.find(({ title }) => title.toLowerCase() === name);
   const at = fields.get("at") ?? "";
   const scenario = fields.get("scenario");
-  if ((scenario ?? "").length < Number(fields.get("length")))
-    return { preset: undefined, text: scenario ?? "", isTruncated: true };
+  // The start of a text may still be a valid scenario.
+  if ((scenario ?? "").length < Number(fields.get("length"))) {
+    const error = "This link is truncated. Ask for the whole link, or complete the YAML.";
+    return { preset: undefined, text: scenario ?? "", error };
+  }
+  if (scenario === null && preset === undefined) {
+    const error = `${fragment} names no preset or scenario. Choose a preset, or open a file.`;
+    return { preset, text: "", error };
+  }
   return {
     preset,
     text: scenario ?? preset?.text ?? "",

@@ -10,9 +10,20 @@ export interface Input {
 
 /** A job log, with the options of `ganger simulate` and the files that they name. */
 export interface Log {
-  readonly file: File;
+  readonly name: string;
+  /** Absent after a reload, until the user opens it again. */
+  readonly file?: File;
   readonly attachments: readonly File[];
   readonly options: Readonly<Record<string, string>>;
+}
+
+/** What an opened file holds. Scenarios and queues come as text, for the editor. */
+export interface Content {
+  readonly file: File;
+  readonly isLog?: boolean;
+  readonly hasNodes?: boolean;
+  readonly scenario?: string;
+  readonly queues?: string;
 }
 
 /** A finished simulation. */
@@ -74,11 +85,13 @@ export interface Inspection {
 
 /** From the page to the worker. An inspection refers to the last run. */
 export type Task =
+  | { readonly kind: "identify"; readonly files: readonly File[] }
   | { readonly kind: "run"; readonly input: Input }
   | { readonly kind: "inspect"; readonly step: number; readonly job: string | undefined };
 
 /** From the worker to the page. Any reply but `progress` ends the task. */
 export type Reply =
+  | { readonly kind: "contents"; readonly contents: readonly Content[] }
   | { readonly kind: "progress"; readonly settled: number; readonly jobs: number }
   | { readonly kind: "run"; readonly run: Run }
   | { readonly kind: "inspection"; readonly step: number; readonly inspection: Inspection }

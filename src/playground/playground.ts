@@ -2,7 +2,6 @@ import type { Millis } from "../core/base/time.js";
 import { button, find } from "../page/dom.js";
 import { renderCount, renderInstant } from "../page/format.js";
 import type { Theme } from "../page/theme.js";
-import type { Summary } from "../report/summary.js";
 import { textNameOf } from "./command.js";
 import { Editor } from "./editor/editor.js";
 import { findJob, findLongestWaiting, renderOutcome } from "./job-times.js";
@@ -11,12 +10,16 @@ import type { Input, Inspection, Log, Offer, Reply, Run } from "./messages.js";
 import { listOffers, type Preset } from "./presets.js";
 import { Simulator } from "./simulator.js";
 import { showHeading, showInput, showStatus } from "./views/input-view.js";
-import { showResults } from "./views/results.js";
+import { type Pinned, showResults } from "./views/results.js";
 import { showStep } from "./views/step-view.js";
 import { Timeline } from "./views/timeline.js";
 
 /** The pause in typing after which an edit is simulated. */
 const typingMs = 300;
+
+function pinOf({ page }: Run): Pinned {
+  return { name: find("title").textContent, summary: page.head.summary };
+}
 
 /** The state of the page, and the actions that change it. */
 export class Playground {
@@ -27,7 +30,7 @@ export class Playground {
   private preset: Preset | undefined;
   /** Undefined while the results on the page are not those of `input`. */
   private run: Run | undefined;
-  private pinned: Summary | undefined;
+  private pinned: Pinned | undefined;
   /** A pin that a remedy has set ends with its workload; the user's does not. */
   private isPinnedByUser = false;
   private timeline: Timeline | undefined;
@@ -46,7 +49,7 @@ export class Playground {
   }
 
   /** Opens a scenario, or a log with the text as its queues. */
-  open({ preset, text, job, at, isTruncated }: Link, log?: Log): void {
+  open({ preset, text, job, at, error }: Link, log?: Log): void {
     [this.preset, this.job, this.at] = [preset, job, at];
     if (!this.isPinnedByUser) this.pinned = undefined;
     this.input = { text, ...(log && { log }) };
@@ -54,9 +57,9 @@ export class Playground {
     this.showTitle(preset?.title ?? "Scenario");
     find("run").hidden = true;
     this.edit({}, 0);
-    if (!isTruncated) return;
+    if (error === undefined) return;
     this.cancel();
-    showStatus("error", "This link is truncated. Ask for the whole link, or complete the YAML.");
+    showStatus("error", error);
   }
 
   /** Changes the input and simulates it. */
@@ -67,9 +70,7 @@ export class Playground {
     showStatus("busy", "Simulating…");
     this.timer = setTimeout(() => {
       this.simulator.send({ kind: "run", input: this.input });
-      // Reloading the page, or returning from another preset, then keeps the edits.
-      const { fragment } = this;
-      if (fragment && change.text !== undefined) history.replaceState(null, "", fragment);
+      if (change.text !== undefined || location.hash === "#file") this.remember();
     }, delayMs);
   }
 
@@ -122,7 +123,7 @@ export class Playground {
       if (!this.isPinnedByUser) this.pinned = pinned;
       this.replace(previous, () => find("job").focus());
     };
-    this.pinned ??= before.page.head.summary;
+    this.pinned ??= pinOf(before);
     this.replace(input, ({ page }) => {
       const startOf = (run: Run["page"]): Millis => findJob(run, job)?.startedAt ?? Infinity;
       if (startOf(page) < startOf(before.page)) this.at = startOf(page);
@@ -134,7 +135,7 @@ export class Playground {
   /** Pins the current run for comparison, or drops the pinned one. */
   togglePin(): void {
     if (this.run === undefined) return;
-    this.pinned = this.pinned ? undefined : this.run.page.head.summary;
+    this.pinned = this.pinned ? undefined : pinOf(this.run);
     this.isPinnedByUser = this.pinned !== undefined;
     showResults(this.run.page.head, this.pinned);
   }
@@ -144,6 +145,17 @@ export class Playground {
     this.editor.replace(input.text);
     this.edit(input, 0);
     this.afterRun = afterRun;
+  }
+
+  /** Keeps the input for a reload and for Back: in the address, or else in the history entry. */
+  private remember(): void {
+    const { fragment, input } = this;
+    const { text, log } = input;
+    const kept: Input = {
+      text,
+      ...(log && { log: { name: log.name, attachments: [], options: log.options } }),
+    };
+    history.replaceState(fragment ? null : kept, "", fragment ?? "#file");
   }
 
   private setRun(run: Run | undefined): void {
@@ -173,7 +185,7 @@ export class Playground {
       : "Move through time, and select a job to see why it waits.";
     // Without the job that it is about, a preset has been edited into another scenario.
     const preset = page && !findJob(page, this.preset?.job) ? undefined : this.preset;
-    showHeading(log?.file.name ?? title, preset?.lesson ?? lesson, preset?.title);
+    showHeading(log?.name ?? title, preset?.lesson ?? lesson, preset?.title);
   }
 
   private showRun(run: Run): void {

@@ -78,10 +78,10 @@ export const presets: readonly [Preset, ...Preset[]] = [
   },
 ];
 
-/** Adds a preset's edit to the remedies, while its job waits and the text still allows it. */
+/** Adds a preset's edit to the remedies, while its job waits and the text is unchanged. */
 export function listOffers(preset: Preset, text: string, step: Inspection): readonly Offer[] {
   const [label, from, to] = preset.edit;
-  if (step.job !== preset.job || !step.explanation || !text.includes(from)) return step.offers;
+  if (step.job !== preset.job || !step.explanation || text !== preset.text) return step.offers;
   const own = { label, input: { text: text.replace(from, to) } };
   return preset.isCounterexample ? [...step.offers, own] : [own, ...step.offers];
 }

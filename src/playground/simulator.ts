@@ -14,9 +14,9 @@ export class Simulator {
     return this.isWorking;
   }
 
-  /** A run cancels the current task. An inspection waits for it, and replaces one that waits. */
+  /** An inspection waits for the current task, and replaces one that waits. Others cancel it. */
   send(task: Task): void {
-    if (task.kind === "run") this.cancel();
+    if (task.kind !== "inspect") this.cancel();
     this.queued = this.isWorking ? task : undefined;
     if (this.isWorking) return;
     this.isWorking = true;

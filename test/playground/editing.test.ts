@@ -4,8 +4,15 @@ import { decodeLink, encodeLink } from "../../src/playground/link.js";
 import { applyRemedy } from "../../src/playground/worker/apply-remedy.js";
 import { explain } from "../../src/query/explain.js";
 import { simulate, stateAt } from "../../src/sim/run/simulate.js";
+import type { Stay } from "../../src/sim/run/stay.js";
 import { scenarioJsonSchema } from "../../src/sim/scenario/json-schema.js";
 import { readScenario } from "../../src/sim/scenario/read-scenario.js";
+
+function runOf(text: string) {
+  const stays: Stay[] = [];
+  simulate(readScenario(text), {}, { onStay: (stay) => stays.push(stay) });
+  return { input: { text }, stays };
+}
 
 const schema = scenarioJsonSchema();
 const inQueue = "queues:\n  partitions:\n  - queues:\n    - name: root\n      queues:\n      - ";
@@ -46,24 +53,67 @@ queues: { partitions: [{ name: default, queues: [{ name: Lab, submitacl: "*", ${
   const remedies = explain(stateAt(read, {}, now), { applicationID: "b" })?.remedies ?? [];
   expect(remedies).toHaveLength(2);
   for (const { changes } of remedies) {
-    const edited = applyRemedy({ input: { text }, jobs: simulate(read).jobs }, changes, now);
+    const edited = applyRemedy(runOf(text), changes, now);
     expect(edited?.text).toContain("# mine");
     expect(simulate(readScenario(edited?.text ?? "")).jobs[1]?.startedAt).toBe(now);
   }
 });
 
+/** The text after "a-1" is stopped at a time; undefined if there is no such edit. */
+function stopped(applications: string, now: number, more = ""): string | undefined {
+  const text = `nodes: [{ name: n, count: 2, capacity: { gpu: 1 } }]
+defaults: { size: { gpu: 1 }, runTime: 2h }
+applications: [${applications}]
+${more}`;
+  return applyRemedy(runOf(text), [{ kind: "end-application", applicationID: "a-1" }], now)?.text;
+}
+
 test.each([
-  "[{ name: a, count: 2 }]",
-  "[{ name: a-1 }, { name: b, after: a-1 }]",
-  "[{ name: a-1, size: &s { gpu: 1 } }, { name: b, size: *s }]",
+  "{ name: a, count: 2, members: 1 }",
+  "{ name: a-1, members: 1 }, { name: b, members: 1, after: a-1 }",
+  "{ name: a-1, members: &s 1 }, { name: b, members: *s }",
 ])("a-1 cannot be removed from %s", (list) => {
-  const run = { input: { text: `applications: ${list}` }, jobs: [] };
-  expect(applyRemedy(run, [{ kind: "end-application", applicationID: "a-1" }], 0)).toBeUndefined();
+  expect(stopped(list, 0)).toBeUndefined();
+});
+
+test("a job that has not run is removed", () => {
+  expect(stopped("{ name: a-1, members: 1 }, { name: b, members: 1 }", 0)).not.toContain("a-1");
+});
+
+test.each([
+  ["{ name: a-1, members: 1, at: 250ms }", "runTime: 59m59s750ms"],
+  ["&job { name: b, members: 1 }, { <<: *job, name: a-1 }", "name: a-1, runTime: 1h }"],
+  [
+    "{ name: a-1, groups: [{ name: x, members: 1, runTime: 5m }, { name: y, members: 1 }] }",
+    "runTime: 5m }, { name: y, members: 1, runTime: 1h }",
+  ],
+])("stopping a-1 in %s writes %s", (list, edit) => {
+  expect(stopped(list, 3_600_000)).toContain(edit);
+});
+
+const fault = "faults: [{ node: n, at: 20m, for: 1m }]";
+
+test.each([
+  ["that another merges", "&job { name: a-1, members: 1 }, { <<: *job, name: b }", ""],
+  [
+    "with members yet to run",
+    "{ name: b, members: 1 }, { name: a-1, members: 2, gang: false }",
+    "",
+  ],
+  [
+    "with a checkpoint",
+    "{ name: a-1, members: 2 }",
+    `${fault}\nsettings: { checkpointInterval: 15m }`,
+  ],
+  ["between attempts", "{ name: a-1, members: 2 }", `${fault}\nsettings: { backOff: 2h }`],
+])("a job %s cannot be stopped by its run time", (_, list, more) => {
+  expect(stopped(list, 3_600_000, more)).toBeUndefined();
 });
 
 test("a link holds any scenario, but no pasted log", () => {
   const link = { preset: undefined, text: "applications: # 100% &=+ é\n", job: "a&b", at: 0 };
   expect(decodeLink(encodeLink(link) ?? "")).toEqual(link);
   expect(encodeLink({ ...link, text: "submit,run,gpu\n0,60,8\n" })).toBeUndefined();
-  expect(decodeLink("#preset=%E0%&at=soon")).toEqual(decodeLink("#preset=deadlock"));
+  expect(decodeLink("#preset=Deadlock&at=soon")).toEqual(decodeLink(""));
+  expect(decodeLink("#preset=%E0%").error).toContain("names no preset");
 });

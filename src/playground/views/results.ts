@@ -6,6 +6,7 @@ import { plainTable } from "../../page/tables/plain-table.js";
 import { fillFlavors } from "../../page/tables/summary-tables.js";
 import type { PageHead } from "../../report/page/page-data.js";
 import type { Summary } from "../../report/summary.js";
+import { renderPeriod } from "../../report/utilisation.js";
 
 type Measure = readonly [
   name: string,
@@ -13,15 +14,19 @@ type Measure = readonly [
   render: (value: number) => string,
 ];
 
-const measures: readonly Measure[] = [
+/** A run that is kept for comparison. */
+export interface Pinned {
+  readonly name: string;
+  readonly summary: Summary;
+}
+
+const times: readonly Measure[] = [
   ["mean wait", ({ total }) => total.wait?.mean, renderTime],
   ["p95 wait", ({ total }) => total.wait?.p95, renderTime],
   ["makespan", ({ utilisation }) => utilisation.makespan, renderTime],
-  [
-    "utilisation in %",
-    ({ utilisation: { window, busy } }) => Math.round(100 * (window?.busy ?? busy)),
-    renderCount,
-  ],
+];
+
+const counts: readonly Measure[] = [
   ["jobs done", ({ done }) => done, renderCount],
   ["evictions", ({ total }) => total.evictions ?? 0, renderCount],
   ["gangs timed out", ({ gangs }) => gangs.timedOut, renderCount],
@@ -31,7 +36,7 @@ const measures: readonly Measure[] = [
 const maxQueues = 50;
 
 /** Shows the figures of a whole run, beside those of the pinned run if there is one. */
-export function showResults({ summary, warnings = [] }: PageHead, pinned?: Summary): void {
+export function showResults({ summary, warnings = [] }: PageHead, pinned?: Pinned): void {
   const queues = summary.queues.slice(0, maxQueues);
   const notes = [
     summary.calibrationWarning ?? summary.calibrationNote,
@@ -42,22 +47,16 @@ export function showResults({ summary, warnings = [] }: PageHead, pinned?: Summa
     ...warnings,
   ];
   find("warnings").replaceChildren(...notes.flatMap((text) => (text ? make("li", {}, text) : [])));
-  const perQueue = queues.map(
-    ({ queue, displayName = queue }): Measure => [
-      `mean wait of ${renderQueue(displayName)}`,
-      (run) => run.queues.find((each) => each.queue === queue)?.wait?.mean,
-      renderTime,
-    ],
-  );
-  const rows = measures.concat(queues.length > 1 ? perQueue : []).map(([name, read, render]) => {
-    const [before, after] = [pinned && read(pinned), read(summary)];
+  const runs = pinned ? [summary, pinned.summary] : [summary];
+  const rows = measuresOf(runs).map(([name, read, render]) => {
+    const [after, before] = runs.map(read);
     const cell = (value: number | undefined): string => (value === undefined ? "–" : render(value));
     if (pinned === undefined) return [name, cell(after)];
     const change = before === undefined || after === undefined ? 0 : after - before;
     const signed = `${change < 0 ? "−" : "+"}${render(Math.abs(change))}`;
     return [name, cell(before), cell(after), change === 0 ? "–" : signed];
   });
-  const titles = pinned ? ["", "pinned", "this run", "change"] : ["", "this run"];
+  const titles = pinned ? ["", `pinned: ${pinned.name}`, "this run", "change"] : ["", "this run"];
   find("figures").replaceChildren(plainTable(titles, rows));
   fillFlavors(find("figures"), { ...summary, queues });
   find("pin").textContent = pinned ? "Unpin" : "Pin to compare";
@@ -67,4 +66,35 @@ export function showResults({ summary, warnings = [] }: PageHead, pinned?: Summa
     host.hidden = true;
     fill(host, { ...summary, queues });
   }
+}
+
+/** Each period and each queue of any of the runs has a row. */
+function measuresOf(runs: readonly Summary[]): Measure[] {
+  const periods = new Set(runs.flatMap((run) => [...percentsBusy(run).keys()]));
+  const perPeriod = [...periods].map(
+    (period): Measure => [
+      `utilisation ${period} in %`,
+      (run) => percentsBusy(run).get(period),
+      renderCount,
+    ],
+  );
+  const queues = runs.flatMap((run) => run.queues.slice(0, maxQueues));
+  const names = new Map(queues.map(({ queue, displayName = queue }) => [queue, displayName]));
+  const perQueue = [...names].map(
+    ([queue, name]): Measure => [
+      `mean wait of ${renderQueue(name)}`,
+      (run) => run.queues.find((each) => each.queue === queue)?.wait?.mean,
+      renderTime,
+    ],
+  );
+  return [...times, ...perPeriod, ...counts, ...(names.size > 1 ? perQueue : [])];
+}
+
+/** The utilisation in each period that a report's header shows. */
+function percentsBusy({ utilisation }: Summary): Map<string, number> {
+  const { window, busy, busyWhileSubmitting: early } = utilisation;
+  if (window) return new Map([[renderPeriod(window), Math.round(100 * window.busy)]]);
+  const percents = new Map<string, number>();
+  if (early !== null) percents.set("during arrivals", Math.round(100 * early));
+  return percents.set("over the makespan", Math.round(100 * busy));
 }

@@ -25,6 +25,8 @@ export function showStep(page: PageData, at: Millis, step: Inspection, actions: 
       style: `--own: var(${hueName((indexes.get(id) ?? 0) % hues)})`,
     });
   fillList("pending", pending, jobButton, "None at this time.");
+  const longest = page.head.jobs.reduce((most, id) => Math.max(most, id.length), 0);
+  find("nodes").style.setProperty("--length", `${longest}ch`);
   fillList("nodes", nodes, (node) => nodeTile(node, jobButton), "None at this time.");
   fillList("messages", messages, messageRow, "None: only a timer fired.");
   const titles = [`in ${page.head.summary.resource}`, "used", "pending", "guaranteed", "max"];

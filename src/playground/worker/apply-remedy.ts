@@ -1,18 +1,22 @@
-import { type Document, isMap, isSeq, parseDocument, type YAMLMap } from "yaml";
+import { Document, isMap, isSeq, parseDocument, type YAMLMap } from "yaml";
+import { parseQueues } from "../../cli/load-queues.js";
 import type { Millis } from "../../core/base/time.js";
 import type { AccountName } from "../../core/model/queue/account-name.js";
 import type { Change } from "../../query/explain/explanation.js";
 import { renderAmount, renderDuration, withoutFlavor } from "../../query/render-amount.js";
+import { simulate } from "../../sim/run/simulate.js";
+import { readScenario } from "../../sim/scenario/read-scenario.js";
+import { hasQueues } from "../command.js";
 import type { Input } from "../messages.js";
 import type { RecordedRun } from "./record-run.js";
 
-type Source = Pick<RecordedRun, "input" | "jobs">;
+type Source = Pick<RecordedRun, "input" | "stays">;
 type AddNodes = Extract<Change, { kind: "add-nodes" }>;
 
 /**
  * Writes the changes of a remedy into the input of a run, and keeps its comments.
  *
- * @returns undefined if the input cannot express one of them
+ * @returns undefined if the input cannot express one of them, or the edit would do something else
  */
 export function applyRemedy(
   run: Source,
@@ -20,8 +24,27 @@ export function applyRemedy(
   now: Millis,
 ): Input | undefined {
   let input: Input | undefined = run.input;
-  for (const change of changes) input &&= applyChange({ input, jobs: run.jobs }, change, now);
-  return input;
+  try {
+    for (const change of changes) input &&= applyChange({ ...run, input }, change, now);
+    return input && isEffective(input, changes, now) ? input : undefined;
+  } catch {
+    // The value is behind an alias, or the removed entry has an anchor that others use.
+    return undefined;
+  }
+}
+
+/**
+ * Whether an edited input is valid, and its stopped jobs end at `now`. Only a simulation can tell:
+ * with a shorter run time, a job may already finish in an earlier attempt, or from a checkpoint.
+ */
+function isEffective({ text, log }: Input, changes: readonly Change[], now: Millis): boolean {
+  if (log !== undefined) return !hasQueues(text) || parseQueues(text, "").ok;
+  const read = readScenario(text);
+  if (!read.ok) return false;
+  const isStopped = ({ id }: { id: string }): boolean =>
+    changes.some((each) => each.kind === "end-application" && each.applicationID === id);
+  if (!read.workload.jobs.some(isStopped)) return true;
+  return simulate(read).jobs.every((job) => !isStopped(job) || job.endedAt === now);
 }
 
 function applyChange(run: Source, change: Change, now: Millis): Input | undefined {
@@ -37,17 +60,15 @@ function applyChange(run: Source, change: Change, now: Millis): Input | undefine
     };
     return { text, log: { ...log, options } };
   }
-  const document = parseDocument(text);
-  try {
-    if (!edit(document, change, run, now)) return undefined;
-    return { ...run.input, text: document.toString({ lineWidth: 0 }) };
-  } catch {
-    // The value is behind an alias, or the removed entry has an anchor that others use.
-    return undefined;
-  }
+  const document = parseDocument(text, { merge: true });
+  // Anchors and merge keys can spread an edit, or hide what it replaces. This copy has neither.
+  const expanded = new Document(document.toJS(), { aliasDuplicateObjects: false });
+  if (![document, expanded].every((each) => edit(each, change, run, now))) return undefined;
+  if (JSON.stringify(document.toJS()) !== JSON.stringify(expanded.toJS())) return undefined;
+  return { ...run.input, text: document.toString({ lineWidth: 0 }) };
 }
 
-function edit(document: Document, change: Change, { jobs }: Source, now: Millis): boolean {
+function edit(document: Document, change: Change, { stays }: Source, now: Millis): boolean {
   switch (change.kind) {
     case "add-nodes":
       return addNodes(document, change);
@@ -62,10 +83,8 @@ function edit(document: Document, change: Change, { jobs }: Source, now: Millis)
       return change.paths.every((path) =>
         setIn(findQueue(document, path), ["properties", change.name], change.value),
       );
-    case "end-application": {
-      const startedAt = jobs.find(({ id }) => id === change.applicationID)?.startedAt ?? now;
-      return stopJob(document, change.applicationID, now - startedAt);
-    }
+    case "end-application":
+      return stopJob(document, change.applicationID, stays, now);
     default:
       return false;
   }
@@ -82,16 +101,26 @@ function addNodes(document: Document, change: AddNodes): boolean {
 }
 
 /** Shortens a job that has run, and removes one that has not. A copy has no entry of its own. */
-function stopJob(document: Document, id: string, ranMs: Millis): boolean {
+function stopJob(document: Document, id: string, stays: Source["stays"], now: Millis): boolean {
   const entries = entriesOf(document, "applications");
   const entry = entries.find((each) => each.get("name") === id);
   if (entry === undefined) return false;
-  if (ranMs <= 0) {
-    if (entries.some((each) => [each.toJSON().after].flat().includes(id))) return false;
-    return document.deleteIn(["applications", entries.indexOf(entry)]);
+  const ran = stays.filter(
+    ({ job, worksFrom, to }) => job.id === id && worksFrom < Math.min(to, now),
+  );
+  if (ran.length === 0) return document.deleteIn(["applications", entries.indexOf(entry)]);
+  const running = ran.filter(({ to }) => to > now);
+  for (const { group, worksFrom } of running) {
+    const own = entriesOf(entry, "groups").find((each) => each.get("name") === group.name);
+    (own ?? entry).set("runTime", durationOf(now - worksFrom));
   }
-  for (const group of entriesOf(entry, "groups")) group.delete("runTime");
-  return setIn(entry, ["runTime"], renderDuration(ranMs).replaceAll(" ", ""));
+  return running.length > 0;
+}
+
+/** As a scenario spells it, without rounding. */
+function durationOf(ms: Millis): string {
+  const parts = [ms - (ms % 1000), ms % 1000].filter((part) => part > 0);
+  return parts.map(renderDuration).join("").replaceAll(" ", "");
 }
 
 function findScope(document: Document, { kind, path, name }: AccountName): YAMLMap | undefined {

@@ -1,5 +1,6 @@
 import { must } from "../../core/base/fail.js";
 import type { Reply, Task } from "../messages.js";
+import { identify } from "./identify.js";
 import { inspect } from "./inspect.js";
 import { type RecordedRun, recordRun } from "./record-run.js";
 
@@ -18,6 +19,7 @@ function send(reply: Reply): void {
 }
 
 async function perform(task: Task): Promise<Reply> {
+  if (task.kind === "identify") return { kind: "contents", contents: await identify(task.files) };
   if (task.kind === "inspect") {
     const inspection = inspect(must(recorded, "a run comes first"), task.step, task.job);
     return { kind: "inspection", step: task.step, inspection };

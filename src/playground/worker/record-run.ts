@@ -10,8 +10,8 @@ import { renderCount } from "../../page/format.js";
 import type { PageData } from "../../report/page/page-data.js";
 import { Recorder } from "../../report/page/recorder.js";
 import { pageData } from "../../report/page/run-page.js";
-import type { JobRecord } from "../../sim/run/run-record.js";
 import { type Progress, simulate } from "../../sim/run/simulate.js";
+import type { Stay } from "../../sim/run/stay.js";
 import { memberCount, type Workload } from "../../sim/workload.js";
 import { argumentsOf, textNameOf } from "../command.js";
 import type { Input } from "../messages.js";
@@ -27,7 +27,7 @@ export interface Step {
 export interface RecordedRun {
   readonly input: Input;
   readonly workload: Workload;
-  readonly jobs: readonly JobRecord[];
+  readonly stays: readonly Stay[];
   readonly steps: readonly Step[];
   readonly page: PageData;
 }
@@ -46,10 +46,14 @@ export async function recordRun(
   checkLimit("nodes", workload.nodes.length);
   const recorder = new Recorder({ ...workload, warnings });
   const steps: Step[] = [];
+  const stays: Stay[] = [];
   let calls: Step["calls"][number][] = [];
   let messages = 0;
   const record = simulate(workload, settings, {
-    onStay: recorder.onStay,
+    onStay(stay) {
+      recorder.onStay(stay);
+      stays.push(stay);
+    },
     onCall(at, requests, { effects }) {
       recorder.onCall(at, requests);
       calls.push([requests, effects]);
@@ -65,14 +69,15 @@ export async function recordRun(
     },
   });
   const page = pageData({ ...record, ...optional("gapCause", gapCause) }, recorder, []);
-  return { input, workload, jobs: record.jobs, steps, page };
+  return { input, workload, stays, steps, page };
 }
 
 async function load(input: Input): Promise<LoadedRun> {
   const { text, log } = input;
+  if (log && !log.file) throw new Error(`Open ${log.name} again. Its options and queues are kept.`);
   await mount([
     new File([text], textNameOf(input)),
-    ...(log ? [...log.attachments, log.file] : []),
+    ...(log ? log.attachments.concat(log.file ?? []) : []),
   ]);
   const [file, options] = argumentsOf(input);
   const workload = workloadArguments(file, options);

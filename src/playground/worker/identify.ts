@@ -1,0 +1,39 @@
+import { mebibyte } from "../../cli/file-text.js";
+import { isLog } from "../../cli/load-workload.js";
+import { readObjects } from "../../kubernetes/exports/read-objects.js";
+import { isWork } from "../../kubernetes/exports/workloads/controllers.js";
+import { isManifest } from "../../sim/logs/manifests.js";
+import { isOpenbNodes } from "../../sim/logs/openb-nodes.js";
+import { isSacct } from "../../sim/logs/slurm/sacct.js";
+import { isSlurmConf } from "../../sim/logs/slurm/slurm-conf.js";
+import { findAssociationHeader } from "../../sim/queues/associations.js";
+import { importQueues } from "../../sim/queues/import-queues.js";
+import { isScenario } from "../link.js";
+import type { Content } from "../messages.js";
+import { mount, readText } from "./input-files.js";
+
+/** Finds out what files hold, with the tests of the command line's loaders. Throws if one is unreadable. */
+export async function identify(files: readonly File[]): Promise<Content[]> {
+  await mount(files);
+  return files.map((file) => {
+    const read = readText(file.name);
+    if (!read.ok) throw new Error(read.message);
+    return { file, ...contentOf(read.text, file.name) };
+  });
+}
+
+/** A file with errors counts as what it was meant to be, so that its loader reports them. */
+function contentOf(text: string, name: string): Omit<Content, "file"> {
+  if (isManifest(text)) {
+    const read = readObjects(text);
+    if (read.ok ? read.objects.some(isWork) : text.includes("containers")) return { isLog: true };
+    const hasNodes = /\bkind\W+Node(List)?\b/.test(text);
+    return hasNodes && !importQueues(text) ? { hasNodes } : { hasNodes, queues: text };
+  }
+  // A file that a slurm.conf includes can hold anything.
+  if (isSlurmConf(text) || isOpenbNodes(text) || name.endsWith(".conf")) return { hasNodes: true };
+  if (findAssociationHeader(text) && !isSacct(text) && !isScenario(text)) return { queues: text };
+  if (isLog(text)) return { isLog: true };
+  if (isScenario(text)) return text.length > mebibyte ? { isLog: true } : { scenario: text };
+  return /partition|queues/i.test(text) ? { queues: text } : { isLog: true };
+}
