@@ -248,3 +248,22 @@ test("a job that never starts does not extend a recorded run", async () => {
   const recorded = writeReport(follower.record("trace", null), follower.recorder, [], template);
   expect(await figures(recorded)).toEqual(await figures(reportOf(longNames)));
 });
+
+test("a long list of nodes is folded, and its job's name stays in view", async () => {
+  const jobs = Array.from(
+    { length: 400 },
+    (_, i) => `{ name: j${i}, members: 1, runTime: ${i % 2 ? "1m" : "2h"} }`,
+  );
+  const scenario = `
+nodes: [{ name: gpu, count: 400, capacity: { gpu: 8 } }]
+defaults: { size: { gpu: 8 }, runTime: 1h }
+applications: [${jobs}, { name: scattered, members: 200, at: 10m }]`;
+  await open(reportOf(scenario), 390);
+  await search("job", "scattered", "1 job of");
+  const row = page.locator("#job-table .row");
+  expect((await row.boundingBox()).height).toBeLessThan(60);
+  await row.getByText("200 nodes").click();
+  expect((await row.locator("details").textContent()).match(/\d{3}/g)).toHaveLength(201);
+  const [name, { y }] = [await row.getByRole("button").boundingBox(), await row.boundingBox()];
+  expect(name.y - y).toBeLessThan(20);
+});

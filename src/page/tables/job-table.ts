@@ -1,6 +1,13 @@
 import { outcomes, type PageData } from "../../report/page/page-data.js";
 import { describeWait } from "../charts/wait-causes.js";
-import { renderCount, renderInstant, renderQuantity, renderQueue, renderTime } from "../format.js";
+import {
+  renderCount,
+  renderInstant,
+  renderPlural,
+  renderQuantity,
+  renderQueue,
+  renderTime,
+} from "../format.js";
 import { barsOfJob, type NodeBars, nodeOf } from "../nodes/node-bars.js";
 import type { Selection } from "../selection.js";
 import { renderHostlist } from "./hostlist.js";
@@ -49,9 +56,9 @@ function columnsOf({ head, columns }: PageData, bars: NodeBars): Column[] {
   const starts = columns.jobWait.map((wait, job) =>
     wait < 0 ? -1 : of(columns.jobSubmitted)(job) + wait,
   );
-  const nodes = (job: number): string => {
+  const nodes = (job: number): string[] => {
     const members = barsOfJob(bars, job).filter((bar) => (bars.kind[bar] ?? 0) % 2 === 0);
-    return renderHostlist(members.map((bar) => head.nodes[nodeOf(bars, bar)] ?? "")) || "–";
+    return [...new Set(members.map((bar) => head.nodes[nodeOf(bars, bar)] ?? ""))];
   };
   // The most useful columns come first, because a phone shows only a few.
   return [
@@ -61,7 +68,10 @@ function columnsOf({ head, columns }: PageData, bars: NodeBars): Column[] {
     label("why it waited", why),
     figure("submitted", columns.jobSubmitted, instant),
     figure("started", starts, instant),
-    label("nodes", nodes),
+    {
+      ...label("nodes", (job) => renderHostlist(nodes(job)) || "–"),
+      summary: (job: number) => renderPlural(nodes(job).length, "node"),
+    },
     isInterrupted
       ? figure("delay", columns.jobDelay, renderTime)
       : figure("turnaround", columns.jobLasts, renderTime),

@@ -8,6 +8,8 @@ export interface Column {
   readonly title: string;
   readonly isNumber?: boolean;
   readonly text: (row: number) => string;
+  /** Replaces a text that would fill the table with a summary, which opens on a click. */
+  readonly summary?: (row: number) => string;
   readonly key: Key;
 }
 
@@ -25,6 +27,7 @@ export interface TablePlan {
 
 /** Rows are rendered this many at a time, which is more than the box shows. */
 const batch = 25;
+const maxUnfolded = 160;
 
 /** A searchable, sortable table that renders its rows as they are scrolled into view. */
 export class Table {
@@ -127,6 +130,11 @@ export class Table {
         const text = column.text(row);
         if (at === 0)
           return textCell("th", action ? button(text, action, { class: "link" }) : text);
+        if (column.summary && text.length > maxUnfolded)
+          return textCell(
+            "td",
+            make("details", {}, make("summary", {}, column.summary(row)), text),
+          );
         return column.isNumber ? make("td", {}, text) : textCell("td", text);
       });
       const kind = row === this.picked ? "row picked" : "row";
