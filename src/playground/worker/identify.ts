@@ -4,10 +4,12 @@ import { readObjects } from "../../kubernetes/exports/read-objects.js";
 import { isWork } from "../../kubernetes/exports/workloads/controllers.js";
 import { isManifest } from "../../sim/logs/manifests.js";
 import { isOpenbNodes } from "../../sim/logs/openb-nodes.js";
+import { guessColumn } from "../../sim/logs/propose-columns.js";
 import { isSacct } from "../../sim/logs/slurm/sacct.js";
 import { isSlurmConf } from "../../sim/logs/slurm/slurm-conf.js";
 import { findAssociationHeader } from "../../sim/queues/associations.js";
 import { importQueues } from "../../sim/queues/import-queues.js";
+import { hasQueues } from "../command.js";
 import { isScenario } from "../link.js";
 import type { Content } from "../messages.js";
 import { mount, readText } from "./input-files.js";
@@ -32,8 +34,17 @@ function contentOf(text: string, name: string): Omit<Content, "file"> {
   }
   // A file that a slurm.conf includes can hold anything.
   if (isSlurmConf(text) || isOpenbNodes(text) || name.endsWith(".conf")) return { hasNodes: true };
-  if (findAssociationHeader(text) && !isSacct(text) && !isScenario(text)) return { queues: text };
+  if (listsAssociations(text) && !isScenario(text)) return { queues: text };
   if (isLog(text)) return { isLog: true };
-  if (isScenario(text)) return text.length > mebibyte ? { isLog: true } : { scenario: text };
+  if (!hasQueues(text)) throw new Error(`${name}: is empty`);
+  if (isScenario(text) || /^nodes:/m.test(text))
+    return text.length > mebibyte ? { isLog: true } : { scenario: text };
   return /partition|queues/i.test(text) ? { queues: text } : { isLog: true };
+}
+
+/** A log can also have the columns of accounts and shares, but only jobs have times and sizes. */
+function listsAssociations(text: string): boolean {
+  const header = findAssociationHeader(text);
+  if (header === undefined || isSacct(text)) return false;
+  return !["submit", "start", "end", "run", "gpu", "vcore"].some((it) => guessColumn(header, it));
 }
