@@ -15,6 +15,7 @@ import { kueueQueueKey } from "../../kubernetes/exports/workloads/pod-groups.js"
 import { findController } from "../../kubernetes/objects/parsing/object-meta.js";
 import type { Report } from "../../kubernetes/objects/parsing/read-amounts.js";
 import type { PodFacts } from "../../kubernetes/objects/pods/read-pod.js";
+import { runsWholeJob } from "../../kubernetes/reconcile/gangs/whole-jobs.js";
 import { planSubmission } from "../../kubernetes/reconcile/submission.js";
 import { plural, type RowTally } from "../row-account.js";
 import { longest } from "../scenario/scalars.js";
@@ -217,6 +218,9 @@ function jobOf(
   app: Application,
   { times: { submitAt, recordedWaitMs }, groups }: ApplicationRun,
 ): Omit<Job, "id" | "gang"> {
+  const plan = app.submission?.plan;
+  const disruption =
+    plan && runsWholeJob(book, app, plan, true) ? "gang" : request.gang?.disruption;
   return {
     queue: queueName ?? "",
     user: ugi.user,
@@ -225,7 +229,7 @@ function jobOf(
     priority: grantedPriorityOf(book, firstOf(app)).priority,
     submitAt,
     ...(request.gang?.topology && { topology: request.gang.topology }),
-    ...(request.gang?.disruption && { disruption: request.gang.disruption }),
+    ...optional("disruption", disruption),
     ...(request.runTimeLimitMs && { runTimeLimitMs: request.runTimeLimitMs }),
     ...optional("recordedWaitMs", recordedWaitMs),
     groups,

@@ -47,7 +47,14 @@ export class RecordedPods {
     effects: readonly Effect[],
   ): void {
     const releases = effects.flatMap((effect) => ("releases" in effect ? effect.releases : []));
-    for (const each of [...requests, ...effects, ...releases]) {
+    // The shim makes the gang of a Job one unit only once it is bound.
+    const updated = requests.flatMap((request) => {
+      if (request.kind !== "updateGang" || request.gang?.disruption !== "gang") return [];
+      const { applicationID } = request;
+      const rows = state.partitions[0]?.applications.get(applicationID)?.allocations.rows() ?? [];
+      return [...rows].map(({ shape }) => ({ applicationID, allocationKey: shape.key }));
+    });
+    for (const each of [...requests, ...effects, ...releases, ...updated]) {
       const { applicationID = "", allocationKey = "" }: Partial<MemberName> =
         "allocationKey" in each ? each : {};
       if (applicationID !== "") this.observe(state, cluster, { applicationID, allocationKey });

@@ -1,11 +1,12 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { loadWorkload } from "../../../src/cli/load-workload.js";
 import { ganger } from "../../support/cli.js";
 import { Folder } from "../../support/folder.js";
 import { fewerInCI, slow } from "../../support/tiers.js";
 import { ObjectCluster } from "../support/object-cluster.js";
 import { annotated, container, gpu, inQueue, merge, nodes, pods } from "../support/objects.js";
-import { group, inGroup, inPhase } from "../support/operator-pods.js";
+import { group, inGroup, inPhase, job, ownedBy } from "../support/operator-pods.js";
 import { picker } from "../support/random.js";
 import { record } from "../support/recording.js";
 
@@ -102,4 +103,16 @@ test("a job that spans a change of leader or a preemption is simulated once", sl
   const path = join(folder.path, "failover");
   await run("failover", queuesOf(guarantee), path, 100 * tick);
   expect(simulated(path)).toMatchObject({ done: 60, total: { gangs: 60 } });
+});
+
+test("the gang of a whole Job is simulated as one unit of preemption", async () => {
+  const path = join(folder.path, "whole");
+  const cluster = new ObjectCluster(nodes("a1 a2"), {}, queuesOf("")).wait(tick);
+  const recording = record(cluster, path);
+  const members = pods("train", 2, inGroup("train"), inQueue("blue"), ownedBy("Job", "train"));
+  cluster.add(job("train", 2), group("train", 2), ...members).wait(10 * tick);
+  const ended = members.map(({ metadata }) => cluster.objects.get(`Pod/${metadata.name}`));
+  cluster.add(...ended.map((each) => merge(each, inPhase("Succeeded")))).wait(tick);
+  await recording.flush();
+  expect(loadWorkload({ file: path }, 1).workload.jobs).toMatchObject([{ disruption: "gang" }]);
 });

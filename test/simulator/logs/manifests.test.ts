@@ -78,6 +78,22 @@ describe("manifests", () => {
     ]);
   });
 
+  test.each([
+    ["a whole Job", 2, {}, "gang"],
+    ["a Job with surplus pods", 3, {}, "member"],
+    ["a Job that states its mode", 2, { "ganger/disruption": "member" }, "member"],
+  ])("the gang of %s is preempted as on Kubernetes", (_, parallelism, stated, disruption) => {
+    const groups = [{ name: "workers", minMember: 2, minResource: { cpu: "1" } }];
+    const annotations = {
+      "yunikorn.apache.org/task-group-name": "workers",
+      "yunikorn.apache.org/task-groups": JSON.stringify(groups),
+      "yunikorn.apache.org/schedulingPolicyParameters": "gangSchedulingStyle=Hard",
+      ...stated,
+    };
+    const { jobs } = workloadOf(job("train", { parallelism }, {}, annotations));
+    expect(jobs).toMatchObject([{ gang: true, disruption }]);
+  });
+
   test("pods without a gang are tasks of their own, and may be more than fit at once", () => {
     const { jobs } = workloadOf(job("sweep", { parallelism: 100 }));
     expect(jobs).toMatchObject([{ gang: false, groups: [{ members: 100 }] }]);

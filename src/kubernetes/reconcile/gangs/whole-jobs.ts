@@ -13,13 +13,22 @@ import { findTree } from "../trees/group-tree.js";
 import { testOf } from "../trees/tree-start.js";
 import { selectMinimum } from "./minimum.js";
 
-/** Whether a gang states no disruption mode, and its minimum is bound and includes a whole Job. */
-export function runsWholeJob(book: ClusterBook, app: Application, plan: GangPlan): boolean {
-  if (!app.hasStarted || plan.gang.disruption !== undefined) return false;
+/**
+ * Whether a gang states no disruption mode, and its minimum is bound and includes a whole Job.
+ *
+ * @param assumesBound  answers for the time when its pods will run
+ */
+export function runsWholeJob(
+  book: ClusterBook,
+  app: Application,
+  plan: GangPlan,
+  assumesBound = false,
+): boolean {
+  if (!(app.hasStarted || assumesBound) || plan.gang.disruption !== undefined) return false;
   // A Job of one pod may be the launcher of an operator.
   const sizeOf = (key: string): number => book.jobs.get(key)?.size ?? 0;
   if (!findFirst(app, (pod) => sizeOf(jobKeyOf(pod)) > 1)) return false;
-  const byJob = groupBy(listBoundMinimum(book, app, plan), jobKeyOf);
+  const byJob = groupBy(listBoundMinimum(book, app, plan, assumesBound), jobKeyOf);
   return [...byJob].some(([key, pods]) => sizeOf(key) > 1 && pods.length >= sizeOf(key));
 }
 
@@ -28,18 +37,20 @@ function listBoundMinimum(
   book: ClusterBook,
   app: Application,
   plan: GangPlan,
+  assumesBound: boolean,
 ): readonly PodFacts[] {
   const tree = plan.isTree ? findTree(book, app) : undefined;
   if (tree !== undefined) {
     const found = findMinimum(
       tree.root,
-      testOf(book, tree, (pod) => isBound(book, pod)),
+      testOf(book, tree, (pod) => assumesBound || isBound(book, pod)),
     );
     return typeof found === "string" ? [] : found;
   }
   const { pods, shortfalls } = selectMinimum(book, app, plan.gang);
   const isShort = shortfalls.some(({ missing }) => missing > 0);
-  return isShort || pods.some(({ nodeName }) => nodeName === null) ? [] : pods;
+  const isPending = !assumesBound && pods.some(({ nodeName }) => nodeName === null);
+  return isShort || isPending ? [] : pods;
 }
 
 /** Makes a gang one unit of preemption if it `runsWholeJob`. */
