@@ -5,7 +5,7 @@ const source = (path) => fileURLToPath(new URL(`../src/${path}`, import.meta.url
 
 /** Builds one HTML file: the playground in that mode, otherwise a report without its data. */
 export default ({ mode }) => {
-  const folder = mode === "playground" ? mode : "page";
+  const folder = mode === "playground" ? mode : "report/browser";
   return {
     root: source(folder),
     logLevel: "warn",
@@ -13,7 +13,7 @@ export default ({ mode }) => {
     // The command line's loaders read from memory instead of the disk.
     resolve: { alias: { "./input-files.js": source("playground/worker/input-files.ts") } },
     build: {
-      outDir: `../../dist/${folder}`,
+      outDir: source(`../dist/${folder}`),
       emptyOutDir: true,
       target: "es2022",
       modulePreload: false,

@@ -1,5 +1,5 @@
-import { renderError } from "../host/pool/member-errors.js";
-import { checkOption, isRecord } from "../host/pool/option-checks.js";
+import { checkOption, isRecord } from "../host/option-checks.js";
+import { renderError } from "../host/render-error.js";
 import { type OptionNames, Warnings, warnOnConsole } from "../protocol/warnings.js";
 
 /** How schedulers, agents and clients find each other. */

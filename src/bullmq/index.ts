@@ -19,10 +19,10 @@
  * @module ganger/bullmq
  */
 
-export type { AgentMember } from "../agent/attempt.js";
-export { type ProcessOptions, runProcess } from "../agent/run-process.js";
-export type { MachineStatus } from "../host/pool/machine-registry.js";
-export type { WithheldDevice } from "../host/pool/withheld-devices.js";
+export type { AgentMember } from "../pool/agent/attempt.js";
+export { type ProcessOptions, runProcess } from "../pool/agent/run-process.js";
+export type { MachineStatus } from "../pool/machine-registry.js";
+export type { WithheldDevice } from "../pool/withheld-devices.js";
 export { type Agent, type AgentOptions, runAgent } from "./agent.js";
 export { type ClientOptions, connectPool, type PoolClient, type PoolConnection } from "./client.js";
 export type { ConnectionOptions } from "./connection-options.js";

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { existsSync, readlinkSync } from "node:fs";
 import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
-import { findProcess, readSystemFile, stopOrphans } from "../agent/process-tree.js";
+import { findProcess, readSystemFile, stopOrphans } from "../pool/agent/process-tree.js";
 import type { Database } from "./database.js";
 import type { AgentProcess, Heartbeat, Registration } from "./messages.js";
 

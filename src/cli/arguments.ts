@@ -3,9 +3,13 @@ import { readQuantity } from "../kubernetes/objects/parsing/read-quantity.js";
 import type { Origin } from "../report/page/page-data.js";
 import { type CompareArguments, compareArguments } from "./compare/arguments.js";
 import { findInfoRequest, type InfoRequest } from "./info.js";
-import type { RunSpec } from "./load-run.js";
+import type { RunSpec } from "./input/load-run.js";
+import { settingsFrom } from "./input/run-settings.js";
+import { schedulerNamesOption } from "./input/scheduler-names.js";
+import { workloadArguments } from "./input/workload-arguments.js";
 import { choiceOf, listenOf, type Options, type OptionValues, UsageError } from "./options.js";
-import { originOf } from "./origin.js";
+import { originOf } from "./output/origin.js";
+import { type LogSettings, logLevels } from "./output/service-log.js";
 import { type ArgumentsRead, readCommand } from "./parse-options.js";
 import type { PlaygroundArguments } from "./playground.js";
 import { type PoolArguments, poolArguments } from "./pool/arguments.js";
@@ -23,11 +27,7 @@ import {
 } from "./query/arguments.js";
 import type { ReplayArguments } from "./replay.js";
 import type { ReportArguments } from "./report.js";
-import { settingsFrom } from "./run-settings.js";
-import { schedulerNamesOption } from "./scheduler-names.js";
-import { type LogSettings, logLevels } from "./service-log.js";
 import { type SizeArguments, sizeArguments } from "./size/arguments.js";
-import { workloadArguments } from "./workload-arguments.js";
 
 /** A parsed command line. */
 export type Command =

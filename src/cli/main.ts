@@ -1,6 +1,6 @@
 #!/usr/bin/env node
-import { reasonOf } from "./files.js";
 import { findInfoRequest, printInfo } from "./info.js";
+import { reasonOf } from "./input/files.js";
 import { type Io, printError } from "./io.js";
 
 const io: Io = {

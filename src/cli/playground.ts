@@ -1,7 +1,7 @@
 import { escapeControls } from "../protocol/escape-controls.js";
+import { readText } from "./input/read-text.js";
 import { exitCodes, type Io, printError } from "./io.js";
-import { OutputError, openOutput } from "./output-file.js";
-import { readText } from "./read-text.js";
+import { OutputError, openOutput } from "./output/output-file.js";
 
 /** The arguments of `playground`. */
 export interface PlaygroundArguments {

@@ -6,10 +6,10 @@ import type { RecordedCluster } from "../kubernetes/recording/recorded-cluster.j
 import { count } from "../query/render-amount.js";
 import { renderMessage } from "../report/render-message.js";
 import { countStates } from "../watch/records/count-states.js";
-import { renderInstant } from "./moment.js";
+import { renderInstant } from "./input/moment.js";
+import { builtInCallbacks } from "./input/recording.js";
 import { statusesOf } from "./query/context.js";
 import { renderStatus } from "./query/render-status.js";
-import { builtInCallbacks } from "./recording.js";
 
 /** An effect and the time of its call. */
 export interface TimedEffect {

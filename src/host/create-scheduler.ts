@@ -4,7 +4,7 @@ import type { ProfileName } from "../core/model/profile/profile.js";
 import type { QueuesFile } from "../protocol/config/queues-file.js";
 import { type OptionNames, Warnings, warnOnConsole } from "../protocol/warnings.js";
 import { daemonClock } from "./clock.js";
-import { decodeQueues } from "./pool/queues.js";
+import { decodeQueues } from "./queues.js";
 import { Scheduler, type SchedulerOptions } from "./scheduler.js";
 import { checkStoreOption } from "./store.js";
 

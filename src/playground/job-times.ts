@@ -1,5 +1,5 @@
 import type { Millis } from "../core/base/time.js";
-import { renderInstant, renderTime } from "../page/format.js";
+import { renderInstant, renderTime } from "../report/browser/format.js";
 import type { PageData } from "../report/page/page-data.js";
 
 /** The course of a job. What never happens is at infinity. */

@@ -1,7 +1,7 @@
 import type { Millis } from "../core/base/time.js";
-import { button, find } from "../page/dom.js";
-import { renderCount, renderInstant } from "../page/format.js";
-import type { Theme } from "../page/theme.js";
+import { button, find } from "../report/browser/dom.js";
+import { renderCount, renderInstant } from "../report/browser/format.js";
+import type { Theme } from "../report/browser/theme.js";
 import { textNameOf } from "./command.js";
 import { Editor } from "./editor/editor.js";
 import { findJob, findLongestWaiting, renderOutcome } from "./job-times.js";

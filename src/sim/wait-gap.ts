@@ -3,12 +3,12 @@ import { findTag } from "../core/flow/request/tags.js";
 import type { QueueConfig } from "../core/model/config.js";
 import { amountOf } from "../core/model/resources/resources.js";
 import { findDisplayName } from "./display-names.js";
+import { guaranteeTag, maxTag } from "./edits/share-quotas.js";
 import { defaultUsers, once } from "./logs/job-log.js";
 import { hasUnrequestedGpus } from "./main-resource.js";
 import { plural } from "./row-account.js";
 import type { JobRecord, RunRecord } from "./run/run-record.js";
 import { listNames } from "./scenario/messages.js";
-import { guaranteeTag, maxTag } from "./share-quotas.js";
 import { capacityOf, type Job, runTimeOf, type Workload } from "./workload.js";
 
 const minute = 60_000;

@@ -12,7 +12,7 @@ import {
   type ResourceType,
   resourcesOf,
 } from "../core/model/resources/resources.js";
-import { parseAmount } from "../host/pool/amounts.js";
+import { parseAmount } from "../pool/amounts.js";
 
 /** Extra request fields that override a builder's defaults. */
 type More<T> = Partial<Omit<T, "kind">>;

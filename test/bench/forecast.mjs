@@ -13,7 +13,7 @@ import { dist, ofBuild } from "./built.mjs";
 const { estimateStart } = await ofBuild(dist, "index.js");
 const { Forecast } = await ofBuild(dist, "query/forecast.js");
 const { readPhilly, readSwf, simulate } = await ofBuild(dist, "sim/index.js");
-const { shareWorkloadQuotas } = await ofBuild(dist, "sim/share-quotas.js");
+const { shareWorkloadQuotas } = await ofBuild(dist, "sim/edits/share-quotas.js");
 
 const text = (value) => ({ type: "string", default: value });
 const { values: options, positionals: logs } = parseArgs({

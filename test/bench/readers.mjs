@@ -82,7 +82,7 @@ function write(path, { header, row, footer = "" }, rows = 0) {
 
 /** Reads a log, or runs the whole `explain` command on an export. */
 async function measure(format, file) {
-  const { loadWorkload } = await ofBuild(dist, "cli/load-workload.js");
+  const { loadWorkload } = await ofBuild(dist, "cli/input/load-workload.js");
   const { main } = await ofBuild(dist, "cli/ganger.js");
   const before = process.cpuUsage();
   if (format === "pods") {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { answerClient } from "../../src/bullmq/answer-client.js";
-import { each, open } from "../host/pool/machines.js";
+import { each, open } from "../pool/machines.js";
 
 async function leader() {
   const { pool } = await open();

@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { executeAll } from "../../src/cli/compare/execute-all.js";
-import { readRunSettings } from "../../src/cli/run-settings.js";
+import { readRunSettings } from "../../src/cli/input/run-settings.js";
 import { ganger, gangerLater } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
 import { slow } from "../support/tiers.js";

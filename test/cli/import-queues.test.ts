@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { loadRun } from "../../src/cli/load-run.js";
-import { readRunSettings } from "../../src/cli/run-settings.js";
-import type { WorkloadArguments } from "../../src/cli/workload-arguments.js";
+import { loadRun } from "../../src/cli/input/load-run.js";
+import { readRunSettings } from "../../src/cli/input/run-settings.js";
+import type { WorkloadArguments } from "../../src/cli/input/workload-arguments.js";
 import type { QueueConfig } from "../../src/core/model/config.js";
 import { decodeConfig } from "../../src/protocol/config/index.js";
 import { importQueues } from "../../src/sim/queues/import-queues.js";

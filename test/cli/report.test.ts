@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { afterAll, describe, expect, test } from "vitest";
-import { usageOf } from "../../src/page/charts/usage.js";
+import { usageOf } from "../../src/report/browser/charts/usage.js";
 import { unpackPage } from "../../src/report/page/pack.js";
 import { stayEnds } from "../../src/report/page/page-data.js";
 import { ganger } from "../support/cli.js";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { applySettings } from "../../src/cli/apply-settings.js";
-import type { RunSettings } from "../../src/cli/run-settings.js";
+import { applySettings } from "../../src/cli/input/apply-settings.js";
+import type { RunSettings } from "../../src/cli/input/run-settings.js";
 import { decodeConfig } from "../../src/protocol/config/index.js";
 import { queueBounds } from "../../src/report/page/queue-bounds.js";
 import { simulate } from "../../src/sim/run/simulate.js";

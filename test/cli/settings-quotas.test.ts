@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { loadRun } from "../../src/cli/load-run.js";
-import { readRunSettings } from "../../src/cli/run-settings.js";
+import { loadRun } from "../../src/cli/input/load-run.js";
+import { readRunSettings } from "../../src/cli/input/run-settings.js";
+import { scaleQuotas } from "../../src/sim/edits/scale-quotas.js";
+import { shareQuotas, unlimited } from "../../src/sim/edits/share-quotas.js";
 import { simulate } from "../../src/sim/run/simulate.js";
-import { scaleQuotas } from "../../src/sim/scale-quotas.js";
-import { shareQuotas, unlimited } from "../../src/sim/share-quotas.js";
 import { aJob, aWorkload } from "../simulator/run/a-workload.js";
 import { Folder } from "../support/folder.js";
 

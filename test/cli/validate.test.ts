@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
-import { readQueueFiles } from "../../src/cli/input-files.js";
+import { readQueueFiles } from "../../src/cli/input/input-files.js";
 import { ganger } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
 import { slow } from "../support/tiers.js";

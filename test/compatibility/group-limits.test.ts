@@ -6,7 +6,7 @@ import type { Store } from "../../src/host/index.js";
 import { checkInvariants } from "../../src/index.js";
 import { sqliteStore } from "../../src/sqlite/index.js";
 import { ManualClock } from "../../src/testing/index.js";
-import { delayed, open } from "../host/pool/machines.js";
+import { delayed, open } from "../pool/machines.js";
 import { ganger } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
 import { readFixture, releases, unpackRelease } from "./fixtures.js";

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { readRecording, replaySegment } from "../../src/cli/recording.js";
+import { readRecording, replaySegment } from "../../src/cli/input/recording.js";
 import { createScheduler, jobRequests } from "../../src/host/index.js";
 import { advance, hash, listAllocations, type SchedulerState } from "../../src/index.js";
 import { restore } from "../../src/protocol/index.js";

@@ -23,6 +23,6 @@ async function bundle(input) {
 
 const files = {
   "index.js": await bundle("dist/bullmq/index.js"),
-  "supervisor.js": await bundle("dist/agent/supervisor.js"),
+  "supervisor.js": await bundle("dist/pool/agent/supervisor.js"),
 };
 writeFileSync(output, gzipSync(JSON.stringify(files)), { flag: "wx" });

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { readRunSettings } from "../../src/cli/run-settings.js";
+import { readRunSettings } from "../../src/cli/input/run-settings.js";
 import { blockIn, readPage, sectionNamed, tableIn } from "../support/markdown.js";
 import { runExample } from "../support/run-example.js";
 import { slow } from "../support/tiers.js";

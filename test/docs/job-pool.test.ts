@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, test } from "vitest";
 import type { Member, Pool } from "../../src/host/index.js";
-import { machinesOf, open, queuesOf, each as wholeMachine } from "../host/pool/machines.js";
+import { machinesOf, open, queuesOf, each as wholeMachine } from "../pool/machines.js";
 import { Folder } from "../support/folder.js";
 import { slow } from "../support/tiers.js";
 

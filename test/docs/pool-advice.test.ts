@@ -2,7 +2,7 @@
 
 import { expect, test } from "vitest";
 import { fairShareQueues } from "../../src/cli/pool/queue-file.js";
-import { each, machinesOf, minute, open, pass, queuesOf } from "../host/pool/machines.js";
+import { each, machinesOf, minute, open, pass, queuesOf } from "../pool/machines.js";
 import { blockIn, readPage, sectionNamed } from "../support/markdown.js";
 
 async function submitMany(pool, count: number, options: object) {

@@ -1,7 +1,7 @@
 import { vi } from "vitest";
 import { openPool } from "../../src/host/index.js";
 import { MemoryStore } from "../../src/testing/index.js";
-import { each, killable, machinesOf, queuesOf } from "../host/pool/machines.js";
+import { each, killable, machinesOf, queuesOf } from "../pool/machines.js";
 import {
   clusterSize,
   type Host,

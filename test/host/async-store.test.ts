@@ -1,7 +1,7 @@
 import { expect, test, vi } from "vitest";
 import { createScheduler, jobRequests, machineRequest } from "../../src/host/index.js";
 import { ManualClock, MemoryStore } from "../../src/testing/index.js";
-import { delayed, each, killable, open, quiet, two } from "./pool/machines.js";
+import { delayed, each, killable, open, quiet, two } from "../pool/machines.js";
 
 /** A store whose writes wait while it is held. */
 function gated(disk = new MemoryStore()) {

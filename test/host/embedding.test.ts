@@ -5,10 +5,10 @@ import { createScheduler, jobRequests, machineRequest } from "../../src/host/ind
 import { sqliteStore } from "../../src/sqlite/index.js";
 import { ManualClock, MemoryStore } from "../../src/testing/index.js";
 import { bundle } from "../browser/bundle.js";
+import { each, machinesOf, open, quiet, two } from "../pool/machines.js";
 import { ganger } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
 import { slow } from "../support/tiers.js";
-import { each, machinesOf, open, quiet, two } from "./pool/machines.js";
 
 const folder = new Folder();
 

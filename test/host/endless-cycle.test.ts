@@ -11,8 +11,8 @@ import { Cluster, guaranteed, minute, nodesOf, range, second } from "../batch/su
 import { configOf } from "../batch/support/shared-cluster.js";
 import * as make from "../kubernetes/support/objects.js";
 import { urgent, urgentCluster } from "../kubernetes/support/urgent-queue.js";
+import { open, pass } from "../pool/machines.js";
 import { slow } from "../support/tiers.js";
-import { open, pass } from "./pool/machines.js";
 
 /** Ends each nomination as soon as it is made, so that the preemptor is nominated again. */
 function plantLoop() {

@@ -7,8 +7,8 @@ import { jobRequests, machineRequest } from "../../src/host/index.js";
 import { advance, createState, explain } from "../../src/index.js";
 import { aConfig } from "../../src/testing/index.js";
 import { explainJobs, listWaitingJobs } from "../../src/watch/status/waiting-jobs.js";
+import { each, machinesOf, open } from "../pool/machines.js";
 import { slow } from "../support/tiers.js";
-import { each, machinesOf, open } from "./pool/machines.js";
 
 const hour = 3_600_000;
 const notReached = { likelyAt: null, reason: "not-reached" };

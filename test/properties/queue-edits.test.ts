@@ -5,7 +5,7 @@ import { pathToRoot } from "../../src/core/model/queue/tree.js";
 import type { Pool } from "../../src/host/index.js";
 import { checkInvariants } from "../../src/index.js";
 import { MemoryStore } from "../../src/testing/index.js";
-import { open, quiet } from "../host/pool/machines.js";
+import { open, quiet } from "../pool/machines.js";
 import { checkProperty, slow } from "../support/tiers.js";
 
 const maybe = <Value>(...values: Value[]) => fc.constantFrom(undefined, ...values);

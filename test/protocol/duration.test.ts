@@ -1,13 +1,13 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
+import { readRunSettings } from "../../src/cli/input/run-settings.js";
 import { durationOption } from "../../src/cli/query/arguments.js";
-import { readRunSettings } from "../../src/cli/run-settings.js";
 import {
   durationPattern,
   parseDelay,
   parseLongDuration,
 } from "../../src/core/model/queue/duration.js";
-import { decodeDuration } from "../../src/host/pool/option-checks.js";
+import { decodeDuration } from "../../src/host/option-checks.js";
 import {
   readDisruption,
   readRunTimeLimit,

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type JobOrder, orderJobs } from "../../src/sim/order-jobs.js";
+import { type JobOrder, orderJobs } from "../../src/sim/edits/order-jobs.js";
 import { simulate } from "../../src/sim/run/simulate.js";
 import { aJob, aWorkload, promptly } from "./run/a-workload.js";
 

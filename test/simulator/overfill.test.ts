@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { overfill } from "../../src/sim/overfill.js";
+import { overfill } from "../../src/sim/edits/overfill.js";
 import type { Job, Workload } from "../../src/sim/workload.js";
 
 function jobOf(id: string, gpu: number): Job {

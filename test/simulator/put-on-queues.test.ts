@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { QueueConfig } from "../../src/core/model/config.js";
 import type { PlacementRule } from "../../src/core/model/partition/placement-rule.js";
-import { putOnQueues } from "../../src/sim/put-on-queues.js";
+import { putOnQueues } from "../../src/sim/edits/put-on-queues.js";
 import { aJob, aWorkload } from "./run/a-workload.js";
 
 const leaf = (name: string): QueueConfig => ({ name });

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { withTopologyLevels } from "../../src/sim/domains.js";
-import { addNodes } from "../../src/sim/resize-cluster.js";
+import { addNodes } from "../../src/sim/edits/resize-cluster.js";
 import { simulate } from "../../src/sim/run/simulate.js";
 import { aJob, aWorkload, promptly } from "./run/a-workload.js";
 

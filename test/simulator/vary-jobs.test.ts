@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { perturb } from "../../src/sim/vary-jobs.js";
+import { perturb } from "../../src/sim/edits/vary-jobs.js";
 import { type Job, runTimeOf } from "../../src/sim/workload.js";
 import { aJob, aWorkload, minutes } from "./run/a-workload.js";
 

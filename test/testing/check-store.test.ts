@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Store } from "../../src/host/index.js";
 import { checkStore, MemoryStore } from "../../src/testing/index.js";
-import { delayed } from "../host/pool/machines.js";
+import { delayed } from "../pool/machines.js";
 import { storePlaces } from "../support/store-places.js";
 import { slow } from "../support/tiers.js";
 

@@ -167,7 +167,10 @@ test("metrics count preemptions and the time waited within a guarantee", async (
 });
 
 test("the page has the colours of the report", () => {
-  const theme = readFileSync(new URL("../../src/page/styles/theme.css", import.meta.url), "utf8");
+  const theme = readFileSync(
+    new URL("../../src/report/browser/styles/theme.css", import.meta.url),
+    "utf8",
+  );
   const colours = statusStyles.match(/--\w+: #\w+;/g);
   expect(colours.filter((colour) => theme.includes(colour))).toEqual(colours);
 });

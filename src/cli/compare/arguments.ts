@@ -1,8 +1,8 @@
 import type { Origin } from "../../report/page/page-data.js";
+import { type RunSettings, readRunSettings, settingsFrom } from "../input/run-settings.js";
+import { type WorkloadArguments, workloadArguments } from "../input/workload-arguments.js";
 import { type OptionValues, UsageError } from "../options.js";
-import { originOf } from "../origin.js";
-import { type RunSettings, readRunSettings, settingsFrom } from "../run-settings.js";
-import { type WorkloadArguments, workloadArguments } from "../workload-arguments.js";
+import { originOf } from "../output/origin.js";
 
 /** The arguments of `compare`: runs to simulate, or a folder of saved results. */
 export interface CompareArguments {

@@ -1,6 +1,6 @@
+import { printLoadError } from "../input/load-queues.js";
+import { loadRun } from "../input/load-run.js";
 import { type Io, warn } from "../io.js";
-import { printLoadError } from "../load-queues.js";
-import { loadRun } from "../load-run.js";
 import type { Runs } from "./arguments.js";
 
 /**

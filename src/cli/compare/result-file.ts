@@ -2,8 +2,8 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import * as z from "zod";
 import type { RunResult } from "../../report/result.js";
-import { isSystemError, reasonOf } from "../files.js";
-import { readText } from "../read-text.js";
+import { isSystemError, reasonOf } from "../input/files.js";
+import { readText } from "../input/read-text.js";
 import { resultSchema } from "./result-schema.js";
 
 const format = "ganger-result";

@@ -1,6 +1,6 @@
 import { renderShortDuration } from "../../report/short-duration.js";
 import type { Io } from "../io.js";
-import { StatusLine } from "../status-line.js";
+import { StatusLine } from "../output/status-line.js";
 
 const width = 30;
 const intervalMs = 200;

@@ -5,10 +5,10 @@ import { renderShortDuration } from "../../report/short-duration.js";
 import { InputError } from "../../sim/logs/input-error.js";
 import type { SimulateArguments } from "../arguments.js";
 import { packageVersion } from "../info.js";
+import { printLoadError } from "../input/load-queues.js";
+import { loadRun, sourcesOf } from "../input/load-run.js";
 import { exitCodes, type Io, printError, warn } from "../io.js";
-import { printLoadError } from "../load-queues.js";
-import { loadRun, sourcesOf } from "../load-run.js";
-import { OutputError, openOutput, writing } from "../output-file.js";
+import { OutputError, openOutput, writing } from "../output/output-file.js";
 import { measureRun } from "./execute-run.js";
 import { encodeResult } from "./result-file.js";
 

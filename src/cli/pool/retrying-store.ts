@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { renderError } from "../../host/pool/member-errors.js";
+import { renderError } from "../../host/render-error.js";
 import type { Store } from "../../host/store.js";
 import { renderDuration } from "../../query/render-amount.js";
 import { errorCode } from "../../sqlite/errors.js";

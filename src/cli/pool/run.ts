@@ -1,9 +1,9 @@
 import { closeSync } from "node:fs";
 import { createRequire } from "node:module";
 import { isatty } from "node:tty";
-import { renderError } from "../../host/pool/member-errors.js";
+import { renderError } from "../../host/render-error.js";
 import { exitCodes, type Io, printError } from "../io.js";
-import { createLog } from "../service-log.js";
+import { createLog } from "../output/service-log.js";
 import type { PoolArguments } from "./arguments.js";
 
 /** What `serve` and `agent` run with. */

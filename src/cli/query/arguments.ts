@@ -1,8 +1,8 @@
 import type { Millis } from "../../core/base/time.js";
 import { parseDuration } from "../../protocol/duration.js";
-import { type Moment, parseMoment } from "../moment.js";
+import { type Moment, parseMoment } from "../input/moment.js";
+import { type SchedulerNames, schedulerNamesOption } from "../input/scheduler-names.js";
 import { type OptionValues, UsageError } from "../options.js";
-import { type SchedulerNames, schedulerNamesOption } from "../scheduler-names.js";
 
 /** The exported files of a cluster. Without a scheduler name, it is detected from the pods. */
 export interface ClusterFiles extends SchedulerNames {

@@ -1,7 +1,7 @@
+import { buildCluster, type ClusterLoaded, loadCluster } from "../input/load-cluster.js";
+import { type LoadError, printLoadError } from "../input/load-queues.js";
+import { loadState } from "../input/load-state.js";
 import { type Io, warn } from "../io.js";
-import { buildCluster, type ClusterLoaded, loadCluster } from "../load-cluster.js";
-import { type LoadError, printLoadError } from "../load-queues.js";
-import { loadState } from "../load-state.js";
 import type { ClusterAccess, Source } from "./arguments.js";
 import { contextOf, type QueryContext } from "./context.js";
 

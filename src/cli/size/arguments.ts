@@ -3,10 +3,10 @@ import { parseDuration } from "../../protocol/duration.js";
 import type { Origin } from "../../report/page/page-data.js";
 import type { Waiting } from "../../report/waiting.js";
 import { numberOf } from "../compare/arguments.js";
+import { type RunSettings, settingsFrom } from "../input/run-settings.js";
+import { type WorkloadArguments, workloadArguments } from "../input/workload-arguments.js";
 import { choiceOf, type OptionValues, UsageError } from "../options.js";
-import { originOf } from "../origin.js";
-import { type RunSettings, settingsFrom } from "../run-settings.js";
-import { type WorkloadArguments, workloadArguments } from "../workload-arguments.js";
+import { originOf } from "../output/origin.js";
 
 /** An upper bound on a statistic of the delays, which without interruptions are the waits. */
 export interface Target {

@@ -1,7 +1,7 @@
 import { groupBy } from "../../core/base/group-by.js";
 import { delayOf } from "../../report/metrics/preemption-cost.js";
+import { largestNodeOf, nodeFinder } from "../../sim/edits/resize-cluster.js";
 import { once } from "../../sim/logs/job-log.js";
-import { largestNodeOf, nodeFinder } from "../../sim/resize-cluster.js";
 import type { JobRecord } from "../../sim/run/run-record.js";
 import { timeIn } from "../../sim/run/wait-split.js";
 import type { NodePlan, Workload } from "../../sim/workload.js";

@@ -3,8 +3,8 @@ import type { ClusterBook } from "../cache/cluster-book.js";
 import type { Pod } from "../cache/entries.js";
 import { isWanted } from "../cache/is-wanted.js";
 import { toOneLine } from "../objects/parsing/quote.js";
+import { findQueue, type WaitingPod } from "../reconcile/reports/waiting-pods.js";
 import type { Shim } from "../reconcile/shim.js";
-import { findQueue, type WaitingPod } from "../reconcile/waiting-pods.js";
 import type { ApiError } from "./api.js";
 
 /**

@@ -2,7 +2,7 @@ import type { Millis } from "../../core/base/time.js";
 import type { ClusterBook } from "../cache/cluster-book.js";
 import { isBinding } from "../cache/pod-state.js";
 import type { PodGroupFacts } from "../objects/declarations/read-pod-group.js";
-import type { WaitingPod } from "../reconcile/waiting-pods.js";
+import type { WaitingPod } from "../reconcile/reports/waiting-pods.js";
 import { type Api, ApiError, mergePatch, orElse } from "./api.js";
 import { timeOf } from "./event.js";
 

@@ -8,7 +8,7 @@ import {
   type PodGroupFacts,
   scheduledConditionOf,
 } from "../objects/declarations/read-pod-group.js";
-import type { WaitingPod } from "../reconcile/waiting-pods.js";
+import type { WaitingPod } from "../reconcile/reports/waiting-pods.js";
 import { type Api, ApiError } from "./api.js";
 import { timeOf } from "./event.js";
 

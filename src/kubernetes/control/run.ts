@@ -1,4 +1,4 @@
-import { type Listening, listen } from "../../http/listen.js";
+import { type Listening, listen } from "../../watch/status/listen.js";
 import type { ClusterConfig } from "./access.js";
 import { connect, openConnections } from "./api.js";
 import { startBackupRenewer } from "./backup-renewer.js";

@@ -1,6 +1,6 @@
 import type { ServerResponse } from "node:http";
-import { type Listening, listen } from "../../http/listen.js";
 import { metricsContentType } from "../../watch/index.js";
+import { type Listening, listen } from "../../watch/status/listen.js";
 import type { Metrics } from "./metrics.js";
 
 /** The options of the HTTP endpoint. */

@@ -5,7 +5,7 @@ import { sumOf } from "../../core/model/resources/amounts.js";
 import type { WaitingJob } from "../../watch/status/waiting-jobs.js";
 import { type ClusterBook, findPod } from "../cache/cluster-book.js";
 import { firstOf } from "../cache/entries.js";
-import type { WaitingPod } from "../reconcile/waiting-pods.js";
+import type { WaitingPod } from "../reconcile/reports/waiting-pods.js";
 
 /** The name of a member's pod. A placeholder without one goes by the pod that it was made for. */
 export function podNameOf(book: ClusterBook, member: MemberName): string | undefined {

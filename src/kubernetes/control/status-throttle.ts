@@ -1,6 +1,6 @@
 import { ascending, inOrder, type Order } from "../../core/base/order.js";
 import type { Millis } from "../../core/base/time.js";
-import type { WaitingPod } from "../reconcile/waiting-pods.js";
+import type { WaitingPod } from "../reconcile/reports/waiting-pods.js";
 
 /** A status update that is due. */
 export interface StatusUpdate {

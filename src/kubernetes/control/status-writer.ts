@@ -1,5 +1,5 @@
 import type { Millis } from "../../core/base/time.js";
-import type { WaitingPod } from "../reconcile/waiting-pods.js";
+import type { WaitingPod } from "../reconcile/reports/waiting-pods.js";
 import { type Api, ApiError, mergePatch, orElse } from "./api.js";
 import { timeOf, warningAbout } from "./event.js";
 import { pauseFor } from "./pause.js";

@@ -1,7 +1,7 @@
 import type { Millis } from "../../core/base/time.js";
 import type { Application, Pod } from "../cache/entries.js";
+import { findQueue, pendingReasons, type WaitingPod } from "../reconcile/reports/waiting-pods.js";
 import type { Shim } from "../reconcile/shim.js";
-import { findQueue, pendingReasons, type WaitingPod } from "../reconcile/waiting-pods.js";
 
 /** The status of an application. */
 export interface ApplicationStatus {

@@ -11,7 +11,7 @@ import type { PodFacts } from "../objects/pods/read-pod.js";
 import { hasStaleFlavors } from "./flavors.js";
 import { findGrouperWait } from "./gangs/grouper-wait.js";
 import { allocation, ask, foreign, release, releaseForeign } from "./pod-requests.js";
-import { warnOfStraySettings } from "./stray-warnings.js";
+import { warnOfStraySettings } from "./reports/stray-warnings.js";
 
 /** The requests that bring the core's view of a pod up to date. */
 export function reconcilePod(book: ClusterBook, pod: Pod): readonly Request[] {

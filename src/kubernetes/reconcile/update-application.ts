@@ -2,7 +2,7 @@ import type { Request } from "../../core/contract/input.js";
 import { type ClusterBook, warnPod } from "../cache/cluster-book.js";
 import { type Application, firstOf, type Pod } from "../cache/entries.js";
 import { findIgnoredPriority, grantedPriorityOf } from "../cache/trust.js";
-import { askAnew } from "./denials.js";
+import { askAnew } from "./faults/denials.js";
 
 /**
  * Applies an edit, and tells the core of the priorities that it changes among these pods. The core

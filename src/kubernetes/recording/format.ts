@@ -3,7 +3,7 @@ import type { Pod } from "../../constraints/index.js";
 import type { Millis } from "../../core/base/time.js";
 import type { Request } from "../../core/contract/input.js";
 import type { Texts } from "../objects/parsing/object-meta.js";
-import type { WaitingPod } from "../reconcile/waiting-pods.js";
+import type { WaitingPod } from "../reconcile/reports/waiting-pods.js";
 
 // A recording is a folder of segments, each a gzip file of JSON lines: a header, a snapshot of the
 // core, the line `snapshotEnd`, and then notes and calls in order. Each flush appends a complete

@@ -1,4 +1,4 @@
-import { find } from "../../page/dom.js";
+import { find } from "../../report/browser/dom.js";
 import { renderCommand, textNameOf } from "../command.js";
 import type { Input } from "../messages.js";
 

@@ -1,9 +1,9 @@
-import { fillCauses } from "../../page/charts/wait-causes.js";
-import { find, make } from "../../page/dom.js";
-import { renderCount, renderQueue, renderTime } from "../../page/format.js";
-import { fillCalibration } from "../../page/tables/calibration-table.js";
-import { plainTable } from "../../page/tables/plain-table.js";
-import { fillFlavors } from "../../page/tables/summary-tables.js";
+import { fillCauses } from "../../report/browser/charts/wait-causes.js";
+import { find, make } from "../../report/browser/dom.js";
+import { renderCount, renderQueue, renderTime } from "../../report/browser/format.js";
+import { fillCalibration } from "../../report/browser/tables/calibration-table.js";
+import { plainTable } from "../../report/browser/tables/plain-table.js";
+import { fillFlavors } from "../../report/browser/tables/summary-tables.js";
 import type { PageHead } from "../../report/page/page-data.js";
 import type { Summary } from "../../report/summary.js";
 import { renderPeriod } from "../../report/utilisation.js";

@@ -1,8 +1,8 @@
 import type { Millis } from "../../core/base/time.js";
-import { hueName, hues } from "../../page/colours.js";
-import { button, find, make } from "../../page/dom.js";
-import { renderCount } from "../../page/format.js";
-import { plainTable } from "../../page/tables/plain-table.js";
+import { hueName, hues } from "../../report/browser/colours.js";
+import { button, find, make } from "../../report/browser/dom.js";
+import { renderCount } from "../../report/browser/format.js";
+import { plainTable } from "../../report/browser/tables/plain-table.js";
 import type { PageData } from "../../report/page/page-data.js";
 import { findJob, renderCourse } from "../job-times.js";
 import type { Excerpt, Inspection, Message, NodeView, Offer } from "../messages.js";

@@ -1,13 +1,13 @@
 import type { Millis } from "../../core/base/time.js";
-import { hues, paintByRank } from "../../page/colours.js";
-import { find, make } from "../../page/dom.js";
-import { nodeBars } from "../../page/nodes/node-bars.js";
-import { NodeChart } from "../../page/nodes/node-chart.js";
-import { markLegend } from "../../page/nodes/nodes-section.js";
-import { Picture } from "../../page/nodes/picture.js";
-import { Selection } from "../../page/selection.js";
-import type { Theme } from "../../page/theme.js";
-import { View } from "../../page/time/view.js";
+import { hues, paintByRank } from "../../report/browser/colours.js";
+import { find, make } from "../../report/browser/dom.js";
+import { nodeBars } from "../../report/browser/nodes/node-bars.js";
+import { NodeChart } from "../../report/browser/nodes/node-chart.js";
+import { markLegend } from "../../report/browser/nodes/nodes-section.js";
+import { Picture } from "../../report/browser/nodes/picture.js";
+import { Selection } from "../../report/browser/selection.js";
+import type { Theme } from "../../report/browser/theme.js";
+import { View } from "../../report/browser/time/view.js";
 import type { Run } from "../messages.js";
 
 /** The report's chart of allocations by node, with a time cursor. */

@@ -1,5 +1,5 @@
 import { Document, isMap, isSeq, parseDocument, type YAMLMap } from "yaml";
-import { parseQueues } from "../../cli/load-queues.js";
+import { parseQueues } from "../../cli/input/load-queues.js";
 import type { Millis } from "../../core/base/time.js";
 import type { AccountName } from "../../core/model/queue/account-name.js";
 import type { Change } from "../../query/explain/explanation.js";

@@ -1,8 +1,8 @@
-import { mebibyte } from "../../cli/file-text.js";
-import { isLog } from "../../cli/load-workload.js";
+import { mebibyte } from "../../cli/input/file-text.js";
+import { isLog } from "../../cli/input/load-workload.js";
 import { readObjects } from "../../kubernetes/exports/read-objects.js";
 import { isWork } from "../../kubernetes/exports/workloads/controllers.js";
-import { isManifest } from "../../sim/logs/manifests.js";
+import { isManifest } from "../../sim/logs/kubernetes/manifests.js";
 import { isOpenbNodes } from "../../sim/logs/openb-nodes.js";
 import { guessColumn } from "../../sim/logs/propose-columns.js";
 import { isSacct } from "../../sim/logs/slurm/sacct.js";

@@ -8,12 +8,12 @@ import { findPartition, type Partition } from "../../core/model/partition/partit
 import type { Queue } from "../../core/model/queue/queue.js";
 import { amountOf } from "../../core/model/resources/resources.js";
 import type { SchedulerState } from "../../core/model/state.js";
-import { renderInstant, renderQuantity } from "../../page/format.js";
 import { chargedPartition } from "../../query/charged-partition.js";
 import { explain } from "../../query/explain.js";
 import { renderForecast } from "../../query/forecast/render-forecast.js";
 import { Forecast } from "../../query/forecast.js";
 import { renderChange, renderExplanation } from "../../query/render-explanation.js";
+import { renderInstant, renderQuantity } from "../../report/browser/format.js";
 import type { PageHead } from "../../report/page/page-data.js";
 import { renderMessage } from "../../report/render-message.js";
 import { callbacksFor } from "../../sim/run/callbacks.js";

@@ -1,4 +1,4 @@
-import { mebibyte, tooLarge } from "../../cli/file-text.js";
+import { mebibyte, tooLarge } from "../../cli/input/file-text.js";
 
 const sizeLimit = 64 * mebibyte;
 

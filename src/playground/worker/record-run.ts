@@ -1,12 +1,12 @@
-import { type LoadedRun, loadRun } from "../../cli/load-run.js";
-import { renderIssues } from "../../cli/render-issues.js";
-import { settingsFrom } from "../../cli/run-settings.js";
-import { workloadArguments } from "../../cli/workload-arguments.js";
+import { type LoadedRun, loadRun } from "../../cli/input/load-run.js";
+import { renderIssues } from "../../cli/input/render-issues.js";
+import { settingsFrom } from "../../cli/input/run-settings.js";
+import { workloadArguments } from "../../cli/input/workload-arguments.js";
 import { optional } from "../../core/base/optional.js";
 import type { Request } from "../../core/contract/input.js";
 import type { Effect } from "../../core/contract/response.js";
 import type { SchedulerState } from "../../core/model/state.js";
-import { renderCount } from "../../page/format.js";
+import { renderCount } from "../../report/browser/format.js";
 import type { PageData } from "../../report/page/page-data.js";
 import { Recorder } from "../../report/page/recorder.js";
 import { pageData } from "../../report/page/run-page.js";

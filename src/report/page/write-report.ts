@@ -11,7 +11,7 @@ import type { Recorder } from "./recorder.js";
 import { pageData } from "./run-page.js";
 
 /** The page template. Only the built copy in dist is bundled and opens in a browser. */
-const page = new URL("../../page/index.html", import.meta.url);
+const page = new URL("../browser/index.html", import.meta.url);
 
 /** The marker in the template that the data replaces. */
 const slot = "data-of-the-run";

@@ -1,5 +1,5 @@
 import type { Millis } from "../../core/base/time.js";
-import { arrivalsOf } from "../vary-jobs.js";
+import { arrivalsOf } from "../edits/vary-jobs.js";
 import { type Job, runTimeOf } from "../workload.js";
 
 const hour = 3_600_000;

@@ -3,12 +3,12 @@ import { amountOf, type Resources } from "../../core/model/resources/resources.j
 import { fieldKeys } from "../../kubernetes/objects/parsing/field-keys.js";
 import { decodeConfig } from "../../protocol/config/index.js";
 import { withoutFlavor } from "../../query/render-amount.js";
+import { unlimited } from "../edits/share-quotas.js";
 import { InputError } from "../logs/input-error.js";
 import { once, UniqueNames } from "../logs/job-log.js";
 import { isPath, validPathFor } from "../logs/leaf-queues.js";
 import { findSynonym } from "../main-resource.js";
 import { show } from "../scenario/messages.js";
-import { unlimited } from "../share-quotas.js";
 import {
   type Bounds,
   checkAncestors,

@@ -4,8 +4,8 @@ import { flavorNamesOf, flavorType, splitFlavorType } from "../../core/model/par
 import { amountOf, type Resources } from "../../core/model/resources/resources.js";
 import type { KubernetesObject } from "../../kubernetes/exports/read-objects.js";
 import { withoutFlavor } from "../../query/render-amount.js";
+import { importedFence } from "../edits/share-quotas.js";
 import { once } from "../logs/job-log.js";
-import { importedFence } from "../share-quotas.js";
 import { chooseFlavors } from "./kueue-flavors.js";
 import {
   checkAncestors,

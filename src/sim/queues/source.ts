@@ -7,10 +7,10 @@ import {
   readExactQuantity,
   unitsPerWhole,
 } from "../../kubernetes/objects/parsing/read-quantity.js";
+import { unlimited } from "../edits/share-quotas.js";
 import { InputError } from "../logs/input-error.js";
 import { once } from "../logs/job-log.js";
 import { listNames, show } from "../scenario/messages.js";
-import { unlimited } from "../share-quotas.js";
 
 /** The bounds of a queue or a user. Amounts are in base units, and 0 forbids a resource. */
 export interface Bounds {

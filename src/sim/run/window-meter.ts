@@ -1,8 +1,8 @@
 import { optional } from "../../core/base/optional.js";
 import type { Millis } from "../../core/base/time.js";
 import { amountOf, type ResourceType } from "../../core/model/resources/resources.js";
+import { arrivalsOf } from "../edits/vary-jobs.js";
 import { nodesByPartition } from "../logs/partitions.js";
-import { arrivalsOf } from "../vary-jobs.js";
 import type { NodePlan, Workload } from "../workload.js";
 import type { WindowUsage } from "./run-record.js";
 import type { Stay } from "./stay.js";

@@ -1,5 +1,5 @@
 import * as fc from "fast-check";
-import { jobRequests, machineRequest } from "../../host/requests.js";
+import { jobRequests, machineRequest } from "../../pool/requests.js";
 import { aConfig } from "../a-config.js";
 import type { Story } from "./stories.js";
 

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { ApiError } from "../../../src/kubernetes/control/api.js";
 import { ApiFailures } from "../../../src/kubernetes/control/api-failures.js";
-import { waitingPods } from "../../../src/kubernetes/reconcile/waiting-pods.js";
+import { waitingPods } from "../../../src/kubernetes/reconcile/reports/waiting-pods.js";
 import { aConfig } from "../../../src/testing/index.js";
 import { aGang, aPod, FakeKubernetes } from "../support/fake-kubernetes.js";
 

@@ -4,7 +4,7 @@ import { Autoscaling } from "../../../src/kubernetes/control/autoscaling.js";
 import { BufferWriter } from "../../../src/kubernetes/control/buffer-writer.js";
 import { Dispatcher } from "../../../src/kubernetes/control/dispatcher.js";
 import { readAttempt } from "../../../src/kubernetes/objects/read-buffer.js";
-import { waitingPods } from "../../../src/kubernetes/reconcile/waiting-pods.js";
+import { waitingPods } from "../../../src/kubernetes/reconcile/reports/waiting-pods.js";
 import { ganger } from "../../support/cli.js";
 import type { Json } from "../bed/api.js";
 import { ObjectCluster } from "../support/object-cluster.js";

@@ -2,7 +2,7 @@
 
 import { expect, test } from "vitest";
 import { ApiError } from "../../../src/kubernetes/control/api.js";
-import { pendingReasons } from "../../../src/kubernetes/reconcile/waiting-pods.js";
+import { pendingReasons } from "../../../src/kubernetes/reconcile/reports/waiting-pods.js";
 import { fewerInCI, slow } from "../../support/tiers.js";
 import type { Json } from "../bed/api.js";
 import {

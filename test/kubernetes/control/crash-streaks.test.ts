@@ -1,7 +1,7 @@
 // Jobs without retries arrive one by one, so only the memory of earlier crashes can protect them.
 
 import { describe, expect, test } from "vitest";
-import { pendingReasons } from "../../../src/kubernetes/reconcile/waiting-pods.js";
+import { pendingReasons } from "../../../src/kubernetes/reconcile/reports/waiting-pods.js";
 import { slow } from "../../support/tiers.js";
 import type { Json } from "../bed/api.js";
 import {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { PodGroupPhaseWriter } from "../../../src/kubernetes/control/pod-group-phase.js";
-import { waitingPods } from "../../../src/kubernetes/reconcile/waiting-pods.js";
+import { waitingPods } from "../../../src/kubernetes/reconcile/reports/waiting-pods.js";
 import { foreign, labelled, node, object, pods, runningOn } from "../support/objects.js";
 import { clusterOf, group, inGroup, inPhase } from "../support/operator-pods.js";
 

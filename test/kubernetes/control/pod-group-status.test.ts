@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { PodGroupStatusWriter } from "../../../src/kubernetes/control/pod-group-status.js";
-import { waitingPods } from "../../../src/kubernetes/reconcile/waiting-pods.js";
+import { waitingPods } from "../../../src/kubernetes/reconcile/reports/waiting-pods.js";
 import { clusterOf, native, objectsOf, pairs } from "../support/group-trees.js";
 import { ObjectCluster } from "../support/object-cluster.js";
 import { composite, node } from "../support/objects.js";

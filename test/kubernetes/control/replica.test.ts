@@ -3,7 +3,7 @@ import { gzipSync } from "node:zlib";
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
 import { Replica } from "../../../src/kubernetes/control/replica.js";
 import { historyOf } from "../../../src/kubernetes/reconcile/history.js";
-import * as waitingPods from "../../../src/kubernetes/reconcile/waiting-pods.js";
+import * as waitingPods from "../../../src/kubernetes/reconcile/reports/waiting-pods.js";
 import { Forecast } from "../../../src/query/forecast.js";
 import { slow } from "../../support/tiers.js";
 import type { Json } from "../bed/api.js";

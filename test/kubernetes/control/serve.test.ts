@@ -1,7 +1,6 @@
 import { afterEach, describe, expect, test } from "vitest";
 import { advance } from "../../../src/core/advance.js";
 import { createState } from "../../../src/core/create-state.js";
-import type { Listening } from "../../../src/http/listen.js";
 import type { GaugeSource } from "../../../src/kubernetes/control/gauges.js";
 import { Metrics } from "../../../src/kubernetes/control/metrics.js";
 import { serve } from "../../../src/kubernetes/control/serve.js";
@@ -13,6 +12,7 @@ import {
   anAsk,
   aPlaceholder,
 } from "../../../src/testing/index.js";
+import type { Listening } from "../../../src/watch/status/listen.js";
 
 let listening: Listening | undefined;
 

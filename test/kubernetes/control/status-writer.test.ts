@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { ApiError } from "../../../src/kubernetes/control/api.js";
 import { StatusThrottle } from "../../../src/kubernetes/control/status-throttle.js";
 import { StatusWriter } from "../../../src/kubernetes/control/status-writer.js";
-import type { WaitingPod } from "../../../src/kubernetes/reconcile/waiting-pods.js";
+import type { WaitingPod } from "../../../src/kubernetes/reconcile/reports/waiting-pods.js";
 import { type Asked, fakeApi } from "./fake-api.js";
 
 /** `a full 60 of 64`: the pod, then the sentence, which begins with the kind of its obstacle. */

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { waitingPods } from "../../../src/kubernetes/reconcile/waiting-pods.js";
+import { waitingPods } from "../../../src/kubernetes/reconcile/reports/waiting-pods.js";
 import type { Json } from "../bed/api.js";
 import { DeviceCluster } from "../support/device-cluster.js";
 import {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { pendingReasons } from "../../../src/kubernetes/reconcile/waiting-pods.js";
+import { pendingReasons } from "../../../src/kubernetes/reconcile/reports/waiting-pods.js";
 import type { Json } from "../bed/api.js";
 import {
   bareNode,

@@ -1,6 +1,9 @@
 import { expect, test } from "vitest";
 import { advance } from "../../../src/core/advance.js";
-import { causesInSteps, explainPods } from "../../../src/kubernetes/reconcile/waiting-pods.js";
+import {
+  causesInSteps,
+  explainPods,
+} from "../../../src/kubernetes/reconcile/reports/waiting-pods.js";
 import { listSegments, readSegment } from "../../../src/kubernetes/recording/read-segment.js";
 import { aConfig } from "../../../src/testing/index.js";
 import { Folder } from "../../support/folder.js";

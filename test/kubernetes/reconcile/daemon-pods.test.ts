@@ -3,7 +3,7 @@ import type { NodeSelectorTerm } from "../../../src/constraints/index.js";
 import type { PodObject } from "../../../src/kubernetes/objects/parsing/pod-object.js";
 import { type PodFacts, readPod } from "../../../src/kubernetes/objects/pods/read-pod.js";
 import { cordoned } from "../../../src/kubernetes/objects/read-node.js";
-import { waitingPods } from "../../../src/kubernetes/reconcile/waiting-pods.js";
+import { waitingPods } from "../../../src/kubernetes/reconcile/reports/waiting-pods.js";
 import { aConfig } from "../../../src/testing/index.js";
 import { disagreements } from "../support/agreement.js";
 import { aPod, FakeKubernetes } from "../support/fake-kubernetes.js";

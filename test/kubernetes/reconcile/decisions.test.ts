@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { createLog } from "../../../src/cli/service-log.js";
+import { createLog } from "../../../src/cli/output/service-log.js";
 import {
   annotated,
   driver,

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { PodFacts } from "../../../src/kubernetes/objects/pods/read-pod.js";
-import { waitingPods } from "../../../src/kubernetes/reconcile/waiting-pods.js";
+import { waitingPods } from "../../../src/kubernetes/reconcile/reports/waiting-pods.js";
 import { aConfig } from "../../../src/testing/index.js";
 import { checkProperty, sampled } from "../../support/tiers.js";
 import { aPod, FakeKubernetes, gangPods } from "../support/fake-kubernetes.js";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { StatusThrottle } from "../../../src/kubernetes/control/status-throttle.js";
-import { waitingPods } from "../../../src/kubernetes/reconcile/waiting-pods.js";
+import { waitingPods } from "../../../src/kubernetes/reconcile/reports/waiting-pods.js";
 import { slow } from "../../support/tiers.js";
 import { ObjectCluster } from "../support/object-cluster.js";
 import { container, inQueue, labelled, nodes, pod, pods } from "../support/objects.js";

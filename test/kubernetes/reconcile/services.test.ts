@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { pendingReasons } from "../../../src/kubernetes/reconcile/waiting-pods.js";
+import { pendingReasons } from "../../../src/kubernetes/reconcile/reports/waiting-pods.js";
 import { slow } from "../../support/tiers.js";
 import { ObjectCluster } from "../support/object-cluster.js";
 import {

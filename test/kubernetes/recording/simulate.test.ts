@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { loadWorkload } from "../../../src/cli/load-workload.js";
+import { loadWorkload } from "../../../src/cli/input/load-workload.js";
 import { ganger } from "../../support/cli.js";
 import { Folder } from "../../support/folder.js";
 import { fewerInCI, slow } from "../../support/tiers.js";

@@ -2,7 +2,7 @@ import { checkInvariants } from "../../../src/core/model/invariants.js";
 import type { Action } from "../../../src/kubernetes/cache/action.js";
 import { isWanted } from "../../../src/kubernetes/cache/is-wanted.js";
 import type { PodFacts } from "../../../src/kubernetes/objects/pods/read-pod.js";
-import { waitingPods } from "../../../src/kubernetes/reconcile/waiting-pods.js";
+import { waitingPods } from "../../../src/kubernetes/reconcile/reports/waiting-pods.js";
 import { aConfig } from "../../../src/testing/index.js";
 import { disagreements } from "./agreement.js";
 import { aGang, aPod, FakeKubernetes } from "./fake-kubernetes.js";

@@ -1,4 +1,4 @@
-import { pendingReasons } from "../../../src/kubernetes/reconcile/waiting-pods.js";
+import { pendingReasons } from "../../../src/kubernetes/reconcile/reports/waiting-pods.js";
 import { Recorder } from "../../../src/kubernetes/recording/recorder.js";
 import type { ObjectCluster } from "./object-cluster.js";
 

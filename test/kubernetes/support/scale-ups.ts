@@ -1,6 +1,9 @@
+import {
+  causesInSteps,
+  explainPods,
+} from "../../../src/kubernetes/reconcile/reports/waiting-pods.js";
 import type { ScaleUps } from "../../../src/kubernetes/reconcile/scale-up/scale-ups.js";
 import type { Shim } from "../../../src/kubernetes/reconcile/shim.js";
-import { causesInSteps, explainPods } from "../../../src/kubernetes/reconcile/waiting-pods.js";
 
 /** What an autoscaler is shown after one status update of a replica. */
 export function planScaleUps(shim: Shim, scaleUps: ScaleUps) {

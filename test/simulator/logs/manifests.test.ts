@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { readNodes } from "../../../src/sim/logs/manifest-nodes.js";
-import { isManifest, readManifests } from "../../../src/sim/logs/manifests.js";
+import { readNodes } from "../../../src/sim/logs/kubernetes/manifest-nodes.js";
+import { isManifest, readManifests } from "../../../src/sim/logs/kubernetes/manifests.js";
 import { parseNodes } from "../../../src/sim/logs/nodes.js";
 import { simulate } from "../../../src/sim/run/simulate.js";
 import { defaultSettings } from "../../../src/sim/settings.js";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import { orderJobs } from "../../../src/sim/edits/order-jobs.js";
 import { type Job, type Stay, simulate, type Workload } from "../../../src/sim/index.js";
-import { orderJobs } from "../../../src/sim/order-jobs.js";
 import { aJob, aWorkload, minutes, promptly } from "./a-workload.js";
 
 const batch = { ...promptly, profile: "batch" } as const;

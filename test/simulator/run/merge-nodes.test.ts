@@ -1,7 +1,7 @@
 // `SEEDS=3000 npx vitest run merge-nodes` compares more runs.
 import { describe, expect, test } from "vitest";
+import { orderJobs } from "../../../src/sim/edits/order-jobs.js";
 import { type RunRecord, readSwf, simulate, type Workload } from "../../../src/sim/index.js";
-import { orderJobs } from "../../../src/sim/order-jobs.js";
 import { mergeNodes } from "../../../src/sim/run/merge-nodes.js";
 import { defaultSettings } from "../../../src/sim/settings.js";
 import { aConfig } from "../../../src/testing/a-config.js";

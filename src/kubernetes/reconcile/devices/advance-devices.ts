@@ -8,7 +8,7 @@ import { deviceID } from "../../devices/pool.js";
 import { hasRoom, shareIn } from "../../devices/usage.js";
 import { sharesOf } from "../../filters/devices/device-plan.js";
 import { quote } from "../../objects/parsing/quote.js";
-import { avoidNode } from "../denials.js";
+import { avoidNode } from "../faults/denials.js";
 import { type Placed, planDevices } from "./plan-devices.js";
 
 /** `blocked`: another claim has yet to give up a device, so nothing may be written. */

@@ -7,7 +7,7 @@ import { hasSameDevices } from "../../cache/devices/holds.js";
 import type { Pod } from "../../cache/entries.js";
 import { isBinding } from "../../cache/pod-state.js";
 import type { DeviceClaim } from "../../objects/devices/read-device-claim.js";
-import { unplace } from "../denials.js";
+import { unplace } from "../faults/denials.js";
 
 /** How long the devices of an abandoned plan are kept back in case its write is under way. */
 const writeInFlightMs = 5000;

@@ -9,7 +9,7 @@ import { heldOnNode } from "../../filters/devices/held-devices.js";
 import { inheritedNomineesOn, nomineesOn } from "../../filters/devices/nominees.js";
 import { findQueueRefusal } from "../../filters/devices/queue-rules.js";
 import type { NodeFacts } from "../../objects/read-node.js";
-import { avoidNode } from "../denials.js";
+import { avoidNode } from "../faults/denials.js";
 
 /** A pod that the core has placed. */
 export type Placed = readonly [Pod, PendingBinding];

@@ -6,7 +6,7 @@ import { type ClusterBook, markDirty } from "../../cache/cluster-book.js";
 import { type Application, firstOf } from "../../cache/entries.js";
 import { isSchedulable } from "../../cache/pod-state.js";
 import { groupApplicationID } from "../../objects/declarations/pod-group-spec.js";
-import { reportTimeout } from "../decisions.js";
+import { reportTimeout } from "../reports/decisions.js";
 import { type Fit, findPartialGangs } from "./partial-gangs.js";
 
 /** A check tries to place every pending gang, which is too costly for each change of a pod. */

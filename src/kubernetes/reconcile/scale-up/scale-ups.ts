@@ -12,8 +12,8 @@ import { type Application, findFirst, firstOf, type Pod } from "../../cache/entr
 import { toOneLine } from "../../objects/parsing/quote.js";
 import type { PauseSettings } from "../../objects/pods/pause-pod.js";
 import type { Attempt } from "../../objects/read-buffer.js";
+import type { Cause, WaitingPod } from "../reports/waiting-pods.js";
 import type { Shim } from "../shim.js";
-import type { Cause, WaitingPod } from "../waiting-pods.js";
 import { DomainChoice } from "./domains.js";
 import { IdleNodes } from "./idle-nodes.js";
 import { podsOfBindings, podsOfHeldPlaces } from "./members.js";

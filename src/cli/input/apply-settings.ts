@@ -1,0 +1,187 @@
+import type { TopologyRequest } from "../../core/model/application/gang.js";
+import type { SchedulerConfig } from "../../core/model/config.js";
+import { amountOf } from "../../core/model/resources/resources.js";
+import { levelsIn } from "../../report/topology.js";
+import { withObservedQuotas } from "../../sim/edits/observed-quotas.js";
+import { orderJobs } from "../../sim/edits/order-jobs.js";
+import { putOnQueues, warnOfMissingQueues } from "../../sim/edits/put-on-queues.js";
+import {
+  addNodes,
+  type NewNode,
+  removeNodes,
+  replaceNodes,
+} from "../../sim/edits/resize-cluster.js";
+import { scaleQuotas } from "../../sim/edits/scale-quotas.js";
+import { shareWorkloadQuotas } from "../../sim/edits/share-quotas.js";
+import { arrivalPeriodOf, scaleLoad } from "../../sim/edits/vary-jobs.js";
+import { InputError } from "../../sim/logs/input-error.js";
+import { typesOn } from "../../sim/main-resource.js";
+import { putOnImportedQueues } from "../../sim/queues/import-queues.js";
+import { QueueSource } from "../../sim/queues/source.js";
+import { capacityOf, type NodePlan, type Workload } from "../../sim/workload.js";
+import { UsageError } from "../options.js";
+import { loadNodes } from "./load-nodes.js";
+import type { RunSpec } from "./load-run.js";
+import { loadWorkload } from "./load-workload.js";
+import { selectPeriod } from "./period.js";
+import type { RunSettings } from "./run-settings.js";
+
+/** The changed workload with the warnings about its new nodes, or why a setting does not apply. */
+type Applied =
+  | { readonly ok: true; readonly workload: Workload; readonly warnings: readonly string[] }
+  | { readonly ok: false; readonly message: string };
+
+/**
+ * Applies the settings of a run to its workload.
+ *
+ * @param queues  the configuration that `queues=` names, if any
+ */
+export function applySettings(
+  original: Workload,
+  spec: RunSpec,
+  queues: SchedulerConfig | QueueSource | undefined,
+): Applied {
+  const { text, nodes, sort, nodeSort, load, topology, quotas } = spec.settings;
+  try {
+    let { workload, warnings } =
+      nodes === undefined
+        ? { workload: original, warnings: [] }
+        : withCluster(original, nodes, spec);
+    if (queues instanceof QueueSource) {
+      const placed = putOnImportedQueues(workload, queues);
+      [workload, warnings] = [placed.workload, [...warnings, ...placed.warnings]];
+    } else if (queues !== undefined) {
+      workload = putOnQueues(workload, queues);
+      warnings = [...warnings, ...warnOfMissingQueues(workload)];
+    }
+    if (quotas === "shared") workload = withSharing(workload);
+    if (quotas === "observed") workload = withPeaks(workload);
+    workload = resize(workload, spec.settings);
+    if (quotas === "scaled") workload = scaleQuotas(workload, original.nodes);
+    if (load !== undefined) workload = withLoad(workload, load);
+    if (topology !== undefined) workload = withTopology(workload, topology);
+    if (sort !== undefined) workload = orderJobs(workload, sort);
+    if (nodeSort !== undefined) workload = withNodeSort(workload, nodeSort);
+    return { ok: true, workload, warnings };
+  } catch (error) {
+    if (!(error instanceof UsageError || error instanceof InputError)) throw error;
+    return { ok: false, message: `${text}: ${error.message}` };
+  }
+}
+
+/** A log is read again, since the node size decides how its jobs are split into members. */
+function withCluster(
+  workload: Workload,
+  nodes: string,
+  spec: RunSpec,
+): { workload: Workload; warnings: readonly string[] } {
+  const { resource } = workload;
+  const replaced = replaceNodes(workload, readNodes(nodes, workload));
+  if (capacityOf(replaced) === 0) throw new UsageError(`these nodes have no '${resource}'`);
+  const log = selectPeriod(loadWorkload({ ...spec.workload, nodes }, spec.seed), spec.workload);
+  if (!log.ok && spec.workload.nodes !== undefined) throw new UsageError(log.message);
+  if (!log.ok) return { workload: replaced, warnings: [] };
+  const prefix = `${spec.workload.file}: `;
+  const warnings = (log.warnings ?? []).map((text) =>
+    text.startsWith(prefix) ? text.slice(prefix.length) : text,
+  );
+  return { workload: { ...log.workload, resource }, warnings };
+}
+
+function resize(workload: Workload, settings: RunSettings): Workload {
+  const { addNodes: added, removeNodes: removed } = settings;
+  const count = workload.nodes.length;
+  if (removed !== undefined && removed >= count) {
+    throw new UsageError(`remove-nodes must be less than the number of nodes (${count})`);
+  }
+  const reduced = removed === undefined ? workload : removeNodes(workload, removed);
+  if (added === undefined) return reduced;
+  if (count === 0) throw new UsageError("the cluster has no node to copy; use nodes= instead");
+  if (typeof added === "number") return addNodes(reduced, added);
+  const parts = added.split("+");
+  const types = parts.filter((part) => part.includes("=")).join("+");
+  const nodes: readonly NewNode[] = [
+    ...(types === "" ? [] : readNodes(types, workload)),
+    ...parts.flatMap((part) => (part.includes("=") ? [] : copiesOf(part, workload))),
+  ];
+  const known = new Set(workload.nodes.flatMap(({ capacity }) => Object.keys(capacity)));
+  const unknown = nodes
+    .flatMap(({ capacity = {} }) => Object.keys(capacity).filter((type) => capacity[type] !== 0))
+    .find((type) => !known.has(type));
+  if (unknown === undefined) return addNodes(reduced, nodes);
+  throw new UsageError(`the cluster has no resource '${unknown}', only ${[...known].join(", ")}`);
+}
+
+/** Reads `2xgpu-01`: two copies of that node. */
+function copiesOf(text: string, { nodes }: Workload): NewNode[] {
+  const [, count, name] = /^([1-9]\d{0,3})x(.+)$/.exec(text) ?? [];
+  const model = nodes.find(({ id }) => id === name);
+  if (model) return Array.from({ length: Number(count) }, () => ({ model }));
+  throw new UsageError(
+    `'${text}' is neither a type such as 2xgpu=8 nor copies of a node such as 2x${nodes[0]?.id}`,
+  );
+}
+
+function readNodes(text: string, { devices }: Workload): readonly NodePlan[] {
+  const loaded = loadNodes(text);
+  if (!loaded.ok) throw new UsageError(loaded.message.replace(/^--nodes: /, ""));
+  const isWhole = ({ capacity }: NodePlan): boolean =>
+    devices === undefined || amountOf(capacity, devices) % 1000 === 0;
+  // The parser drops amounts of 0, which here override those of the copied node.
+  const zeros = text.split("+").flatMap((part) => {
+    const types = part.replace(/^[^x]*x/, "").match(/[^,=\s]+(?==0(?:,|$))/g) ?? [];
+    const amounts = Object.fromEntries(types.map((type) => [type, 0]));
+    return Array.from({ length: Number.parseInt(part, 10) }, () => amounts);
+  });
+  if (loaded.nodes.every(isWhole))
+    return loaded.nodes.map((node, i) => ({
+      ...node,
+      capacity: { ...zeros[i], ...node.capacity },
+    }));
+  throw new UsageError(`shared devices are counted in thousandths: write ${devices}=8k for 8`);
+}
+
+function withSharing(workload: Workload): Workload {
+  const shared = shareWorkloadQuotas(workload);
+  if (shared !== undefined) return shared;
+  throw new UsageError(
+    "no queue has a maximum to share; name a queue file, as in teams.yaml+quotas=shared",
+  );
+}
+
+function withPeaks(workload: Workload): Workload {
+  const observed = withObservedQuotas(workload);
+  if (observed !== undefined) return observed;
+  throw new UsageError("quotas=observed needs a log with start times and a queue for each team");
+}
+
+function withLoad(workload: Workload, factor: number): Workload {
+  if (arrivalPeriodOf(workload.jobs) > 0) return scaleLoad(workload, factor);
+  throw new UsageError("load changes the arrival rate, but all jobs arrive at the same time");
+}
+
+function withNodeSort(workload: Workload, policy: "fair" | "binpacking"): Workload {
+  // On nodes with only GPUs, the default weights would give every node the same score.
+  const isWeighted = typesOn(workload.nodes).some((type) => type === "vcore" || type === "memory");
+  const defaults = isWeighted ? { vcore: 1, memory: 1 } : { [workload.resource]: 1 };
+  const partitions = workload.config.partitions.map((partition) => {
+    const weights = partition.nodeSort?.weights ?? defaults;
+    return { ...partition, nodeSort: { policy, weights } };
+  });
+  return { ...workload, config: { partitions } };
+}
+
+function withTopology(workload: Workload, topology: TopologyRequest): Workload {
+  const levels = levelsIn([topology]);
+  const labels = new Set(
+    [...workload.nodes, workload.autoscaler].flatMap((node) => Object.keys(node?.attributes ?? {})),
+  );
+  const unknown = levels.find((level) => !labels.has(level));
+  if (unknown !== undefined) throw new UsageError(`no node has the label '${unknown}'`);
+  const jobs = workload.jobs.map(({ topology: _, groups, ...job }) => ({
+    ...job,
+    groups: groups.map(({ topology: _, ...group }) => group),
+    ...(job.gang && levels.length > 0 && { topology }),
+  }));
+  return { ...workload, jobs };
+}

@@ -1,0 +1,160 @@
+import { existsSync, statSync } from "node:fs";
+import type { LocalQueues } from "../../kubernetes/exports/local-queues.js";
+import { OfflineCluster, type OfflineOptions } from "../../kubernetes/exports/offline-cluster.js";
+import {
+  type KubernetesObject,
+  type ObjectsRead,
+  readObjects,
+} from "../../kubernetes/exports/read-objects.js";
+import { streamObjects } from "../../kubernetes/exports/stream-objects.js";
+import type { SchedulerConfig } from "../../protocol/config/index.js";
+import type { QueueSource } from "../../sim/queues/source.js";
+import { plural } from "../../sim/row-account.js";
+import { listNames, show } from "../../sim/scenario/messages.js";
+import type { ClusterFiles } from "../query/arguments.js";
+import { sizeLimits, tooLarge } from "./file-text.js";
+import { reasonOf } from "./files.js";
+import { type LoadError, loadQueues } from "./load-queues.js";
+import { streamText } from "./read-text.js";
+import type { SchedulerNames } from "./scheduler-names.js";
+
+/** The queues and objects of a cluster, or an error. */
+export type ClusterRead =
+  | {
+      readonly ok: true;
+      readonly config: SchedulerConfig;
+      readonly localQueues?: LocalQueues | undefined;
+      /** Set if the queues are those of another scheduler. */
+      readonly source?: QueueSource | undefined;
+      readonly objects: readonly KubernetesObject[];
+      readonly warnings: readonly string[];
+    }
+  | LoadError;
+
+/** An offline cluster, or an error. */
+export type ClusterLoaded =
+  | { readonly ok: true; readonly cluster: OfflineCluster; readonly warnings: readonly string[] }
+  | LoadError;
+
+/** Builds an offline cluster from `kubectl` exports and a queue configuration. */
+export function loadCluster(files: ClusterFiles): ClusterLoaded {
+  return buildCluster(readCluster(files), files);
+}
+
+/** Builds an offline cluster from what was read from files or from an API server. */
+export function buildCluster(
+  read: ClusterRead,
+  options: SchedulerNames & OfflineOptions,
+): ClusterLoaded {
+  if (!read.ok) return read;
+  const { config, objects, localQueues } = read;
+  const cluster = new OfflineCluster(config, objects, options.schedulerName, {
+    ...options,
+    localQueues,
+  });
+  const outside = read.source ? warnOfDynamicQueues(cluster) : [];
+  return { ok: true, cluster, warnings: [...read.warnings, ...cluster.warnings, ...outside] };
+}
+
+/** An imported configuration creates a queue only for jobs that match none of its own. */
+function warnOfDynamicQueues({ shim }: OfflineCluster): string[] {
+  const paths = shim.state.partitions
+    .flatMap(({ queues }) => [...queues.rows()])
+    .flatMap(({ path, settings: it }) => (it.kind !== "leaf" || it.managed || it.max ? [] : path));
+  if (paths.length === 0) return [];
+  return [`the jobs in ${listNames(paths)} run without a quota: no imported queue matches`];
+}
+
+/** Reads the files of a cluster. */
+export function readCluster({ nodes, pods, queues }: ClusterFiles): ClusterRead {
+  const machines = loadExport(nodes, "get nodes");
+  if (!machines.ok) return machines;
+  if (!machines.objects.some(({ kind }) => kind === "Node")) {
+    return { ok: false, message: `${nodes}: there is no Node in it` };
+  }
+  const others = pods === null ? none : loadExport(pods, "get pods --all-namespaces");
+  if (!others.ok) return others;
+  if (pods !== null && isEmptyFile(pods)) {
+    const remedy = 'repeat it, or write "{ kind: List, items: [] }" for an idle cluster';
+    return { ok: false, message: `${pods} is empty, as after a failed export; ${remedy}` };
+  }
+  const loaded = loadQueues(queues);
+  if (!loaded.ok) {
+    return withAdvice(loaded, queues, "get configmap yunikorn-configs --namespace NAME");
+  }
+  const objects = [...machines.objects, ...others.objects];
+  const warnings = [...warnOfMissingNodes(objects, nodes), ...(loaded.fileWarnings ?? [])];
+  for (const warning of loaded.source?.warnings() ?? []) warnings.push(`${queues}: ${warning}`);
+  return { ...loaded, objects, warnings };
+}
+
+const none: ObjectsRead = { ok: true, objects: [] };
+
+function isEmptyFile(file: string): boolean {
+  const stats = statSync(file, { throwIfNoEntry: false });
+  return stats?.isFile() === true && stats.size === 0;
+}
+
+function warnOfMissingNodes(objects: readonly KubernetesObject[], file: string): string[] {
+  const nodes = objects.filter(({ kind }) => kind === "Node");
+  const known = new Set(nodes.map(({ metadata }) => metadata?.name));
+  const missing = objects.flatMap(({ kind, spec, status }) => {
+    const isLive = kind === "Pod" && status?.phase !== "Succeeded" && status?.phase !== "Failed";
+    return isLive && spec?.nodeName && !known.has(spec.nodeName) ? spec.nodeName : [];
+  });
+  if (missing.length === 0) return [];
+  const names = [...new Set(missing)];
+  const listed = names.slice(0, 10).map(show).join(", ") + (names.length > 10 ? ", ..." : "");
+  const lacking = `${plural(names.length, "node")} with ${plural(missing.length, "pod")}`;
+  return [`${file} lacks ${lacking} (${listed}), so queue usage is understated; export all nodes`];
+}
+
+/** Longer JSON is streamed. Shorter text that starts with a brace may also be YAML. */
+const streamAbove = 8 * 2 ** 20;
+
+/** Reads the objects of a manifest or an export. */
+export function loadObjects(file: string): ObjectsRead {
+  try {
+    const read = parseObjects(streamText(file));
+    return read.ok ? read : { ok: false, message: `${file}: ${read.message}` };
+  } catch (error) {
+    return { ok: false, message: `cannot read ${file}: ${reasonOf(error)}` };
+  }
+}
+
+function parseObjects(chunks: Generator<string, void>): ObjectsRead {
+  let text = "";
+  let isJson: boolean | undefined;
+  function* fromStart(): Generator<string> {
+    yield text;
+    yield* chunks;
+  }
+  for (const chunk of chunks) {
+    isJson ??= /^\s*\{\s*"/.test(chunk);
+    text += chunk;
+    if (isJson && text.length > streamAbove) return streamObjects(fromStart());
+    if (text.length > sizeLimits.document) {
+      return {
+        ok: false,
+        message: `${tooLarge(sizeLimits.document)} for YAML; export with -o json`,
+      };
+    }
+  }
+  return readObjects(text);
+}
+
+function loadExport(file: string, command: string): ObjectsRead {
+  const loaded = loadObjects(file);
+  return loaded.ok ? loaded : withAdvice(loaded, file, command);
+}
+
+/** For a missing file, adds the command that exports it. */
+function withAdvice<FileError extends LoadError>(
+  error: FileError,
+  file: string,
+  command: string,
+): FileError {
+  if (!("message" in error) || existsSync(file)) return error;
+  const advice = `make it by: kubectl ${command} -o yaml > ${file}`;
+  return { ...error, message: `${error.message}; ${advice}` };
+}

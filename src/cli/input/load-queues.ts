@@ -1,0 +1,92 @@
+import type { LocalQueues } from "../../kubernetes/exports/local-queues.js";
+import { readObjects } from "../../kubernetes/exports/read-objects.js";
+import {
+  type ConfigIssue,
+  type DecodedConfig,
+  decodeConfigFile,
+  type SchedulerConfig,
+} from "../../protocol/config/index.js";
+import { type ImportedQueues, importQueues } from "../../sim/queues/import-queues.js";
+import type { QueueSource } from "../../sim/queues/source.js";
+import { exitCodes, type Io, printError } from "../io.js";
+import { readQueueFile } from "./input-files.js";
+import { renderIssues, renderOrigin } from "./render-issues.js";
+
+/** The errors of a queue configuration, or another error in one line. */
+export type LoadError =
+  | { readonly ok: false; readonly file: string; readonly issues: readonly ConfigIssue[] }
+  | { readonly ok: false; readonly message: string };
+
+/** The queues of a file, or why there are none. */
+export type QueuesLoaded =
+  | {
+      readonly ok: true;
+      readonly config: SchedulerConfig;
+      /** The warnings that `ganger validate` prints for a queue file. */
+      readonly fileWarnings?: readonly string[];
+      readonly source?: QueueSource;
+      readonly localQueues?: LocalQueues | undefined;
+    }
+  | LoadError;
+
+/** Reads a queues.yaml, the ConfigMap that holds one, or the queues of another scheduler. */
+export function loadQueues(file: string): QueuesLoaded {
+  const read = readQueueFile(file);
+  return read.ok ? parseQueues(read.text, renderOrigin(file, read.configMap)) : read;
+}
+
+/**
+ * Reads queues from the text of a queues.yaml, a ConfigMap or another scheduler's objects. Errors
+ * name `file` as its origin.
+ */
+export function parseQueues(text: string, file: string): QueuesLoaded {
+  const imported = importQueues(text);
+  if (imported && "message" in imported)
+    return { ok: false, message: `${file}: ${imported.message}` };
+  if (imported) {
+    const { config, source } = imported;
+    return { ok: true, config, source, localQueues: findLocalQueues(imported) };
+  }
+  const decoded = decodeConfigFile(text);
+  if (!decoded.ok) {
+    // A ConfigMap with a misspelled kind was decoded as a plain queue file.
+    const map = readObjects(text);
+    if (!map.ok && map.message.startsWith("kind "))
+      return { ok: false, message: `${file}: ${map.message}` };
+    return { ok: false, file, issues: decoded.issues };
+  }
+  if (decoded.config.partitions.length > 0) return withWarnings(decoded, file);
+  return { ok: false, message: `${file}: there are no queues in it` };
+}
+
+/** Valid queues, with their warnings as lines that name `file`. */
+export function withWarnings(decoded: DecodedConfig & { ok: true }, file: string): QueuesLoaded {
+  const fileWarnings = decoded.warnings.map((each) => renderIssues(file, [each]).trimEnd());
+  return { ...decoded, fileWarnings };
+}
+
+function findLocalQueues({ source, leaves }: ImportedQueues): LocalQueues | undefined {
+  const paths = [...source.localQueues].flatMap(([local, queue]) => {
+    const path = leaves.get(`queue/${queue}`);
+    return path === undefined ? [] : [[local, path] as const];
+  });
+  return paths.length > 0 ? { paths: new Map(paths), priorities: source.priorities } : undefined;
+}
+
+/** What an imported configuration lacks when it is used on its own, outside a simulation. */
+export function warnOfImport(source: QueueSource | undefined): string[] {
+  const routes = [...(source?.localQueues ?? [])];
+  const renamed = routes.flatMap(([local, queue]) => (local.endsWith(`/${queue}`) ? [] : local));
+  for (const name of renamed)
+    source?.omit("LocalQueue names, except by simulations of this file", name);
+  for (const name of source?.priorities.keys() ?? [])
+    source?.omit("WorkloadPriorityClasses, except by simulations and dry runs with --queues", name);
+  return source?.warnings() ?? [];
+}
+
+/** Prints every error and returns the exit code for invalid input. */
+export function printLoadError(error: LoadError, io: Io): number {
+  if ("message" in error) return printError(io, error.message);
+  io.stderr.write(renderIssues(error.file, error.issues));
+  return exitCodes.usage;
+}

@@ -1,0 +1,149 @@
+import { must } from "../../core/base/fail.js";
+import type { Millis } from "../../core/base/time.js";
+import { withTopologyLevels } from "../../sim/domains.js";
+import { type Columns, parseColumnPairs } from "../../sim/logs/columns.js";
+import { headerRule } from "../../sim/logs/csv.js";
+import type { LogFault } from "../../sim/logs/input-error.js";
+import { isManifest, readManifests } from "../../sim/logs/kubernetes/manifests.js";
+import type { ClusterPlan } from "../../sim/logs/nodes.js";
+import { isOpenb, readOpenb } from "../../sim/logs/openb.js";
+import { isPhilly, readPhilly } from "../../sim/logs/philly.js";
+import { isPbs, isTable, readTable } from "../../sim/logs/read-table.js";
+import { isSacct } from "../../sim/logs/slurm/sacct.js";
+import { isSwf, readSwf } from "../../sim/logs/swf.js";
+import { readScenario } from "../../sim/scenario/read-scenario.js";
+import type { NodePlan } from "../../sim/workload.js";
+import type { WorkloadRead } from "../../sim/workload-read.js";
+import { sizeLimits, tooLarge } from "./file-text.js";
+import { findRecording, readText, sourceOf } from "./input-files.js";
+import { loadNodes } from "./load-nodes.js";
+import type { WorkloadArguments } from "./workload-arguments.js";
+
+/** The built-in workload of a command that names none. */
+export const defaultWorkload = "philly";
+
+/** The options that accompany a workload file. */
+interface Options extends Omit<ClusterPlan, "nodes"> {
+  readonly nodes: readonly NodePlan[] | undefined;
+  readonly columns: Columns | undefined;
+  readonly resource: string | undefined;
+  readonly runTime: Millis | undefined;
+  /** Overrides the seed of a scenario. */
+  readonly seed: number | undefined;
+}
+
+/** One file format. */
+interface Reader {
+  readonly name: string;
+  /** The options that apply to it. */
+  readonly takes: readonly (keyof typeof optionOf)[];
+  /** YAML and JSON documents take far more memory per byte than logs. */
+  readonly isDocument?: boolean;
+  recognises(text: string, options: Options): boolean;
+  read(text: string, options: Options): WorkloadRead;
+}
+
+const table = {
+  name: "a table",
+  takes: ["nodes", "columns", "resource"],
+  read: readTable,
+} as const;
+
+/** The first reader that recognises a text reads it. */
+const readers: readonly Reader[] = [
+  { name: "a log in SWF", takes: ["nodes"], recognises: isSwf, read: readSwf },
+  { ...table, recognises: (text, { columns }) => columns !== undefined || isPbs(text) },
+  { name: "the Philly log", takes: ["nodes"], recognises: isPhilly, read: readPhilly },
+  { name: "a pod list", takes: ["nodes"], recognises: isOpenb, read: readOpenb },
+  {
+    name: "a manifest",
+    takes: ["nodes", "runTime"],
+    isDocument: true,
+    recognises: isManifest,
+    read: readManifests,
+  },
+  { ...table, recognises: (text) => isSacct(text) || isTable(text) },
+  { name: "a scenario", takes: [], isDocument: true, recognises: () => true, read: readScenario },
+];
+
+const optionOf = {
+  nodes: "--nodes",
+  columns: "--columns",
+  resource: "--resource",
+  runTime: "--run-time",
+} as const;
+
+const optionKeys = ["nodes", "columns", "resource", "runTime"] as const;
+
+/**
+ * Reads a built-in workload or a file.
+ *
+ * @param seed  overrides the seed of a scenario
+ * @param levels  the topology levels of the queue file, to which a manifest may refer
+ */
+export function loadWorkload(
+  given: WorkloadArguments,
+  seed: number | undefined,
+  levels: readonly string[] = [],
+): WorkloadRead {
+  const { file = defaultWorkload } = given;
+  const options = readOptions(given, seed);
+  if ("message" in options) return { ok: false, ...options };
+  const readRecording = findRecording(file);
+  if (readRecording !== undefined) {
+    const unused = optionKeys.find((key) => options[key] !== undefined);
+    if (unused === undefined) return readRecording();
+    const message = `${file} is a recording, for which ${optionOf[unused]} means nothing`;
+    return { ok: false, message };
+  }
+  const read = readText(sourceOf(file), sizeLimits.log);
+  if (!read.ok) return read;
+  const loaded = decode(read.text, {
+    ...options,
+    ...(levels.length > 0 && { topologyLevels: levels }),
+  });
+  if (!loaded.ok) return { ok: false, message: `${file}: ${loaded.message}` };
+  const { workload, warnings = [] } = loaded;
+  return {
+    ...loaded,
+    workload: { ...workload, config: withTopologyLevels(workload.config, options.topologyLevels) },
+    warnings: [...(options.warnings ?? []), ...warnings.map((warning) => `${file}: ${warning}`)],
+  };
+}
+
+function readOptions(
+  { nodes, columns, resource, runTime }: WorkloadArguments,
+  seed: number | undefined,
+): Options | LogFault {
+  const cluster = nodes === undefined ? undefined : loadNodes(nodes);
+  if (cluster?.ok === false) return { message: cluster.message };
+  const named = columns === undefined ? undefined : parseColumnPairs(columns);
+  if (named !== undefined && "message" in named) return { message: `--columns: ${named.message}` };
+  return { ...cluster, nodes: cluster?.nodes, columns: named, resource, runTime, seed };
+}
+
+function readerOf(text: string, options: Options): Reader {
+  const reader = readers.find(({ recognises }) => recognises(text, options));
+  return must(reader, "the last reader takes any text");
+}
+
+/** Whether a text has the format of a log or of manifests. Any other is read as a scenario. */
+export function isLog(text: string): boolean {
+  const options = readOptions({}, undefined);
+  return !("message" in options) && readerOf(text, options).read !== readScenario;
+}
+
+function decode(text: string, options: Options): WorkloadRead {
+  if (!/\S/.test(text)) return { ok: false, message: "is empty" };
+  const { name, takes, isDocument, read } = readerOf(text, options);
+  if (isDocument && text.length > sizeLimits.document) {
+    return { ok: false, message: `${tooLarge(sizeLimits.document)} for ${name}` };
+  }
+  const unused = optionKeys.find((key) => options[key] !== undefined && !takes.includes(key));
+  if (unused === undefined) return read(text, options);
+  if (read === readScenario && !text.includes("applications")) {
+    const formats = "sacct --parsable2 output, a table, SWF or Kubernetes manifests";
+    return { ok: false, message: `has an unknown format; expected ${formats}; ${headerRule}` };
+  }
+  return { ok: false, message: `is ${name}, for which ${optionOf[unused]} means nothing` };
+}

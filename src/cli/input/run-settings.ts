@@ -1,0 +1,139 @@
+import type { Millis } from "../../core/base/time.js";
+import type { TopologyRequest } from "../../core/model/application/gang.js";
+import type { Choices, ProfileName } from "../../core/model/profile/profile.js";
+import { parseDuration } from "../../protocol/duration.js";
+import { splitSettings } from "../../report/comparison/settings-text.js";
+import { type JobOrder, jobOrders } from "../../sim/edits/order-jobs.js";
+import { namesNodes } from "../../sim/logs/nodes.js";
+import { choiceOf, type OptionValues, UsageError } from "../options.js";
+
+/** Overrides for one run. An absent field leaves the workload as it is. */
+export interface RunSettings {
+  /** The settings as the user wrote them; the run's name in tables and files. */
+  readonly text: string;
+  /** The path of a queues.yaml. */
+  readonly queues?: string;
+  readonly profile?: ProfileName;
+  readonly startGate?: Choices["startGate"];
+  readonly sort?: JobOrder;
+  readonly nodeSort?: "fair" | "binpacking";
+  /** A number of copies of the largest node, a type such as `2xgpu=4`, or `2xNODE`. */
+  readonly addNodes?: number | string;
+  readonly removeNodes?: number;
+  /** A replacement cluster, as `--nodes` takes it. */
+  readonly nodes?: string;
+  /** A factor on the arrival rate. */
+  readonly load?: number;
+  /** Replaces the topology request of every gang; an empty one removes it. */
+  readonly topology?: TopologyRequest;
+  /**
+   * `shared` turns the queues' maximums into guarantees, `scaled` resizes quotas and limits with
+   * the cluster, and `observed` makes each queue's recorded peak its maximum.
+   */
+  readonly quotas?: (typeof quotaModes)[number];
+  /** 0: no checkpoints. */
+  readonly checkpointIntervalMs?: Millis;
+}
+
+/** The settings that change nothing. */
+export const asItIs: RunSettings = Object.freeze({ text: "as-is" });
+
+/** Parses one setting. `name` is for error messages. */
+type Setting = (value: string, name: string) => Omit<RunSettings, "text">;
+
+const quotaModes = ["fixed", "shared", "scaled", "observed"] as const;
+const profiles: readonly ProfileName[] = ["classic", "modern", "batch"];
+
+const settings: ReadonlyMap<string, Setting> = new Map<string, Setting>([
+  ["queues", (queues) => ({ queues })],
+  ["profile", (word, name) => ({ profile: choiceOf(name, profiles, word) })],
+  ["start-gate", (word, name) => ({ startGate: choiceOf(name, ["off", "quota", "fit"], word) })],
+  ["sort", (word, name) => ({ sort: choiceOf(name, jobOrders, word) })],
+  ["node-sort", (word, name) => ({ nodeSort: choiceOf(name, ["fair", "binpacking"], word) })],
+  ["add-nodes", (text, name) => ({ addNodes: namesNodes(text) ? text : countOf(text, name) })],
+  ["remove-nodes", (text, name) => ({ removeNodes: countOf(text, name) })],
+  ["nodes", (nodes) => ({ nodes })],
+  ["topology", (text) => ({ topology: topologyOf(text) })],
+  ["load", (text) => ({ load: factorOf(text) })],
+  ["quotas", (word, name) => ({ quotas: choiceOf(name, quotaModes, word) })],
+  ["checkpoint", (text) => ({ checkpointIntervalMs: intervalOf(text) })],
+]);
+
+/** The settings that are also command-line options. */
+const settingOptions = ["queues", "profile", "start-gate"] as const;
+
+/**
+ * Parses `as-is`, or settings joined by `+`: `key=value`, a profile name or a queue file. Throws a
+ * `UsageError`.
+ */
+export function readRunSettings(text: string): RunSettings {
+  return text === asItIs.text ? asItIs : { text, ...read(text, assignmentsIn(text)) };
+}
+
+/** Combines `--set` with the options for single settings. Throws a `UsageError`. */
+export function settingsFrom(texts: OptionValues): RunSettings {
+  const set = texts.get("set");
+  const own = settingOptions.flatMap((key): Assignment[] => {
+    const value = texts.get(key);
+    return value === undefined ? [] : [{ key, value, name: `--${key}` }];
+  });
+  if (own.length === 0) return readRunSettings(set ?? asItIs.text);
+  const isPlain = set === undefined || set === asItIs.text;
+  const words = own.map(({ key, value }) => `${key}=${value}`);
+  const text = [...(isPlain ? [] : [set]), ...words].join("+");
+  return { text, ...read(text, [...(isPlain ? [] : assignmentsIn(set)), ...own]) };
+}
+
+function topologyOf(text: string): TopologyRequest {
+  if (text === "none") return {};
+  if (/^(required:[^,:]+(,preferred:[^,:]+)?|preferred:[^,:]+(,required:[^,:]+)?)$/.test(text)) {
+    return Object.fromEntries(text.split(",").map((part) => part.split(":")));
+  }
+  throw new UsageError(`topology must be none, required:LEVEL or preferred:LEVEL, not '${text}'`);
+}
+
+function intervalOf(text: string): Millis {
+  if (text === "none") return 0;
+  const intervalMs = parseDuration(text) ?? 0;
+  if (intervalMs > 0) return intervalMs;
+  throw new UsageError(`checkpoint must be none or a positive duration such as 30m, not '${text}'`);
+}
+
+function factorOf(text: string): number {
+  const factor = Number(text);
+  if (factor >= 0.01 && factor <= 100) return factor;
+  throw new UsageError(`load must be a factor from 0.01 to 100, such as 1.2, not '${text}'`);
+}
+
+function countOf(digits: string, name: string): number {
+  if (/^[1-9][0-9]{0,3}$/.test(digits)) return Number(digits);
+  throw new UsageError(`${name} must be a whole number from 1 to 9999, not '${digits}'`);
+}
+
+interface Assignment {
+  readonly key: string;
+  readonly value: string;
+  readonly name: string;
+}
+
+function assignmentsIn(text: string): readonly Assignment[] {
+  return splitSettings(text).map(({ key: written, value }) => {
+    if (value === "") throw new UsageError(`a setting is empty in '${text}'`);
+    const usual = profiles.some((name) => name === value) ? "profile" : "queues";
+    const key = written === "" ? usual : written;
+    return { key, value, name: key };
+  });
+}
+
+function read(text: string, assignments: readonly Assignment[]): Omit<RunSettings, "text"> {
+  const seen = new Set<string>();
+  const found = assignments.map(({ key, value, name }) => {
+    const setting = settings.get(key);
+    if (setting === undefined) {
+      throw new UsageError(`unknown setting '${key}'; use ${[...settings.keys()].join(", ")}`);
+    }
+    if (seen.size === seen.add(key).size) throw new UsageError(`${key} is set twice in '${text}'`);
+    return setting(value, name);
+  });
+  return Object.assign({}, ...found);
+}

@@ -1,0 +1,28 @@
+import type { Io } from "../io.js";
+
+const eraseLine = "\r\x1b[K";
+
+/** A self-overwriting line on stderr. Silent unless stderr is a terminal. */
+export class StatusLine {
+  private isShown = false;
+
+  constructor(private readonly io: Io) {}
+
+  /** Whether stderr is a terminal. */
+  get isTerminal(): boolean {
+    return this.io.stderr.isTTY === true;
+  }
+
+  /** Replaces the line. */
+  show(text: string): void {
+    if (!this.isTerminal) return;
+    this.isShown = true;
+    this.io.stderr.write(`${eraseLine}${text}`);
+  }
+
+  /** Erases the line. */
+  clear(): void {
+    if (this.isShown) this.io.stderr.write(eraseLine);
+    this.isShown = false;
+  }
+}

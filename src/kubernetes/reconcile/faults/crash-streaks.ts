@@ -1,0 +1,130 @@
+// Moving a retry helps no job that has none, and jobs may arrive hours apart. So a node's early
+// crashes are remembered until a later pod works there. Five in a row close the node, unless they all
+// have one source: a person who debugs a script also crashes job after job.
+//
+// A refused team may reclaim its guarantee on another node. If its crashes follow it there, they are
+// its own, and a refusal of that node would only evict the next borrower.
+//
+// Each crash is kept on its job's refusal, so it goes after a day, at an uncordon, or with the node.
+
+import { ascending } from "../../../core/base/order.js";
+import type { ClusterBook } from "../../cache/cluster-book.js";
+import type { Pod } from "../../cache/entries.js";
+import type { NodeRefusal, NodeRefusals } from "../../cache/node-refusals.js";
+import { deviceTypesOf, scopesOf } from "../../filters/refused-nodes.js";
+import type { PodFacts } from "../../objects/pods/read-pod.js";
+import { earlyCrashMs, type StartFailure } from "../../objects/pods/start-failure.js";
+import { countCapableNodes, probeMs, warnOfFailedStart } from "./failed-starts.js";
+
+const [minJobs, minSources] = [5, 2];
+
+/** No longer, because a team whose dataset was missing waits this long after the repair. */
+const maxRefusalMs = 60 * 60_000;
+
+/**
+ * Counts a job's first crash against its node, and refuses the node to the job's namespace if that
+ * completes a streak.
+ *
+ * @param own  the job's refusal of that node
+ */
+export function extendStreak(
+  book: ClusterBook,
+  pod: PodFacts,
+  { reason, imageName }: StartFailure,
+  own: NodeRefusal,
+): void {
+  const { refusals } = book.internal;
+  const { namespace, nodeName } = own;
+  own.firstCrash = { at: book.now, source: `${namespace} ${pod.ugi.user} ${imageName}` };
+  for (const other of book.nodes.get(nodeName)?.pods ?? [])
+    if (other.facts.applicationID !== pod.applicationID && hasLasted(book, other))
+      endStreak(book, other);
+  const jobs = countStreak(refusals.byNode.get(nodeName));
+  const scope = scopesOf(book, pod).streak;
+  if (jobs === 0 || refusals.of(reclaimedScopeOf(scope)).has(nodeName)) return;
+  const refusal = refusals.entry(namespace, scope, nodeName, book.now);
+  if (refusals.isActive(refusal)) return;
+  // What crashes on most nodes is an outage, which may end without a sign.
+  const isOutage = refusals.of(refusal.scope).size > countCapableNodes(book, pod) / 2;
+  refusals.enforce(refusal, book.now + (refusal.step++ === 0 || isOutage ? probeMs : maxRefusalMs));
+  refusal.reason = reason;
+  refusal.text = "several jobs in a row crashed there";
+  refusal.failure = { kind: "streak", at: book.now, program: pod.program };
+  const end = new Date(refusal.until).toISOString();
+  const outcome = `Similar pods of its namespace stay off this node until ${end}.`;
+  warnOfFailedStart(book, pod, reason, `${jobs} jobs in a row crashed here. ${outcome}`);
+}
+
+/**
+ * How many jobs in a row have crashed on a node, or 0 if they are no evidence against it. The latest
+ * decide, or one old crash of another user would make every try of a script count.
+ */
+function countStreak(ofNode: Iterable<NodeRefusal>): number {
+  const crashes = [...ofNode].flatMap(({ firstCrash }) => firstCrash ?? []);
+  const latest = crashes.sort(ascending(({ at }) => at)).slice(-minJobs);
+  const sources = new Set(latest.map(({ source }) => source));
+  return crashes.length >= minJobs && sources.size >= minSources ? crashes.length : 0;
+}
+
+/** Exempts the node of a working victim from the streaks of its preemptor, if those have refused it a node. */
+export function noteReclaim(book: ClusterBook, victim: PodFacts, preemptorID: string): void {
+  const { refusals } = book.internal;
+  const [preemptor] = book.applications.get(preemptorID)?.members ?? [];
+  if (!preemptor || victim.nodeName === null || !victim.hasStarted || victim.hasCrashed) return;
+  for (const { namespace, scope, failure } of refusals.active.get(preemptor.facts.namespace))
+    if (failure?.kind === "streak")
+      refusals.entry(namespace, reclaimedScopeOf(scope), victim.nodeName, book.now);
+}
+
+/** Its entries are never in force. They mark the exempt nodes, for as long as a crash is remembered. */
+function reclaimedScopeOf(streakScope: string): string {
+  return `reclaimed ${streakScope}`;
+}
+
+/** A job that crashes on a second node probably has a bug, and says nothing about the first. */
+export function withdrawCrash(book: ClusterBook, own: NodeRefusal): void {
+  if (own.firstCrash === undefined) return;
+  own.firstCrash = undefined;
+  liftUnproven(book.internal.refusals, own.nodeName);
+}
+
+/** Notes when a pod with devices starts, crashes and ends, whichever scheduler has bound it. */
+export function observeRun(book: ClusterBook, known: Pod, latest: PodFacts): void {
+  const { refusals, observedStarts } = book.internal;
+  const { hasStarted, isPlaceholder, resources } = known.facts;
+  if (refusals.byNode.get(latest.nodeName ?? "").size === 0 || isPlaceholder) return;
+  if (latest.hasStarted && !hasStarted && deviceTypesOf(resources).length > 0)
+    observedStarts.set(known, book.now);
+  // Only its first run counts, because a crash loop would seem to last.
+  if (latest.hasCrashed) {
+    if (hasLasted(book, known)) endStreak(book, known);
+    observedStarts.delete(known);
+  }
+  if (latest.hasEnded && !latest.startFailure) noteEndWithoutCrash(book, known);
+}
+
+/** A pod that is deleted early proves nothing: it may be the peer of one that has crashed. */
+export function noteEndWithoutCrash(book: ClusterBook, pod: Pod | undefined): void {
+  if (pod && (!pod.facts.isLeaving || hasLasted(book, pod))) endStreak(book, pod);
+}
+
+function hasLasted({ internal, now }: ClusterBook, pod: Pod): boolean {
+  return now - (internal.observedStarts.get(pod) ?? now) >= earlyCrashMs;
+}
+
+/** Forgets the crashes before the start of a pod that has worked, and the refusals that need them. */
+function endStreak({ internal: { refusals, observedStarts } }: ClusterBook, pod: Pod): void {
+  const startedAt = observedStarts.get(pod);
+  if (startedAt === undefined) return;
+  const nodeName = pod.facts.nodeName ?? "";
+  for (const refusal of refusals.byNode.get(nodeName))
+    if (refusal.firstCrash && refusal.firstCrash.at <= startedAt) refusal.firstCrash = undefined;
+  liftUnproven(refusals, nodeName);
+}
+
+/** Ends a node's refusals for a streak if too few of its crashes are left. */
+function liftUnproven(refusals: NodeRefusals, nodeName: string): void {
+  const ofNode = refusals.byNode.get(nodeName);
+  if (countStreak(ofNode) > 0) return;
+  for (const refusal of ofNode) if (refusal.failure?.kind === "streak") refusals.forget(refusal);
+}

@@ -1,0 +1,44 @@
+import type { Obstacle } from "../../../core/model/obstacle.js";
+import type { AccountName } from "../../../core/model/queue/account-name.js";
+import { isBelow, rootPath } from "../../../core/model/queue/tree.js";
+import { amountOf } from "../../../core/model/resources/resources.js";
+import type { ClusterBook } from "../../cache/cluster-book.js";
+import { quote } from "../../objects/parsing/quote.js";
+
+/**
+ * Names a terminating pod that still uses the quota which an ask lacks, preferably one of the ask's
+ * own application. To the core it is an allocation like any other.
+ */
+export function terminatingPodFinder({
+  pods,
+  partition,
+}: ClusterBook): (applicationID: string, obstacle: Obstacle) => string | undefined {
+  const terminating = [...pods.values()].flatMap(({ facts, held, application }) => {
+    if (!facts.isLeaving || held.as !== "allocation") return [];
+    const submission = partition?.applications.get(application?.id ?? "")?.submission;
+    return submission ? { facts, submission } : [];
+  });
+  /** The name of one pod of each application that uses a resource of a queue, user or group. */
+  const listCharged = ({ kind, path, name }: AccountName, type: string) => {
+    const charged = new Map<string, string>();
+    for (const { facts, submission } of terminating) {
+      const { id, queue, user, groups } = submission;
+      if (charged.has(id) || amountOf(facts.resources, type) === 0 || !isBelow(queue, path))
+        continue;
+      if (name === null || (kind === "user" ? [user] : groups).includes(name))
+        charged.set(id, `${facts.namespace}/${facts.name}`);
+    }
+    return charged;
+  };
+  const known = new Map<string, ReadonlyMap<string, string>>();
+  return (applicationID, obstacle) => {
+    if (!("resource" in obstacle)) return undefined;
+    const { kind, path, name } = obstacle.at;
+    if (kind === "queue" && path === rootPath) return undefined;
+    const key = JSON.stringify([kind, path, name, obstacle.resource]);
+    const charged = known.get(key) ?? listCharged(obstacle.at, obstacle.resource);
+    known.set(key, charged);
+    const pod = charged.get(applicationID) ?? charged.values().next().value;
+    return pod && `the terminating pod ${quote(pod)} still counts`;
+  };
+}

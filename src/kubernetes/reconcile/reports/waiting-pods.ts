@@ -1,0 +1,359 @@
+import { firstAnswer } from "../../../constraints/first-answer.js";
+import { addCount } from "../../../constraints/placed-pods.js";
+import { ascending } from "../../../core/base/order.js";
+import type { Millis } from "../../../core/base/time.js";
+import type { Demand } from "../../../core/index/asks/demand.js";
+import type { View } from "../../../core/ledger/view.js";
+import { anonymousLimit } from "../../../core/model/anonymous-limits.js";
+import type { Obstacle } from "../../../core/model/obstacle.js";
+import type { SchedulerState } from "../../../core/model/state.js";
+import { heldPlaceFinder } from "../../../query/held-place-finder.js";
+import { lookInto } from "../../../query/look-into.js";
+import { obstaclesIn } from "../../../query/obstacles.js";
+import { outstandingIn } from "../../../query/outstanding.js";
+import { renderTime } from "../../../query/render-amount.js";
+import { renderObstacle } from "../../../query/render-obstacle.js";
+import type { ClusterBook } from "../../cache/cluster-book.js";
+import { type Application, firstOf, keyOf, type Pod } from "../../cache/entries.js";
+import { everyNode } from "../../cache/node-refusals.js";
+import type { PlaceholderSlot } from "../../cache/submission.js";
+import { findSelectedCordonedNode } from "../../filters/cordoned-nodes.js";
+import { findNodeRefusal } from "../../filters/node-refusal.js";
+import { isAwaitingVictims } from "../../filters/nominations.js";
+import { listRefusals, scopesOf } from "../../filters/refused-nodes.js";
+import { fieldKeys } from "../../objects/parsing/field-keys.js";
+import { quote, toOneLine } from "../../objects/parsing/quote.js";
+import type { PodFacts } from "../../objects/pods/read-pod.js";
+import { findBindingDelay } from "../bindings.js";
+import { findDeviceDelay, isWritingClaims, shortageWriter } from "../devices/device-reasons.js";
+import { findGrouperWait } from "../gangs/grouper-wait.js";
+import { explainDeviceTaint, explainMissingMembers } from "../gangs/missing-member-notes.js";
+import type { Shim } from "../shim.js";
+import { planSubmission } from "../submission.js";
+import { checkServices } from "./blocking-services.js";
+import { withPositions } from "./queue-positions.js";
+import { terminatingPodFinder } from "./terminating-pods.js";
+
+/** An unbound pod and the reason why it is pending. */
+export interface WaitingPod {
+  readonly uid: string;
+  readonly namespace: string;
+  readonly name: string;
+  /** From `findQueue`. */
+  readonly queue: string;
+  /** While this stays the same, only details of the sentence change. */
+  readonly kind:
+    | Obstacle["kind"]
+    | "unsupported"
+    | "rejected"
+    | "gathering"
+    | "api-refusal"
+    | "scale-up"
+    | "scale-up-backoff"
+    | "volume"
+    | "device";
+  /** One line that begins in lower case and has no full stop. */
+  readonly sentence: string;
+  /** Whether another node would let it run, so that an autoscaler should act. */
+  readonly wantsNode: boolean;
+  /** The node on which victims are being preempted for it, or on which it waits for volumes. */
+  readonly nominatedNodeName?: string;
+  /** Set far back in a queue. While it stays the same, new details are not worth a write. @internal */
+  readonly backlogKey?: string;
+}
+
+/** Why a pod is pending. */
+export type Cause = Pick<WaitingPod, "kind" | "sentence" | "wantsNode">;
+
+const asksPerStep = 500;
+
+const servicesNote =
+  "later jobs may pass it, because services are in its way: Deployments and StatefulSets that " +
+  `will end must be created again with the pod annotation ${fieldKeys.service}: "false"`;
+
+const streakNote =
+  " of several jobs in a row; if their logs show bugs, delete the waiting jobs that share them, " +
+  "then wait or have the node cordoned and uncordoned";
+
+/** The pending pods of this scheduler, except gated and terminating ones. */
+export function waitingPods(shim: Shim, now: Millis): readonly WaitingPod[] {
+  return withPositions(shim, pendingReasons(shim, now));
+}
+
+/**
+ * The pending pods with their reasons, but without the positions of their jobs, which only the pods
+ * themselves show.
+ */
+export function pendingReasons(shim: Shim, now: Millis): readonly WaitingPod[] {
+  return explainPods(shim, now, new Map([...causesInSteps(shim)].flat()));
+}
+
+/** `pendingReasons` with the result of `causesInSteps`. A pod whose ask is newer is left out. */
+export function explainPods(
+  { book, state }: Shim,
+  now: Millis,
+  causes: ReadonlyMap<string, Cause>,
+): readonly WaitingPod[] {
+  const inCore = (app: Application, key: string) => causes.get(nameOf(app.id, key));
+  const addShortage = shortageWriter(book, now);
+  const withShortage = (pod: Pod, cause: Cause): Cause =>
+    cause.wantsNode ? { ...cause, sentence: addShortage(pod, cause.sentence) } : cause;
+  return [...book.applications.values()].flatMap((app) => {
+    const waiting = [...app.members, ...app.placeholders.values()].filter((pod) =>
+      isWaiting(book, pod),
+    );
+    if (waiting.length === 0 || app.members.size === 0) return [];
+    const slots = app.submission?.placeholders?.values() ?? [];
+    // Members wait for the placeholders of their gang.
+    const common =
+      findCommon(book, app) ??
+      firstAnswer(slots, (slot) => withSlotAdvice(book, slot, inCore(app, slot.name)));
+    return waiting.flatMap((pod) => {
+      const cause = findOwn(book, pod) ?? common ?? inCore(app, keyOf(pod));
+      if (cause === undefined) return [];
+      const { uid, namespace, name } = pod.facts;
+      const queue = findQueue(state, pod.facts);
+      const nominatedNodeName = findNominatedNode(book, app, pod);
+      const why = withRefusal(book, pod, withCordon(book, pod, withShortage(pod, cause)));
+      return [
+        {
+          uid,
+          namespace,
+          name,
+          queue,
+          ...why,
+          sentence: toOneLine(why.sentence),
+          ...(nominatedNodeName && { nominatedNodeName }),
+        },
+      ];
+    });
+  });
+}
+
+/**
+ * The queue of a pod's application or, before its submission, the requested queue if it exists.
+ * Arbitrary text from a pod must not become a metric label.
+ */
+export function findQueue(
+  { partitions: [partition] }: SchedulerState,
+  { applicationID, queueName }: PodFacts,
+): string {
+  const leaf = partition?.applications.get(applicationID)?.submission.queue;
+  return leaf ?? partition?.queues.get(queueName ?? "")?.path ?? "";
+}
+
+/**
+ * The pending reason of each ask, for a few leaves at a time. The shim may react in between.
+ * Only asks that fit their quotas together ask for nodes.
+ *
+ * @param isWithdrawn  such a demand takes none of that quota
+ */
+export function* causesInSteps(
+  shim: Shim,
+  isWithdrawn?: (demand: Demand) => boolean,
+): Generator<readonly (readonly [string, Cause])[]> {
+  const { host, book } = shim;
+  const asksByLeaf = new Map<string, number>();
+  for (const { asks, submission } of book.partition?.applications.rows() ?? [])
+    addCount(asksByLeaf, submission.queue, asks.size);
+  if (asksByLeaf.size === 0) return;
+  const overQuota = new Set(
+    lookInto(shim.state, host, (view) =>
+      view.partitions.flatMap((each) => outstandingIn(view, each, isWithdrawn).leftOut),
+    )
+      .filter(({ because }) => because.kind === "held")
+      .map(({ applicationID, allocationKey }) => nameOf(applicationID, allocationKey)),
+  );
+  yield [];
+  lookInto(shim.state, host, (view) => checkServices(book, view));
+  yield [];
+  const findTerminating = terminatingPodFinder(book);
+  const causesIn = (view: View, path: string): [string, Cause][] => {
+    const [partition] = view.partitions;
+    const leaf = partition?.queues.get(path);
+    if (partition === undefined || leaf === undefined) return [];
+    const findPlace = heldPlaceFinder(view);
+    return obstaclesIn(view, partition, leaf, { explainsVictims: false }).map((ask) => {
+      const { applicationID, allocationKey, obstacle } = ask;
+      const name = nameOf(applicationID, allocationKey);
+      const wantsNode = isAboutNodes(obstacle) && !overQuota.has(name);
+      const notes = [findPlace(ask), findTerminating(applicationID, obstacle)];
+      if (book.internal.behindServices.get(applicationID)) notes.push(servicesNote);
+      const parts = [renderObstacle(obstacle), explainAnonymousLimit(book, obstacle), ...notes];
+      return [name, { kind: obstacle.kind, sentence: parts.filter(Boolean).join("; "), wantsNode }];
+    });
+  };
+  const paths: string[] = [];
+  const step = (view: View) => paths.splice(0).flatMap((path) => causesIn(view, path));
+  let asks = 0;
+  for (const [path, count] of asksByLeaf) {
+    asks = paths.push(path) === 1 ? count : asks + count;
+    if (asks >= asksPerStep) yield lookInto(shim.state, host, step);
+  }
+  if (paths.length > 0) yield lookInto(shim.state, host, step);
+}
+
+/** The queue file does not show the limit that pods without a user get. */
+function explainAnonymousLimit(book: ClusterBook, obstacle: Obstacle): string | undefined {
+  if (obstacle.kind === "never") return explainAnonymousLimit(book, obstacle.because);
+  if (!("at" in obstacle) || obstacle.at.kind !== "user" || obstacle.at.name !== "nobody") return;
+  const [limit] = book.partition?.queues.get(obstacle.at.path)?.settings.limits ?? [];
+  if (limit?.description !== anonymousLimit) return;
+  return (
+    "pods without a user share the tightest user limit of that queue: set the annotation " +
+    `${fieldKeys.user}, or list "nobody" in its limits`
+  );
+}
+
+/** Whether an earlier reason can be written without undoing a binding or a nomination. */
+export function isStillWaiting(book: ClusterBook, { uid, nominatedNodeName }: WaitingPod): boolean {
+  const pod = book.pods.get(uid);
+  const app = pod && book.applications.get(pod.facts.applicationID);
+  if (pod === undefined || app === undefined || !isWaiting(book, pod)) return false;
+  return (findNominatedNode(book, app, pod) ?? undefined) === nominatedNodeName;
+}
+
+function isWaiting(book: ClusterBook, pod: Pod): boolean {
+  const { nodeName, isGated, isLeaving } = pod.facts;
+  return (
+    nodeName === null &&
+    !isGated &&
+    !isLeaving &&
+    (pod.held.as !== "allocation" || (book.bindings.has(pod) && !isWritingClaims(book, pod)))
+  );
+}
+
+/** A reason that concerns the pod alone. */
+function findOwn(book: ClusterBook, pod: Pod): Cause | undefined {
+  const { facts, refusal } = pod;
+  if (facts.unsupported !== null) return skipped("unsupported", facts.unsupported);
+  if (refusal !== null) return skipped("rejected", refusal);
+  const volumes = book.storage.resolve(facts);
+  if (typeof volumes === "string") return skipped("volume", volumes);
+  const ofDevices = findDeviceDelay(book, pod);
+  if (ofDevices !== undefined) return skipped("device", ofDevices);
+  const delay = findBindingDelay(book, pod, volumes);
+  if (delay !== undefined) return skipped("volume", delay);
+  const ofGrouper = findGrouperWait(book, pod);
+  if (ofGrouper !== null) return skipped("gathering", ofGrouper.reason);
+  const ofNode = findNodeRefusal(book, facts);
+  return ofNode === undefined ? undefined : skipped("refused", ofNode);
+}
+
+/** A reason that keeps the whole application out of the core. */
+function findCommon(book: ClusterBook, app: Application): Cause | undefined {
+  if (book.queuesFault !== null)
+    return skipped("rejected", `the queue configuration is invalid: ${book.queuesFault}`);
+  if (app.submission?.isDraining)
+    return skipped("gathering", "evicted or expired members of its gang are still terminating");
+  if (app.submission?.blocker) return skipped("gathering", app.submission.blocker);
+  if (app.state === "open") return undefined;
+  if (app.state === "refused") return skipped("rejected", app.refusal);
+  const { wait } = planSubmission(book, app);
+  if (wait === undefined) return undefined;
+  const notes = wait.lacksMembers ? explainMissingMembers(book, firstOf(app)) : [];
+  const kind = wait === book.backoffs.get(app) ? "api-refusal" : "gathering";
+  return skipped(kind, [wait.reason, ...notes].join("; "));
+}
+
+/** The core knows nothing of why a pod cannot use a drained node that it selects. */
+function withCordon(book: ClusterBook, { facts }: Pod, cause: Cause): Cause {
+  const name = cause.wantsNode ? findSelectedCordonedNode(book, facts) : undefined;
+  if (name === undefined) return cause;
+  return { ...cause, sentence: `${cause.sentence}; node ${quote(name)} matches, but is cordoned` };
+}
+
+/** Neither admission control nor an autoscaler sees a placeholder that has no pod yet. */
+function withSlotAdvice(
+  { settings, isOffline, canScaleUp }: ClusterBook,
+  slot: PlaceholderSlot,
+  cause: Cause | undefined,
+): Cause | undefined {
+  const ofTaint = cause && explainDeviceTaint(slot, cause.sentence);
+  if (ofTaint) return { ...cause, sentence: `${cause.sentence}; ${ofTaint}` };
+  if (
+    !cause?.wantsNode ||
+    slot.isVirtual ||
+    isOffline ||
+    canScaleUp ||
+    settings.startGate !== "fit"
+  )
+    return cause;
+  const advice = "an autoscaler sees the members that have no pod yet only with --start-gate quota";
+  return { ...cause, sentence: `${cause.sentence}; ${advice}` };
+}
+
+/** The core's reason for a gang need not name the nodes that were ruled out. */
+function withRefusal(book: ClusterBook, pod: Pod, cause: Cause): Cause {
+  if (book.internal.refusals.active.get(pod.facts.namespace).size === 0) return cause;
+  // A driver without devices also waits for the nodes that its executors may not use.
+  const { slots = [] } = pod.application?.submission?.plan ?? {};
+  const sizes = new Set([pod.facts.resources, ...slots.map(({ size }) => size)]);
+  const refusals = [...sizes]
+    .flatMap((resources) => listRefusals(book, { ...pod.facts, resources }))
+    .sort(ascending(({ until }) => -until));
+  const refusal = refusals.find(({ nodeName }) => nodeName === everyNode) ?? refusals[0];
+  if (refusal === undefined || cause.kind === "volume" || cause.kind === "device") return cause;
+  const { text, nodeName, reason, until } = refusal;
+  const hasCrashed = book.internal.refusals.of(scopesOf(book, pod.facts).crash).size > 0;
+  const advice = hasCrashed ? "; if the log of its failed pod shows a bug, delete the job" : "";
+  if (nodeName === everyNode) return skipped("api-refusal", text + advice);
+  if (reason === undefined)
+    return skipped(
+      "api-refusal",
+      `${text} (node ${quote(nodeName)}), and no other node is available`,
+    );
+  if (!cause.wantsNode) return cause;
+  const note = `it stays off node ${quote(nodeName)} until ${renderTime(until)}, after ${reason}`;
+  const streak = refusal.failure?.kind === "streak" ? streakNote : "";
+  return { ...cause, sentence: `${cause.sentence}; ${note}${streak}${advice}` };
+}
+
+function findNominatedNode(
+  book: ClusterBook,
+  app: Application,
+  pod: Pod,
+): string | null | undefined {
+  const binding = book.bindings.get(pod);
+  if (binding !== undefined) return binding.nodeName;
+  const claim = book.partition?.applications.get(app.id)?.asks.get(keyOf(pod))?.claim;
+  if (claim?.kind === "preemption") return claim.nodeID;
+  return isAwaitingVictims(book, pod) ? pod.facts.nominatedNodeName : undefined;
+}
+
+function skipped(kind: WaitingPod["kind"], sentence: string): Cause {
+  return { kind, sentence, wantsNode: false };
+}
+
+function isAboutNodes(obstacle: Obstacle): boolean {
+  if (obstacle.flavors?.some((each) => isAboutNodes(each.obstacle))) return true;
+  switch (obstacle.kind) {
+    case "no-capacity":
+    case "no-node":
+    case "gang-does-not-pack":
+    case "search-exhausted":
+    case "no-domain":
+    case "unknown-level":
+    case "refused":
+    case "kept-for-others":
+      return true;
+    case "window":
+      return obstacle.opensAt === null;
+    case "room-kept":
+      // Not if victims are already being preempted for it.
+      return obstacle.releases === 0;
+    case "account-full":
+    case "kept-for-gang":
+    case "start-gate":
+      // The maximum of the root queue is the cluster's capacity.
+      return obstacle.at.kind === "queue" && obstacle.at.path === "root";
+    case "never":
+      return isAboutNodes(obstacle.because);
+    default:
+      return false;
+  }
+}
+
+function nameOf(applicationID: string, allocationKey: string): string {
+  return `${applicationID} ${allocationKey}`;
+}

@@ -1,0 +1,40 @@
+import type { Release } from "../../../core/contract/response.js";
+import { preemptionCauses } from "../../../watch/preemptions.js";
+import { type ClusterBook, findPod, jobKeyOf } from "../../cache/cluster-book.js";
+import type { Pod } from "../../cache/entries.js";
+import { fieldKeys } from "../../objects/parsing/field-keys.js";
+
+/** The message for an evicted pod: the preemptor, the queue and the rule. */
+export function whyEvicted(book: ClusterBook, { message, preemption }: Release): string {
+  if (preemption === undefined) return message;
+  const { rule, queue, ask } = preemption;
+  const cause = `${preemptionCauses[rule]} (queue ${queue}, rule ${rule})`;
+  if (ask === null) return cause;
+  const pod = findPod(book, ask)?.facts;
+  const preemptor = pod
+    ? `pod "${pod.namespace}/${pod.name}"`
+    : `application "${ask.applicationID}"`;
+  return `preempted by ${preemptor}: ${cause}`;
+}
+
+/**
+ * The end of that message, if the pod's Job asks to count evictions: it must not run twice, or its
+ * JobSet restarts on a failure. From any other Job, a preemption is hidden.
+ */
+export function retryAdvice({ jobs }: ClusterBook, { facts }: Pod): string {
+  const { failsWithOnePod, onPreemption = "Ignore" } = jobs.get(jobKeyOf(facts)) ?? {};
+  if (failsWithOnePod)
+    return "; this fails its Job, which has backoffLimit: 0; to run it again without using a retry, raise that limit or add a podFailurePolicy that ignores DisruptionTarget";
+  if (onPreemption === "Ignore") return "";
+  return `; its Job's podFailurePolicy answers with ${onPreemption}; to use no retry, begin it with a rule that ignores DisruptionTarget`;
+}
+
+/** Advice for a gang that may be preempted in part. A Job counts the peers that then fail. */
+export function disruptionAdvice({ application }: Pod, { preemption }: Release): string {
+  const { gang, hasWholeJob } = application?.submission?.plan ?? {};
+  if (!preemption || gang?.style !== "Hard" || gang.disruption || hasWholeJob) return "";
+  // The annotation would evict a Spark driver for releasing an idle executor. A placeholder has no role.
+  for (const { facts } of application?.members ?? [])
+    if (fieldKeys.sparkRole in facts.labels) return "";
+  return '; if the other pods of its gang fail without it, annotate them with "ganger/disruption: gang"';
+}

@@ -1,0 +1,51 @@
+import type { Millis } from "../../core/base/time.js";
+import type { Member } from "../member.js";
+import type { Exit } from "../member-errors.js";
+
+// What goes into an attempt and comes out of it. Processes of different releases exchange these, so only add to them.
+
+/** A member on an agent, as `run` receives it. */
+export interface AgentMember<Data> extends Member<Data> {
+  /** Appends text to this attempt's log, as it is: end a line with `"\n"`. */
+  readonly log: (text: string) => void;
+}
+
+/** The part of a member that is JSON. */
+export type SentMember = Omit<Member<unknown>, "signal" | "checkpointed">;
+
+/** The order to start an attempt. */
+export interface Start {
+  readonly member: SentMember;
+  /** The scheduler's time. */
+  readonly at: Millis;
+  /** The `MASTER_PORT` of its gang. */
+  readonly port?: number | undefined;
+}
+
+/** How an attempt ended. */
+export interface Outcome {
+  /** JSON text. */
+  readonly result?: string | undefined;
+  /** Why its result was not kept. */
+  readonly dropped?: string | undefined;
+  /** Absent if it succeeded. */
+  readonly error?: string;
+  readonly isRetryable?: boolean;
+  readonly exit?: Exit | undefined;
+}
+
+/** The reply to `log`. */
+export interface LogPage {
+  readonly text: string;
+  /** The next offset. Absent if no file can be read: `text` is then the tail in the database. */
+  readonly next?: number;
+  readonly hasMore?: boolean;
+  /** Whether `text` only marks bytes that are lost. */
+  readonly isGap?: boolean;
+}
+
+/** A destination of one attempt's output. */
+export interface LogWriter {
+  append(text: string): void;
+  end(): unknown;
+}

@@ -1,0 +1,132 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import { resolve } from "node:path";
+import type { Millis } from "../../core/base/time.js";
+import { decodeDuration, isStringArray } from "../../host/option-checks.js";
+import { Warnings } from "../../protocol/warnings.js";
+import { ExitError, NonRetryableError } from "../member-errors.js";
+import { runContexts } from "./agent-members.js";
+import { atMost } from "./at-most.js";
+import type { AgentMember } from "./attempt.js";
+import { environmentOf } from "./environment.js";
+import { preferredPort } from "./ports.js";
+import { ProcessTree, tagVariable } from "./process-tree.js";
+import type { Order, Report } from "./supervision.js";
+
+/** The options of `runProcess`. */
+export interface ProcessOptions {
+  /** The program and its arguments. Default: the job's `data`, with its `cwd` and `env`. */
+  readonly command?: readonly string[];
+  /** Added to the agent's environment. Undefined removes a variable. */
+  readonly env?: Readonly<Record<string, string | undefined>>;
+  readonly cwd?: string;
+  /** The time between SIGTERM and SIGKILL. Default `"10s"`. */
+  readonly killAfter?: string | Millis;
+}
+
+const warnings = new Warnings();
+const tailLength = 1000;
+/** Read now, since an installation replaces the files under a running agent. */
+const supervisorCode = (async () => `import("${dataUrlOf("./supervisor.js")}")`)();
+// A bundle may lack the file, which matters only once it runs a process.
+supervisorCode.catch(() => undefined);
+
+/** A module of this folder, together with those that it imports. */
+function dataUrlOf(name: string): string {
+  const text = readFileSync(new URL(name, import.meta.url), "utf8");
+  const whole = text.replaceAll(/(?<= from ")\.\/[^"]+/g, dataUrlOf);
+  return `data:text/javascript;base64,${Buffer.from(whole).toString("base64")}`;
+}
+
+/**
+ * Runs a member as a process, without a shell, on Linux or macOS. Its output goes to its log.
+ * Settles once the process has exited, and rejects unless it has exited with 0 without being
+ * aborted. A supervisor process stops it, with all its descendants, even if the agent dies or hangs.
+ */
+export async function runProcess(
+  member: AgentMember<unknown>,
+  options: ProcessOptions = {},
+): Promise<void> {
+  const known = { command: true, env: true, cwd: true, killAfter: true } as const;
+  warnings.checkOptions("runProcess", options, known);
+  // Variables such as PATH would let a job replace a command that the agent has chosen.
+  const job = options.command === undefined ? member : undefined;
+  const { command = member.data as readonly string[], cwd = job?.cwd, killAfter = "10s" } = options;
+  if (!isStringArray(command) || !command[0] || command.join().includes("\0"))
+    throw new NonRetryableError('a command must be an array of strings, such as ["echo", "hi"]');
+  const killAfterMs = decodeDuration("killAfter", killAfter, 0);
+  const port =
+    Number(process.env["MASTER_PORT"]) ||
+    ((await runContexts.get(member.signal)?.port()) ?? preferredPort(member.key));
+  const env = {
+    ...process.env,
+    ...(cwd && { PWD: resolve(cwd) }),
+    ...environmentOf(member, port),
+    ...job?.env,
+    ...options.env,
+  };
+  const code = await supervisorCode;
+  member.signal.throwIfAborted();
+  let tail = "";
+  const { exit, error } = await supervise(
+    code,
+    member,
+    { command, env, cwd, killAfterMs },
+    (text) => {
+      tail = (tail + text).slice(-tailLength);
+    },
+  );
+  // A process that saves a checkpoint on SIGTERM and exits with 0 has not finished its work.
+  member.signal.throwIfAborted();
+  if (error !== undefined) throw new Error(error);
+  if (exit === 0) return;
+  const message = [`exit ${exit}`, tail.trim()].filter(Boolean).join(": ");
+  if (typeof exit === "number") throw new ExitError(message, { exitCode: exit });
+  throw new ExitError(message, exit?.startsWith("SIG") ? { signal: exit } : {});
+}
+
+async function supervise(
+  code: string,
+  { signal, log }: AgentMember<unknown>,
+  start: Omit<NonNullable<Order["start"]>, "tag">,
+  onStderr: (text: string) => void,
+): Promise<Report> {
+  const { lease, owner = "" } = runContexts.get(signal) ?? {};
+  const tag = `${owner}/${crypto.randomUUID()}`;
+  // In a session of its own, it outlives a signal to the agent's process group.
+  const supervisor = spawn(process.execPath, ["-", "ganger-supervisor"], {
+    detached: true,
+    env: { ...process.env, NODE_OPTIONS: undefined, [tagVariable]: `${owner}/supervisor` },
+    stdio: ["pipe", "pipe", "pipe", "ipc"],
+  });
+  supervisor.stdin?.on("error", () => undefined).end(code);
+  const send = (order: Order): unknown =>
+    supervisor.send({ ...order, killAt: lease?.killAt }, () => undefined);
+  const [renew, stop] = [(): unknown => send({}), (): unknown => send({ stop: true })];
+  const report: Report = {};
+  supervisor.on("message", (message) => Object.assign(report, message));
+  supervisor.stdout?.setEncoding("utf8").on("data", log);
+  supervisor.stderr?.setEncoding("utf8").on("data", log).on("data", onStderr);
+  const closed = new Promise((resolve) => supervisor.on("close", resolve));
+  const gone = Promise.all([once(supervisor, "exit"), once(supervisor, "disconnect")]);
+  lease?.listeners.add(renew);
+  signal.addEventListener("abort", stop);
+  try {
+    if (supervisor.pid !== undefined) send({ start: { ...start, tag } });
+    await gone;
+  } finally {
+    lease?.listeners.delete(renew);
+    signal.removeEventListener("abort", stop);
+  }
+  const isReported = report.exit !== undefined || report.error !== undefined;
+  if (!isReported) {
+    // The supervisor may have died before it could report the process id.
+    const tree = new ProcessTree(tag);
+    tree.add(report.pid);
+    await tree.kill();
+  }
+  await atMost(2000, closed);
+  for (const pipe of [supervisor.stdout, supervisor.stderr]) pipe?.destroy();
+  return isReported ? report : { error: "the supervisor of its process was killed" };
+}

@@ -1,0 +1,23 @@
+import type { Millis } from "../../core/base/time.js";
+
+/** From `runProcess` to its supervisor. */
+export interface Order {
+  readonly start?: {
+    readonly command: readonly string[];
+    readonly env: NodeJS.ProcessEnv;
+    readonly cwd: string | undefined;
+    readonly killAfterMs: Millis;
+    /** The value of `tagVariable` for its processes. */
+    readonly tag: string;
+  };
+  readonly stop?: true;
+  /** The end of the agent's lease, by `monotonicNow`. */
+  readonly killAt?: Millis | undefined;
+}
+
+/** From a supervisor: the process id, then the exit code or signal, or why it did not start. */
+export interface Report {
+  readonly pid?: number | undefined;
+  readonly exit?: number | string | null;
+  readonly error?: string;
+}

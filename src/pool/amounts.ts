@@ -1,0 +1,58 @@
+import { type Quantity, type Resources, resourcesOf } from "../core/model/resources/resources.js";
+import { checkOption, isRecord } from "../host/option-checks.js";
+import { parseQuantity } from "../protocol/config/quantities.js";
+
+/**
+ * Resource quantities: `{ vcore: 2, memory: "8Gi", gpu: 1 }`. Numbers are cores, bytes or units;
+ * strings may have a suffix, as in queues.yaml, and a fraction: `"1.5Gi"`.
+ */
+export type Amounts = Readonly<Record<string, number | string>>;
+
+/** Converts to integer base units. Throws a RangeError that starts with `name`. */
+export function decodeAmounts(amounts: Amounts | undefined, name: string): Resources {
+  checkOption(
+    amounts !== undefined && isRecord(amounts),
+    name,
+    "an object such as { vcore: 2 }",
+    amounts,
+  );
+  return resourcesOf(
+    Object.entries(amounts).map(([type, written]) => {
+      const quantity =
+        typeof written === "number" ? inUnits(type, written) : parseAmount(type, written);
+      const isValid = Number.isSafeInteger(quantity) && quantity >= 0;
+      checkOption(isValid, `${name}.${type}`, 'a quantity such as 2 or "8Gi"', written);
+      return [type, quantity] as const;
+    }),
+  );
+}
+
+/** The inverse of `decodeAmounts`: vcore is in cores. */
+export function encodeAmounts(resources: Resources): Record<string, number> {
+  const entries = Object.entries(resources);
+  return Object.fromEntries(
+    entries.map(([type, quantity]) => [type, type === "vcore" ? quantity / 1000 : quantity]),
+  );
+}
+
+function inUnits(type: string, written: number): Quantity {
+  if (type !== "vcore") return written;
+  // 0.29 cores are 290 thousandths, and 0.29 * 1000 is a little less.
+  const thousandths = Math.round(written * 1000);
+  return thousandths / 1000 === written ? thousandths : Number.NaN;
+}
+
+/** Parses a quantity with an optional fraction and suffix into base units; NaN if it is invalid. */
+export function parseAmount(type: string, written: string): Quantity {
+  if (typeof written !== "string") return Number.NaN;
+  const [, whole, fraction = "", suffix = ""] =
+    /^\s*(\d{0,20})\.(\d{1,20})(\D*)$/.exec(written) ?? [];
+  const parsed = parseQuantity(type, whole === undefined ? written : `1${suffix}`);
+  if (!parsed.ok) return Number.NaN;
+  if (whole === undefined) return parsed.quantity;
+  const scaled = BigInt(whole + fraction) * BigInt(parsed.quantity);
+  const divisor = 10n ** BigInt(fraction.length);
+  if (scaled % divisor === 0n) return Number(scaled / divisor);
+  // "0.1Gi" is rounded up to a byte, as in Kubernetes. Half a GPU is a mistake.
+  return suffix.includes("i") ? Number(scaled / divisor) + 1 : Number.NaN;
+}

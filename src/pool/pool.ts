@@ -1,0 +1,445 @@
+import { must } from "../core/base/fail.js";
+import type { Millis } from "../core/base/time.js";
+import { isAboutQueues } from "../core/model/idle-settings.js";
+import { findPartition, type Partition } from "../core/model/partition/partition.js";
+import { type Forecaster, forecasterOf } from "../host/forecaster.js";
+import { checkOption, decodeDuration, isRecord } from "../host/option-checks.js";
+import { decodePoolQueues, findOnlyLeaf, hasOtherQueues, withLevels } from "../host/queues.js";
+import { Scheduler } from "../host/scheduler.js";
+import type { QueuesFile } from "../protocol/config/queues-file.js";
+import { explainLive } from "../query/explain.js";
+import type { StartForecast } from "../query/forecast/start-forecast.js";
+import { obstacleFor } from "../query/obstacle-for.js";
+import { renderExplanation } from "../query/render-explanation.js";
+import { renderObstacleAt } from "../query/render-obstacle.js";
+import { AvoidingGangs } from "./avoiding-gangs.js";
+import { Changes } from "./changes.js";
+import { CrashGuard } from "./crash-guard.js";
+import type { Job } from "./job.js";
+import { reviewAvoidance } from "./job-asks.js";
+import type { JobController } from "./job-controller.js";
+import { decodeJobs } from "./job-notes.js";
+import { JobRegistry } from "./job-registry.js";
+import { listAwaited } from "./job-sets.js";
+import {
+  type Assigned,
+  checkJobID,
+  decodeJobSpec,
+  type GroupedJobOptions,
+  type JobOptions,
+  jobOptionNames,
+} from "./job-spec.js";
+import { Launcher } from "./launcher.js";
+import { type AgentChanges, MachineRegistry } from "./machine-registry.js";
+import { type Capacity, capacityOf, decodeMachine, type Machine } from "./machines.js";
+import { migrateJobs } from "./migrate.js";
+import { Outbox } from "./outbox.js";
+import type { PoolSettings } from "./pool-settings.js";
+import { Quarantine } from "./quarantine.js";
+import { planRerun } from "./rerun.js";
+import { Timers } from "./timers.js";
+import { type WithheldDevice, WithheldDevices } from "./withheld-devices.js";
+
+/** Few, because each can be a search for victims, and a leader must renew its lease in between. */
+const maxAttempts = 40;
+/** Separates the sort keys of jobs from one millisecond; exact when added to a timestamp. */
+const sortKeyStep = 1 / 1024;
+
+/** Schedules jobs on a set of machines, and runs their members through your executor. */
+export class Pool<Data = unknown, Result = unknown> {
+  /** The underlying scheduler, for listeners and queries. Only the pool may submit to it. */
+  readonly scheduler: Scheduler;
+  /** @internal For executors to read. */
+  readonly machines: MachineRegistry;
+  /** @internal */
+  readonly forecaster: Forecaster;
+  private readonly timers: Timers;
+  private readonly outbox: Outbox;
+  private readonly crashGuard: CrashGuard;
+  private readonly launcher: Launcher<Data>;
+  private readonly avoidingGangs = new AvoidingGangs();
+  private readonly registry: JobRegistry;
+  private readonly quarantine: Quarantine;
+  private readonly changes: Changes;
+  /** The first write to an asynchronous store. */
+  private opened: Promise<void> | undefined;
+  /** Resolves once the store and the executor are closed. */
+  private disposed: Promise<unknown> | undefined;
+  private disconnect: (() => unknown) | undefined;
+  private drained: Promise<void> | undefined;
+  private isOpening = false;
+  private isClosed = false;
+
+  /** Use `openPool`. */
+  constructor(private readonly settings: PoolSettings<Data>) {
+    const { clock, persistence, executor, callbacks, warn, warnings, gracePeriodMs } = settings;
+    const fail = (error: unknown): void => this.fail(error);
+    const { config, checksum = null } = settings.queues;
+    this.timers = new Timers(clock, fail, (event) => this.outbox.whenIdle(event));
+    this.scheduler = new Scheduler(
+      { ...settings.profile, config, checksum },
+      {
+        ...persistence,
+        // Only listeners and queues come from the caller. Gangs under `modern` are its choice.
+        warn: (message) =>
+          /^(on|ENDLESS_CYCLE): /.test(message) || isAboutQueues(message)
+            ? warn(message)
+            : undefined,
+        clock: this.timers,
+        callbacks,
+        complain: throwUncaught,
+      },
+    );
+    this.scheduler.budget = { maxAttempts, nextTurn: () => this.timers.nextTurn() };
+    this.scheduler.outcomeListeners = [];
+    this.forecaster = forecasterOf(this.scheduler, {
+      state: () => this.scheduler.state,
+      now: () => this.timers.now() + this.scheduler.aheadMs,
+      callbacks: () => callbacks,
+      onError: (error) => warn(`the start forecast failed: ${error}`),
+    });
+    this.outbox = new Outbox(this.scheduler, persistence.store !== undefined, fail);
+    const { timers, outbox } = this;
+    const base = { timers, outbox, warn, warnings, partition: () => this.partition };
+    const shared = { ...base, withheld: new WithheldDevices(base) };
+    this.crashGuard = new CrashGuard(outbox, timers);
+    this.quarantine = new Quarantine(shared, () => this.registry.active.values());
+    if (settings.quarantine === false) this.quarantine.close();
+    this.machines = new MachineRegistry(
+      { ...shared, quarantine: this.quarantine },
+      (name, isPlanned) => this.registry.onMachineRemoved(name, isPlanned),
+    );
+    this.launcher = new Launcher(
+      executor,
+      timers,
+      this.crashGuard,
+      outbox,
+      gracePeriodMs,
+      (machine) => this.machines.isUnreachable(machine),
+    );
+    this.registry = new JobRegistry(
+      {
+        ...shared,
+        canUpdate: settings.profile.profile === "batch",
+        unreachableSince: (machine) => this.machines.unreachableSince(machine),
+        heartbeatTimeoutOf: (machine) => this.machines.heartbeatTimeoutOf(machine),
+        outOfService: () => this.machines.outOfService,
+        launcher: this.launcher,
+        crashGuard: this.crashGuard,
+        quarantine: this.quarantine,
+        avoidingGangs: this.avoidingGangs,
+        outcomeListeners: this.scheduler.outcomeListeners,
+        pendingReason: (id) => this.pendingReason(id),
+        startOf: (id) => this.startOf(id),
+        explain: (id) => this.explain(id),
+      },
+      settings.keepEnded,
+      settings.maxRunTimeMs,
+    );
+    this.changes = new Changes(this.scheduler, outbox, {
+      isClosed: () => this.isClosed,
+      onApplied: () => {
+        for (const controller of this.registry.active.values()) reviewAvoidance(controller);
+      },
+    });
+    this.listen();
+    try {
+      this.recover();
+    } catch (error) {
+      this.dispose();
+      throw error;
+    }
+  }
+
+  /** Use `openPool`. */
+  static async open<Data, Result>(settings: PoolSettings<Data>): Promise<Pool<Data, Result>> {
+    const pool = new Pool<Data, Result>(settings);
+    if (pool.opened === undefined && settings.executor.connect === undefined) return pool;
+    const connected = pool.connect();
+    // `start` may use the pool, so it has to wait until `openPool` has returned.
+    pool.launcher.opening = Promise.allSettled([connected]).then(async () => {
+      await pool.timers.nextTurn();
+      pool.launcher.opening = undefined;
+    });
+    await connected;
+    return pool;
+  }
+
+  /** Active and retained jobs, in submission order. */
+  get jobs(): readonly Job<Data, Result>[] {
+    return [...this.registry.controllers.values()].map(({ job }) => job as Job<Data, Result>);
+  }
+
+  /** The job with this id, if it is active or retained. */
+  job(id: string): Job<Data, Result> | undefined {
+    return this.registry.controllers.get(id)?.job as Job<Data, Result> | undefined;
+  }
+
+  /** Resolves once the job is persisted. Rejects if it is invalid or its queue rejects it. */
+  async submit(options: JobOptions<Data> | GroupedJobOptions<Data>): Promise<Job<Data, Result>> {
+    // While `close` waits for members, a store can still take a job for the next start.
+    if (this.isClosed || this.settings.persistence.store === undefined) this.expectOpen();
+    checkOption(isRecord(options), "a job", "an object such as { each: { vcore: 1 } }", options);
+    const known = options.id === undefined ? undefined : this.job(options.id);
+    const controller = known ? this.registry.active.get(known.id) : this.submitNew(options);
+    await this.outbox.settled();
+    if (controller?.rejection !== undefined) throw controller.rejection;
+    return known ?? (must(controller, "a new job has a controller").job as Job<Data, Result>);
+  }
+
+  /** @internal Submits a copy of a job with the id `as`, if `planRerun` makes one. */
+  async rerun(id: string, as: string): Promise<Job<Data, Result> | undefined> {
+    this.expectOpen();
+    const { controllers } = this.registry;
+    const job = must(controllers.get(id), "the caller has found the job");
+    const spec = !this.job(as) && planRerun(job, controllers, this.assign({ ...job.spec, id: as }));
+    const copy = spec ? this.registry.submit(spec) : controllers.get(as);
+    await this.outbox.settled();
+    if (copy?.rejection !== undefined) throw copy.rejection;
+    return copy?.job as Job<Data, Result> | undefined;
+  }
+
+  /** @internal The jobs on whose success a user's name depends. Throws if that is ambiguous. */
+  awaited(name: string, user: string): Job<Data, Result>[] {
+    const named = [...this.registry.controllers.values()].filter(
+      ({ spec }) => spec.name === name && spec.user === user,
+    );
+    return listAwaited(name, named).map(({ job }) => job as Job<Data, Result>);
+  }
+
+  /** Total and free resources, overall and per machine. */
+  capacity(): Capacity {
+    return capacityOf(this.partition);
+  }
+
+  /** Adds a machine, or changes its capacity, labels or windows. */
+  async setMachine(machine: Machine): Promise<void> {
+    const spec = decodeMachine(machine, this.settings.warnings);
+    await this.change(() => this.machines.set(spec));
+  }
+
+  /** Places no new members on a machine, also after its agent restarts. Running ones continue. */
+  async drainMachine(name: string): Promise<void> {
+    await this.change(() => this.machines.setDrained(name, true));
+  }
+
+  /** Makes a drained machine schedulable again, and ends the quarantine of its devices. */
+  async reopenMachine(name: string): Promise<void> {
+    await this.change(() => this.machines.setDrained(name, false));
+  }
+
+  /**
+   * Removes a machine, even while `close` waits. Its members restart elsewhere without using a
+   * retry. Drain it first if the removal is planned: a job fails after five unplanned losses in a
+   * row, each within ten minutes of its start.
+   */
+  async removeMachine(name: string): Promise<void> {
+    await this.changes.add(() => this.machines.remove(name));
+  }
+
+  /** @internal Adds the machine of an agent, with the drain and windows stored under its name. */
+  async addAgent(machine: Machine, occupied: readonly WithheldDevice[] = []): Promise<void> {
+    const spec = decodeMachine(machine, this.settings.warnings);
+    await this.change(() => this.machines.join(spec, occupied));
+  }
+
+  /** @internal Withholds the devices that are in use outside the pool, before any exit that is reported later. */
+  setOccupied(machine: string, devices: readonly WithheldDevice[]): void {
+    this.outbox.whenIdle(() => this.isClosed || this.machines.setOccupied(machine, devices));
+  }
+
+  /** @internal Takes one scheduler call, so that no member moves from one dead machine to another. */
+  async updateAgents(changes: AgentChanges): Promise<void> {
+    await this.changes.add(() => this.machines.applyAgentChanges(changes));
+  }
+
+  /** Reloads the queues from the text of a queues.yaml, or an object of the same form. */
+  async setQueues(queues: string | QueuesFile | object): Promise<void> {
+    const { warn, topologyLevels } = this.settings;
+    const request = withLevels(decodePoolQueues(queues, warn), topologyLevels);
+    await this.change(() => this.outbox.send([request]));
+  }
+
+  /** Resolves when no job is waiting or running. */
+  async idle(): Promise<void> {
+    const { active } = this.registry;
+    while (active.size > 0) await Promise.all([...active.values()].map(({ job }) => job.ended));
+  }
+
+  /**
+   * Cancels all timers and closes the store. Members that are still running are not stopped; the
+   * next `openPool` on the store recovers them, and the waiting jobs.
+   *
+   * @param options.wait  first place no more members, and wait for the running ones: `true`, or at
+   * most a duration such as `"30s"`. Default false.
+   */
+  async close(options?: { readonly wait?: boolean | string | Millis }): Promise<void> {
+    if (this.isClosed) return void (await this.disposed);
+    // As a signal handler or a promise callback, `close` receives arbitrary arguments.
+    if (isRecord(options)) this.settings.warnings.checkOptions("close", options, { wait: true });
+    const wait = options?.wait ?? false;
+    if (wait !== false) {
+      const timeoutMs = wait === true ? Infinity : decodeDuration("wait", wait, 0);
+      this.drained ??= this.drain();
+      const timeout = new Promise<void>((resolve) => this.timers.after(timeoutMs, resolve));
+      await Promise.race([this.drained, timeout]);
+    }
+    await this.outbox.settled();
+    await this.outbox.alone(() => {
+      if (this.isClosed) return undefined;
+      this.outbox.batch(() => this.crashGuard.clearAll());
+      this.dispose();
+    });
+    await this.disposed;
+  }
+
+  private async connect(): Promise<void> {
+    this.isOpening = true;
+    try {
+      await this.opened;
+      this.disconnect = await this.settings.executor.connect?.(this);
+      await this.outbox.settled();
+      this.isOpening = false;
+    } catch (error) {
+      this.dispose();
+      await this.disposed?.catch(() => undefined);
+      throw error;
+    }
+  }
+
+  private async drain(): Promise<void> {
+    await this.changes.last;
+    await this.outbox.alone(() => {
+      if (this.isClosed) return undefined;
+      this.machines.close();
+    });
+    await this.outbox.settled();
+    await this.launcher.idle();
+  }
+
+  private listen(): void {
+    const signal = this.settings.persistence.store?.signal;
+    signal?.addEventListener("abort", () => this.outbox.abort(signal.reason));
+    this.scheduler.on("response", ({ effects, more }) => {
+      // The response of a write that was in progress is left to the next start.
+      if (this.isClosed) return this.scheduler.stop();
+      const isRedelivery = !this.scheduler.hasCommitted;
+      this.launcher.countCall();
+      try {
+        this.outbox.batch(() => {
+          if (!isRedelivery) this.outbox.confirm();
+          for (const effect of effects) this.registry.handle(effect, isRedelivery);
+          if (!more) this.quarantine.review();
+        });
+        if (!more) this.avoidingGangs.breakDeadlock(this.partition);
+      } catch (error) {
+        this.fail(error);
+      }
+    });
+  }
+
+  /** Recovers the stored jobs and applies the current queues and machines, in one call. */
+  private recover(): void {
+    const { outbox } = this;
+    const { state, notes } = this.scheduler;
+    const { machines, queues, keepsQueues, warn } = this.settings;
+    const jobs = decodeJobs(notes);
+    // The stored jobs can rule out a valid file, and only an open pool can end them.
+    const keepQueues = (reason: string): void =>
+      warn(`the new queues were rejected, and the stored ones stay: ${reason}`);
+    const isCurrent = queues.checksum !== null && queues.checksum === state.checksum;
+    const isKept = isCurrent || (keepsQueues && hasOtherQueues(state, queues));
+    this.opened = this.changes.apply(() => {
+      migrateJobs(jobs, state, outbox);
+      if (!isKept) outbox.send([queues]);
+      this.machines.recover(notes);
+      this.registry.recover(jobs, Math.max(state.now, this.timers.now()));
+      if (machines !== undefined) this.machines.replaceAll(machines);
+    }, keepQueues);
+    if (this.opened === undefined) outbox.whenIdle(() => this.scheduler.tick());
+  }
+
+  private fail(error: unknown): void {
+    if (this.isClosed) return;
+    try {
+      this.dispose();
+      this.disposed = this.disposed?.catch(() => undefined);
+    } finally {
+      // While it is opening, `openPool` rejects instead.
+      if (!this.isOpening) this.settings.fail(error);
+    }
+  }
+
+  private dispose(): void {
+    this.isClosed = true;
+    this.timers.close();
+    this.forecaster.clear();
+    this.launcher.close();
+    this.registry.close();
+    const disconnected = this.disconnect?.();
+    this.disconnect = undefined;
+    this.scheduler.stop();
+    this.disposed = Promise.all([this.scheduler.pendingWrite, disconnected]);
+  }
+
+  private get partition(): Partition | undefined {
+    return findPartition(this.scheduler.state, undefined);
+  }
+
+  private pendingReason(applicationID: string): string | undefined {
+    const obstacle = obstacleFor(this.scheduler.state, { applicationID }, this.settings.callbacks);
+    return obstacle && renderObstacleAt(obstacle, undefined, this.scheduler.aheadMs);
+  }
+
+  /** By the clock, like all other times of a status. */
+  private startOf(applicationID: string): StartForecast | undefined {
+    const start = this.isClosed ? undefined : this.forecaster.startOf({ applicationID });
+    if (start?.likelyAt == null) return start;
+    const [{ aheadMs }, [fromAt, toAt]] = [this.scheduler, start.range];
+    return { likelyAt: start.likelyAt - aheadMs, range: [fromAt - aheadMs, toAt - aheadMs] };
+  }
+
+  private explain(applicationID: string): string | undefined {
+    const found = explainLive(this.scheduler.state, { applicationID }, this.settings.callbacks);
+    return found && renderExplanation(found);
+  }
+
+  private submitNew(options: JobOptions<Data> | GroupedJobOptions<Data>): JobController {
+    this.settings.warnings.checkOptions("submit", options, jobOptionNames);
+    return this.registry.submit(
+      decodeJobSpec(this.assign(options), options, this.settings.warnings),
+    );
+  }
+
+  private assign(options: Pick<JobOptions<Data>, "id" | "queue">): Assigned {
+    const { latest, controllers } = this.registry;
+    let number = Math.max(latest?.number ?? 0, this.scheduler.state.sequence);
+    let id: string;
+    do {
+      number += 1;
+      id = options.id ?? `job-${String(number).padStart(10, "0")}`;
+    } while (controllers.has(id));
+    checkJobID(id);
+    const queue = options.queue ?? findOnlyLeaf(this.partition) ?? "";
+    const submittedAt = this.timers.now();
+    const previousKey = latest?.sortKey ?? latest?.submittedAt ?? -Infinity;
+    const sortKey = Math.max(submittedAt, previousKey + sortKeyStep);
+    return { id, number, queue, submittedAt, sortKey };
+  }
+
+  private change(fill: () => void): Promise<void> {
+    this.expectOpen();
+    return this.changes.add(fill);
+  }
+
+  private expectOpen(): void {
+    if (this.isClosed || this.drained !== undefined) throw new Error("this pool was closed");
+  }
+}
+
+/** Throws outside any caller, which ends the process unless it handles uncaught exceptions. */
+export function throwUncaught(error: unknown): void {
+  queueMicrotask(() => {
+    throw error;
+  });
+}

@@ -1,0 +1,134 @@
+import uPlot from "uplot";
+import type { PageData } from "../../page/page-data.js";
+import { percentile } from "../../waiting.js";
+import { hueName } from "../colours.js";
+import { choice, make } from "../dom.js";
+import { renderCount, renderPercent, renderTime } from "../format.js";
+import { plainTable } from "../tables/plain-table.js";
+import type { Theme } from "../theme.js";
+import { axisStyle, fitLabels } from "../time/time-axis.js";
+import { byQueue, bySize, bySource, startedWithin, type WaitClass } from "./wait-classes.js";
+
+const points = 240;
+const height = 260;
+const second = 1000;
+const marks = [1, 10, 60, 600, 3600, 21_600, 86_400, 604_800, 6_048_000].map((s) => s * second);
+/** One for each curve. Further classes are only in the table. */
+const dashes: readonly number[][] = [[], [10, 4], [3, 3], [14, 4, 3, 4], [6, 6], [1, 5], [20, 5]];
+
+/** Draws the cumulative distribution of waits, against the recorded ones, by size or by queue. */
+export function fillWaits(host: HTMLElement, data: PageData, theme: Theme): void {
+  const box = make("div");
+  const sources = bySource(data);
+  const options = [...(sources.length > 0 ? ["source"] : []), "size", "queue"];
+  const show = (chosen: string | undefined) => {
+    box.replaceChildren();
+    if (chosen === "queue") drawWaits(box, byQueue(data), theme);
+    else drawWaits(box, chosen === "size" ? bySize(data) : sources, theme);
+  };
+  const grouping = choice("Jobs by", options, show);
+  host.append(
+    make("p", { class: "hint" }, "The share of jobs that started within a given wait."),
+    make("div", { class: "controls" }, grouping),
+    box,
+  );
+  show(options[0]);
+}
+
+function drawWaits(box: HTMLElement, classes: readonly WaitClass[], theme: Theme): void {
+  const longest = classes.reduce(
+    (maximum, each) => Math.max(maximum, percentile(each.waits, 100)),
+    60 * second,
+  );
+  const end = Math.log10(longest / second);
+  const at = Float64Array.from({ length: points }, (_, i) => (end * i) / (points - 1));
+  const drawn = classes.slice(0, dashes.length);
+  const parts = drawn.map((each) =>
+    at.map((x) => 100 * startedWithin(each, Math.round(10 ** x * second))),
+  );
+  const plot = make("div", {
+    class: "chart",
+    role: "img",
+    "aria-label": "Cumulative distribution of waits; the table has the figures",
+  });
+  box.append(plot, tableOf(classes));
+  const chart = new uPlot(optionsOf(drawn, end, theme, plot.clientWidth), [at, ...parts], plot);
+  const resize = new ResizeObserver(() => {
+    if (!plot.isConnected) resize.disconnect();
+    else chart.setSize({ width: plot.clientWidth, height });
+  });
+  resize.observe(plot);
+  theme.onChange(() => chart.redraw(false, true));
+}
+
+function optionsOf(
+  classes: readonly WaitClass[],
+  end: number,
+  theme: Theme,
+  width: number,
+): uPlot.Options {
+  const shown = marks.map((ms) => Math.log10(ms / second)).filter((x) => x <= end);
+  return {
+    width: Math.max(width, 100),
+    height,
+    padding: [8, 16, 0, 0],
+    legend: { show: false },
+    scales: {
+      x: { time: false, min: 0, max: end, auto: false },
+      y: { min: 0, max: 101, auto: false },
+    },
+    cursor: { drag: { x: false, y: false }, points: { show: false } },
+    axes: [
+      {
+        ...axisStyle(theme),
+        splits: () => shown,
+        values: (_, splits) => splits.map((x) => renderTime(Math.round(10 ** x) * second)),
+        size: 30,
+      },
+      {
+        ...axisStyle(theme),
+        size: fitLabels,
+        values: (_, splits) => splits.map((part) => `${part} %`),
+      },
+    ],
+    series: [
+      {},
+      ...classes.map((_, i) => ({
+        stroke: () => theme.colour(hueName(i)),
+        width: 2.5,
+        dash: dashes[i] ?? [],
+        points: { show: false },
+      })),
+    ],
+  };
+}
+
+function tableOf(classes: readonly WaitClass[]): HTMLElement {
+  const titles = ["", "median", "p95", "longest", "jobs", "started"];
+  const rows = classes.map(({ name, jobs, waits }, i) => {
+    const line = make("i", { class: "swatch sample", "aria-hidden": "true" });
+    if (i < dashes.length) line.append(sampleOf(i));
+    return [
+      make("span", {}, line, name),
+      ...[50, 95, 100].map((rank) =>
+        waits.length === 0 ? "–" : renderTime(percentile(waits, rank)),
+      ),
+      renderCount(jobs),
+      renderPercent(waits.length / jobs),
+    ];
+  });
+  return plainTable(titles, rows);
+}
+
+/** A swatch with the line's colour and dash pattern. */
+function sampleOf(rank: number): SVGElement {
+  const name = "http://www.w3.org/2000/svg";
+  const picture = document.createElementNS(name, "svg");
+  picture.setAttribute("viewBox", "0 0 36 6");
+  const line = document.createElementNS(name, "path");
+  line.setAttribute("d", "M0 3H36");
+  line.setAttribute("stroke-dasharray", (dashes[rank] ?? []).join(" "));
+  line.style.stroke = `var(${hueName(rank)})`;
+  picture.append(line);
+  return picture;
+}

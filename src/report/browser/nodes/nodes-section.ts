@@ -1,0 +1,99 @@
+import type { PageData } from "../../page/page-data.js";
+import { hueName, hues, paintByRank } from "../colours.js";
+import { choice, make } from "../dom.js";
+import { renderCount, renderQueue } from "../format.js";
+import type { Selection } from "../selection.js";
+import type { ChartContext } from "../time/time-chart.js";
+import { markOf, marks, shapes } from "./marks.js";
+import type { NodeBars } from "./node-bars.js";
+import { NodeChart } from "./node-chart.js";
+import { Picture } from "./picture.js";
+
+/** Draws the node timeline with its legends. */
+export function fillNodes(
+  host: HTMLElement,
+  data: PageData,
+  bars: NodeBars,
+  queues: { readonly order: readonly number[]; readonly ranks: Uint32Array },
+  charts: ChartContext,
+  selection: Selection,
+): void {
+  const { head, columns } = data;
+  const byQueue = paintByRank(
+    (job) => queues.ranks[columns.jobQueue[job] ?? 0] ?? 0,
+    head.jobs.length,
+  );
+  const byJob = paintByRank((job) => job % hues, head.jobs.length);
+  const legend = queueLegend(data, queues.order);
+  // With a single queue, colour by job.
+  const modes = queues.order.length > 1 ? ["queue", "job"] : ["job", "queue"];
+  legend.hidden = modes[0] === "job";
+  const picture = new Picture(bars, charts.theme, legend.hidden ? byJob : byQueue);
+  const chart = make("div");
+  const colours = choice("Colour by", modes, (chosen) => {
+    picture.recolour(chosen === "job" ? byJob : byQueue);
+    legend.hidden = chosen === "job";
+    nodes.redraw();
+  });
+  host.append(
+    make(
+      "p",
+      { class: "hint" },
+      "Each bar is a job on a node; click it to find the job. Drag to move, pinch or Ctrl+scroll ",
+      "to zoom, or use the arrow keys, + and −.",
+    ),
+    make("div", { class: "controls" }, legend, colours),
+    chart,
+    markLegend(bars),
+  );
+  const nodes = new NodeChart(chart, data, bars, picture, charts, selection);
+  if (head.left > 0) {
+    const text = `Too many to draw: the last ${renderCount(head.left)} bars are left out.`;
+    host.append(make("p", { class: "hint" }, text));
+  }
+}
+
+function queueLegend({ head }: PageData, order: readonly number[]): HTMLElement {
+  const shown = order.slice(0, hues);
+  const names = shown.map((queue) => renderQueue(head.queues[queue]?.path ?? ""));
+  if (order.length > hues) names.push(`${order.length - hues} more`);
+  return make("ul", { class: "legend" }, ...names.map((name, rank) => chip(hueName(rank), name)));
+}
+
+function chip(hue: string, name: string): HTMLElement {
+  const swatch = make("i", { class: "swatch", "aria-hidden": "true" });
+  swatch.style.background = `var(${hue})`;
+  return make("li", {}, swatch, name);
+}
+
+/** The legend of the marks that occur in this run. */
+export function markLegend({ kind, away }: NodeBars): HTMLElement {
+  const held = make("i", { class: "swatch striped", "aria-hidden": "true" });
+  const gone = make("i", { class: "swatch away", "aria-hidden": "true" });
+  const present = new Set([...new Set(kind)].map(markOf));
+  const shown = marks.filter(([mark]) => present.has(mark));
+  const items = shown.map(([mark, meaning]) => {
+    const isOpen = mark === "evicted" || mark === "dropped";
+    return make("li", {}, symbol(shapes[mark], isOpen), meaning);
+  });
+  return make(
+    "ul",
+    { class: "legend marks" },
+    make("li", {}, held, "allocated but idle"),
+    ...(away.size === 0 ? [] : [make("li", {}, gone, "node absent")]),
+    ...items,
+  );
+}
+
+const svg = "http://www.w3.org/2000/svg";
+
+function symbol(shape: string, isOpen: boolean): SVGElement {
+  const picture = document.createElementNS(svg, "svg");
+  picture.setAttribute("viewBox", "-1.2 -1.2 2.4 2.4");
+  picture.setAttribute("class", isOpen ? "mark open" : "mark");
+  picture.setAttribute("aria-hidden", "true");
+  const path = document.createElementNS(svg, "path");
+  path.setAttribute("d", shape);
+  picture.append(path);
+  return picture;
+}

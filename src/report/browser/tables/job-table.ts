@@ -1,0 +1,115 @@
+import { outcomes, type PageData } from "../../page/page-data.js";
+import { describeWait } from "../charts/wait-causes.js";
+import {
+  renderCount,
+  renderInstant,
+  renderPlural,
+  renderQuantity,
+  renderQueue,
+  renderTime,
+} from "../format.js";
+import { barsOfJob, type NodeBars, nodeOf } from "../nodes/node-bars.js";
+import type { Selection } from "../selection.js";
+import { renderHostlist } from "./hostlist.js";
+import { type Column, Table } from "./table.js";
+
+/** Draws the job table. The name of a job that has bars links to them. */
+export function fillJobTable(
+  host: HTMLElement,
+  data: PageData,
+  bars: NodeBars,
+  selection: Selection,
+): void {
+  const { jobs } = data.head;
+  const table = new Table(host, {
+    noun: "job",
+    rows: jobs.length,
+    columns: columnsOf(data, bars),
+    filterFor: jobFilter(data),
+    actionOf: (job) =>
+      bars.firstOfJob[job] === -1 ? undefined : () => selection.pick(job, "chart"),
+  });
+  selection.onChange((where) => {
+    if (where === "table" && selection.job !== undefined) table.reveal(selection.job);
+  });
+}
+
+function columnsOf({ head, columns }: PageData, bars: NodeBars): Column[] {
+  const of = (column: Float64Array) => (job: number) => column[job] ?? 0;
+  const queue = (job: number) => renderQueue(head.queues[of(columns.jobQueue)(job)]?.path ?? "");
+  const user = (job: number) => head.users[of(columns.jobUser)(job)] ?? "";
+  const outcomeText = (job: number) => {
+    const reason = head.reasons[of(columns.jobReason)(job)];
+    const outcome = outcomes[of(columns.jobOutcome)(job)] ?? "";
+    return reason === undefined ? outcome : `${outcome}: ${reason}`;
+  };
+  const name = (job: number) => head.jobs[job] ?? "";
+  const { resource, total, lost, gangs } = head.summary;
+  // Columns that say little about this run make way, so that the table fits a laptop's screen.
+  const isInterrupted = lost.members > 0;
+  const recorded =
+    total.calibration && figure("recorded wait", columns.jobRecordedWait, renderTime);
+  const showsAttempts = gangs.submittedAgain > 0 && !isInterrupted;
+  const isAllDone = columns.jobOutcome.every((outcome) => outcomes[outcome] === "done");
+  const why = (job: number) => describeWait(columns, job);
+  const instant = (at: number): string => renderInstant(head.beginsAt, at);
+  const starts = columns.jobWait.map((wait, job) =>
+    wait < 0 ? -1 : of(columns.jobSubmitted)(job) + wait,
+  );
+  const nodes = (job: number): string[] => {
+    const members = barsOfJob(bars, job).filter((bar) => (bars.kind[bar] ?? 0) % 2 === 0);
+    return [...new Set(members.map((bar) => head.nodes[nodeOf(bars, bar)] ?? ""))];
+  };
+  // The most useful columns come first, because a phone shows only a few.
+  return [
+    label("job", name),
+    figure("wait", columns.jobWait, renderTime),
+    recorded,
+    label("why it waited", why),
+    figure("submitted", columns.jobSubmitted, instant),
+    figure("started", starts, instant),
+    {
+      ...label("nodes", (job) => renderHostlist(nodes(job)) || "–"),
+      summary: (job: number) => renderPlural(nodes(job).length, "node"),
+    },
+    isInterrupted
+      ? figure("delay", columns.jobDelay, renderTime)
+      : figure("turnaround", columns.jobLasts, renderTime),
+    label("queue", queue),
+    label("user", user),
+    figure("members", columns.jobMembers, renderCount),
+    figure(resource.replace(/^.*\//, ""), columns.jobAmount, (amount) =>
+      renderQuantity(head, amount),
+    ),
+    showsAttempts && figure("attempts", columns.jobAttempts, renderCount),
+    isInterrupted && figure("interrupted", columns.jobBroken, renderCount),
+    !isAllDone && label("outcome", outcomeText),
+  ].flatMap((column) => column || []);
+}
+
+function label(title: string, text: (job: number) => string): Column {
+  return { title, text, key: text };
+}
+
+/** A numeric column, in which a negative value means none. */
+function figure(title: string, values: Float64Array, render: (value: number) => string): Column {
+  const key = (job: number): number => values[job] ?? 0;
+  const text = (job: number): string => (key(job) < 0 ? "–" : render(key(job)));
+  return { title, isNumber: true, key, text };
+}
+
+/** Searches the names of jobs, queues and users. */
+function jobFilter({ head, columns }: PageData): (words: string) => (job: number) => boolean {
+  let names: readonly string[] | undefined;
+  return (words) => {
+    names ??= head.jobs.map((name) => name.toLowerCase());
+    const known = names;
+    const has = (text: string) => text.toLowerCase().includes(words);
+    const queues = head.queues.map(({ path }) => has(path));
+    const users = head.users.map(has);
+    return (job) =>
+      known[job]?.includes(words) === true ||
+      queues[columns.jobQueue[job] ?? 0] === true ||
+      users[columns.jobUser[job] ?? 0] === true;
+  };
+}

@@ -1,0 +1,170 @@
+import { refuseLabels } from "../../constraints/node-rules.js";
+import { constraintTagIn, readPod } from "../../constraints/tags.js";
+import { labelsBy } from "../../constraints/topology-counts.js";
+import { must } from "../../core/base/fail.js";
+import { groupBy } from "../../core/base/group-by.js";
+import { optional } from "../../core/base/optional.js";
+import { flavorOfNode } from "../../core/model/partition/flavor.js";
+import {
+  amountOf,
+  type Resources,
+  renderResources,
+  typesOf,
+} from "../../core/model/resources/resources.js";
+import { renderAmount } from "../../query/render-amount.js";
+import { DomainNumbering } from "../domains.js";
+import { flavorsOf } from "../flavors.js";
+import { once } from "../logs/job-log.js";
+import { gpuModelOf, hasGpus, isPartitionAttribute, partitionsOf } from "../logs/partitions.js";
+import { plural } from "../row-account.js";
+import type { MemberPlan, NodePlan, Workload } from "../workload.js";
+
+/** A node to add. Its resources and attributes override those of its model. */
+export interface NewNode extends Partial<NodePlan> {
+  /** Default: the largest node of the Slurm partitions that it names, without GPUs for `gpu=0`. */
+  readonly model?: NodePlan;
+}
+
+/**
+ * Adds nodes that are modelled on existing ones.
+ *
+ * @param added  a number stands for copies of the largest node
+ */
+export function addNodes(workload: Workload, added: number | readonly NewNode[]): Workload {
+  const candidates = largestFirst(workload, workload.nodes);
+  const largest = largestNodeOf(workload);
+  const plans: readonly NewNode[] =
+    typeof added === "number" ? Array.from({ length: added }, () => ({})) : added;
+  const numbering = new DomainNumbering();
+  let [sizes, first]: [Record<string, number>, number] = [{}, 0];
+  const nodes = plans.map(({ capacity = {}, attributes = {}, model: named }, i): NodePlan => {
+    const partitions = Object.keys(attributes).filter(isPartitionAttribute);
+    const isMember = (node: NodePlan): boolean => partitions.every((key) => node.attributes?.[key]);
+    const isCpuType = hasGpus(capacity) && !hasGpus(withoutZeros(capacity));
+    const model =
+      named ??
+      candidates.find((node) => isMember(node) && !(isCpuType && hasGpus(node.capacity))) ??
+      candidates.find(isMember) ??
+      largest;
+    if (i === 0 || named !== plans[i - 1]?.model)
+      [sizes, first] = [domainSizesOf(named ?? largest, workload), i];
+    const inherited = Object.entries(model.attributes ?? {}).filter(
+      ([key]) => partitions.length === 0 || !isPartitionAttribute(key),
+    );
+    const domains = Object.entries(numbering.next(sizes, i - first)).map(([level, name]) => [
+      level,
+      `new-${attributes[level] ?? name}`,
+    ]);
+    const id = `${model.id}-new-${i + 1}`;
+    // Pod anti-affinity must see each copy as a different host.
+    const labels = [
+      ...inherited,
+      ...Object.entries(attributes),
+      ...domains,
+      ["kubernetes.io/hostname", id],
+    ];
+    return {
+      id,
+      capacity: withoutZeros({ ...model.capacity, ...capacity }),
+      attributes: Object.fromEntries(labels),
+    };
+  });
+  return { ...workload, nodes: [...workload.nodes, ...nodes] };
+}
+
+function withoutZeros(capacity: Resources): Resources {
+  return Object.fromEntries(Object.entries(capacity).filter(([, amount]) => amount > 0));
+}
+
+/** The node with the most of the workload's resource; among equals, the first. */
+export function largestNodeOf(workload: Workload): NodePlan {
+  return must(largestFirst(workload, workload.nodes)[0], "a workload has nodes");
+}
+
+/**
+ * Returns a function that finds the node whose copies suit a task group best: among those that it
+ * may use, the one that holds most of its members. A group without GPUs prefers nodes without any.
+ */
+export function nodeFinder(workload: Workload): (group: MemberPlan) => NodePlan | undefined {
+  const nodes = largestFirst(workload, workload.nodes);
+  const settings = flavorsOf(workload);
+  const known = new Map<string, NodePlan[]>();
+  return ({ size, tags = {}, flavors }) => {
+    const text = constraintTagIn(tags);
+    const kinds = once(known, `${flavors} ${text}`, () => {
+      const constraints = readPod(text).constraints ?? {};
+      const allowed = nodes.filter(
+        ({ id, attributes = {} }) =>
+          !refuseLabels(constraints, { id, labels: labelsBy(id, attributes) }) &&
+          (flavors?.includes(flavorOfNode(settings, attributes)) ?? true),
+      );
+      const byCapacity = groupBy(allowed, ({ capacity }) => renderResources(capacity));
+      return [...byCapacity.values()].flatMap((same) => same.slice(0, 1));
+    });
+    const holds = ({ capacity }: NodePlan): number =>
+      Math.min(...typesOf(size).map((type) => amountOf(capacity, type) / amountOf(size, type)));
+    const wastes = ({ capacity }: NodePlan): number => Number(hasGpus(capacity) && !hasGpus(size));
+    return kinds
+      .filter((node) => holds(node) >= 1)
+      .sort((a, b) => wastes(a) - wastes(b) || holds(b) - holds(a))[0];
+  };
+}
+
+/** The size of a node's domain at each level, except for domains that span the whole cluster. */
+function domainSizesOf(model: NodePlan, { config, nodes }: Workload): Record<string, number> {
+  const sizes: [string, number][] = [];
+  let domain = nodes;
+  for (const level of config.partitions[0]?.topologyLevels ?? []) {
+    const name = model.attributes?.[level];
+    domain = domain.filter(({ attributes }) => attributes?.[level] === name);
+    if (name !== undefined && domain.length < nodes.length) sizes.push([level, domain.length]);
+  }
+  return Object.fromEntries(sizes);
+}
+
+/** Removes the `count` largest nodes; among equals, those listed last. */
+export function removeNodes(workload: Workload, count: number): Workload {
+  const removed = new Set(largestFirst(workload, [...workload.nodes].reverse()).slice(0, count));
+  return replaceNodes(
+    workload,
+    workload.nodes.filter((node) => !removed.has(node)),
+  );
+}
+
+/** Replaces the cluster, and drops the failures of nodes that are no longer in it. */
+export function replaceNodes(workload: Workload, nodes: readonly NodePlan[]): Workload {
+  const ids = new Set(nodes.map(({ id }) => id));
+  const faults = workload.faults?.filter(({ nodeID }) => ids.has(nodeID));
+  return { ...workload, nodes, ...optional("faults", faults) };
+}
+
+/** Describes the nodes by which two clusters differ, such as `adds 2 nodes of 8 gpu`. */
+export function describeResize(before: Workload, after: Workload): string | undefined {
+  const changes = new Map<string, number>();
+  for (const [{ nodes }, sign] of [
+    [before, -1],
+    [after, 1],
+  ] as const) {
+    for (const kind of nodes.map(describeNode)) changes.set(kind, (changes.get(kind) ?? 0) + sign);
+  }
+  const parts = [...changes]
+    .filter(([, count]) => count !== 0)
+    .map(
+      ([kind, count]) =>
+        `${count > 0 ? "adds" : "removes"} ${plural(Math.abs(count), "node")} ${kind}`,
+    );
+  return parts.join("; ") || undefined;
+}
+
+function describeNode(node: NodePlan): string {
+  const amounts = Object.keys(node.capacity)
+    .sort()
+    .map((type) => `${renderAmount(type, amountOf(node.capacity, type))} ${type}`);
+  const partitions = partitionsOf(node).sort().join(" and ");
+  const model = gpuModelOf(node);
+  return `of ${amounts.join(", ")}${model ? ` (${model})` : ""}${partitions && ` in partition ${partitions}`}`;
+}
+
+function largestFirst({ resource }: Workload, nodes: readonly NodePlan[]): NodePlan[] {
+  return [...nodes].sort((a, b) => amountOf(b.capacity, resource) - amountOf(a.capacity, resource));
+}

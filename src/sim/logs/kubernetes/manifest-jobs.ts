@@ -1,0 +1,239 @@
+import { optional } from "../../../core/base/optional.js";
+import type { Millis } from "../../../core/base/time.js";
+import type { AddApplication } from "../../../core/contract/input.js";
+import type { SchedulerConfig } from "../../../core/model/config.js";
+import type { Change } from "../../../kubernetes/cache/change.js";
+import type { ClusterBook } from "../../../kubernetes/cache/cluster-book.js";
+import { type Application, firstOf } from "../../../kubernetes/cache/entries.js";
+import { grantedPriorityOf } from "../../../kubernetes/cache/trust.js";
+import { priorityClassKey } from "../../../kubernetes/exports/local-queues.js";
+import { OfflineCluster } from "../../../kubernetes/exports/offline-cluster.js";
+import type { KubernetesObject } from "../../../kubernetes/exports/read-objects.js";
+import { isWork } from "../../../kubernetes/exports/workloads/controllers.js";
+import { replicatedJobKey } from "../../../kubernetes/exports/workloads/job-set.js";
+import { kueueQueueKey } from "../../../kubernetes/exports/workloads/pod-groups.js";
+import { findController } from "../../../kubernetes/objects/parsing/object-meta.js";
+import type { Report } from "../../../kubernetes/objects/parsing/read-amounts.js";
+import type { PodFacts } from "../../../kubernetes/objects/pods/read-pod.js";
+import { runsWholeJob } from "../../../kubernetes/reconcile/gangs/whole-jobs.js";
+import { planSubmission } from "../../../kubernetes/reconcile/submission.js";
+import { plural, type RowTally } from "../../row-account.js";
+import { longest } from "../../scenario/scalars.js";
+import type { Job } from "../../workload.js";
+import type { LogFault } from "../input-error.js";
+import { UniqueNames } from "../job-log.js";
+import { ManifestHistory } from "./manifest-history.js";
+import { type ApplicationRun, runsOf } from "./manifest-runs.js";
+import { type Times, timesOf, together } from "./manifest-times.js";
+import { partsOf } from "./manifest-trees.js";
+
+const storageKinds = /^(PersistentVolume(Claim)?|StorageClass)$/;
+
+/** The pods to create, and the times of each by UID. */
+interface Pods {
+  readonly changes: readonly Change[];
+  readonly timesByPod: ReadonlyMap<string, Times>;
+  /** The Kueue queue and priority class that the workload of each pod names. */
+  readonly kueueTags: ReadonlyMap<string, Readonly<Record<string, string>>>;
+}
+
+/**
+ * The applications that the Kubernetes shim would submit for these objects, with calendar
+ * times. Without a recorded run time or `runTime`, a pod runs until its deadline.
+ */
+export function jobsIn(
+  objects: readonly KubernetesObject[],
+  config: SchedulerConfig,
+  runTime: Millis | undefined,
+  warn: Report,
+  tally: RowTally,
+): readonly Job[] | LogFault {
+  // Volumes are not simulated. Without these objects, every claim is assumed to bind.
+  const others = objects.filter((object) => !isWork(object) && !storageKinds.test(object.kind));
+  const cluster = new OfflineCluster(config, others, undefined);
+  const pods = podsOf(cluster, objects.filter(isWork), runTime, warn, tally);
+  if ("message" in pods) return pods;
+  const { changes, timesByPod, kueueTags } = pods;
+  const submitted = new Map<string, AddApplication>();
+  for (const request of cluster.ask(changes)) {
+    if (request.kind === "addApplication") submitted.set(request.applicationID, request);
+  }
+  const timesByApp = new Map<Application, Times>();
+  for (const [uid, times] of timesByPod) {
+    const app = cluster.shim.book.pods.get(uid)?.application;
+    if (app) timesByApp.set(app, together(times, timesByApp.get(app)));
+  }
+  if (timesByApp.size === 0 && tally.account(0).read === 0)
+    return { message: "it contains no pods or pod templates" };
+
+  const jobs: Job[] = [];
+  for (const [app, times] of timesByApp) {
+    const { id } = app;
+    const isRecorded = times.recordedWaitMs !== undefined;
+    const request =
+      submitted.get(id) ?? (isRecorded ? submitAsStarted(cluster, app, warn) : undefined);
+    if (request === undefined) return { message: `${id} never starts: ${reasonOf(cluster, app)}` };
+    if (hasNestedTopology(request))
+      warn(`${id}: topology requests that span several subgroups are not simulated.`);
+    const gang = request.gang !== undefined || !submitted.has(id);
+    const tagged = { ...request, tags: { ...request.tags, ...kueueTags.get(firstOf(app).uid) } };
+    for (const part of partsOf(cluster.shim.book, app, warn)) {
+      const runs = runsOf(part, gang, timesByPod);
+      for (const [at, run] of runs.entries()) {
+        jobs.push({
+          ...jobOf(cluster.shim.book, tagged, app, run),
+          gang,
+          id: runs.length > 1 ? `${part.id}#${at + 1}` : part.id,
+        });
+      }
+    }
+  }
+  return jobs.sort((a, b) => a.submitAt - b.submitAt);
+}
+
+function hasNestedTopology({ gang }: AddApplication): boolean {
+  const parents = new Set(gang?.taskGroups.map(({ parent }) => parent));
+  return gang?.taskGroups.some(({ name, topology }) => topology && parents.has(name)) === true;
+}
+
+/** Submits pods that did run as the shim submits bound pods: without their PodGroup or peers. */
+function submitAsStarted(
+  cluster: OfflineCluster,
+  app: Application,
+  warn: Report,
+): AddApplication | undefined {
+  warn(`${app.id} runs as a gang of its exported pods: ${reasonOf(cluster, app)}.`);
+  app.hasStarted = true;
+  const { next } = planSubmission(cluster.shim.book, app);
+  // A queue that these rules refuse may exist in another file that the job is simulated with.
+  return next && { ...next.request, ...optional("queueName", next.queueName) };
+}
+
+function findFault({ unsupported, devices }: PodFacts): string | null {
+  const claims =
+    "Resource claims (spec.resourceClaims) are not simulated. Request the devices as a plain " +
+    "resource, such as nvidia.com/gpu, or use ganger explain or ganger what-if, which read claims.";
+  return unsupported ?? (devices?.claims ? claims : null);
+}
+
+/** A dry run does not apply Kueue's queues, and warns of that. A simulation does apply them. */
+const aboutAdmission = /Kueue admits it|kueue\.x-k8s\.io\/queue-name is ignored/;
+
+function podsOf(
+  cluster: OfflineCluster,
+  objects: readonly KubernetesObject[],
+  runTime: Millis | undefined,
+  warn: Report,
+  tally: RowTally,
+): Pods | LogFault {
+  const history = new ManifestHistory(objects, runTime !== undefined);
+  const names = new Set<string>();
+  const timesByPod = new Map<string, Times>();
+  const kueueTags = new Map<string, Readonly<Record<string, string>>>();
+  const changes: Change[] = [];
+  const reused = new UniqueNames("-");
+  // A history lists the Jobs that a CronJob has created.
+  const listed = objects.filter(({ kind }) => !history.hasFinished || kind !== "CronJob");
+  for (const object of withoutDependents(listed)) {
+    const { kind, metadata = {} } = object;
+    const name = `${kind} ${metadata.name ?? metadata.generateName}`;
+    const key = `${metadata.namespace} ${name}`;
+    const id = history.hasFinished ? `${key} ${metadata.uid}` : key;
+    if ((metadata.name || !metadata.generateName) && names.size === names.add(id).size)
+      return { message: `${name} is defined twice` };
+    if (kind === "CronJob") {
+      const message = `${name} makes no pods itself; give the Job that it creates`;
+      if (listed.every((each) => each.kind === kind)) return { message };
+      warn(message);
+      continue;
+    }
+    const planned = cluster.plan([asCreated(object, reused.take(key).slice(key.length))]);
+    const parallel = planned.ok ? planned.pods.flat().length : 1;
+    const recorded = history.timesOf(object, parallel);
+    const times = recorded ?? timesOf(object, runTime);
+    if (times === undefined) return { message: `${name} has no run time; add --run-time` };
+    if (typeof times === "string") {
+      tally.skip(times, name);
+      continue;
+    }
+    if (!planned.ok) return planned;
+    const fault = planned.pods.flat().map(findFault).find(Boolean);
+    if (fault && !history.hasFinished) return { message: `${name}: ${fault}` };
+    if (fault) {
+      tally.skip("unsupported", `${name}: ${fault}`);
+      continue;
+    }
+    if (times.isRunning) tally.adjust("still-running", name);
+    for (const warning of planned.warnings) if (!aboutAdmission.test(warning)) warn(warning);
+    const local = optional(kueueQueueKey, metadata.labels?.[kueueQueueKey] || undefined);
+    for (const [index, { uid, labels }] of planned.pods.flat().entries()) {
+      const isPerPod = recorded === undefined && (kind === "Job" || kind === "JobSet");
+      const own = (isPerPod && timesOf(object, runTime, index, labels[replicatedJobKey])) || times;
+      if (own.runsForMs > longest) return { message: `${name} runs for more than 10000 days` };
+      timesByPod.set(uid, own);
+      const priorityClass = metadata.labels?.[priorityClassKey] || labels[priorityClassKey];
+      kueueTags.set(uid, { ...local, ...optional(priorityClassKey, priorityClass || undefined) });
+    }
+    for (const change of planned.changes) changes.push(change);
+  }
+  if (history.withoutPods > 0) {
+    warn(
+      `the run times of ${plural(history.withoutPods, "workload")} include any time that their ` +
+        "pods were pending; export the pods too, which also gives recorded waits",
+    );
+  }
+  return { changes, timesByPod, kueueTags };
+}
+
+/** An export may list both a workload and the Jobs or pods that it has created. */
+function withoutDependents(objects: readonly KubernetesObject[]): readonly KubernetesObject[] {
+  const uids = new Set(objects.flatMap(({ metadata }) => metadata?.uid || []));
+  return objects.filter(({ metadata = {} }) => !uids.has(findController(metadata)?.uid ?? ""));
+}
+
+/**
+ * An exported object may already be bound or terminating.
+ *
+ * @param suffix  tells it from an earlier object of the same name
+ */
+function asCreated(object: KubernetesObject, suffix: string): KubernetesObject {
+  const { nodeName: _node, ...spec } = object.spec ?? {};
+  const { deletionTimestamp: _deleted, ...metadata } = object.metadata ?? {};
+  const name = `${metadata.name ?? metadata.generateName?.replace(/-$/, "")}${suffix}`;
+  return {
+    ...object,
+    ...(object.spec && { spec }),
+    metadata: suffix === "" ? metadata : { ...metadata, name },
+  };
+}
+
+/** Why the shim would never submit an application. */
+function reasonOf({ shim }: OfflineCluster, app: Application): string {
+  return planSubmission(shim.book, app).wait?.reason ?? "it has no pods that may be placed";
+}
+
+function jobOf(
+  book: ClusterBook,
+  { queueName, ugi, tags = {}, ...request }: AddApplication,
+  app: Application,
+  { times: { submitAt, recordedWaitMs }, groups }: ApplicationRun,
+): Omit<Job, "id" | "gang"> {
+  const plan = app.submission?.plan;
+  const disruption =
+    plan && runsWholeJob(book, app, plan, true) ? "gang" : request.gang?.disruption;
+  return {
+    queue: queueName ?? "",
+    user: ugi.user,
+    userGroups: ugi.groups ?? [],
+    tags,
+    priority: grantedPriorityOf(book, firstOf(app)).priority,
+    submitAt,
+    ...(request.gang?.topology && { topology: request.gang.topology }),
+    ...optional("disruption", disruption),
+    ...(request.runTimeLimitMs && { runTimeLimitMs: request.runTimeLimitMs }),
+    ...optional("recordedWaitMs", recordedWaitMs),
+    groups,
+    placeholderTimeoutMs: request.executionTimeoutMilliSeconds || null,
+    style: request.gangSchedulingStyle === "Hard" ? "Hard" : "Soft",
+  };
+}

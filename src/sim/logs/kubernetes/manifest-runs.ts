@@ -1,0 +1,55 @@
+import type { MemberPlan } from "../../workload.js";
+import { once } from "../job-log.js";
+import { groupsOf, type Members } from "./manifest-groups.js";
+import { type Times, together } from "./manifest-times.js";
+
+/** Pods of one application that are simulated as one job. */
+export interface ApplicationRun {
+  readonly times: Times;
+  readonly groups: readonly MemberPlan[];
+}
+
+/**
+ * Splits an application by its recorded times. Pods that are no gang keep their own arrival. In a
+ * gang, pods that were created after a member had ended are a retry, not further members.
+ */
+export function runsOf(
+  app: Members,
+  isGang: boolean,
+  timesByPod: ReadonlyMap<string, Times>,
+): ApplicationRun[] {
+  const pods = new Map<Times, Members["members"]>();
+  for (const member of app.members) {
+    const times = timesByPod.get(member.facts.uid);
+    if (times) once(pods, times, (): Members["members"] => new Set()).add(member);
+  }
+  const all = [...pods.keys()].sort((a, b) => a.submitAt - b.submitAt);
+  const isRecorded = all.some(({ recordedWaitMs }) => recordedWaitMs !== undefined);
+  const { submission } = app;
+  const runOf = (part: readonly Times[], members: Members["members"]): ApplicationRun => {
+    const times = part.reduce((a, b) => together(a, b));
+    const runTimeOf = (uid: string) => (timesByPod.get(uid) ?? times).runsForMs;
+    return { times, groups: groupsOf({ submission, members }, runTimeOf, isRecorded) };
+  };
+  // Every part would repeat the members that a gang announces.
+  if (!isRecorded || submission?.plan?.slots.length) return [runOf(all, app.members)];
+  return (isGang ? attemptsIn(all) : all.map((times) => [times])).map((part) =>
+    runOf(part, new Set(part.flatMap((times) => [...(pods.get(times) ?? [])]))),
+  );
+}
+
+/** @param all  in order of arrival */
+function attemptsIn(all: readonly Times[]): Times[][] {
+  const attempts: Times[][] = [];
+  let firstEndAt = -Infinity;
+  for (const times of all) {
+    const { submitAt, recordedWaitMs = 0, runsForMs } = times;
+    if (submitAt >= firstEndAt) {
+      attempts.push([]);
+      firstEndAt = Infinity;
+    }
+    attempts.at(-1)?.push(times);
+    firstEndAt = Math.min(firstEndAt, submitAt + recordedWaitMs + runsForMs);
+  }
+  return attempts;
+}

@@ -1,0 +1,124 @@
+import { optional } from "../../../core/base/optional.js";
+import type { Millis } from "../../../core/base/time.js";
+import { amountOf } from "../../../core/model/resources/resources.js";
+import { readObjects } from "../../../kubernetes/exports/read-objects.js";
+import { kueueQueueKey } from "../../../kubernetes/exports/workloads/pod-groups.js";
+import { defaultConfig } from "../../../protocol/config/index.js";
+import { withTopologyLevels } from "../../domains.js";
+import { type ClusterCapacity, clusterCapacityOf, findFitError } from "../../fit.js";
+import { mainResource, typesOn } from "../../main-resource.js";
+import { putOnImportedQueues, queuesIn } from "../../queues/import-queues.js";
+import { withPriorities } from "../../queues/workload-priorities.js";
+import { plural, RowTally } from "../../row-account.js";
+import { type Job, jobSize, type NodePlan, unitOf } from "../../workload.js";
+import type { WorkloadRead } from "../../workload-read.js";
+import { findWindowStart } from "../export-window.js";
+import { catchInputError } from "../input-error.js";
+import { missingNodes } from "../nodes.js";
+import { withTaints } from "../taints.js";
+import { withAccount } from "../workload-of-log.js";
+import { jobsIn } from "./manifest-jobs.js";
+import { nodesIn, withPods } from "./manifest-nodes.js";
+
+/** The options of `readManifests`. */
+export interface ManifestOptions {
+  /** Default: the Node objects in the same text. */
+  readonly nodes?: readonly NodePlan[] | undefined;
+  /** The run time of pods without a recorded one. Absent: their `activeDeadlineSeconds`. */
+  readonly runTime?: Millis | undefined;
+  /** The node labels that Volcano's network tiers stand for, widest first. */
+  readonly topologyLevels?: readonly string[] | undefined;
+}
+
+/** Whether a text holds Kubernetes objects, as YAML or JSON. */
+export function isManifest(text: string): boolean {
+  return /^(?:\s*\{\s*)?"?(?:apiVersion|kind)"?\s*:/m.test(text.slice(0, 10_000));
+}
+
+/**
+ * Reads manifests or a `kubectl get` export. The queues are those of Kueue, Volcano or KAI in the
+ * same text, or else one per namespace, with its ResourceQuota. Never throws.
+ */
+export function readManifests(text: string, options: ManifestOptions = {}): WorkloadRead {
+  const read = readObjects(text);
+  if (!read.ok) return read;
+  const given = withPods(options.nodes ?? nodesIn(read.objects));
+  if (given.length === 0) return refuse(missingNodes("4xvcore=64,memory=256Gi"));
+  const warnings: string[] = [];
+  const config = withTopologyLevels(defaultConfig(), options.topologyLevels);
+  const tally = new RowTally();
+  const all = jobsIn(read.objects, config, options.runTime, (text) => warnings.push(text), tally);
+  if ("message" in all) return refuse(all.message);
+  const { jobs: confined, nodes, warnings: ofTaints } = withTaints(all, given);
+  warnings.unshift(...ofTaints);
+  const resource = mainResource(typesOn(nodes));
+  const startAt = all[0]?.submitAt ?? 0;
+  const calendar = startAt > 0 && { calendarStartAt: startAt };
+  const jobs = keepFitting(confined, nodes, resource, tally).map((job) => ({
+    ...job,
+    submitAt: job.submitAt - startAt,
+  }));
+  if (jobs.length === 0 && ofTaints[0]) return refuse(`no job fits the nodes; ${ofTaints[0]}`);
+  // System pods, even finished ones, are kept for months longer than the jobs that use GPUs.
+  const counted = jobs.filter((job) => amountOf(jobSize(job), resource) > 0);
+  const window = optional(
+    "windowStartAt",
+    findWindowStart(counted) ?? (counted[0]?.submitAt || undefined),
+  );
+  const count = plural(jobs.length, "application");
+  const name = `${count} of manifests on ${plural(nodes.length, "node")}`;
+  return catchInputError(() => {
+    const workload = { name, config, nodes, jobs, resource, ...calendar, ...window };
+    const source = queuesIn(read.objects);
+    const usesKueue = jobs.some(({ tags = {} }) => kueueQueueKey in tags);
+    const own = withPriorities(jobs, source);
+    const unapplied = [...source.warnings(), ...own.warnings, ...(usesKueue ? [withoutKueue] : [])];
+    const placed =
+      source.queues.size > 0
+        ? putOnImportedQueues(workload, source)
+        : { workload: { ...workload, jobs: own.jobs }, warnings: unapplied };
+    return withAccount(placed.workload, tally, [...placed.warnings, ...abridge(warnings)]);
+  });
+}
+
+/** The warning about jobs that name a Kueue queue in a file without queues. */
+export const withoutKueue: string =
+  "Kueue's quotas are not applied; add the ClusterQueues and LocalQueues, or pass them as --queues";
+
+const maxWarnings = 10;
+
+function abridge(warnings: readonly string[]): readonly string[] {
+  const rest = warnings.length - maxWarnings;
+  return rest > 0
+    ? [...warnings.slice(0, maxWarnings), `and ${plural(rest, "more warning")}`]
+    : warnings;
+}
+
+/** Leaves out the jobs that the nodes could never hold, and counts them. */
+export function keepFitting(
+  jobs: readonly Job[],
+  nodes: readonly NodePlan[],
+  resource: string,
+  tally: RowTally,
+): Job[] {
+  const capacity = clusterCapacityOf(nodes);
+  return jobs.filter((job) => {
+    const misfit = findMisfit(job, capacity);
+    const amount = amountOf(jobSize(job), resource) / unitOf({ resource });
+    if (misfit !== undefined)
+      tally.skip("too-large", misfit, (amount * (job.groups[0]?.runsForMs ?? 0)) / 3_600_000);
+    return misfit === undefined;
+  });
+}
+
+/** Only a gang has to fit as a whole. */
+function findMisfit({ id, gang, groups }: Job, capacity: ClusterCapacity): string | undefined {
+  const parts = gang ? [groups] : groups.map((group) => [{ ...group, members: 1 }]);
+  return parts
+    .map((part) => findFitError(id, part, capacity))
+    .find((misfit) => misfit !== undefined);
+}
+
+function refuse(message: string): WorkloadRead {
+  return { ok: false, message };
+}

@@ -1,0 +1,48 @@
+import { expect, test } from "vitest";
+import { answerClient } from "../../src/bullmq/answer-client.js";
+import { renderJobs } from "../../src/cli/pool/tables.js";
+import { MemoryStore } from "../../src/testing/index.js";
+import { each, machinesOf, minute, open, pass } from "./machines.js";
+
+/** Three jobs have run for an hour each, in a pool that has since been closed and opened again. */
+async function reopened() {
+  const store = new MemoryStore();
+  const first = await open({ store, machines: machinesOf(1) });
+  for (const id of ["p1", "p2", "p3"]) {
+    await first.pool.submit({ id, each });
+    await pass(first.clock, 60 * minute);
+    await first.machines.end(id);
+  }
+  await first.pool.close();
+  return {
+    ...(await open({ store, clock: first.clock, machines: machinesOf(1) })),
+    clock: first.clock,
+  };
+}
+
+test("a waiting job has a likely start from the history before a restart", async () => {
+  const { pool, clock } = await reopened();
+  const running = await pool.submit({ each });
+  const { id } = await pool.submit({ id: "mine", each, members: 2, gang: false });
+  await pass(clock, 10 * minute);
+  const ask = (request) => answerClient(pool, request, () => Promise.reject());
+  const jobs = JSON.parse(JSON.stringify(await ask({ kind: "list", filter: { limit: 2 } })));
+  expect(jobs[1].forecast.likelyAt).toBe(clock.now() + 50 * minute);
+  expect(running.toJSON()).not.toHaveProperty("forecast");
+  const rows = jobs.map((job) => ({ job }));
+  expect(renderJobs(rows, clock.now()).join("\n")).toMatch(
+    /LIKELY START.*in 50m \(4m to 5h 30m\)/s,
+  );
+  expect(await ask({ kind: "explain", id })).toMatch(/ Likely to start in 50m \(4m to 5h 30m\)\.$/);
+});
+
+test("without a history or limits, a job says why it has no likely start", async () => {
+  const { pool } = await open({ machines: machinesOf(1) });
+  await pool.submit({ each });
+  const job = await pool.submit({ each });
+  await expect.poll(() => job.toJSON().forecast?.reason).toBe("unknown-run-times");
+  expect(job.explain()).toContain("No start forecast: it waits for work that has neither");
+  expect(renderJobs([{ job: job.toJSON() }], 0).join("\n")).toMatch(
+    /LIKELY START.* unknown run times /s,
+  );
+});

@@ -1,0 +1,225 @@
+// What `wait`, `--after` and `rerun` learn of an array or a name, also once the pool forgets jobs.
+import { expect, test } from "vitest";
+import { openPool, type Store } from "../../src/host/index.js";
+import { ManualClock, MemoryStore } from "../../src/testing/index.js";
+import { each, hang, killable, Machines, machinesOf, minute, open, pass } from "./machines.js";
+
+const [array, copy] = ["0123456789", "abcdefabcd"];
+const hosts = machinesOf(8).map((machine) => ({ ...machine, labels: { host: "b" } }));
+
+/** Each step takes a second. A job has the name `prep`, and its id as its command. */
+async function lab(keepEnded = 100) {
+  const [store, clock, machines] = [new MemoryStore(), new ManualClock(), new Machines()];
+  const options = { store, clock, keepEnded, quarantine: false, machines: hosts };
+  const open = () => openPool({ ...options, start: machines.start, attach: machines.attach });
+  const it = {
+    store,
+    pool: await open(),
+    pass: (ms = 1000) => pass(clock, ms),
+    async submit(id: string, more = {}) {
+      await it.pool.submit({ id, name: "prep", data: id, each, ...more });
+      await it.pass();
+    },
+    async end(id: string, fault?: string) {
+      await machines.end(id, fault);
+      await it.pass();
+    },
+    async run(id: string, fault?: string, more = {}) {
+      await it.submit(id, more);
+      await it.end(id, fault);
+    },
+    async runOthers() {
+      for (let i = 0; i <= keepEnded; i++)
+        await it.run(`x${clock.now()}`, undefined, { name: "x" });
+    },
+    async reopen(kept: Store = store) {
+      await it.pool.close();
+      options.store = kept;
+      it.pool = await open();
+      await it.pass();
+    },
+    awaited: () => it.pool.awaited("prep", "somebody").map(({ id, state }) => `${id} ${state}`),
+    kept: () => it.pool.jobs.map(({ id }) => id).filter((id) => !id.startsWith("x")),
+  };
+  return it;
+}
+
+test("a name covers the jobs that ran beside each other, but no cancelled one", async () => {
+  const { submit, end, awaited, pool } = await lab();
+  for (const id of ["long", "bad", "mistake", "last"]) await submit(id);
+  await end("bad", "exit 3");
+  await pool.job("mistake").cancel();
+  expect(awaited()).toEqual(["long running", "bad failed", "last running"]);
+  for (const id of ["long", "last"]) await end(id);
+  expect(awaited()).toEqual(["long succeeded", "bad failed", "last succeeded"]);
+});
+
+test.each([
+  ["another command", {}],
+  ["another directory", { data: "a", cwd: "/b" }],
+  ["another selector", { data: "a", selector: { host: "b" } }],
+  ["other variables", { data: "a", env: { SHARD: "b" } }],
+])("a failure shortly before a job with %s makes the name ambiguous", async (_, more) => {
+  const { run, awaited, pass } = await lab();
+  await run("a", "exit 3");
+  await run("b", undefined, more);
+  expect(awaited).toThrow("a failed before you submitted b");
+  await pass(50 * minute);
+  await run("c");
+  expect(awaited).toThrow('"prep" is ambiguous: a failed before you submitted c');
+  await pass(11 * minute);
+  await run("d");
+  expect(awaited()).toEqual(["d succeeded"]);
+});
+
+test("a colleague's failure, and a cancelled try, do not count", async () => {
+  const { run, submit, awaited, pool, pass } = await lab();
+  await run("theirs", "exit 3", { user: "bob" });
+  await submit("try");
+  await pool.job("try").cancel();
+  await pass();
+  expect(awaited()).toEqual(["try cancelled"]);
+  await run("mine");
+  expect(awaited()).toEqual(["mine succeeded"]);
+});
+
+test("a repeat replaces only its own failure, unless it is cancelled", async () => {
+  const { run, submit, end, awaited, pool, pass } = await lab();
+  for (const id of ["a", "b"]) await submit(id);
+  for (const id of ["a", "b"]) await end(id, "exit 3");
+  await pass(30 * minute);
+  await submit("b2", { data: "b" });
+  await pool.job("b2").cancel();
+  await run("a2", undefined, { data: "a" });
+  expect(awaited()).toEqual(["b failed", "a2 succeeded"]);
+  await run("b3", undefined, { data: "b" });
+  expect(awaited()).toEqual(["a2 succeeded", "b3 succeeded"]);
+});
+
+test("after a rerun, the name still covers the runs that fail later in the first array", async () => {
+  const { run, submit, end, awaited, pool, pass } = await lab();
+  await run(`${array}_0`, "exit 3");
+  await submit(`${array}_1`);
+  await pool.rerun(`${array}_0`, `${copy}_0`);
+  await pass();
+  await end(`${copy}_0`);
+  await end(`${array}_1`, "exit 4");
+  expect(awaited()).toEqual([`${array}_1 failed`, `${copy}_0 succeeded`]);
+});
+
+test.each([{}, { name: undefined }])("an array is forgotten as a whole: %j", async (more) => {
+  const { run, submit, end, runOthers, reopen, kept } = await lab(2);
+  const runs = [0, 1, 2].map((index) => `${array}_${index}`);
+  await run(runs[0], "exit 3", more);
+  await run(runs[1], undefined, more);
+  await submit(runs[2], more);
+  await expect(submit(`${array}_3`, { ...more, queue: "root.none" })).rejects.toThrow("root.none");
+  await runOthers();
+  await reopen();
+  await end(runs[2]);
+  expect(kept()).toEqual(runs);
+  await runOthers();
+  await reopen();
+  expect(kept()).toEqual([]);
+});
+
+test("a group is forgotten as a whole", async () => {
+  const { run, submit, end, runOthers, reopen, kept, awaited, pass } = await lab(2);
+  for (const id of ["long", "a", "b"]) await submit(id);
+  for (const id of ["a", "b"]) await end(id, "exit 3");
+  await run("a2", undefined, { data: "a" });
+  await runOthers();
+  await reopen();
+  expect(awaited()).toEqual(["long running", "b failed", "a2 succeeded"]);
+  await pass(120 * minute);
+  await submit("late");
+  await end("long");
+  await runOthers();
+  expect(awaited).toThrow("b failed before you submitted late");
+  await end("late");
+  await runOthers();
+  expect(kept()).toEqual([]);
+});
+
+test("a name that is always in use is refused and not retained, until it pauses", async () => {
+  const { pool, submit, end, run, runOthers, kept, awaited } = await lab(2);
+  await submit("long");
+  for (let i = 0; i < 3100; i++) await (await pool.submit({ name: "prep", each })).cancel();
+  await run("bad", "exit 3");
+  expect(awaited).toThrow("3000 jobs or more");
+  await runOthers();
+  expect(kept()).toHaveLength(3000);
+  expect(awaited).toThrow("3000 jobs or more");
+  await end("long");
+  await run("next");
+  expect(awaited()).toEqual(["next succeeded"]);
+});
+
+test("a cancelled run counts unless its whole array was cancelled, even a day later", async () => {
+  const { submit, end, awaited, pool, pass } = await lab();
+  for (const index of [0, 1, 2]) await submit(`${array}_${index}`);
+  await end(`${array}_0`);
+  await end(`${array}_1`, "exit 3");
+  await pool.job(`${array}_2`).cancel();
+  await pass(24 * 60 * minute);
+  await pool.rerun(`${array}_1`, `${copy}_1`);
+  await pass();
+  await end(`${copy}_1`);
+  expect(awaited()).toEqual([
+    `${array}_0 succeeded`,
+    `${array}_2 cancelled`,
+    `${copy}_1 succeeded`,
+  ]);
+});
+
+test("old failures do not return with later uses of a name, or of their command", async () => {
+  const { run, submit, end, awaited, pass } = await lab();
+  await run("typo", "exit 127");
+  await submit("fixed");
+  await pass(120 * minute);
+  await end("fixed");
+  await run("next");
+  expect(awaited()).toEqual(["next succeeded"]);
+  await run("again", undefined, { data: "typo" });
+  expect(awaited()).toEqual(["again succeeded"]);
+});
+
+test("a cancelled job that is still stopping does not count", async () => {
+  const { pool } = await open({ start: hang });
+  await (await pool.submit({ name: "prep", each })).cancel();
+  const next = await pool.submit({ name: "prep", each });
+  expect(pool.jobs.map(({ state }) => state)).toEqual(["running", "running"]);
+  expect(pool.awaited("prep", "somebody")).toEqual([next]);
+});
+
+test("jobs that were stored without groups get them", async () => {
+  const it = await lab();
+  await it.run("old", "exit 3");
+  await it.pass(120 * minute);
+  for (const id of ["a", "b"]) await it.submit(id);
+  for (const id of ["a", "b"]) await it.end(id, "exit 3");
+  await it.pass(120 * minute);
+  await it.pool.rerun("a", "a2");
+  const load = () => {
+    const stored = it.store.load();
+    const notes = [...stored.notes].map(([key, text]) => [key, text.replace(/,"group":\d+/, "")]);
+    expect(notes).not.toEqual([...stored.notes]);
+    return { ...stored, notes: new Map(notes) };
+  };
+  await it.reopen({ ...killable(it.store), load });
+  expect(it.awaited()).toEqual(["b failed", "a2 running"]);
+});
+
+test("a rerun is refused if a job that it waited for in vain is forgotten", async () => {
+  const { run, submit, end, pool } = await lab(2);
+  await run("data", "exit 3", { name: "data" });
+  await submit("report", { after: ["data"] });
+  await run("good", undefined, { name: "good" });
+  await expect(pool.rerun("report", "again")).rejects.toThrow('"data", which this pool no longer');
+
+  await submit("plot", { name: "plot", after: ["good"] });
+  await run("other");
+  await end("plot", "exit 3");
+  expect(pool.job("good")).toBeUndefined();
+  expect((await pool.rerun("plot", "again"))?.state).toBe("running");
+});
