@@ -1,7 +1,7 @@
 import type { Millis } from "../core/base/time.js";
 import type { Effect } from "../core/contract/response.js";
 import type { SchedulerState } from "../core/model/state.js";
-import type { ApplicationStatus } from "../kubernetes/exports/application-status.js";
+import type { ApplicationStatus } from "../kubernetes/offline/application-status.js";
 import type { RecordedCluster } from "../kubernetes/recording/recorded-cluster.js";
 import { count } from "../query/render-amount.js";
 import { renderMessage } from "../report/render-message.js";

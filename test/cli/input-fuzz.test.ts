@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { readObjects } from "../../src/kubernetes/exports/read-objects.js";
-import { streamObjects } from "../../src/kubernetes/exports/stream-objects.js";
+import { readObjects } from "../../src/kubernetes/offline/read-objects.js";
+import { streamObjects } from "../../src/kubernetes/offline/stream-objects.js";
 import { Random } from "../../src/sim/random.js";
 import { ganger } from "../support/cli.js";
 import { Folder } from "../support/folder.js";

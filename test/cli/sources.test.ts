@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { main } from "../../src/cli/ganger.js";
 import { createState } from "../../src/index.js";
-import { readObjects } from "../../src/kubernetes/exports/read-objects.js";
+import { readObjects } from "../../src/kubernetes/offline/read-objects.js";
 import { decodeConfig } from "../../src/protocol/config/index.js";
 import { snapshot } from "../../src/protocol/snapshot.js";
 import { startFake } from "../kubernetes/control/fake-server.js";

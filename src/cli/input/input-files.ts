@@ -4,7 +4,7 @@ import { existsSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { must } from "../../core/base/fail.js";
 import { type ConfigMapObject, findQueueFile } from "../../kubernetes/control/queue-file.js";
-import { itemsOf } from "../../kubernetes/exports/read-objects.js";
+import { itemsOf } from "../../kubernetes/offline/read-objects.js";
 import { selectUsed } from "../../protocol/config/config-map.js";
 import { readDocuments } from "../../protocol/documents.js";
 import { isPlainObject } from "../../protocol/plain-object.js";

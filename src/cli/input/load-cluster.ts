@@ -1,12 +1,12 @@
 import { existsSync, statSync } from "node:fs";
-import type { LocalQueues } from "../../kubernetes/exports/local-queues.js";
-import { OfflineCluster, type OfflineOptions } from "../../kubernetes/exports/offline-cluster.js";
+import type { LocalQueues } from "../../kubernetes/offline/local-queues.js";
+import { OfflineCluster, type OfflineOptions } from "../../kubernetes/offline/offline-cluster.js";
 import {
   type KubernetesObject,
   type ObjectsRead,
   readObjects,
-} from "../../kubernetes/exports/read-objects.js";
-import { streamObjects } from "../../kubernetes/exports/stream-objects.js";
+} from "../../kubernetes/offline/read-objects.js";
+import { streamObjects } from "../../kubernetes/offline/stream-objects.js";
 import type { SchedulerConfig } from "../../protocol/config/index.js";
 import type { QueueSource } from "../../sim/queues/source.js";
 import { plural } from "../../sim/row-account.js";

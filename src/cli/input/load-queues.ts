@@ -1,5 +1,5 @@
-import type { LocalQueues } from "../../kubernetes/exports/local-queues.js";
-import { readObjects } from "../../kubernetes/exports/read-objects.js";
+import type { LocalQueues } from "../../kubernetes/offline/local-queues.js";
+import { readObjects } from "../../kubernetes/offline/read-objects.js";
 import {
   type ConfigIssue,
   type DecodedConfig,

@@ -2,7 +2,7 @@ import { optional } from "../../core/base/optional.js";
 import { findFlavorError } from "../../core/model/flavor-error.js";
 import { warnOfBatchRules } from "../../core/model/idle-settings.js";
 import { resolveProfile } from "../../core/model/profile/profiles.js";
-import { withoutPriorityClass } from "../../kubernetes/exports/local-queues.js";
+import { withoutPriorityClass } from "../../kubernetes/offline/local-queues.js";
 import { configuredLevels } from "../../report/topology.js";
 import { describeResize } from "../../sim/edits/resize-cluster.js";
 import { warnOfExcessGuarantees } from "../../sim/edits/share-quotas.js";

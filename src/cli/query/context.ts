@@ -6,8 +6,8 @@ import {
   type ApplicationStatus,
   listStatuses,
   type PodSchedulingStatus,
-} from "../../kubernetes/exports/application-status.js";
-import type { OfflineCluster } from "../../kubernetes/exports/offline-cluster.js";
+} from "../../kubernetes/offline/application-status.js";
+import type { OfflineCluster } from "../../kubernetes/offline/offline-cluster.js";
 import type { RecordedCluster } from "../../kubernetes/recording/recorded-cluster.js";
 import { obstacles } from "../../query/obstacles.js";
 import { renderObstacleAt } from "../../query/render-obstacle.js";

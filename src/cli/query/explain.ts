@@ -1,6 +1,6 @@
 import type { Millis } from "../../core/base/time.js";
 import { schedulerNamesOf } from "../../kubernetes/cache/scheduler-names.js";
-import type { ApplicationStatus } from "../../kubernetes/exports/application-status.js";
+import type { ApplicationStatus } from "../../kubernetes/offline/application-status.js";
 import { explain } from "../../query/explain.js";
 import { count, quote } from "../../query/render-amount.js";
 import { loadObjects } from "../input/load-cluster.js";

@@ -2,7 +2,7 @@ import type { Millis } from "../../core/base/time.js";
 import type {
   ApplicationStatus,
   PodSchedulingStatus,
-} from "../../kubernetes/exports/application-status.js";
+} from "../../kubernetes/offline/application-status.js";
 import type { Explanation } from "../../query/explain/explanation.js";
 import { isRootCause } from "../../query/explain/find-ask.js";
 import { renderForecast } from "../../query/forecast/render-forecast.js";

@@ -17,7 +17,7 @@ export function podNameOf(book: ClusterBook, member: MemberName): string | undef
 export function listUnsubmitted(book: ClusterBook, waiting: readonly WaitingPod[]): WaitingJob[] {
   const unsent = waiting.flatMap((each) => {
     const pod = book.pods.get(each.uid);
-    return pod === undefined || pod.held.as === "ask" ? [] : { ...each, facts: pod.facts };
+    return pod === undefined || pod.inCore.as === "ask" ? [] : { ...each, facts: pod.facts };
   });
   return [...groupBy(unsent, ({ facts }) => facts.applicationID).values()]
     .flatMap((pods) => {

@@ -40,9 +40,9 @@ function yieldsToAny({ nominated }: ClusterBook, ask: AskedMember): boolean {
   return false;
 }
 
-function yieldsTo(ask: AskedMember, { application, held, facts }: Pod): boolean {
+function yieldsTo(ask: AskedMember, { application, inCore, facts }: Pod): boolean {
   if (facts.priority < ask.priority) return false;
-  return application === null || (held.as === "ask" && application.id !== ask.applicationID);
+  return application === null || (inCore.as === "ask" && application.id !== ask.applicationID);
 }
 
 function leavesEnough(book: ClusterBook, ask: AskedMember, site: Site): boolean {

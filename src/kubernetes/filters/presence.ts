@@ -16,8 +16,8 @@ interface Survey {
  */
 export function presenceCheck(): (pod: Pod, sites: Sites) => boolean {
   const surveys = new WeakMap<Sites, Survey>();
-  return ({ facts: { uid, nodeName }, held }, sites) => {
-    if (held.as === "nothing" || held.as === "foreign") return nodeName !== null;
+  return ({ facts: { uid, nodeName }, inCore }, sites) => {
+    if (inCore.as === "nothing" || inCore.as === "foreign") return nodeName !== null;
     const survey = surveys.get(sites) ?? newSurvey(sites);
     surveys.set(sites, survey);
     const site = nodeName === null ? findUnbound(survey, sites, uid) : survey.byName.get(nodeName);

@@ -60,7 +60,7 @@ export function prunePlaced({ placed }: ClusterBook, nodeName: string): void {
 }
 
 function isBindingTo(pod: Pod, nodeName: string): boolean {
-  return isBinding(pod) && pod.held.as === "allocation" && pod.held.nodeName === nodeName;
+  return isBinding(pod) && pod.inCore.as === "allocation" && pod.inCore.nodeName === nodeName;
 }
 
 function isClaimTaken({ storage, podsByClaim }: ClusterBook, { facts }: Pod): boolean {

@@ -47,7 +47,7 @@ export function reconcileNode(book: ClusterBook, node: Node): readonly NodeReque
 /** An unchanged list keeps its identity, by which the constraints skip the node. */
 function refreshForeignPods(node: Node): void {
   const pods = [...node.pods]
-    .filter(({ held }) => held.as !== "allocation" || held.nodeName !== node.name)
+    .filter(({ inCore }) => inCore.as !== "allocation" || inCore.nodeName !== node.name)
     .map(({ facts }) => facts);
   const isSameList =
     pods.length === node.foreignPods.length && pods.every((pod, i) => pod === node.foreignPods[i]);

@@ -1,7 +1,7 @@
 import type { Request } from "../../core/contract/input.js";
 import { isSame } from "../../core/model/resources/resources.js";
 import { type ClusterBook, nodeOf } from "../cache/cluster-book.js";
-import { type Held, nothing, type Pod } from "../cache/entries.js";
+import { type InCore, nothing, type Pod } from "../cache/entries.js";
 import { abandonedAt, isSchedulable } from "../cache/pod-state.js";
 import { forgetSentPlaceholder } from "../cache/sent-placeholders.js";
 import { grantedNodeOf } from "../cache/trust.js";
@@ -29,11 +29,11 @@ export function reconcilePod(book: ClusterBook, pod: Pod): readonly Request[] {
   pod.isStale = false;
   // The core learns the new size of a placed pod once that is bound.
   const { resources } = pod.sent;
-  const isResized = resources !== facts.resources && due.as === "ask" && "nodeName" in pod.held;
+  const isResized = resources !== facts.resources && due.as === "ask" && "nodeName" in pod.inCore;
   pod.sent = isResized ? { ...facts, resources } : facts;
   // A foreign allocation is released only once the core has accepted the pod as a member.
-  if (requests.length > 0 && !(pod.held.as === "foreign" && due.as === "allocation"))
-    pod.held = due;
+  if (requests.length > 0 && !(pod.inCore.as === "foreign" && due.as === "allocation"))
+    pod.inCore = due;
   return requests;
 }
 
@@ -59,17 +59,17 @@ function adoptOrDelete(book: ClusterBook, pod: Pod): void {
 
 /** Records that the core has placed a pod, or has accepted a bound one. */
 export function notePlacement(book: ClusterBook, pod: Pod, nodeName: string): void {
-  if (pod.held.as === "foreign") {
+  if (pod.inCore.as === "foreign") {
     book.answers.push(releaseForeign(pod));
     book.dirty.nodes.add(nodeOf(book, nodeName));
   }
-  pod.held = { as: "allocation", nodeName };
+  pod.inCore = { as: "allocation", nodeName };
   if (pod.facts.nodeName !== null) return;
   book.bindings.set(pod, { nodeName, placedAt: book.now });
   book.placed.add(nodeName, pod);
 }
 
-function desiredState(book: ClusterBook, pod: Pod): Held {
+function desiredState(book: ClusterBook, pod: Pod): InCore {
   const { facts, application, refusal, releaseType } = pod;
   const { nodeName, hasEnded } = facts;
   if (hasEnded) return nothing;
@@ -84,7 +84,7 @@ function desiredState(book: ClusterBook, pod: Pod): Held {
   }
   if (!isMember) return nothing;
   // The binding may already be on its way.
-  if (pod.held.as === "allocation") return facts.isLeaving ? nothing : { as: "ask" };
+  if (pod.inCore.as === "allocation") return facts.isLeaving ? nothing : { as: "ask" };
   const { isDraining, blocker } = application.submission ?? {};
   if (isDraining || blocker || findNodeRefusal(book, facts) !== undefined) return nothing;
   if (!isSchedulable(book, pod)) return nothing;
@@ -98,32 +98,33 @@ function desiredState(book: ClusterBook, pod: Pod): Held {
   return pod.refusal === null ? { as: "ask" } : nothing;
 }
 
-function differenceTo(book: ClusterBook, pod: Pod, due: Held): readonly Request[] {
-  const { held, sent, facts } = pod;
+function differenceTo(book: ClusterBook, pod: Pod, due: InCore): readonly Request[] {
+  const { inCore, sent, facts } = pod;
   const isSameSize = isSame(sent.resources, facts.resources);
   switch (due.as) {
     case "nothing":
-      if (held.as === "foreign") return [releaseForeign(pod)];
-      return held.as === "nothing" ? [] : [release(pod)];
+      if (inCore.as === "foreign") return [releaseForeign(pod)];
+      return inCore.as === "nothing" ? [] : [release(pod)];
     case "foreign": {
       const report = foreign(pod, due.nodeName);
-      if (held.as !== "foreign") return held.as === "nothing" ? [report] : [release(pod), report];
-      return held.nodeName === due.nodeName && isSameSize ? [] : [report];
+      if (inCore.as !== "foreign")
+        return inCore.as === "nothing" ? [report] : [release(pod), report];
+      return inCore.nodeName === due.nodeName && isSameSize ? [] : [report];
     }
     case "ask":
       // With a node in the core, the binding is under way.
-      if ("nodeName" in held) return [];
-      if (held.as === "nothing") return [ask(book, pod)];
+      if ("nodeName" in inCore) return [];
+      if (inCore.as === "nothing") return [ask(book, pod)];
       if (hasStaleFlavors(book, pod)) return [release(pod), ask(book, pod)];
       // The core does not update the preemption policy of an ask (see `isAwaitingVictims`).
       if (pod.isStale && book.nominated.get(facts.nominatedNodeName ?? "").has(pod))
         return [release(pod), ask(book, pod)];
       return !pod.isStale && isSameSize && isAlike(sent, facts) ? [] : [ask(book, pod)];
     case "allocation": {
-      const isElsewhere = held.as === "allocation" && held.nodeName !== due.nodeName;
+      const isElsewhere = inCore.as === "allocation" && inCore.nodeName !== due.nodeName;
       // A terminating member no longer counts for its gang.
       const isStopping = facts.isLeaving && !sent.isLeaving && pod.application?.isGang;
-      if (held.as === "allocation" && !isElsewhere && isSameSize && !isStopping) return [];
+      if (inCore.as === "allocation" && !isElsewhere && isSameSize && !isStopping) return [];
       const report = allocation(book, pod, due.nodeName);
       return isElsewhere ? [release(pod), report] : [report];
     }

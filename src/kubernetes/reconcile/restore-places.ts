@@ -85,9 +85,9 @@ function domainSelector(
     return group === undefined ? [] : [group, ...pathOf(group.parent)];
   };
   const nodeOfGroup = new Map<GangTaskGroup, string>();
-  for (const { facts, held } of members)
-    if (held.as === "allocation")
-      for (const group of pathOf(groupOf?.(facts))) nodeOfGroup.set(group, held.nodeName);
+  for (const { facts, inCore } of members)
+    if (inCore.as === "allocation")
+      for (const group of pathOf(groupOf?.(facts))) nodeOfGroup.set(group, inCore.nodeName);
   return (like) => {
     const required = pathOf(groupOf?.(like)).flatMap((group) => {
       const { labels = {} } = book.nodes.get(nodeOfGroup.get(group) ?? "")?.facts ?? {};

@@ -14,10 +14,10 @@ export function requeueUnboundVictim(book: ClusterBook, pod: Pod, release: Relea
   if (terminationType !== "PREEMPTED_BY_SCHEDULER" || nodeName !== null || isPlaceholder)
     return false;
   // It has given up its node already, and the core has yet to receive that.
-  if (pod.held.as === "nothing") return true;
+  if (pod.inCore.as === "nothing") return true;
   if (!book.bindings.has(pod)) return false;
   book.answers.push({ kind: "releaseAllocation", applicationID, allocationKey, terminationType });
-  pod.held = nothing;
+  pod.inCore = nothing;
   markDirty(book, pod);
   return true;
 }

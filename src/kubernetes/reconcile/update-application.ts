@@ -10,7 +10,7 @@ import { askAnew } from "./faults/denials.js";
  */
 export function followPriorities(book: ClusterBook, pods: Iterable<Pod>, edit: () => void): void {
   const priorityOf = ({ facts }: Pod): number => grantedPriorityOf(book, facts).priority;
-  const sent = [...pods].filter(({ held }) => held.as !== "nothing");
+  const sent = [...pods].filter(({ inCore }) => inCore.as !== "nothing");
   const before = sent.map(priorityOf);
   const apps = [...new Set(sent.flatMap(({ application }) => application ?? []))];
   const warned = apps.map(({ members }) => findIgnoredPriority(book, members));
@@ -25,7 +25,7 @@ export function followPriorities(book: ClusterBook, pods: Iterable<Pod>, edit: (
     const priority = [...app.members].map(priorityOf).reduce((a, b) => Math.min(a, b));
     book.answers.push({ kind: "updateApplication", applicationID: app.id, priority });
     for (const pod of app.members)
-      if (pod.held.as === "ask" && priorityOf(pod) > priority) askAnew(book, pod);
+      if (pod.inCore.as === "ask" && priorityOf(pod) > priority) askAnew(book, pod);
   }
 }
 

@@ -1,7 +1,7 @@
 import { mebibyte } from "../../cli/input/file-text.js";
 import { isLog } from "../../cli/input/load-workload.js";
-import { readObjects } from "../../kubernetes/exports/read-objects.js";
-import { isWork } from "../../kubernetes/exports/workloads/controllers.js";
+import { readObjects } from "../../kubernetes/offline/read-objects.js";
+import { isWork } from "../../kubernetes/offline/workloads/controllers.js";
 import { isManifest } from "../../sim/logs/kubernetes/manifests.js";
 import { isOpenbNodes } from "../../sim/logs/openb-nodes.js";
 import { guessColumn } from "../../sim/logs/propose-columns.js";

@@ -1,6 +1,6 @@
 import { flavorOfNode } from "../../core/model/partition/flavor.js";
-import { type KubernetesObject, readObjects } from "../../kubernetes/exports/read-objects.js";
-import { kueueQueueKey } from "../../kubernetes/exports/workloads/pod-groups.js";
+import { type KubernetesObject, readObjects } from "../../kubernetes/offline/read-objects.js";
+import { kueueQueueKey } from "../../kubernetes/offline/workloads/pod-groups.js";
 import { withTopologyLevels } from "../domains.js";
 import { withSummedFlavors } from "../flavors.js";
 import { catchInputError, InputError, type LogFault } from "../logs/input-error.js";

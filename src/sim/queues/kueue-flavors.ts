@@ -2,7 +2,7 @@ import * as z from "zod";
 import { groupBy } from "../../core/base/group-by.js";
 import { findFlavorError } from "../../core/model/flavor-error.js";
 import { type FlavorSettings, flavorOfNode } from "../../core/model/partition/flavor.js";
-import type { KubernetesObject } from "../../kubernetes/exports/read-objects.js";
+import type { KubernetesObject } from "../../kubernetes/offline/read-objects.js";
 import type { QueueSource } from "./source.js";
 
 const schema = z.object({ nodeLabels: z.record(z.string(), z.string()).default({}) });

@@ -2,7 +2,7 @@ import * as z from "zod";
 import { groupBy } from "../../core/base/group-by.js";
 import { flavorNamesOf, flavorType, splitFlavorType } from "../../core/model/partition/flavor.js";
 import { amountOf, type Resources } from "../../core/model/resources/resources.js";
-import type { KubernetesObject } from "../../kubernetes/exports/read-objects.js";
+import type { KubernetesObject } from "../../kubernetes/offline/read-objects.js";
 import { withoutFlavor } from "../../query/render-amount.js";
 import { importedFence } from "../edits/share-quotas.js";
 import { once } from "../logs/job-log.js";

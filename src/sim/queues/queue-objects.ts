@@ -1,5 +1,5 @@
 import * as z from "zod";
-import type { KubernetesObject } from "../../kubernetes/exports/read-objects.js";
+import type { KubernetesObject } from "../../kubernetes/offline/read-objects.js";
 import {
   mapAmounts,
   merge,

@@ -1,12 +1,12 @@
 import * as z from "zod";
 import type { FlavorSettings } from "../../core/model/partition/flavor.js";
 import type { Resources } from "../../core/model/resources/resources.js";
-import type { KubernetesObject } from "../../kubernetes/exports/read-objects.js";
 import { readEach } from "../../kubernetes/objects/parsing/read-amounts.js";
 import {
   readExactQuantity,
   unitsPerWhole,
 } from "../../kubernetes/objects/parsing/read-quantity.js";
+import type { KubernetesObject } from "../../kubernetes/offline/read-objects.js";
 import { unlimited } from "../edits/share-quotas.js";
 import { InputError } from "../logs/input-error.js";
 import { once } from "../logs/job-log.js";

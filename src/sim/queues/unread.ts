@@ -1,5 +1,5 @@
-import type { KubernetesObject } from "../../kubernetes/exports/read-objects.js";
-import { isWork } from "../../kubernetes/exports/workloads/controllers.js";
+import type { KubernetesObject } from "../../kubernetes/offline/read-objects.js";
+import { isWork } from "../../kubernetes/offline/workloads/controllers.js";
 import { isPlainObject } from "../../protocol/plain-object.js";
 import type { QueueSource } from "./source.js";
 

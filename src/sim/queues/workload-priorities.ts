@@ -1,6 +1,6 @@
 import * as z from "zod";
-import { priorityClassKey, withoutPriorityClass } from "../../kubernetes/exports/local-queues.js";
-import type { KubernetesObject } from "../../kubernetes/exports/read-objects.js";
+import { priorityClassKey, withoutPriorityClass } from "../../kubernetes/offline/local-queues.js";
+import type { KubernetesObject } from "../../kubernetes/offline/read-objects.js";
 import { InputError } from "../logs/input-error.js";
 import { listNames } from "../scenario/messages.js";
 import type { Job } from "../workload.js";

@@ -1,6 +1,6 @@
 import { noPriority } from "../../core/index/collections/priority-count.js";
 import type { QueueEntry } from "../../core/index/entries.js";
-import { occupiesSlot } from "../../core/ledger/count-state.js";
+import { hasSlotByState } from "../../core/ledger/count-state.js";
 import { findPartition } from "../../core/model/partition/partition.js";
 import { isRunningState } from "../../core/model/profile/life-cycle.js";
 import type { SchedulerState } from "../../core/model/state.js";
@@ -23,7 +23,7 @@ export function queueStatuses(
     const turns = new Map<string, QueueStatus>();
     const note = (queue: QueueEntry): readonly string[] => {
       const own = [...queue.applications]
-        .filter((app) => occupiesSlot(app) && !isRunningState(app.life.state))
+        .filter((app) => hasSlotByState(app) && !isRunningState(app.life.state))
         .map(({ submission }) => submission.id);
       const allocatingAcceptedApps = [...own, ...queue.children.flatMap(note)].sort();
       const currentPriority = queue.priority === noPriority ? null : queue.priority;

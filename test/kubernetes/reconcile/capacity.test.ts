@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { OfflineCluster } from "../../../src/kubernetes/exports/offline-cluster.js";
+import { OfflineCluster } from "../../../src/kubernetes/offline/offline-cluster.js";
 import { configureRequest, defaultConfig } from "../../../src/protocol/config/index.js";
 import { ganger } from "../../support/cli.js";
 import { Folder } from "../../support/folder.js";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { readItems } from "../../../src/kubernetes/exports/read-objects.js";
+import { readItems } from "../../../src/kubernetes/offline/read-objects.js";
 import { kai } from "../support/group-trees.js";
 import { labelled } from "../support/objects.js";
 import * as make from "../support/operator-pods.js";

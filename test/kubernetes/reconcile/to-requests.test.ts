@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { Request } from "../../../src/core/contract/input.js";
 import type { Change } from "../../../src/kubernetes/cache/change.js";
 import { ClusterBook } from "../../../src/kubernetes/cache/cluster-book.js";
-import type { Held } from "../../../src/kubernetes/cache/entries.js";
+import type { InCore } from "../../../src/kubernetes/cache/entries.js";
 import type { PodFacts } from "../../../src/kubernetes/objects/pods/read-pod.js";
 import { applyChange } from "../../../src/kubernetes/reconcile/apply-change.js";
 import { toRequests } from "../../../src/kubernetes/reconcile/to-requests.js";
@@ -17,11 +17,11 @@ function aNode(name: string, amounts = "vcore=4", isSchedulable = true): Change 
 }
 
 /** A book of two nodes in which the core has so much of the pod `p`. */
-function aBook(held: Held): ClusterBook {
+function aBook(held: InCore): ClusterBook {
   const book = new ClusterBook(settings);
   toRequests(book, [aNode("n1"), aNode("n2"), podIs({})], 0);
   const pod = book.pods.get("uid-p");
-  if (pod !== undefined) pod.held = held;
+  if (pod !== undefined) pod.inCore = held;
   return book;
 }
 
@@ -44,11 +44,11 @@ function words(request: Request): string {
   }
 }
 
-const nothing: Held = { as: "nothing" };
-const asked: Held = { as: "ask" };
-const onN1: Held = { as: "allocation", nodeName: "n1" };
+const nothing: InCore = { as: "nothing" };
+const asked: InCore = { as: "ask" };
+const onN1: InCore = { as: "allocation", nodeName: "n1" };
 
-const rows: readonly (readonly [has: Held, now: Change, sent: readonly string[]])[] = [
+const rows: readonly (readonly [has: InCore, now: Change, sent: readonly string[]])[] = [
   [nothing, podIs({}), ["ask of 1"]],
   [nothing, podIs({ nodeName: "n1" }), ["allocation on n1 of 1"]],
   [nothing, podIs({ isGated: true }), []],

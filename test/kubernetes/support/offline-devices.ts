@@ -1,5 +1,5 @@
-import { OfflineCluster } from "../../../src/kubernetes/exports/offline-cluster.js";
-import { readItems } from "../../../src/kubernetes/exports/read-objects.js";
+import { OfflineCluster } from "../../../src/kubernetes/offline/offline-cluster.js";
+import { readItems } from "../../../src/kubernetes/offline/read-objects.js";
 import { decodeConfig } from "../../../src/protocol/config/index.js";
 import type { Json } from "../bed/api.js";
 import { deviceQueueFile } from "./device-cluster.js";
@@ -14,6 +14,6 @@ export function offline(...objects: Json[]): OfflineCluster {
 /** The sorted nodes of the placed pods whose names start with `train`. */
 export function nodesIn({ shim }: OfflineCluster): string {
   const own = [...shim.book.pods.values()].filter(({ facts }) => facts.name.startsWith("train"));
-  const names = own.flatMap(({ held }) => (held.as === "allocation" ? held.nodeName : []));
+  const names = own.flatMap(({ inCore }) => (inCore.as === "allocation" ? inCore.nodeName : []));
   return names.sort().join(" ");
 }

@@ -1,6 +1,6 @@
 import { expect } from "vitest";
-import { listStatuses } from "../../../src/kubernetes/exports/application-status.js";
-import { OfflineCluster } from "../../../src/kubernetes/exports/offline-cluster.js";
+import { listStatuses } from "../../../src/kubernetes/offline/application-status.js";
+import { OfflineCluster } from "../../../src/kubernetes/offline/offline-cluster.js";
 import { decodeConfig } from "../../../src/protocol/config/index.js";
 import type { Json } from "../bed/api.js";
 import { ObjectCluster } from "./object-cluster.js";

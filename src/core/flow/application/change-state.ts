@@ -1,6 +1,6 @@
 import type { Millis } from "../../base/time.js";
 import type { ApplicationEntry } from "../../index/entries.js";
-import { countState, occupiesSlot } from "../../ledger/count-state.js";
+import { countState, hasSlotByState } from "../../ledger/count-state.js";
 import { findDueTime, setTimer } from "../../ledger/timers.js";
 import { markApplicationDirty, type View } from "../../ledger/view.js";
 import {
@@ -41,11 +41,12 @@ export function changeState(
 }
 
 function enterState(view: View, app: ApplicationEntry, state: ApplicationState): void {
-  const wasIdle = app.life.started && !occupiesSlot(app) && !app.partition.options.restartsNeedSlot;
+  const wasIdle =
+    app.life.started && !hasSlotByState(app) && !app.partition.options.slotsFollowAllocations;
   app.life.state = state;
   countState(app, 1);
   // It takes its slot back without a start, and a holder of nodes may have counted on that slot.
-  if (wasIdle && occupiesSlot(app) && app.scopes.some((scope) => scope.maxApplications > 0))
+  if (wasIdle && hasSlotByState(app) && app.scopes.some((scope) => scope.maxApplications > 0))
     app.partition.reservations.invalidateAll(app);
   markApplicationDirty(app);
   const dueAt = endOf(view, app, state);

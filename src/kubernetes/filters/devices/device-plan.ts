@@ -261,8 +261,8 @@ export function freedOn(book: ClusterBook, site: Site, isPresent: (pod: Pod) => 
   const { devices, pods, now } = book;
   const isRemoved = (uid: string): boolean => {
     const pod = pods.get(uid);
-    if (pod?.held.as !== "allocation") return false;
-    if (pod.held.nodeName !== site.id) return !isPresent(pod);
+    if (pod?.inCore.as !== "allocation") return false;
+    if (pod.inCore.nodeName !== site.id) return !isPresent(pod);
     return !site.members.some(({ key }) => key === uid);
   };
   return (hold) => {

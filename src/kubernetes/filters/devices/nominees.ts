@@ -19,7 +19,7 @@ export function inheritedNomineesOn(
   if (nominated.size === 0) return none;
   return [...nominated.get(nodeName)].filter(
     (nominee) =>
-      nominee.held.as === "ask" &&
+      nominee.inCore.as === "ask" &&
       devices.needs.has(nominee) &&
       pods.every(
         ({ application, facts }) =>
@@ -37,7 +37,7 @@ export function nomineesOn({ partition, devices }: ClusterBook, nodeName: string
   if (known !== undefined) return known.get(nodeName);
   const found = new MultiMap<string, Pod>();
   for (const pod of devices.needs.keys()) {
-    if (pod.held.as !== "ask") continue;
+    if (pod.inCore.as !== "ask") continue;
     const app = partition.applications.get(pod.application?.id ?? "");
     const claim = app?.asks.get(pod.facts.uid)?.claim;
     if (claim?.kind === "preemption" && claim.nodeID !== null) found.add(claim.nodeID, pod);

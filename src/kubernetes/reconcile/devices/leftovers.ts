@@ -132,9 +132,9 @@ function findUnplacedUsers(book: ClusterBook, key: string, claim: DeviceClaim): 
   return isPinned ? unplaced(users.get(key)) : [];
 }
 
-function isUnplaced({ application, facts, held, releaseType }: Pod): boolean {
+function isUnplaced({ application, facts, inCore, releaseType }: Pod): boolean {
   const isPending = facts.nodeName === null && !facts.hasEnded && !facts.isLeaving;
-  return application !== null && isPending && held.as !== "allocation" && releaseType === null;
+  return application !== null && isPending && inCore.as !== "allocation" && releaseType === null;
 }
 
 /** Whether the core has found no node for a pod, and is not preempting for it either. */

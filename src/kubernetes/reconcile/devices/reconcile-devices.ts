@@ -39,7 +39,7 @@ export function reconcileDevices(book: ClusterBook): void {
   for (const pod of changed.pods) if (!pod.facts.hasEnded) recount(book, pod, shared);
   renewSearchBudgets(book);
   if (changed.mayFit) {
-    const asks = [...needs.keys()].filter(({ held }) => held.as === "ask");
+    const asks = [...needs.keys()].filter(({ inCore }) => inCore.as === "ask");
     markStale(book, asks);
   }
   changed.pods.clear();
@@ -64,7 +64,7 @@ function renewSearchBudgets(book: ClusterBook): void {
   );
   for (const [pod, { claims }] of costly) {
     for (const { compiled } of claims) compiled.longSearches = 0;
-    if (pod.held.as === "ask") markStale(book, [pod]);
+    if (pod.inCore.as === "ask") markStale(book, [pod]);
   }
 }
 

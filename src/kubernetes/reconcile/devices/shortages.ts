@@ -24,7 +24,7 @@ export function findShortage(book: ClusterBook, pod: Pod): Shortage | undefined 
 /** Fills node after node with the pending members of a gang. Undefined if all get devices. */
 export function findGangShortage(book: ClusterBook, app: Application): Shortage | undefined {
   const { needs } = book.devices;
-  const pending = [...app.members].filter((pod) => pod.held.as === "ask" && needs.has(pod));
+  const pending = [...app.members].filter((pod) => pod.inCore.as === "ask" && needs.has(pod));
   const kinds = [...groupBy(pending, (pod) => shortageKeyOf(book, pod)).values()].map((pods) => ({
     left: [...pods],
     counts: new Map<string, number>(),

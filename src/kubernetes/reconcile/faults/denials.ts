@@ -143,7 +143,7 @@ export function unplace(book: ClusterBook, pod: Pod, keepsPlace = false): void {
 /** Releases a pod's ask or allocation, so that its next reconciliation sends a new ask. */
 export function askAnew(book: ClusterBook, pod: Pod, keepsPlace = false): void {
   book.answers.push({ ...release(pod), ...(keepsPlace && { replacementExpected: true }) });
-  pod.held = nothing;
+  pod.inCore = nothing;
   markDirty(book, pod);
 }
 

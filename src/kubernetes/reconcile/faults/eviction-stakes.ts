@@ -18,7 +18,7 @@ export class EvictionGains {
   constructor(book: ClusterBook) {
     this.book = book;
     for (const [, unbound] of book.podsByJob.entries())
-      for (const pod of unbound) if (pod.held.as === "ask") this.waiting.add(shapeOf(pod), pod);
+      for (const pod of unbound) if (pod.inCore.as === "ask") this.waiting.add(shapeOf(pod), pod);
   }
 
   /** Whether a matching pod of another application waits, and could use a bound pod's node. */

@@ -63,7 +63,7 @@ function membersOf(book: ClusterBook, app: Application): Members {
   const pending: PodFacts[] = [];
   for (const pod of app.members) {
     if (isStranded(book, pod)) continue;
-    if (pod.facts.nodeName !== null || pod.held.as === "allocation") covered.push(pod.facts);
+    if (pod.facts.nodeName !== null || pod.inCore.as === "allocation") covered.push(pod.facts);
     else if (isSchedulable(book, pod)) pending.push(pod.facts);
   }
   // A new leader takes the place of its predecessor.

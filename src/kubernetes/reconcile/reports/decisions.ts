@@ -11,7 +11,7 @@ import { findOpenQueues } from "../../cache/trust.js";
 export function reportStart(book: ClusterBook, app: Application): void {
   if (book.onDecision === undefined) return;
   const nodes = [...app.members].flatMap((pod) =>
-    isPlaced(book, pod) && "nodeName" in pod.held ? pod.held.nodeName : [],
+    isPlaced(book, pod) && "nodeName" in pod.inCore ? pod.inCore.nodeName : [],
   );
   book.onDecision({
     event: "gang-started",

@@ -56,7 +56,7 @@ export function warnOfPartialStarts(book: ClusterBook): void {
     if (members.length === 0) warned.delete(key);
     if (warned.has(key)) continue;
     const pending = findFirst(
-      { members: members.filter(({ held }) => held.as === "ask") },
+      { members: members.filter(({ inCore }) => inCore.as === "ask") },
       () => true,
     );
     if (pending === undefined || !members.some((pod) => isPlaced(book, pod))) continue;

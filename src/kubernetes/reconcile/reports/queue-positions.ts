@@ -43,7 +43,7 @@ export function withPositions(
   }
   return pods.map((each) => {
     const pod = book.pods.get(each.uid);
-    const job = pod?.held.as === "ask" ? jobs.get(pod.facts.applicationID) : undefined;
+    const job = pod?.inCore.as === "ask" ? jobs.get(pod.facts.applicationID) : undefined;
     if (job === undefined || each.kind === "never") return each;
     const isShown = job.podCount++ < maxPodsPerJob;
     const range = job.position > maxExactPosition ? rangeOf(job.position) : undefined;

@@ -13,8 +13,8 @@ export function terminatingPodFinder({
   pods,
   partition,
 }: ClusterBook): (applicationID: string, obstacle: Obstacle) => string | undefined {
-  const terminating = [...pods.values()].flatMap(({ facts, held, application }) => {
-    if (!facts.isLeaving || held.as !== "allocation") return [];
+  const terminating = [...pods.values()].flatMap(({ facts, inCore, application }) => {
+    if (!facts.isLeaving || inCore.as !== "allocation") return [];
     const submission = partition?.applications.get(application?.id ?? "")?.submission;
     return submission ? { facts, submission } : [];
   });

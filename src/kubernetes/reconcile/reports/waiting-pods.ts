@@ -219,7 +219,7 @@ function isWaiting(book: ClusterBook, pod: Pod): boolean {
     nodeName === null &&
     !isGated &&
     !isLeaving &&
-    (pod.held.as !== "allocation" || (book.bindings.has(pod) && !isWritingClaims(book, pod)))
+    (pod.inCore.as !== "allocation" || (book.bindings.has(pod) && !isWritingClaims(book, pod)))
   );
 }
 

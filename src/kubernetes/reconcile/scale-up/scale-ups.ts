@@ -105,7 +105,7 @@ export class ScaleUps {
   explain(waiting: readonly WaitingPod[]): readonly WaitingPod[] {
     return waiting.map((each) => {
       const pod = this.shim.book.pods.get(each.uid);
-      const cause = pod?.held.as === "ask" && this.causes.get(pod.facts.applicationID);
+      const cause = pod?.inCore.as === "ask" && this.causes.get(pod.facts.applicationID);
       const note = pod && each.wantsNode && this.fallbacks.get(pod.facts.applicationID);
       if (!cause) return note ? { ...each, sentence: `${each.sentence}; ${note}` } : each;
       const detail = each.kind === "never" ? "" : `; ${each.sentence}`;

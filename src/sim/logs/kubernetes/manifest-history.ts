@@ -1,7 +1,7 @@
 import * as z from "zod";
 import type { Millis } from "../../../core/base/time.js";
-import type { KubernetesObject } from "../../../kubernetes/exports/read-objects.js";
 import { findController } from "../../../kubernetes/objects/parsing/object-meta.js";
+import type { KubernetesObject } from "../../../kubernetes/offline/read-objects.js";
 import type { SkipReason } from "../../row-account.js";
 import { once } from "../job-log.js";
 import { createdAt, type Times } from "./manifest-times.js";

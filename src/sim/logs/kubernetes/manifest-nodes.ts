@@ -1,8 +1,8 @@
 import { renderTaint } from "../../../constraints/taints.js";
 import { optional } from "../../../core/base/optional.js";
 import { plus, resourcesOf } from "../../../core/model/resources/resources.js";
-import { type KubernetesObject, readObjects } from "../../../kubernetes/exports/read-objects.js";
 import { readNode } from "../../../kubernetes/objects/read-node.js";
+import { type KubernetesObject, readObjects } from "../../../kubernetes/offline/read-objects.js";
 import type { NodePlan } from "../../workload.js";
 import type { LogFault } from "../input-error.js";
 import { taintsKey } from "../taints.js";

@@ -1,5 +1,5 @@
 import type { Millis } from "../../../core/base/time.js";
-import type { KubernetesObject } from "../../../kubernetes/exports/read-objects.js";
+import type { KubernetesObject } from "../../../kubernetes/offline/read-objects.js";
 import { isPlainObject } from "../../../protocol/plain-object.js";
 
 /** The arrival and run time of an object's pods. */

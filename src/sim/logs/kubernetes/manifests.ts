@@ -1,8 +1,8 @@
 import { optional } from "../../../core/base/optional.js";
 import type { Millis } from "../../../core/base/time.js";
 import { amountOf } from "../../../core/model/resources/resources.js";
-import { readObjects } from "../../../kubernetes/exports/read-objects.js";
-import { kueueQueueKey } from "../../../kubernetes/exports/workloads/pod-groups.js";
+import { readObjects } from "../../../kubernetes/offline/read-objects.js";
+import { kueueQueueKey } from "../../../kubernetes/offline/workloads/pod-groups.js";
 import { defaultConfig } from "../../../protocol/config/index.js";
 import { withTopologyLevels } from "../../domains.js";
 import { type ClusterCapacity, clusterCapacityOf, findFitError } from "../../fit.js";

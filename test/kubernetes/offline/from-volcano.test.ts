@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { OfflineCluster } from "../../../src/kubernetes/exports/offline-cluster.js";
+import { OfflineCluster } from "../../../src/kubernetes/offline/offline-cluster.js";
 import { configureRequest, defaultConfig } from "../../../src/protocol/config/index.js";
 import { importQueues } from "../../../src/sim/queues/import-queues.js";
 import type { Json } from "../bed/api.js";

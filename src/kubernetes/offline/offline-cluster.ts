@@ -287,7 +287,7 @@ export class OfflineCluster {
     const own = new Set(pods.flat().map(({ uid }) => uid));
     const unsent = pendingReasons(this.shim, this.now).flatMap(({ uid, sentence }) => {
       const pod = book.pods.get(uid);
-      return own.has(uid) && pod?.held.as === "nothing"
+      return own.has(uid) && pod?.inCore.as === "nothing"
         ? [[pod.facts.applicationID, sentence] as const]
         : [];
     });

@@ -44,10 +44,10 @@ function statusOf(
 }
 
 function podStatusOf(
-  { facts, held }: Pod,
+  { facts, inCore }: Pod,
   waiting: ReadonlyMap<string, WaitingPod>,
 ): PodSchedulingStatus {
-  const nodeName = held.as === "allocation" ? held.nodeName : facts.nodeName;
+  const nodeName = inCore.as === "allocation" ? inCore.nodeName : facts.nodeName;
   const cause = waiting.get(facts.uid);
   const waitsFor = cause === undefined ? null : { kind: cause.kind, sentence: cause.sentence };
   return {
@@ -70,7 +70,7 @@ function outcomeOf(
   const causes = pods.flatMap(({ waitsFor }) => waitsFor?.kind ?? []);
   if (causes.some((kind) => kind === "rejected" || kind === "unsupported")) return "refused";
   const isStarting = members.some(
-    ({ facts, held }) => facts.nodeName === null && held.as === "allocation",
+    ({ facts, inCore }) => facts.nodeName === null && inCore.as === "allocation",
   );
   // A gated extra member does not keep the others from starting.
   if (pods.some(({ waitsFor }) => waitsFor !== null && !(isStarting && waitsFor === notConsidered)))

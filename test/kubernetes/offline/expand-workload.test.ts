@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { expandWorkload } from "../../../src/kubernetes/exports/expand-workload.js";
-import { readObjects } from "../../../src/kubernetes/exports/read-objects.js";
+import { expandWorkload } from "../../../src/kubernetes/offline/expand-workload.js";
+import { readObjects } from "../../../src/kubernetes/offline/read-objects.js";
 
 const defaults = {
   schedulerName: "ganger",
