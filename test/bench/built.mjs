@@ -1,6 +1,7 @@
 // The build that is measured: the one beside the tests, or that of `--dist DIR`. Another commit's
 // can so be measured by the same benchmark, in turn with this one.
-import { sep } from "node:path";
+import { readdirSync } from "node:fs";
+import { basename, sep } from "node:path";
 import { argv } from "node:process";
 import { pathToFileURL } from "node:url";
 import { distOf, ownDist } from "./dist-of.mjs";
@@ -11,9 +12,12 @@ export function folderOf(option) {
   return at === -1 ? ownDist : distOf(argv[at + 1] ?? "");
 }
 
-/** A module of a build: `ofBuild(dist, "index.js")`. */
+/** A module of a build: `ofBuild(dist, "index.js")`. Another commit may have it in another folder. */
 export function ofBuild(folder, path) {
-  return import(new URL(path, pathToFileURL(folder + sep)));
+  const files = readdirSync(folder, { recursive: true });
+  const moved = files.filter((file) => basename(file) === basename(path));
+  const found = moved.length === 1 ? moved[0] : path;
+  return import(new URL(found, pathToFileURL(folder + sep)));
 }
 
 export const dist = folderOf("--dist");
