@@ -13,16 +13,19 @@ const yamlOf = (page: string, title: string) =>
 const clusterOf = (nodes, queues: string) =>
   new Cluster(nodes, {}, { config: decodeConfig(queues).config });
 
-test("serving evicts training of any priority, and takes the whole cluster", () => {
-  const queues = yamlOf("guides/queue-recipes.md", "Serving before all other work");
-  const cluster = clusterOf(nodesOf(2, 8), queues);
-  cluster.gang("train", "training", [[2, 8]], { priority: 1_000_000 });
-  cluster.tasks("backlog", "training", 2, 8, { priority: 1_000_000 });
-  cluster.wait(hour);
-  cluster.tasks("model", "serving", 2, 8);
-  cluster.wait(minute);
-  expect(["model", "train", "backlog"].map((id) => cluster.running(id))).toEqual([2, 0, 0]);
-});
+test.each([{ gpu: 8 }, { vcore: 8000 }])(
+  "serving evicts training of any priority for %j",
+  (size) => {
+    const queues = yamlOf("guides/queue-recipes.md", "Serving before all other work");
+    const cluster = clusterOf(nodesOf(2, size), queues);
+    cluster.gang("train", "training", [[2, size]], { priority: 1_000_000 });
+    cluster.tasks("backlog", "training", 2, size, { priority: 1_000_000 });
+    cluster.wait(hour);
+    cluster.tasks("model", "serving", 2, size);
+    cluster.wait(minute);
+    expect(["model", "train", "backlog"].map((id) => cluster.running(id))).toEqual([2, 0, 0]);
+  },
+);
 
 test("a service loses its three tiers in order, and keeps the first", () => {
   const cluster = clusterOf(
@@ -46,29 +49,34 @@ test("a service loses its three tiers in order, and keeps the first", () => {
   expect(left).toEqual([["next", "essential"], ["essential"], ["essential"]]);
 });
 
-test("six replicas with maxSkew 2 take three of eight nodes, and training is packed", () => {
+test("replicas spread over the selected nodes, also beside a full one, and training is packed", () => {
   const labels = { app: "model" };
   const spread = {
     topologyKey: "kubernetes.io/hostname",
-    maxSkew: 2,
-    whenUnsatisfiable: "DoNotSchedule",
+    maxSkew: 1,
+    whenUnsatisfiable: "ScheduleAnyway",
     labelSelector: { matchLabels: labels },
   };
-  const tags = podTags({ labels, constraints: { topologySpreadConstraints: [spread] } });
+  const nodeSelector = { pool: "serving" };
+  const constraints = { nodeSelector, topologySpreadConstraints: [spread] };
   const job = (id: string) => jobRequests({ id, members: 6, each: { gpu: 1 }, gang: false });
   const [model, ...replicas] = job("model");
   const requests = [
-    ...[..."abcdefgh"].map((name) => machineRequest({ name, capacity: { gpu: 8 } })),
+    ...[..."abc"].map((name) =>
+      machineRequest({ name, capacity: { gpu: 8 }, labels: nodeSelector }),
+    ),
+    machineRequest({ name: "full", capacity: { vcore: 8 }, labels: nodeSelector }),
+    ...[..."defgh"].map((name) => machineRequest({ name, capacity: { gpu: 8 } })),
     model,
-    ...replicas.map((ask) => ({ ...ask, tags })),
+    ...replicas.map((ask) => ({ ...ask, tags: podTags({ labels, constraints }) })),
     ...job("train"),
   ];
   const state = createState({ config: aConfig("root.default") });
   const { newAllocations } = advance(state, { requests }, 0, constraintsHost()).response;
   const nodesUsedBy = (id: string) =>
-    new Set(newAllocations.filter((one) => one.applicationID === id).map((one) => one.nodeID)).size;
-  expect(newAllocations).toHaveLength(12);
-  expect([nodesUsedBy("model"), nodesUsedBy("train")]).toEqual([3, 1]);
+    newAllocations.filter((one) => one.applicationID === id).map((one) => one.nodeID);
+  expect(nodesUsedBy("model").sort().join("")).toBe("aabbcc");
+  expect(new Set(nodesUsedBy("train")).size).toBe(1);
 });
 
 test("weights divide the nodes that join, too", () => {
@@ -85,4 +93,19 @@ test("weights divide the nodes that join, too", () => {
   expect([cluster.running("a"), cluster.running("b")]).toEqual([24, 8]);
   cluster.addNodes(nodesOf(4, 8));
   expect([cluster.running("a"), cluster.running("b")]).toEqual([48, 16]);
+});
+
+test("with fairshare.reclaim, weights also divide a full cluster", () => {
+  const cluster = clusterOf(
+    nodesOf(4, 8),
+    `partitions:
+      - queues:
+          - name: root
+            submitacl: "*"
+            properties: { fairshare.reclaim: enabled }
+            queues: [{ name: a, properties: { fairshare.weight: 3 } }, { name: b }]`,
+  );
+  for (const name of ["b", "a"]) cluster.tasks(name, name, 100, 1);
+  cluster.wait(24 * hour);
+  expect([cluster.running("a"), cluster.running("b")]).toEqual([24, 8]);
 });
