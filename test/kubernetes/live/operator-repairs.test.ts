@@ -17,6 +17,7 @@ import { mpiGroup, mpiPod } from "../support/operator-objects.js";
 import { jobSet, leaderWorkerSet, rayCluster } from "../support/recipes.js";
 
 const cluster = new OperatorCluster();
+const rayPath = "/apis/ray.io/v1/namespaces/default/rayclusters/ray";
 const mpiWorkers = ["worker-0", "worker-1", "worker-2"].map(mpiPod);
 /** The memory exceeds that of KubeRay's init container, so a worker equals its placeholder. */
 const twoCores = container(0, { resources: { requests: { cpu: "2", memory: "1Gi" } } });
@@ -56,6 +57,11 @@ describe("a lost member's node is kept for its replacement", () => {
     await cluster.useKubeRay(mode);
     await cluster.add(...smallNodes("a1 a2 a3 a4"), rayCluster());
     const [, worker] = await runWithWaitingPod("ray", 4);
+    // KubeRay waits minutes to replace a pod that was deleted before it had seen that pod.
+    await until(async () => {
+      const { status } = await cluster.bed.api.get(rayPath);
+      expect(status?.availableWorkerReplicas).toBe(3);
+    });
     await cluster.bed.whilePaused("kuberay", async () => {
       await cluster.bed.api.delete(`${podsPath}/${worker}`);
       await cluster.untilCreated("ray", 3);
