@@ -119,6 +119,14 @@ test.each<[string, unknown]>([
   expect(started).toEqual(["0@m"]);
 });
 
+test("submit names a time in place of notes, and applies none of the requests", () => {
+  const { scheduler, started } = open({});
+  const requests = [machine, application, member];
+  expect(() => scheduler.submit(requests, 1000 as never)).toThrow("`notes` must be a Map");
+  scheduler.tick();
+  expect(started).toEqual([]);
+});
+
 test("a path in place of a store is named", () => {
   expect(() => open({ store: "jobs.db" as never })).toThrow('sqliteStore(path), got "jobs.db"');
 });
