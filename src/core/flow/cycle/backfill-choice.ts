@@ -19,14 +19,18 @@ export class BackfillChoice {
   private best: (Placeable & { readonly area: number }) | undefined;
   /** Classes that were considered, and that are tried again in the next step. */
   private passed: WaitList | undefined;
-  private readonly isDue: boolean;
+  private readonly mayReorder: boolean;
 
   constructor(
     private readonly view: View,
     private readonly leaf: QueueEntry,
     private readonly shared: SharedAttempts,
+    holders: readonly ReservationEntry[],
   ) {
-    this.isDue = leaf.settings.applicationSortPolicy === "due";
+    // A holder whose start time has come would block a shorter job, and with it its own class.
+    const isReady = ({ app, nodes, startAt }: ReservationEntry): boolean =>
+      app.queue === leaf && nodes.size > 0 && startAt <= view.now;
+    this.mayReorder = leaf.settings.applicationSortPolicy === "due" && !holders.some(isReady);
   }
 
   /** Whether nothing from this ask set on can be better. */
@@ -39,14 +43,8 @@ export class BackfillChoice {
   }
 
   consider(askClass: AskClass, first: AskSet): void {
-    const isByArea = this.isDue && reservationsAhead(demandOf(first)).length > 0;
-    // A holder whose start time has come would block a shorter job, and with it its own class.
-    const isReady = ({ app, nodes, startAt }: ReservationEntry): boolean =>
-      nodes.size > 0 &&
-      startAt <= this.view.now &&
-      [...app.askSets.values()].some((each) => each.askClass === askClass);
-    const mayReorder = isByArea && !first.app.partition.root.reservations.some(isReady);
-    const shortest = mayReorder ? (askClass.askSets.findLeast(likelyRunTime) ?? first) : first;
+    const isByArea = this.mayReorder && reservationsAhead(demandOf(first)).length > 0;
+    const shortest = isByArea ? (askClass.askSets.findLeast(likelyRunTime) ?? first) : first;
     const askSet = this.priorityOf(shortest) === this.priorityOf(first) ? shortest : first;
     const areaOf = (each: AskSet): number =>
       isByArea ? likelyRunTime(each) * shareOf(demandOf(each).total, each.app.partition.total) : 0;
