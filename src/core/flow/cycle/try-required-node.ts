@@ -19,7 +19,6 @@ export function tryRequiredNode(
   const isFree = [...node.claims].every(({ shape }) => shape.requiredNode === null);
   const fits = isFree && fitsOn(node, ask.size) && refuse(node) === undefined;
   // It evicts only for capacity, so closing a node that its filter refuses might never help.
-  if (!fits && ask.app.partition.options.dropsUselessClaims && refuse(node) !== undefined)
-    return { at: "host", requeueHint };
+  if (!fits && refuse(node) !== undefined) return { at: "host", requeueHint };
   return { kind: fits ? "place" : "reserve", placement: { ask, node } };
 }

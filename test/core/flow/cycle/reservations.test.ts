@@ -218,6 +218,19 @@ describe("an ask that can run on one node only", () => {
     expect(world.at(3001, only("d", "memory=5", "n2")).kept).toEqual(["big@n1", "d@n2"]);
   });
 
+  test("C-75 does not reserve a node that the host refuses, or renew such a reservation", () => {
+    const host = { predicate: () => "refused" };
+    const kept = (state: SchedulerState) =>
+      [...claimsIn(state.partitions[0])].map((c) => c.ask.key);
+    const requests = [only("d", "memory=5", "n2")];
+    expect(kept(advance(full().state, { requests }, 1, host).state)).toEqual([]);
+    const reserved = full().at(1, ...requests).state;
+    expect(kept(reserved)).toEqual(["d"]);
+    expect(
+      kept(advance(advance(reserved, {}, 121 * minute, host).state, {}, 122 * minute, host).state),
+    ).not.toContain("d");
+  });
+
   test("C-59, C-73 shares the reservation, and the first ask that fits is placed", () => {
     const world = full().at(1, only("d", "memory=5", "n2"), only("e", "memory=6", "n2"));
     expect(world.kept).toEqual(["e@n2", "d@n2"]);
