@@ -482,6 +482,10 @@ export class Cluster {
     if (isPlaceholder && !job.gang && !job.hasStarted) {
       job.minimum[group] = (job.minimum[group] ?? 0) + 1;
       job.announced = { ...job.minimum };
+    } else if (isPlaceholder && !job.gang && !this.runs(job)) {
+      // A gang that has lost all its placeholders passes the start gate again, with the late ones too.
+      const waiting = this.pending.filter((pod) => pod.isPlaceholder);
+      job.minimum[group] = Math.max(job.minimum[group] ?? 0, countIn(waiting, job, group) + 1);
     }
     const { originator: isDriver, resourceAsk: size } = ask;
     if (isDriver) job.workersAsked ??= 0;

@@ -2,6 +2,7 @@ import type { Check, Checker, Eviction } from "./checker.js";
 import {
   type Cluster,
   capOf,
+  countIn,
   gracePeriodMs,
   hasMinimum,
   includes,
@@ -35,7 +36,7 @@ interface Hold {
 
 /** The longest time for which capacity may be held for a moved job or a leader's workers. */
 const longestHoldMs = 30 * minute;
-/** After so many failures of one job, idle capacity counts as held indefinitely. */
+/** After so many failures in one task group, idle capacity counts as held indefinitely. */
 const maxFailures = 25;
 
 /** What is held for the workers of a driver is an amount, and no place of their size. */
@@ -65,7 +66,7 @@ export class HeldCapacity implements Check {
   private nominated: Pod[] = [];
   /** Workers that may have exchanged their held places for nominations, which do not expire. */
   private nominatedWorkers: Pod[] = [];
-  private readonly failures = new Map<Job, number>();
+  private readonly failures = new Map<Job, Pod[]>();
   private readonly cluster: Cluster;
 
   constructor(private readonly checker: Checker) {
@@ -128,8 +129,9 @@ export class HeldCapacity implements Check {
     if (terminationType === "TIMEOUT") this.noteCancelled(cluster.find(allocationKey));
     const pod = replacementExpected && cluster.find(allocationKey);
     if (!pod) return;
-    const count = (this.failures.get(pod.job) ?? 0) + 1;
-    this.failures.set(pod.job, count);
+    const failed = [...(this.failures.get(pod.job) ?? []), pod];
+    this.failures.set(pod.job, failed);
+    const count = failed.length;
     // A member keeps its placeholder's place on a shrunk or drained node; a replacement cannot.
     const isOverfull = typesOf([pod]).some((type) => freeOn(pod.node, cluster.placed, type) < 0);
     const isClosed =
@@ -137,7 +139,8 @@ export class HeldCapacity implements Check {
     const isUnchanged =
       cluster.changedAt <= pod.startedAt && !isOverfull && !isClosed && !pod.job.isRelabelled;
     const isFirm = count === 1 && isUnchanged && hasMinimum(pod.job, cluster.running);
-    if (count <= maxFailures) this.add("replacement", pod, gracePeriodMs, isFirm);
+    if (countIn(failed, pod.job, pod.group) <= maxFailures)
+      this.add("replacement", pod, gracePeriodMs, isFirm);
     if (count <= 3 && isUnchanged && !pod.stopping)
       this.holds.at(-1).onNodeUntil = this.holds.at(-1).until;
   }

@@ -116,7 +116,9 @@ export function unitInTree(pod: Pod, pods: Pod[]): Pod[] {
   let unit = [pod];
   for (const each of job.isIndivisible ? pathTo(job, group).reverse() : []) {
     const left = pods.filter((other) => !unit.includes(other));
-    if (!isSatisfied(job, each, left)) unit = within(job, each, pods);
+    // The groups above a satisfied one lose nothing, even if they already lack another member.
+    if (isSatisfied(job, each, left)) break;
+    unit = within(job, each, pods);
   }
   return unit;
 }
