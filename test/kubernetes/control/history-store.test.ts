@@ -166,3 +166,16 @@ test("saved queues that are invalid cost no other part of the history", async ()
   await store.save(state, [], { config: { partitions: [{}] }, checksum: null });
   expect(await store.load()).toEqual({ format: 1, ...historyOf(state) });
 });
+
+test("a save that waits for an earlier one is dropped if the lease is lost meanwhile", async () => {
+  const { state } = usedCluster().shim;
+  let writes = 0;
+  const api = fakeApi(({ method }) => {
+    if (method === "PATCH") writes++;
+    return {};
+  });
+  const store = new HistoryStore(api, "ns", "ganger", expect.unreachable, () => writes === 0);
+  await store.load();
+  await Promise.all([store.save(state), store.save(state, [], manyQueues(1))]);
+  expect(writes).toBe(1);
+});
