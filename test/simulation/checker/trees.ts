@@ -114,11 +114,13 @@ export function unitInTree(pod: Pod, pods: Pod[]): Pod[] {
   const forced = unitGroupOf(job, group);
   if (forced) return within(job, forced, pods);
   let unit = [pod];
+  let hasLostPart = true;
   for (const each of job.isIndivisible ? pathTo(job, group).reverse() : []) {
     const left = pods.filter((other) => !unit.includes(other));
-    // The groups above a satisfied one lose nothing, even if they already lack another member.
-    if (isSatisfied(job, each, left)) break;
-    unit = within(job, each, pods);
+    // Above a satisfied group, the loss matters only if it breaks a `minTotalMembers`.
+    const isAffected = hasLostPart || isSatisfied(job, each, pods);
+    hasLostPart = isAffected && !isSatisfied(job, each, left);
+    if (hasLostPart) unit = within(job, each, pods);
   }
   return unit;
 }
