@@ -134,3 +134,15 @@ test("the folder of release 1fab378 keeps a job's maximum run time, and an exten
     { name: "extended", state: "succeeded" },
   ]);
 });
+
+test("the folder of release fe09f20 remembers which job is a service", async () => {
+  const cwd = join(folder.path, "service");
+  unpackRelease("fe09f20", cwd);
+  const { start, run } = poolCommand(cwd);
+  const serve = start("serve --name desk --cpus 2 --gpus 0");
+  await expect.poll(() => serve.output).toContain("takes jobs");
+  const { jobs } = JSON.parse(readFixture("fe09f20", "local.json"));
+  const listed = JSON.parse(await run("jobs --json"));
+  expect(listed).toMatchObject(jobs.map(({ why, at, forecast, ...kept }) => kept));
+  expect(listed.filter(({ service }) => service)).toMatchObject([{ name: "web" }]);
+});
