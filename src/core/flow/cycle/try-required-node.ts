@@ -16,9 +16,9 @@ export function tryRequiredNode(
   const node = ask.app.partition.nodes.get(nodeID);
   if (node === undefined) return { at: "unknown-node", nodeID };
   if (!couldHold(node, ask.size)) return { at: "nodes", size: ask.size };
-  const isFree = [...node.claims].every(({ shape }) => shape.requiredNode === null);
-  const fits = isFree && fitsOn(node, ask.size) && refuse(node) === undefined;
   // It evicts only for capacity, so closing a node that its filter refuses might never help.
-  if (!fits && refuse(node) !== undefined) return { at: "host", requeueHint };
+  if (refuse(node) !== undefined) return { at: "host", requeueHint };
+  const isFree = [...node.claims].every(({ shape }) => shape.requiredNode === null);
+  const fits = isFree && fitsOn(node, ask.size);
   return { kind: fits ? "place" : "reserve", placement: { ask, node } };
 }
