@@ -30,7 +30,7 @@ test("B-31 a gang starts within a day among jobs that outlast their predictions"
 });
 
 test(
-  "B-31 predictions that are always far too short postpone a gang for three days at most",
+  "B-31 predictions that are always far too short postpone a gang for three jobs at most",
   slow,
   () => {
     const submit = (cluster, id, job) => {
@@ -41,7 +41,7 @@ test(
       cluster.tasks(id, "a", 1, 2, job);
       expect(predictionOf(cluster, id)).toBe(1);
     };
-    expect(waitAmongStream(submit, 5)).toBeLessThan(3 * day);
+    expect(waitAmongStream(submit, 3)).toBeLessThan(day + 10 * minute);
   },
 );
 
@@ -58,9 +58,10 @@ test("B-31 a holder of many hours still backfills jobs that are predicted to be 
 
 test("a holder is planned again when its prediction passes, although an older one stretches it", () => {
   const cluster = new Cluster([...nodesOf(2, 8), ...nodesOf(2, { cpu: 8 })], teams);
-  cluster.tasks("long", "c", 1, 8, { user: "cy" });
+  cluster.tasks("earlier", "c", 1, 8, { user: "cy", runs: 2 * hour });
   for (const id of ["first", "second"]) cluster.tasks(id, "a", 1, { cpu: 8 }, { runs: hour });
   cluster.gang("older", "b", [[2, 8]], { user: "bob" });
+  cluster.later(90 * minute, () => cluster.tasks("backfilled", "a", 1, 8));
   cluster.wait(13 * hour);
   cluster.tasks("overruns", "a", 1, { cpu: 8 });
   cluster.wait(20 * minute);
@@ -68,7 +69,7 @@ test("a holder is planned again when its prediction passes, although an older on
   cluster.gang("younger", "b", [[2, { cpu: 8 }]], { user: "bob" });
   cluster.wait(30 * minute);
   expect(cluster.partition.reservations.map(({ safetyFactor = 1 }) => safetyFactor)).toEqual([
-    4, 1,
+    8, 1,
   ]);
   expect(cluster.reservationOf("younger").startAt).toBe(14 * hour + 20 * minute);
   cluster.wait(11 * minute);

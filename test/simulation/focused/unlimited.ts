@@ -23,7 +23,7 @@ export function generateUnlimited(seed: number): Scenario {
 /** About half of the jobs outlast the mean of the last two. */
 function wrongPredictions({ int }: Dice, count: number) {
   const every = Math.round((6 * hour) / (4 * count));
-  const due = { at: 46 * hour, check: "14-predicted" };
+  const due = { at: 44 * hour + 10 * minute, check: "14-predicted" };
   return [
     ...range(Math.floor((48 * hour) / every)).map((i) =>
       jobOf(`small${i}`, "root.a", { gpu: 2, at: i * every, runs: int(240, 480) * minute }),

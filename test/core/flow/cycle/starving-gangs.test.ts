@@ -33,7 +33,7 @@ interface Loop {
 /**
  * How long a gang waits until all of it is placed, beside small jobs that never end; in minutes.
  */
-function waitOf({ startGate, node, job, member, members, jobs }: Loop): number {
+function waitOf({ startGate, node, job, member, members, jobs }: Loop, profile?): number {
   const submittedAt = 7 * minute;
   const placed = new Set<string>();
   const ends = new Map<number, Request[]>();
@@ -42,7 +42,7 @@ function waitOf({ startGate, node, job, member, members, jobs }: Loop): number {
     count += 1;
     return [anApplication(`job-${count}`), anAsk(`job-${count}`, "only", job)];
   };
-  let state = createState({ profile: "classic", config: aConfig(), choices: { startGate } });
+  let state = createState({ profile, config: aConfig(), choices: { startGate } });
   const atFirst = Array.from({ length: 8 }, (_, i) => aNode(`n${i + 1}`, node));
   for (let now = 0; now < 60 * minute; now += minute / 2) {
     const requests: Request[] = ends.get(now) ?? [];
@@ -83,6 +83,13 @@ describe("L-15 no gang starves beside small jobs that never end", () => {
     ["quota, one GPU each", { ...gpus, startGate: "quota" }],
     ["quota, whole nodes", { ...cores, startGate: "quota" }],
   ])("%s", slow, (_, loop) => {
-    expect(waitOf(loop)).toBeLessThanOrEqual((patience + longestJob) / minute + 0.5);
+    expect(waitOf(loop, "classic")).toBeLessThanOrEqual((patience + longestJob) / minute + 0.5);
+  });
+
+  test.each<[string, Loop]>([
+    ["fit, one GPU each", { ...gpus, startGate: "fit" }],
+    ["fit, whole nodes", { ...cores, startGate: "fit" }],
+  ])("%s, under the default profile", slow, (_, loop) => {
+    expect(waitOf(loop)).toBeLessThanOrEqual((patience + 4 * longestJob) / minute);
   });
 });
