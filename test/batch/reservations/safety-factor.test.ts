@@ -137,7 +137,7 @@ test("B-31 a holder that waits for the end of a window keeps trusting prediction
   const cluster = new Cluster(nodesOf(2, 8));
   for (const id of ["first", "second"]) cluster.tasks(id, "a", 1, 4, { runs: 5 * minute });
   cluster.wait(5 * minute);
-  const windows = [{ startAt: 10 * hour, endAt: 11 * hour }];
+  const windows = [{ startAt: 10 * hour, endAt: 11 * hour, evict: true }];
   cluster.send(["n1", "n2"].map((nodeID) => ({ kind: "node", action: "UPDATE", nodeID, windows })));
   cluster.tasks("third", "a", 1, 4, { runs: 15 * minute });
   cluster.gang("wide", "a", [[2, 8]], { limit: day, user: "bob" });
