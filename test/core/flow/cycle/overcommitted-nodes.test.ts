@@ -84,7 +84,8 @@ describe.each(["batch", "modern"] as const)("G-36 under %s", (profile) => {
     expect(play([aForeign("f", "m=1", "n1")], asks)).toBe("n1 n1");
   });
 
-  test("nor is a member of their task group that the shim has reported on the node", () => {
-    expect(play([anAllocation("job", "r", "gpu=4", "n1", inGroup)], asks)).toBe("n1 n1");
+  test("a member of their task group that the shim has reported counts on its node", () => {
+    const reported = anAllocation("job", "r", "gpu=4", "n1", inGroup);
+    expect(play([reported, aNode("n2", "gpu=8")], asks)).toBe("n1 n2");
   });
 });
