@@ -1,6 +1,5 @@
 import type { QueueConfig, SchedulerConfig } from "./config.js";
 import { findUserLimit, type Limit } from "./queue/limit.js";
-import { isPositive } from "./resources/resources.js";
 
 /** The description of the limits that `withAnonymousLimits` adds. */
 export const anonymousLimit = "the tightest user limit, for pods without a user";
@@ -26,7 +25,7 @@ function limitNobody(given: QueueConfig): QueueConfig {
   const amounts = personal
     .flatMap(({ maxResources }) => Object.entries(maxResources ?? {}))
     .filter(([, amount]) => amount > 0)
-    .concat(isPositive(ofAll) ? Object.entries(ofAll) : []);
+    .concat(Object.entries(ofAll));
   const tightest: Limit = {
     description: anonymousLimit,
     users: ["nobody"],

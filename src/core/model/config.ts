@@ -33,10 +33,7 @@ export interface QueueConfig {
   /** Makes a queue without children a parent. */
   readonly parent?: boolean;
   readonly queues?: readonly QueueConfig[];
-  /**
-   * The quota. An absent type is unlimited, and 0 forbids that type. But only zeros, as in
-   * `{ gpu: 0 }`, count as unlimited and give a warning, unless one names a flavor (`gpu@fast`).
-   */
+  /** The quota. An absent type is unlimited, and 0 forbids that type. */
   readonly max?: Resources;
   readonly guaranteed?: Resources;
   /** The maximum number of running applications in the subtree; absent or 0: unlimited. */

@@ -2,10 +2,10 @@ import type { Request } from "../../core/contract/input.js";
 import { refusePlacement } from "../../core/flow/request/admit.js";
 import { lineageOf } from "../../core/flow/request/decide-leaf.js";
 import { warnOfMisnamedQuotas } from "../../core/model/idle-settings.js";
-import { boundOf } from "../../core/model/queue/dynamic-queue.js";
 import type { QueueSettings } from "../../core/model/queue/queue.js";
 import { parseTagResources } from "../../core/model/queue/tag-resources.js";
 import { recoveryPath } from "../../core/model/queue/tree.js";
+import { guaranteeOf, maximumOf, type Quota } from "../../core/model/resources/quota.js";
 import { typesOf } from "../../core/model/resources/resources.js";
 import { isDeeplyEqual } from "../../core/model/resources/sparse/equality.js";
 import type { ClusterBook } from "../cache/cluster-book.js";
@@ -44,23 +44,22 @@ export function findIgnoredQuotas(book: ClusterBook, app: Application): readonly
   const leaf = findDynamicLeaf(book, app.id);
   if (leaf === undefined || book.partition === undefined) return [];
   const tags = book.namespaces.get(firstOf(app).namespace)?.tags ?? {};
-  const differs = (tag: string | undefined, actual: typeof leaf.max): boolean => {
-    const wanted = tag === undefined ? null : boundOf(parseTagResources(tag) ?? null);
-    return wanted !== null && !isDeeplyEqual(wanted.max, actual?.max ?? null);
-  };
+  const differs = (wanted: Quota | null, actual: Quota | null): boolean =>
+    wanted !== null && !isDeeplyEqual(wanted.max, actual?.max ?? null);
   const ignored = (key: string, why: string): string =>
     `The annotation ${key} of the namespace is ignored: queue ${leaf.path} ${why}.`;
   const shared = "is also used by another namespace";
+  const quota = tags["namespace.resourcequota"];
   const guarantee = tags["namespace.resourceguaranteed"];
   const count = Number(tags["namespace.resourcemaxapps"] ?? 0);
-  const isAnnotated = tags["namespace.resourcequota"] ?? guarantee;
+  const isAnnotated = quota ?? guarantee;
   const misnamed = isAnnotated ? warnOfMisnamedQuotas(leaf, typesOf(book.partition.total)) : [];
   return [
     ...[...new Set(misnamed)].map((text) => `${text} and in the namespace's annotations.`),
-    differs(tags["namespace.resourcequota"], leaf.max) && ignored(fieldKeys.quota, shared),
+    differs(maximumOf(parseTagResources(quota)), leaf.max) && ignored(fieldKeys.quota, shared),
     count > 0 && count !== leaf.maxApplications && ignored(fieldKeys.maxApplications, shared),
     lineageOf(book.partition, leaf.path).every(({ guaranteed }) =>
-      differs(guarantee, guaranteed),
+      differs(guaranteeOf(parseTagResources(guarantee)), guaranteed),
     ) && ignored(fieldKeys.guaranteed, "is not the namespace's own"),
   ].filter((warning) => warning !== false);
 }

@@ -2,7 +2,7 @@ import type { ConfigCode } from "../../core/model/config-fault.js";
 import { wildcard } from "../../core/model/queue/limit.js";
 import { isLimitGroup, isLimitUser } from "../../core/model/queue/names.js";
 import { clip } from "../issue.js";
-import { type Bounds, boundsOf, firstAbove, isSet, noBounds } from "./bounds.js";
+import { type Bounds, boundsOf, firstAbove, noBounds } from "./bounds.js";
 import type { LimitDraft, PartitionDraft, QueueDraft, TextDraft } from "./draft.js";
 import type { Report } from "./issue.js";
 import { isSameLimits } from "./same-limits.js";
@@ -82,9 +82,6 @@ function checkCeilings(limit: LimitDraft, queue: QueueDraft, max: Bounds, report
   const { place, maxApplications } = limit;
   const given = limit.maxResources?.amounts.length ?? 0;
   const bounds = boundsOf(limit.maxResources, queue.name, report);
-  if (given > 0 && bounds.size === given && !isSet(bounds, "max")) {
-    report("CFG_LIMIT_ZERO", place, "a resource of maxresources should be greater than zero");
-  }
   if (given === 0 && maxApplications === 0) {
     report("CFG_LIMIT_NULL", place, "all resource limits are null");
   }

@@ -11,7 +11,7 @@ export function queueBounds(
   const found = new Map<string, PageQueue>();
   const visit = (queue: QueueConfig, above: PageQueue | undefined): void => {
     const path = (above ? `${above.path}.${queue.name}` : queue.name).toLowerCase();
-    // `quotas=shared` writes the largest amount for a type that is unlimited.
+    // Imported queues and older traces write the largest amount for a type that is unlimited.
     const own = queue.max?.[resource] ?? Number.MAX_SAFE_INTEGER;
     const bounds = {
       path,

@@ -1,7 +1,7 @@
 import { findTag } from "../../core/flow/request/tags.js";
 import type { QueueConfig, SchedulerConfig } from "../../core/model/config.js";
-import { boundOf } from "../../core/model/queue/dynamic-queue.js";
 import { formatTagResources, parseTagResources } from "../../core/model/queue/tag-resources.js";
+import { guaranteeOf, maximumOf } from "../../core/model/resources/quota.js";
 import type { Resources } from "../../core/model/resources/resources.js";
 import { renderAmount } from "../../query/render-amount.js";
 import { sumFlavors } from "../flavors.js";
@@ -107,10 +107,10 @@ function share(original: QueueConfig): QueueConfig {
 /** Returns the same job if its tags set no maximum. */
 function shareTags(job: Job): Job {
   const { tags = {} } = job;
-  const boundIn = (name: string): Resources | null =>
-    boundOf(parseTagResources(findTag(tags, name) ?? "") ?? null)?.max ?? null;
-  if (findTag(tags, maxTag) === undefined) return job;
-  const converted = convert({ max: boundIn(maxTag), guaranteed: boundIn(guaranteeTag) });
+  const max = maximumOf(parseTagResources(findTag(tags, maxTag)));
+  if (max === null) return job;
+  const guaranteed = guaranteeOf(parseTagResources(findTag(tags, guaranteeTag)));
+  const converted = convert({ max: max.max, guaranteed: guaranteed?.max ?? null });
   if (converted === undefined) return job;
   const kept = Object.entries(tags).filter(
     ([name]) => ![maxTag, guaranteeTag].includes(name.toLowerCase()),
@@ -141,11 +141,9 @@ function convert({
   const types = [...positive.map(([type]) => type), ...Object.keys(guaranteed ?? {})];
   const bounded = positive.filter(([type]) => !types.some((each) => each.startsWith(`${type}@`)));
   if (positive.length === 0) return undefined;
-  // A maximum of zeros alone counts as unset, so the other types keep the largest possible one.
-  const lifted = limits.map(([type, amount]) => [type, amount === 0 ? 0 : unlimited]);
   const reclaims = properties?.[importedFence] && { "preemption.policy": "default" };
   return {
-    max: forbidden.length === 0 ? null : Object.fromEntries(lifted),
+    max: forbidden.length === 0 ? null : Object.fromEntries(forbidden),
     guaranteed: { ...Object.fromEntries(bounded), ...guaranteed },
     properties: { ...properties, ...fence, ...reclaims },
   };

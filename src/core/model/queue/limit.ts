@@ -1,5 +1,4 @@
-import { frozenCopy } from "../../base/frozen-copy.js";
-import { isBound } from "../resources/quota.js";
+import { maximumOf } from "../resources/quota.js";
 import type { Resources } from "../resources/resources.js";
 
 /** The name that matches all unlisted users or groups. */
@@ -55,22 +54,18 @@ export function chargedGroup(
   return null;
 }
 
-/**
- * A frozen copy of limits. Resources without a positive quantity become unlimited. Source: Q-191.
- */
+/** A frozen copy of limits. Source: Q-193. */
 export function keepLimits(limits: readonly Limit[]): readonly Limit[] {
   return Object.freeze(limits.map(keepLimit));
 }
 
 function keepLimit(limit: Limit): Limit {
   const { description, users, groups, maxResources, maxApplications } = limit;
-  const bounds = maxResources !== null && isBound(maxResources);
   return Object.freeze({
     description,
     users: Object.freeze([...users]),
     groups: Object.freeze([...groups]),
-    // Keep zeros: they forbid a type.
-    maxResources: bounds ? frozenCopy(maxResources) : null,
+    maxResources: maximumOf(maxResources)?.max ?? null,
     maxApplications,
   });
 }

@@ -10,7 +10,8 @@ const int64 = /^-?(?:0|[1-9][0-9]{0,18})$/;
  * numbers or as text. Undefined for any other form, and where an amount is no exact integer.
  * Go omits a zero, so `{}` is the amount 0. Source: Q-23.
  */
-export function parseTagResources(text: string): SparseResources | undefined {
+export function parseTagResources(text: string | undefined): SparseResources | undefined {
+  if (text === undefined) return undefined;
   const resources = fieldOf(parseJson(text), "resources");
   if (!isRecord(resources)) return undefined;
   const amounts = new Map<string, Quantity>();

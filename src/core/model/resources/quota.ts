@@ -33,7 +33,13 @@ export function lowerQuota(a: Quota | null, b: Quota | null): Quota | null {
   return max && quotaOf(max);
 }
 
-/** Amounts of only zeros count as unset, as in YuniKorn, unless they forbid a flavor (K-03). */
-export function isBound(max: Resources): boolean {
-  return isPositive(max) || (!hasNegative(max) && typesOf(max).some((type) => type.includes("@")));
+/** A maximum is set if it names a resource, even with the amount 0. Source: Q-57. */
+export function maximumOf(amounts: Resources | null = null): Quota | null {
+  const isSet = amounts !== null && typesOf(amounts).length > 0 && !hasNegative(amounts);
+  return isSet ? quotaOf(amounts) : null;
+}
+
+/** A guarantee is set if it has a positive amount. Source: Q-57. */
+export function guaranteeOf(amounts: Resources | null = null): Quota | null {
+  return amounts !== null && isPositive(amounts) ? quotaOf(amounts) : null;
 }

@@ -1,30 +1,25 @@
-import { onlyZeros } from "../../../core/model/read-config.js";
-import { isSet, type QuotaKind } from "../bounds.js";
+import { isSet } from "../bounds.js";
 import type { AmountsDraft } from "../draft.js";
 import type { Warn } from "../issue.js";
 import { type Visit, validBounds } from "./visit.js";
 
-/**
- * Warns of resource maps that count as unset, and of a maximum that blocks all work. Source: Q-57.
- */
+/** Warns of a guarantee that counts as unset, and of a maximum that blocks all work. Source: Q-57. */
 export function warnOfDropped({ queue }: Visit, warn: Warn): void {
   const { template } = queue;
-  warnOfAmounts(queue.guaranteed, "guaranteed", warn);
-  warnOfAmounts(queue.max, "max", warn);
-  warnOfAmounts(template?.guaranteed, "guaranteed", warn);
-  warnOfAmounts(template?.max, "max", warn);
+  warnOfGuarantee(queue.guaranteed, warn);
+  warnOfGuarantee(template?.guaranteed, warn);
   warnOfZeros(queue.max, warn);
   warnOfZeros(template?.max, warn);
 }
 
-function warnOfAmounts(draft: AmountsDraft | undefined, kind: QuotaKind, warn: Warn): void {
-  if (draft === undefined || draft.amounts.length === 0 || isSet(draft.bounds, kind)) return;
-  warn("WARN_RESOURCES_DROPPED", draft.place, onlyZeros);
+function warnOfGuarantee(draft: AmountsDraft | undefined, warn: Warn): void {
+  if (draft === undefined || draft.amounts.length === 0 || isSet(draft.bounds, "guaranteed")) return;
+  warn("WARN_RESOURCES_DROPPED", draft.place, "no quantity is above 0, so this counts as unset");
 }
 
 /** Practically every ask needs these resources. */
 function warnOfZeros(draft: AmountsDraft | undefined, warn: Warn): void {
-  if (draft === undefined || !isSet(draft.bounds, "max")) return;
+  if (draft === undefined) return;
   const bounds = validBounds(draft);
   for (const { type, place } of draft.amounts) {
     if ((type !== "memory" && type !== "vcore") || bounds.get(type) !== 0n) continue;
