@@ -6,12 +6,12 @@ import { ReservationEntry } from "../index/reservations/reservation-entry.js";
 import { requeue } from "../index/waiting/wait-list.js";
 import { keepFlavors } from "../model/partition/flavor.js";
 import type { Partition } from "../model/partition/partition.js";
-import type { Queue, QueueSettings } from "../model/queue/queue.js";
+import type { Queue } from "../model/queue/queue.js";
 import { isSameData } from "../model/reconfigure.js";
 import type { TypeNames } from "../model/resources/amounts.js";
 import type { SchedulerState } from "../model/state.js";
 import { timerKey } from "../model/timer/timer.js";
-import { addQueue, type Bounds, changeBounds } from "./queues.js";
+import { addQueue, boundsOf, changeBounds } from "./queues.js";
 import { clearTimer, setTimer } from "./timers.js";
 import type { View } from "./view.js";
 
@@ -58,10 +58,6 @@ function differsAtMostInBounds({ state, settings }: Queue, after: Queue | undefi
   // In the index, root's maximum is the cluster's capacity.
   const bounds = settings.parent === null ? {} : boundsOf(after.settings);
   return isSameData({ ...settings, ...bounds }, after.settings);
-}
-
-function boundsOf({ max, guaranteed, maxApplications }: QueueSettings): Bounds {
-  return { max, guaranteed, maxApplications };
 }
 
 function follow(names: TypeNames, partition: PartitionEntry, row: Partition): void {

@@ -84,7 +84,15 @@ export interface QueueSettings extends BatchSettings {
   readonly template: QueueTemplate | null;
   /** User and group limits for the subtree. Source: Q-184. */
   readonly limits: readonly Limit[];
+  /** The bounds of a dynamic queue that tags have set, so that no template changes them. @hidden */
+  readonly tagged?: readonly BoundName[];
 }
+
+/** The settings that the tags of an application can give a dynamic queue. @hidden */
+export const boundNames = ["max", "guaranteed", "maxApplications"] as const;
+
+/** One of them. @hidden */
+export type BoundName = (typeof boundNames)[number];
 
 /** A queue of the tree with its totals. */
 export interface Queue {

@@ -1,6 +1,6 @@
 import type { Resources } from "../resources/resources.js";
 
-/** The initial settings of a dynamic leaf. Source. */
+/** The settings of a dynamic leaf. Source. */
 export interface QueueTemplate {
   /** 0: unlimited. */
   readonly maxApplications: number;
