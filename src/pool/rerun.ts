@@ -29,7 +29,7 @@ export function planRerun(
     throw new Error(
       `job "${spec.id}" needs job "${failed}", which did not succeed: rerun that first`,
     );
-  const queue = job.findQueue();
+  const queue = job.findQueue()?.queueName;
   if (queue === undefined)
     throw new Error(`the queue of job "${spec.id}" no longer takes it: use submit with a queue`);
   return {

@@ -1,0 +1,70 @@
+import { advance } from "../core/advance.js";
+import { ascending } from "../core/base/order.js";
+import type { Request } from "../core/contract/input.js";
+import type { Ask } from "../core/model/application/ask.js";
+import { pathToRoot } from "../core/model/queue/tree.js";
+import type { SchedulerState } from "../core/model/state.js";
+import { sendAsks } from "./job-asks.js";
+import type { JobController } from "./job-controller.js";
+import { addApplication, ask, remove } from "./job-requests.js";
+
+/** The requests that submit a job to another leaf. */
+interface Move {
+  readonly job: JobController;
+  readonly leaf: string;
+  /** Of its pending asks. */
+  readonly keys: readonly string[];
+  readonly requests: readonly Request[];
+}
+
+/**
+ * Moves the jobs that wait in a removed queue to one that takes them, because they would start
+ * outside the limits of the new tree. They keep their order. Other jobs stay, and finish there.
+ *
+ * @param state  must include everything that the jobs have sent
+ */
+export function leaveDrainingQueues(jobs: Iterable<JobController>, state: SchedulerState): void {
+  const moves = [...jobs].flatMap((job) => planMove(job) ?? []);
+  if (moves.length === 0) return;
+  // A rejection, as of a gang above the new maximum, would fail the job. So this is a dry run.
+  const requests = moves.flatMap(({ job, keys, requests }) => [
+    ...requests,
+    ...keys.map((key) => ask(job.spec, key)),
+  ]);
+  const { effects } = advance({ ...state }, { requests, maxSteps: 0 }, state.now).response;
+  const rejected = new Set(
+    effects.flatMap((each) =>
+      "code" in each && "applicationID" in each ? each.applicationID : [],
+    ),
+  );
+  for (const { job, leaf, keys, requests } of moves) {
+    if (rejected.has(job.spec.id)) continue;
+    job.update({ queue: leaf });
+    job.context.outbox.send(requests);
+    for (const key of keys) sendAsks(job, [key]);
+  }
+}
+
+/** The leaf for a job in a removed queue. Undefined if it stays, as while capacity is held for it. */
+export function findNewQueue(job: JobController): ReturnType<JobController["findQueue"]> {
+  const { application: app, context } = job;
+  // A dynamic leaf stays active below a draining parent.
+  const isDraining = (path: string): boolean =>
+    context.partition()?.queues.get(path)?.state === "Draining";
+  if (!app || app.held || !pathToRoot(app.submission.queue).some(isDraining)) return undefined;
+  const found = job.findQueue();
+  return found?.leaf === app.submission.queue ? undefined : found;
+}
+
+function planMove(job: JobController): Move | undefined {
+  const { application: app, spec, progress, retries } = job;
+  if (!app?.asks.size || app.allocations.size > 0 || progress.ending !== null) return undefined;
+  const found = findNewQueue(job);
+  if (found === undefined) return undefined;
+  const keys = [...app.asks.rows()].sort(inArrivalOrder).map(({ key }) => key);
+  const request = addApplication(spec, [...keys, ...(retries?.keysInBackoff ?? [])]);
+  const { leaf, queueName } = found;
+  return { job, leaf, keys, requests: [remove(spec), { ...request, queueName }] };
+}
+
+const inArrivalOrder = ascending<Ask>(({ shape }) => shape.arrival);
