@@ -1,5 +1,4 @@
 import type { Request } from "../../core/contract/input.js";
-import { refusePlacement } from "../../core/flow/request/admit.js";
 import { lineageOf } from "../../core/flow/request/decide-leaf.js";
 import { warnOfMisnamedQuotas } from "../../core/model/idle-settings.js";
 import type { QueueSettings } from "../../core/model/queue/queue.js";
@@ -12,6 +11,7 @@ import type { ClusterBook } from "../cache/cluster-book.js";
 import { type Application, firstOf } from "../cache/entries.js";
 import { grantedTagsOf } from "../cache/trust.js";
 import { fieldKeys } from "../objects/parsing/field-keys.js";
+import { tagsOfLeaf } from "./accepted-leaves.js";
 
 /**
  * Applies the changed annotations of a namespace to the dynamic queues that it uses. The core reads
@@ -27,12 +27,13 @@ export function resizeQueues(book: ClusterBook, namespace: string): readonly Req
     const { id, queue, user, groups } = submission;
     const { namespace: its } = submission.tags;
     if (its !== namespace || requests.has(queue) || !findDynamicLeaf(book, id)) continue;
-    const queueName = book.applications.get(id)?.submission?.queueName ?? "";
-    const ugi = { user, groups };
-    const identity = { applicationID, queueName, ugi, tags: grantedTagsOf(book, { namespace }) };
-    if (refusePlacement(partition, identity)) continue;
+    const app = book.applications.get(id);
+    const leaf = app && book.internal.leaves.get(app);
+    if (leaf === undefined) continue;
+    // The rules may no longer lead there.
+    const tags = { ...grantedTagsOf(book, { namespace }), ...tagsOfLeaf(leaf) };
     requests.set(queue, [
-      { kind: "addApplication", ...identity },
+      { kind: "addApplication", applicationID, queueName: queue, ugi: { user, groups }, tags },
       { kind: "removeApplication", applicationID },
     ]);
   }

@@ -160,6 +160,28 @@ test.each([
   expect(notices).toHaveLength(fits ? 0 : 1);
 });
 
+test("the leaves of the applications are left out before the queues", async () => {
+  const [{ state }, configMap, notices] = [usedCluster().shim, {}, []];
+  const api = fakeApi(({ body }) => {
+    if (JSON.stringify(body ?? "").length > 10_000) throw new ApiError(422, "Too long");
+    return Object.assign(configMap, body);
+  });
+  const store = new HistoryStore(api, "ns", "ganger", (text) => notices.push(text));
+  const leafOf = (_, i) => ({ id: `a/${i}`, path: "root.a", isDynamic: false, workloads: [i] });
+  await store.load();
+  for (const [count, kept] of [
+    [10, 10],
+    [5000, 0],
+  ]) {
+    await store.save(state, [], {
+      ...manyQueues(1),
+      leaves: Array.from({ length: count }, leafOf),
+    });
+    expect((await store.load()).queues.leaves).toHaveLength(kept);
+  }
+  expect(notices).toEqual([expect.stringContaining("by the present rules")]);
+});
+
 test("saved queues that are invalid cost no other part of the history", async () => {
   const [{ state }, { store }] = [usedCluster().shim, storeWith({})];
   await store.load();

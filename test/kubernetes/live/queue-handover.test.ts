@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { remove } from "../bed/apply.js";
 import { until } from "../bed/until.js";
 import { InstalledCluster } from "../support/installed-cluster.js";
-import { gpu, inQueue, nodes, pods } from "../support/objects.js";
+import { annotated, gpu, inQueue, nodes, pods, yunikorn } from "../support/objects.js";
 
 const cluster = new InstalledCluster();
 const lab = (children: string) => `
@@ -13,6 +13,8 @@ partitions:
       - name: root
         submitacl: "*"
         queues: [{ name: lab, resources: { max: { ${gpu}: 16 } }, queues: [${children}] }]`;
+const asBob = annotated({ [`${yunikorn}/user.info`]: '{"user": "bob"}' });
+const asObject = (pod) => ({ apiVersion: "v1", kind: "Pod", ...pod });
 const setFile = (text: string) => cluster.setQueues({ data: { "queues.yaml": text } });
 
 const untilSaved = (text: string) =>
@@ -21,7 +23,7 @@ const untilSaved = (text: string) =>
     expect(`${gunzipSync(Buffer.from(map.binaryData.ganger, "base64"))}`).toContain(text);
   }, 15_000);
 
-test("a maximum holds through crashes with a refused, an invalid and a misspelled file", async () => {
+test("a maximum holds through crashes with a refused, an invalid and a misspelled file, and an edited ACL", async () => {
   const old = pods("old", 2, inQueue("lab"));
   await setFile(lab(""));
   await cluster.add(...nodes("a1 a2 a3 a4 a5 a6"), ...old);
@@ -42,10 +44,22 @@ test("a maximum holds through crashes with a refused, an invalid and a misspelle
     await cluster.kill();
     await cluster.setQueues({ data });
     const running = (await cluster.pods("split")).find(({ spec }) => spec.nodeName);
-    await remove(cluster.bed, { apiVersion: "v1", kind: "Pod", ...running });
+    await remove(cluster.bed, asObject(running));
     await cluster.start();
     await cluster.untilBound("split", 2);
   }
   await cluster.add(...pods("more", 1, inQueue("lab.a")));
   await cluster.untilPending("more-0", /root.lab has insufficient headroom/);
+
+  // The accepted pods lose their access, and stay within the maximum under two further leaders.
+  await setFile(lab("{ name: a }").replace('"*"', "bob"));
+  await untilSaved('"submitAcl":"bob"');
+  for (const name of ["first", "second"]) {
+    await cluster.start();
+    await cluster.add(...pods(name, 1, inQueue("lab.a"), asBob));
+    await cluster.untilPending(`${name}-0`, /root.lab has insufficient headroom/);
+    await untilSaved(`"id":"${(await cluster.pods(name))[0].metadata.namespace}/`);
+  }
+  await remove(cluster.bed, ...(await cluster.pods("split")).map(asObject));
+  await cluster.untilBound("more", 1);
 });

@@ -1,10 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { readHistory } from "../../../src/kubernetes/objects/read-history.js";
-import { historyOf } from "../../../src/kubernetes/reconcile/history.js";
-import { saveQueues } from "../../../src/kubernetes/reconcile/queues-in-force.js";
-import { configureRequest } from "../../../src/protocol/config/index.js";
-import { ObjectCluster } from "../support/object-cluster.js";
-import { gpu, inQueue, nodes, pod, pods } from "../support/objects.js";
+import { HandoverCluster as Cluster } from "../support/handover-cluster.js";
+import { gpu, inQueue, pod, pods } from "../support/objects.js";
 import { bound } from "../support/operator-pods.js";
 
 const minute = 60_000;
@@ -13,31 +9,6 @@ const fileOf = (queues: string) =>
 const lab = (children = "", gpus = 16) =>
   fileOf(`{ name: lab, resources: { max: { ${gpu}: ${gpus} } }, queues: [${children}] }`);
 const split = lab("{ name: a }, { name: b }");
-
-/** Eight nodes, whose leaders pass their history on. A file of null is missing. */
-class Cluster extends ObjectCluster {
-  constructor(file: string, ...objects) {
-    super([...nodes("a1 a2 a3 a4 a5 a6 a7 a8"), ...objects], {}, file);
-    this.file = file;
-  }
-
-  edit(file: string | null): this {
-    this.file = file;
-    return this.tell({ kind: "queues", request: file && configureRequest(file) });
-  }
-
-  /** @param file  as it is when the new leader starts */
-  changeLeader(file = this.file): this {
-    const { book, state } = this.shim;
-    const saved = { format: 1, ...historyOf(state), queues: saveQueues(book, state) };
-    const history = readHistory(JSON.parse(JSON.stringify(saved)));
-    return this.unseen(() => this.restart(history).edit(file)).wait(0);
-  }
-
-  protected override execute(action): void {
-    if (action.kind !== "report") super.execute(action);
-  }
-}
 
 describe.each([0, 1, 2])("after %i changes of leader", (changes) => {
   function edited(from: string, to: string | null, ...objects): Cluster {

@@ -13,7 +13,8 @@ export function warnOfDropped({ queue }: Visit, warn: Warn): void {
 }
 
 function warnOfGuarantee(draft: AmountsDraft | undefined, warn: Warn): void {
-  if (draft === undefined || draft.amounts.length === 0 || isSet(draft.bounds, "guaranteed")) return;
+  if (draft === undefined || draft.amounts.length === 0 || isSet(draft.bounds, "guaranteed"))
+    return;
   warn("WARN_RESOURCES_DROPPED", draft.place, "no quantity is above 0, so this counts as unset");
 }
 

@@ -1,0 +1,118 @@
+// An edit of the ACLs, the placement rules or a namespace applies only to new submissions. A new
+// leader submits everything anew, and would take running jobs out of their quota and guarantee. So
+// the history lists the leaf of every application, and the new leader forces it there once.
+// An annotation would not do, because a pod that is created bound could forge it.
+
+import { hashOf } from "../../core/base/hash.js";
+import type { AddApplication } from "../../core/contract/input.js";
+import { acceptedLeafTag, lineageOf } from "../../core/flow/request/decide-leaf.js";
+import { findOwnQueue, ownQueueTag, submitterOf } from "../../core/flow/request/size-queues.js";
+import { resolveProfile } from "../../core/model/profile/profiles.js";
+import { pathToRoot, recoveryPath } from "../../core/model/queue/tree.js";
+import { partitionsUnder } from "../../core/model/reconfigure.js";
+import { type ClusterBook, groupKeyOf } from "../cache/cluster-book.js";
+import { refuseNewQueues } from "../cache/created-queues.js";
+import { type Application, firstOf } from "../cache/entries.js";
+import type { AcceptedLeaf, SavedLeaf } from "../cache/handover.js";
+import type { Submission } from "../cache/submission.js";
+import type { Texts } from "../objects/parsing/object-meta.js";
+import { leadsTo } from "./place-started.js";
+import { workloadOf } from "./turns.js";
+
+/** Records the leaf in which the core has just accepted an application. */
+export function noteLeaf({ partition, internal }: ClusterBook, app: Application): void {
+  const submission = partition?.applications.get(app.id)?.submission;
+  if (partition === undefined || submission === undefined) return;
+  const { queue: path } = submission;
+  const isDynamic = !partition.queues.get(path)?.settings.managed;
+  const ownQueue = isDynamic ? findOwnQueue(partition, submitterOf(submission), path) : undefined;
+  if ((internal.leaves.get(app)?.path ?? path) !== path) internal.handover.isSaveDue = true;
+  internal.leaves.set(app, { path, isDynamic, ownQueue });
+}
+
+/** The leaves for the history. An application in the recovery queue was accepted by none. */
+export function saveLeaves(book: ClusterBook): readonly SavedLeaf[] {
+  return [...book.applications.values()].flatMap((app) => {
+    const leaf = book.internal.leaves.get(app);
+    if (!leaf || leaf.path === recoveryPath || !(leaf.isRestored || app.state === "open"))
+      return [];
+    const { path, isDynamic, ownQueue } = leaf;
+    const requested = app.hasStarted ? undefined : findNamedQueue(book, app);
+    return { id: app.id, path, isDynamic, ownQueue, workloads: listWorkloads(app), requested };
+  });
+}
+
+/**
+ * Gives the applications of a new leader their saved leaves, at its first call.
+ *
+ * @returns those that must be submitted before the reloads, which remove their queue
+ */
+export function restoreLeaves(book: ClusterBook): ReadonlySet<Application> {
+  const { handover, leaves } = book.internal;
+  const saved = handover.queues?.leaves ?? [];
+  handover.queues = undefined;
+  const draining = new Set<Application>();
+  const { partition } = book;
+  if (partition === undefined || saved.length === 0) return draining;
+  const { choices } = resolveProfile("batch", {});
+  const trees = (handover.reloads ?? []).flatMap((reload) => {
+    const next = "config" in reload && partitionsUnder(reload.config, [], 0, choices);
+    return next && !("code" in next) ? next.filter(({ name }) => name === partition.name) : [];
+  });
+  for (const { id, workloads, requested, ...leaf } of saved) {
+    const app = book.applications.get(id);
+    if (!app || !listWorkloads(app).some((each) => workloads.includes(each))) continue;
+    if (requested !== undefined && requested !== findNamedQueue(book, app)) continue;
+    leaves.set(app, { ...leaf, isRestored: true });
+    const [nearest] = trees.length > 0 ? lineageOf(partition, leaf.path) : [];
+    if (nearest && trees.some((it) => it.queues.get(nearest.path)?.settings.kind !== nearest.kind))
+      draining.add(app);
+  }
+  return draining;
+}
+
+/** The leaf to which an application has yet to return, if that exists or can be created again. */
+export function findRestoredLeaf(book: ClusterBook, app: Application): AcceptedLeaf | undefined {
+  const [leaf, queues] = [book.internal.leaves.get(app), book.partition?.queues];
+  if (!leaf?.isRestored || queues === undefined) return undefined;
+  const known = queues.get(leaf.path);
+  if (known) return known.settings.kind === "leaf" ? leaf : undefined;
+  const above = pathToRoot(leaf.path).flatMap((path) => queues.get(path) ?? []);
+  const isOpen = above.every((it) => it.settings.kind === "parent" && it.state !== "Draining");
+  return leaf.isDynamic && isOpen ? leaf : undefined;
+}
+
+/** The request to send. Only the first is forced, because a later attempt follows the rules. */
+export function withRestoredLeaf(
+  book: ClusterBook,
+  app: Application,
+  { request, plan }: Pick<Submission, "plan"> & { readonly request: AddApplication },
+): AddApplication {
+  const leaf = findRestoredLeaf(book, app);
+  if (leaf === undefined) return request;
+  book.internal.leaves.set(app, { ...leaf, isRestored: false });
+  // A queue that accepts no gangs may have accepted this one without its declaration.
+  if (plan?.isOptional && leadsTo(book, request, leaf.path)) return request;
+  const forced = { ...request, tags: { ...request.tags, ...tagsOfLeaf(leaf) } };
+  // The queue counts against the share of its namespace again.
+  if (leaf.isDynamic) refuseNewQueues(book, forced);
+  return forced;
+}
+
+/** The tags with which the core accepts an application in a leaf, whatever the rules say. */
+export function tagsOfLeaf({ path, ownQueue }: AcceptedLeaf): Texts {
+  const own = ownQueue !== undefined && { [ownQueueTag]: ownQueue };
+  return { "application.create.force": "true", [acceptedLeafTag]: path, ...own };
+}
+
+function listWorkloads({ members, expected }: Application): number[] {
+  const pods = [...members, ...(expected?.values() ?? [])];
+  return [...new Set(pods.map(({ facts }) => workloadOf(facts)))].map(hashOf);
+}
+
+/** As written, since the path that a name stands for depends on the queues. */
+function findNamedQueue(book: ClusterBook, app: Application): string | undefined {
+  if (app.members.size === 0) return undefined;
+  const pod = firstOf(app);
+  return [pod.queueName, pod.flatQueueName, book.podGroups.get(groupKeyOf(pod))?.queue].join();
+}
