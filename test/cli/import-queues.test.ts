@@ -284,7 +284,7 @@ test("the lowest ResourceQuota without a scope applies, even if it is 0", () => 
     quota("b", { hard: { [`requests.${gpu}`]: 4 } }),
     quota("c", { hard: { cpu: 1 }, scopes: ["Terminating"] }),
   ]);
-  expect(queues["ml"]?.max).toEqual({ [gpu]: 0, pods: Number.MAX_SAFE_INTEGER });
+  expect(queues["ml"]?.max).toEqual({ [gpu]: 0 });
   expect(warnings).toMatch(/limits.cpu.*only some pods/s);
 });
 

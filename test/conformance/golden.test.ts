@@ -2,6 +2,7 @@ import { describe, expect } from "vitest";
 import { advance } from "../../src/core/advance.js";
 import { createState, type StartOptions } from "../../src/core/create-state.js";
 import { checkInvariants } from "../../src/core/model/invariants.js";
+import { pathToRoot } from "../../src/core/model/queue/tree.js";
 import { decodeConfig } from "../../src/protocol/config/decode-config.js";
 import { checkStep } from "../../src/query/check-step.js";
 import { encodeEffects } from "../../src/wire/index.js";
@@ -11,7 +12,17 @@ import { goldenFactsOf, renderGoldenEffect } from "../support/render-golden.js";
 import { renderMessage } from "../support/render-message.js";
 import { testMany } from "../support/tiers.js";
 
-const runs = ["cycle", "gang", "preemption", "queues", "random"].flatMap(readGolden);
+const recorded = ["cycle", "gang", "preemption", "queues", "random"].flatMap(readGolden);
+
+/** YuniKorn ignores a maximum of only zeros. By run, the queue that has one, and its application. */
+const zeroMaximums = {
+  "q-quota-all-zero": ["root.a", "x"],
+  "q-dynamic-tags-bad": ["root.d.n2", "x2"],
+};
+
+const runs = recorded.map((run) =>
+  run.name in zeroMaximums ? withZeroMaximum(run, ...zeroMaximums[run.name]) : run,
+);
 
 describe("modern does what the reference scheduler was recorded to do", () => {
   testMany(runs.map((run): [string, Golden] => [titleOf(run), run]))("%s", (_, run) => {
@@ -48,6 +59,32 @@ describe("modern does what the reference scheduler was recorded to do", () => {
     }
   });
 });
+
+/** Q-57, a deliberate difference: the run as recorded, except that the one ask in that queue waits. */
+function withZeroMaximum(run: Golden, path: string, id: string): Golden {
+  const steps = structuredClone(run.steps);
+  for (const step of steps) {
+    const { applications, queues, nodes } = step.state;
+    if (queues[path]?.dynamic) queues[path].max = { memory: 0 };
+    const app = applications[id];
+    const { memory = 0 } = app?.allocated ?? {};
+    if (memory === 0) continue;
+    const add = (owner, field: string, amount: number) => {
+      const sum = (owner[field].memory ?? 0) + amount;
+      owner[field] = sum === 0 ? {} : { memory: sum };
+    };
+    for (const owner of [app, ...pathToRoot(path).map((each) => queues[each])]) {
+      add(owner, "allocated", -memory);
+      add(owner, "pending", memory);
+    }
+    add(nodes.n1, "allocated", -memory);
+    add(nodes.n1, "available", memory);
+    app.state = "Accepted";
+    if (step.effects.includes(`U(${id}, Running)`))
+      step.effects = step.effects.filter((text) => !/^N\(|Running/.test(text));
+  }
+  return { ...run, about: "unlike in YuniKorn, zero is a maximum", steps };
+}
 
 function titleOf({ name, rules, about }: Golden): string {
   return `${rules.join(", ")} ${name}: ${about}`;

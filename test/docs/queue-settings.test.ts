@@ -118,11 +118,11 @@ function checkProperty(field: keyof PropertySettings, name: string, values: Valu
 /** Each row of the table but those of properties, by its first cell. */
 const meanings: Readonly<Record<string, () => void>> = {
   max: () => {
-    for (const none of [queueFile(""), max("{}"), max("{memory: 0}")]) {
+    for (const none of [queueFile(""), max("{}")]) {
       expect(settingsIn(none).max).toBe(null);
       expect(placedIn(none, "memory=9")).toEqual(["memory=9"]);
     }
-    expect(codesOf(max("{memory: 0}"))).toEqual(["WARN_RESOURCES_DROPPED"]);
+    expect(placedIn(max("{gpu: 0}"), "gpu=1", "memory=9")).toEqual(["memory=9"]);
     expect(codesOf(max("{}"))).toEqual([]);
     expect(placedIn(max("{gpu: 2}"), "gpu=3", "gpu=2")).toEqual(["gpu=2"]);
     const below =
@@ -192,7 +192,7 @@ const meanings: Readonly<Record<string, () => void>> = {
       return madeBelow(above, template(`maxapplications: 1, ${inside}`));
     };
     expect(made("")).toMatchObject({ max: null, guaranteed: null });
-    expect(made(both("{gpu: 0}"))).toMatchObject({ max: null, guaranteed: null });
+    expect(made(both("{gpu: 0}"))).toMatchObject({ max: { max: { gpu: 0 } }, guaranteed: null });
     const one = { max: { gpu: 1 } };
     expect(made(both("{gpu: 1}"))).toMatchObject({ max: one, guaranteed: one });
   },
@@ -216,9 +216,7 @@ const meanings: Readonly<Record<string, () => void>> = {
   "maxresources of a limit": () => {
     expect(codesOf(limit("maxapplications: 1"))).toEqual([]);
     expect(codesOf(limit("maxapplications: 1, maxresources: {}"))).toEqual([]);
-    expect(codesOf(limit("maxapplications: 1, maxresources: {gpu: 0}"))).toEqual([
-      "CFG_LIMIT_ZERO",
-    ]);
+    expect(placedIn(limit("maxresources: {gpu: 0}"), "gpu=1", "memory=9")).toEqual(["memory=9"]);
     expect(placedIn(limit("maxapplications: 1, maxresources: {}"), "gpu=9")).toEqual(["gpu=9"]);
     const some = limit("maxresources: {gpu: 0, vcore: 1}");
     expect(placedIn(some, "gpu=1", "vcore=1001", "memory=9", "vcore=1000")).toEqual([

@@ -146,7 +146,7 @@ const changes: Readonly<Record<string, () => void>> = {
     );
     cluster.reload(1, file("", provided, template(2))).at(2, from("u", "y", "root.new"));
     const counts = ["old", "new"].map((name) => cluster.queue(`root.${name}`).settings);
-    expect(counts.map(({ maxApplications }) => maxApplications)).toEqual([1, 2]);
+    expect(counts.map(({ maxApplications }) => maxApplications)).toEqual([2, 2]);
   },
   "placement rules, ACLs": () => {
     const to = (name: string) => `placementrules: [{name: fixed, value: root.${name}}],`;

@@ -113,12 +113,67 @@ test("a dynamic queue does not make the name of a configured one ambiguous", () 
   expect(submission.queue).toBe("root.org.prod");
 });
 
-test("a quota of only zeros gives a warning, whose advice makes it apply", () => {
-  const cluster = clusterOf(byNamespace, namespace("guests", { quota: 0 }));
-  expect(cluster.warnings).toEqual([expect.stringContaining('such as "pods": "1000"')]);
-  const quota = JSON.stringify({ [gpu]: "0", pods: "1000" });
-  cluster.patch("Namespace/guests", annotated({ [`${yunikorn}/namespace.quota`]: quota }));
-  expect([bound(cluster.add(pod("p", inGuests)), "p"), cluster.warnings.length]).toEqual([0, 1]);
+/** Four pods of which two fill the quota, until the annotations change to these. */
+function afterEdit(annotations: object, template = "{}", first: object = { quota: 16 }) {
+  const file = fileOf(byNamespace).replace('"*"', `"*", childtemplate: ${template}`);
+  const objects = [...nodes("a1 a2 a3 a4"), namespace("guests", first), ...pods("p", 4, inGuests)];
+  const cluster = new ObjectCluster(objects, {}, file);
+  const entries = Object.entries(annotations).map(([key, text]) => [
+    `${yunikorn}/namespace.${key}`,
+    text,
+  ]);
+  return cluster.add(object("v1", "Namespace", "guests", annotated(Object.fromEntries(entries))));
+}
+
+test.each([gpu, "pods"])("a quota of 0 for %s alone starts no further pod", (resource) => {
+  const cluster = afterEdit({ quota: `{"${resource}": "0"}` }).delete("Pod/p-0");
+  expect([bound(cluster, "p"), bound(cluster.restart(), "p")]).toEqual([1, 1]);
+  expect([cluster.warnings, cluster.evicted]).toEqual([[], []]);
+});
+
+test.each([
+  [`{"${gpu}": "24", "memory": "64GB"}`, '"64GB" is not a valid quantity'],
+  [`{"${gpu}": "24",}`, "expected a map"],
+  [`{${gpu}: 24}`, "expected a map"],
+  [`{"${gpu}": "-1"}`, "not a valid quantity"],
+  ["24", "expected a map"],
+])("the invalid quota %s starts no pod until it is corrected", (quota, cause) => {
+  const cluster = afterEdit({ quota });
+  expect(cluster.warnings).toEqual([expect.stringMatching(`${cause}.*start no pod`)]);
+  expect([bound(cluster, "p"), bound(cluster.restart(), "p"), cluster.evicted]).toEqual([2, 2, []]);
+  expect(bound(cluster.add(namespace("guests", { quota: 24 })), "p")).toBe(3);
+});
+
+test("an invalid limit on applications does not raise it", () => {
+  const limited = (count) =>
+    object("v1", "Namespace", "guests", annotated({ [`${yunikorn}/namespace.maxApps`]: count }));
+  const cluster = clusterOf(byNamespace, limited("2"), ...pods("p", 4, inGuests));
+  expect(bound(cluster.add(limited("3.0")), "p")).toBe(2);
+  expect(cluster.warnings).toEqual([expect.stringContaining("one application at a time")]);
+  expect(bound(cluster.add(limited("3")), "p")).toBe(3);
+});
+
+test("each annotation replaces only its own value of the template", () => {
+  const template = `{ resources: { max: { ${gpu}: 16 }, guaranteed: { ${gpu}: 4 } } }`;
+  const boundsWith = (annotations) => {
+    const { partition } = afterEdit(annotations, template, {}).shim.book;
+    const { max, guaranteed } = partition.queues.get("root.guests").settings;
+    return [max.max[gpu], guaranteed.max[gpu]];
+  };
+  expect(boundsWith({ guaranteed: `{"${gpu}": "8"}` })).toEqual([16, 8]);
+  expect(boundsWith({ quota: `{"${gpu}": "8"}` })).toEqual([8, 4]);
+  expect(boundsWith({ quota: "{}" })).toEqual([16, 4]);
+});
+
+test.each([
+  ["reaches a busy namespace", {}, 3],
+  ["does not lift an annotation with the old template's value", { quota: `{"${gpu}": "16"}` }, 2],
+])("a raised template %s", (_, annotations, expected) => {
+  const template = (gpus) => `{ resources: { max: { ${gpu}: ${gpus} } } }`;
+  const file = fileOf(byNamespace).replace('"*"', `"*", childtemplate: ${template(24)}`);
+  const cluster = afterEdit(annotations, template(16), {});
+  cluster.tell({ kind: "queues", request: configureRequest(file) });
+  expect(bound(cluster, "p")).toBe(expected);
 });
 
 test("a quota on gpu beside nodes with nvidia.com/gpu gives a warning", () => {

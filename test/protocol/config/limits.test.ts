@@ -104,7 +104,6 @@ test("Q-62 the checks of a limit run in a fixed order", () => {
     "CFG_LIMIT_NULL",
     "CFG_LIMIT_USER",
     "QTY_SYNTAX",
-    "CFG_LIMIT_ZERO",
     "CFG_LIMIT_MAXAPPS",
     "CFG_LIMIT_MAXRES",
   ]);

@@ -93,11 +93,6 @@ const onBoth = (a: string, b: string) =>
 export const refusedLimits: readonly Refused[] = [
   ["36", onRoot("{limit: x, maxapplications: 5}"), "CFG_LIMIT_EMPTY"],
   ["37", onRoot("{limit: x, users: [a]}"), "CFG_LIMIT_NULL"],
-  [
-    "38",
-    onRoot("{limit: x, users: [a], maxresources: {memory: 0}, maxapplications: 4}"),
-    "CFG_LIMIT_ZERO",
-  ],
   ["39", onRoot('{limit: x, users: ["*", a], maxapplications: 4}'), "CFG_LIMIT_AFTER_WILDCARD"],
   [
     "40",

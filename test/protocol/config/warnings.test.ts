@@ -50,7 +50,6 @@ const guarantees: readonly Row[] = [
 ];
 
 const dropped: readonly Row[] = [
-  [bounds("x: 0"), "WARN_RESOURCES_DROPPED", "resources.max", "counts as unset"],
   [
     queue("resources: {guaranteed: {x: 0, y: 0}}"),
     "WARN_RESOURCES_DROPPED",
@@ -58,9 +57,9 @@ const dropped: readonly Row[] = [
     "no quantity is above 0",
   ],
   [
-    queue("parent: true, childtemplate: {resources: {max: {x: 0}}}"),
+    queue("parent: true, childtemplate: {resources: {guaranteed: {x: 0}}}"),
     "WARN_RESOURCES_DROPPED",
-    "childtemplate.resources.max",
+    "childtemplate.resources.guaranteed",
     "no quantity is above 0",
   ],
   [bounds("memory: 0, x: 1"), "WARN_MAX_ZERO", "max.memory", "requests memory"],
@@ -279,7 +278,7 @@ test("warnings are in file order", () => {
     "4 WARN_RESOURCE_TYPE",
     "5 WARN_PROPERTY_VALUE",
     "7 WARN_ACL_NAME",
-    "8 WARN_RESOURCES_DROPPED",
+    "8 WARN_MAX_ZERO",
     "10 WARN_FILTER_NOBODY",
   ]);
 });

@@ -348,6 +348,7 @@ export class Cluster {
   private reload({ root, flavors = [] }): void {
     this.flavors = flavors;
     this.configure(root, "root");
+    this.followTemplates();
     const settings = [...this.queues.values()].flatMap((queue) => [queue, queue.template ?? {}]);
     const owners = settings.filter(({ guaranteed = {} }) =>
       Object.keys(guaranteed).some(isFlavorType),
@@ -356,6 +357,20 @@ export class Cluster {
     for (const queue of owners) queue.guaranteed = { ...zeros, ...queue.guaranteed };
     this.queues.get("root").guaranteesFlavors = owners.length > 0;
     this.chargeFlavors();
+  }
+
+  /** Q-99: a reload also reaches the dynamic queues that exist. */
+  private followTemplates(): void {
+    const paths = [...this.queues.keys()];
+    for (const path of paths.filter((each) => this.queues.get(each).isDynamic)) {
+      const above = paths
+        .filter((each) => path.startsWith(`${each}.`))
+        .sort()
+        .reverse();
+      const isLeaf = !paths.some((each) => each.startsWith(`${path}.`));
+      const queues = above.map((each) => this.queues.get(each));
+      this.setQueue({ path, ...dynamicSettings(queues, isLeaf) });
+    }
   }
 
   get flavorNames(): string[] {

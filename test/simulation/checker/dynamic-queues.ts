@@ -14,7 +14,7 @@ export const isDeleted = ({ isDynamic, emptySince = Infinity }: Queue, now: numb
   isDynamic && Math.floor(now / cleanupPeriodMs) > Math.floor(emptySince / cleanupPeriodMs);
 
 /**
- * Q-98 and Q-99: a new leaf has the settings of the nearest template, and a new parent has none.
+ * Q-98 and Q-99: a dynamic leaf has the settings of the nearest template, and a parent has none.
  *
  * @param above  from its parent up to root
  */

@@ -28,7 +28,7 @@ export function generateBursts(seed: number): Scenario {
       isPlacedByTags: oneIn(2),
     }),
   ]);
-  // A new template applies only to new leaves, so it shows whether the old ones were deleted.
+  // The new template comes during a pause or a burst, and so meets deleted and existing leaves.
   const queue = { path: tenants[0], max: { gpu: 4 } };
   return {
     nodes,
@@ -39,7 +39,7 @@ export function generateBursts(seed: number): Scenario {
       ...tenants.map((path) => ({ path, isDynamic: true, properties })),
     ],
     jobs,
-    events: oneIn(2) ? [{ kind: "reload", at: burstAt(2), queue }] : [],
+    events: oneIn(2) ? [{ kind: "reload", at: burstAt(2) + pick(0, 25, 50) * minute, queue }] : [],
     replays: [drawReplay(random)],
   };
 }

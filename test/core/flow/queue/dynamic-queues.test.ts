@@ -27,18 +27,12 @@ describe("Q-102 quota tags on a dynamic leaf", () => {
     expect(boundsAfter(tags(amount(10), amount(5)), tags("", amount(7)))).toEqual([null, 7, 0]);
   });
 
-  test("invalid or non-positive values change nothing", () => {
+  test("invalid or negative values change nothing", () => {
     const before = tags(amount(10), amount(5), "3");
-    for (const bad of [
-      "",
-      "{}",
-      "10",
-      amount(0),
-      amount(-1),
-      '{"resources":{"m":{"value":"1Gi"}}}',
-    ]) {
+    for (const bad of ["", "{}", "10", amount(-1), '{"resources":{"m":{"value":"1Gi"}}}']) {
       expect(boundsAfter(before, tags(bad, bad))).toEqual([10, 5, 3]);
     }
+    expect(boundsAfter(before, tags("", amount(0)))).toEqual([10, 5, 3]);
     for (const bad of ["", "0", "-1", "+1", "1.0", "1e3", " 1", "one"]) {
       expect(boundsAfter(before, tags("", "", bad))).toEqual([10, 5, 3]);
     }

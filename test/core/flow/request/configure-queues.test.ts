@@ -85,12 +85,12 @@ describe.each(profiles)("%s: a queue that stays", (profile) => {
     expect(world.app("x").submission.queue).toBe("root.a");
   });
 
-  test("Q-98, Q-99 a changed template counts for the next leaf, not for those there are", () => {
+  test("Q-98, Q-99 a changed template counts for the next leaf, and for those there are", () => {
     const tree = (count: number) =>
       treeThatGrows(`{name: p, parent: true, childtemplate: {maxapplications: ${count}}}`);
     const world = worldOf(tree(3), profile).at(1, submit("x", "root.p.x"));
     world.at(2, reload(tree(4)), submit("y", "root.p.y"));
-    expect(world.settings("root.p.x").maxApplications).toBe(3);
+    expect(world.settings("root.p.x").maxApplications).toBe(4);
     expect(world.settings("root.p.y").maxApplications).toBe(4);
     world.at(3, reload(treeThatGrows("{name: p, parent: true}")), submit("z", "root.p.z"));
     expect(world.settings("root.p.z").maxApplications).toBe(0);

@@ -1,10 +1,7 @@
 import { describe, expect, test } from "vitest";
-import {
-  boundOf,
-  dynamicLeaf,
-  dynamicParent,
-} from "../../../../src/core/model/queue/dynamic-queue.js";
+import { dynamicLeaf, dynamicParent } from "../../../../src/core/model/queue/dynamic-queue.js";
 import type { QueueTemplate } from "../../../../src/core/model/queue/template.js";
+import { guaranteeOf, maximumOf } from "../../../../src/core/model/resources/quota.js";
 
 function aTemplate(more: Partial<QueueTemplate>): QueueTemplate {
   return { maxApplications: 0, properties: {}, guaranteed: null, max: null, ...more };
@@ -76,11 +73,12 @@ describe("Q-99 what a dynamic leaf takes from its template", () => {
 });
 
 test.each([
-  ["nothing", null, null],
-  ["no type", {}, null],
-  ["only zeros", { m: 0 }, null],
-  ["a negative amount", { m: 1, c: -1 }, null],
-  ["one positive amount", { m: 0, c: 1 }, { max: { m: 0, c: 1 } }],
-])("Q-57, Q-97 a bound of %s", (_, resources, expected) => {
-  expect(boundOf(resources)).toEqual(expected);
+  ["nothing", null, false, false],
+  ["no type", {}, false, false],
+  ["only zeros", { m: 0 }, true, false],
+  ["a negative amount", { m: 1, c: -1 }, false, false],
+  ["one positive amount", { m: 0, c: 1 }, true, true],
+])("Q-57, Q-97 a bound of %s", (_, max, isMaximum, isGuarantee) => {
+  expect(maximumOf(max)).toEqual(isMaximum ? { max } : null);
+  expect(guaranteeOf(max)).toEqual(isGuarantee ? { max } : null);
 });
