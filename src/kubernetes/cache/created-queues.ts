@@ -11,12 +11,21 @@ const maxCreatedQueues = 2500;
 
 /** Counts the queues that a submission would create, or says why its namespace may not. */
 export function refuseNewQueues(book: ClusterBook, identity: Identity): string | undefined {
-  const { partition, createdQueues, now } = book;
+  const { partition } = book;
   if (partition === undefined) return undefined;
   const applicant = applicantOf(identity);
   const leaf = decideLeaf(partition, applicant);
   if (typeof leaf !== "string" || partition.queues.get(leaf)) return undefined;
-  const namespace = applicant.findTag("namespace") ?? "";
+  return countNewQueues(book, applicant.findTag("namespace") ?? "", leaf);
+}
+
+/** The same for a known leaf. */
+export function countNewQueues(
+  { partition, createdQueues, now }: ClusterBook,
+  namespace: string,
+  leaf: string,
+): string | undefined {
+  if (partition === undefined) return undefined;
   const { paths, countedAt } = createdQueues.get(namespace) ?? { paths: new Set<string>() };
   // The core has not yet seen the queues that were counted in this round.
   if (countedAt !== now)

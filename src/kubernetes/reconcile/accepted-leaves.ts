@@ -8,12 +8,12 @@ import type { AddApplication } from "../../core/contract/input.js";
 import { acceptedLeafTag, lineageOf } from "../../core/flow/request/decide-leaf.js";
 import { findOwnQueue, ownQueueTag, submitterOf } from "../../core/flow/request/size-queues.js";
 import { resolveProfile } from "../../core/model/profile/profiles.js";
-import { pathToRoot, recoveryPath } from "../../core/model/queue/tree.js";
+import { parentPath, recoveryPath } from "../../core/model/queue/tree.js";
 import { partitionsUnder } from "../../core/model/reconfigure.js";
 import { type ClusterBook, groupKeyOf } from "../cache/cluster-book.js";
-import { refuseNewQueues } from "../cache/created-queues.js";
+import { countNewQueues } from "../cache/created-queues.js";
 import { type Application, firstOf } from "../cache/entries.js";
-import type { AcceptedLeaf, SavedLeaf } from "../cache/handover.js";
+import type { AcceptedLeaf, KnownLeaf, SavedLeaf } from "../cache/handover.js";
 import type { Submission } from "../cache/submission.js";
 import type { Texts } from "../objects/parsing/object-meta.js";
 import { leadsTo } from "./place-started.js";
@@ -25,8 +25,10 @@ export function noteLeaf({ partition, internal }: ClusterBook, app: Application)
   if (partition === undefined || submission === undefined) return;
   const { queue: path } = submission;
   const isDynamic = !partition.queues.get(path)?.settings.managed;
+  const known = internal.leaves.get(app);
+  if (known?.path === path && known.isDynamic === isDynamic && !known.isRestored) return;
   const ownQueue = isDynamic ? findOwnQueue(partition, submitterOf(submission), path) : undefined;
-  if ((internal.leaves.get(app)?.path ?? path) !== path) internal.handover.isSaveDue = true;
+  if (known && known.path !== path) internal.handover.isSaveDue = true;
   internal.leaves.set(app, { path, isDynamic, ownQueue });
 }
 
@@ -36,7 +38,9 @@ export function saveLeaves(book: ClusterBook): readonly SavedLeaf[] {
     const leaf = book.internal.leaves.get(app);
     if (!leaf || leaf.path === recoveryPath || !(leaf.isRestored || app.state === "open"))
       return [];
-    const { path, isDynamic, ownQueue } = leaf;
+    const { path, ownQueue } = leaf;
+    // A reload may have configured it since.
+    const isDynamic = leaf.isDynamic && !book.partition?.queues.get(path)?.settings.managed;
     const requested = app.hasStarted ? undefined : findNamedQueue(book, app);
     return { id: app.id, path, isDynamic, ownQueue, workloads: listWorkloads(app), requested };
   });
@@ -59,12 +63,12 @@ export function restoreLeaves(book: ClusterBook): ReadonlySet<Application> {
     const next = "config" in reload && partitionsUnder(reload.config, [], 0, choices);
     return next && !("code" in next) ? next.filter(({ name }) => name === partition.name) : [];
   });
-  for (const { id, workloads, requested, ...leaf } of saved) {
+  for (const { id, path, isDynamic, ownQueue, workloads, requested } of saved) {
     const app = book.applications.get(id);
     if (!app || !listWorkloads(app).some((each) => workloads.includes(each))) continue;
     if (requested !== undefined && requested !== findNamedQueue(book, app)) continue;
-    leaves.set(app, { ...leaf, isRestored: true });
-    const [nearest] = trees.length > 0 ? lineageOf(partition, leaf.path) : [];
+    leaves.set(app, { path, isDynamic, ownQueue, isRestored: true });
+    const [nearest] = trees.length > 0 ? lineageOf(partition, path) : [];
     if (nearest && trees.some((it) => it.queues.get(nearest.path)?.settings.kind !== nearest.kind))
       draining.add(app);
   }
@@ -72,14 +76,16 @@ export function restoreLeaves(book: ClusterBook): ReadonlySet<Application> {
 }
 
 /** The leaf to which an application has yet to return, if that exists or can be created again. */
-export function findRestoredLeaf(book: ClusterBook, app: Application): AcceptedLeaf | undefined {
+export function findRestoredLeaf(book: ClusterBook, app: Application): KnownLeaf | undefined {
   const [leaf, queues] = [book.internal.leaves.get(app), book.partition?.queues];
   if (!leaf?.isRestored || queues === undefined) return undefined;
   const known = queues.get(leaf.path);
   if (known) return known.settings.kind === "leaf" ? leaf : undefined;
-  const above = pathToRoot(leaf.path).flatMap((path) => queues.get(path) ?? []);
-  const isOpen = above.every((it) => it.settings.kind === "parent" && it.state !== "Draining");
-  return leaf.isDynamic && isOpen ? leaf : undefined;
+  for (let path = parentPath(leaf.path); path !== undefined; path = parentPath(path)) {
+    const above = queues.get(path);
+    if (above?.settings.kind === "leaf" || above?.state === "Draining") return undefined;
+  }
+  return leaf.isDynamic ? leaf : undefined;
 }
 
 /** The request to send. Only the first is forced, because a later attempt follows the rules. */
@@ -90,13 +96,11 @@ export function withRestoredLeaf(
 ): AddApplication {
   const leaf = findRestoredLeaf(book, app);
   if (leaf === undefined) return request;
-  book.internal.leaves.set(app, { ...leaf, isRestored: false });
+  leaf.isRestored = false;
   // A queue that accepts no gangs may have accepted this one without its declaration.
   if (plan?.isOptional && leadsTo(book, request, leaf.path)) return request;
-  const forced = { ...request, tags: { ...request.tags, ...tagsOfLeaf(leaf) } };
-  // The queue counts against the share of its namespace again.
-  if (leaf.isDynamic) refuseNewQueues(book, forced);
-  return forced;
+  if (leaf.isDynamic) countNewQueues(book, firstOf(app).namespace, leaf.path);
+  return { ...request, tags: { ...request.tags, ...tagsOfLeaf(leaf) } };
 }
 
 /** The tags with which the core accepts an application in a leaf, whatever the rules say. */
