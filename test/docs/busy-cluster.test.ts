@@ -30,7 +30,7 @@ const besideGang = (
 
 test("the quota annotation pauses the queue of a namespace", () =>
   besideGang({}, async (cluster, first) => {
-    const [quota] = /\{"cpu.*\}/.exec(readFileSync("docs/guides/operating.md", "utf8"));
+    const [quota] = /\{"pods.*\}/.exec(readFileSync("docs/guides/operating.md", "utf8"));
     const namespace = object("v1", "Namespace", "vision");
     const next = cluster.submit("vision", "next", gang);
     cluster.put(merge(namespace, annotated({ [`${yunikorn}/namespace.quota`]: quota })));
@@ -77,7 +77,7 @@ test("the file that limits lending takes pods that name their queue", () =>
 
 test.each([
   ["a listed queue", 8, listing("{ name: vision, properties: { application.sort.policy: due } }")],
-  ["the template", 0, defaults.replace("fence", "fence, application.sort.policy: due")],
+  ["the template", 8, defaults.replace("fence", "fence, application.sort.policy: due")],
 ])("with the policy due on %s, %i pods of a short job go first", (_, count, queues) =>
   besideGang({}, async (cluster) => {
     cluster.submit("vision", "long", gang);

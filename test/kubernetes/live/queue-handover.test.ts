@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { remove } from "../bed/apply.js";
 import { until } from "../bed/until.js";
 import { InstalledCluster } from "../support/installed-cluster.js";
-import { annotated, gpu, inQueue, nodes, pods, yunikorn } from "../support/objects.js";
+import { gpu, inQueue, nodes, pods } from "../support/objects.js";
 
 const cluster = new InstalledCluster();
 const lab = (children: string) => `
@@ -13,7 +13,6 @@ partitions:
       - name: root
         submitacl: "*"
         queues: [{ name: lab, resources: { max: { ${gpu}: 16 } }, queues: [${children}] }]`;
-const asBob = annotated({ [`${yunikorn}/user.info`]: '{"user": "bob"}' });
 const asObject = (pod) => ({ apiVersion: "v1", kind: "Pod", ...pod });
 const setFile = (text: string) => cluster.setQueues({ data: { "queues.yaml": text } });
 
@@ -52,14 +51,14 @@ test("a maximum holds through crashes with a refused, an invalid and a misspelle
   await cluster.untilPending("more-0", /root.lab has insufficient headroom/);
 
   // The accepted pods lose their access, and stay within the maximum under two further leaders.
-  await setFile(lab("{ name: a }").replace('"*"', "bob"));
-  await untilSaved('"submitAcl":"bob"');
   for (const name of ["first", "second"]) {
+    await setFile(lab('{ name: a }, { name: b, submitacl: "*" }').replace('"*"', name));
+    await untilSaved(`"submitAcl":"${name}"`);
     await cluster.start();
-    await cluster.add(...pods(name, 1, inQueue("lab.a"), asBob));
+    await cluster.add(...pods(name, 1, inQueue("lab.b")));
     await cluster.untilPending(`${name}-0`, /root.lab has insufficient headroom/);
-    await untilSaved(`"id":"${(await cluster.pods(name))[0].metadata.namespace}/`);
   }
-  await remove(cluster.bed, ...(await cluster.pods("split")).map(asObject));
+  for (const name of ["first", "second", "split"])
+    await remove(cluster.bed, ...(await cluster.pods(name)).map(asObject));
   await cluster.untilBound("more", 1);
 });

@@ -88,18 +88,23 @@ describe("a namespace", () => {
     });
   });
 
-  test("invalid annotations are ignored with a warning", () => {
+  test("invalid annotations give a warning, and the lowest limits", () => {
     const { tags, warnings } = reading({
       [`${domain}/namespace.quota`]: '{"cpu": "x", "memory": "1Gi"}',
       [`${domain}/namespace.guaranteed`]: "10",
       [`${domain}/namespace.maxApps`]: "-1",
     });
-    expect(tags).toEqual({ namespace: "lab" });
+    expect(tags).toEqual({
+      namespace: "lab",
+      "namespace.resourcequota": '{"resources":{"pods":{"value":0}}}',
+      "namespace.resourcemaxapps": "1",
+    });
+    const until = "Until this is corrected, the namespace's dynamic queues";
     expect(warnings).toEqual([
-      `${domain}/namespace.quota: "x" is not a valid quantity of "cpu".`,
+      `${domain}/namespace.quota: "x" is not a valid quantity of "cpu". ${until} start no pod.`,
       `${domain}/namespace.guaranteed: ` +
         `expected a map of quantities in JSON, such as {"cpu": "10"}.`,
-      `${domain}/namespace.maxApps: expected a whole number.`,
+      `${domain}/namespace.maxApps: expected a whole number. ${until} run one application at a time.`,
     ]);
   });
 });

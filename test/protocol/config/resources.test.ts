@@ -110,14 +110,16 @@ test("Q-55 the error points at the quantity that exceeds a maximum", () => {
   ]);
 });
 
-test("Q-57 a quota without a positive quantity is unset, with a warning", () => {
+test("Q-57 an empty maximum is unset, and so is a guarantee of zeros, with a warning", () => {
   const source = partitionWith(
-    "queues: [{name: a, submitacl: u, resources: {max: {memory: 0}, guaranteed: {}}}]",
+    "queues: [{name: a, submitacl: u, resources: {max: {}, guaranteed: {memory: 0}}}]",
   );
   const decoded = decodeConfig(source);
   expect(decoded).toMatchObject({
     ok: true,
-    warnings: [{ code: "WARN_RESOURCES_DROPPED", path: "partitions.0.queues.0.resources.max" }],
+    warnings: [
+      { code: "WARN_RESOURCES_DROPPED", path: "partitions.0.queues.0.resources.guaranteed" },
+    ],
   });
   expect(queueAt(source, "a")).not.toHaveProperty("max");
   expect(queueAt(source, "a")).not.toHaveProperty("guaranteed");
