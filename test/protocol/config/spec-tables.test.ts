@@ -20,9 +20,9 @@ describe("Q-219 each of these is refused, and nothing else is wrong with it", ()
   });
 });
 
-test("Q-219 the table has all seventy rows", () => {
+test("Q-219 the table has all seventy rows, except the limit of zeros, which is valid", () => {
   const rows = new Set(all.map(([row]) => Number.parseInt(row, 10)));
-  expect([...rows]).toEqual(Array.from({ length: 70 }, (_, i) => i + 1));
+  expect([...rows]).toEqual(Array.from({ length: 70 }, (_, i) => i + 1).filter((i) => i !== 38));
 });
 
 const valid: readonly (readonly [string, string])[] = [

@@ -34,9 +34,9 @@ test("Q-97 an empty template counts as absent", () => {
   for (const template of nothing) expect(templateOf(template), template).toBeUndefined();
 });
 
-test("Q-97 zero quotas and empty properties are dropped", () => {
+test("Q-97 a guarantee of zeros and empty properties are dropped", () => {
   const empty = { maxApplications: 0, properties: {}, guaranteed: null, max: null };
-  expect(templateOf("{resources: {max: {memory: 0}}}")).toEqual(empty);
+  expect(templateOf("{resources: {guaranteed: {memory: 0}}}")).toEqual(empty);
   expect(templateOf("{maxapplications: 3}")).toEqual({ ...empty, maxApplications: 3 });
   expect(templateOf('{properties: {x: y, z: "", "": w}}')).toEqual({
     ...empty,

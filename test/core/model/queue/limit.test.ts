@@ -62,9 +62,9 @@ describe("which group is charged", () => {
   });
 });
 
-test("Q-191, Q-193 an all-zero limit is unlimited, but a 0 next to a positive value stays", () => {
+test("Q-191, Q-193 a 0 in a limit stays, alone or next to a positive value", () => {
   const [nothing, one] = keepLimits([aLimit("users=a m=0 apps=1"), aLimit("users=b m=4 g=0")]);
-  expect(nothing?.maxResources).toBe(null);
+  expect(nothing?.maxResources).toEqual({ m: 0 });
   expect(one?.maxResources).toEqual({ m: 4, g: 0 });
   expect(Object.isFrozen(one) && Object.isFrozen(one?.maxResources)).toBe(true);
 });
