@@ -75,8 +75,6 @@ function limitsOf({ scheduler }: Pool, id: string) {
   return { group, path: pathToRoot(submission.queue).map((path) => queues.get(path)) };
 }
 
-const templateOf = (text: string) => JSON.parse(text).partitions[0].queues[0].childtemplate;
-
 test(
   "after an edit, jobs have the limits of a fresh start, or the pool reopens",
   slow,
@@ -98,15 +96,14 @@ test(
 
         if (refusal === undefined) {
           const { pool: fresh } = await open({ queues: after, machines });
-          await submit(fresh, jobs);
+          // A job that waited in a removed queue has moved.
+          const placed = jobs.map((each) => ({ ...each, queue: pool.job(each.id).toJSON().queue }));
+          await submit(fresh, placed);
           for (const [i, { id }] of jobs.entries()) {
             const { group, path } = limitsOf(pool, id);
-            // The reload table states the exceptions: admission, a removed queue, and templates.
+            // The reload table states the exceptions: admission, and a removed queue.
             if (!fresh.job(id) || path.some(({ state }) => state === "Draining")) continue;
-            const keepsLeaf =
-              !path[0].settings.managed &&
-              Boolean(templateOf(before)) !== Boolean(templateOf(after));
-            const settingsOf = (rows) => rows.slice(keepsLeaf ? 1 : 0).map((row) => row.settings);
+            const settingsOf = (rows) => rows.map((row) => row.settings);
             const expected = limitsOf(fresh, id);
             expect([group, settingsOf(path)]).toEqual([expected.group, settingsOf(expected.path)]);
             if (group !== groups[i]) seen.regrouped += 1;
