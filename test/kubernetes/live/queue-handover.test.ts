@@ -13,6 +13,7 @@ partitions:
       - name: root
         submitacl: "*"
         queues: [{ name: lab, resources: { max: { ${gpu}: 16 } }, queues: [${children}] }]`;
+const asObject = (pod) => ({ apiVersion: "v1", kind: "Pod", ...pod });
 const setFile = (text: string) => cluster.setQueues({ data: { "queues.yaml": text } });
 
 const untilSaved = (text: string) =>
@@ -21,7 +22,7 @@ const untilSaved = (text: string) =>
     expect(`${gunzipSync(Buffer.from(map.binaryData.ganger, "base64"))}`).toContain(text);
   }, 15_000);
 
-test("a maximum holds through crashes with a refused, an invalid and a misspelled file", async () => {
+test("a maximum holds through crashes with a refused, an invalid and a misspelled file, and an edited ACL", async () => {
   const old = pods("old", 2, inQueue("lab"));
   await setFile(lab(""));
   await cluster.add(...nodes("a1 a2 a3 a4 a5 a6"), ...old);
@@ -42,10 +43,22 @@ test("a maximum holds through crashes with a refused, an invalid and a misspelle
     await cluster.kill();
     await cluster.setQueues({ data });
     const running = (await cluster.pods("split")).find(({ spec }) => spec.nodeName);
-    await remove(cluster.bed, { apiVersion: "v1", kind: "Pod", ...running });
+    await remove(cluster.bed, asObject(running));
     await cluster.start();
     await cluster.untilBound("split", 2);
   }
   await cluster.add(...pods("more", 1, inQueue("lab.a")));
   await cluster.untilPending("more-0", /root.lab has insufficient headroom/);
+
+  // The accepted pods lose their access, and stay within the maximum under two further leaders.
+  for (const name of ["first", "second"]) {
+    await setFile(lab('{ name: a }, { name: b, submitacl: "*" }').replace('"*"', name));
+    await untilSaved(`"submitAcl":"${name}"`);
+    await cluster.start();
+    await cluster.add(...pods(name, 1, inQueue("lab.b")));
+    await cluster.untilPending(`${name}-0`, /root.lab has insufficient headroom/);
+  }
+  for (const name of ["first", "second", "split"])
+    await remove(cluster.bed, ...(await cluster.pods(name)).map(asObject));
+  await cluster.untilBound("more", 1);
 });
