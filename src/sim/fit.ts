@@ -39,7 +39,7 @@ export function findFitError(
   cluster: ClusterCapacity,
 ): string | undefined {
   for (const { size, members } of groups) {
-    const slots = slotsIn(cluster, size, members);
+    const slots = slotsIn(cluster, size, Math.max(1, members));
     const wanted = renderResources(size);
     if (slots === 0) return `a member of ${id} requests ${wanted}, and no node can hold that`;
     if (slots < members) {

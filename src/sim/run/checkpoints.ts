@@ -1,12 +1,14 @@
 import type { Millis } from "../../core/base/time.js";
 import { leastLostMs } from "../../core/ledger/entitlement/lost-work-budget.js";
-import type { Pod, Pods } from "./pods.js";
+import { type Pod, type Pods, rankOf } from "./pods.js";
 import type { World } from "./world.js";
 
 /** The checkpoints of one job. Each pod saves its work at a fixed interval from its start. */
 export class Checkpoints {
   private readonly intervalMs: Millis;
   private isScheduled = false;
+  /** The saved run time of each member of an elastic gang. They do not all start at once. */
+  private kept: Map<string, Millis> | undefined;
 
   constructor(
     private readonly applicationID: string,
@@ -20,6 +22,17 @@ export class Checkpoints {
   savedBy({ worksSince, restoredMs }: Pod): Millis {
     if (worksSince === null || this.intervalMs <= 0) return restoredMs;
     return restoredMs + this.latestAfter(worksSince) - worksSince;
+  }
+
+  /** Keeps a pod's latest checkpoint for the same member in the job's next attempt. */
+  keep(pod: Pod): void {
+    this.kept ??= new Map();
+    if (!pod.placeholder) this.kept.set(memberOf(pod), this.savedBy(pod));
+  }
+
+  /** The run time that was kept for the member of a new pod. */
+  keptFor(pod: Pod): Millis {
+    return this.kept?.get(memberOf(pod)) ?? 0;
   }
 
   /** Reports the checkpoints after a time, for as long as pods run. Source: K-33. */
@@ -47,4 +60,8 @@ export class Checkpoints {
   private latestAfter(startAt: Millis): Millis {
     return startAt + Math.floor((this.world.now - startAt) / this.intervalMs) * this.intervalMs;
   }
+}
+
+function memberOf({ group, key }: Pod): string {
+  return `${group.name} ${rankOf(key)}`;
 }

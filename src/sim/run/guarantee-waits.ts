@@ -11,7 +11,7 @@ import { lookInto } from "../../query/look-into.js";
 import { waitsWithinGuarantee } from "../../query/within-guarantee.js";
 import type { AcceptedFlavors } from "../flavors.js";
 import type { HeldJob } from "../policy.js";
-import { type Job, sizeOf } from "../workload.js";
+import { type Job, minimumOf, sizeOf } from "../workload.js";
 import type { GuaranteeWait } from "./run-record.js";
 
 interface Leaf {
@@ -67,12 +67,12 @@ export class GuaranteeWaits {
     );
   }
 
-  /** Whether a held gang, or one task of a held job, fits the nearest guarantee in some flavor. */
+  /** Whether the minimum of a held gang, or one task of a held job, fits the nearest guarantee in some flavor. */
   private fits({ gang, groups }: Job, leaf: QueueEntry, names: TypeNames): boolean {
     const { flavors } = leaf;
     const nearest = findUp(leaf, ({ guaranteed }) => guaranteed !== null);
     if (nearest === undefined || !isBelowGuarantee(nearest)) return false;
-    const parts = gang ? [groups] : groups.map((group) => [{ ...group, members: 1 }]);
+    const parts = gang ? [minimumOf(groups)] : groups.map((group) => [{ ...group, members: 1 }]);
     return parts.some((part) => {
       const size = names.sizeOf(sizeOf(part));
       const accepted = flavors.names.filter((name) =>

@@ -53,7 +53,7 @@ export interface JobRecord extends WaitCauses {
   readonly submittedAt: Millis;
   /** How long the job waited on the real cluster, if its log records that. */
   readonly recordedWaitMs?: Millis;
-  /** When all its members had first started; null if they never did. */
+  /** When all its members, or the minimum of its gang, had first started; null if they never did. */
   readonly startedAt: Millis | null;
   /** When the last of its members ended; null when it never did. */
   readonly endedAt: Millis | null;
@@ -69,7 +69,7 @@ export interface JobRecord extends WaitCauses {
   readonly worked: number;
   /** Amount times ms of work that was discarded. */
   readonly lost: number;
-  /** How often it was preempted. Each task counts, and a gang's members count together. */
+  /** How often it was preempted. Each task and each surplus member counts, and a gang counts once. */
   readonly evictions?: number;
   /**
    * Completion less submission and run time: all waits and all repeated work. Null if it did not

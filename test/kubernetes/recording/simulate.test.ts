@@ -116,3 +116,42 @@ test("the gang of a whole Job is simulated as one unit of preemption", async () 
   await recording.flush();
   expect(loadWorkload({ file: path }, 1).workload.jobs).toMatchObject([{ disruption: "gang" }]);
 });
+
+/** A gang whose pods all run, and then succeed one by one. */
+async function recordGang(name: string, podGroup: object, ...links: object[]) {
+  const path = join(folder.path, name);
+  const cluster = new ObjectCluster(nodes("a1 a2"), {}, queuesOf("")).wait(tick);
+  const recording = record(cluster, path);
+  const members = pods("train", 4, container(4), inQueue("blue"), ...links);
+  cluster.add(podGroup, ...members).wait(10 * tick);
+  for (const { metadata } of members)
+    cluster
+      .add(merge(cluster.objects.get(`Pod/${metadata.name}`), inPhase("Succeeded")))
+      .wait(tick);
+  await recording.flush();
+  return loadWorkload({ file: path }, 1);
+}
+
+test.each([
+  [2, 2],
+  [4, undefined],
+])("a recorded gang of four that needs %i keeps its minimum", async (minimum, expected) => {
+  const read = await recordGang(`needs-${minimum}`, group("train", minimum), inGroup("train"));
+  expect(read.workload.jobs[0].groups.map((it) => [it.members, it.minMember])).toEqual([
+    [4, expected],
+  ]);
+  expect(read.warnings ?? []).toEqual([]);
+});
+
+test("a recorded gang with subgroups stays rigid, and a warning names it", async () => {
+  const podGroup = {
+    apiVersion: "scheduling.volcano.sh/v1beta1",
+    kind: "PodGroup",
+    metadata: group("train", 2).metadata,
+    spec: { minMember: 2, subGroupPolicy: [{ name: "all", subGroupSize: 1, minSubGroups: 2 }] },
+  };
+  const link = annotated({ "scheduling.k8s.io/group-name": "train" });
+  const { workload, warnings } = await recordGang("tree", podGroup, link);
+  expect(workload.jobs[0].groups[0]).not.toHaveProperty("minMember");
+  expect(warnings).toEqual([expect.stringMatching(/will wait for all their pods: .*train/)]);
+});

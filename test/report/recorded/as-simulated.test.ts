@@ -136,6 +136,21 @@ describe("in hard times", () => {
     expect(followed.stays).toEqual(simulated.stays);
   });
 
+  test.each(["batch", "classic"] as const)(
+    "an elastic gang starts with its minimum: %s",
+    (profile) => {
+      const gang = aJob("elastic", { members: 6, runsForMs: minutes(60) });
+      const jobs = [
+        { ...gang, groups: [{ ...gang.groups[0], minMember: 2 }] },
+        aJob("owed", { queue: "root.b", members: 2, gang: false, submitAt: minutes(20) }),
+      ];
+      const { simulated, followed } = playBoth(aWorkload(jobs, { config }), { ...slowly, profile });
+      expect(followed.run.jobs[0].startedAt).toBeLessThan(minutes(1));
+      expect(followed.run.jobs[0]).toMatchObject({ attempts: 1, evictions: 2 });
+      expectSame(simulated, followed);
+    },
+  );
+
   test("nodes that come and go are away in between, with all that stood there", () => {
     const autoscaler = {
       name: "extra",

@@ -41,6 +41,7 @@ const span = (...choices: readonly number[]) => fc.constantFrom(...choices);
 
 const someGroup = fc.record({
   members: fc.integer({ min: 1, max: 4 }),
+  minMember: fc.constantFrom(undefined, undefined, undefined, 0, 1, 2),
   size: fc.constantFrom({ gpu: 1 }, { gpu: 2 }, { gpu: 1, vcore: 2 }, { vcore: 1 }, { gpu: 3 }),
   runsForMs: span(1, second, 10 * second, minute, 7 * minute, 60 * minute),
 });

@@ -14,11 +14,14 @@ import type { Members } from "./manifest-groups.js";
 /** Pods of an application that are simulated as one gang. */
 export interface ApplicationPart extends Members {
   readonly id: string;
+  /** The tree or subtree that they belong to. */
+  readonly top?: GroupNode;
 }
 
 /**
  * A simulated job has no optional groups. The minimum of a tree therefore becomes one job, with its
  * smallest groups. Further groups are left out, unless any one group would do: then each is a job.
+ * The pods of a group without a minimum join the job as surplus members.
  */
 export function partsOf(book: ClusterBook, app: Application, warn: Report): ApplicationPart[] {
   const { id, submission } = app;
@@ -30,7 +33,7 @@ export function partsOf(book: ClusterBook, app: Application, warn: Report): Appl
       if (podsWithin(top).length > 0) warn(`${partID} is left out: ${minimum}.`);
       return [];
     }
-    const selected = new Set(minimum);
+    const selected = new Set(minimum.length > 0 ? [...minimum, ...singlePodsIn(top)] : []);
     const members = new Set([...app.members].filter(({ facts }) => selected.has(facts)));
     const rest = ({ children }: GroupNode): ApplicationPart[] =>
       children.flatMap((child) => {
@@ -39,13 +42,17 @@ export function partsOf(book: ClusterBook, app: Application, warn: Report): Appl
         if (podsWithin(child).length > 0) warn(`${idOf(child)} is left out: it is optional.`);
         return [];
       });
-    return [...(members.size > 0 ? [{ id: partID, members, submission }] : []), ...rest(top)];
+    return [...(members.size > 0 ? [{ id: partID, members, submission, top }] : []), ...rest(top)];
   };
   const idOf = ({ name, pods: [pod] }: GroupNode): string =>
     pod?.podGroup === name && pod.subgroup === undefined
       ? groupApplicationID(pod.namespace, name)
       : `${id}/${name}`;
   return split(tree.root, id);
+}
+
+function singlePodsIn({ pods, minMember, children }: GroupNode): readonly PodFacts[] {
+  return children.length === 0 && minMember === 0 ? pods : children.flatMap(singlePodsIn);
 }
 
 function isSingleGroup(pods: readonly PodFacts[]): boolean {

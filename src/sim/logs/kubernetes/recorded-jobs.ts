@@ -1,6 +1,8 @@
 import { groupBy } from "../../../core/base/group-by.js";
 import { optional } from "../../../core/base/optional.js";
 import type { Millis } from "../../../core/base/time.js";
+import { isGroupTree } from "../../../core/model/application/gang.js";
+import { sizeOf } from "../../../kubernetes/reconcile/gangs/minimum.js";
 import type { SimulationSettings } from "../../settings.js";
 import type { Job, MemberPlan } from "../../workload.js";
 import type { RecordedPod } from "./recorded-pods.js";
@@ -29,6 +31,8 @@ export interface RecordedJobs {
   /** How many jobs waited, and how many ran, at the end. */
   readonly unstarted: number;
   readonly unfinished: number;
+  /** The applications whose optional pods are simulated as part of their minimum. */
+  readonly rigid: readonly string[];
   /** How long preempted pods took to stop, and their controllers to create them again. */
   readonly settings: Pick<SimulationSettings, "confirmDelay" | "backOff">;
 }
@@ -70,7 +74,23 @@ export function jobsOf(pods: Iterable<RecordedPod>, period: RecordedPeriod): Rec
     last.every(({ placedAt }) => placedAt === undefined),
   ).length;
   const open = runs.filter(({ last }) => last.some(({ endedAt }) => endedAt === undefined)).length;
-  return { jobs, unstarted, unfinished: open - unstarted, settings: delaysOf(relevant, runs) };
+  const rigid = byApplication.flatMap(({ id, runs }) => (runs.some(staysRigid) ? id : []));
+  const settings = delaysOf(relevant, runs);
+  return { jobs, unstarted, unfinished: open - unstarted, rigid, settings };
+}
+
+/** By task group. Empty if the declaration leaves open which pods are needed. */
+function minimumsOf([pod]: readonly RecordedPod[]): Map<string | null, number> {
+  const { gang } = pod ?? {};
+  const isPlain = gang && !isGroupTree(gang) && gang.minResources === undefined;
+  return new Map(isPlain ? gang.taskGroups.map(({ name, minMember }) => [name, minMember]) : []);
+}
+
+function staysRigid({ last }: Run): boolean {
+  const { gang, placedAt } = last[0] ?? {};
+  if (gang === undefined || minimumsOf(last).size > 0) return false;
+  const minimum = Math.max(sizeOf(gang), gang.minTotalMembers ?? 0);
+  return last.length > minimum || last.some((pod) => pod.placedAt !== placedAt);
 }
 
 /** Whether most preempted jobs kept their queue position, by their application or a sort key. */
@@ -179,6 +199,7 @@ function groupsOf(
   const kinds = groupBy(placed.length > 0 ? placed : attempt, ({ shape, size, pod }) =>
     JSON.stringify([shape.taskGroupName, size, pod?.constraints]),
   );
+  const lacking = minimumsOf(attempt);
   return [...kinds.values()].flatMap((pods, i) => {
     const [first] = pods;
     if (first === undefined) return [];
@@ -191,9 +212,12 @@ function groupsOf(
     const totalMs = spans.reduce((sum, [from, to]) => sum + to - from, 0);
     const { taskGroups = [] } = first.submission.gang ?? {};
     const { topology } = taskGroups.find(({ name }) => name === first.shape.taskGroupName) ?? {};
+    const minMember = lacking.get(first.shape.taskGroupName) ?? Infinity;
+    lacking.set(first.shape.taskGroupName, Math.max(0, minMember - members));
     return {
       name: `group-${i + 1}`,
       members,
+      ...(minMember < members && { minMember }),
       size: first.size,
       runsForMs: Math.max(1, Math.round(totalMs / members)),
       preemptionPolicy: first.shape.preemptionPolicy,

@@ -12,6 +12,8 @@ import type { RecordedCluster } from "../../../kubernetes/recording/recorded-clu
 /** The life of one pod in a recording. */
 export interface RecordedPod {
   submission: Submission;
+  /** Its gang when it was placed. Later declarations leave out the members that have succeeded. */
+  gang: Submission["gang"];
   shape: MemberShape;
   readonly size: Resources;
   readonly pod: Pod | undefined;
@@ -79,12 +81,14 @@ export class RecordedPods {
     const { submission } = app;
     const pod: RecordedPod = known ?? {
       submission,
+      gang: submission.gang,
       shape,
       size,
       pod: cluster.findPod(name),
       askedAt: now,
     };
     this.all.set(name.allocationKey, Object.assign(pod, { submission, shape, endedAt: undefined }));
+    if (pod.placedAt === undefined) pod.gang = submission.gang;
     // A binding may have been denied.
     pod.placedAt = allocation && (pod.placedAt ?? now);
     pod.nodeID = allocation?.nodeID;

@@ -8,6 +8,7 @@ import type { RecordedCluster } from "../../../kubernetes/recording/recorded-clu
 import { configInForce } from "../../../query/config-in-force.js";
 import { mainResource, typesOn } from "../../main-resource.js";
 import { plural, RowTally } from "../../row-account.js";
+import { listNames } from "../../scenario/messages.js";
 import type { NodePlan } from "../../workload.js";
 import type { WorkloadRead } from "../../workload-read.js";
 import { catchInputError } from "../input-error.js";
@@ -88,7 +89,7 @@ export function workloadOfRecording(replayed: Replayed): WorkloadRead {
 
 function warningsOf(
   replayed: Replayed,
-  { unfinished, unstarted }: RecordedJobs,
+  { unfinished, unstarted, rigid }: RecordedJobs,
   lost: number,
 ): string[] {
   const { first, last } = replayed;
@@ -98,6 +99,8 @@ function warningsOf(
     unfinished > 0 && `${plural(unfinished, "job")} still ran at the end, and will end there`,
     unstarted > 0 &&
       `${plural(unstarted, "job")} still waited at the end, and will run for the median time`,
+    rigid.length > 0 &&
+      `gangs with subgroups or minResources will wait for all their pods: ${listNames(rigid)}`,
     before !== after &&
       `it begins with ${plural(before, "node")}; the ${after} at its end are simulated`,
     lost > 0 && `it leaves out ${plural(lost, "node")} that ran jobs but ended cordoned or tainted`,
