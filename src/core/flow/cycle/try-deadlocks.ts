@@ -4,22 +4,18 @@
 // gang loses a member, so each round leaves one short gang fewer. Source: B-09.
 
 import { type Demand, demandOfGang, mayPreemptOthers } from "../../index/asks/demand.js";
-import { needsFlavor, variantsOf } from "../../index/asks/variants.js";
+import { variantsOf } from "../../index/asks/variants.js";
 import type { MemberEntry, PartitionEntry } from "../../index/entries.js";
 import { deadlockPeriodMs } from "../../index/preemption/preemption-queue.js";
 import { mayContend } from "../../ledger/entitlement/contention.js";
 import { couldEvict } from "../../ledger/entitlement/priority.js";
-import { findGuaranteeShortage } from "../../ledger/never-preempt.js";
 import { findFull } from "../../ledger/shortages.js";
 import { tentatively } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
 import { findShortBound, isPlan, planPlacement } from "../planner/plan.js";
-import type { NoVictims } from "../preemption/eviction.js";
 import { listShortGangs, mayBlockEachOther, type ShortGang } from "../preemption/short-gangs.js";
-import { nominateInBestFlavor } from "../preemption/units/choose-flavor.js";
-import { tryAttempts } from "../preemption/units/plan-nomination.js";
+import { planRepair } from "../preemption/units/plan-nomination.js";
 import { lowestPriorityOf, type VictimRules } from "../preemption/units/victim-rules.js";
-import type { Nomination } from "../preemption/units/victim-search.js";
 import { reachableLeaves } from "../preemption/victim-queues.js";
 import type { Decision } from "./decision.js";
 
@@ -36,7 +32,10 @@ export function tryDeadlocks(view: View, partition: PartitionEntry): Decision | 
   const failed = new Set<ShortGang>();
   const take = (taker: ShortGang, yielding?: ReadonlySet<ShortGang>): Decision | undefined => {
     const donors = short.filter((each) => each.sequence > taker.sequence || yielding?.has(each));
-    const found = taker.demand && mayContend(taker.app) && search(view, taker.demand, donors);
+    const found =
+      taker.demand &&
+      mayContend(taker.app) &&
+      planRepair(view, taker.demand, (each) => rulesFor(each, donors));
     if (found === "later" || found === "too-young") lookAgain();
     else if (typeof found !== "object") failed.add(taker);
     // Capacity that is free may be reserved by a donor.
@@ -106,11 +105,8 @@ function listFitting(
 }
 
 /** Every protection of a victim holds, except that of its queue's guarantee. */
-function search(view: View, demand: Demand, donors: readonly ShortGang[]): Nomination | NoVictims {
-  if (needsFlavor(demand))
-    return nominateInBestFlavor(view, demand, (each) => search(view, each, donors));
-  const { app, asks, total } = demand;
-  if (findGuaranteeShortage(app, asks) !== undefined) return "guarantee";
+function rulesFor(demand: Demand, donors: readonly ShortGang[]): VictimRules {
+  const { app, total } = demand;
   const priority = lowestPriorityOf(demand);
   const leaves = new Map(reachableLeaves(app.queue, priority));
   if (app.queue.settings.preemptionPolicy !== "disabled") leaves.set(app.queue, priority);
@@ -123,9 +119,5 @@ function search(view: View, demand: Demand, donors: readonly ShortGang[]): Nomin
     const retry = { ...demandOfGang(donor, members), total: added };
     return mayPreemptOthers(retry) && couldEvict(retry, demand) ? undefined : "deadlock";
   };
-  return tentatively(app.partition, (transaction) => {
-    transaction.liftHeldPlaces(demand);
-    const rules = { leaves, preemptor: app, types: total.types, ruleFor };
-    return tryAttempts(view, transaction, demand, [[rules, null]]);
-  });
+  return { leaves, preemptor: app, types: total.types, ruleFor };
 }
