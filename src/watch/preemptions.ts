@@ -31,6 +31,7 @@ export const preemptionCauses: Readonly<Record<Preemption["rule"], string>> = {
   quota: "the queue is above its maximum",
   "degraded-gang": "the gang stayed below its minimum for its whole grace period",
   deadlock: "its gang and that of the victim both lacked members, and only one could get them",
+  "own-surplus": "this surplus member makes room for a member that its own job needs",
   window: "a window closed its node, or a node of its gang",
 };
 

@@ -2,6 +2,7 @@ import { groupBy } from "../../base/group-by.js";
 import { closesNode } from "../../index/asks/claim-target.js";
 import { findGangDemand } from "../../index/asks/eligibility.js";
 import type { GangState } from "../../index/asks/gang-state.js";
+import { isLive } from "../../index/asks/member-status.js";
 import type { ApplicationEntry, MemberEntry } from "../../index/entries.js";
 import { newGangState } from "../../index/new-entries.js";
 import { retryUnitSearches } from "../../index/preemption/preemptor-rules.js";
@@ -18,6 +19,7 @@ import { endWait } from "../application/await-start.js";
 import { endDegradation, trackDegradation } from "../application/reconcile-gangs.js";
 import { releaseHeldPlaces } from "../member/expected-members.js";
 import { countEnd } from "../member/remove-member.js";
+import { GangLosses } from "../preemption/units/gang-losses.js";
 import { countPlaceholder } from "./add-member.js";
 
 /** The members that change their task group, each with its new one. */
@@ -35,6 +37,7 @@ export function replaceGang(
   const staysUndeclared = (app.submission.gang ?? submission.gang) === undefined;
   const isRegrouped =
     moves.size > 0 || topologyTextOf(app.submission.gang) !== topologyTextOf(submission.gang);
+  const needed = old?.formerMinimum ?? listNeeded(app);
   endSplitReplacements(moves);
   if (submission.gang === undefined && !staysUndeclared) {
     endWait(app);
@@ -49,6 +52,7 @@ export function replaceGang(
     app.gangState = newGangState(view.names, app);
   });
   if (old !== null && !staysUndeclared) carryOver(view, app, old, before);
+  keepFormerMinimum(app, needed);
   endInvalidClaims(app, isRegrouped);
   // What is known about the demands of a tree is filed under its application.
   if (app.gangState?.tree !== undefined) partition.emptyCluster = null;
@@ -100,6 +104,21 @@ function carryOver(view: View, app: ApplicationEntry, old: GangState, before: Su
     if (gang.minimumOf(name) < Math.min(old.minimumOf(name), declared ?? Number.POSITIVE_INFINITY))
       releaseHeldPlaces(view, places.slice(Math.max(0, -gang.surplusOf(name))));
   }
+}
+
+/** The keys of the running members that are not surplus. */
+function listNeeded({ gangState: gang, members }: ApplicationEntry): readonly string[] {
+  if (gang === null) return [];
+  const surplus = new Set(new GangLosses().listSurplus(gang));
+  const needed = [...members.values()].filter((each) => isLive(each) && !surplus.has(each));
+  return Object.freeze(needed.map(({ shape }) => shape.key).sort());
+}
+
+/** An update may raise one minimum and lower another. Growth spares what it has made surplus. */
+function keepFormerMinimum(app: ApplicationEntry, former: readonly string[]): void {
+  if (!app.gangState?.isGrowing) return;
+  const needed = new Set(listNeeded(app));
+  app.gangState.formerMinimum = former.every((key) => needed.has(key)) ? undefined : former;
 }
 
 /** A gang cannot use a node that one ask has reserved, nor nodes planned for other domains. */

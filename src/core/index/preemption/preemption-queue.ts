@@ -1,7 +1,7 @@
 import type { Order } from "../../base/order.js";
 import type { Millis } from "../../base/time.js";
 import type { MemberShape } from "../../model/application/ask.js";
-import type { Partition } from "../../model/partition/partition.js";
+import type { Partition, SurplusSearch } from "../../model/partition/partition.js";
 import type { MemberStatus } from "../asks/member-status.js";
 import { OrderedList } from "../collections/ordered.js";
 
@@ -85,6 +85,7 @@ export class PreemptionQueue<M extends Preemptor<M>> {
   retriedAt: Millis;
   /** As in `Partition`. */
   deadlockSearchAt: Millis;
+  surplusSearch: SurplusSearch | undefined;
   /** Whether nodes or allocations changed since the last `recordChange`. */
   hasChanged = false;
   /** Collected from `takeChanges` on, while `DuePreemptors` reads them. */
@@ -114,6 +115,7 @@ export class PreemptionQueue<M extends Preemptor<M>> {
     this.changedAt = partition.changedAt;
     this.retriedAt = partition.retriedAt ?? 0;
     this.deadlockSearchAt = partition.deadlockSearchAt ?? 0;
+    this.surplusSearch = partition.surplusSearch;
   }
 
   /** Records the time of a change, if a preemptor is waiting for one. */
@@ -122,6 +124,9 @@ export class PreemptionQueue<M extends Preemptor<M>> {
     if (this.stalled.size + this.awaitingRound.size === 0) this.changedAt = 0;
     else if (this.hasChanged) this.changedAt = now;
     if (this.hasChanged) this.resumeDeadlockSearch(now);
+    const { surplusSearch: search } = this;
+    if (this.hasChanged && search !== undefined && search.dueAt > search.pausedUntil)
+      this.surplusSearch = Object.freeze({ ...search, dueAt: search.pausedUntil });
     this.hasChanged = false;
   }
 

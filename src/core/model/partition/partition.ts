@@ -74,6 +74,8 @@ export interface Partition extends FlavorSettings {
   readonly retriedAt?: Millis;
   /** @internal When short gangs may next search for victims. Absent: at once. Source: B-09. */
   readonly deadlockSearchAt?: Millis;
+  /** @internal Absent: degraded gangs may search their own surplus at once. Source: B-58. */
+  readonly surplusSearch?: SurplusSearch;
   /** The oldest of `reservations` that a gang holds; null: there is none. @hidden */
   readonly gangClaim: GangClaim | null;
   /** Oldest first. Absent: none. @hidden */
@@ -96,4 +98,11 @@ export interface Partition extends FlavorSettings {
   readonly timers: Table<Timer>;
   /** Recent run times by user, for predictions. Absent: none. @hidden */
   readonly runTimes?: Table<RunHistory>;
+}
+
+/** @internal When degraded gangs next search their own surplus members for victims. */
+export interface SurplusSearch {
+  readonly dueAt: Millis;
+  /** A change to the cluster brings `dueAt` forward to this time. */
+  readonly pausedUntil: Millis;
 }

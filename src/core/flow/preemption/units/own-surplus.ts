@@ -1,0 +1,78 @@
+import { groupBy } from "../../../base/group-by.js";
+import type { Demand } from "../../../index/asks/demand.js";
+import type { MemberEntry } from "../../../index/entries.js";
+import { fitsOn, freeOn } from "../../../index/nodes/capacity.js";
+import { headroomAt } from "../../../index/queues/headroom.js";
+import { mayBeEvicted } from "../../../ledger/evictions.js";
+import { placesFor } from "../../../ledger/held-places.js";
+import { findFull } from "../../../ledger/shortages.js";
+import { type Transaction, tentatively } from "../../../ledger/transaction.js";
+import type { View } from "../../../ledger/view.js";
+import type { Amounts } from "../../../model/resources/amounts.js";
+import { blockingAnyVariant } from "../../reservation/backfill.js";
+import type { VictimRules } from "./victim-rules.js";
+
+/**
+ * Offers a gang its own surplus members, whatever their priority, but not its driver. Source: B-58.
+ *
+ * @param ignoresReleases  whether it cannot wait for the releases that are in progress
+ */
+export function surplusRules(demand: Demand, ignoresReleases: boolean): VictimRules {
+  const { app, total } = demand;
+  const [places, former] = [new Set(placesFor(demand)), new Set(app.gangState?.formerMinimum)];
+  const isKept = (member: MemberEntry): boolean =>
+    member.shape.originator || places.has(member) || former.has(member.shape.key);
+  return {
+    leaves: new Map([[app.queue, Number.POSITIVE_INFINITY]]),
+    preemptor: null,
+    types: total.types,
+    ignoresReleases,
+    ruleFor: (unit) =>
+      unit.app === app && unit.cost.isSurplus && !unit.members.some(isKept)
+        ? "own-surplus"
+        : undefined,
+  };
+}
+
+/** False if a quota or every node stays too full. It costs far less than a search for victims. */
+export function mayFitInSurplus({ app, total, sizes }: Demand): boolean {
+  const { gangState: gang, partition } = app;
+  if (gang === null || app.held !== null || partition.ends.releasing.size > 0) return true;
+  const holdsWithout = (members: readonly MemberEntry[], holds: () => boolean): boolean =>
+    tentatively(partition, (transaction) => {
+      for (const [name, group] of groupBy(members, ({ shape }) => shape.taskGroupName)) {
+        const isCounted = !gang.tree && group.every(({ size }) => size.key === group[0]?.size.key);
+        for (const member of isCounted ? group.slice(0, Math.max(0, gang.surplusOf(name))) : group)
+          transaction.countUsage(member, -1);
+      }
+      return holds();
+    });
+  const own = [...app.members.values()].filter(mayBeEvicted);
+  const byNode = [...groupBy(own, ({ node }) => node)];
+  return (
+    holdsWithout(own, () => findFull(app.scopes, total) === undefined) &&
+    sizes.every(
+      (size) =>
+        partition.nodeIndex.firstFit(size, () => true) !== undefined ||
+        byNode.some(([node, local]) => node && holdsWithout(local, () => fitsOn(node, size))),
+    )
+  );
+}
+
+/** Uses up the free capacity and the headroom that are reserved for jobs ahead of a demand. */
+export function closeReserved(view: View, transaction: Transaction, demand: Demand): void {
+  const { types } = demand.total;
+  const fill = (used: Amounts, freeOf: (type: number) => number): void => {
+    const amounts = types.map(freeOf).map((free) => (free > 0 && Number.isFinite(free) ? free : 0));
+    transaction.charge(used, { types, amounts }, 1);
+  };
+  for (const { nodes, scopes } of blockingAnyVariant(view, demand)) {
+    for (const scope of scopes)
+      if (!scope.isCluster) fill(scope.allocated, (type) => headroomAt(scope, type));
+    for (const node of nodes.keys()) {
+      transaction.onRollback(() => transaction.nodes.refresh(node));
+      fill(node.allocated, (type) => freeOn(node, type));
+      transaction.nodes.refresh(node);
+    }
+  }
+}
