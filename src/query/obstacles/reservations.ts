@@ -56,10 +56,13 @@ export function describeReservation(
   const isKnown = startAt > now;
   const keepsLimit = (member: MemberEntry): boolean =>
     !isLive(member) || member.placedAt + (limitOf(member) ?? 0) >= now;
+  // The members of a gang below its minimum wait for the holder, not the other way round.
+  const isPeer = (member: MemberEntry): boolean =>
+    member.app === entry.app && isLive(member) && member.app.gangState?.isBelowMinimum === true;
   return Object.freeze({
     startAt: isKnown ? startAt : null,
     isFirm: isKnown && isFirm && awaited.every(keepsLimit),
-    waitsFor: namesOf(awaited.reverse()),
+    waitsFor: namesOf(awaited.filter((member) => !isPeer(member)).reverse()),
   });
 }
 

@@ -340,9 +340,11 @@ export class Cluster {
 
   private noteLoss({ job, group }: Pod): void {
     const { running } = this;
-    job.hasLost ||= job.isTree
-      ? !hasMinimum(job, running)
-      : countIn(running, job, group) < job.minimum[group];
+    const isShort = countIn(running, job, group) < job.minimum[group];
+    // A tree that is growing lacks its minimum too, but the end of a surplus member is no loss.
+    const hasTotal =
+      job.isTree && [job.gang, ...job.gang.taskGroups].some((g) => g.minTotalMembers);
+    job.hasLost ||= job.isTree ? !hasMinimum(job, running) && (isShort || hasTotal) : isShort;
   }
 
   private reload({ root, flavors = [] }): void {

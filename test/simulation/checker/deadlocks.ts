@@ -24,6 +24,11 @@ const keepsRunning = (job: Job) => !job.isIndivisible && !isGrowing(job);
 
 /** Each set of asks with which a short gang would be whole. None for any other job. */
 export function repairsOf(cluster: Cluster, job: Job): Demand[] {
+  return keepsRunning(job) || hasMinimum(job, cluster.running) ? missingOf(cluster, job) : [];
+}
+
+/** Each set of asks that a running gang lacks of its minimum, or else of its total. */
+export function missingOf(cluster: Cluster, job: Job): Demand[] {
   const { running } = cluster;
   const pending = cluster.pending.filter((pod) => pod.job === job);
   const own = running.filter((pod) => pod.job === job);
@@ -34,7 +39,7 @@ export function repairsOf(cluster: Cluster, job: Job): Demand[] {
   const isMissing = ({ group }: Pod, i: number) =>
     countIn(upTo(i), job, group) <= job.minimum[group];
   const isWhole = hasMinimum(job, own);
-  if (own.length === 0 || !(isWhole || keepsRunning(job))) return [];
+  if (own.length === 0) return [];
   const sets =
     job.isTree && !isWhole
       ? minimalSets(job, job.gang, pending, running)

@@ -12,7 +12,7 @@ import {
   usageOf,
   without,
 } from "./cluster.js";
-import { endsDeadlock } from "./deadlocks.js";
+import { endsDeadlock, repairsOf } from "./deadlocks.js";
 import {
   branchOf,
   findProtection,
@@ -25,6 +25,7 @@ import {
 } from "./entitlement.js";
 import { conflicts, findFullQuota, freeOn, lacks, withRest } from "./fit.js";
 import { isFlavorType } from "./flavors.js";
+import { takesOwnSurplus } from "./own-surplus.js";
 import { minimalSets, withWholeUnits } from "./trees.js";
 
 /** Promise 3: a queue loses work to another only while it borrows what the preemptor lacks. */
@@ -46,7 +47,10 @@ export function protection(checker: Checker): Check {
     }
     if (pod.job.queues[0] === job.queues[0]) {
       const mode = properties["preemption.withinqueue"];
-      const wantsSurplus = Object.keys(job.minimum).length > 0 && hasMinimum(job, cluster.running);
+      // A worker within `minResources` joins the minimum, unless the gang is a tree or a unit.
+      const isAdmitted = !job.isIndivisible && !job.isTree && repairsOf(cluster, job).length > 0;
+      const wantsSurplus =
+        Object.keys(job.minimum).length > 0 && hasMinimum(job, cluster.running) && !isAdmitted;
       // A group of a tree can have surplus while another group waits for a replacement.
       const isExtra = countIn(cluster.running, pod.job, pod.group) > pod.job.minimum[pod.group];
       const ranksLower =
@@ -129,10 +133,10 @@ export function protection(checker: Checker): Check {
       for (const pod of victims) {
         const reason = findProtection(cluster, pod, job);
         checker.verify("3-protected", reason && `${pod.key} is protected by ${reason}`);
-        const isAllowed =
-          rules.get(pod) === "deadlock"
-            ? endsDeadlock(cluster, eviction, pod)
-            : job.policy.allowPreemptOther && isEnabled(eviction, pod);
+        const repairs = { deadlock: endsDeadlock, "own-surplus": takesOwnSurplus }[rules.get(pod)];
+        const isAllowed = repairs
+          ? repairs(cluster, eviction, pod)
+          : job.policy.allowPreemptOther && isEnabled(eviction, pod);
         checker.verify("3-rule", !isAllowed && `no rule lets ${job.id} evict ${pod.key}`);
       }
       const reclaimed = victims.filter(

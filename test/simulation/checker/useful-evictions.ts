@@ -16,6 +16,7 @@ import {
   isSurplus,
   openNodes,
   outranks,
+  possibleHolders,
   searchVictims,
 } from "./entitlement.js";
 import { fits } from "./fit.js";
@@ -123,7 +124,11 @@ export function usefulEvictions(checker: Checker): Check {
     // Victims in its own leaf may serve to bring the preemptor within its guarantee.
     const isOwn = (pod: Pod) => pod.job.queues[0] === job.queues[0];
     const isByPriority = victims.every((pod) => isOwn(pod) && outranks(job, pod.job));
-    const candidates = victims.filter((pod) => isByPriority || !isOwn(pod));
+    const isRepair = victims.every((pod) => pod.job === job);
+    // Free capacity is of no use to a repair if it is reserved.
+    if (isRepair && possibleHolders(cluster, preemptor).some((other) => other.job !== job))
+      return checker.excuse("5-spared");
+    const candidates = victims.filter((pod) => isByPriority || isRepair || !isOwn(pod));
     const spared = findSpared(eviction, candidates);
     checker.verify("5-spared", spared && `${job.id} would fit beside ${keysOf(spared)}`);
     if (spared || candidates.length === 0) return;

@@ -15,6 +15,7 @@ import { generatePredicted } from "./predicted.js";
 import { generateRepairs } from "./repairs.js";
 import { generateReservedQuota } from "./reserved-quota.js";
 import { generateSpark } from "./spark.js";
+import { generateSurplus } from "./surplus.js";
 import { generateUnlimited } from "./unlimited.js";
 import { generateVictims } from "./victims.js";
 
@@ -36,6 +37,7 @@ export const focusedKinds: Record<string, (seed: number) => Scenario> = {
   reservedQuota: generateReservedQuota,
   saturated: (seed) => generateLong(seed, 24, ["saturated"]).scenario,
   spark: generateSpark,
+  surplus: generateSurplus,
   unlimited: generateUnlimited,
   victims: generateVictims,
 };
