@@ -21,6 +21,7 @@ test.each([
   ["nodes:\n  - name: a\n", "applications"],
   ["nodes:\n  - name: a\n\n# note: {\n    ", "capacity"],
   ["applications:\n  - { size: { gpu: 1 }, user: 'a: {', ", "runTime"],
+  ["applications:\n  - groups:\n      - { members: 8, ", "minMember"],
   ["settings: { profile: ", "batch"],
   ["defaults:\n  gang: ", "false"],
   [`${inQueue}resources: { `, "guaranteed"],
@@ -74,6 +75,20 @@ test.each([
   "{ name: a-1, members: &s 1 }, { name: b, members: *s }",
 ])("a-1 cannot be removed from %s", (list) => {
   expect(stopped(list, 0)).toBeUndefined();
+});
+
+test("the remedy for an elastic gang adds only the nodes that its minimum needs", () => {
+  const text = `
+nodes: [{ name: n, capacity: { gpu: 8 } }]
+defaults: { runTime: 2h, size: { gpu: 1 } }
+applications: [{ name: a, members: 8 }, { name: b, members: 32, minMember: 4, at: 1h }]
+`;
+  const now = 3_600_000;
+  const { remedies } = explain(stateAt(readScenario(text), {}, now), { applicationID: "b" });
+  const { changes } = remedies.find(({ changes }) => changes[0].kind === "add-nodes");
+  expect(changes).toMatchObject([{ count: 1 }]);
+  const edited = applyRemedy(runOf(text), changes, now);
+  expect(simulate(readScenario(edited.text)).jobs[1].startedAt).toBe(now);
 });
 
 test("a job that has not run is removed", () => {
