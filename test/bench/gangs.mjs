@@ -185,8 +185,8 @@ function backlog(count, applicationSortPolicy) {
 /** The replacement that a degraded gang asks for, by the reason why it cannot start. */
 const replacements = { "too large": { gpu: 9 }, blocked: { gpu: 4 }, "over quota": { vcore: 9 } };
 
-/** Small jobs come and go beside 500 gangs of three that have each lost a member. */
-function besideDegraded(core, resourceAsk, gapMs) {
+/** Small jobs come and go beside 500 gangs of three that have each lost a member, and may have a surplus one. */
+function besideDegraded(core, resourceAsk, gapMs, hasSurplus) {
   const queues = [{ name: "a", max: { vcore: 8 } }, { name: "b" }];
   const shim = new Shim(queues, undefined, core).send([
     ...nodes(500, { gpu: 8, vcore: 64 }),
@@ -194,8 +194,10 @@ function besideDegraded(core, resourceAsk, gapMs) {
   ]);
   const ids = range(500).map((i) => key("g", i));
   for (const id of ids) {
-    const [add, ...members] = gang(id, [[3, { gpu: 1 }]]);
-    shim.send([{ ...add, gang: { ...add.gang, disruption: "member" } }, ...members]);
+    const groups = (hasSurplus ? [1, 2] : [3]).map((count) => [count, { gpu: 1 }]);
+    const [add, ...members] = gang(id, groups);
+    const taskGroups = add.gang.taskGroups.map((each, g) => (g ? { ...each, minMember: 1 } : each));
+    shim.send([{ ...add, gang: { taskGroups, disruption: "member" } }, ...members]);
   }
   for (const applicationID of ids) {
     const lost = { applicationID, allocationKey: "0-0", terminationType: "STOPPED_BY_RM" };
@@ -243,10 +245,17 @@ const betweenBuilds = {
   "gangs: 1,000 of 100 / other build": [1, () => manyGangs(ours), () => manyGangs(other)],
   ...Object.fromEntries(
     Object.entries(replacements).flatMap(([reason, size]) =>
-      [1, 60, 300].map((seconds) => [
-        `degraded gangs, ${reason}, ${seconds} s apart / other build`,
-        [5, ...[ours, other].map((core) => () => besideDegraded(core, size, seconds * 1000))],
-      ]),
+      [1, 60, 300].flatMap((seconds) =>
+        [false, true].map((hasSurplus) => [
+          `degraded gangs${hasSurplus ? " with surplus" : ""}, ${reason}, ${seconds} s apart / other build`,
+          [
+            5,
+            ...[ours, other].map(
+              (core) => () => besideDegraded(core, size, seconds * 1000, hasSurplus),
+            ),
+          ],
+        ]),
+      ),
     ),
   ),
 };

@@ -33,6 +33,7 @@ export function retryAdvice({ jobs }: ClusterBook, { facts }: Pod): string {
 export function disruptionAdvice({ application }: Pod, { preemption }: Release): string {
   const { gang, hasWholeJob } = application?.submission?.plan ?? {};
   if (!preemption || gang?.style !== "Hard" || gang.disruption || hasWholeJob) return "";
+  if (preemption.rule === "own-surplus") return "";
   // The annotation would evict a Spark driver for releasing an idle executor. A placeholder has no role.
   for (const { facts } of application?.members ?? [])
     if (fieldKeys.sparkRole in facts.labels) return "";
