@@ -36,7 +36,7 @@ export function ownSurplus(checker: Checker): Check {
         if (job.isTree || job.requiredNode || hasMinimum(job, running)) continue;
         // It may first wait for its preemption delay, to evict other jobs instead.
         const delayMs = durationOf(job, "preemption.delay", 30 * second);
-        const at = Math.max(cluster.now, job.changedAt + delayMs);
+        const at = Math.max(cluster.now, job.changedAt + delayMs) + retryMs;
         const own = placed.filter(
           (pod) =>
             pod.job === job &&

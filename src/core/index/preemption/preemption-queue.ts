@@ -136,6 +136,16 @@ export class PreemptionQueue<M extends Preemptor<M>> {
     this.deadlockSearchAt = Math.min(this.deadlockSearchAt, periodEnd);
   }
 
+  /** Lets one gang search its surplus members again at once. */
+  resumeSurplusSearch(id: string): void {
+    const { surplusSearch: search } = this;
+    if (search !== undefined && !search.changed.includes(id))
+      this.surplusSearch = Object.freeze({
+        ...search,
+        changed: Object.freeze([...search.changed, id]),
+      });
+  }
+
   /** When the next round is due; infinite if nothing has changed since the last. */
   get roundAt(): Millis {
     const soughtAt = this.awaitingRound.first?.soughtAt ?? Number.POSITIVE_INFINITY;

@@ -105,4 +105,6 @@ export interface SurplusSearch {
   readonly dueAt: Millis;
   /** A change to the cluster brings `dueAt` forward to this time. */
   readonly pausedUntil: Millis;
+  /** The ids of the gangs that search at once, because their own members have changed. */
+  readonly changed: readonly string[];
 }

@@ -1,14 +1,15 @@
 import { groupBy } from "../../../base/group-by.js";
-import type { Demand } from "../../../index/asks/demand.js";
+import { type Demand, totalOf } from "../../../index/asks/demand.js";
+import type { GangState, Shortfall } from "../../../index/asks/gang-state.js";
 import type { MemberEntry } from "../../../index/entries.js";
 import { fitsOn, freeOn } from "../../../index/nodes/capacity.js";
 import { headroomAt } from "../../../index/queues/headroom.js";
 import { mayBeEvicted } from "../../../ledger/evictions.js";
 import { placesFor } from "../../../ledger/held-places.js";
 import { findFull } from "../../../ledger/shortages.js";
-import { type Transaction, tentatively } from "../../../ledger/transaction.js";
+import type { Transaction } from "../../../ledger/transaction.js";
 import type { View } from "../../../ledger/view.js";
-import type { Amounts } from "../../../model/resources/amounts.js";
+import { type Amounts, amountIn, type Sum } from "../../../model/resources/amounts.js";
 import { blockingAnyVariant } from "../../reservation/backfill.js";
 import type { VictimRules } from "./victim-rules.js";
 
@@ -27,36 +28,48 @@ export function surplusRules(demand: Demand, ignoresReleases: boolean): VictimRu
     preemptor: null,
     types: total.types,
     ignoresReleases,
+    onlyOf: app,
     ruleFor: (unit) =>
-      unit.app === app && unit.cost.isSurplus && !unit.members.some(isKept)
-        ? "own-surplus"
-        : undefined,
+      unit.cost.isSurplus && !unit.members.some(isKept) ? "own-surplus" : undefined,
   };
 }
 
 /** False if a quota or every node stays too full. It costs far less than a search for victims. */
-export function mayFitInSurplus({ app, total, sizes }: Demand): boolean {
-  const { gangState: gang, partition } = app;
-  if (gang === null || app.held !== null || partition.ends.releasing.size > 0) return true;
-  const holdsWithout = (members: readonly MemberEntry[], holds: () => boolean): boolean =>
-    tentatively(partition, (transaction) => {
-      for (const [name, group] of groupBy(members, ({ shape }) => shape.taskGroupName)) {
-        const isCounted = !gang.tree && group.every(({ size }) => size.key === group[0]?.size.key);
-        for (const member of isCounted ? group.slice(0, Math.max(0, gang.surplusOf(name))) : group)
-          transaction.countUsage(member, -1);
-      }
-      return holds();
-    });
-  const own = [...app.members.values()].filter(mayBeEvicted);
-  const byNode = [...groupBy(own, ({ node }) => node)];
+export function mayFitInSurplus(demand: Demand): boolean {
+  const { gangState: gang, partition, held, scopes } = demand.app;
+  if (gang === null || held !== null || partition.ends.releasing.size > 0) return true;
+  gang.knownShortfall ??= shortfallOf(demand, gang);
+  const { total, sizes } = gang.knownShortfall;
   return (
-    holdsWithout(own, () => findFull(app.scopes, total) === undefined) &&
+    findFull(scopes, total) === undefined &&
     sizes.every(
-      (size) =>
-        partition.nodeIndex.firstFit(size, () => true) !== undefined ||
-        byNode.some(([node, local]) => node && holdsWithout(local, () => fitsOn(node, size))),
+      ({ size, byNode }) =>
+        byNode.some(({ node, rest }) => node && fitsOn(node, rest)) ||
+        partition.nodeIndex.firstFit(size, () => true),
     )
   );
+}
+
+function shortfallOf({ app, total, sizes }: Demand, gang: GangState): Shortfall {
+  const restOf = ({ types, amounts }: Sum, members: readonly MemberEntry[]): Sum => {
+    const groups = [...groupBy(members, ({ shape }) => shape.taskGroupName)];
+    const freed = totalOf(
+      groups.flatMap(([name, group]) => {
+        const isCounted = !gang.tree && group.every(({ size }) => size.key === group[0]?.size.key);
+        return isCounted ? group.slice(0, Math.max(0, gang.surplusOf(name))) : group;
+      }),
+    );
+    return { types, amounts: types.map((type, i) => (amounts[i] ?? 0) - amountIn(freed, type)) };
+  };
+  const own = [...app.members.values()].filter(mayBeEvicted);
+  const nodes = [...groupBy(own, ({ node }) => node)];
+  return {
+    total: restOf(total, own),
+    sizes: sizes.map((size) => ({
+      size,
+      byNode: nodes.map(([node, local]) => ({ node, rest: restOf(size, local) })),
+    })),
+  };
 }
 
 /** Uses up the free capacity and the headroom that are reserved for jobs ahead of a demand. */
