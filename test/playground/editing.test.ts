@@ -86,7 +86,7 @@ applications: [{ name: a, members: 8 }, { name: b, members: 32, minMember: 4, at
   const now = 3_600_000;
   const { remedies } = explain(stateAt(readScenario(text), {}, now), { applicationID: "b" });
   const { changes } = remedies.find(({ changes }) => changes[0].kind === "add-nodes");
-  expect(changes).toMatchObject([{ count: 1 }]);
+  expect(changes).toMatchObject([{ count: 4, shape: { gpu: 1 } }]);
   const edited = applyRemedy(runOf(text), changes, now);
   expect(simulate(readScenario(edited.text)).jobs[1].startedAt).toBe(now);
 });
