@@ -16,6 +16,7 @@ import { generateRepairs } from "./repairs.js";
 import { generateReservedQuota } from "./reserved-quota.js";
 import { generateSpark } from "./spark.js";
 import { generateStreams } from "./streams.js";
+import { generateSurplus } from "./surplus.js";
 import { generateUnlimited } from "./unlimited.js";
 import { generateVictims } from "./victims.js";
 
@@ -38,6 +39,7 @@ export const focusedKinds: Record<string, (seed: number) => Scenario> = {
   saturated: (seed) => generateLong(seed, 24, ["saturated"]).scenario,
   spark: generateSpark,
   streams: generateStreams,
+  surplus: generateSurplus,
   unlimited: generateUnlimited,
   victims: generateVictims,
 };
