@@ -243,8 +243,9 @@ describe("B-58 a gang's own surplus", () => {
   });
 
   test("is not what a gang is said to wait for", () => {
-    const options = { spec: { disruption: "member" }, limit: 9 * hour };
-    const cluster = train(clusterOf(nodesOf(4, 8)), { ...options, policy: { neverPreempt: true } });
+    const options = { spec: { disruption: "member" }, limit: 9 * hour, extra: 19 };
+    const cluster = train(clusterOf(nodesOf(5, 8)), { ...options, policy: { neverPreempt: true } });
+    cluster.addNodes(nodesOf(3, 4));
     loseNodeOf(cluster, "g0");
     cluster.wait(hour);
     const allocationKey = [...cluster.jobs.get("job").asked.keys()].findLast(
