@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { podTags } from "../../../src/constraints/index.js";
 import { restore, snapshot } from "../../../src/protocol/index.js";
 import { slow } from "../../support/tiers.js";
-import { Cluster, day, dice, hour, minute, nodesOf, range } from "../support/cluster.js";
+import { Cluster, day, dice, hour, minute, nodesOf, onEach, range } from "../support/cluster.js";
 
 const patience = 10 * minute;
 const factorOf = (cluster, id) => cluster.reservationOf(id).safetyFactor ?? 1;
@@ -40,6 +40,12 @@ const gangOf = (count, options?) => (cluster) =>
   cluster.gang("wide", "a", [[count, 8]], { ...first, ...options });
 const port = (hostPort) => podTags({ hostPorts: [{ hostPort }] });
 
+/** Adds a job of 2 GPUs that never ends to each of the first nodes. */
+function withNotebooks(cluster, count) {
+  cluster.tasks("notebooks", "a", count, 2, { user: "nina", ...onEach(count) });
+  return cluster;
+}
+
 const holders = {
   "a gang of three nodes": () => ({ cluster: new Cluster(nodesOf(4, 8)), submit: gangOf(3) }),
   "a gang of placeholders": () => ({
@@ -65,6 +71,18 @@ const holders = {
     cluster: new Cluster(nodesOf(4, 8)),
     submit: gangOf(4),
     optionsOf: (i, limit) => (i % 3 === 0 ? { limit } : {}),
+  }),
+  "a gang that fits beside a notebook on each node": () => ({
+    cluster: withNotebooks(new Cluster(nodesOf(4, 10)), 4),
+    submit: gangOf(4),
+  }),
+  "a gang that can avoid the node of a notebook": () => ({
+    cluster: withNotebooks(new Cluster(nodesOf(5, 8)), 1),
+    submit: gangOf(4),
+  }),
+  "a gang that fits its queue's maximum beside a notebook": () => ({
+    cluster: withNotebooks(new Cluster(nodesOf(8, 8), { a: { max: { gpu: 34 } } }), 1),
+    submit: gangOf(4),
   }),
   "a gang that lacks only a host port": () => ({
     cluster: new Cluster(nodesOf(16, 8), { a: {} }, { constraints: true }),
@@ -133,6 +151,32 @@ test("B-31 one wrong prediction does not end backfill", () => {
   expect(countHeldBack(cluster, 9 * hour)).toBeLessThan(5);
 });
 
+test("B-31 work that overtakes a holder does not end backfill", () => {
+  const cluster = behindLongJob(hour);
+  const urgent = (id, limit) =>
+    cluster.tasks(id, "a", 1, 8, { limit, runs: limit, user: "uma", ...first });
+  urgent("urgent", hour);
+  cluster.wait(40 * minute);
+  urgent("urgent-too", 10 * hour);
+  cluster.wait(3 * hour);
+  expect(countHeldBack(cluster, 5 * hour)).toBe(0);
+});
+
+test("B-31 a holder that loses a node waits for the earlier work again", () => {
+  const cluster = new Cluster(nodesOf(3, 8));
+  cluster.tasks("long", "a", 1, 8, { runs: 20 * hour, user: "cy", on: [1] });
+  cluster.tasks("brief", "a", 1, 8, { runs: hour, user: "cy", on: [2] });
+  for (const id of ["first", "second"]) cluster.tasks(id, "a", 1, 4, { runs: 5 * minute });
+  cluster.gang("wide", "a", [[2, 8]]);
+  cluster.wait(30 * minute);
+  cluster.tasks("outlasts", "a", 1, 8, { runs: 2 * day });
+  cluster.wait(hour);
+  expect(cluster.reservationOf("wide").nodes.toSorted()).toEqual(["n2", "n3"]);
+  cluster.loseNode(3);
+  cluster.wait(patience);
+  expect(cluster.reservationOf("wide").nodes.toSorted()).toEqual(["n1", "n2"]);
+});
+
 test("B-31 a holder that waits for the end of a window keeps trusting predictions", () => {
   const cluster = new Cluster(nodesOf(2, 8));
   for (const id of ["first", "second"]) cluster.tasks(id, "a", 1, 4, { runs: 5 * minute });
@@ -150,7 +194,7 @@ test("B-31 a holder that waits for the end of a window keeps trusting prediction
 
 test.each([
   [11, 1],
-  [13, 8],
+  [13, 4],
   [25, 128],
 ])("a holder that 0.14 stored after %i hours of guesses has the factor %i", (hours, factor) => {
   const cluster = new Cluster(nodesOf(2, 8));

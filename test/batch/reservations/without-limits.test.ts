@@ -69,7 +69,7 @@ test("a holder is planned again when its prediction passes, although an older on
   cluster.gang("younger", "b", [[2, { cpu: 8 }]], { user: "bob" });
   cluster.wait(30 * minute);
   expect(cluster.partition.reservations.map(({ safetyFactor = 1 }) => safetyFactor)).toEqual([
-    8, 1,
+    4, 1,
   ]);
   expect(cluster.reservationOf("younger").startAt).toBe(14 * hour + 20 * minute);
   cluster.wait(11 * minute);

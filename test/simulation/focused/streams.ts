@@ -16,6 +16,9 @@ export function generateStreams(seed: number): Scenario {
   const jobs: JobSpec[] = [
     jobOf("wide", "root.a", { count: count - int(0, 1), at, runs: minute, due, ...head }),
   ];
+  // A notebook that never ends is not in its way: it has a node, or a part of the quota, to spare.
+  const spare = int(0, 1);
+  if (spare > 0) jobs.push(jobOf("notebook", "root.a", { gpu, runs: 200 * hour }));
   for (let time = 0; time <= due.at + longest; ) {
     const runs = crashes && oneIn(2) ? 30 : int(longest / 2, longest);
     const user = lacks === "userMax" ? jobs[0].user : `user${int(1, 3)}`;
@@ -24,10 +27,10 @@ export function generateStreams(seed: number): Scenario {
     time += Math.ceil((runs * gpu) / (8 * count));
   }
   return {
-    nodes: equalNodes(lacks === "nodes" ? count : 2 * count),
+    nodes: equalNodes((lacks === "nodes" ? count : 2 * count) + spare),
     queues: [
       { path: "root" },
-      { path: "root.a", ...(lacks !== "nodes" && { [lacks]: { gpu: 8 * count } }) },
+      { path: "root.a", ...(lacks !== "nodes" && { [lacks]: { gpu: 8 * count + spare * gpu } }) },
     ],
     jobs: jobs.sort((a, b) => a.at - b.at),
     events: [],

@@ -1,20 +1,20 @@
 // Jobs that are backfilled on a prediction may outlast it, and so let in further jobs, without end.
-// A holder therefore takes the next of three safety factors once all the work has left its way that
-// was running when it got the present one. That takes no longer than the longest job, and the last
-// factor trusts no prediction. With one more such time for backfilled jobs that have a limit, the
-// holder starts within four times the longest job (promise 8). Behind one long job, it keeps its
-// factor, and short jobs are backfilled all the while.
+// A holder therefore takes the next of three safety factors once it would fit but for the work that
+// has started under the present one. From then on it waits only for such work, and counts on no end
+// of the earlier work, which may be a notebook. Each step takes no longer than the longest job, and
+// the last factor trusts no prediction. With one more such time for backfilled jobs that have a
+// limit, the holder starts within four times the longest job (promise 8). Behind one long job that
+// it cannot avoid, it keeps its factor, and short jobs are backfilled all the while.
 
+import type { Millis } from "../../base/time.js";
 import type { Demand } from "../../index/asks/demand.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
-import {
-  findPostponement,
-  hasOutlastedSafetyFactor,
-  notePostponement,
-} from "../../ledger/reservations.js";
+import { findPostponement, notePostponement } from "../../ledger/reservations.js";
 import type { View } from "../../ledger/view.js";
-import { nextSafetyFactor, safetyFactors } from "../../model/partition/run-times.js";
+import { safetyFactors } from "../../model/partition/run-times.js";
+import { during, noSpan } from "../member/open-nodes.js";
 import { findOpening } from "./around-windows.js";
+import { forecastNodes, forecastQuota, outside } from "./forecast.js";
 
 /** By how much a demand stretches predictions. A lapse does not reset that. Source: B-31. */
 export function safetyFactorOf({ now, profile }: View, demand: Demand): number {
@@ -27,19 +27,33 @@ export function safetyFactorOf({ now, profile }: View, demand: Demand): number {
 
 /** After a plan: gives a holder its first safety factor, or the next one. */
 export function reviewSafetyFactor(view: View, entry: ReservationEntry): void {
-  const { demand, row, startAt, app } = entry;
+  const { demand, row, app } = entry;
   const record = findPostponement(demand);
   const since = record?.guessingSince ?? (row.isFirm ? undefined : row.madeAt);
   if (since === undefined) return;
-  const factor = safetyFactorOf(view, demand);
-  if (record?.safetyFactor !== factor)
-    notePostponement(demand, { guessingSince: since, safetyFactor: factor });
-  if (since === view.now || !hasOutlastedSafetyFactor(entry)) return;
-  // No prediction has failed a holder that fits now, or as soon as a window opens its nodes.
-  if (findOpening(view, demand, view.now) === startAt) return;
-  notePostponement(demand, {
-    guessingSince: view.now,
-    safetyFactor: nextSafetyFactor(factor) ?? factor,
-  });
+  const [factor, ignoresUntil] = [safetyFactorOf(view, demand), row.ignoresUntil ?? null];
+  if (record?.safetyFactor !== factor || record.ignoresUntil !== ignoresUntil)
+    notePostponement(demand, { guessingSince: since, safetyFactor: factor, ignoresUntil });
+  // A new reservation takes the last step again, because it waits for all work at first.
+  const next = safetyFactors.find((each) => each > factor);
+  if (since === view.now || (next === undefined && ignoresUntil !== null)) return;
+  if (!isDelayedByGuesses(view, entry, since)) return;
+  const safetyFactor = next ?? factor;
+  notePostponement(demand, { guessingSince: view.now, safetyFactor, ignoresUntil: since });
   app.partition.reservations.invalidate(entry);
+}
+
+/** Whether a holder has to wait, and would not but for the work that has started since a time. */
+function isDelayedByGuesses(view: View, entry: ReservationEntry, since: Millis): boolean {
+  const { demand, row, startAt, nodes, scopes, app } = entry;
+  const { ends, reservations } = app.partition;
+  if (row.startAt === null || findOpening(view, demand, view.now) === startAt) return false;
+  // Work that has overtaken the holder was not let in by a guess.
+  const isOvertaken = typeof findPostponement(demand)?.passedAt === "number";
+  if (isOvertaken && !ends.isTimeout(row, startAt)) return false;
+  const horizon = { ...row, ignoresUntil: since };
+  if (nodes.size === 0) return forecastQuota(demand, scopes, horizon) !== undefined;
+  const others = reservations.all.filter((other) => other !== entry && other.nodes.size > 0);
+  const allowed = outside(others.map((other) => other.nodes));
+  return during(view, noSpan, () => forecastNodes(view, demand, horizon, allowed)) !== undefined;
 }
