@@ -130,12 +130,8 @@ test("sharing keeps guarantees and forbidden resources, and covers dynamic queue
   });
   const root = shared?.partitions[0]?.root;
   expect(root?.template).toMatchObject({ max: null, guaranteed: { gpu: 2 } });
-  const unlimited = Number.MAX_SAFE_INTEGER;
   expect(root?.queues?.map(({ max, guaranteed }) => [max, guaranteed])).toEqual([
-    [
-      { gpu: 0, vcore: unlimited, memory: unlimited },
-      { vcore: 4, memory: 9 },
-    ],
+    [{ gpu: 0 }, { vcore: 4, memory: 9 }],
   ]);
 });
 
