@@ -4,7 +4,7 @@ import type { ConfigFault } from "../../core/model/config-fault.js";
 export type ConfigWarningCode =
   /** A template's guarantee exceeds its own maximum or an ancestor's quota. */
   | "WARN_GUARANTEE"
-  /** A resource map without a positive quantity counts as unset. */
+  /** A guarantee without a positive quantity counts as unset. */
   | "WARN_RESOURCES_DROPPED"
   /** A maximum of 0 memory or 0 vcore. */
   | "WARN_MAX_ZERO"

@@ -48,10 +48,7 @@ const amounts = z
     z.null(),
   ])
   .meta({ id: "amounts" })
-  .describe(
-    "By type. In a max, an absent type is unlimited. A 0 forbids its type only beside a positive " +
-      "amount, or for a flavor such as gpu@fast: `max: { gpu: 0 }` alone limits nothing.",
-  );
+  .describe("By type. In a max, an absent type is unlimited, and 0 forbids its type.");
 
 const properties = z.union([
   z
