@@ -137,6 +137,7 @@ test.each([
   [`{${gpu}: 24}`, "expected a map"],
   [`{"${gpu}": "-1"}`, "not a valid quantity"],
   ["24", "expected a map"],
+  [`{"${gpu}": null, "cpu": "100"}`, "expected a map"],
 ])("the invalid quota %s starts no pod until it is corrected", (quota, cause) => {
   const cluster = afterEdit({ quota });
   expect(cluster.warnings).toEqual([expect.stringMatching(`${cause}.*start no pod`)]);

@@ -1,7 +1,7 @@
-/** Parses JSON and drops null fields; undefined if the text is invalid. */
-export function parseJson(text: string): unknown {
+/** Parses JSON and by default drops null fields; undefined if the text is invalid. */
+export function parseJson(text: string, keepsNulls = false): unknown {
   try {
-    return JSON.parse(text, withoutNull);
+    return JSON.parse(text, keepsNulls ? undefined : withoutNull);
   } catch {
     return undefined;
   }
