@@ -158,3 +158,12 @@ test("an edit of a namespace, and a job that changes its leaf, are saved without
     handover.isSaveDue = false;
   }
 });
+
+test("the first queue file, written between two leaders, leaves a job in its default queue", () => {
+  const cluster = new HandoverCluster(open);
+  cluster.unseen(() => cluster.restart().edit(null));
+  const { leaves } = cluster.add(pod("p")).wait(5000);
+  expect(Object.values(leaves)).toEqual(["root.default"]);
+  const file = fileOf(leaf("other"), fallback);
+  expect(cluster.changeLeader(file).wait(minute).leaves).toEqual(leaves);
+});

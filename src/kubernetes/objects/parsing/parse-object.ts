@@ -6,7 +6,12 @@ export class InvalidObject extends Error {}
 
 /** Keeps the fields that a schema names; null counts as absent. Throws `InvalidObject`. */
 export function parseObject<Value>(schema: z.ZodType<Value>, object: unknown): Value {
-  const parsed = schema.safeParse(parseJson(JSON.stringify(object)));
+  return parseWithNulls(schema, parseJson(JSON.stringify(object)));
+}
+
+/** The same for data in which null is a value. */
+export function parseWithNulls<Value>(schema: z.ZodType<Value>, object: unknown): Value {
+  const parsed = schema.safeParse(object);
   if (parsed.success) return parsed.data;
   const [issue] = parsed.error.issues;
   throw new InvalidObject(`${issue?.path.join(".")}: ${issue?.message}`);
