@@ -55,9 +55,9 @@ describe.each(["batch", "modern", "classic"] as const)("Q-99 under %s", (profile
   });
 
   test.each([
-    ["keeps the maximum of a tag", quotaTag(3), 3],
-    ["drops that of an older template", {}, 6],
-  ])("a snapshot that does not say what tags have set %s", (_, tags, expected) => {
+    ["keeps the maximum of a tag", quotaTag(3), 3, 3],
+    ["drops that of an older template", {}, 6, 2],
+  ])("a snapshot that does not say what tags have set %s", (_, tags, expected, unedited) => {
     const lines = [...snapshot(busy(max(2), quotaTag(3)))].map((line) =>
       line
         .replace(/,"tagged":\[.*?\]/, "")
@@ -66,5 +66,7 @@ describe.each(["batch", "modern", "classic"] as const)("Q-99 under %s", (profile
     const { state } = restore(lines);
     expect(settingsIn(state).tagged).toBeUndefined();
     expect(running(send(state, reload(max(6))))).toBe(expected);
+    // Also if the template is the same as in the snapshot.
+    expect(settingsIn(send(state, reload(max(2)))).max.max).toEqual({ gpu: unedited });
   });
 });
