@@ -53,12 +53,12 @@ export function describeReservation(
     if (at === member.evictsAt && limitOf(member) !== member.app.submission.runTimeLimitMs)
       isFirm = false;
   }
-  const isKnown = startAt > now;
   const keepsLimit = (member: MemberEntry): boolean =>
     !isLive(member) || member.placedAt + (limitOf(member) ?? 0) >= now;
   // The members of a gang below its minimum wait for the holder, not the other way round.
   const isPeer = (member: MemberEntry): boolean =>
     member.app === entry.app && isLive(member) && member.app.gangState?.isBelowMinimum === true;
+  const isKnown = startAt > now && !awaited.some(isPeer);
   return Object.freeze({
     startAt: isKnown ? startAt : null,
     isFirm: isKnown && isFirm && awaited.every(keepsLimit),
