@@ -188,19 +188,22 @@ describe("B-58 a gang's own surplus", () => {
     expect(cluster.waitOf("urgent")).toBe(2 * hour);
   });
 
-  test("is used at the end of the grace period, if a release would come too late", () => {
-    const cluster = clusterOf(nodesOf(6, 8));
-    cluster.tasks("other", "b", 1, 8, { on: [6] });
-    train(cluster);
-    const [member] = cluster.jobs.get("other").members;
-    const stopping = cluster.ask(cluster.jobs.get("other"), member, false, 6);
-    cluster.send([{ ...stopping, allocationKey: "other-0", stopsAt: cluster.now + hour }]);
-    loseNodeOf(cluster, "g0");
-    cluster.wait(4 * minute);
-    expect(cluster.evicted).toEqual([]);
-    cluster.wait(10 * minute);
-    expectRepaired(cluster, 8);
-  });
+  test.each(kinds.slice(0, 4))(
+    "is used after the grace period, if a release takes longer: %s",
+    (_, options) => {
+      const cluster = clusterOf(nodesOf(6, 8));
+      cluster.tasks("other", "b", 1, 8, { on: [6] });
+      train(cluster, options);
+      const [member] = cluster.jobs.get("other").members;
+      const stopping = cluster.ask(cluster.jobs.get("other"), member, false, 6);
+      cluster.send([{ ...stopping, allocationKey: "other-0", stopsAt: cluster.now + hour }]);
+      loseNodeOf(cluster, "g0");
+      cluster.wait(4 * minute);
+      expect(cluster.evicted).toEqual([]);
+      cluster.wait(10 * minute);
+      expectRepaired(cluster, 8);
+    },
+  );
 
   test("is not evicted without end if its members hang", () => {
     const cluster = train(clusterOf(nodesOf(6, 8)), { stopsAfter: 5 * hour });
@@ -252,7 +255,53 @@ describe("B-58 a gang's own surplus", () => {
       (key) => groupOf(cluster, key) === "g0",
     );
     const { obstacle } = explain(cluster.state, { applicationID: "job", allocationKey });
-    expect(obstacle.reservation.waitsFor).toEqual([]);
+    expect(obstacle.reservation).toEqual({ startAt: null, isFirm: false, waitsFor: [] });
+  });
+});
+
+describe("B-58 a search that the host has refused is not repeated", () => {
+  /** Each gang fills a node. `losses` replace a member of each with a larger one. */
+  function refusing(refused, count, gracePeriodOf = () => 5 * minute) {
+    const searches = { count: 0 };
+    const preemptionPredicate = ({ applicationID }, _node, _victims, last) => {
+      searches.count += Number(applicationID === "job0");
+      return refused(applicationID) ? null : last;
+    };
+    const cluster = new Cluster(nodesOf(count, 4), undefined, { host: { preemptionPredicate } });
+    const groups = range(2).map(() => [1, 1]);
+    const release = { kind: "releaseAllocation", terminationType: "STOPPED_BY_RM" };
+    const losses = range(count).flatMap((i) => {
+      const applicationID = `job${i}`;
+      const spec = { gracePeriodMs: gracePeriodOf(i) };
+      cluster.gang(applicationID, "a", groups, { on: [i + 1, i + 1], spec, stopsAfter: hour });
+      const job = cluster.jobs.get(applicationID);
+      cluster.send(range(2).map(() => cluster.ask(job, job.members[1], false, i + 1)));
+      return [
+        { ...release, applicationID, allocationKey: `${applicationID}-0` },
+        cluster.ask(job, { size: { gpu: 3 }, group: "g0" }),
+      ];
+    });
+    cluster.wait(hour);
+    cluster.send(losses);
+    return { cluster, searches };
+  }
+
+  test("for each other gang that is repaired", () => {
+    const [few, many] = [2, 10].map((count) => refusing((id) => id === "job0", count));
+    expect(shed(many.cluster)).toHaveLength(18);
+    expect(few.searches.count).toBeGreaterThan(0);
+    expect(many.searches).toEqual(few.searches);
+  });
+
+  test("when the grace period of another gang ends", () => {
+    const { cluster, searches } = refusing(
+      () => true,
+      3,
+      (i) => (i === 1 ? second : hour),
+    );
+    const before = searches.count;
+    cluster.wait(2 * second);
+    expect([before > 0, searches.count, cluster.lost("job1")]).toEqual([true, before, 3]);
   });
 });
 
@@ -270,6 +319,16 @@ describe("B-58 a gang within its guarantee", () => {
     const cluster = afterLoss(options);
     expectRepaired(cluster, 0);
     expect(cluster.evicted).toEqual(["borrower"]);
+  });
+
+  test("takes its surplus if the borrower does not stop", () => {
+    const cluster = clusterOf(nodesOf(6, 8), { a: guaranteed(40), b: {} });
+    cluster.tasks("borrower", "b", 1, 8, { stopsAfter: 5 * hour });
+    train(cluster, { extra: 19 });
+    loseNodeOf(cluster, "g0");
+    cluster.wait(hour);
+    expect(cluster.lost("borrower")).toBe(1);
+    expectRepaired(cluster, 8);
   });
 
   test.each([
