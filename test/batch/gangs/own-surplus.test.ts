@@ -259,6 +259,37 @@ describe("B-58 a gang's own surplus", () => {
   });
 });
 
+describe("B-58 a tree with a total", () => {
+  const treeOf = (trainers, minTotalMembers) => ({
+    minTotalMembers,
+    taskGroups: [
+      { name: "all", minMember: 0 },
+      ...[trainers, 1, 4].map((minMember, g) => ({ name: `g${g}`, parent: "all", minMember })),
+    ],
+  });
+
+  test.each([
+    [18, 8],
+    [19, 0],
+  ])("of %i counts the lost member, and loses %i workers", (total, evicted) => {
+    const cluster = train(clusterOf(nodesOf(5, 8)), { spec: treeOf(2, total) });
+    loseNodeOf(cluster, "g0");
+    cluster.wait(hour);
+    expect(shed(cluster)).toHaveLength(evicted);
+    if (evicted > 0) expectRepaired(cluster, evicted);
+  });
+
+  test.each([
+    [7, 8],
+    [19, 0],
+  ])("of %i grows only from its former surplus, and loses %i workers", (total, evicted) => {
+    const cluster = train(clusterOf(nodesOf(5, 8)), { spec: treeOf(2, total) });
+    addTrainer(cluster, [], treeOf(3, total));
+    cluster.wait(hour);
+    expectRepaired(cluster, evicted, evicted > 0 ? 3 : 2);
+  });
+});
+
 describe("B-58 a search that the host has refused is not repeated", () => {
   /** Each gang fills a node. `losses` replace a member of each with a larger one. */
   function refusing(refused, count, gracePeriodOf = () => 5 * minute) {

@@ -118,7 +118,9 @@ function listNeeded({ gangState: gang, members }: ApplicationEntry): readonly st
 function keepFormerMinimum(app: ApplicationEntry, former: readonly string[]): void {
   if (!app.gangState?.isGrowing) return;
   const needed = new Set(listNeeded(app));
-  app.gangState.formerMinimum = former.every((key) => needed.has(key)) ? undefined : former;
+  // Under a total, the new members themselves may make others surplus.
+  const staysNeeded = !app.gangState.tree?.hasTotals && former.every((key) => needed.has(key));
+  app.gangState.formerMinimum = staysNeeded ? undefined : former;
 }
 
 /** A gang cannot use a node that one ask has reserved, nor nodes planned for other domains. */

@@ -28,7 +28,7 @@ export function surplusRules(demand: Demand, ignoresReleases: boolean): VictimRu
     preemptor: null,
     types: total.types,
     ignoresReleases,
-    onlyOf: app,
+    repairs: demand,
     ruleFor: (unit) =>
       unit.cost.isSurplus && !unit.members.some(isKept) ? "own-surplus" : undefined,
   };
