@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { compareRuns, Recorder, resultOf, Sampler, writeReport } from "../../src/report/index.js";
 import { writeComparison } from "../../src/report/page/write-report.js";
-import { simulate } from "../../src/sim/index.js";
+import { readScenario, simulate } from "../../src/sim/index.js";
 import { logSettings } from "../../src/sim/logs/workload-of-log.js";
 import { aJob, aRun } from "../report/a-run.js";
 import { aSacct, cpuBacklog, mixedNodes, oneAtATime } from "../simulator/logs/a-sacct.js";
@@ -169,4 +169,16 @@ test("a report opens on the export window, with both wait curves and the causes"
   expect(await page.locator("#job-table .rows .row").nth(2).textContent()).toContain(
     "cluster full 1h",
   );
+});
+
+test("the report shows the delay of a gang whose surplus members start late", async () => {
+  const read = readScenario(`
+    nodes: [{ name: n, capacity: { gpu: 8 } }]
+    applications: [{ name: a, members: 16, minMember: 2, size: { gpu: 1 }, runTime: 1h }]`);
+  const recorder = new Recorder(read.workload);
+  const { onCall, onStay } = recorder;
+  const run = simulate(read, {}, { onCall, onStay });
+  const page = await open(writeReport(run, recorder, [], template));
+  expect(await page.getByText("mean delay").count()).toBe(2);
+  expect(await page.getByRole("columnheader", { name: /^delay/ }).count()).toBe(1);
 });

@@ -72,4 +72,5 @@ test("the PyTorchJob runs on 24 GPUs", () => {
   const { code, stdout, stderr } = ganger(...commandIn(section));
   expect([code, stderr]).toEqual([0, ""]);
   expect(stdout).toMatch(/^all +1 +1 +0\.0 s .*^makespan +02:00:00$/ms);
+  expect(stdout).toMatch(/^queue +delay mean .*^all +01:00:00 +01:00:00 +0 /ms);
 });

@@ -10,7 +10,7 @@ import { plainTable } from "./tables/plain-table.js";
 import type { Theme } from "./theme.js";
 
 const hint =
-  "Delay is completion less submission and run time; without interruptions it equals the wait. " +
+  "Delay is completion less submission and run time: the wait, and any time lost after the start. " +
   "Bars show the change, on one scale for all settings, and lines its 95 % interval. Intervals " +
   "cover timing luck within this workload, not errors in the model.";
 

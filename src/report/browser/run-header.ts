@@ -1,3 +1,4 @@
+import { isDelayed } from "../metrics/preemption-cost.js";
 import type { PageHead } from "../page/page-data.js";
 import type { Summary } from "../summary.js";
 import { headlineOf, renderPeriod } from "../utilisation.js";
@@ -49,7 +50,7 @@ function figuresOf({ utilisation, total, done, gangs, ...summary }: Summary): HT
         ? "no job started"
         : `mean ${renderTime(wait.mean)}, p95 ${renderTime(wait.p95)}`,
     ),
-    ...(summary.lost.members > 0 && total.delay
+    ...((summary.lost.members > 0 || isDelayed(total)) && total.delay
       ? [
           figure(
             "mean delay",

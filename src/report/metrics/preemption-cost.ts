@@ -42,7 +42,15 @@ export function delaysOf(jobs: readonly JobRecord[]): Waiting | null {
   return waitingOf(jobs.map(delayOf).filter((delay) => delay !== null));
 }
 
+type CostAndWait = PreemptionCost & { readonly wait: Waiting | null };
+
+/** Whether jobs lost time after their start, as when surplus members have to wait. */
+export function isDelayed({ delay, wait }: CostAndWait): boolean {
+  return (delay?.mean ?? 0) > (wait?.mean ?? Infinity);
+}
+
 /** Whether jobs lost anything that their waits do not show. */
-export function hasCost({ evictions = 0, lostHours = 0, guaranteeWait }: PreemptionCost): boolean {
-  return evictions + lostHours + (guaranteeWait?.totalMs ?? 0) > 0;
+export function hasCost(jobs: CostAndWait): boolean {
+  const { evictions = 0, lostHours = 0, guaranteeWait } = jobs;
+  return evictions + lostHours + (guaranteeWait?.totalMs ?? 0) > 0 || isDelayed(jobs);
 }

@@ -1,3 +1,4 @@
+import { isDelayed } from "../../metrics/preemption-cost.js";
 import { outcomes, type PageData } from "../../page/page-data.js";
 import { describeWait } from "../charts/wait-causes.js";
 import {
@@ -72,7 +73,7 @@ function columnsOf({ head, columns }: PageData, bars: NodeBars): Column[] {
       ...label("nodes", (job) => renderHostlist(nodes(job)) || "–"),
       summary: (job: number) => renderPlural(nodes(job).length, "node"),
     },
-    isInterrupted
+    isInterrupted || isDelayed(total)
       ? figure("delay", columns.jobDelay, renderTime)
       : figure("turnaround", columns.jobLasts, renderTime),
     label("queue", queue),

@@ -23,7 +23,7 @@ export function fillFlavors(host: HTMLElement, summary: Summary): void {
   if (titles !== undefined) host.append(plainTable(titles, named));
 }
 
-/** Shows what evictions and failures cost each queue, if anything. */
+/** Shows what evictions, failures and late surplus members cost each queue, if anything. */
 export function fillCosts(host: HTMLElement, { queues, total, resource }: Summary): void {
   if (!queues.some(hasCost)) return;
   const time = (ms: number | undefined): string => (ms === undefined ? "–" : renderTime(ms));
