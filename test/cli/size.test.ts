@@ -286,3 +286,23 @@ test.each([
 ])("%j is refused", async (args, message) => {
   expect(await size(...args)).toMatchObject({ code: 2, stderr: expect.stringContaining(message) });
 });
+
+describe("an elastic gang under a quota", () => {
+  const scenario = folder.file(
+    "elastic.yaml",
+    `nodes: [{ name: n, capacity: { gpu: 8 } }]
+applications: [{ name: a, queue: root.vision, members: 16, minMember: 2, size: { gpu: 1 }, runTime: 1h }]`,
+  );
+  const sized = async (...more: string[]) =>
+    (await size(scenario, `--queues=${quotas()}`, "--target=max=1m", "--seeds=1", ...more)).stdout;
+
+  test("is delayed by its surplus members, and not by evictions", async () => {
+    const stdout = await sized();
+    expect(stdout).toMatch(/^ +1 .* missed +surplus members or interruptions$/m);
+    expect(oneLine(stdout)).toContain("Try --set quotas=scaled");
+  });
+
+  test("meets the target once the quota grows with the cluster", async () => {
+    expect(await sized("--set=quotas=scaled")).toContain("the target needs 2 nodes");
+  });
+});

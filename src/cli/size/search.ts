@@ -21,7 +21,7 @@ export interface Point {
   readonly seeds: number;
   /** The target's statistic of the delays, for all jobs or for the worst queue. */
   readonly waitMs: Millis;
-  /** How much of it is due to evictions and failures after the first start. Absent: nothing. */
+  /** How much of it arises after the first start, as by evictions. Absent: nothing. */
   readonly interruptedMs?: Millis;
   /** The worst queue, if the target applies to each. */
   readonly queue?: string;
