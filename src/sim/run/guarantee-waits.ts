@@ -67,7 +67,7 @@ export class GuaranteeWaits {
     );
   }
 
-  /** Whether the minimum of a held gang, or one task of a held job, fits the nearest guarantee in some flavor. */
+  /** Whether a held gang's minimum, or one held task, fits the nearest guarantee in some flavor. */
   private fits({ gang, groups }: Job, leaf: QueueEntry, names: TypeNames): boolean {
     const { flavors } = leaf;
     const nearest = findUp(leaf, ({ guaranteed }) => guaranteed !== null);

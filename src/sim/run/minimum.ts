@@ -1,10 +1,6 @@
 import type { GangMinimum } from "../../core/model/application/gang.js";
-import type { MemberSeen } from "../workload.js";
 
-/** A pod, as far as a minimum is concerned. */
-interface Member {
-  readonly group: Pick<MemberSeen, "name">;
-}
+type Member = { readonly group: { readonly name: string } };
 
 /**
  * Compares the members of a gang with its minimum, as the scheduler does: a member counts from its
