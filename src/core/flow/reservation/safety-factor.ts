@@ -11,7 +11,7 @@ import type { Demand } from "../../index/asks/demand.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
 import { findPostponement, notePostponement } from "../../ledger/reservations.js";
 import type { View } from "../../ledger/view.js";
-import { safetyFactors } from "../../model/partition/run-times.js";
+import { lastSafetyFactor, safetyFactors } from "../../model/partition/run-times.js";
 import { during, noSpan } from "../member/open-nodes.js";
 import { findOpening } from "./around-windows.js";
 import { forecastNodes, forecastQuota, outside } from "./forecast.js";
@@ -51,7 +51,9 @@ function isDelayedByGuesses(view: View, entry: ReservationEntry, since: Millis):
   // Work that has overtaken the holder was not let in by a guess.
   const isOvertaken = typeof findPostponement(demand)?.passedAt === "number";
   if (isOvertaken && !ends.isTimeout(row, startAt)) return false;
-  const horizon = { ...row, ignoresUntil: since };
+  // The start time does not matter, and a forecast without predictions stays valid for longer.
+  const { stretchedAt: _, ...assumed } = row;
+  const horizon = { ...assumed, safetyFactor: lastSafetyFactor, ignoresUntil: since };
   if (nodes.size === 0) return forecastQuota(demand, scopes, horizon) !== undefined;
   const others = reservations.all.filter((other) => other !== entry && other.nodes.size > 0);
   const allowed = outside(others.map((other) => other.nodes));
