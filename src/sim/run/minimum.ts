@@ -1,3 +1,4 @@
+import type { GroupTree } from "../../core/index/asks/tree/group-tree.js";
 import type { GangMinimum } from "../../core/model/application/gang.js";
 
 type Member = { readonly group: { readonly name: string } };
@@ -9,7 +10,11 @@ type Member = { readonly group: { readonly name: string } };
 export class Minimum {
   private readonly groups = new Map<string, { needed: number; readonly present: Set<Member> }>();
 
-  constructor(groups: readonly GangMinimum[] = []) {
+  /** @param tree  of a gang with optional groups, without members */
+  constructor(
+    groups: readonly GangMinimum[] = [],
+    private readonly tree?: GroupTree,
+  ) {
     for (const { name, minMember } of groups) this.raise(name, minMember);
   }
 
@@ -20,15 +25,23 @@ export class Minimum {
   }
 
   add(member: Member): void {
-    this.groups.get(member.group.name)?.present.add(member);
+    const present = this.groups.get(member.group.name)?.present;
+    if (!present?.has(member)) this.countInTree(member, 1);
+    present?.add(member);
   }
 
   delete(member: Member): void {
-    this.groups.get(member.group.name)?.present.delete(member);
+    if (this.groups.get(member.group.name)?.present.delete(member)) this.countInTree(member, -1);
   }
 
   get isMet(): boolean {
+    if (this.tree) return this.tree.present.isSatisfied(this.tree.root);
     for (const { needed, present } of this.groups.values()) if (present.size < needed) return false;
     return true;
+  }
+
+  private countInTree({ group }: Member, count: number): void {
+    const node = this.tree?.find(group.name);
+    if (node) this.tree?.present.add(node, count);
   }
 }
