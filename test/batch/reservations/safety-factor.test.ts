@@ -162,6 +162,23 @@ test("B-31 work that overtakes a holder does not end backfill", () => {
   expect(countHeldBack(cluster, 5 * hour)).toBe(0);
 });
 
+test("B-31 a larger safety factor does not give up a start that rests on limits", () => {
+  const cluster = new Cluster(nodesOf(4, 8));
+  const limited = (id, node, limit) =>
+    cluster.tasks(id, "a", 1, 8, { limit, runs: limit, user: "cy", on: [node] });
+  limited("until-1h", 1, hour);
+  limited("until-2h", 2, 2 * hour);
+  limited("until-9h", 3, 9 * hour);
+  for (const id of ["first", "second"]) cluster.tasks(id, "a", 1, 4, { runs: 5 * minute });
+  cluster.gang("wide", "a", [[2, 8]]);
+  cluster.wait(30 * minute);
+  cluster.tasks("outlasts", "a", 1, 8, { runs: 20 * hour });
+  cluster.wait(40 * minute);
+  cluster.tasks("long", "a", 1, 8, { limit: 8 * hour, runs: 8 * hour, user: "cy" });
+  cluster.wait(day);
+  expect([cluster.waitOf("outlasts"), cluster.waitOf("wide")]).toEqual([0, 2 * hour]);
+});
+
 test("B-31 a holder that loses a node waits for the earlier work again", () => {
   const cluster = new Cluster(nodesOf(3, 8));
   cluster.tasks("long", "a", 1, 8, { runs: 20 * hour, user: "cy", on: [1] });

@@ -1,6 +1,6 @@
 // Jobs that are backfilled on a prediction may outlast it, and so let in further jobs, without end.
 // A holder therefore takes the next of three safety factors once it would fit but for the work that
-// has started under the present one. From then on it waits only for such work, and counts on no end
+// has started under the present one. From then on it counts on no guessed end
 // of the earlier work, which may be a notebook. Each step takes no longer than the longest job, and
 // the last factor trusts no prediction. With one more such time for backfilled jobs that have a
 // limit, the holder starts within four times the longest job (promise 8). Behind one long job that
@@ -53,7 +53,12 @@ function isDelayedByGuesses(view: View, entry: ReservationEntry, since: Millis):
   if (isOvertaken && !ends.isTimeout(row, startAt)) return false;
   // The start time does not matter, and a forecast without predictions stays valid for longer.
   const { stretchedAt: _, ...assumed } = row;
-  const horizon = { ...assumed, safetyFactor: lastSafetyFactor, ignoresUntil: since };
+  const horizon = {
+    ...assumed,
+    safetyFactor: lastSafetyFactor,
+    ignoresUntil: since,
+    ...(ends.limitedCount > 0 && { ignoresLimits: true as const }),
+  };
   if (nodes.size === 0) return forecastQuota(demand, scopes, horizon) !== undefined;
   const others = reservations.all.filter((other) => other !== entry && other.nodes.size > 0);
   const allowed = outside(others.map((other) => other.nodes));
