@@ -10,6 +10,7 @@ import type { Millis } from "../../base/time.js";
 import type { Demand } from "../../index/asks/demand.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
 import { findPostponement, notePostponement } from "../../ledger/reservations.js";
+import { findShortScopes } from "../../ledger/shortages.js";
 import type { View } from "../../ledger/view.js";
 import { lastSafetyFactor, safetyFactors } from "../../model/partition/run-times.js";
 import { during, noSpan } from "../member/open-nodes.js";
@@ -48,6 +49,7 @@ function isDelayedByGuesses(view: View, entry: ReservationEntry, since: Millis):
   const { demand, row, startAt, nodes, scopes, app } = entry;
   const { ends, reservations } = app.partition;
   if (row.startAt === null || findOpening(view, demand, view.now) === startAt) return false;
+  if (!mayWaitForBackfill(entry, since)) return false;
   // Work that has overtaken the holder was not let in by a guess.
   const isOvertaken = typeof findPostponement(demand)?.passedAt === "number";
   if (isOvertaken && !ends.isTimeout(row, startAt)) return false;
@@ -63,4 +65,18 @@ function isDelayedByGuesses(view: View, entry: ReservationEntry, since: Millis):
   const others = reservations.all.filter((other) => other !== entry && other.nodes.size > 0);
   const allowed = outside(others.map((other) => other.nodes));
   return during(view, noSpan, () => forecastNodes(view, demand, horizon, allowed)) !== undefined;
+}
+
+/**
+ * False if a holder lacks only its own nodes, and nothing can have been backfilled there since a
+ * time. It then keeps what it has collected, even if other work is new, as after a gang's restart.
+ */
+function mayWaitForBackfill({ demand, row, nodes }: ReservationEntry, since: Millis): boolean {
+  if (nodes.size === 0 || row.refused > 0 || demand.remainder !== undefined) return true;
+  for (const { members } of nodes.keys())
+    for (const { placedAt, app } of members) {
+      const { runTimeLimitMs, predictedRunTimeMs } = app.submission;
+      if (placedAt > since && (runTimeLimitMs ?? predictedRunTimeMs) !== undefined) return true;
+    }
+  return findShortScopes(demand).scopes.length > 0;
 }
