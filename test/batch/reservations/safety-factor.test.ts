@@ -188,6 +188,9 @@ test("B-31 a holder that loses a node waits for the earlier work again", () => {
   cluster.wait(30 * minute);
   cluster.tasks("outlasts", "a", 1, 8, { runs: 2 * day });
   cluster.wait(hour);
+  cluster.tasks("outlasts-too", "a", 1, 8, { runs: 2 * day });
+  cluster.wait(patience);
+  cluster.send([]);
   expect(cluster.reservationOf("wide").nodes.toSorted()).toEqual(["n2", "n3"]);
   cluster.loseNode(3);
   cluster.wait(patience);
