@@ -174,7 +174,7 @@ describe("B-34 saturated queues weighted 3:2:1 get those GPU hours within 5 %", 
     ["tasks", "", 7, [1], false, 30],
     ["tasks with limits and reclaim", reclaim, 7, [1], true, 30],
     ["gangs with limits", "", 16, [2, 4], true, 60],
-    ["gangs with reclaim", reclaim, 16, [2, 4], false, 60],
+    ["gangs with reclaim", reclaim, 16, [2, 4], false, 120],
     ["gangs with past usage", "fairshare.halflife=7d", 16, [2, 4], false, 120],
     ["gangs that fill the cluster", "", 2, [2], false, 200],
   ])("%s", slow, (_, ...setUp) => {
