@@ -100,7 +100,7 @@ export interface Partition extends FlavorSettings {
   readonly runTimes?: Table<RunHistory>;
 }
 
-/** @internal When degraded gangs next search their own surplus members for victims. */
+/** When degraded gangs next search their own surplus members for victims. */
 export interface SurplusSearch {
   readonly dueAt: Millis;
   /** A change to the cluster brings `dueAt` forward to this time. */
