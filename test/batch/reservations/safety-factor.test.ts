@@ -151,6 +151,27 @@ test("B-31 one wrong prediction does not end backfill", () => {
   expect(countHeldBack(cluster, 9 * hour)).toBeLessThan(5);
 });
 
+test("B-31 a holder keeps its plan if the newer work is predicted to end after it", () => {
+  const cluster = new Cluster(nodesOf(3, 8));
+  const histories = { ada: 5 * minute, cy: 3 * hour, lou: 10 * hour };
+  for (const [user, runs] of Object.entries(histories))
+    for (const i of range(2)) cluster.tasks(`${user}${i}`, "a", 1, 4, { runs, user });
+  cluster.wait(11 * hour);
+  cluster.tasks("early", "a", 1, 4, { runs: hour, user: "cy" });
+  cluster.tasks("on-time", "a", 1, 8, { runs: 3 * hour, user: "cy" });
+  cluster.gang("wide", "a", [[2, 8]]);
+  cluster.wait(30 * minute);
+  // The holder can spare this node, until "early" ends two hours before its prediction.
+  cluster.tasks("spared", "a", 1, 8, { runs: 10 * hour, user: "lou" });
+  cluster.wait(28 * minute);
+  cluster.tasks("short", "a", 1, 4, { runs: 5 * minute, user: "ada" });
+  cluster.wait(3 * minute);
+  expect(cluster.running("spared") + cluster.running("short")).toBe(2);
+  expect(factorOf(cluster, "wide")).toBe(1);
+  cluster.wait(2 * hour);
+  expect(cluster.waitOf("wide")).toBe(3 * hour);
+});
+
 test("B-31 work that overtakes a holder does not end backfill", () => {
   const cluster = behindLongJob(hour);
   const urgent = (id, limit) =>

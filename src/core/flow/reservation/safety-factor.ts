@@ -12,7 +12,7 @@ import type { ReservationEntry } from "../../index/reservations/reservation-entr
 import { findPostponement, notePostponement } from "../../ledger/reservations.js";
 import { findShortScopes } from "../../ledger/shortages.js";
 import type { View } from "../../ledger/view.js";
-import { lastSafetyFactor, safetyFactors } from "../../model/partition/run-times.js";
+import { safetyFactors } from "../../model/partition/run-times.js";
 import { during, noSpan } from "../member/open-nodes.js";
 import { findOpening } from "./around-windows.js";
 import { forecastNodes, forecastQuota, outside } from "./forecast.js";
@@ -44,7 +44,10 @@ export function reviewSafetyFactor(view: View, entry: ReservationEntry): void {
   app.partition.reservations.invalidate(entry);
 }
 
-/** Whether a holder has to wait, and would not but for the work that has started since a time. */
+/**
+ * Whether a holder has to wait, and would not but for the work that has started since a time.
+ * That work must have been expected to end by the holder's start, or the holder has a better plan.
+ */
 function isDelayedByGuesses(view: View, entry: ReservationEntry, since: Millis): boolean {
   const { demand, row, startAt, nodes, scopes, app } = entry;
   const { ends, reservations } = app.partition;
@@ -53,18 +56,21 @@ function isDelayedByGuesses(view: View, entry: ReservationEntry, since: Millis):
   // Work that has overtaken the holder was not let in by a guess.
   const isOvertaken = typeof findPostponement(demand)?.passedAt === "number";
   if (isOvertaken && !ends.isTimeout(row, startAt)) return false;
-  // The start time does not matter, and a forecast without predictions stays valid for longer.
-  const { stretchedAt: _, ...assumed } = row;
+  // Seen from the beginning of the step, no prediction of that work has failed yet.
+  const { stretchedAt: _, safetyFactor: __, ...assumed } = row;
   const horizon = {
     ...assumed,
-    safetyFactor: lastSafetyFactor,
+    plannedAt: since + 1,
     ignoresUntil: since,
     ...(ends.limitedCount > 0 && { ignoresLimits: true as const }),
   };
-  if (nodes.size === 0) return forecastQuota(demand, scopes, horizon) !== undefined;
   const others = reservations.all.filter((other) => other !== entry && other.nodes.size > 0);
   const allowed = outside(others.map((other) => other.nodes));
-  return during(view, noSpan, () => forecastNodes(view, demand, horizon, allowed)) !== undefined;
+  const forecast =
+    nodes.size === 0
+      ? forecastQuota(demand, scopes, horizon)
+      : during(view, noSpan, () => forecastNodes(view, demand, horizon, allowed));
+  return forecast !== undefined && forecast.startAt <= startAt;
 }
 
 /**
