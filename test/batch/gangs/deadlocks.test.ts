@@ -72,6 +72,25 @@ describe("B-09 gangs that have lost nodes", () => {
     expect(new Set(rulesOf(cluster))).toEqual(new Set(["deadlock"]));
   });
 
+  const service = { app: { tags: { "ganger/service": "true" } } };
+  const pair = { count: 2, ...service };
+  test.each([
+    ["two services keep serving", [pair, pair], [1, 1]],
+    ["also with a run-time limit", [pair, { ...pair, limit: 2 * day }], [1, 1]],
+    ["also as a group tree", [pair, { ...pair, spec: { minGroups: 1 } }], [1, 1]],
+    ["an earlier job yields instead", [{ count: 2 }, pair], [0, 2]],
+    ["its other members are taken", [{}, service], [3, 1]],
+    [
+      "but not by a second gang",
+      [{ count: 2 }, { count: 2, policy: { neverPreempt: true } }, service],
+      [2, 1, 1],
+    ],
+  ])("leave a service one member: %s", (_, gangs, expected) => {
+    const cluster = afterLoss(gangs);
+    cluster.wait(day);
+    expect(running(cluster)).toEqual(expected);
+  });
+
   const large = { count: 6, lost: 4 };
   test.each([
     ["from a whole gang", [{}, { lost: 0 }], {}],

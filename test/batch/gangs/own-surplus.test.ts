@@ -399,3 +399,10 @@ describe("B-58 growth that also lowers a minimum", () => {
   test("takes them with growsTogether: false, rather than be released", () =>
     expectRepaired(grow(4, 12, { growsTogether: false }), 8, 3));
 });
+
+test("B-58 a service repairs itself from its own surplus", () => {
+  const cluster = train(clusterOf(nodesOf(6, 8)), { app: { tags: { "ganger/service": "true" } } });
+  loseNodeOf(cluster, "g0");
+  cluster.wait(hour);
+  expectRepaired(cluster, 8);
+});

@@ -47,6 +47,8 @@ export interface Job {
   workersAsked?: number;
   /** It has `disruption: gang`. */
   isIndivisible: boolean;
+  /** It has the tag of a service. */
+  isService: boolean;
   /** Since when it has had running pods other than placeholders. */
   runningSince?: number;
   gang?: Group & { taskGroups: Group[]; minResources?: Size; growsTogether?: boolean };
@@ -439,6 +441,7 @@ export class Cluster {
       ...declare(gang, placeholderAsk, request.gangSchedulingStyle === "Soft"),
       placeholderAsk,
       limitMs: runTimeLimitMs,
+      isService: request.tags?.["ganger/service"] === "true",
       predictedMs: Math.max(1, Math.floor((last + previous) / 2)),
       sortKey: this.now,
       submittedAt: this.now,

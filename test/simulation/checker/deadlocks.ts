@@ -49,9 +49,15 @@ export function missingOf(cluster: Cluster, job: Job): Demand[] {
     .flatMap((asks) => variantsOf({ job, asks }, running));
 }
 
-/** The exception to promise 3: one short gang takes members of others, but never a driver. */
-export function endsDeadlock(cluster: Cluster, { preemptor }: Eviction, pod: Pod): boolean {
+/** The exception to promise 3: one short gang takes members of others, but no driver, nor a service's last. */
+export function endsDeadlock(
+  cluster: Cluster,
+  { preemptor, victims }: Eviction,
+  pod: Pod,
+): boolean {
   const { job, isDriver } = pod;
+  if (job.isService && !without(cluster.running, victims).some((each) => each.job === job))
+    return false;
   // A worker that is being evicted has yet to ask again.
   const lacksMember =
     !hasMinimum(job, cluster.running) ||
@@ -67,10 +73,13 @@ export function deadlocks(checker: Checker): Check {
   /** Whether a gang would be whole with the workers of the others, which could not preempt back. */
   function couldTake(demand: Demand, jobs: Job[]): boolean {
     const { job } = demand;
+    const isKept = (pod: Pod) =>
+      pod.job.isService && pod === cluster.placed.find((each) => each.job === pod.job);
     const offered = cluster.placed.filter(
       (pod) =>
         pod.job !== job &&
         !pod.isDriver &&
+        !isKept(pod) &&
         !(pod.job.gang?.minResources && pod.startedAt <= pod.job.runningSince) &&
         !findProtection(cluster, pod, job) &&
         !mayPreempt(pod.job, job),

@@ -5,7 +5,7 @@ const inherited = ["preemption.maxgraceperiod", "preemption.lostworkbudget"];
 
 /** The paths from root's child to the leaf that the scenarios' placement rules give a job. */
 export function placementOf({ queueName, tags }): string[] {
-  const names = tags ? ["root", tags.team, tags.project].filter(Boolean) : queueName.split(".");
+  const names = queueName?.split(".") ?? ["root", tags.team, tags.project].filter(Boolean);
   return names.map((_, i) => names.slice(0, i + 1).join(".")).slice(1);
 }
 

@@ -33,7 +33,7 @@ export function generateDeadlocks(seed: number): Scenario {
   const nodes = equalNodes(hasDrivers ? Math.ceil((5 * members + counts.length) / 8) : members);
   const lost = hasDrivers ? [] : nodes.filter((_, i) => i % 2 === 1 && !oneIn(4));
   const guaranteed = () => pick(undefined, undefined, { gpu: pick(8, 16, 24) });
-  return {
+  const scenario: Scenario = {
     nodes,
     queues: [
       { path: "root" },
@@ -47,4 +47,6 @@ export function generateDeadlocks(seed: number): Scenario {
     events: lost.map(({ id }) => ({ kind: "lose", at: 10 * minute, node: id })),
     replays: [drawReplay(random)],
   };
+  if (oneIn(3)) for (const gang of gangs) gang.isService = !oneIn(4);
+  return scenario;
 }
