@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { clientOf } from "../../src/bullmq/client.js";
 import { parseIndexes, renderIndexes } from "../../src/cli/pool/job-array.js";
-import { listHints } from "../../src/cli/pool/submit-hints.js";
+import { listHints, refuseInput } from "../../src/cli/pool/submit-hints.js";
 import { ganger } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
 
@@ -49,8 +49,6 @@ test.each([
   ["./job.sh", {}, ["#SBATCH"]],
   ["bash -o pipefail job.sh", {}, ["#SBATCH"]],
   ["sh windows.sh", {}, ["#SBATCH"]],
-  ["bash", {}, ["no input"]],
-  ["/bin/sh -ex", {}, ["no input"]],
   ["srun train", {}, ["srun"]],
   ["env CUDA_VISIBLE_DEVICES=1 train", {}, ["CUDA_VISIBLE_DEVICES"]],
   ["sh -c run$SLURM_JOB_ID", {}, ["SLURM_JOB_ID"]],
@@ -61,6 +59,39 @@ test.each([
 ])("the hints for %s with %o are %o", (line, more, expected) => {
   const job = { data: line.split(" "), each: { gpu: 2 }, cwd: folder.path, ...more };
   expect(listHints(job, {})).toEqual(expected.map((text) => expect.stringContaining(text)));
+});
+
+test.each([
+  "bash",
+  "/bin/sh -ex",
+  "bash -euo pipefail",
+  "bash --login",
+  "sh -",
+  "sh -s a",
+  "bash -es -- --fast",
+  "bash /dev/stdin a",
+  "python",
+  "/venv/bin/python3.12 -u - --seed 3",
+  "node",
+  "perl -",
+])("%s is refused, because it would read its script from the input", (line) => {
+  expect(() => refuseInput(line.split(" "))).toThrow("would run nothing");
+});
+
+test.each([
+  "bash - job.sh",
+  "bash -eo pipefail job.sh",
+  "bash -s -c true",
+  "sh -ec true",
+  "sh job.sh -s a",
+  "bash --version",
+  "python -V",
+  "python -mtrain",
+  "python -u train.py -",
+  "ssh",
+  "nodetool",
+])("%s needs no input", (line) => {
+  expect(() => refuseInput(line.split(" "))).not.toThrow();
 });
 
 test.each([

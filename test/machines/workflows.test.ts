@@ -47,7 +47,6 @@ test("a signal, even a repeated one, or a closed output cancels the jobs of subm
   for (const [signal, flags] of Object.entries({
     SIGINT: "",
     SIGTERM: "--array 1-2",
-    SIGHUP: "",
   })) {
     const run = shell(foreground(flags, `echo started; ${untilGo}`));
     await expect.poll(() => run.stdout).toBe("started\n");
@@ -57,7 +56,7 @@ test("a signal, even a repeated one, or a closed output cancels the jobs of subm
   const endless = foreground("", "while echo y; do sleep 0.2; done");
   const piped = shell(`bash -o pipefail -c "${endless} | head -1"`);
   expect([await piped.exited, piped.stderr]).toEqual([141, ""]);
-  await expect.poll(states).toEqual(Array(5).fill("cancelled"));
+  await expect.poll(states).toEqual(Array(4).fill("cancelled"));
 });
 
 test("a second Ctrl-C says how to quit a cancellation that gets no answer", async () => {
@@ -85,18 +84,46 @@ test("submit --wait says if its output is incomplete", async () => {
   expect(full.stderr).toMatch(/^ganger: cannot write the output.*\n$/);
 });
 
-test("with the guide's setsid, a foreground job outlasts its terminal", async () => {
-  const { terminal, write, read, states } = await workflowPool(folder, "--cpus 1");
-  write("train.sh", `echo before; ${untilGo}; echo after`);
-  write("login", `${recipe("setsid").replace("npx ", "")}; echo $? > code`);
-  // The shell survives the hangup, to record the exit code.
-  const run = terminal("sh -c 'trap : HUP; . ./login'");
-  await expect.poll(() => read("log")).toContain("before");
+test("a closed terminal cancels a foreground job", async () => {
+  const { terminal, read, states } = await workflowPool(folder, "--cpus 1");
+  const run = terminal(`${foreground("", `echo started; ${untilGo}`)} > log 2>&1`);
+  await expect.poll(() => read("log")).toContain("started");
   run.signal("SIGKILL");
-  await run.exited;
-  write("go");
-  await expect.poll(() => read("code")).toBe("0\n");
-  expect([read("log"), await states()]).toEqual(["before\nafter\n", ["succeeded"]]);
+  await expect.poll(states).toEqual(["cancelled"]);
+});
+
+test.each([
+  ["the guide's recipe", recipe("nohup")],
+  ["no redirection", "nohup ganger pool submit --wait -- sh train.sh &"],
+  ["wait", "ganger pool submit --name a -- sh train.sh; nohup ganger pool wait a &"],
+])("under nohup, a command and its job outlast the terminal: %s", async (_, line) => {
+  const { terminal, write, read, states } = await workflowPool(folder, "--cpus 1");
+  write("train.sh", `sleep 2; echo up > started; ${untilGo}`);
+  // The shell passes the hangup on to its jobs, as at a login, and stays to record the exit code.
+  const hangUp = "trap 'kill -HUP $!; echo > go' HUP";
+  write("login", `${hangUp}\n${line}\nwait $!; wait $!; echo $? > code`);
+  const run = terminal("sh login");
+  await expect.poll(() => read("started")).not.toBe("");
+  run.signal("SIGKILL");
+  await expect.poll(() => read("code")).not.toBe("");
+  expect([read("code"), await states()]).toEqual(["0\n", ["succeeded"]]);
+});
+
+test("a job whose input would be dropped is not submitted", async () => {
+  const { shell, write, states } = await workflowPool(folder, "--cpus 1");
+  write("in", "echo a\n");
+  for (const line of [
+    "ganger pool submit --wait -- bash < in",
+    "ganger pool submit --wait -- sort -o out < in",
+    "ganger pool submit --array 0-1 -- cat < in",
+    "ganger pool submit --wait -- python3 - <<END\nprint(1)\nEND",
+    "cat in | ganger pool submit -- sh",
+  ]) {
+    write("line", line);
+    const run = shell("sh line");
+    expect([await run.exited, run.stderr], line).toEqual([2, expect.stringContaining("no input")]);
+  }
+  expect(await states()).toEqual([]);
 });
 
 test("the guide's rule for make builds its target", async () => {
@@ -150,9 +177,13 @@ test("a redirection that cannot carry data gives a warning, and others stay quie
   const job = foreground("", "echo a");
   write("in", "2\n1\n");
   for (const [line, warnings] of [
-    [`${job} < in > out`, ["no input", "standard error"]],
+    [`${job} > out`, ["standard error"]],
     [`${job} >> out`, []],
-    ["ganger pool submit -- cat < in > id", ["no input"]],
+    [`: > empty; ${job} < empty`, []],
+    [`: | ${job}`, []],
+    [`mkfifo open; ${job} 0<> open`, []],
+    [`cat in | while read word; do ${job}; done`, []],
+    ["echo 'ganger pool submit -- true' > script; bash < script", []],
     [`${job} > log 2>&1`, []],
     [`while read word; do ${job}; done < in`, []],
     // As GNU parallel does.
