@@ -15,7 +15,7 @@ export interface MemberStatus
   readonly index: number;
   /** `stopped`: it was aborted, or lost with its machine. */
   readonly state: "waiting" | "running" | "succeeded" | "failed" | "stopped";
-  /** Why it failed or was stopped, or why its result was not kept. */
+  /** Why it failed or was stopped, or a warning about its success, such as that its result was not kept. */
   readonly error?: string;
   /** Why it was `stopped`, as in the `reason` of its signal. */
   readonly stoppedBy?: StopCause["kind"];
@@ -193,9 +193,12 @@ function byAttempt(a: MemberRecord, b: MemberRecord): number {
   return attemptOf(a.key) - attemptOf(b.key) || indexOf(a.key) - indexOf(b.key);
 }
 
-/** Stands for a result that an agent could not encode, so that the pool reports it as usual. */
-export class DroppedResult {
-  constructor(readonly error: string) {}
+/** A result with its agent's warning, such as that it could not be encoded. */
+export class WarnedResult {
+  constructor(
+    readonly value: unknown,
+    readonly error: string,
+  ) {}
 }
 
 /** A result as JSON text, or why it is not kept. The member has succeeded either way. */
@@ -204,7 +207,8 @@ export function encodeResult(
   maxLength: number,
 ): Pick<MemberRecord, "result" | "error"> {
   if (value === undefined) return {};
-  if (value instanceof DroppedResult) return { error: value.error };
+  if (value instanceof WarnedResult)
+    return { error: value.error, ...encodeResult(value.value, maxLength) };
   const tooLong = new RangeError();
   let left = maxLength;
   // Gives up early, because a member may resolve to something huge. A buffer is measured before

@@ -3,7 +3,7 @@ import { type Deferred, deferred } from "../../host/deferred.js";
 import { renderError } from "../../host/render-error.js";
 import { abortReasonOf, type StopCause } from "../member.js";
 import { ExitError, NonRetryableError } from "../member-errors.js";
-import { DroppedResult, encodeResult, maxResultLength } from "../member-records.js";
+import { encodeResult, maxResultLength, WarnedResult } from "../member-records.js";
 import type { AgentMember, LogWriter, Outcome, SentMember, Start } from "./attempt.js";
 import type { GpuWatch } from "./gpu-watch.js";
 import { type Lease, monotonicNow } from "./lease.js";
@@ -22,7 +22,10 @@ export interface MemberHost {
 /** What `runProcess` needs of its agent, by the member's signal, which survives a copy of the member. */
 export const runContexts = new WeakMap<
   AbortSignal,
-  Pick<MemberHost, "owner" | "lease"> & { readonly port: () => Promise<number | undefined> }
+  Pick<MemberHost, "owner" | "lease"> & {
+    readonly port: () => Promise<number | undefined>;
+    readonly warn: (warning: string) => void;
+  }
 >();
 
 /** An attempt that a request has named. Its `start`, `stop` and `wait` come in any order. */
@@ -106,9 +109,11 @@ export class AgentMembers {
     const peers = member.peers.map((peer) => peer ?? undefined);
     this.running.set(member.key, controller);
     const isAllHere = peers.every((peer) => peer === member.machine);
+    const warnings: string[] = [];
     runContexts.set(signal, {
       ...this.host,
       port: async () => port ?? (isAllHere ? this.reservePort(member.key) : undefined),
+      warn: (warning) => warnings.push(warning),
     });
     try {
       logs = this.host.openLogs(member);
@@ -116,7 +121,7 @@ export class AgentMembers {
         this.host.run({ ...member, peers, signal, checkpointed, log }),
       );
       const { result, error } = encodeResult(value, maxResultLength);
-      return { result, dropped: error };
+      return { result, dropped: error, warning: warnings[0] };
     } catch (error) {
       const exit = error instanceof ExitError ? error.exit : undefined;
       return {
@@ -148,12 +153,13 @@ export class AgentMembers {
 export function decodeOutcome<Result>({
   result,
   dropped,
+  warning = dropped,
   error,
   isRetryable = true,
   exit = {},
 }: Outcome): Result {
   if (error !== undefined)
     throw isRetryable ? new ExitError(error, exit) : new NonRetryableError(error);
-  if (dropped !== undefined) return new DroppedResult(dropped) as Result;
-  return result === undefined ? (undefined as Result) : JSON.parse(result);
+  const value = result === undefined ? undefined : JSON.parse(result);
+  return warning === undefined ? value : (new WarnedResult(value, dropped ?? warning) as Result);
 }

@@ -28,6 +28,8 @@ export interface Outcome {
   readonly result?: string | undefined;
   /** Why its result was not kept. */
   readonly dropped?: string | undefined;
+  /** What its user should know, although it succeeded. */
+  readonly warning?: string | undefined;
   /** Absent if it succeeded. */
   readonly error?: string;
   readonly isRetryable?: boolean;

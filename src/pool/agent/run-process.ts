@@ -27,6 +27,8 @@ export interface ProcessOptions {
 
 const warnings = new Warnings();
 const tailLength = 1000;
+const leftoverWarning =
+  "processes that outlived the command were stopped, so their output may be incomplete";
 /** Read now, since an installation replaces the files under a running agent. */
 const supervisorCode = (async () => `import("${dataUrlOf("./supervisor.js")}")`)();
 // A bundle may lack the file, which matters only once it runs a process.
@@ -69,7 +71,7 @@ export async function runProcess(
   const code = await supervisorCode;
   member.signal.throwIfAborted();
   let tail = "";
-  const { exit, error } = await supervise(
+  const { exit, hasLeftovers, error } = await supervise(
     code,
     member,
     { command, env, cwd, killAfterMs },
@@ -80,6 +82,10 @@ export async function runProcess(
   // A process that saves a checkpoint on SIGTERM and exits with 0 has not finished its work.
   member.signal.throwIfAborted();
   if (error !== undefined) throw new Error(error);
+  if (exit === 0 && hasLeftovers) {
+    member.log(`${/[^\n]$/.test(tail) ? "\n" : ""}ganger: ${leftoverWarning}\n`);
+    runContexts.get(member.signal)?.warn(leftoverWarning);
+  }
   if (exit === 0) return;
   const message = [`exit ${exit}`, tail.trim()].filter(Boolean).join(": ");
   if (typeof exit === "number") throw new ExitError(message, { exitCode: exit });

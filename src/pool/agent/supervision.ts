@@ -19,5 +19,7 @@ export interface Order {
 export interface Report {
   readonly pid?: number | undefined;
   readonly exit?: number | string | null;
+  /** It had to stop processes that outlived the command. */
+  readonly hasLeftovers?: boolean;
   readonly error?: string;
 }
