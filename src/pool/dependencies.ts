@@ -1,4 +1,5 @@
 import type { JobController } from "./job-controller.js";
+import { causeOf } from "./job-sets.js";
 
 /** The jobs that wait for other jobs. They are unknown to the scheduler until those succeed. */
 export class Dependencies {
@@ -44,7 +45,9 @@ export class Dependencies {
   }
 }
 
-function fail(job: JobController, { spec, outcome }: JobController): void {
+function fail(job: JobController, awaited: JobController): void {
+  const { spec, outcome } = awaited;
+  job.update({ cause: causeOf(awaited) });
   const what = outcome === "cancelled" ? "was cancelled" : "failed";
   job.stop({ state: "failed", why: `it waited for job "${spec.id}", which ${what}` });
 }

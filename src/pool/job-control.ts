@@ -9,6 +9,7 @@ import type { JobController } from "./job-controller.js";
 import { findUnreachable } from "./job-failures.js";
 import { specNote } from "./job-notes.js";
 import { indexOf } from "./job-requests.js";
+import { noteReported } from "./job-sets.js";
 import type { Attempt } from "./member.js";
 import { taskGroupsOf } from "./task-groups.js";
 
@@ -39,6 +40,7 @@ async function cancel(job: JobController): Promise<boolean> {
   let isApplied = false;
   outbox.whenIdle(() => {
     isApplied = !job.isClosed;
+    if (isApplied) noteReported(job);
     job.stop({ state: "cancelled", why: "it was cancelled" });
   });
   const isPersisted = await outbox.settled().then(

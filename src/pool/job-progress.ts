@@ -49,6 +49,10 @@ export interface JobProgress extends EndedRecords {
   readonly hasEvicted?: boolean;
   /** The machine of its last failure soon after a start, unless a long run has followed. */
   readonly failedEarlyOn?: string | undefined;
+  /** When its user cancelled it, or a command first told them of its failure. */
+  readonly reportedAt?: Millis;
+  /** If it failed because of its `after`: the id of the job or array with which that began. */
+  readonly cause?: string;
   /** From `setPriority`; replaces that of the spec. */
   readonly priority?: number;
 }

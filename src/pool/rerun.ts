@@ -1,4 +1,5 @@
 import type { JobController } from "./job-controller.js";
+import { originOf } from "./job-sets.js";
 import type { Assigned, JobSpec } from "./job-spec.js";
 
 /**
@@ -41,10 +42,6 @@ export function planRerun(
     priority: progress.priority ?? spec.priority,
     deadlineAt: spec.deadlineAt && spec.deadlineAt - spec.submittedAt + assigned.submittedAt,
   };
-}
-
-function originOf({ spec }: JobController): number {
-  return spec.copyOf ?? spec.number;
 }
 
 function needsRerun({ outcome }: JobController): boolean {

@@ -4,6 +4,7 @@ import { userInfo } from "node:os";
 import { expect, test } from "vitest";
 import { Folder } from "../support/folder.js";
 import { userPool } from "./user-pool.js";
+import { recipe, workflowPool } from "./workflow-pool.js";
 
 const folder = new Folder();
 const page = readFileSync("docs/guides/from-kueue-or-slurm.md", "utf8");
@@ -21,12 +22,55 @@ test("a script gives each of its programs one of the job's own GPUs", async () =
 test("wait and --after refuse an ambiguous name, and each id finds its job", async () => {
   const { run, exit, submit } = await userPool(folder);
   const failed = await submit("--name train", "exit 7");
-  await exit(7, "wait", failed);
+  await expect.poll(() => run("jobs")).toContain("failed");
   const other = await submit("--name train", "true");
   for (const line of ["wait train", "submit --after train -- true"])
     expect(await exit(2, line)).toContain(`${failed} failed before you submitted ${other}`);
   await run("wait", other);
   await exit(1, "wait", await submit(`--after ${failed} --after ${other}`, "true"));
+});
+
+test("a name means its correction after each way of seeing the failure", async () => {
+  const { run, start, submit } = await userPool(folder, "--cpus 8 --no-quarantine");
+  const ways = [
+    "wait NAME",
+    "wait ID",
+    "logs NAME",
+    "explain ID",
+    "jobs --name NAME",
+    "cancel NAME",
+  ];
+  for (const [i, way] of ways.entries()) {
+    const id = await submit(`--name n${i}`, "exit 7");
+    await expect.poll(() => run("jobs --state failed")).toContain(id);
+    await start(way.replace("NAME", `n${i}`).replace("ID", id)).exited;
+    await submit(`--name n${i}`, "true");
+    await run(`wait n${i}`);
+  }
+  for (const way of ["submit --wait --name a -- false", "logs --follow a"]) {
+    if (way.startsWith("logs")) await submit("--name a", "sleep 2; exit 7");
+    await start(way).exited;
+    await submit("--name a", "true");
+    await run("wait a");
+  }
+});
+
+test("the guide's sweep, pasted again with a corrected argument, runs with its summary", async () => {
+  const { shell, run, write, read } = await workflowPool(folder, "--cpus 4 --no-quarantine");
+  write(
+    "python",
+    "#!/bin/sh\ncase $2 in --sede) exit 2 ;; --seed) echo $3 >> runs ;; *) sort runs > summary ;; esac",
+  );
+  const sweep = recipe("--name sweep", "several-machines")
+    .replaceAll("npx ", "")
+    .replace("0-499", "0-3");
+  write("first", sweep.replace("--seed", "--sede"));
+  write("second", sweep);
+  expect(await shell("sh first").exited).toBe(2);
+  const second = shell("sh -e second");
+  expect(await second.exited, second.stderr).toBe(0);
+  await run("wait", second.stdout.split("\n")[1]);
+  expect(read("summary")).toBe("0\n1\n2\n3\n");
 });
 
 test("wait and --after see that one of three jobs of a name has failed, until its rerun", async () => {

@@ -28,6 +28,15 @@ async function lab(keepEnded = 100) {
       await it.submit(id, more);
       await it.end(id, fault);
     },
+    async rerun(id: string, as: string) {
+      await it.pool.rerun(id, as);
+      await it.pass();
+      await it.end(as);
+    },
+    async report(id: string, user = "somebody") {
+      await it.pool.noteReported([id], user);
+      await it.pass();
+    },
     async runOthers() {
       for (let i = 0; i <= keepEnded; i++)
         await it.run(`x${clock.now()}`, undefined, { name: "x" });
@@ -54,22 +63,97 @@ test("a name covers the jobs that ran beside each other, but no cancelled one", 
   expect(awaited()).toEqual(["long succeeded", "bad failed", "last succeeded"]);
 });
 
-test.each([
+const commands = test.each([
   ["another command", {}],
-  ["another directory", { data: "a", cwd: "/b" }],
-  ["another selector", { data: "a", selector: { host: "b" } }],
-  ["other variables", { data: "a", env: { SHARD: "b" } }],
-])("a failure shortly before a job with %s makes the name ambiguous", async (_, more) => {
+  ["the same command", { data: "a" }],
+]);
+
+commands(
+  "an unreported failure before %s makes the name ambiguous for an hour",
+  async (_, more) => {
+    const { run, report, awaited, pass } = await lab();
+    await run("a", "exit 3");
+    await report("a", "bob");
+    await run("b", undefined, more);
+    await pass(50 * minute);
+    await run("c", undefined, more);
+    expect(awaited).toThrow('"prep" is ambiguous: a failed before you submitted c');
+    await run("unseen", "exit 3");
+    await pass(61 * minute);
+    await run("d");
+    expect(awaited()).toEqual(["d succeeded"]);
+  },
+);
+
+commands("%s corrects a reported failure, also after a restart", async (_, more) => {
+  const { run, submit, report, reopen, awaited } = await lab();
+  await submit("long");
+  await run("a", "exit 3");
+  await report("a");
+  expect(awaited()).toEqual(["long running", "a failed"]);
+  await reopen();
+  await run("b", undefined, more);
+  await report("a");
+  expect(awaited()).toEqual(["long running", "b succeeded"]);
+});
+
+test("a report corrects nothing that was submitted before it, and a refusal is a report", async () => {
   const { run, awaited, pass } = await lab();
   await run("a", "exit 3");
-  await run("b", undefined, more);
-  expect(awaited).toThrow("a failed before you submitted b");
-  await pass(50 * minute);
+  await run("b");
+  for (let i = 0; i < 2; i++) expect(awaited).toThrow("a failed before you submitted b");
+  await pass();
   await run("c");
-  expect(awaited).toThrow('"prep" is ambiguous: a failed before you submitted c');
-  await pass(11 * minute);
-  await run("d");
-  expect(awaited()).toEqual(["d succeeded"]);
+  expect(awaited()).toEqual(["c succeeded"]);
+});
+
+test("after the report of one run, the other failed runs count until they are submitted again", async () => {
+  const { run, report, awaited } = await lab();
+  for (const index of [0, 1, 2]) await run(`${array}_${index}`, "exit 3");
+  await report(`${array}_0`);
+  await run(`${copy}_1`);
+  expect(awaited()).toEqual([`${array}_2 failed`, `${copy}_1 succeeded`]);
+});
+
+test("an array that was cancelled after its first failure can be corrected", async () => {
+  const { run, submit, awaited, pool, pass } = await lab();
+  await run(`${array}_0`, "exit 3");
+  await submit(`${array}_1`);
+  await pool.job(`${array}_1`).cancel();
+  await pass();
+  for (const index of [0, 1]) await run(`${copy}_${index}`);
+  expect(awaited()).toEqual([`${copy}_0 succeeded`, `${copy}_1 succeeded`]);
+});
+
+test.each(["a", "plot", undefined])(
+  "a failure and its dependents share the report of %s",
+  async (id) => {
+    const { run, submit, report, pool } = await lab();
+    await run("a", "exit 3");
+    await submit("train", { name: "train", after: ["a"] });
+    await submit("plot", { name: "plot", after: ["train"] });
+    if (id) await report(id);
+    const names = ["prep", "train", "plot"];
+    for (const name of names) await run(`${name}2`, undefined, { name });
+    for (const name of names) {
+      const awaited = () => pool.awaited(name, "somebody").map((job) => job.id);
+      if (id) expect(awaited()).toEqual([`${name}2`]);
+      else expect(awaited).toThrow("ambiguous");
+    }
+  },
+);
+
+test("reported failures do not fill a name's group", async () => {
+  const { pool, pass, awaited, run } = await lab(10_000);
+  await run("bad", "exit 3", { name: "bad" });
+  for (let i = 0; i < 3000; i++) await pool.submit({ name: "prep", each, after: ["bad"] });
+  await pool.noteReported(
+    pool.jobs.map(({ id }) => id),
+    "somebody",
+  );
+  await pass();
+  await run("fixed");
+  expect(awaited()).toEqual(["fixed succeeded"]);
 });
 
 test("a colleague's failure, and a cancelled try, do not count", async () => {
@@ -83,16 +167,16 @@ test("a colleague's failure, and a cancelled try, do not count", async () => {
   expect(awaited()).toEqual(["mine succeeded"]);
 });
 
-test("a repeat replaces only its own failure, unless it is cancelled", async () => {
-  const { run, submit, end, awaited, pool, pass } = await lab();
+test("a rerun replaces only its own failure, unless it is cancelled", async () => {
+  const { rerun, submit, end, awaited, pool, pass } = await lab();
   for (const id of ["a", "b"]) await submit(id);
   for (const id of ["a", "b"]) await end(id, "exit 3");
   await pass(30 * minute);
-  await submit("b2", { data: "b" });
+  await pool.rerun("b", "b2");
   await pool.job("b2").cancel();
-  await run("a2", undefined, { data: "a" });
+  await rerun("a", "a2");
   expect(awaited()).toEqual(["b failed", "a2 succeeded"]);
-  await run("b3", undefined, { data: "b" });
+  await rerun("b", "b3");
   expect(awaited()).toEqual(["a2 succeeded", "b3 succeeded"]);
 });
 
@@ -124,10 +208,10 @@ test.each([{}, { name: undefined }])("an array is forgotten as a whole: %j", asy
 });
 
 test("a group is forgotten as a whole", async () => {
-  const { run, submit, end, runOthers, reopen, kept, awaited, pass } = await lab(2);
+  const { rerun, submit, end, runOthers, reopen, kept, awaited, pass } = await lab(2);
   for (const id of ["long", "a", "b"]) await submit(id);
   for (const id of ["a", "b"]) await end(id, "exit 3");
-  await run("a2", undefined, { data: "a" });
+  await rerun("a", "a2");
   await runOthers();
   await reopen();
   expect(awaited()).toEqual(["long running", "b failed", "a2 succeeded"]);
