@@ -107,6 +107,15 @@ test("a report corrects nothing that was submitted before it, and a refusal is a
   expect(awaited()).toEqual(["c succeeded"]);
 });
 
+test("a refusal reports every failure of a loop, so that the corrected loop is accepted", async () => {
+  const { run, awaited, pass } = await lab();
+  for (const id of ["a", "b", "c"]) await run(id, "exit 3");
+  expect(awaited).toThrow("a, b failed before you submitted c, and c failed too;");
+  await pass();
+  await run("d");
+  expect(awaited()).toEqual(["d succeeded"]);
+});
+
 test("after the report of one run, the other failed runs count until they are submitted again", async () => {
   const { run, report, awaited } = await lab();
   for (const index of [0, 1, 2]) await run(`${array}_${index}`, "exit 3");
