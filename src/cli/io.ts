@@ -3,7 +3,7 @@ import { escapeControls } from "../protocol/escape-controls.js";
 
 /** The output streams and clock of a command. */
 export interface Io {
-  readonly stdout: { write(text: string): unknown };
+  readonly stdout: { write(text: string): unknown; readonly isTTY?: boolean };
   readonly stderr: { write(text: string): unknown; readonly isTTY?: boolean };
   /** A clock for timing and progress; no result depends on it. */
   now(): Millis;

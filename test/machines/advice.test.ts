@@ -55,6 +55,20 @@ test("a name means its correction after each way of seeing the failure", async (
   }
 });
 
+test("a list of all jobs reports a failure on a terminal, but not to a program", async () => {
+  const { run, exit, submit, terminal } = await workflowPool(folder, "--cpus 2 --no-quarantine");
+  for (const name of ["polled", "read"]) await submit(`--name ${name}`, "exit 7");
+  await expect
+    .poll(async () => JSON.parse(await run("jobs --json --state failed")))
+    .toHaveLength(2);
+  await run("jobs");
+  await submit("--name polled", "true");
+  await terminal("ganger pool jobs").exited;
+  await submit("--name read", "true");
+  await run("wait", await submit("--after read", "true"));
+  expect(await exit(2, "wait polled")).toContain("ambiguous");
+});
+
 test("the guide's sweep, pasted again with a corrected argument, runs with its summary", async () => {
   const { shell, run, write, read } = await workflowPool(folder, "--cpus 4 --no-quarantine");
   write(
