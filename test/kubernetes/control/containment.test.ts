@@ -134,7 +134,7 @@ test.each([
 );
 
 test.each(["preemption", "cordon"])(
-  "a %s during a trial costs a gang only its trial pod",
+  "a %s during a trial costs a gang only its trial pod, and no retry",
   (event) =>
     run(2, async (cluster) => {
       cluster.put(namespaceWith("owner", { guaranteed: 8 }));
@@ -149,7 +149,7 @@ test.each(["preemption", "cordon"])(
       breakNode(cluster, runs);
       cluster.put(node("n2"));
       await cluster.wait(10 * minute);
-      expect([cluster.running(job), job.losses]).toEqual([16, 1]);
+      expect([cluster.running(job), job.losses]).toEqual([16, 0]);
     }),
 );
 

@@ -5,6 +5,7 @@ import { endPod, pathOf, remove } from "../bed/apply.js";
 import { stoppedKubeletKey } from "../bed/stages.js";
 import { until } from "../bed/until.js";
 import { InstalledCluster, podsPath } from "../support/installed-cluster.js";
+import { exits } from "../support/kubelet-statuses.js";
 import {
   annotated,
   container,
@@ -80,4 +81,33 @@ test("a Job with backoffLimit: 0 fails, and its pods name the remedy", async () 
     expect((await statusOf(job)).conditions[0].reason).toBe("BackoffLimitExceeded");
     expect(await cluster.bed.kubectl("get", "events")).toContain("raise that limit");
   });
+});
+
+test("a gang whose trial pod is evicted after a cordon runs, and uses no retry", async () => {
+  const { api } = cluster.bed;
+  const ofGanger = { spec: { schedulerName: "ganger" } };
+  await cluster.add(node("a1"), pod("first"));
+  await cluster.start();
+  await until(async () => expect((await cluster.pods("first"))[0].status.phase).toBe("Running"));
+  await api.patch(`${podsPath}/first/status`, { status: exits(128, "StartError") });
+  await until(async () => expect(cluster.log()).toContain("StartError"));
+  const job = lastingJob("train", 16, container(1), inGang("train", 16), ofGanger);
+  await cluster.add(job);
+  // KWOK does not start a pod that has an address, so the trial lasts.
+  const setAddresses = async (podIP: string | null) => {
+    const status = { podIP, podIPs: podIP && [{ ip: podIP }] };
+    for (const { metadata } of await cluster.pods("train"))
+      await api.patch(`${podsPath}/${metadata.name}/status`, { status });
+  };
+  await until(async () => expect(await cluster.pods("train")).toHaveLength(16));
+  await setAddresses("10.0.0.1");
+  await cluster.add(node("a2"));
+  await cluster.untilBound("train", 1);
+  await cluster.bed.kubectl("cordon", "a2");
+  await until(async () => expect(cluster.log()).toContain("its gang lost capacity"));
+  await cluster.untilBound("train", 0);
+  await setAddresses(null);
+  await cluster.add(node("a3"));
+  await untilReady(job, 16);
+  expect((await statusOf(job)).failed).toBeUndefined();
 });

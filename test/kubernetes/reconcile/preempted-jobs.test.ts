@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { ApiError } from "../../../src/kubernetes/control/api.js";
 import { execute } from "../../../src/kubernetes/control/execute.js";
 import type { Json } from "../bed/api.js";
 import { fakeApi } from "../control/fake-api.js";
@@ -40,6 +41,9 @@ const policy = (
 const onCodes = (action: string, operator: string, ...values: number[]) =>
   policy(action, { onExitCodes: { operator, values } });
 const failsOn42 = onCodes("FailJob", "In", 42);
+const inOrder = (...specs: Json[]) => ({
+  podFailurePolicy: { rules: specs.flatMap((spec) => spec.podFailurePolicy.rules) },
+});
 
 /** Preempts the only pod of a cluster, and returns the patch of its status. */
 async function patchOfVictim(...objects: Json[]): Promise<Json> {
@@ -58,9 +62,8 @@ describe("a victim", () => {
     ["the defaults", {}],
     ["its last retry", { backoffLimit: 1 }],
     ["no retry for each index", { backoffLimitPerIndex: 0 }],
-    ["a policy for other failures", failsOn42],
-    ["a policy that fails it when it runs out of memory", onCodes("FailJob", "In", 137)],
-    ["a policy that fails it on most exit codes", onCodes("FailJob", "NotIn", 143)],
+    ["a policy that counts an exit code", onCodes("Count", "In", 137)],
+    ["a policy that ignores evictions before exit codes", inOrder(policy("Ignore"), failsOn42)],
     ["no retries, but an ignored exit code", { backoffLimit: 0, ...onCodes("Ignore", "In", 137) }],
     ["no retries, but a policy that ignores evictions", { backoffLimit: 0, ...policy("Ignore") }],
   ])("is hidden from a Job with %s", async (_, spec) => {
@@ -70,6 +73,19 @@ describe("a victim", () => {
       "batch.kubernetes.io/job-tracking",
     ]);
     expect(status.conditions[0].message).toMatch(/rule guarantee\)$/);
+  });
+
+  test.each([
+    ["other failures", failsOn42],
+    ["a lack of memory", onCodes("FailJob", "In", 137)],
+    ["most exit codes", onCodes("FailJob", "NotIn", 143)],
+    ["an exit code before it ignores evictions", inOrder(failsOn42, policy("Ignore"))],
+  ])("is hidden from a Job that fails on %s, and warns of that rule", async (_, spec) => {
+    const { metadata, status } = await patchOfVictim(job("train", 1, { spec }), ofJob);
+    expect(metadata["$deleteFromPrimitiveList/finalizers"]).toHaveLength(1);
+    expect(status.conditions[0].message).toMatch(
+      /exit code with FailJob.*ignores DisruptionTarget/,
+    );
   });
 
   test.each([
@@ -158,3 +174,34 @@ test("no peer of a large gang is counted because it fails before its own evictio
     await cluster.wait(minute);
     expect([train.losses, train.outcome, cluster.running(train)]).toEqual([0, undefined, 0]);
   }));
+
+describe("the last binding of a gang of eight fails for seven minutes", () => {
+  async function play(cluster: SimulatedCluster, retries: number, changesLeader = false) {
+    const train = cluster.submit("lab", "train", { members: 8, gpus: 1, retries });
+    const last = [...train.pods].at(-1).metadata.name;
+    cluster.admit = (write, _, body) => {
+      if (write === "binding" && body.metadata.name === last)
+        throw new ApiError(500, 'failed calling webhook "policy.example.com"');
+    };
+    await cluster.wait(minute);
+    if (changesLeader) cluster.changeLeader();
+    await cluster.wait(6 * minute);
+    cluster.admit = () => {};
+    await cluster.wait(30 * minute);
+    expect(cluster.messages.join()).toContain("could not be bound in time");
+    return train;
+  }
+
+  test.each([false, true])("its Job runs with all its retries (new leader: %s)", (changesLeader) =>
+    SimulatedCluster.run(1, async (cluster) => {
+      const train = await play(cluster, 6, changesLeader);
+      expect([train.losses, cluster.running(train)]).toEqual([0, 8]);
+    }),
+  );
+
+  test("a Job without retries fails, and its pods name the remedy", () =>
+    SimulatedCluster.run(1, async (cluster) => {
+      expect((await play(cluster, 0)).outcome).toBe("failed");
+      expect(cluster.messages.join()).toMatch(/bound in time; .*raise that limit/);
+    }));
+});

@@ -4,6 +4,9 @@ import { type ClusterBook, findPod, jobKeyOf } from "../../cache/cluster-book.js
 import type { Pod } from "../../cache/entries.js";
 import { fieldKeys } from "../../objects/parsing/field-keys.js";
 
+const withoutRetries =
+  "; this fails its Job, which has backoffLimit: 0; to run it again without using a retry, raise that limit or add a podFailurePolicy that ignores DisruptionTarget";
+
 /** The message for an evicted pod: the preemptor, the queue and the rule. */
 export function whyEvicted(book: ClusterBook, { message, preemption }: Release): string {
   if (preemption === undefined) return message;
@@ -18,15 +21,26 @@ export function whyEvicted(book: ClusterBook, { message, preemption }: Release):
 }
 
 /**
- * The end of that message, if the pod's Job asks to count evictions: it must not run twice, or its
- * JobSet restarts on a failure. From any other Job, a preemption is hidden.
+ * An eviction that is not the pod's fault is hidden from its Job, unless that asks to count evictions:
+ * it must not run twice, or its JobSet restarts on a failure.
+ *
+ * @returns whether it is hidden, and the end of the message if the Job can still suffer
  */
-export function retryAdvice({ jobs }: ClusterBook, { facts }: Pod): string {
-  const { failsWithOnePod, onPreemption = "Ignore" } = jobs.get(jobKeyOf(facts)) ?? {};
-  if (failsWithOnePod)
-    return "; this fails its Job, which has backoffLimit: 0; to run it again without using a retry, raise that limit or add a podFailurePolicy that ignores DisruptionTarget";
-  if (onPreemption === "Ignore") return "";
-  return `; its Job's podFailurePolicy answers with ${onPreemption}; to use no retry, begin it with a rule that ignores DisruptionTarget`;
+export function spareRetry(
+  { jobs }: ClusterBook,
+  { facts }: Pod,
+): { readonly isUncounted?: true; readonly advice?: string } {
+  const key = jobKeyOf(facts);
+  if (key === "") return {};
+  const { failsWithOnePod, failsOnExitCode, onPreemption = "Ignore" } = jobs.get(key) ?? {};
+  if (failsWithOnePod) return { advice: withoutRetries };
+  const remedy = "begin it with a rule that ignores DisruptionTarget";
+  if (onPreemption !== "Ignore")
+    return {
+      advice: `; its Job's podFailurePolicy answers with ${onPreemption}; to use no retry, ${remedy}`,
+    };
+  const advice = `; its Job's podFailurePolicy can answer its exit code with FailJob; to prevent that, ${remedy}`;
+  return { isUncounted: true, ...(failsOnExitCode && { advice }) };
 }
 
 /** Advice for a gang that may be preempted in part. A Job counts the peers that then fail. */
