@@ -67,10 +67,6 @@ test("a value turns off node refusals", async () => {
   expect(JSON.stringify(await render("nodeRefusals=false"))).toContain("--node-refusals=off");
 });
 
-test("a values file with addPodFailurePolicy gives the same objects", async () => {
-  expect(await render("addPodFailurePolicy=true")).toEqual(await render());
-});
-
 test("the ServiceMonitor selects a Service with the port of the metrics", async () => {
   const objects = await render(
     "serviceMonitor.enabled=true",

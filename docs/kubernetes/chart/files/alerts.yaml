@@ -12,7 +12,7 @@ groups:
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: The queue file is invalid. After a change of leader, no pod will be scheduled.
+          summary: The queue file is invalid. The previous queues stay in force; if there are none, no pod is scheduled.
       - alert: GangerNodeFailsPods
         expr: sum by (node, reason) (ganger_node_refusals{scope="namespace"}) > 0
         for: 5m
