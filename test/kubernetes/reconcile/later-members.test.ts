@@ -1,7 +1,16 @@
 // A gang fills four nodes once its operator has created all its pods, and a later job waits.
 import { describe, expect, test } from "vitest";
 import type { Json } from "../bed/api.js";
-import { annotated, container, gpu, labelled, object, pod, yunikorn } from "../support/objects.js";
+import {
+  annotated,
+  container,
+  gpu,
+  labelled,
+  merge,
+  object,
+  pod,
+  yunikorn,
+} from "../support/objects.js";
 import {
   bound,
   clusterOf,
@@ -12,6 +21,7 @@ import {
   jobSetPod,
   lwsPod,
   mpiPod,
+  ownedBy,
 } from "../support/operator-pods.js";
 
 const [second, minute, hour] = [1000, 60_000, 3_600_000];
@@ -125,6 +135,71 @@ test.each([
   const cluster = start([group("g", 1, 4, stated), lwsPod("g", 0, 4)]).restart();
   expect(bound(cluster.wait(ms - 2 * minute), "later")).toBe(0);
   expect(bound(cluster.wait(2 * minute), "later")).toBe(1);
+});
+
+describe("a new leader gives later members their places first", () => {
+  const ofSet = (name: string) =>
+    pod(name, inGroup("a"), ownedBy("StatefulSet", "a"), { spec: { priority: 10 } });
+  const [leader, worker] = [0, 1].map((i) => lwsPod("g", i, 2));
+  const sparkPod = (name: string, role: string) =>
+    pod(name, inGroup("g"), labelled({ "spark-role": role }));
+  const [first, next] = jobsOf("g", inGroup("g"), [1, 8], [1, 8]);
+
+  describe.each([
+    ["a worker", [group("g", 1, 2), leader], [worker]],
+    ["an executor", [group("g", 1, 2), sparkPod("g-0", "driver")], [sparkPod("g-1", "executor")]],
+    ["a later Job", [group("g", 2, 2), ...first], next],
+  ])("%s", (_, objects, later) => {
+    test.each([
+      ["a pending replacement", [ofSet("a-2")]],
+      ["no replacement yet", []],
+    ])("beside a gang that has lost a node, and has %s", (_, replacements) => {
+      const cluster = clusterOf("a1 a2 a3 a4", [group("a", 2), ofSet("a-0"), ofSet("a-1")]);
+      cluster
+        .wait(10 * second)
+        .add(...objects)
+        .wait(30 * second);
+      cluster.delete(`Node/${cluster.nodesOf("a-0")}`, "Pod/a-0").add(...replacements);
+      cluster
+        .wait(10 * second)
+        .restart()
+        .wait(10 * second);
+      create(cluster, later);
+      expect([bound(cluster, "g"), bound(cluster, "a"), cluster.evicted]).toEqual([2, 1, []]);
+    });
+  });
+
+  test("and a pending member precedes the place of a lost one", () => {
+    const ofB = (name: string) => pod(name, inGroup("b"), ownedBy("StatefulSet", "b"));
+    const gangs = [
+      group("a", 2),
+      ofSet("a-0"),
+      ofSet("a-1"),
+      group("b", 2),
+      ofB("b-0"),
+      ofB("b-1"),
+    ];
+    const cluster = clusterOf("a1 a2 a3 a4 a5 a6", gangs).wait(10 * second);
+    cluster.add(group("g", 1, 2), leader).wait(30 * second);
+    cluster.delete(`Node/${cluster.nodesOf("a-0")}`, "Pod/a-0", "Pod/b-0");
+    cluster.unseen(() => cluster.add(ofB("b-2")).restart()).wait(second);
+    expect([bound(cluster, "b"), bound(cluster.add(worker), "g")]).toEqual([2, 2]);
+  });
+
+  test("before a total that had lost its node", () => {
+    const cluster = clusterOf("a1 a2 a3 a4", [
+      group("a", 1, 2),
+      merge(sparkPod("a-0", "driver"), inGroup("a")),
+    ]);
+    const idle = ["a1", "a2"].find((name) => name !== cluster.wait(10 * second).nodesOf("a"));
+    cluster.add(group("g", 1, 2), leader).wait(30 * second);
+    cluster
+      .delete(`Node/${idle}`)
+      .wait(10 * second)
+      .restart()
+      .wait(10 * second);
+    expect(bound(cluster.add(worker).wait(second), "g")).toBe(2);
+  });
 });
 
 test("of two JobSets that fit only in sum, one waits", () => {
