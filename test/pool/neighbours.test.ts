@@ -191,7 +191,7 @@ test("the metrics count each finished job once, whatever its retries", async () 
   expect(metrics.render().match(/^.*app.*"(completed|failed)".*/gm)).toEqual([
     'yunikorn_scheduler_application_total{state="completed"} 2',
     'yunikorn_scheduler_application_total{state="failed"} 1',
-    'yunikorn_queue_app_total{queue="root.jobs",state="failed"} 1',
     'yunikorn_queue_app_total{queue="root.jobs",state="completed"} 2',
+    'yunikorn_queue_app_total{queue="root.jobs",state="failed"} 1',
   ]);
 });

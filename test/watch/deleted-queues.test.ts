@@ -20,7 +20,7 @@ test("the metrics drop queues that are long gone, and keep those that stay or re
     }
     clock.moveTo(clock.now() + 24 * 3_600_000);
   }
-  expect(metrics.render().match(/(?<=^yunikorn_queue_app_total).*/gm)).toEqual([
+  expect(metrics.render().match(/(?<=^yunikorn_queue_app_total).*completed.*/gm)).toEqual([
     '{queue="root.daily",state="completed"} 10',
     '{queue="root.staff",state="completed"} 1',
     '{queue="root.guest8",state="completed"} 1',

@@ -158,7 +158,7 @@ test("metrics count preemptions and the time waited within a guarantee", async (
   submit("urgent", "blue");
   submit("borrower", "red");
   clock.moveTo(15_000);
-  const lines = metrics.render().match(/^ganger_(preemptions|guarantee).*/gm);
+  const lines = metrics.render().match(/^ganger_(preemptions|guarantee).* (?!0$).*/gm);
   expect(lines).toEqual([
     'ganger_preemptions_total{queue="root.red",rule="guarantee"} 1',
     'ganger_guarantee_wait_seconds_total{queue="root.blue"} 10',

@@ -116,7 +116,8 @@ export class Metrics {
       help: "Requests for the nodes of a gang that were withdrawn from the autoscaler",
       type: "counter",
       labels: ["queue"],
-      read: () => this.scaleUpTimeouts.read(source.state),
+      read: () => this.scaleUpTimeouts.read(source.state).flat(),
+      readGrouped: () => this.scaleUpTimeouts.read(source.state),
     };
     return renderMetrics([...this.counted, timeouts, ...found, ...this.listOthers()]);
   }

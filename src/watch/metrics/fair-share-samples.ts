@@ -47,8 +47,8 @@ function listWeightedQueues(state: SchedulerState): WeightedQueue[] {
 }
 
 function usesFairShare({ queues }: Partition): boolean {
-  return [...queues.rows()].some(
-    ({ settings }) =>
-      settings.fairShareWeight || settings.reclaimsFairShare || settings.fairShareHalfLifeMs,
-  );
+  for (const { settings } of queues.rows())
+    if (settings.fairShareWeight || settings.reclaimsFairShare || settings.fairShareHalfLifeMs)
+      return true;
+  return false;
 }

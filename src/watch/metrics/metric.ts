@@ -6,6 +6,9 @@ export interface Sample {
   readonly part?: "_bucket" | "_sum" | "_count";
 }
 
+/** A nested list never changes, and belongs to one metric. @internal */
+export type GroupedSamples = readonly (Sample | readonly Sample[])[];
+
 /** A Prometheus metric that is read on demand. */
 export interface Metric {
   readonly name: string;
@@ -13,6 +16,8 @@ export interface Metric {
   readonly type: "counter" | "gauge" | "histogram";
   readonly labels: readonly string[];
   readonly read: () => readonly Sample[];
+  /** The same samples, for faster rendering. @internal */
+  readonly readGrouped?: () => GroupedSamples;
 }
 
 /** The HTTP content type of `renderMetrics` output. */
@@ -20,20 +25,34 @@ export const metricsContentType = "text/plain; version=0.0.4; charset=utf-8";
 
 /** Renders the current values in the Prometheus text format. */
 export function renderMetrics(metrics: readonly Metric[]): string {
-  return metrics.flatMap(linesOf).join("\n").concat("\n");
+  return metrics
+    .map((metric) => linesOf(metric).join("\n"))
+    .join("\n")
+    .concat("\n");
 }
 
-function linesOf({ name, help, type, read }: Metric): readonly string[] {
-  const values = read().map(({ labels, value, part = "" }) => {
-    const pairs = Object.entries(labels).map(([label, text]) => `${label}="${escapeLabel(text)}"`);
-    const braced = pairs.length === 0 ? "" : `{${pairs.join(",")}}`;
-    return `${name}${part}${braced} ${value}`;
+/** Most series of a large cluster are zeros, so their text is kept between scrapes. */
+const textOfGroup = new WeakMap<readonly Sample[], string>();
+
+function linesOf({ name, help, type, read, readGrouped = read }: Metric): readonly string[] {
+  const values = readGrouped().map((each) => {
+    if ("value" in each) return lineOf(name, each);
+    if (!textOfGroup.has(each))
+      textOfGroup.set(each, each.map((sample) => lineOf(name, sample)).join("\n"));
+    return textOfGroup.get(each) ?? "";
   });
   return [`# HELP ${name} ${escapeText(help)}`, `# TYPE ${name} ${type}`, ...values];
 }
 
+function lineOf(name: string, { labels, value, part }: Sample): string {
+  let pairs = "";
+  for (const key of Object.keys(labels))
+    pairs += `${pairs && ","}${key}="${escapeLabel(labels[key] ?? "")}"`;
+  return `${name}${part ?? ""}${pairs && `{${pairs}}`} ${value}`;
+}
+
 function escapeLabel(text: string): string {
-  return escapeText(text).replaceAll('"', '\\"');
+  return /["\\\n]/.test(text) ? escapeText(text).replaceAll('"', '\\"') : text;
 }
 
 function escapeText(text: string): string {

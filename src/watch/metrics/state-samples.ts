@@ -60,6 +60,7 @@ export function queueResources({ partitions }: SchedulerState): readonly Sample[
   for (const partition of partitions.map(chargedPartition)) {
     for (const queue of partition.queues.rows()) {
       for (const [state, amounts] of amountsOf(partition, queue)) {
+        if (amounts === null) continue;
         for (const resource of typesOf(amounts)) {
           tally.add({ queue: queue.path, state, resource }, amountOf(amounts, resource));
         }
@@ -69,15 +70,18 @@ export function queueResources({ partitions }: SchedulerState): readonly Sample[
   return tally.read();
 }
 
-function amountsOf(partition: Partition, queue: Queue): readonly (readonly [string, Resources])[] {
+function amountsOf(
+  partition: Partition,
+  queue: Queue,
+): readonly (readonly [string, Resources | null])[] {
   const { settings, allocated, pending, preempting } = queue;
   const { maxApplications } = settings;
   return [
-    ["guaranteed", settings.guaranteed?.max ?? {}],
-    ["max", ownMax(partition, queue) ?? {}],
+    ["guaranteed", settings.guaranteed?.max ?? null],
+    ["max", ownMax(partition, queue)],
     ["allocated", allocated],
     ["pending", pending],
     ["preempting", preempting],
-    ["maxRunningApps", maxApplications === 0 ? {} : { apps: maxApplications }],
+    ["maxRunningApps", maxApplications === 0 ? null : { apps: maxApplications }],
   ];
 }

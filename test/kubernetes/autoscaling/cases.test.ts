@@ -66,7 +66,7 @@ test.concurrent("a gang above its pool's limit gives the nodes back, and says so
   );
   expect(cluster.log()).toMatch(/level=warn event=scale-up-timed-out application=\S*large/);
   const metrics = await (await fetch(`http://${cluster.address}/metrics`)).text();
-  expect(metrics).toContain('ganger_scale_up_timeouts_total{queue="root.default"}');
+  expect(metrics).toMatch(/ganger_scale_up_timeouts_total{queue="root.default"} [1-9]/);
   expect(metrics).toContain('obstacle="scale-up-backoff"}');
   await eventually(() => expect(cluster.nodesIn("large")).toEqual([]));
   await cluster.bed.api.patch("/apis/karpenter.sh/v1/nodepools/large", nodePool("large", 4));
