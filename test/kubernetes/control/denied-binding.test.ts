@@ -68,7 +68,7 @@ test.each([0, 5])(
     const fails = (binding: number, ms: number) => binding > bound && ms < hour;
     const { backlog, losses } = await run(403, fails, { retries: 20 });
     expect(backlog).toBeLessThanOrEqual(5);
-    expect(losses).toBe(bound);
+    expect(losses).toBe(0);
   },
 );
 

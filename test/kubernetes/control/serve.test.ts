@@ -91,6 +91,7 @@ describe("the HTTP endpoint", () => {
       "ganger_reaction_seconds_count 1",
       "ganger_reaction_seconds_sum 0.002",
       "ganger_recording_stopped 0",
+      'ganger_scale_up_timeouts_total{queue="root.a"} 0',
     ]);
   });
 
