@@ -42,14 +42,30 @@ describe.each([
     expect(cluster.wait(hour).evicted).toEqual([]);
   });
 
-  test("starts its retries when the status arrives after them", () => {
-    const cluster = fail(start(), 0, 1, 2, 3, 4).add(...pods("retry", 4, ...member));
-    expect(bound(giveUp(cluster.wait(second), "4"), "retry")).toBe(4);
-  });
+  test.each([false, true])(
+    "follows a status that arrives after the retries (new leader: %s)",
+    (restarts) => {
+      const cluster = fail(start(), 0, 1, 2, 3, 4).add(...pods("retry", 4, ...member));
+      cluster.wait(10 * second).unseen(() => giveUp(cluster, "4"));
+      if (restarts) cluster.restart();
+      cluster.add(pod("later")).wait(3 * second);
+      expect([bound(cluster, "retry"), bound(cluster, "later")]).toEqual([4, 1]);
+      expect(cluster.wait(hour).evicted).toEqual([]);
+    },
+  );
 
   test("keeps the node of an index with retries left", () => {
     const cluster = fail(giveUp(fail(start(), 0), "0"), 1);
     expect(bound(cluster.add(...pods("later", 2)).wait(60 * second), "later")).toBe(1);
     expect(bound(cluster.add(pod("retry", ...member)).wait(3 * second), "retry")).toBe(1);
   });
+});
+
+test("of two placeholders, a late status leaves the one for an index with retries left", () => {
+  const member = [ownedBy("Job", "w"), inGang("g", 3)];
+  const own = job("w", 3, { spec: { completions: 3, backoffLimitPerIndex: 1 } });
+  const cluster = clusterOf("a1 a2 a3", [own, pod("w-0", ...member)]).wait(10 * second);
+  cluster.patch("Job/w", { status: { failedIndexes: "2" } });
+  expect(bound(cluster.add(...pods("later", 2)).wait(60 * second), "later")).toBe(1);
+  expect(bound(cluster.add(pod("retry", ...member)).wait(3 * second), "retry")).toBe(1);
 });
