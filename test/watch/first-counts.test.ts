@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { createScheduler, jobRequests, machineRequest } from "../../src/host/index.js";
 import { ManualClock } from "../../src/testing/index.js";
-import { SchedulerMetrics } from "../../src/watch/index.js";
+import { renderMetrics, SchedulerMetrics } from "../../src/watch/index.js";
 
 function start() {
   const clock = new ManualClock(0);
@@ -52,4 +52,14 @@ test.each([
   'ganger_guarantee_wait_seconds_total{queue="root.lab"',
 ])("%s has no series, because it cannot count now", (series) => {
   expect(start().valuesOf(series)).toEqual([]);
+});
+
+test("a program can rename and filter the metrics that it renders", () => {
+  const metrics = new SchedulerMetrics(start().scheduler);
+  const ended = metrics.list().find(({ name }) => name === "yunikorn_queue_app_total");
+  const ofLab = () => ended.read().filter(({ labels }) => labels.queue === "root.lab");
+  const seriesOf = (metric) => renderMetrics([metric]).match(/^\w+(?={)/gm);
+  expect(seriesOf(ended)).toHaveLength(4);
+  expect(seriesOf({ ...ended, name: "jobs" })).toEqual(Array(4).fill("jobs"));
+  expect(seriesOf({ ...ended, read: ofLab })).toHaveLength(2);
 });

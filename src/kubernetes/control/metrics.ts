@@ -1,4 +1,5 @@
 import { Histogram, type Metric, renderMetrics, type Sample, Tally } from "../../watch/index.js";
+import { readingGroups } from "../../watch/metrics/metric.js";
 import { QueueTally } from "../../watch/metrics/queue-tally.js";
 import {
   type GaugeSource,
@@ -116,8 +117,7 @@ export class Metrics {
       help: "Requests for the nodes of a gang that were withdrawn from the autoscaler",
       type: "counter",
       labels: ["queue"],
-      read: () => this.scaleUpTimeouts.read(source.state).flat(),
-      readGrouped: () => this.scaleUpTimeouts.read(source.state),
+      read: readingGroups(() => this.scaleUpTimeouts.read(source.state)),
     };
     return renderMetrics([...this.counted, timeouts, ...found, ...this.listOthers()]);
   }

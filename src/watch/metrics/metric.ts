@@ -6,7 +6,7 @@ export interface Sample {
   readonly part?: "_bucket" | "_sum" | "_count";
 }
 
-/** A nested list never changes, and belongs to one metric. @internal */
+/** A nested list never changes. @internal */
 export type GroupedSamples = readonly (Sample | readonly Sample[])[];
 
 /** A Prometheus metric that is read on demand. */
@@ -16,8 +16,14 @@ export interface Metric {
   readonly type: "counter" | "gauge" | "histogram";
   readonly labels: readonly string[];
   readonly read: () => readonly Sample[];
-  /** The same samples, for faster rendering. @internal */
-  readonly readGrouped?: () => GroupedSamples;
+}
+
+/** @internal */
+type Read = Metric["read"] & { readonly grouped?: () => GroupedSamples };
+
+/** A `read` whose groups are rendered only once. @internal */
+export function readingGroups(grouped: () => GroupedSamples): Read {
+  return Object.assign(() => grouped().flat(), { grouped });
 }
 
 /** The HTTP content type of `renderMetrics` output. */
@@ -32,14 +38,16 @@ export function renderMetrics(metrics: readonly Metric[]): string {
 }
 
 /** Most series of a large cluster are zeros, so their text is kept between scrapes. */
-const textOfGroup = new WeakMap<readonly Sample[], string>();
+const textOfGroup = new WeakMap<readonly Sample[], { name: string; text: string }>();
 
-function linesOf({ name, help, type, read, readGrouped = read }: Metric): readonly string[] {
-  const values = readGrouped().map((each) => {
+function linesOf({ name, help, type, read }: Metric & { read: Read }): readonly string[] {
+  const values = (read.grouped ?? read)().map((each) => {
     if ("value" in each) return lineOf(name, each);
-    if (!textOfGroup.has(each))
-      textOfGroup.set(each, each.map((sample) => lineOf(name, sample)).join("\n"));
-    return textOfGroup.get(each) ?? "";
+    const known = textOfGroup.get(each);
+    if (known?.name === name) return known.text;
+    const text = each.map((sample) => lineOf(name, sample)).join("\n");
+    textOfGroup.set(each, { name, text });
+    return text;
   });
   return [`# HELP ${name} ${escapeText(help)}`, `# TYPE ${name} ${type}`, ...values];
 }
