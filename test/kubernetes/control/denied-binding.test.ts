@@ -1,5 +1,6 @@
 // A gang of eight starts on eight nodes, with a backlog behind it, and some of its bindings fail.
 import { describe, expect, test } from "vitest";
+import { pendingReasons } from "../../../src/kubernetes/reconcile/reports/waiting-pods.js";
 import type { Json } from "../bed/api.js";
 import {
   container,
@@ -258,3 +259,20 @@ describe("the driver of a gang that needs all three nodes is denied, as long job
     }),
   );
 });
+
+test("a gang with a pod that is denied for good is evicted only once, and says why it waits", () =>
+  SimulatedCluster.run(2, async (cluster) => {
+    const gang = cluster.submit("a", "train", { members: 2 });
+    const { name } = [...gang.pods][1].metadata;
+    let evictions = 0;
+    cluster.admit = (write, _, body) => {
+      if (write === "eviction") evictions += 1;
+      else if (body.metadata.name === name) throw new ApiError(403, "denied by policy");
+    };
+    await cluster.wait(2 * hour);
+    expect(evictions).toBe(1);
+    expect(pendingReasons(cluster.shim, Date.now())[0].sentence).toContain("denied by policy");
+    cluster.admit = () => {};
+    await cluster.wait(minute);
+    expect([cluster.running(gang), gang.losses]).toEqual([2, 0]);
+  }));
