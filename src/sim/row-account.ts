@@ -10,6 +10,7 @@ const skipReasons = {
   "no-resources": "requests no simulated resource",
   unsupported: "uses a feature that is not simulated",
   "too-large": "too large for the nodes",
+  "partition-down": "no node of its partition is up",
 } as const;
 
 const adjustReasons = {

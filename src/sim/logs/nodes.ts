@@ -12,7 +12,7 @@ export interface ClusterPlan {
   readonly nodes: readonly NodePlan[];
   /** `MaxTime` by Slurm partition. */
   readonly partitionLimits?: ReadonlyMap<string, Millis>;
-  /** `PriorityTier` by Slurm partition. */
+  /** The `PriorityTier` of every Slurm partition, even of one whose nodes are all down. */
   readonly partitionTiers?: ReadonlyMap<string, number>;
   /** Node attribute keys, widest level first. */
   readonly topologyLevels?: readonly string[];

@@ -66,6 +66,37 @@ describe("sacct", () => {
     expect(() => readLog(text)).toThrow(/line 4: lists a second cluster.*--clusters NAME/);
   });
 
+  describe("a partition whose name is cut", () => {
+    const text = sacct("NCPUS|Partition|Timelimit", "1|interacti+|Partition_Limit");
+    const confOf = (...names) =>
+      names.map((it) => `NodeName=${it}\nPartitionName=${it} Nodes=${it} MaxTime=60\n`).join("");
+
+    test.each([
+      confOf("batch", "interactive"),
+      confOf("interactiv", "interactive"),
+      "1xvcore=1,partition=batch+1xvcore=1,partition=interactive",
+    ])("is the one that begins with it: %#", (nodes) => {
+      const [job] = readLog(text, "", nodes).jobs;
+      expect(job.queue).toBe("root.interactive");
+      expect(JSON.stringify(job.groups)).toContain("slurm-partition/interactive");
+      expect(job.runTimeLimitMs).toBe(nodes.includes("MaxTime") ? hour : undefined);
+    });
+
+    test("is refused if several do, even one that is down", () => {
+      const conf = `${confOf("interactive", "interactive2")}DownNodes=interactive2`;
+      expect(() => readLog(text, "", conf)).toThrow(/line 2: .*"interactive2".*--parsable2/);
+    });
+  });
+
+  test.each([
+    "NodeName=a CPUTot=8 Partitions=p\nNodeName=b CPUTot=8 State=MIXED+DRAIN Partitions=big",
+    "NodeName=a CPUs=8\nNodeName=b State=DOWN\nPartitionName=p Nodes=a\nPartitionName=big Nodes=b",
+  ])("the jobs of a partition that is down are skipped and counted: %#", (conf) => {
+    const { jobs, rows } = readLog(sacct("NCPUS|Partition", "1|p", "2|big", "1|big,p"), "", conf);
+    expect(jobs.map(({ id }) => id)).toEqual(["1", "3"]);
+    expect(rows.skipped).toMatchObject([{ reason: "partition-down", rows: 1, resourceHours: -2 }]);
+  });
+
   test("a partition that the cluster lacks is refused", () => {
     const [text, conf] = [sacct("NCPUS|Partition", "1|old"), "NodeName=a\nPartitionName=p Nodes=a"];
     expect(() => readLog(text, "", conf)).toThrow('line 2: the partition "old" has no nodes');
