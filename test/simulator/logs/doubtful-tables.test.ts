@@ -190,9 +190,39 @@ describe("rows", () => {
       2,
     ],
     ["ada,0,60\nname,s,r\nzoe,0,60", "submit=s,run=r,gpu=1", 1],
+    [`1|${run}\nJobID|User|Submit|Elapsed|AllocCPUS\n2|ada|${run}`, "", 1],
+    ["name,g,s,r\nada,1,0,60\ns,r,g,x\n0,60,1,1", "submit=s,run=r,gpu=g,priority=x", 2],
+    ["0,60,1,None\ns,r,g,x\n0,60,1,5", least, 1],
+    ["0,60,1\ns,r,g", least, 1],
   ])("jobs above the header are refused: %#", (text, mapping, line) => {
     expect(errorOf(text, mapping)).toContain(`line ${line}: has data above the header`);
   });
+
+  test.each([
+    "From,2026-01-01,To,2026-01-31",
+    "Exported on January 31, 2026, 08:30, 2 jobs",
+    "2026-01-01,2026-01-31,08:30,30 days",
+    "Jobs,1,GPUs,8,Hours,8",
+    "Total,0,60,8",
+    "Summe,,60,8,4",
+    ",,60,8,4",
+  ])("the line %s above it is skipped", (title) => {
+    for (const row of ["1,0,60,8,4", "a,0,60,8,4", "1,2026-01-02,60,8,4", "a,2026-01-02,60,8,4"]) {
+      const table = `id,s,r,g,x\n${row}\n`;
+      expect(readLog(`${title}\n\n${table}`, least).jobs).toEqual(readLog(table, least).jobs);
+    }
+  });
+
+  test.each(["2026-03-31 08:30 last 30 days", "30 days to 2026-03-31 08:30"])(
+    "the line %s above fixed-width columns is skipped, and a job is not",
+    (title) => {
+      const row = `1     ${run.replaceAll("|", " ")}`;
+      const table = `JobID Submit              Elapsed  AllocCPUS
+----- ------------------- -------- ---------\n${row}\n`;
+      expect(readLog(`${title}\n${table}`).jobs).toHaveLength(1);
+      expect(errorOf(`${title}\n${row}\n${table}`)).toContain("line 2: has data above");
+    },
+  );
 
   test("titles above it are not", () => {
     const titles = "Jobs of 2026\nExported,2026-01-31,,\n# 1,2,3,4\n";
