@@ -20,6 +20,17 @@ function errorOf(...args: Parameters<typeof readLog>): string {
 
 describe("the proposed mapping", () => {
   test.each([
+    ["queue,vc", "0,a", "vc"],
+    ["queue,team", "3600,a", "team"],
+    ["queue,state", "3600.0,a", undefined],
+    ["queue,team", "2,a", "queue"],
+    ["queue,team", "long,a", "queue"],
+  ])("takes no wait for the queue: %s with %s", (names, cells, column) => {
+    const error = errorOf(`submit,run,gpus,${names}\n0,60,1,${cells}\n`);
+    expect(/--columns submit=.*?(?:,queue=(\w+))?;/.exec(error).slice(1)).toEqual([column]);
+  });
+
+  test.each([
     [
       "id,submit,run,members,gpu,queue,priority",
       "submit=submit,run=run,gpu=gpu,queue=queue,id=id,members=members,priority=priority",
@@ -174,6 +185,26 @@ describe("rows", () => {
 
   test("sacct output that cannot show steps is refused", () => {
     expect(errorOf(`Nr|Submit|Elapsed|AllocCPUS${steps}`)).toMatch(/no JobID.*--columns id=/);
+  });
+
+  test("a complete mapping reads a table without ids that has a name of Slurm's", () => {
+    const text = "submit,elapsed,alloccpus\n0,3600,8\n0,3600,8\n";
+    const { jobs } = readLog(text, "submit=submit,run=elapsed,vcore=alloccpus");
+    expect(jobs.map(({ groups }) => groups[0].runsForMs)).toEqual([hour, hour]);
+  });
+
+  test.each([
+    ["AllocCPUS", "8"],
+    ["AllocTRES", "cpu=8,gres/gpu=2,mem=4G,node=2"],
+    ["ReqMem|NCPUS|NNodes|AllocGRES", "2Gc|8|2|gpu:2"],
+  ])("the mapping that is advised for %s without steps gives the same jobs", (names, cells) => {
+    const [header, row] = [`Submit|Elapsed|${names}`, `2026-01-01T00:00:00|01:00:00|${cells}`];
+    for (const nodes of ["4xvcore=64,gpu=8,memory=512Gi", "4xvcore=64"]) {
+      const [, mapping] = /use --columns '?([^']+)/.exec(errorOf(`${header}\n${row}`, "", nodes));
+      expect(readLog(`${header}\n${row}`, mapping, nodes).jobs[0].groups).toEqual(
+        readLog(`JobID|${header}\n1|${row}`, "", nodes).jobs[0].groups,
+      );
+    }
   });
 
   test("Start stands in for Submit only on request", () => {
