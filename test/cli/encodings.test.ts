@@ -4,6 +4,7 @@ import { gzipSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
 import { openPool } from "../../src/host/index.js";
 import { findQueueFile } from "../../src/kubernetes/control/queue-file.js";
+import { mount, readText } from "../../src/playground/worker/input-files.js";
 import { decodeChunks } from "../../src/protocol/decode-text.js";
 import { ganger } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
@@ -64,6 +65,47 @@ test.each(["nodes.conf", "topology.conf"])("a slurm.conf is refused for its %s",
   const log = folder.file("jobs.csv", table);
   const { stdout, stderr } = ganger("simulate", log, "--columns", columns, "--nodes", conf);
   expect([stdout, stderr]).toEqual(["", expect.stringContaining(`${name}: line 2 is not UTF-8`)]);
+});
+
+describe("sacct's fixed-width output", () => {
+  const cell = (text) => {
+    const bytes = Buffer.from(text.padStart(10));
+    const isCut = Buffer.byteLength(text) > 10;
+    return isCut ? [Buffer.from(text).subarray(0, 9), Buffer.from("+")] : [bytes.subarray(-10)];
+  };
+  const lineOf = (cells) => [
+    ...cells.flatMap((it) => [...cell(it), Buffer.from(" ")]),
+    Buffer.from("\n"),
+  ];
+  const header = ["JobID", "JobName", "Submit", "Elapsed", "AllocCPUS", "Partition"];
+  const logOf = (name, names = header) =>
+    Buffer.concat(
+      [
+        names,
+        names.map(() => "-".repeat(10)),
+        ["1", name, "0", "01:00:00", "8", "обучение"],
+      ].flatMap(lineOf),
+    );
+  const nodes = "1xvcore=8,partition=обучение+1xvcore=8,partition=other";
+  const run = (bytes) => ganger("simulate", folder.file("sacct.txt", bytes), "--nodes", nodes);
+
+  test.each(["simulação_1", "a機械学習", "ab機械学習", "ab😀😀😀", "c++"])(
+    "is read if it cuts the name %s, and a partition, within a character",
+    (name) => {
+      expect(run(logOf(name)).stdout).toContain("root.обучение");
+    },
+  );
+
+  test("is read in the playground", async () => {
+    await mount([new File([logOf("simulação_1")], "sacct.txt")]);
+    expect(readText("sacct.txt")).toMatchObject({ text: expect.stringContaining("simulaç+  ") });
+  });
+
+  test("is refused for other bad bytes, as is another table with a cut", () => {
+    const damaged = Buffer.concat([logOf("train"), windows1252("café\n")]);
+    expect(run(damaged).stderr).toContain("line 4 is not UTF-8");
+    expect(run(logOf("train", [..."abcdef"])).stderr).toContain("line 3 is not UTF-8");
+  });
 });
 
 describe("a streamed file, wherever it is cut", () => {
