@@ -1,0 +1,43 @@
+import type { Toleration } from "../../../constraints/constraints.js";
+import type { NewPod } from "../../../kubernetes/offline/workloads/workload.js";
+import { once } from "../job-log.js";
+
+/** Every pod gets these. They delay its eviction, and do not open a failing node to it. */
+const defaultKey = /^node\.kubernetes\.io\/(?:not-ready|unreachable)$/;
+
+/**
+ * Webhooks add tolerations to pods, and not to their template. So a new pod gets those of its
+ * workload's exported pods that share the most labels and containers with it: a worker those of
+ * the workers, and not those of their launcher.
+ */
+export function exportedTolerationsIn(
+  pods: readonly NewPod[],
+): (pod: NewPod) => readonly Toleration[] {
+  const kinds = new Map<string, { tolerations: Toleration[]; traits: Set<string> }>();
+  for (const pod of pods) {
+    const tolerations = (pod.spec?.tolerations ?? []).filter(
+      ({ key = "" }) => !defaultKey.test(key),
+    );
+    const kind = once(kinds, JSON.stringify(tolerations), () => ({
+      tolerations,
+      traits: new Set<string>(),
+    }));
+    for (const trait of traitsOf(pod)) kind.traits.add(trait);
+  }
+  return (pod) => {
+    const own = traitsOf(pod);
+    const scores = [...kinds.values()].map(
+      ({ traits }) => own.filter((it) => traits.has(it)).length,
+    );
+    const best = scores.reduce((a, b) => Math.max(a, b), 0);
+    return [...kinds.values()].flatMap(({ tolerations }, at) =>
+      scores[at] === best ? tolerations : [],
+    );
+  };
+}
+
+/** Labels that number the replicas say nothing about their template. */
+function traitsOf({ metadata, spec }: NewPod): string[] {
+  const labels = Object.entries(metadata?.labels ?? {}).filter(([key]) => !key.endsWith("index"));
+  return [...labels.map(String), ...(spec?.containers ?? []).map(({ name }) => `${name}`)];
+}
