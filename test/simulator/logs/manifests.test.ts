@@ -294,8 +294,10 @@ describe("completions", () => {
     expect(hoursOf(job("a", fields, pod))).toEqual([hours]);
   });
 
-  test("that do not divide evenly take a whole last round", () => {
-    expect(workloadOf(job("a", { completions: 5, parallelism: 4 })).jobs[0]?.groups).toMatchObject([
+  test("that do not divide evenly take a whole last round in a gang", () => {
+    const scheduling = { schedulingPolicy: { gang: {} } };
+    const { jobs } = workloadOf(job("a", { completions: 5, parallelism: 4, scheduling }));
+    expect(jobs[0]?.groups).toMatchObject([
       { members: 1, runsForMs: 2 * hour },
       { members: 3, runsForMs: hour },
     ]);

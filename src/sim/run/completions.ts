@@ -1,0 +1,80 @@
+// Each completion of a Job is a pod that waits by itself. In a workload with very many of them, a
+// pod runs a batch of completions instead. While no other job arrives, giving up the node between
+// them would change little. An arrival ends each batch after its current completion, and while the
+// new job waits, a batch lasts at most a tenth of that wait.
+
+import type { Millis } from "../../core/base/time.js";
+import type { Job, MemberPlan } from "../workload.js";
+import type { JobHistory } from "./job-history.js";
+import type { Pod } from "./pods.js";
+
+/** A workload with up to this many completions has no batches. A larger one has about this many. */
+const maxBatches = 20_000;
+
+/** Decides how many completions a pod runs in a row. */
+export class Batches {
+  readonly maxSize: number;
+  /** Jobs that may still wait, the newest last. */
+  private readonly arrivals: JobHistory<Job>[] = [];
+
+  constructor(jobs: readonly Job[]) {
+    let total = 0;
+    for (const { groups } of jobs) for (const group of groups) total += group.completions ?? 0;
+    this.maxSize = Math.ceil(total / maxBatches);
+  }
+
+  noteArrival(history: JobHistory<Job>): void {
+    this.arrivals.push(history);
+  }
+
+  sizeFor(completionMs: Millis, now: Millis): number {
+    for (let last = this.arrivals.at(-1); last; last = this.arrivals.at(-1)) {
+      if (last.startedAt === null && last.outcome === "unfinished")
+        return Math.min(this.maxSize, Math.floor((now - last.submittedAt) / 10 / completionMs));
+      this.arrivals.pop();
+    }
+    return this.maxSize;
+  }
+}
+
+/** The completions of one group, in one attempt. */
+export class Completions {
+  /** The run time of each. */
+  readonly eachMs: Millis;
+  /** The run time of the group if no pod waits. */
+  readonly leastMs: Millis;
+  /** How many have no pod yet. */
+  left: number;
+  /** Null: its deadline is not running. */
+  deadlineAt: Millis | null = null;
+
+  constructor({ members, completions = members, runsForMs, deadlineMs = Infinity }: MemberPlan) {
+    this.eachMs = Math.max(1, Math.round((runsForMs * members) / completions));
+    this.leastMs = Math.min(deadlineMs, Math.ceil(completions / members) * this.eachMs);
+    this.left = completions - members;
+  }
+
+  /** Gives a starting pod its batch, and leaves as many completions for each other member. */
+  assign(pod: Pod, size: number): void {
+    const added = Math.min(size - pod.completions, Math.floor(this.left / pod.group.members));
+    if (added > 0) this.resize(pod, pod.completions + added);
+  }
+
+  /** Takes back the completions that a pod has not begun. Returns whether there were any. */
+  shorten(pod: Pod, progressMs: Millis): boolean {
+    const begun = Math.max(1, Math.ceil(progressMs / this.eachMs));
+    if (begun >= pod.completions) return false;
+    this.resize(pod, begun);
+    return true;
+  }
+
+  /** The part of a pod's progress that an interruption cannot undo. */
+  finishedIn(pod: Pod, progressMs: Millis): Millis {
+    return Math.min(pod.completions - 1, Math.floor(progressMs / this.eachMs)) * this.eachMs;
+  }
+
+  private resize(pod: Pod, count: number): void {
+    this.left += pod.completions - count;
+    pod.completions = count;
+  }
+}
