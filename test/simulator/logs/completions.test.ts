@@ -77,6 +77,13 @@ describe("each completion waits by itself", () => {
     expect([starts.a, jobs[0].delay]).toEqual([[0, 0, 0, 0, 10], 0]);
   });
 
+  test("also in a finished JobSet without its pods", () => {
+    const conditions = [{ type: "Completed", status: "True", lastTransitionTime: dateOf(100) }];
+    const spec = { replicatedJobs: [{ name: "r", template: { spec: template } }] };
+    const { jobs } = run([{ ...set, spec, status: { conditions } }, job("b", {}, { at: 25 })]);
+    expect(jobs).toMatchObject([{ worked: 800 }, { wait: 5 }]);
+  });
+
   test.each([true, false])("also in a history, with its pods: %s", (hasPods) => {
     const finished = (owner, starts) => {
       const [from, to] = [starts[0], starts.at(-1) + 10].map(dateOf);
