@@ -175,6 +175,11 @@ test.each([8, 200])(
   60_000,
 );
 
+test("batches stay short while a wide pod waits for its reservation", () => {
+  const waitBeside = (count) => run([sweep(count, 8), job("b", {}, { at: 1025, gpus: 8 })]).jobs[1].wait;
+  expect(waitBeside(1e6)).toBe(waitBeside(1000));
+}, 60_000);
+
 describe("the starts are those of the Kubernetes scheduler", () => {
   /** A Job controller that creates a pod whenever one has succeeded. */
   async function startsOn(cluster, objects) {

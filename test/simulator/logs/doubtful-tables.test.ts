@@ -230,7 +230,7 @@ describe("rows", () => {
   });
 
   test.each([
-    "From,2026-01-01,To,2026-01-31",
+    "From,2026-01-01,To,2026-01-31,UTC",
     "Exported on January 31, 2026, 08:30, 2 jobs",
     "2026-01-01,2026-01-31,08:30,30 days",
     "Jobs,1,GPUs,8,Hours,8",
