@@ -318,3 +318,9 @@ describe("completions", () => {
     });
   });
 });
+
+test("a manifest in JSON is recognised whatever the order of its keys", () => {
+  expect(isManifest('{\n  "spec": {},\n  "kind": "Job",\n  "apiVersion": "batch/v1"\n}')).toBe(
+    true,
+  );
+});
