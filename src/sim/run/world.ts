@@ -13,6 +13,7 @@ export class World {
   readonly random: Random;
   private readonly events = new EventQueue<() => void>();
   private requests: Request[] = [];
+  private readonly deferred: (() => void)[] = [];
 
   constructor(readonly settings: SimulationSettings) {
     this.random = new Random(settings.seed);
@@ -56,10 +57,16 @@ export class World {
     this.requests.push(request);
   }
 
+  /** Runs an event whose requests go into the call after the next, at the same time. */
+  defer(event: () => void): void {
+    this.deferred.push(event);
+  }
+
   /** Removes and returns the requests for the next call. */
   takeRequests(): readonly Request[] {
     const { requests } = this;
     this.requests = [];
+    while (this.deferred.length > 0) this.deferred.shift()?.();
     return requests;
   }
 

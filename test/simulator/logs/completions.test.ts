@@ -22,8 +22,9 @@ function run(objects, { gpus = 8, runTime = 10 * minute, settings = {}, faults }
   if (!read.ok) throw new Error(read.message);
   const starts = {};
   const onStay = ({ job, from }) => {
-    starts[job.tags.namespace] ??= [];
-    starts[job.tags.namespace].push(from / minute);
+    const name = job.id.split("/").at(-1);
+    starts[name] ??= [];
+    starts[name].push(from / minute);
   };
   const result = simulate(
     { ...read.workload, faults },
@@ -176,23 +177,24 @@ test.each([8, 200])(
 );
 
 test("batches stay short while a wide pod waits for its reservation", () => {
-  const waitBeside = (count) => run([sweep(count, 8), job("b", {}, { at: 1025, gpus: 8 })]).jobs[1].wait;
+  const waitBeside = (count) =>
+    run([sweep(count, 8), job("b", {}, { at: 1025, gpus: 8 })]).jobs[1].wait;
   expect(waitBeside(1e6)).toBe(waitBeside(1000));
 }, 60_000);
 
 describe("the starts are those of the Kubernetes scheduler", () => {
-  /** A Job controller that creates a pod whenever one has succeeded. */
+  /** A Job controller that creates a pod a second after one has succeeded. */
   async function startsOn(cluster, objects) {
     const [origin, starts] = [Date.now(), {}];
     const created = new Map();
     const create = (owner) => {
-      const { name } = owner.metadata;
+      const { name, namespace } = owner.metadata;
       const { completions = 1, template } = owner.spec;
       const count = created.get(name) ?? 0;
       if (count === completions) return;
       created.set(name, count + 1);
       const ownerReferences = [{ kind: "Job", name, uid: name, controller: true }];
-      const metadata = { namespace: name, ownerReferences };
+      const metadata = { namespace, ownerReferences };
       cluster.put(
         make.pod(`${name}-${count}`, template, { metadata, status: { phase: "Pending" } }),
       );
@@ -200,13 +202,13 @@ describe("the starts are those of the Kubernetes scheduler", () => {
     const started = new Set();
     cluster.onChange = (pod) => {
       if (pod.status?.phase !== "Running" || started.has(pod)) return;
-      const { namespace } = pod.metadata;
+      const [{ name }] = pod.metadata.ownerReferences;
       started.add(pod);
-      starts[namespace] ??= [];
-      starts[namespace].push((Date.now() - origin) / minute);
+      starts[name] ??= [];
+      starts[name].push((Date.now() - origin) / minute);
       setTimeout(() => {
         cluster.report(pod, exits(0, "Completed"));
-        create(objects.find(({ metadata }) => metadata.name === namespace));
+        setTimeout(() => create(objects.find(({ metadata }) => metadata.name === name)), 1000);
       }, 10 * minute);
     };
     for (const owner of objects) {
@@ -220,15 +222,19 @@ describe("the starts are those of the Kubernetes scheduler", () => {
     return starts;
   }
 
+  const single = job("b", {}, { at: 25 });
+
   test.each([
-    ["a sweep and a single pod", [sweep(48, 8), job("b", {}, { at: 25 })]],
+    ["a sweep and a single pod", [sweep(48, 8), single]],
+    ["both in one queue", [sweep(48, 8), make.merge(single, { metadata: { namespace: "a" } })]],
     ["more parallel pods than GPUs", [sweep(50, 10)]],
+    ["two sweeps", [sweep(48, 8), job("b", { completions: 12, parallelism: 6 }, { at: 25 })]],
     [
       "three sweeps",
       [
-        sweep(40, 8),
-        job("b", { completions: 7, parallelism: 2 }, { at: 15, gpus: 2 }),
-        job("c", { completions: 5, parallelism: 2 }, { at: 33 }),
+        sweep(30, 6),
+        job("b", { completions: 5, parallelism: 2 }, { at: 13, gpus: 2 }),
+        job("c", { completions: 4, parallelism: 2 }, { at: 36 }),
       ],
     ],
   ])("%s", async (_, objects) => {
