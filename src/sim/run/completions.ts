@@ -1,7 +1,7 @@
 // Each completion of a Job is a pod that waits by itself. In a workload with very many of them, a
 // pod runs a batch of completions instead. While no other job arrives, giving up the node between
-// them would change little. An arrival ends each batch after its current completion, and while the
-// new job waits, a batch lasts at most a tenth of that wait.
+// them would change little. An arrival ends each batch after its current completion, and while several
+// jobs remain, a batch lasts at most a tenth of the age of the newest.
 
 import type { Millis } from "../../core/base/time.js";
 import type { Job, MemberPlan } from "../workload.js";
@@ -14,8 +14,8 @@ const maxBatches = 20_000;
 /** Decides how many completions a pod runs in a row. */
 export class Batches {
   readonly maxSize: number;
-  /** Jobs that may still wait, the newest last. */
-  private readonly arrivals: JobHistory<Job>[] = [];
+  /** Jobs that may not have ended, the newest first. */
+  private arrivals: JobHistory<Job>[] = [];
 
   constructor(jobs: readonly Job[]) {
     let total = 0;
@@ -24,16 +24,13 @@ export class Batches {
   }
 
   noteArrival(history: JobHistory<Job>): void {
-    this.arrivals.push(history);
+    this.arrivals = [history, ...this.arrivals.filter(({ outcome }) => outcome === "unfinished")];
   }
 
-  sizeFor(completionMs: Millis, now: Millis): number {
-    for (let last = this.arrivals.at(-1); last; last = this.arrivals.at(-1)) {
-      if (last.startedAt === null && last.outcome === "unfinished")
-        return Math.min(this.maxSize, Math.floor((now - last.submittedAt) / 10 / completionMs));
-      this.arrivals.pop();
-    }
-    return this.maxSize;
+  sizeFor(own: JobHistory<Job>, completionMs: Millis, now: Millis): number {
+    const other = this.arrivals.find((each) => each !== own && each.outcome === "unfinished");
+    const ageMs = other ? now - Math.max(other.submittedAt, own.submittedAt) : Infinity;
+    return Math.min(this.maxSize, Math.floor(ageMs / 10 / completionMs));
   }
 }
 

@@ -176,10 +176,10 @@ test.each([8, 200])(
   60_000,
 );
 
-test("batches stay short while a wide pod waits for its reservation", () => {
-  const waitBeside = (count) =>
-    run([sweep(count, 8), job("b", {}, { at: 1025, gpus: 8 })]).jobs[1].wait;
-  expect(waitBeside(1e6)).toBe(waitBeside(1000));
+test("batches stay short until another sweep has ended", () => {
+  const other = job("b", { completions: 40, parallelism: 8 }, { at: 1025 });
+  const [exact, batched] = [1000, 1e6].map((count) => run([sweep(count, 8), other]).jobs[1]);
+  expect(batched).toEqual(exact);
 }, 60_000);
 
 describe("the starts are those of the Kubernetes scheduler", () => {
