@@ -3,7 +3,9 @@ import { parseNodes, readManifests, simulate } from "../../../src/sim/index.js";
 import { exits } from "../../kubernetes/support/kubelet-statuses.js";
 import * as make from "../../kubernetes/support/objects.js";
 import { SimulatedCluster } from "../../kubernetes/support/simulated-cluster.js";
+import { slow } from "../../support/tiers.js";
 
+const long = { ...slow, timeout: 60_000 };
 const minute = 60_000;
 const dateOf = (minutes) => new Date(Date.UTC(2026, 0, 1) + minutes * minute).toISOString();
 
@@ -133,7 +135,7 @@ describe("a lost node", () => {
     expect(run([sweep(5, 1)], options).jobs).toMatchObject([{ outcome: "done", worked: 50 }]);
   });
 
-  test("does not undo the earlier completions of a batch", () => {
+  test("does not undo the earlier completions of a batch", long, () => {
     const { jobs } = run([sweep(100_000, 1)], { faults: [faultAt(1047)] });
     expect(jobs).toMatchObject([{ worked: 1e6, lost: 7, end: 1e6 + 8 }]);
   });
@@ -166,21 +168,17 @@ describe("a policy", () => {
   });
 });
 
-test.each([8, 200])(
-  "a million completions, %i at a time, take few placements",
-  (gpus) => {
-    const { jobs, starts } = run([sweep(1e6, gpus), job("b", {}, { at: 10_025 })], { gpus });
-    expect(jobs).toMatchObject([{ worked: 1e7, end: 1e7 / gpus + 10 }, { wait: 5 }]);
-    expect(starts.a.length).toBeLessThan(25_000);
-  },
-  60_000,
-);
+test.each([8, 200])("a million completions, %i at a time, take few placements", long, (gpus) => {
+  const { jobs, starts } = run([sweep(1e6, gpus), job("b", {}, { at: 10_025 })], { gpus });
+  expect(jobs).toMatchObject([{ worked: 1e7, end: 1e7 / gpus + 10 }, { wait: 5 }]);
+  expect(starts.a.length).toBeLessThan(25_000);
+});
 
-test("batches stay short until another sweep has ended", () => {
+test("batches stay short until another sweep has ended", long, () => {
   const other = job("b", { completions: 40, parallelism: 8 }, { at: 1025 });
   const [exact, batched] = [1000, 1e6].map((count) => run([sweep(count, 8), other]).jobs[1]);
   expect(batched).toEqual(exact);
-}, 60_000);
+});
 
 describe("the starts are those of the Kubernetes scheduler", () => {
   /** A Job controller that creates a pod a second after one has succeeded. */
