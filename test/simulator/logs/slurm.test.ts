@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { parseNodes, readTable } from "../../../src/sim/index.js";
 import { readSlurmConf } from "../../../src/sim/logs/slurm/slurm-conf.js";
 import { jobSize } from "../../../src/sim/workload.js";
 import { readLog } from "./read-log.js";
@@ -95,6 +96,14 @@ describe("sacct", () => {
     const { jobs, rows } = readLog(sacct("NCPUS|Partition", "1|p", "2|big", "1|big,p"), "", conf);
     expect(jobs.map(({ id }) => id)).toEqual(["1", "3"]);
     expect(rows.skipped).toMatchObject([{ reason: "partition-down", rows: 1, resourceHours: -2 }]);
+  });
+
+  test.each([
+    { nodes: parseNodes("4xvcore=8"), partitionTiers: new Map([["urgent", 10]]) },
+    readSlurmConf("NodeName=a CPUs=8\nPartitionName=urgent PriorityTier=10", () => undefined),
+  ])("a partition is not down if the nodes name no partitions: %#", (cluster) => {
+    const read = readTable(sacct("NCPUS|Partition", "1|p", "1|urgent"), cluster);
+    expect(read.workload.jobs.map(({ id }) => id)).toEqual(["1", "2"]);
   });
 
   test("a partition that the cluster lacks is refused", () => {
