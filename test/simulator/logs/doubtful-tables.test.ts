@@ -20,6 +20,17 @@ function errorOf(...args: Parameters<typeof readLog>): string {
 
 describe("the proposed mapping", () => {
   test.each([
+    ["queue,vc", "0,a", "vc"],
+    ["queue,team", "3600,a", "team"],
+    ["queue,state", "3600.0,a", undefined],
+    ["queue,team", "2,a", "queue"],
+    ["queue,team", "long,a", "queue"],
+  ])("takes no wait for the queue: %s with %s", (names, cells, column) => {
+    const error = errorOf(`submit,run,gpus,${names}\n0,60,1,${cells}\n`);
+    expect(/--columns submit=.*?(?:,queue=(\w+))?;/.exec(error).slice(1)).toEqual([column]);
+  });
+
+  test.each([
     [
       "id,submit,run,members,gpu,queue,priority",
       "submit=submit,run=run,gpu=gpu,queue=queue,id=id,members=members,priority=priority",
@@ -176,6 +187,26 @@ describe("rows", () => {
     expect(errorOf(`Nr|Submit|Elapsed|AllocCPUS${steps}`)).toMatch(/no JobID.*--columns id=/);
   });
 
+  test("a complete mapping reads a table without ids that has a name of Slurm's", () => {
+    const text = "submit,elapsed,alloccpus\n0,3600,8\n0,3600,8\n";
+    const { jobs } = readLog(text, "submit=submit,run=elapsed,vcore=alloccpus");
+    expect(jobs.map(({ groups }) => groups[0].runsForMs)).toEqual([hour, hour]);
+  });
+
+  test.each([
+    ["AllocCPUS", "8"],
+    ["AllocTRES", "cpu=8,gres/gpu=2,mem=4G,node=2"],
+    ["ReqMem|NCPUS|NNodes|AllocGRES", "2Gc|8|2|gpu:2"],
+  ])("the mapping that is advised for %s without steps gives the same jobs", (names, cells) => {
+    const [header, row] = [`Submit|Elapsed|${names}`, `2026-01-01T00:00:00|01:00:00|${cells}`];
+    for (const nodes of ["4xvcore=64,gpu=8,memory=512Gi", "4xvcore=64"]) {
+      const [, mapping] = /use --columns '?([^']+)/.exec(errorOf(`${header}\n${row}`, "", nodes));
+      expect(readLog(`${header}\n${row}`, mapping, nodes).jobs[0].groups).toEqual(
+        readLog(`JobID|${header}\n1|${row}`, "", nodes).jobs[0].groups,
+      );
+    }
+  });
+
   test("Start stands in for Submit only on request", () => {
     const text = `JobID|Start|Elapsed|AllocCPUS\n1|${run}`;
     expect(errorOf(text)).toMatch(/no Submit column; add --columns submit=Start/);
@@ -190,9 +221,39 @@ describe("rows", () => {
       2,
     ],
     ["ada,0,60\nname,s,r\nzoe,0,60", "submit=s,run=r,gpu=1", 1],
+    [`1|${run}\nJobID|User|Submit|Elapsed|AllocCPUS\n2|ada|${run}`, "", 1],
+    ["name,g,s,r\nada,1,0,60\ns,r,g,x\n0,60,1,1", "submit=s,run=r,gpu=g,priority=x", 2],
+    ["0,60,1,None\ns,r,g,x\n0,60,1,5", least, 1],
+    ["0,60,1\ns,r,g", least, 1],
   ])("jobs above the header are refused: %#", (text, mapping, line) => {
     expect(errorOf(text, mapping)).toContain(`line ${line}: has data above the header`);
   });
+
+  test.each([
+    "From,2026-01-01,To,2026-01-31,UTC",
+    "Exported on January 31, 2026, 08:30, 2 jobs",
+    "2026-01-01,2026-01-31,08:30,30 days",
+    "Jobs,1,GPUs,8,Hours,8",
+    "Total,0,60,8",
+    "Summe,,60,8,4",
+    ",,60,8,4",
+  ])("the line %s above it is skipped", (title) => {
+    for (const row of ["1,0,60,8,4", "a,0,60,8,4", "1,2026-01-02,60,8,4", "a,2026-01-02,60,8,4"]) {
+      const table = `id,s,r,g,x\n${row}\n`;
+      expect(readLog(`${title}\n\n${table}`, least).jobs).toEqual(readLog(table, least).jobs);
+    }
+  });
+
+  test.each(["2026-03-31 08:30 last 30 days", "30 days to 2026-03-31 08:30"])(
+    "the line %s above fixed-width columns is skipped, and a job is not",
+    (title) => {
+      const row = `1     ${run.replaceAll("|", " ")}`;
+      const table = `JobID Submit              Elapsed  AllocCPUS
+----- ------------------- -------- ---------\n${row}\n`;
+      expect(readLog(`${title}\n${table}`).jobs).toHaveLength(1);
+      expect(errorOf(`${title}\n${row}\n${table}`)).toContain("line 2: has data above");
+    },
+  );
 
   test("titles above it are not", () => {
     const titles = "Jobs of 2026\nExported,2026-01-31,,\n# 1,2,3,4\n";
