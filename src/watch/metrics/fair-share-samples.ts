@@ -34,7 +34,16 @@ interface WeightedQueue {
   readonly share: FairShare;
 }
 
+/** Three metrics of a scrape read these. */
+const weightedQueues = new WeakMap<SchedulerState, WeightedQueue[]>();
+
 function listWeightedQueues(state: SchedulerState): WeightedQueue[] {
+  const known = weightedQueues.get(state) ?? findWeightedQueues(state);
+  weightedQueues.set(state, known);
+  return known;
+}
+
+function findWeightedQueues(state: SchedulerState): WeightedQueue[] {
   if (!state.partitions.some(usesFairShare)) return [];
   return lookInto(state, {}, ({ names, partitions }) =>
     partitions.flatMap((partition) =>
