@@ -15,7 +15,7 @@ import type { View } from "../../ledger/view.js";
 import { safetyFactors } from "../../model/partition/run-times.js";
 import { during, noSpan } from "../member/open-nodes.js";
 import { findOpening } from "./around-windows.js";
-import { forecastNodes, forecastQuota, outside } from "./forecast.js";
+import { type Forecast, forecastNodes, forecastQuota, outside } from "./forecast.js";
 
 /** By how much a demand stretches predictions. A lapse does not reset that. Source: B-31. */
 export function safetyFactorOf({ now, profile }: View, demand: Demand): number {
@@ -64,13 +64,12 @@ function isDelayedByGuesses(view: View, entry: ReservationEntry, since: Millis):
     ignoresUntil: since,
     ...(ends.limitedCount > 0 && { ignoresLimits: true as const }),
   };
+  const beatsPlan = (forecast: Forecast | undefined): boolean =>
+    forecast !== undefined && forecast.startAt <= startAt;
+  if (nodes.size === 0) return beatsPlan(forecastQuota(demand, scopes, horizon));
   const others = reservations.all.filter((other) => other !== entry && other.nodes.size > 0);
   const allowed = outside(others.map((other) => other.nodes));
-  const forecast =
-    nodes.size === 0
-      ? forecastQuota(demand, scopes, horizon)
-      : during(view, noSpan, () => forecastNodes(view, demand, horizon, allowed));
-  return forecast !== undefined && forecast.startAt <= startAt;
+  return beatsPlan(during(view, noSpan, () => forecastNodes(view, demand, horizon, allowed)));
 }
 
 /**
