@@ -20,22 +20,22 @@ import { leadsTo } from "./place-started.js";
 import { workloadOf } from "./turns.js";
 
 /** Records the leaf in which the core has just accepted an application. */
-export function noteLeaf({ partition, internal }: ClusterBook, app: Application): void {
+export function noteLeaf({ partition, handover }: ClusterBook, app: Application): void {
   const submission = partition?.applications.get(app.id)?.submission;
   if (partition === undefined || submission === undefined) return;
   const { queue: path } = submission;
   const isDynamic = !partition.queues.get(path)?.settings.managed;
-  const known = internal.leaves.get(app);
+  const known = app.leaf;
   if (known?.path === path && known.isDynamic === isDynamic && !known.isRestored) return;
   const ownQueue = isDynamic ? findOwnQueue(partition, submitterOf(submission), path) : undefined;
-  if (known && known.path !== path) internal.handover.isSaveDue = true;
-  internal.leaves.set(app, { path, isDynamic, ownQueue });
+  if (known && known.path !== path) handover.isSaveDue = true;
+  app.leaf = { path, isDynamic, ownQueue };
 }
 
 /** The leaves for the history. An application in the recovery queue was accepted by none. */
 export function saveLeaves(book: ClusterBook): readonly SavedLeaf[] {
   return [...book.applications.values()].flatMap((app) => {
-    const leaf = book.internal.leaves.get(app);
+    const { leaf } = app;
     if (!leaf || leaf.path === recoveryPath || !(leaf.isRestored || app.state === "open"))
       return [];
     const { path, ownQueue } = leaf;
@@ -52,11 +52,10 @@ export function saveLeaves(book: ClusterBook): readonly SavedLeaf[] {
  * @returns those that must be submitted before the reloads, which remove their queue
  */
 export function restoreLeaves(book: ClusterBook): ReadonlySet<Application> {
-  const { handover, leaves } = book.internal;
+  const { handover, partition } = book;
   const saved = handover.queues?.leaves ?? [];
   handover.queues = undefined;
   const draining = new Set<Application>();
-  const { partition } = book;
   if (partition === undefined || saved.length === 0) return draining;
   const { choices } = resolveProfile("batch", {});
   const trees = (handover.reloads ?? []).flatMap((reload) => {
@@ -67,7 +66,7 @@ export function restoreLeaves(book: ClusterBook): ReadonlySet<Application> {
     const app = book.applications.get(id);
     if (!app || !listWorkloads(app).some((each) => workloads.includes(each))) continue;
     if (requested !== undefined && requested !== findNamedQueue(book, app)) continue;
-    leaves.set(app, { path, isDynamic, ownQueue, isRestored: true });
+    app.leaf = { path, isDynamic, ownQueue, isRestored: true };
     const [nearest] = trees.length > 0 ? lineageOf(partition, path) : [];
     if (nearest && trees.some((it) => it.queues.get(nearest.path)?.settings.kind !== nearest.kind))
       draining.add(app);
@@ -77,7 +76,7 @@ export function restoreLeaves(book: ClusterBook): ReadonlySet<Application> {
 
 /** The leaf to which an application has yet to return, if that exists or can be created again. */
 export function findRestoredLeaf(book: ClusterBook, app: Application): KnownLeaf | undefined {
-  const [leaf, queues] = [book.internal.leaves.get(app), book.partition?.queues];
+  const [leaf, queues] = [app.leaf, book.partition?.queues];
   if (!leaf?.isRestored || queues === undefined) return undefined;
   const known = queues.get(leaf.path);
   if (known) return known.settings.kind === "leaf" ? leaf : undefined;

@@ -27,8 +27,7 @@ export function resizeQueues(book: ClusterBook, namespace: string): readonly Req
     const { id, queue, user, groups } = submission;
     const { namespace: its } = submission.tags;
     if (its !== namespace || requests.has(queue) || !findDynamicLeaf(book, id)) continue;
-    const app = book.applications.get(id);
-    const leaf = app && book.internal.leaves.get(app);
+    const leaf = book.applications.get(id)?.leaf;
     if (leaf === undefined) continue;
     // The rules may no longer lead there.
     const tags = { ...grantedTagsOf(book, { namespace }), ...tagsOfLeaf(leaf) };

@@ -147,7 +147,7 @@ test("a pod that is created bound gets no leaf from the history", () => {
 
 test("an edit of a namespace, and a job that changes its leaf, are saved without delay", () => {
   const cluster = new HandoverCluster(open, namespace({}), ...gang("first")).wait(5000);
-  const { handover } = cluster.add(pod("late", inQueue("lab"), asUser("ada"))).shim.book.internal;
+  const { handover } = cluster.add(pod("late", inQueue("lab"), asUser("ada"))).shim.book;
   for (const edit of [
     () => cluster.add(namespace({ parentqueue: "root.x" })),
     () => cluster.patch("Pod/late", inQueue("other")),
