@@ -7,12 +7,8 @@ import type { AgentMember } from "../pool/agent/attempt.js";
 import type { GpuWatch } from "../pool/agent/gpu-watch.js";
 import { Lease, monotonicNow } from "../pool/agent/lease.js";
 import type { LogFiles } from "../pool/agent/log-files.js";
-import type { LeaseTimes } from "../pool/lease-times.js";
-import type { Machine } from "../pool/machines.js";
-import type { ConnectionSettings } from "./connection-options.js";
-import { Database } from "./database.js";
-import { Endpoint } from "./endpoint.js";
-import { MemberLog } from "./member-log.js";
+import type { LeaseTimes } from "../pool/machines/lease-times.js";
+import type { Machine } from "../pool/machines/machines.js";
 import {
   type AgentReplies,
   type AgentRequest,
@@ -24,7 +20,11 @@ import {
   protocolVersion,
   type Registration,
   schedulerAddress,
-} from "./messages.js";
+} from "../pool/remote/messages.js";
+import type { ConnectionSettings } from "./connection-options.js";
+import { Database } from "./database.js";
+import { Endpoint } from "./endpoint.js";
+import { MemberLog } from "./member-log.js";
 import { describeProcess, retirePredecessors } from "./predecessors.js";
 
 /** The validated options of an agent. */

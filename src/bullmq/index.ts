@@ -21,10 +21,10 @@
 
 export type { AgentMember } from "../pool/agent/attempt.js";
 export { type ProcessOptions, runProcess } from "../pool/agent/run-process.js";
-export type { MachineStatus } from "../pool/machine-registry.js";
-export type { WithheldDevice } from "../pool/withheld-devices.js";
+export type { MachineStatus } from "../pool/machines/machine-registry.js";
+export type { WithheldDevice } from "../pool/machines/withheld-devices.js";
+export type { JobFilter } from "../pool/remote/messages.js";
 export { type Agent, type AgentOptions, runAgent } from "./agent.js";
 export { type ClientOptions, connectPool, type PoolClient, type PoolConnection } from "./client.js";
 export type { ConnectionOptions } from "./connection-options.js";
 export { bullmqExecutor, type ExecutorOptions } from "./executor.js";
-export type { JobFilter } from "./messages.js";

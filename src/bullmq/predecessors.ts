@@ -3,8 +3,8 @@ import { existsSync, readlinkSync } from "node:fs";
 import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { findProcess, readSystemFile, stopOrphans } from "../pool/agent/process-tree.js";
+import type { AgentProcess, Heartbeat, Registration } from "../pool/remote/messages.js";
 import type { Database } from "./database.js";
-import type { AgentProcess, Heartbeat, Registration } from "./messages.js";
 
 /** Undefined outside Linux. */
 export function describeProcess(): AgentProcess | undefined {

@@ -1,6 +1,6 @@
 import type { UpdateResponse } from "../core/contract/response.js";
 import type { Scheduler } from "../host/scheduler.js";
-import type { Outbox } from "./outbox.js";
+import type { Outbox } from "./store/outbox.js";
 
 /** What `Changes` needs from its pool. */
 export interface ChangeListener {

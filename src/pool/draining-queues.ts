@@ -4,9 +4,9 @@ import type { Request } from "../core/contract/input.js";
 import type { Ask } from "../core/model/application/ask.js";
 import { pathToRoot } from "../core/model/queue/tree.js";
 import type { SchedulerState } from "../core/model/state.js";
-import { sendAsks } from "./job-asks.js";
-import type { JobController } from "./job-controller.js";
-import { addApplication, ask, remove } from "./job-requests.js";
+import { sendAsks } from "./job/job-asks.js";
+import type { JobController } from "./job/job-controller.js";
+import { addApplication, ask, remove } from "./job/job-requests.js";
 
 /** The requests that submit a job to another leaf. */
 interface Move {

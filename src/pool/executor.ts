@@ -1,4 +1,4 @@
-import type { Member } from "./member.js";
+import type { Member } from "./job/member.js";
 import type { Pool } from "./pool.js";
 
 /** The result of `attach` for an attempt that the machine does not know. */

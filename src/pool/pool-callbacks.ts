@@ -1,11 +1,11 @@
 import type { HostCallbacks, Site } from "../core/contract/host.js";
 import type { DeviceAssignment } from "../core/model/application/allocation.js";
 import { amountOf, type Resources } from "../core/model/resources/resources.js";
-import { avoidanceConditions, avoidTag } from "./avoid-machines.js";
-import type { JobSpec } from "./job-spec.js";
-import { findMismatch, selectorTag } from "./selector.js";
-import { sweepTag } from "./sweeps.js";
-import { type DeviceMark, marksOf, wholeMachine } from "./withheld-devices.js";
+import { avoidanceConditions, avoidTag } from "./faults/avoid-machines.js";
+import { sweepTag } from "./faults/sweeps.js";
+import type { JobSpec } from "./job/job-spec.js";
+import { findMismatch, selectorTag } from "./machines/selector.js";
+import { type DeviceMark, marksOf, wholeMachine } from "./machines/withheld-devices.js";
 
 /** A machine with more of a resource counts shares or bytes of it, not devices. */
 const maxDevices = 256;

@@ -6,7 +6,7 @@ import type { Clock } from "../host/clock.js";
 import type { SchedulerOptions } from "../host/scheduler.js";
 import type { Warnings } from "../protocol/warnings.js";
 import type { Workplace } from "./executor.js";
-import type { MachineSpec } from "./machines.js";
+import type { MachineSpec } from "./machines/machines.js";
 
 /** The validated options of a pool. */
 export interface PoolSettings<Data> {

@@ -21,7 +21,7 @@ async function meansOf(options) {
 
 async function compareWithoutQuarantine(on) {
   // Releases up to 0.7 have no switch, and warn of the unknown option.
-  const { Quarantine } = await ofBuild(dist, "pool/quarantine.js");
+  const { Quarantine } = await ofBuild(dist, "pool/faults/quarantine.js");
   const warn = () => Object.assign(Quarantine.prototype, { recordExit: () => false });
   await (await openPool({ start() {}, quarantine: false, warn })).close();
   const off = await meansOf({ quarantine: false });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { answerClient } from "../../src/bullmq/answer-client.js";
+import { answerClient } from "../../src/pool/remote/answer-client.js";
 import { each, open } from "../pool/machines.js";
 
 async function leader() {

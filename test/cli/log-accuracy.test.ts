@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { createState } from "../../src/index.js";
-import { aSacct, cpuBacklog, mixedNodes, oneAtATime } from "../simulator/logs/a-sacct.js";
+import { aSacct, cpuBacklog, mixedNodes, oneAtATime } from "../sim/logs/a-sacct.js";
 import { ganger, gangerLater } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
 import { slow } from "../support/tiers.js";
@@ -81,7 +81,7 @@ test("a comparison names the changed nodes, and shows partitions and CPU jobs", 
   expect(text).toMatch(/^jobs without gpu +1.5 h/m);
   const inCores = await compare("remove-nodes=1", ...args, "--resource=vcore");
   expect(inCores).toContain("removes 1 node of 4 gpu, 16 vcore in partition gpu.");
-  expect(inCores).toMatch(/up to 1 vcore +up to 8 vcore/);
+  expect(inCores).toMatch(/^up to 1 vcore .*^up to 8 vcore /ms);
 });
 
 test("jobs that are older than the log run from its start", () => {

@@ -5,7 +5,7 @@ import { decodeConfig } from "../../src/protocol/config/index.js";
 import { queueBounds } from "../../src/report/page/queue-bounds.js";
 import { simulate } from "../../src/sim/run/simulate.js";
 import type { Job, Workload } from "../../src/sim/workload.js";
-import { aJob, aWorkload, minutes, promptly } from "../simulator/run/a-workload.js";
+import { aJob, aWorkload, minutes, promptly } from "../sim/run/a-workload.js";
 
 /** Jobs on one node with two GPUs, in queues that are created on demand. */
 function workloadOf(jobs: readonly Job[], root: object = {}): Workload {

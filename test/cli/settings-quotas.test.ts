@@ -4,7 +4,7 @@ import { readRunSettings } from "../../src/cli/input/run-settings.js";
 import { scaleQuotas } from "../../src/sim/edits/scale-quotas.js";
 import { shareQuotas, unlimited } from "../../src/sim/edits/share-quotas.js";
 import { simulate } from "../../src/sim/run/simulate.js";
-import { aJob, aWorkload } from "../simulator/run/a-workload.js";
+import { aJob, aWorkload } from "../sim/run/a-workload.js";
 import { Folder } from "../support/folder.js";
 
 const folder = new Folder();

@@ -6,7 +6,7 @@ import { findSize } from "../../src/cli/size/search.js";
 import { type Metrics, metricsOf } from "../../src/report/metrics/metrics.js";
 import { Random } from "../../src/sim/random.js";
 import { simulate } from "../../src/sim/run/simulate.js";
-import { aJob, aWorkload } from "../simulator/run/a-workload.js";
+import { aJob, aWorkload } from "../sim/run/a-workload.js";
 import { gangerLater } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
 import { slow } from "../support/tiers.js";

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { parseColumns, resourcesIn } from "../../src/sim/logs/columns.js";
 import { parseNodes } from "../../src/sim/logs/nodes.js";
 import { readPhilly } from "../../src/sim/logs/philly.js";
-import { readLog } from "../simulator/logs/read-log.js";
+import { readLog } from "../sim/logs/read-log.js";
 
 const page = readFileSync(
   new URL("../../docs/reference/workload-formats.md", import.meta.url),

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ExitError } from "../../src/pool/member-errors.js";
+import { ExitError } from "../../src/pool/job/member-errors.js";
 import { ManualClock, MemoryStore } from "../../src/testing/index.js";
 import { slow } from "../support/tiers.js";
 import { each, machinesOf, minute, open, pass, two } from "./machines.js";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { answerClient } from "../../src/bullmq/answer-client.js";
 import { renderJobs } from "../../src/cli/pool/tables.js";
+import { answerClient } from "../../src/pool/remote/answer-client.js";
 import { MemoryStore } from "../../src/testing/index.js";
 import { each, machinesOf, minute, open, pass } from "./machines.js";
 

@@ -3,7 +3,7 @@ import { metricsOf, Sampler } from "../../src/report/index.js";
 import { obstaclesIn, sampleColumns } from "../../src/report/page/sample-columns.js";
 import { type Policy, readScenario, simulate, type Workload } from "../../src/sim/index.js";
 import { aConfig } from "../../src/testing/index.js";
-import { aJob, aWorkload, minutes, promptly } from "../simulator/run/a-workload.js";
+import { aJob, aWorkload, minutes, promptly } from "../sim/run/a-workload.js";
 
 const fcfs: Policy = ({ waiting }) => waiting.slice(0, 1);
 const oneAtATime: Policy = ({ waiting, running }) => waiting.slice(0, 1 - running.length);

@@ -8,7 +8,7 @@ import { Sampler } from "../../src/report/sampler.js";
 import { simulate } from "../../src/sim/run/simulate.js";
 import type { Job, Workload } from "../../src/sim/workload.js";
 import { aConfig, aNode, anApplication, anAsk } from "../../src/testing/index.js";
-import { aJob, aWorkload, minutes, promptly } from "../simulator/run/a-workload.js";
+import { aJob, aWorkload, minutes, promptly } from "../sim/run/a-workload.js";
 
 const config = aConfig("root.a guaranteed vcore=6", "root.b");
 

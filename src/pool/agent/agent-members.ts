@@ -1,9 +1,9 @@
 import type { Millis } from "../../core/base/time.js";
 import { type Deferred, deferred } from "../../host/deferred.js";
 import { renderError } from "../../host/render-error.js";
-import { abortReasonOf, type StopCause } from "../member.js";
-import { ExitError, NonRetryableError } from "../member-errors.js";
-import { encodeResult, maxResultLength, WarnedResult } from "../member-records.js";
+import { abortReasonOf, type StopCause } from "../job/member.js";
+import { ExitError, NonRetryableError } from "../job/member-errors.js";
+import { encodeResult, maxResultLength, WarnedResult } from "../job/member-records.js";
 import type { AgentMember, LogWriter, Outcome, SentMember, Start } from "./attempt.js";
 import type { GpuWatch } from "./gpu-watch.js";
 import { type Lease, monotonicNow } from "./lease.js";

@@ -1,6 +1,6 @@
 import type { Millis } from "../../core/base/time.js";
-import type { Member } from "../member.js";
-import type { Exit } from "../member-errors.js";
+import type { Member } from "../job/member.js";
+import type { Exit } from "../job/member-errors.js";
 
 // What goes into an attempt and comes out of it. Processes of different releases exchange these, so only add to them.
 

@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { groupBy } from "../../core/base/group-by.js";
 import { deferred } from "../../host/deferred.js";
-import type { WithheldDevice } from "../withheld-devices.js";
+import type { WithheldDevice } from "../machines/withheld-devices.js";
 import { atMost } from "./at-most.js";
 import type { SentMember } from "./attempt.js";
 

@@ -1,5 +1,5 @@
 import type { Millis } from "../../core/base/time.js";
-import type { LeaseTimes } from "../lease-times.js";
+import type { LeaseTimes } from "../machines/lease-times.js";
 
 /** A clock that is never set back, and that all processes of a machine share. */
 export function monotonicNow(): Millis {

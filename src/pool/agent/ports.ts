@@ -1,5 +1,5 @@
 import { createServer } from "node:net";
-import { decodeMemberKey } from "../member.js";
+import { decodeMemberKey } from "../job/member.js";
 
 /** Below the ports that Linux gives to outgoing connections. */
 const [firstPort, portCount] = [20_000, 10_000];

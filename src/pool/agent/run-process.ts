@@ -5,7 +5,7 @@ import { resolve } from "node:path";
 import type { Millis } from "../../core/base/time.js";
 import { decodeDuration, isStringArray } from "../../host/option-checks.js";
 import { Warnings } from "../../protocol/warnings.js";
-import { ExitError, NonRetryableError } from "../member-errors.js";
+import { ExitError, NonRetryableError } from "../job/member-errors.js";
 import { runContexts } from "./agent-members.js";
 import { atMost } from "./at-most.js";
 import type { AgentMember } from "./attempt.js";

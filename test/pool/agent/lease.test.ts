@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { Lease, monotonicNow } from "../../../src/pool/agent/lease.js";
-import { leaseTimesOf } from "../../../src/pool/lease-times.js";
+import { leaseTimesOf } from "../../../src/pool/machines/lease-times.js";
 
 test.each([
   ["by default", undefined, undefined, [330, 360, 390]],

@@ -6,7 +6,7 @@ import { Recorder } from "../../../src/report/page/recorder.js";
 import { pageData } from "../../../src/report/page/run-page.js";
 import { simulate } from "../../../src/sim/run/simulate.js";
 import type { Job, Workload } from "../../../src/sim/workload.js";
-import { aJob, aWorkload, minutes, promptly } from "../../simulator/run/a-workload.js";
+import { aJob, aWorkload, minutes, promptly } from "../../sim/run/a-workload.js";
 import { slow } from "../../support/tiers.js";
 
 const hour = minutes(60);

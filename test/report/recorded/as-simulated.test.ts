@@ -10,7 +10,7 @@ import { simulate, startOf } from "../../../src/sim/run/simulate.js";
 import { readScenario } from "../../../src/sim/scenario/read-scenario.js";
 import { defaultSettings, type SimulationSettings } from "../../../src/sim/settings.js";
 import type { Workload } from "../../../src/sim/workload.js";
-import { aJob, aWorkload, minutes } from "../../simulator/run/a-workload.js";
+import { aJob, aWorkload, minutes } from "../../sim/run/a-workload.js";
 import { slow, testMany } from "../../support/tiers.js";
 
 /** More than the cluster can hold, with gangs that are held up and time out. */

@@ -1,0 +1,98 @@
+import type { Node } from "../../core/model/node/node.js";
+import { minus, type Resources } from "../../core/model/resources/resources.js";
+import type { JobContext } from "../job/job-context.js";
+import type { JobController } from "../job/job-controller.js";
+import type { JobSpec } from "../job/job-spec.js";
+import type { Attempt } from "../job/member.js";
+import { deviceName } from "../machines/withheld-devices.js";
+import { fitsElsewhere } from "./avoid-machines.js";
+import { type FailingPlaces, type Hardware, isStreak } from "./failing-places.js";
+import { sweepOf } from "./sweeps.js";
+
+/** Jobs that are submitted within this time belong to one backlog, as those of a shell loop do. */
+export const backlogMs = 20_000;
+
+/**
+ * A sweep that stays off the hardware on which it keeps failing. If it keeps failing on GPU 3, it stays
+ * off GPU 3. If it also fails on GPU 0, the script is the likely cause, and the remaining runs may fail
+ * there. It stays off GPU 0 too in three cases: it works on a third GPU, other users fail on GPU 0 too,
+ * or the whole machine may be broken.
+ */
+export class BarredSweep {
+  /** In order, each with the failure that added it. */
+  readonly places = new Map<Hardware, Attempt>();
+  /** Its own latest, since that of the hardware may be another user's. */
+  error = "";
+
+  /**
+   * @param id  a `sweepOf` or an `allSweepsOf`
+   * @param lastFailed  stands for the size of its jobs
+   */
+  constructor(
+    readonly id: string,
+    public lastFailed: JobSpec,
+    private readonly context: Pick<JobContext, "partition" | "withheld">,
+    private readonly failing: FailingPlaces,
+  ) {}
+
+  includes(spec: JobSpec): boolean {
+    return sweepOf(spec).startsWith(this.id);
+  }
+
+  /** A user's unrelated jobs count only while they wait, since they may have run all along. */
+  goesOnWith({ spec, attempts, remaining }: JobController): boolean {
+    return attempts.size < remaining ? this.includes(spec) : sweepOf(spec) === this.id;
+  }
+
+  /** Gives the sweep back the hardware that it has no reason to avoid, or cannot do without. */
+  review(listRunning: () => Attempt[]): void {
+    const kept: Hardware[] = [];
+    let first: Attempt | undefined;
+    let isWorking: boolean | undefined;
+    for (const [hardware, failure] of this.places) {
+      if (!hardware.isQuarantined) first ??= failure;
+      const mayBeBroken =
+        hardware.isQuarantined ||
+        failure === first ||
+        hardware.failures.some(({ spec }) => spec.user !== failure.spec.user) ||
+        this.mayBeMachine(hardware, first ?? failure);
+      if (!mayBeBroken) isWorking ??= this.worksElsewhere(first ?? failure, listRunning());
+      if ((mayBeBroken || isWorking) && this.fitsWithout([...kept, hardware])) kept.push(hardware);
+      else this.places.delete(hardware);
+    }
+  }
+
+  /** Whether a broken machine would explain both failures, and another machine could tell. */
+  private mayBeMachine({ name, machine }: Hardware, first: Attempt): boolean {
+    const hasWorked = (this.failing.lastSuccesses.get(name)?.placedAt ?? -1) > first.placedAt;
+    return (
+      machine === first.machine && !hasWorked && this.fitsWithout([{ machine, device: undefined }])
+    );
+  }
+
+  /** Runs from before this backlog do not count, since the script may have changed. */
+  private worksElsewhere(since: Attempt, running: readonly Attempt[]): boolean {
+    return [...running, ...this.failing.lastSuccesses.values()].some(
+      (it) =>
+        this.includes(it.spec) &&
+        it.placedAt >= since.spec.submittedAt - backlogMs &&
+        (it.endedAt ?? Infinity) >= since.placedAt &&
+        !this.failing.of(it).some(({ failures }) => isStreak(failures)),
+    );
+  }
+
+  private fitsWithout(avoided: readonly Pick<Hardware, "machine" | "device">[]): boolean {
+    const [spec, partition] = [this.lastFailed, this.context.partition()];
+    const sizeOf = ({ id, total }: Node): Resources => {
+      const closed = [...this.context.withheld.on(id).values()].filter(
+        (it) => it.cause !== "suspect",
+      );
+      const barred = avoided.flatMap(({ machine, device }) => (machine === id && device) || []);
+      const lost = new Map([...closed, ...barred].map((it) => [deviceName(id, it), it.resource]));
+      return [...lost.values()].reduce((rest, type) => minus(rest, { [type]: 1 }), total);
+    };
+    const machines = new Set(avoided.flatMap(({ machine, device }) => (device ? [] : machine)));
+    const demand = { spec, members: spec.gang ? spec.members : 1, runningOn: [], mayWait: false };
+    return partition !== undefined && fitsElsewhere(machines, { ...demand, sizeOf }, partition);
+  }
+}

@@ -1,0 +1,84 @@
+import { quote } from "../../query/render-amount.js";
+import { indexOf } from "../job/job-requests.js";
+import type { JobSpec } from "../job/job-spec.js";
+import type { Attempt } from "../job/member.js";
+import { type Device, devicesOf } from "../machines/withheld-devices.js";
+
+/** This many quick failures in a row raise a suspicion. */
+export const suspectAt = 3;
+
+/** A device, or for members without devices a machine, on which nothing has worked since a failure. */
+export interface Hardware {
+  /** Such as `gpu 2 of "m1"` or `machine "m1"`. */
+  readonly name: string;
+  readonly machine: string;
+  readonly device: Device | undefined;
+  /** The latest, and the `suspectAt` before it. */
+  failures: readonly Attempt[];
+  /** Of the latest failure. */
+  error: string;
+  /** A member that failed here has worked elsewhere. */
+  isQuarantined?: boolean;
+  /** A member has worked here since, or the administrator has resumed the machine. */
+  isCleared?: boolean;
+  pauses: number;
+  /** Absent during a trial. Once it is due to end, the next waiting job is the trial. */
+  pause?: { readonly cancel: () => void; isDue: boolean } | undefined;
+}
+
+/** What has failed where. It only keeps the record, and `Quarantine` acts on it. */
+export class FailingPlaces {
+  readonly byName = new Map<string, Hardware>();
+  /** By the name of each device or machine, whether failing or not. */
+  readonly lastSuccesses = new Map<string, Attempt>();
+  private readonly byMember = new WeakMap<JobSpec, Map<string, Map<Hardware, Attempt>>>();
+
+  /** The attempt's hardware that is failing. */
+  of(attempt: Attempt): Hardware[] {
+    return [...hardwareOf(attempt).keys()].flatMap((name) => this.byName.get(name) ?? []);
+  }
+
+  on(machine: string): Hardware[] {
+    return [...this.byName.values()].filter((it) => it.machine === machine);
+  }
+
+  /** The last failure of a member, or of its gang, on each device or machine. */
+  failuresOf(member: Pick<Attempt, "spec" | "key">): ReadonlyMap<Hardware, Attempt> {
+    return this.byMember.get(member.spec)?.get(memberOf(member)) ?? new Map();
+  }
+
+  recordSuccess(attempt: Attempt): void {
+    for (const name of hardwareOf(attempt).keys()) this.lastSuccesses.set(name, attempt);
+  }
+
+  /** Leaves out hardware that was cleared after the member failed there: the member is the cause. */
+  recordFailure(attempt: Attempt, error: string): Hardware[] {
+    const { machine, spec } = attempt;
+    const own = new Map(this.failuresOf(attempt));
+    this.byMember.set(spec, (this.byMember.get(spec) ?? new Map()).set(memberOf(attempt), own));
+    return [...hardwareOf(attempt)].flatMap(([name, device]) => {
+      if ([...own.keys()].some((it) => it.name === name && it.isCleared)) return [];
+      const fresh: Hardware = { name, machine, device, failures: [], error, pauses: 0 };
+      const hardware = this.byName.get(name) ?? fresh;
+      hardware.failures = [...hardware.failures.slice(-suspectAt), attempt];
+      hardware.error = error;
+      this.byName.set(name, hardware);
+      own.set(hardware, attempt);
+      return hardware;
+    });
+  }
+}
+
+/** Whether these failures are enough for a suspicion. Those of a single member or gang never are. */
+export function isStreak(failures: readonly Attempt[]): boolean {
+  return failures.length >= suspectAt && new Set(failures.map(memberOf)).size > 1;
+}
+
+function hardwareOf(attempt: Attempt): Map<string, Device | undefined> {
+  const devices = devicesOf(attempt);
+  return devices.size > 0 ? devices : new Map([[`machine ${quote(attempt.machine)}`, undefined]]);
+}
+
+function memberOf({ spec, key }: Pick<Attempt, "spec" | "key">): string {
+  return `${spec.number}.${spec.gang ? "" : indexOf(key)}`;
+}

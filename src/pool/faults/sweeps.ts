@@ -1,0 +1,27 @@
+import { hashOf } from "../../core/base/hash.js";
+import type { JobSpec } from "../job/job-spec.js";
+
+/** The ask tag that holds a `sweepTagOf`. Only the asks of a sweep that is barred somewhere have it. */
+export const sweepTag = "ganger/sweep";
+
+const sweeps = new WeakMap<JobSpec, string>();
+
+/** The prefix of all sweeps of a job's user. It can be barred like a single sweep. */
+export function allSweepsOf({ user }: JobSpec): string {
+  return `${hashOf(user)}/`;
+}
+
+/** Identifies a job's sweep: one user's jobs whose commands differ only in numbers. */
+export function sweepOf(spec: JobSpec): string {
+  const { data, name, id } = spec;
+  const sweep =
+    sweeps.get(spec) ??
+    `${allSweepsOf(spec)}${hashOf((data ?? name ?? id).replaceAll(/\d[\d.]*(e-?\d+)?/g, ""))}/`;
+  sweeps.set(spec, sweep);
+  return sweep;
+}
+
+/** A trial must go to a run that has not failed, or one bad run at the head would fail them all. */
+export function sweepTagOf(sweep: string, hasFailed: boolean): string {
+  return `${hasFailed ? "failed" : "untried"} ${sweep}`;
+}

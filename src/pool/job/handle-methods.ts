@@ -1,0 +1,188 @@
+import type { Millis } from "../../core/base/time.js";
+import type { UpdateApplication } from "../../core/contract/input.js";
+import { checkOption, decodeDuration } from "../../host/option-checks.js";
+import { renderForecast } from "../../query/forecast/render-forecast.js";
+import { quote, renderDuration, renderSome } from "../../query/render-amount.js";
+import { noteReported } from "../registry/job-sets.js";
+import { specValue } from "../store/stored-values.js";
+import { needsClosedCapacity } from "./job-asks.js";
+import type { JobController } from "./job-controller.js";
+import { findUnreachable } from "./job-failures.js";
+import type { Doubt, HandleMethods } from "./job-handle.js";
+import { indexOf } from "./job-requests.js";
+import type { Attempt } from "./member.js";
+import { taskGroupsOf } from "./task-groups.js";
+
+/** The scheduler would say that such a job cannot start, and advise more nodes. */
+const closedOut = "needs capacity that is out of service";
+
+/** Answers the calls of a job's handle. */
+export function methodsOf(job: JobController): HandleMethods {
+  const { spec, records } = job;
+  return {
+    spec,
+    records,
+    progress: () => job.progress,
+    queue: () => job.application?.submission.queue ?? job.progress.queue ?? spec.queue,
+    why: () => renderWhy(job),
+    explain: () => explain(job),
+    forecast: () => (job.job.state === "waiting" ? job.context.startOf(spec.id) : undefined),
+    doubt: () => findDoubt(job),
+    cancel: () => cancel(job),
+    setPriority: (priority) => setPriority(job, priority),
+    setRunTimeLimit: (limit) => setRunTimeLimit(job, limit),
+  };
+}
+
+async function cancel(job: JobController): Promise<boolean> {
+  if (job.job.isOver) return true;
+  const { outbox, warn } = job.context;
+  let isApplied = false;
+  outbox.whenIdle(() => {
+    isApplied = !job.isClosed;
+    if (isApplied) noteReported(job);
+    job.stop({ state: "cancelled", why: "it was cancelled" });
+  });
+  const isPersisted = await outbox.settled().then(
+    () => isApplied,
+    () => false,
+  );
+  if (!isPersisted) warn(`job "${job.spec.id}" was not cancelled, because its pool is closed`);
+  return isPersisted;
+}
+
+async function setPriority(job: JobController, priority: number): Promise<void> {
+  const isValid = typeof priority === "number" && (priority | 0) === priority;
+  checkOption(isValid, "priority", "a 32-bit integer", priority);
+  await change(job, "setPriority", { priority }, () => job.update({ priority }));
+}
+
+async function setRunTimeLimit(job: JobController, limit: string | Millis): Promise<void> {
+  const { spec, attempts, context, progress } = job;
+  const runTimeLimitMs = decodeDuration("the time limit", limit);
+  if (progress.ending && progress.ending.state !== "waiting")
+    throw new Error(`job ${quote(spec.id)} has ended or is stopping: ${progress.ending.why}`);
+  // A user who means "two more hours" must not end the job.
+  for (const { placedAt, stopReason } of attempts.values()) {
+    if (stopReason !== undefined || placedAt + runTimeLimitMs > context.timers.now()) continue;
+    const problem = `job ${quote(spec.id)} has already run for ${renderDuration(runTimeLimitMs)} or more`;
+    throw new RangeError(`${problem}, and a time limit counts from each member's start`);
+  }
+  await change(job, "setRunTimeLimit", { runTimeLimitMs }, () => {
+    spec.runTimeLimitMs = runTimeLimitMs;
+    context.outbox.persist(specValue(spec));
+    for (const attempt of attempts.values()) context.launcher.followLimit(attempt);
+  });
+}
+
+/** Changes a job in the pool and in the scheduler, and resolves once that is persisted. */
+async function change(
+  job: JobController,
+  name: string,
+  fields: Partial<UpdateApplication>,
+  apply: () => void,
+): Promise<void> {
+  const { outbox, canUpdate } = job.context;
+  if (!canUpdate) throw new Error(`${name} needs the batch profile`);
+  if (job.job.isOver) return;
+  let isClosed = false;
+  outbox.whenIdle(() => {
+    isClosed = job.isClosed;
+    if (isClosed || job.outcome !== undefined) return;
+    apply();
+    outbox.send([{ kind: "updateApplication", applicationID: job.spec.id, ...fields }]);
+  });
+  await outbox.settled();
+  if (isClosed) throw new Error("this pool was closed");
+}
+
+/** One member reports for a whole gang. Of independent members, the oldest checkpoint counts. */
+export function reportCheckpoint(
+  { spec, context, attempts }: JobController,
+  attempt: Attempt,
+): void {
+  if (!context.canUpdate || attempts.get(attempt.key) !== attempt) return;
+  attempt.checkpointAt = context.timers.now();
+  let checkpointAt = Infinity;
+  for (const each of spec.gang ? [attempt] : attempts.values())
+    checkpointAt = Math.min(checkpointAt, Math.floor(each.checkpointAt ?? each.placedAt));
+  context.outbox.send([{ kind: "updateApplication", applicationID: spec.id, checkpointAt }]);
+}
+
+function findDoubt({ spec, context, application }: JobController): Doubt | undefined {
+  const places = context.quarantine
+    .barring(spec)
+    .flatMap((sweep) => [...sweep.places.keys()].map((it) => ({ ...it, error: sweep.error })))
+    .filter(
+      ({ isQuarantined, device }) =>
+        !isQuarantined && (!device || taskGroupsOf(spec).some(({ each }) => each[device.resource])),
+    );
+  if (!places[0] || !application?.asks.size) return undefined;
+  const { device, error, machine } = places[0];
+  const names = renderSome([...new Set(places.map(({ name }) => name))], 2);
+  const why = `waiting for another ${device?.resource ?? "machine"}, because jobs like it keep failing on ${names}`;
+  return { why, error, machine };
+}
+
+/** The reason of the last change, brought up to date. */
+function renderWhy(job: JobController): string {
+  const { spec, progress, attempts, retries } = job;
+  const { state, why } = job.statuses.latest.change;
+  const { crashGuard, timers, pendingReason } = job.context;
+  const awaited = job.context.dependencies.awaitedBy(job).map(quote);
+  if (awaited.length > 0) return `waiting for ${renderSome(awaited, 5)} to succeed`;
+  const lacksMember =
+    state === "running" && spec.gang && progress.ending === null && attempts.size < job.remaining;
+  if (state === "waiting" || lacksMember) {
+    const doubt = findDoubt(job);
+    if (doubt) return `${doubt.why}; cancel it if this is a bug: ${doubt.error}`;
+    const backoffMs = Math.max(0, (retries?.nextDueAt ?? Infinity) - timers.now());
+    const backoff = backoffMs < Infinity && `next retry in ${renderDuration(backoffMs)}`;
+    const closed = job.context.outOfService();
+    const isClosedOut = closed.length > 0 && needsClosedCapacity(job);
+    const reasons = [
+      why,
+      job.refusal && `the queues no longer take it: ${job.refusal}`,
+      backoff,
+      isClosedOut ? `it ${closedOut}` : pendingReason(spec.id),
+      ...closed,
+    ];
+    return reasons.filter(Boolean).join("; ") || "waiting to be scheduled";
+  }
+  const stopping = [...attempts.values()].find(({ stopReason }) => stopReason !== undefined);
+  if (stopping !== undefined) {
+    const cause = progress.ending?.why ?? stopping.stopReason?.why;
+    const { key, machine } = stopping;
+    const where =
+      job.context.unreachableSince(machine) !== undefined
+        ? ` on the unreachable ${quote(machine)}`
+        : "";
+    return `${cause}; waiting for member ${indexOf(key)} to stop${where}`;
+  }
+  const silent = findUnreachable(job);
+  if (silent !== undefined)
+    return `member ${indexOf(silent.key)} is on the unreachable ${quote(silent.machine)}, and restarts if that machine is removed`;
+  if (!crashGuard.isHolding(spec.id)) return why;
+  return "the host crashed repeatedly, so recovered jobs are restarted in turn";
+}
+
+function explain(job: JobController): string | undefined {
+  const { spec, statuses, context, application } = job;
+  const { state, why } = statuses.latest.change;
+  if (state === "waiting") {
+    const closed = context.outOfService().join("; ");
+    if (closed && needsClosedCapacity(job))
+      return `It ${closedOut} (${closed}). To unblock it, resume those machines or free those devices.`;
+    const doubt = findDoubt(job) && `It is ${renderWhy(job)}`;
+    const [reason, start] = [context.explain(spec.id), context.startOf(spec.id)];
+    const forecast = start && renderForecast(start, context.timers.now());
+    return (
+      reason &&
+      [reason, closed && `Some capacity is out of service (${closed}).`, forecast, doubt]
+        .filter(Boolean)
+        .join(" ")
+    );
+  }
+  const pending = application?.asks.size && context.explain(spec.id);
+  return state === "running" && pending ? `${why}. ${pending}` : undefined;
+}

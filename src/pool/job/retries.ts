@@ -1,0 +1,219 @@
+import type { Millis } from "../../core/base/time.js";
+import { defaultGracePeriodMs } from "../../core/model/application/gang.js";
+import { jobValue, type StoredJob } from "../store/stored-values.js";
+import type { JobContext } from "./job-context.js";
+import { indexOf, nextKey } from "./job-requests.js";
+import type { JobSpec } from "./job-spec.js";
+
+/** The failures of an independent member, or of a job whose members depend on each other. */
+export interface FailureHistory {
+  readonly count: number;
+  /** Where they happened, latest last. */
+  readonly machines: readonly string[];
+  /** Until then, the retry waits for other machines. Absent in stores of earlier versions. */
+  readonly avoidUntil?: Millis;
+}
+
+/** Receives the timers of `Retries`. */
+export interface RetryListener {
+  /** The delay of the key given to `backOff` is over. */
+  onBackoffEnded(key: string): void;
+  /** The ask with this key may return to the machines it failed on. Without a key: any ask. */
+  onAvoidanceEnded(key?: string): void;
+}
+
+/** Stands for the whole job where a member's key or index is expected. */
+export const wholeJob = "all";
+
+const defaultDelayMs = 1000;
+const maxDelayMs = 5 * 60_000;
+/** Other machines may stay busy for ever, so a retry waits for them only this long. */
+const maxAvoidanceMs = 3 * 60_000;
+/** A retry must take its held place before that expires. */
+const maxHeldWaitMs = defaultGracePeriodMs - 30_000;
+/** Bounds the size of stored values and ask tags. */
+const maxRememberedMachines = 100;
+
+/** A gang that is stopped for this long lets other jobs use its machines. */
+const longBackoffMs = 60_000;
+
+/**
+ * Whether capacity is held during a backoff. A gang would otherwise have to collect it again, and
+ * its running members would wait. An independent member only waits for its turn.
+ */
+export function isWorthHolding(
+  { gang, restart, members }: JobSpec,
+  backoffMs: Millis,
+  unfinished: number,
+  staysPut = false,
+): boolean {
+  if (staysPut && backoffMs > 0 && backoffMs < defaultGracePeriodMs)
+    return restart === "member" || unfinished === members;
+  if (!gang) return false;
+  // A success lowers the gang's minimum, so a whole restart then needs a new application.
+  if (restart === "all") return unfinished === members && backoffMs < longBackoffMs;
+  return members > 1 && backoffMs < defaultGracePeriodMs;
+}
+
+/** The failure history and the backoff timers of one job. Both are persisted. */
+export class Retries {
+  private readonly failures = new Map<string, FailureHistory>();
+  private readonly backoffs = new Map<string, { dueAt: Millis; cancel: () => void }>();
+  /** By scope, the cancellation of the timer that ends the wait for other machines. */
+  private readonly avoidances = new Map<string, () => void>();
+
+  constructor(
+    private readonly spec: JobSpec,
+    private readonly context: Pick<JobContext, "outbox" | "timers" | "avoidingGangs">,
+    private readonly listener: RetryListener,
+  ) {}
+
+  /** The members in backoff. The scheduler has neither an ask nor an allocation for them. */
+  get membersInBackoff(): number {
+    return this.backoffs.has(wholeJob) ? this.spec.members : this.backoffs.size;
+  }
+
+  /** The keys that were given to `backOff` and are still waiting. */
+  get keysInBackoff(): Iterable<string> {
+    return this.backoffs.keys();
+  }
+
+  /** When the next backoff ends; Infinity if there is none. */
+  get nextDueAt(): Millis {
+    return [...this.backoffs.values()].reduce((at, { dueAt }) => Math.min(at, dueAt), Infinity);
+  }
+
+  /** Continues from the store. */
+  recover({ failures, backoffs }: StoredJob): void {
+    const now = this.context.timers.now();
+    for (const [scope, history] of failures) {
+      this.failures.set(scope, history);
+      const leftMs = (history.avoidUntil ?? now) - now;
+      if (leftMs > 0) this.avoidFor(scope, Math.min(leftMs, this.clamp(leftMs) + maxAvoidanceMs));
+    }
+    for (const [key, dueAt] of backoffs) this.backOff(key, this.clamp(dueAt - now));
+  }
+
+  /**
+   * Records a failed attempt, and returns the backoff before the next one.
+   *
+   * @param staysPut  it does not wait for other machines, and its backoff does not outgrow a hold
+   */
+  recordFailure(key: string, machine: string, staysPut: boolean): Millis {
+    const scope = this.scopeOf(key);
+    const count = (this.failures.get(scope)?.count ?? 0) + 1;
+    const earlier = this.failedMachines(key).filter((name) => name !== machine);
+    const machines = [...earlier, machine].slice(-maxRememberedMachines);
+    const { retryDelayMs = defaultDelayMs } = this.spec;
+    const doubledMs = count === 1 ? 0 : retryDelayMs * 2 ** Math.min(count - 2, 32);
+    const backoffMs = this.clamp(doubledMs, staysPut ? maxAvoidanceMs : maxDelayMs);
+    const mayBeHeld = this.spec.gang && backoffMs < defaultGracePeriodMs;
+    const maxMs = mayBeHeld ? maxHeldWaitMs : Infinity;
+    const avoidMs = staysPut ? 0 : Math.min(backoffMs + maxAvoidanceMs, maxMs);
+    const history = { count, machines, avoidUntil: this.context.timers.now() + avoidMs };
+    this.failures.set(scope, history);
+    this.context.outbox.persist(jobValue("failures", this.pathOf(scope), history));
+    this.avoidFor(scope, avoidMs, scope === wholeJob ? undefined : nextKey(key));
+    return backoffMs;
+  }
+
+  /** Makes the next failure count as the first. The machines are still avoided. */
+  resetBackoff(key: string): void {
+    const scope = this.scopeOf(key);
+    const before = this.failures.get(scope);
+    if (before === undefined) return;
+    const history = { ...before, count: 0 };
+    this.failures.set(scope, history);
+    this.context.outbox.persist(jobValue("failures", this.pathOf(scope), history));
+  }
+
+  /** Takes back failures of a gang, so that they cause no later backoff or wait for other machines. */
+  revoke(failures: number): void {
+    const before = this.failures.get(wholeJob);
+    if (before === undefined) return;
+    const history = { count: Math.max(0, before.count - failures), machines: before.machines };
+    this.failures.set(wholeJob, history);
+    this.context.outbox.persist(jobValue("failures", this.pathOf(wholeJob), history));
+    this.avoidFor(wholeJob, 0);
+  }
+
+  /** Cancels the timer of an independent member that has succeeded. */
+  recordSuccess(key: string): void {
+    const scope = this.scopeOf(key);
+    if (scope !== wholeJob) this.avoidances.get(scope)?.();
+  }
+
+  /** Whether the attempt with this key may still wait for machines that it has not failed on. */
+  mayWait(key: string): boolean {
+    const scope = this.scopeOf(key);
+    const { avoidUntil = Infinity } = this.failures.get(scope) ?? {};
+    return this.avoidances.has(scope) && this.context.timers.now() < avoidUntil;
+  }
+
+  /** The machines that the attempt with this key should avoid. */
+  failedMachines(key: string): readonly string[] {
+    return this.failures.get(this.scopeOf(key))?.machines ?? [];
+  }
+
+  /** Schedules the attempt with this key, or the restart of the `wholeJob`. */
+  backOff(key: string, delayMs: Millis): void {
+    const { outbox, timers } = this.context;
+    const dueAt = timers.now() + delayMs;
+    this.backoffs.get(key)?.cancel();
+    const cancel = timers.after(delayMs, () => {
+      this.endBackoff(key);
+      this.listener.onBackoffEnded(key);
+    });
+    this.backoffs.set(key, { dueAt, cancel });
+    outbox.persist(jobValue("backoff", this.pathOf(key), dueAt));
+  }
+
+  /** Cancels the pending retries. */
+  endBackoffs(): void {
+    for (const key of this.backoffs.keys()) this.endBackoff(key);
+  }
+
+  /** Cancels the pending retries and deletes what was stored. */
+  clear(): void {
+    this.endBackoffs();
+    for (const scope of this.failures.keys()) {
+      this.context.outbox.persist(jobValue("failures", this.pathOf(scope), null));
+    }
+    this.failures.clear();
+    for (const cancel of this.avoidances.values()) cancel();
+    this.avoidances.clear();
+    this.context.avoidingGangs.delete(this.spec.id);
+  }
+
+  private avoidFor(scope: string, ms: Millis, key?: string): void {
+    const { outbox, timers, avoidingGangs } = this.context;
+    const { id, gang } = this.spec;
+    this.avoidances.get(scope)?.();
+    if (gang && ms > 0) avoidingGangs.add(id, () => this.avoidFor(scope, 0));
+    const cancel = timers.after(ms, () => {
+      this.avoidances.delete(scope);
+      avoidingGangs.delete(id);
+      // The listener reads pending asks, which must not be placed between that and its requests.
+      outbox.whenFlushed(() => outbox.batch(() => this.listener.onAvoidanceEnded(key)));
+    });
+    this.avoidances.set(scope, cancel);
+  }
+
+  private endBackoff(key: string): void {
+    this.backoffs.get(key)?.cancel();
+    this.backoffs.delete(key);
+    this.context.outbox.persist(jobValue("backoff", this.pathOf(key), null));
+  }
+
+  private clamp(delayMs: Millis, maxMs = maxDelayMs): Millis {
+    return Math.min(Math.max(0, delayMs), Math.max(maxMs, this.spec.retryDelayMs ?? 0));
+  }
+
+  private scopeOf(key: string): string {
+    return this.spec.gang || this.spec.restart === "all" ? wholeJob : String(indexOf(key));
+  }
+
+  private pathOf(scope: string): string {
+    return `${this.spec.id}/${scope}`;
+  }
+}

@@ -1,0 +1,32 @@
+import type { JobChange } from "./job-handle.js";
+
+/** A status change, linked to the next one. `next` resolves to null when the pool is closed. */
+export interface StatusLink {
+  readonly change: JobChange;
+  readonly next: Promise<StatusLink | null>;
+}
+
+/** The status changes of a job as a linked list, which each reader follows at its own pace. */
+export class StatusStream {
+  latest: StatusLink;
+  private resolveNext: (next: StatusLink | null) => void = () => undefined;
+
+  constructor(first: JobChange) {
+    this.latest = this.link(first);
+  }
+
+  /** Appends a change; null ends the stream. */
+  push(change: JobChange | null): void {
+    const { resolveNext } = this;
+    const next = change && this.link(change);
+    this.latest = next ?? this.latest;
+    resolveNext(next);
+  }
+
+  private link(change: JobChange): StatusLink {
+    const next = new Promise<StatusLink | null>((resolve) => {
+      this.resolveNext = resolve;
+    });
+    return { change, next };
+  }
+}

@@ -1,0 +1,28 @@
+import type { Millis } from "../../core/base/time.js";
+
+/** How long after an agent's last heartbeat each step follows. */
+export interface LeaseTimes {
+  /** Its members are aborted. */
+  readonly abortMs: Millis;
+  /** Their processes are killed. */
+  readonly killMs: Millis;
+  /** The scheduler removes the machine. */
+  readonly timeoutMs: Millis;
+}
+
+/** An outage of five minutes, and the time to connect again. */
+const defaultAbortMs = 330_000;
+/** The time for killed processes to end, before their members start elsewhere. */
+const marginMs = 30_000;
+
+/**
+ * Divides a given heartbeat timeout. Without one, each step takes only the time that it needs.
+ *
+ * @param stopMs  the time that an aborted member needs to stop
+ */
+export function leaseTimesOf(timeoutMs: Millis | undefined, stopMs: Millis = 30_000): LeaseTimes {
+  if (timeoutMs !== undefined)
+    return { abortMs: timeoutMs / 2, killMs: timeoutMs * 0.75, timeoutMs };
+  const killMs = defaultAbortMs + stopMs;
+  return { abortMs: defaultAbortMs, killMs, timeoutMs: killMs + marginMs };
+}

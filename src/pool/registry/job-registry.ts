@@ -1,0 +1,179 @@
+import type { Millis } from "../../core/base/time.js";
+import type { Effect, Release } from "../../core/contract/response.js";
+import { checkOption } from "../../host/option-checks.js";
+import { renderDuration } from "../../query/render-amount.js";
+import type { JobContext } from "../job/job-context.js";
+import { JobController } from "../job/job-controller.js";
+import { release } from "../job/job-requests.js";
+import type { JobSpec } from "../job/job-spec.js";
+import { jobValue, type StoredJob, specValue } from "../store/stored-values.js";
+import { Dependencies } from "./dependencies.js";
+import { Retention } from "./retention.js";
+
+/** The jobs of a pool. Routes the scheduler's effects to their controllers. */
+export class JobRegistry {
+  /** Active and retained jobs, in submission order. */
+  readonly controllers = new Map<string, JobController>();
+  /** The controllers of the jobs that are waiting or running. */
+  readonly active = new Map<string, JobController>();
+  /** The job that was submitted last. */
+  latest: JobSpec | undefined;
+  private readonly retention: Retention;
+  private readonly context: JobContext;
+
+  /** @param keepEnded  how many ended jobs are retained */
+  constructor(
+    context: Omit<JobContext, "onEnded" | "onRejected" | "dependencies">,
+    keepEnded: number,
+    private readonly maxRunTimeMs?: Millis,
+  ) {
+    this.retention = new Retention(keepEnded, (id) => this.forget(id));
+    this.context = {
+      ...context,
+      dependencies: new Dependencies(),
+      onEnded: (job) => {
+        this.context.dependencies.onEnded(job);
+        this.retire(job);
+        this.reportOutcome(job);
+      },
+      onRejected: (job) => {
+        this.context.dependencies.onEnded(job);
+        this.retention.expire(job);
+      },
+    };
+  }
+
+  /** Submits a new job. Throws if it exceeds the maximum, or names an unknown job in `after`. */
+  submit(given: JobSpec): JobController {
+    const spec = {
+      ...given,
+      maxRunTimeMs: this.maxRunTimeMs,
+      group: this.retention.findGroup(given),
+    };
+    const { runTimeLimitMs = 0, maxRunTimeMs = Infinity } = spec;
+    // A rerun keeps its limit, which may have been extended.
+    if (runTimeLimitMs > maxRunTimeMs && spec.copyOf === undefined)
+      throw new RangeError(
+        `the time limit exceeds this pool's maximum of ${renderDuration(maxRunTimeMs)}`,
+      );
+    if (spec.service && runTimeLimitMs === 0 && maxRunTimeMs < Infinity)
+      throw new RangeError(
+        `this pool ends every job after ${renderDuration(maxRunTimeMs)}, so a service must state a time limit`,
+      );
+    const awaited = spec.after?.map((id) => {
+      const known = this.controllers.get(id);
+      checkOption(known !== undefined, "each id in after", "that of an earlier job", id);
+      return known;
+    });
+    const controller = this.add(new JobController(spec, this.context));
+    this.context.outbox.whenIdle(() => controller.submit(awaited));
+    return controller;
+  }
+
+  /** Continues with the jobs of a store. `now` is the scheduler's time. */
+  recover(stored: readonly StoredJob[], now: Millis): void {
+    const groups = new Map<number | undefined, number | undefined>();
+    for (const { spec: read, progress } of stored) {
+      // Stores of 0.13.0 and earlier have no groups.
+      const group =
+        read.group ?? this.retention.findGroup({ ...read, group: groups.get(read.copyOf) });
+      const spec = group === read.group ? read : { ...read, group };
+      if (spec !== read) this.context.outbox.persist(specValue(spec));
+      groups.set(spec.number, group);
+      this.add(new JobController(spec, this.context, progress));
+    }
+    const ended = [...this.active.values()].filter(({ progress }) => progress.endedAt !== null);
+    ended.sort(({ progress: a }, { progress: b }) => Number(a.endedAt) - Number(b.endedAt));
+    for (const job of ended) this.retire(job);
+    const cause = this.context.crashGuard.recover(
+      stored.flatMap(({ spec, crashes }) => (crashes ? [[spec.id, crashes] as const] : [])),
+    );
+    for (const job of this.active.values()) {
+      if (!job.progress.isBlocked) continue;
+      // A job that is no longer active has succeeded, or this one would have failed with it.
+      const awaited = job.spec.after?.flatMap((id) => this.active.get(id) ?? []) ?? [];
+      const earlier = awaited.filter(({ spec }) => spec.number < job.spec.number);
+      this.context.dependencies.add(job, earlier);
+    }
+    for (const job of stored) this.active.get(job.spec.id)?.recover(job, now);
+    if (cause === undefined) return;
+    const why = "the host crashed repeatedly, each time shortly after this job was started";
+    this.active.get(cause)?.stop({ state: "failed", why });
+    this.context.warn(`job "${cause}" is not started again: ${why}`);
+  }
+
+  /**
+   * Handles one effect of the scheduler.
+   *
+   * @param isRedelivery  it predates the restart. `recover` has read the members from the state,
+   * and may have replaced them already
+   */
+  handle(effect: Effect, isRedelivery: boolean): void {
+    switch (effect.kind) {
+      case "newAllocation": {
+        const { applicationID, allocationKey, nodeID, placeholder } = effect;
+        const controller = placeholder ? undefined : this.active.get(applicationID);
+        if (isRedelivery) return controller?.onAllocatedBeforeCrash(allocationKey);
+        return controller?.onAllocated(allocationKey, nodeID);
+      }
+      case "releasedAllocations":
+        for (const released of effect.releases) this.handleRelease(released, isRedelivery);
+        return;
+      case "rejectedApplication":
+      case "rejectedAllocation":
+        return this.active.get(effect.applicationID)?.onRejected(effect, isRedelivery);
+    }
+  }
+
+  /** Call in the batch that removes the machine. Returns how many members ran on it. */
+  onMachineRemoved(name: string, isPlanned: boolean): number {
+    let lost = 0;
+    for (const job of this.active.values()) lost += job.onMachineRemoved(name, isPlanned);
+    return lost;
+  }
+
+  /** Ends the status streams, including those of jobs whose end could not be persisted. */
+  close(): void {
+    for (const controller of this.controllers.values()) controller.close();
+  }
+
+  private handleRelease(released: Release, isRedelivery: boolean): void {
+    const { applicationID: id, allocationKey: key, terminationType: type } = released;
+    const controller = isRedelivery ? undefined : this.active.get(id);
+    const isFinal = type === "STOPPED_BY_RM" || type === "UNKNOWN_TERMINATION_TYPE";
+    // Only a job that `migrateJobs` had to skip has placeholders.
+    const isPlaceholder = key.startsWith("p");
+    const preemptor = this.active.get(released.preemption?.ask?.applicationID ?? "");
+    if (preemptor && !preemptor.progress.hasEvicted) preemptor.update({ hasEvicted: true });
+    if (isFinal) controller?.onReleased(key);
+    else if (isPlaceholder) this.context.outbox.send([release({ id }, key, type)]);
+    else controller?.onPreempted(key);
+  }
+
+  private add(controller: JobController): JobController {
+    this.latest = controller.spec;
+    this.controllers.set(controller.spec.id, controller);
+    this.active.set(controller.spec.id, controller);
+    this.retention.add(controller);
+    return controller;
+  }
+
+  private reportOutcome({ outcome, progress, spec }: JobController): void {
+    if (outcome === "cancelled") return;
+    for (const listener of this.context.outcomeListeners)
+      listener(progress.queue ?? spec.queue, outcome === "failed" ? "failed" : "completed");
+  }
+
+  private retire(job: JobController): void {
+    this.context.crashGuard.clear(job.spec.id);
+    this.active.delete(job.spec.id);
+    this.retention.onEnded(job);
+  }
+
+  private forget(id: string): void {
+    this.controllers.delete(id);
+    this.active.delete(id);
+    this.context.outbox.persist(jobValue("plan", id, null));
+    this.context.outbox.persist(jobValue("life", id, null));
+  }
+}

@@ -1,0 +1,116 @@
+import { checkCount } from "../../host/option-checks.js";
+import type { LogPage } from "../agent/attempt.js";
+import type { Job } from "../job/job-handle.js";
+import type { GroupedJobOptions, JobOptions } from "../job/job-spec.js";
+import { findMisfit, maxWaitingMembers, tooManyMembers } from "../machines/misfit.js";
+import type { Pool } from "../pool.js";
+import { findArrayID } from "../registry/job-sets.js";
+import { overviewOf } from "./job-overview.js";
+import type { ClientRequest, JobFilter } from "./messages.js";
+import { dispatch, type Handlers, type Replies } from "./messages.js";
+
+/** Answers a request of `connectPool`. A job in the reply becomes its `toJSON`. */
+export async function answerClient<Data>(
+  pool: Pool<Data>,
+  request: ClientRequest,
+  readLog: (key: string, offset: number) => Promise<LogPage>,
+): Promise<unknown> {
+  const handlers: Handlers<ClientRequest, Replies<Job<Data>>> = {
+    submit: ({ job }) => submit(pool, job as JobOptions<Data>),
+    job: ({ id }) => pool.job(id),
+    jobs: () => pool.jobs,
+    capacity: () => pool.capacity(),
+    list: ({ filter }) => withForecast(pool, listJobs(pool, filter)),
+    overview: async ({ filter, limit }) =>
+      overviewOf(await withForecast(pool, listJobs(pool, filter)), limit),
+    awaited: ({ name, user }) => pool.awaited(name, user),
+    reported: ({ ids, user }) => pool.noteReported(ids, user),
+    doubts: ({ targets }) => listDoubts(pool, new Set(targets)),
+    rerun: ({ id, as }) => pool.rerun(getJob(pool, id).id, as),
+    explain: async ({ id }) => {
+      const job = getJob(pool, id);
+      await withForecast(pool, [job]);
+      return job.explain();
+    },
+    log: ({ key, offset }) => readLog(key, offset),
+    machines: () => pool.machines.statuses,
+    drain: ({ machine }) => pool.drainMachine(machine),
+    reopen: ({ machine }) => pool.reopenMachine(machine),
+    remove: ({ machine }) => pool.removeMachine(machine),
+    cancel: ({ id }) => getJob(pool, id).cancel(),
+    priority: ({ id, priority }) => getJob(pool, id).setPriority(priority),
+    time: ({ id, limitMs }) => getJob(pool, id).setRunTimeLimit(limitMs),
+    ended: async ({ id }) => {
+      const job = getJob(pool, id);
+      await job.ended;
+      return job;
+    },
+    change: async ({ id, known: { state, at } }) => {
+      const job = getJob(pool, id);
+      for await (const change of job) if (change.state !== state || change.at !== at) break;
+      return job;
+    },
+  };
+  return dispatch(handlers, request, () => {
+    throw new Error("the scheduler runs an older version of ganger, which lacks this request");
+  });
+}
+
+/** Refuses a huge gang that does not fit. Independent members need not fit at once. */
+function submit<Data>(pool: Pool<Data>, job: JobOptions<Data>): Promise<Job<Data>> {
+  const { taskGroups } = job as Partial<GroupedJobOptions<Data>>;
+  const groups: Pick<JobOptions<Data>, "members" | "each">[] = Array.isArray(taskGroups)
+    ? taskGroups
+    : [job];
+  for (const group of groups) {
+    const isHuge = job.gang !== false && (group?.members ?? 1) > maxWaitingMembers;
+    const misfit = isHuge && findMisfit({ ...job, ...group }, pool.machines.statuses);
+    if (misfit) throw tooManyMembers(misfit);
+  }
+  return pool.submit(job);
+}
+
+/** Waits briefly for a new forecast, so that a single command shows the starts of these jobs. */
+async function withForecast<Data>(pool: Pool<Data>, jobs: Job<Data>[]): Promise<Job<Data>[]> {
+  if (jobs.some(({ state }) => state === "waiting")) await pool.forecaster.prepare();
+  return jobs;
+}
+
+function listDoubts<Data>(pool: Pool<Data>, targets: Set<string>): Replies["doubts"] {
+  const doubts = new Map<string, Replies["doubts"][number]>();
+  for (const job of pool.jobs.filter(({ isOver }) => !isOver)) {
+    const id = findArrayID(job.id) ?? job.id;
+    const doubt = targets.has(id) && job.doubt;
+    if (!doubt) continue;
+    targets.delete(id);
+    // The advice to cancel them must not mix the jobs of several users.
+    const key = `${job.identity.user} ${doubt.why}`;
+    doubts.set(key, { ...doubt, ids: [...(doubts.get(key)?.ids ?? []), id] });
+  }
+  return [...doubts.values()];
+}
+
+function getJob<Data>(pool: Pool<Data>, id: string): Job<Data> {
+  const job = pool.job(id);
+  if (job === undefined) throw new Error(`there is no job ${JSON.stringify(id)}`);
+  return job;
+}
+
+function listJobs<Data>(pool: Pool<Data>, filter: JobFilter): Job<Data>[] {
+  const { states, user, name, idPrefix = "", offset = 0, limit } = filter;
+  checkCount("offset", offset, 0);
+  if (limit !== undefined) checkCount("limit", limit, 0);
+  const queue = filter.queue === undefined ? "" : `${filter.queue.toLowerCase()}.`;
+  const matches = pool.jobs.filter(
+    ({ id, state, identity }) =>
+      id.startsWith(idPrefix) &&
+      (states?.includes(state) ?? true) &&
+      (user === undefined || identity.user === user) &&
+      (name === undefined || identity.name === name) &&
+      `${identity.queue.toLowerCase()}.`.startsWith(queue),
+  );
+  return matches
+    .reverse()
+    .slice(offset, offset + (limit ?? Infinity))
+    .reverse();
+}
