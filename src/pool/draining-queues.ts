@@ -21,10 +21,13 @@ interface Move {
  * Moves the jobs that wait in a removed queue to one that takes them, because they would start
  * outside the limits of the new tree. They keep their order. Other jobs stay, and finish there.
  *
+ * @param jobs  keeps only those that may wait in a removed queue later, so each searches once
  * @param state  must include everything that the jobs have sent
  */
-export function leaveDrainingQueues(jobs: Iterable<JobController>, state: SchedulerState): void {
-  const moves = [...jobs].flatMap((job) => planMove(job) ?? []);
+export function leaveDrainingQueues(jobs: Set<JobController>, state: SchedulerState): void {
+  const due = [...jobs].filter((job) => !isInRemovedQueue(job) || onlyWaits(job));
+  for (const job of due) jobs.delete(job);
+  const moves = due.flatMap((job) => planMove(job) ?? []);
   if (moves.length === 0) return;
   // A rejection, as of a gang above the new maximum, would fail the job. So this is a dry run.
   const requests = moves.flatMap(({ job, keys, requests }) => [
@@ -47,20 +50,27 @@ export function leaveDrainingQueues(jobs: Iterable<JobController>, state: Schedu
 
 /** The leaf for a job in a removed queue. Undefined if it stays, as while capacity is held for it. */
 export function findNewQueue(job: JobController): ReturnType<JobController["findQueue"]> {
-  const { application: app, context } = job;
-  // A dynamic leaf stays active below a draining parent.
-  const isDraining = (path: string): boolean =>
-    context.partition()?.queues.get(path)?.state === "Draining";
-  if (!app || app.held || !pathToRoot(app.submission.queue).some(isDraining)) return undefined;
+  const { application: app } = job;
+  if (!app || app.held || !isInRemovedQueue(job)) return undefined;
   const found = job.findQueue();
   return found?.leaf === app.submission.queue ? undefined : found;
 }
 
+function isInRemovedQueue({ application: app, context }: JobController): boolean {
+  // A dynamic leaf stays active below a draining parent.
+  const isDraining = (path: string): boolean =>
+    context.partition()?.queues.get(path)?.state === "Draining";
+  return app !== undefined && pathToRoot(app.submission.queue).some(isDraining);
+}
+
+function onlyWaits({ application: app, progress }: JobController): boolean {
+  return !!app?.asks.size && app.allocations.size === 0 && !app.held && progress.ending === null;
+}
+
 function planMove(job: JobController): Move | undefined {
-  const { application: app, spec, progress, retries } = job;
-  if (!app?.asks.size || app.allocations.size > 0 || progress.ending !== null) return undefined;
+  const { application: app, spec, retries } = job;
   const found = findNewQueue(job);
-  if (found === undefined) return undefined;
+  if (app === undefined || found === undefined) return undefined;
   const keys = [...app.asks.rows()].sort(inArrivalOrder).map(({ key }) => key);
   const request = addApplication(spec, [...keys, ...(retries?.keysInBackoff ?? [])]);
   const { leaf, queueName } = found;

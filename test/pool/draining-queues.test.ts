@@ -1,5 +1,6 @@
 // The jobs that wait in a removed queue follow the new tree.
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
+import { JobController } from "../../src/pool/job/job-controller.js";
 import { MemoryStore } from "../../src/testing/index.js";
 import { each, machinesOf, open, queuesOf, quiet } from "./machines.js";
 
@@ -69,6 +70,43 @@ test("a job that loses its machine later restarts in the new queue", async () =>
   await pool.removeMachine(pool.job("a").toJSON().members[0].machine);
   await machines.end("b");
   expect(pool.job("a").toJSON()).toMatchObject({ state: "running", queue: "root.rest.vision" });
+});
+
+test("so does a job whose other member was waiting", async () => {
+  const { pool } = await open({ machines: machinesOf(1), queues: before });
+  const job = await pool.submit({ queue: "root.vision", members: 2, gang: false, each });
+  await pool.setQueues(below(1));
+  expect(job.toJSON().queue).toBe("root.vision");
+  await pool.removeMachine("m1");
+  await quiet();
+  expect(job.toJSON().queue).toBe("root.rest.vision");
+});
+
+test("a job that ran during the reload, and now waits, moves with the next change", async () => {
+  const { pool, machines } = await open({ machines: machinesOf(1), queues: before });
+  const job = await pool.submit({
+    id: "array",
+    queue: "root.vision",
+    members: 2,
+    gang: false,
+    each,
+  });
+  await pool.setQueues(queuesOf({ name: "prod" }, { name: "vision", ...max(0) }));
+  await pool.setQueues(below(1));
+  await machines.end("array");
+  await pool.setMachine({ name: "m2", capacity: each });
+  await machines.end("array");
+  expect(job.toJSON()).toMatchObject({ state: "succeeded", queue: "root.rest.vision" });
+});
+
+test("a change of machines does not search again for jobs that no queue takes", async () => {
+  const { pool } = await sweep(before);
+  const search = vi.spyOn(JobController.prototype, "findQueue");
+  await pool.setQueues(queuesOf({ name: "prod" }, { name: "speech" }));
+  await pool.setMachine({ name: "small", capacity: { vcore: 1 } });
+  await pool.removeMachine("small");
+  expect(search).toHaveBeenCalledTimes(3);
+  search.mockRestore();
 });
 
 test.each([

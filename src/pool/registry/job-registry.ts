@@ -18,6 +18,8 @@ export class JobRegistry {
   readonly active = new Map<string, JobController>();
   /** The job that was submitted last. */
   latest: JobSpec | undefined;
+  /** The jobs that may be in a removed queue, and have not yet searched for another. */
+  readonly displaced = new Set<JobController>();
   private readonly retention: Retention;
   private readonly context: JobContext;
 
@@ -132,6 +134,11 @@ export class JobRegistry {
     return lost;
   }
 
+  /** Call in a batch that may remove queues. */
+  onQueuesChanged(): void {
+    for (const job of this.active.values()) this.displaced.add(job);
+  }
+
   /** Ends the status streams, including those of jobs whose end could not be persisted. */
   close(): void {
     for (const controller of this.controllers.values()) controller.close();
@@ -167,6 +174,7 @@ export class JobRegistry {
   private retire(job: JobController): void {
     this.context.crashGuard.clear(job.spec.id);
     this.active.delete(job.spec.id);
+    this.displaced.delete(job);
     this.retention.onEnded(job);
   }
 
