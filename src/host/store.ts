@@ -46,7 +46,7 @@ export interface Store {
   readonly load: () => Kept;
   /** Persists a call with its notes. All earlier calls have been delivered. */
   readonly append: (call: Call, notes: Notes) => void;
-  /** Marks the last call as delivered. */
+  /** Marks the last call as delivered. It need not wait for the disk. */
   readonly markTold: () => void;
   /** Persists a whole state, after which `load` needs no earlier call or snapshot. */
   readonly saveSnapshot: (pieces: Iterable<string>) => void;

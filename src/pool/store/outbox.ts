@@ -9,6 +9,7 @@ import type { StoredValue } from "./stored-values.js";
  * A synchronous store blocks the process while it writes, so the scheduler's state is never behind
  * what the pool has sent. To keep that with an asynchronous store, every event (an exit, a timer, a
  * submission) passes through `whenIdle`. Those that arrive during a write share the next one.
+ * With a synchronous store, exits share a write through `collect`.
  */
 export class Outbox {
   private requests: Request[] = [];
@@ -22,6 +23,9 @@ export class Outbox {
   /** Resolves when the scheduler has finished writing, even if that failed. */
   private writing: Promise<void> | undefined;
   private readonly deferred: (() => void)[] = [];
+  /** Whether the last call was persisted synchronously. */
+  private hasBlocked = false;
+  private readonly collected: (() => void)[] = [];
 
   /** @param fail  receives the error of a failed call; no call succeeds after that */
   constructor(
@@ -52,8 +56,18 @@ export class Outbox {
   /** Runs `event` now or, during a write, after it. The order of events is kept. */
   whenIdle(event: () => void): void {
     if (this.writing !== undefined) return void this.deferred.push(event);
+    this.runCollected();
     event();
     this.watchWrites();
+  }
+
+  /**
+   * `whenIdle` for an event that may wait until `end`, to share a blocking write with others. Any
+   * other event or call runs it first, so the order of events is kept.
+   */
+  collect(event: () => void, end: Promise<void>): void {
+    if (!this.hasBlocked || this.writing !== undefined) return this.whenIdle(event);
+    if (this.collected.push(event) === 1) void end.then(() => this.runCollected());
   }
 
   /**
@@ -105,6 +119,7 @@ export class Outbox {
 
   /** Submits the contents now. */
   flush(): void {
+    this.runCollected();
     const { requests, values, callbacks } = this;
     this.scheduledFlush = undefined;
     this.clear();
@@ -120,12 +135,21 @@ export class Outbox {
       throw error;
     }
     this.watchWrites();
+    this.hasBlocked = this.hasStore && this.writing === undefined;
   }
 
   /** Fails this and all later calls. */
   abort(error: unknown): void {
     this.error ??= error;
     this.fail(error);
+  }
+
+  private runCollected(): void {
+    try {
+      for (const event of this.collected.splice(0)) event();
+    } catch (error) {
+      this.abort(error);
+    }
   }
 
   private watchWrites(): void {
