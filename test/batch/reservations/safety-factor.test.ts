@@ -218,6 +218,33 @@ test("B-31 a holder that loses a node waits for the earlier work again", () => {
   expect(cluster.reservationOf("wide").nodes.toSorted()).toEqual(["n1", "n2"]);
 });
 
+test("B-31 work that started between two reservations raises no safety factor", () => {
+  const cluster = behindLongJob(hour);
+  // On one node the gang can never fit, so its reservation ends.
+  cluster.loseNode(2);
+  cluster.wait(40 * minute);
+  expect(cluster.reservationOf("wide")).toBeUndefined();
+  cluster.tasks("unhindered", "a", 1, 8, { runs: 5 * hour });
+  cluster.wait(minute);
+  cluster.addNodes(nodesOf(1, 8));
+  cluster.wait(patience);
+  expect(countHeldBack(cluster, 4 * hour)).toBe(0);
+  expect(factorOf(cluster, "wide")).toBe(1);
+  cluster.wait(hour);
+  expect(cluster.waitOf("wide")).toBe(6 * hour + 10 * minute);
+});
+
+test("B-31 a holder that a higher priority displaces for a while continues its step", () => {
+  const cluster = behindLongJob(hour);
+  cluster.tasks("outlasts", "a", 1, 8, { runs: 4 * hour });
+  cluster.wait(10 * minute);
+  cluster.tasks("urgent", "a", 1, 8, { runs: 2 * minute, user: "uma", ...first });
+  cluster.wait(15 * minute);
+  expect(cluster.reservationOf("wide")).toBeUndefined();
+  cluster.wait(15 * minute);
+  expect(factorOf(cluster, "wide")).toBeGreaterThan(1);
+});
+
 test("B-31 a holder that waits for the end of a window keeps trusting predictions", () => {
   const cluster = new Cluster(nodesOf(2, 8));
   for (const id of ["first", "second"]) cluster.tasks(id, "a", 1, 4, { runs: 5 * minute });

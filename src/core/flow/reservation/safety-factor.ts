@@ -30,11 +30,15 @@ export function safetyFactorOf({ now, profile }: View, demand: Demand): number {
 export function reviewSafetyFactor(view: View, entry: ReservationEntry): void {
   const { demand, row, app } = entry;
   const record = findPostponement(demand);
-  const since = record?.guessingSince ?? (row.isFirm ? undefined : row.madeAt);
-  if (since === undefined) return;
+  const guessingSince = record?.guessingSince ?? (row.isFirm ? undefined : row.madeAt);
+  if (guessingSince === undefined) return;
   const [factor, ignoresUntil] = [safetyFactorOf(view, demand), row.ignoresUntil ?? null];
   if (record?.safetyFactor !== factor || record.ignoresUntil !== ignoresUntil)
-    notePostponement(demand, { guessingSince: since, safetyFactor: factor, ignoresUntil });
+    notePostponement(demand, { guessingSince, safetyFactor: factor, ignoresUntil });
+  // Work that started while the job was not the holder was not let in by its guesses. One that was
+  // overtaken continues its step, or frequent urgent jobs would keep it from ever completing one.
+  const heldSince = isOvertaken(demand) ? guessingSince : (record?.heldSince ?? row.madeAt);
+  const since = Math.max(guessingSince, heldSince);
   // A new reservation takes the last step again, because it waits for all work at first.
   const next = safetyFactors.find((each) => each > factor);
   if (since === view.now || (next === undefined && ignoresUntil !== null)) return;
@@ -42,6 +46,10 @@ export function reviewSafetyFactor(view: View, entry: ReservationEntry): void {
   const safetyFactor = next ?? factor;
   notePostponement(demand, { guessingSince: view.now, safetyFactor, ignoresUntil: since });
   app.partition.reservations.invalidate(entry);
+}
+
+function isOvertaken(demand: Demand): boolean {
+  return typeof findPostponement(demand)?.passedAt === "number";
 }
 
 /**
@@ -54,8 +62,7 @@ function isDelayedByGuesses(view: View, entry: ReservationEntry, since: Millis):
   if (row.startAt === null || findOpening(view, demand, view.now) === startAt) return false;
   if (!mayWaitForBackfill(entry, since)) return false;
   // Work that has overtaken the holder was not let in by a guess.
-  const isOvertaken = typeof findPostponement(demand)?.passedAt === "number";
-  if (isOvertaken && !ends.isTimeout(row, startAt)) return false;
+  if (isOvertaken(demand) && !ends.isTimeout(row, startAt)) return false;
   // Seen from the beginning of the step, no prediction of that work has failed yet.
   const { stretchedAt: _, safetyFactor: __, ...assumed } = row;
   const horizon = {
