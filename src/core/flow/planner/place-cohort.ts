@@ -1,3 +1,4 @@
+import { must } from "../../base/fail.js";
 import { groupBy } from "../../base/group-by.js";
 import { ascending } from "../../base/order.js";
 import { boundsOf } from "../../index/asks/demand.js";
@@ -46,6 +47,35 @@ export function listHolding(
     (domains: Domain[], { size, count }) => nodes.filterHolding(size, count, domains),
     [...allowedDomains(partition, cohort, scope)],
   );
+}
+
+/**
+ * Those of `listHolding` in which counting also finds the required domains of all parts. Equal parts
+ * are counted together: racks with three free nodes and one hold one segment of two, but not both.
+ */
+export function listHoldingParts(
+  transaction: Transaction,
+  cohort: Cohort,
+  scope: Domain,
+): Domain[] {
+  const kinds = [...groupBy(cohort.parts, kindOfPart).values()];
+  const holdsAll = (same: readonly Cohort[], domain: Domain): boolean => {
+    const part = must(same[0], "a kind has a part");
+    const copiesIn = (inner: Domain): number =>
+      Math.min(
+        ...part.bounds.map(({ size, count }) => transaction.nodes.countSlots(size, inner) / count),
+      );
+    const inner = listHoldingParts(transaction, part, domain);
+    return inner.reduce((sum, each) => sum + Math.floor(copiesIn(each)), 0) >= same.length;
+  };
+  return listHolding(transaction, cohort, scope).filter((domain) =>
+    kinds.every((same) => holdsAll(same, domain)),
+  );
+}
+
+function kindOfPart(part: Cohort): Cohort | string {
+  if (part.anchors.length + part.parts.length > 0) return part;
+  return `${part.required} ${part.bounds.map(({ size, count }) => `${count} ${size.key}`)}`;
 }
 
 /** The required domains in tiers: those that also hold the most surplus members come first. */
