@@ -14,6 +14,8 @@ const hour = 3_600_000;
 class Shim {
   now = 0;
   placed = 0;
+  /** The application of each placed member. */
+  started = [];
 
   constructor(queues, options = { profile: "batch" }, core = ours) {
     const [partition] = configOf(...queues).partitions;
@@ -28,6 +30,7 @@ class Shim {
       const { state, response } = this.core.advance(this.state, { requests }, this.now);
       [this.state, more] = [state, response.more];
       this.placed += response.newAllocations.filter(({ placeholder }) => !placeholder).length;
+      for (const { applicationID } of response.newAllocations) this.started.push(applicationID);
       requests = response.releasedAllocations
         .filter(({ terminationType }) => terminationType !== "STOPPED_BY_RM")
         .map((release) => ({ kind: "releaseAllocation", ...release }));
@@ -213,6 +216,50 @@ function besideDegraded(core, resourceAsk, gapMs, hasSurplus) {
   });
 }
 
+/** Small jobs come and go while a gang lacks a rack, even without all surplus members of its queue. */
+function besideElastic(core) {
+  const queues = [
+    { name: "a", properties: { "preemption.withinqueue": "enabled" } },
+    { name: "b" },
+  ];
+  const racks = nodes(16, { gpu: 8, vcore: 64 }).map((node, i) => ({
+    ...node,
+    attributes: { zone: "z", block: "b", rack: `r${Math.floor(i / 4)}` },
+  }));
+  const shim = new Shim(queues, undefined, core).send(racks);
+  const elastic = (id, trainers) => {
+    const [add, ...members] = gang(id, [
+      [trainers, { gpu: 8 }],
+      [6, { gpu: 1 }],
+    ]);
+    const taskGroups = [
+      { name: "g0", minMember: trainers, topology: { required: "rack" } },
+      { name: "g1", minMember: 2 },
+    ];
+    return [{ ...add, gang: { taskGroups } }, ...members];
+  };
+  for (const i of range(4)) shim.send(elastic(`g${i}`, 3));
+  shim.send(elastic("waiting", 2), hour);
+  return shim.cost(20, () => {
+    for (const i of range(20))
+      shim.send(tasks(`j${i}`, "root.b", 1, { vcore: 1 }), 30_000).send(removal(`j${i}`), 30_000);
+  });
+}
+
+/** Each of 900 users has a queue and one job, and the oldest running job ends every ten minutes. */
+function amongUsers(core) {
+  const queues = range(900).map((i) => ({ name: `u${i}` }));
+  const users = { name: "users", properties: { "fairshare.reclaim": "enabled" }, queues };
+  const shim = new Shim([users], undefined, core).send(nodes(8, { gpu: 8 }));
+  const limit = { runTimeLimitMs: 4 * hour };
+  for (const [i, { name }] of queues.entries())
+    shim.send(tasks(name, `root.users.${name}`, 1, { gpu: [1, 1, 2, 4, 8][i % 5] }, limit));
+  shim.send([], hour);
+  const cpu = process.cpuUsage();
+  for (const _ of range(20)) shim.send(removal(shim.started.shift()), 600_000).send([], 60_000);
+  return cpuMsSince(cpu);
+}
+
 const mixed = [
   [1000, 5],
   [1000, 6],
@@ -243,6 +290,12 @@ const betweenBuilds = {
   ],
   "plain heap in MB / other build": [2, () => heapMegabytes(ours), () => heapMegabytes(other)],
   "gangs: 1,000 of 100 / other build": [1, () => manyGangs(ours), () => manyGangs(other)],
+  "elastic gangs with withinqueue / other build": [
+    3,
+    () => besideElastic(ours),
+    () => besideElastic(other),
+  ],
+  "reclaim among 900 users / other build": [3, () => amongUsers(ours), () => amongUsers(other)],
   ...Object.fromEntries(
     Object.entries(replacements).flatMap(([reason, size]) =>
       [1, 60, 300].flatMap((seconds) =>

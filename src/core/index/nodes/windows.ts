@@ -80,13 +80,18 @@ export class NodeWindows<N extends WindowedNode> {
     return this.summary.queues.some((path) => isBelow(leaf, path));
   }
 
+  /** Equal for leaves that the same windows admit. */
+  bookingsOf(leaf: string): string {
+    return this.summary.queues.filter((path) => isBelow(leaf, path)).join();
+  }
+
   /** Some nodes by the time at which they close to a leaf, the latest first. */
   listClosings(nodes: readonly N[], leaf: string, now: Millis): readonly Closing<N>[] {
     if (this.closings?.nodes !== nodes || now >= this.closings.expiresAt) {
       const [expiresAt = Number.POSITIVE_INFINITY] = this.listAfter(now, "ends");
       this.closings = { nodes, expiresAt, byBookings: new Map() };
     }
-    const key = this.summary.queues.filter((path) => isBelow(leaf, path)).join();
+    const key = this.bookingsOf(leaf);
     const future = { from: now, until: Number.POSITIVE_INFINITY };
     const closingOf = (node: N): Closing<N> => {
       let closesAt = future.until;

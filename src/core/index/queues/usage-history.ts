@@ -45,7 +45,7 @@ export class UsageHistory {
    * Records the usage from a time on.
    *
    * @param levels  that usage, by path: of the touched children, in order of name;
-   *   if `touched` is null, of all
+   *   if `touched` is null, of all that have any
    * @param maxRecords  beyond this many, the children that have been idle longest are forgotten
    * @returns the paths whose records have changed or were dropped
    */

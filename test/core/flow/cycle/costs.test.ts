@@ -59,6 +59,14 @@ describe.each(worlds)("L-03 asks that wait %s add no cost", (_, options, crowds)
   });
 });
 
+// Under `batch` each waiting job also causes some work once, so the second event of a kind counts.
+describe.each(worlds)("L-03 under batch, asks that wait %s add no cost", (_, options, crowds) => {
+  test.each(crowds)("%s", slow, (_, crowd) => {
+    const [one, other] = [100, 1000].map((count) => secondCostsBeside(crowd(count), options));
+    expect(other).toEqual(one);
+  });
+});
+
 test.each<[string, SchedulerConfig]>([
   ["a queue", oneMayRun()],
   ["a user", aConfig("root.a limit users=u apps=1", "root.b")],
@@ -154,6 +162,24 @@ function costsBeside(
   // Once, each of those who wait becomes old enough to keep a node.
   player.cost(5000, {});
   return { ...costs, record: player.cost(40_000, {}) };
+}
+
+/** The same under `batch`, for the second event of each kind. */
+function secondCostsBeside(crowd: readonly Request[], options: StartOptions) {
+  const held = anAllocation("other", "held-2", "m=10000", "n2");
+  const player = new Player({ ...options, profile: "batch" }, [...cluster, held], crowd);
+  const [, second] = ["held", "held-2"].map((key, i) => {
+    const [at, id] = [i * 40_000, `small-${i}`];
+    const start = [anApplication(id), anAsk(id, "k", "m=10000")];
+    return {
+      release: player.cost(at + 1, { requests: [aRelease("other", key)] }),
+      newNode: player.cost(at + 2, { requests: [aNode(`n${4 + i}`, "m=30000")] }),
+      start: player.cost(at + 3, { requests: start }),
+      end: player.cost(at + 4, { requests: [aRelease(id, "k")] }),
+      record: player.cost(at + 40_000, {}),
+    };
+  });
+  return second;
 }
 
 /** Plays on and says of each call what it has cost. */

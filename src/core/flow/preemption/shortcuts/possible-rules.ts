@@ -10,6 +10,7 @@ import type {
 import { slotsOn } from "../../../index/nodes/node-pool.js";
 import { usesGangPreemption } from "../../../index/preemption/preemptor-rules.js";
 import { findUp } from "../../../index/queues/find-up.js";
+import { mayContend } from "../../../ledger/entitlement/contention.js";
 import { isBelowFairShare, mayReclaimFairShare } from "../../../ledger/entitlement/fair-share.js";
 import { findGuarantor, isBelowGuarantee } from "../../../ledger/entitlement/guarantees.js";
 import { budgetRefilledAt } from "../../../ledger/entitlement/lost-work-budget.js";
@@ -21,6 +22,7 @@ import { findPreemptingDemand } from "../preempting-demand.js";
 import { fitsInSum } from "../units/consolidation.js";
 import { victimsIn } from "../units/list-victims.js";
 import { lowestPriorityOf, victimRulesFor } from "../units/victim-rules.js";
+import { leafKeyOf } from "./equal-leaves.js";
 
 /** False if `listAttempts` would be empty, which is much cheaper to see for many asks at once. */
 export function mayHaveRule(ask: MemberEntry, divisions: Divisions): boolean {
@@ -67,9 +69,20 @@ function findsNothing(view: View, demand: Demand, divisions: Divisions): boolean
   // Only a failed search arms the timer for the budget.
   if (budgetRefilledAt(queue) > view.now) return false;
   if (queue.settings.preemptsWithinQueue && mayGainInLeaf(view, demand, divisions)) return false;
-  const leaves = victimRulesFor(view, demand, undefined, divisions)?.leaves;
-  if (leaves !== undefined && leaves.size > Number(leaves.has(queue))) return false;
+  if (reachesOtherLeaf(view, demand, divisions)) return false;
   return partition.ends.releasing.size === 0 || lacksSlotsAfterReleases(view, demand);
+}
+
+/** Whether a fair share lets a demand take from another leaf. To find out reads all siblings. */
+function reachesOtherLeaf(view: View, demand: Demand, divisions: Divisions): boolean {
+  const rights = `${lowestPriorityOf(demand)} ${mayContend(demand.app)}`;
+  const key = `${leafKeyOf(demand, view.now)} ${rights} ${demand.key}`;
+  const known = view.shortcuts.sharedSearches ? divisions.reachesOtherLeaf.get(key) : undefined;
+  if (known !== undefined) return known;
+  const leaves = victimRulesFor(view, demand, undefined, divisions)?.leaves;
+  const answer = leaves !== undefined && leaves.size > Number(leaves.has(demand.app.queue));
+  divisions.reachesOtherLeaf.set(key, answer);
+  return answer;
 }
 
 /** False if `preemption.withinqueue` gives a demand neither a victim nor a guarantee. */
