@@ -17,9 +17,10 @@ export const timeUnits: ReadonlyMap<string, Millis> = new Map([
   ["d", 86_400_000],
 ]);
 
+/** A number with an exponent has no grouping. */
 const notations = {
-  ".": /^[+-]?(?:\d*|[1-9]\d{0,2}(?:[, '’]\d{3})+)(?:\.\d+)?(?<=\d)(?:e[+-]?\d{1,3})?$/i,
-  ",": /^[+-]?(?:\d*|[1-9]\d{0,2}(?:[. '’]\d{3})+)(?:,\d+)?(?<=\d)(?:e[+-]?\d{1,3})?$/i,
+  ".": /^[+-]?(?:\d*|[1-9]\d{0,2}(?:[, '’]\d{3})+(?!.*e))(?:\.\d+)?(?<=\d)(?:e[+-]?\d{1,3})?$/i,
+  ",": /^[+-]?(?:\d*|[1-9]\d{0,2}(?:[. '’]\d{3})+(?!.*e))(?:,\d+)?(?<=\d)(?:e[+-]?\d{1,3})?$/i,
 } as const;
 
 /** The decimal mark that a number proves: 1,5 and 1.234,5 do, 1,234 does not. */

@@ -20,10 +20,16 @@ describe("sacct", () => {
     ["AllocTRES|ReqTRES", "|cpu=1,mem=1.50G", { vcore: 1000, memory: 1.5 * gib }],
     ["NCPUS|NNodes|ReqMem|ReqGRES", "4|2|1Gn|gpu:v100:2", { vcore: 4000, memory: 2 * gib, gpu: 4 }],
     ["NCPUS|NNodes|ReqMem|AllocGRES", "4|2|0?|gpu:2", { vcore: 4000, gpu: 2 }],
+    ["AllocCPUS|NNodes|ReqMem", "8E+00|1e0|1.024E+03", { vcore: 8000, memory: gib }],
+    ["AllocCPUS|ReqMem", "８|1 024", { vcore: 8000, memory: gib }],
     ["NCPUS|ReqMem", "65|1024", { vcore: 65_000, memory: gib }],
     ["AllocTRES", "cpu=100,gres/gpu=5,node=3", { vcore: 100_000, gpu: 5 }],
   ])("%s of %s", (header, row, size) => {
     expect(readLog(sacct(header, row)).jobs.map(jobSize)).toEqual([size]);
+  });
+
+  test.each(["1.024", "1,024"])("a count of %s is ambiguous", (count) => {
+    expect(() => readLog(sacct("AllocCPUS", count))).toThrow(/unambiguous number.*write 1024/);
   });
 
   test("a job is spread over smaller nodes, and absent resources are named", () => {

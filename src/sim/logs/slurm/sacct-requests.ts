@@ -1,4 +1,4 @@
-import { cellError, textIn } from "../cells.js";
+import { type Cells, cellError, textIn, valueIn } from "../cells.js";
 import { type Column, findColumn } from "../columns.js";
 import type { Row } from "../csv.js";
 import { once } from "../job-log.js";
@@ -18,7 +18,10 @@ export class SacctRequests {
   private readonly sources = new Map<string, readonly Column[]>();
   private readonly lists = new Map<string, ReadonlyMap<string, number> | undefined>();
 
-  constructor(header: Row) {
+  constructor(
+    header: Row,
+    private readonly cells: Cells,
+  ) {
     for (const [field, names] of Object.entries({ ...resourceColumns, nodes: nodeColumns })) {
       const columns = names.flatMap((name) => findColumn(header, name) ?? []);
       this.sources.set(
@@ -45,7 +48,9 @@ export class SacctRequests {
     if (text.endsWith("+")) {
       throw cellError(row, column, "a complete value", "run sacct with --parsable2");
     }
-    const amount = this.parse(text, row, column);
+    // A spreadsheet may have saved 1024 as `1.024` or `1.024E+03`.
+    const number = this.cells.plain(valueIn(row, column), row, column);
+    const amount = this.parse(number ? String(Number(number)) : text, row, column);
     return amount !== undefined && amount <= Number.MAX_SAFE_INTEGER ? amount : undefined;
   }
 
