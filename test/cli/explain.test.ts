@@ -57,7 +57,7 @@ describe("ganger explain on kubectl exports", () => {
     const pod = `kind: Pod\nmetadata: { name: huge, labels: { queue: root.research.speech } }`;
     const job = folder.file("huge.yaml", `${pod}\nspec: ${gpus(16)}\n`);
     expect(ask("--job", job, "--run-time", "1h").stdout).toMatch(
-      / in use.* It cannot start even after/,
+      / in use.* It cannot start in the cluster as it is now, even after/,
     );
   });
 
@@ -139,7 +139,7 @@ describe("ganger explain --job", () => {
     const { code, stdout } = ask("--job", join(example, "train.yaml"));
     expect(code).toBe(0);
     expect(stdout).toContain(
-      'Ask "train-0" of application "lab/Job/train" is pending: it can never start',
+      'Ask "train-0" of application "lab/Job/train" is pending: it cannot start in the cluster',
     );
     expect(stdout).toContain("allows at most 8 nvidia.com/gpu, and its gang needs 16");
   });

@@ -127,7 +127,7 @@ describe("unfinished jobs give exit code 1 and a reason", () => {
     expect(stdout).toContain("4 done, 3 rejected, 1 unfinished\n");
     expect(stdout).toMatch(/^ +first rejected: g-1: PLACEHOLDER_ASK_OVER_QUOTA/m);
     expect(stdout).toMatch(
-      /^ +first unfinished: two: members that were never placed: 1 of 1; it can never start as configured: queue root.b allows at most 1 gpu, and it needs 2$/m,
+      /^ +first unfinished: two: members that were never placed: 1 of 1; it cannot start in the cluster as it is now: queue root.b allows at most 1 gpu, and it needs 2$/m,
     );
   });
 

@@ -54,7 +54,7 @@ test.each([
     "partitions: [{ name: default, queues: [{ name: root, submitacl: '*', queues: [{ name: default }] }] }]",
   );
   expect(ganger("explain", "--nodes", file, "--pods", file, "--queues", queues).stdout).toContain(
-    "No start forecast: it cannot start even after this scheduler's other jobs end.",
+    "No start forecast: it cannot start in the cluster as it is now, even after this scheduler's other jobs end.",
   );
 });
 

@@ -16,8 +16,8 @@ const expectations = (tests: string) =>
 
 const train = `${example}/train.yaml`;
 const never =
-  '"lab/Job/train" waits in queue root.research.speech: it can never start as ' +
-  'configured: the limit of user "eve" in queue root.research allows at most 8 ' +
+  '"lab/Job/train" waits in queue root.research.speech: it cannot start in the cluster as it is now: ' +
+  'the limit of user "eve" in queue root.research allows at most 8 ' +
   "nvidia.com/gpu, and its gang needs 16.";
 
 test("a failed expectation shows the actual outcome", () => {
@@ -138,6 +138,6 @@ test("a refused job of `after` gives a warning, because the cluster is emptier t
       expectations(`  - { name: busy, after: [${after}], submit: ${small}, expect: starts }`),
     );
   expect(run(filler).stderr).toMatch(/warning: "busy" ran without .*filler" is rejected/);
-  expect(run(train).stderr).toMatch(/ran without .*can never start/);
+  expect(run(train).stderr).toMatch(/ran without .*cannot start in the cluster/);
   expect(run(folder.file("other.yaml", text)).stderr).toBe("");
 });

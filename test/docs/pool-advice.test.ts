@@ -31,7 +31,7 @@ test.each([
   },
 );
 
-test("the lending limit caps a backlog once that is submitted again", async () => {
+test("the lending limit does not count jobs that ran before the move, and caps new ones", async () => {
   const page = readPage("guides/from-kueue-or-slurm.md");
   const { pool, clock } = await open({
     machines: [{ name: "m", capacity: { gpu: 32 } }],

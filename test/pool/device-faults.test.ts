@@ -316,5 +316,5 @@ test("a job that needs a drained machine names it, and one that is too large sti
   const job = await pool.submit({ each });
   expect(job.why).toBe('it needs capacity that is out of service; drained: "m1"');
   expect(job.explain()).toMatch(/drained: "m1".*To unblock it, resume/);
-  expect((await pool.submit({ each: { gpu: 5 } })).why).toContain("can never start");
+  expect((await pool.submit({ each: { gpu: 5 } })).why).toContain("cannot start in the cluster");
 });

@@ -47,7 +47,7 @@ describe("B-24, B-31 reservations", () => {
     expect(explained(later)).toContain("with a start expected within 30m, unless");
   });
 
-  test("the time is an estimate after an overrun, without limits, and for a quota", () => {
+  test("the text has no time after an overrun, without limits, and for a quota", () => {
     const unlimited = submit(batch(), [rack("r", 8), gang("run", [8]), gang("g", [8])]);
     const quota = submit(batch("root.a max gpu=8"), [
       rack("r", 16),
@@ -59,7 +59,11 @@ describe("B-24, B-31 reservations", () => {
       submit(unlimited, [], hour),
       quota,
     ]) {
-      expect(why(state)).toMatch(/with an estimated start at .*, and waits for "run"$/);
+      expect(why(state)).toMatch(/it holds a reservation, and waits for "run"$/);
+      expect(obstacleFor(state, { applicationID: "g" }).reservation).toMatchObject({
+        startAt: expect.any(Number),
+        isFirm: false,
+      });
     }
   });
 

@@ -67,7 +67,9 @@ function renderStart(status: StatusWithStart, runTime: Millis | undefined): stri
   if (runTime !== undefined) {
     if (startsIn !== null)
       return ` Without further submissions, it starts in ${renderDuration(startsIn)}.`;
-    return outcome === "waits" ? " It cannot start even after all running pods end." : "";
+    return outcome === "waits"
+      ? " It cannot start in the cluster as it is now, even after all running pods end."
+      : "";
   }
   if (reason !== null) return ` ${renderForecast({ likelyAt: null, reason }, 0)}`;
   if (startsIn === null || startRange === null) return "";

@@ -5,7 +5,7 @@ import type { NoStartReason, StartForecast } from "./start-forecast.js";
 /** They name no other job or user, so any user may see them. */
 const reasons: Record<NoStartReason, string> = {
   "unknown-run-times": "it waits for work that has neither a run-time limit nor a run history",
-  never: "it cannot start even after this scheduler's other jobs end",
+  never: "it cannot start in the cluster as it is now, even after this scheduler's other jobs end",
   timeout: "it is likely to time out before it starts",
   "not-reached": "it is still being computed, or the job is too far back in its queue",
 };

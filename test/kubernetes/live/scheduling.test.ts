@@ -62,7 +62,9 @@ test("of two gangs that fit alone and not together one waits whole and says why"
 
 test("a gang that can never run says so", async () => {
   await create(...aGang("huge", 2, "5"));
-  await until(async () => expect(await whyPending("huge-0")).toMatch(/can never start/));
+  await until(async () =>
+    expect(await whyPending("huge-0")).toMatch(/cannot start in the cluster/),
+  );
 });
 
 test("placeholder pods reserve resources until the executors exist", async () => {

@@ -150,7 +150,7 @@ describe.each(["classic", "modern"] as const)("a small cluster, %s", (profile) =
     expect(run.jobs[1]).toMatchObject({
       outcome: "unfinished",
       reason:
-        "members that were never placed: 1 of 1; it can never start as configured: queue root.b allows at most 1 gpu, and it needs 2",
+        "members that were never placed: 1 of 1; it cannot start in the cluster as it is now: queue root.b allows at most 1 gpu, and it needs 2",
     });
   });
 
