@@ -14,6 +14,11 @@ export function hasQueues(text: string): boolean {
   return /^ *[^#\s]/m.test(text);
 }
 
+/** Whether a text holds Kubernetes Nodes. */
+export function listsNodes(text: string): boolean {
+  return /\bkind\W+Node(List)?\b/.test(text);
+}
+
 /** The file and the options with which `ganger simulate` runs an input. */
 export function argumentsOf(input: Input): [file: string, options: OptionValues] {
   const { text, log } = input;
@@ -22,6 +27,10 @@ export function argumentsOf(input: Input): [file: string, options: OptionValues]
     nodes: "",
     columns: "",
     ...log.options,
+    // A file of nodes and queues is in the editor, where its nodes can be edited too.
+    ...(listsNodes(text) &&
+      log.queueFile &&
+      log.options["nodes"] === log.queueFile && { nodes: textNameOf(input) }),
     queues: hasQueues(text) ? textNameOf(input) : "",
   };
   return [log.name, new Map(Object.entries(options).filter(([, value]) => value !== ""))];

@@ -14,6 +14,8 @@ export interface Log {
   /** Absent after a reload, until the user opens it again. */
   readonly file?: File;
   readonly attachments: readonly File[];
+  /** The name of the file whose text is in the editor. */
+  readonly queueFile?: string | undefined;
   readonly options: Readonly<Record<string, string>>;
 }
 
@@ -76,6 +78,8 @@ export interface Inspection {
   readonly job: string | undefined;
   /** Whether that job is between two attempts. */
   readonly isBackingOff: boolean;
+  /** Whether the placeholders of its latest attempt have timed out. */
+  readonly hasTimedOut: boolean;
   /** Undefined if that job is not pending. */
   readonly explanation: string | undefined;
   /** Its likely start, from what the scheduler knows at this step. */

@@ -132,3 +132,32 @@ test("a link holds any scenario, but no pasted log", () => {
   expect(decodeLink("#preset=Deadlock&at=soon")).toEqual(decodeLink(""));
   expect(decodeLink("#preset=%E0%").error).toContain("names no preset");
 });
+
+test.each([
+  "users: ['*']",
+  "users: [bob, ann]",
+  "users: [ann, bob, '*']",
+  "groups: [anns, bobs]",
+  "users: [ann], groups: [bobs]",
+])("a limit for %s is raised for one of them", (subjects) => {
+  const text = `nodes: [{ name: n, count: 4, capacity: { gpu: 8 } }]
+users: { ann: { groups: [anns] }, bob: { groups: [bobs] } }
+defaults: { size: { gpu: 8 }, runTime: 1h, queue: root.lab }
+applications:
+  - { name: bob, user: bob, members: 1, count: 2 }
+  - { name: first, user: ann, members: 1 }
+  - { name: second, user: ann, members: 1, at: 5m }
+queues:
+  partitions:
+    - name: default
+      queues: [{ name: lab, submitacl: "*", limits: [{ ${subjects}, maxresources: { gpu: 8 } }] }]`;
+  const raiseIn = (scenario: string) =>
+    explain(stateAt(readScenario(scenario), {}, 300_000), {
+      applicationID: "second",
+    }).remedies.find(({ changes }) => changes[0].kind === "raise-max");
+  const edited = applyRemedy(runOf(text), raiseIn(text).changes, 300_000);
+  const starts = simulate(readScenario(edited.text)).jobs.map(({ startedAt }) => startedAt);
+  expect(starts.map((at) => Math.floor(at / 60_000))).toEqual([0, 60, 0, 5]);
+  // With the shared limit raised, the other user's older job would take the last node.
+  expect(raiseIn(text.replace("count: 4", "count: 3")).isEnough).toBe(true);
+});

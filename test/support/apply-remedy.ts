@@ -6,6 +6,7 @@ import { findGroupLimit, findUserLimit, type Limit } from "../../src/core/model/
 import type { Queue } from "../../src/core/model/queue/queue.js";
 import type { SchedulerState } from "../../src/core/model/state.js";
 import type { Change, Remedy } from "../../src/query/explain/explanation.js";
+import { splitLimit } from "../../src/query/explain/split-limit.js";
 
 type OfKind<Kind extends Change["kind"]> = Extract<Change, { kind: Kind }>;
 type Raise = OfKind<"raise-max"> | OfKind<"raise-max-applications">;
@@ -80,7 +81,13 @@ function raised(queue: Queue, change: Raise): Queue {
   }
   const find = at.kind === "user" ? findUserLimit : findGroupLimit;
   const limit = find(settings.limits, at.name ?? "");
-  const limits = settings.limits.map((one) => (one === limit ? raisedLimit(one, change) : one));
+  // The remedy names one user or group, so the others keep a limit that they share with it.
+  const split = (shared: Limit): Limit[] =>
+    splitLimit(shared, at).map(({ isOwn, ...names }) => ({
+      ...(isOwn ? raisedLimit(shared, change) : shared),
+      ...names,
+    }));
+  const limits = settings.limits.flatMap((one) => (one === limit ? split(one) : one));
   return { ...queue, settings: { ...settings, limits } };
 }
 

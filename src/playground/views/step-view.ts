@@ -83,7 +83,7 @@ function messageRow({ from, summary, json }: Message): HTMLElement {
 function describeJob(
   page: PageData,
   at: Millis,
-  { job, isBackingOff, explanation, forecast, offers }: Inspection,
+  { job, isBackingOff, hasTimedOut, explanation, forecast, offers }: Inspection,
   actions: Actions,
 ): (HTMLElement | string)[] {
   const times = findJob(page, job);
@@ -93,6 +93,8 @@ function describeJob(
   if (isBackingOff) state = "backs off before it is submitted again";
   if (at < submittedAt) state = "is not submitted yet";
   if (at >= endedAt) state = "has ended";
+  if (hasTimedOut && (at < startedAt || isBackingOff))
+    state = `timed out before all its placeholders were placed, and ${state}`;
   const jump = (label: string, until: Millis): HTMLElement | string =>
     until === at || until === Infinity
       ? ""

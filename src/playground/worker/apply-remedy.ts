@@ -3,6 +3,7 @@ import { parseQueues } from "../../cli/input/load-queues.js";
 import type { Millis } from "../../core/base/time.js";
 import type { AccountName } from "../../core/model/queue/account-name.js";
 import type { Change } from "../../query/explain/explanation.js";
+import { splitLimit } from "../../query/explain/split-limit.js";
 import { renderAmount, renderDuration, withoutFlavor } from "../../query/render-amount.js";
 import { simulate } from "../../sim/run/simulate.js";
 import { readScenario } from "../../sim/scenario/read-scenario.js";
@@ -10,7 +11,7 @@ import { hasQueues } from "../command.js";
 import type { Input } from "../messages.js";
 import type { RecordedRun } from "./record-run.js";
 
-type Source = Pick<RecordedRun, "input" | "stays">;
+type Source = Pick<RecordedRun, "input" | "stays" | "workload">;
 type AddNodes = Extract<Change, { kind: "add-nodes" }>;
 
 /**
@@ -53,7 +54,11 @@ function applyChange(run: Source, change: Change, now: Millis): Input | undefine
   if (log !== undefined && change.kind === "add-nodes") {
     const { set = "" } = log.options;
     if (change.attributes !== undefined || set.includes("add-nodes")) return undefined;
-    const added = `add-nodes=${change.count}x${capacityOf(change).map((pair) => pair.join("="))}`;
+    // The setting would copy omitted resources from an existing node.
+    const types = new Set(run.workload.nodes.flatMap(({ capacity }) => Object.keys(capacity)));
+    const zeros = [...types].filter((type) => !(type in change.shape)).map((type) => [type, 0]);
+    const capacity = [...capacityOf(change), ...zeros].map((pair) => pair.join("="));
+    const added = `add-nodes=${change.count}x${capacity}`;
     const options = {
       ...log.options,
       set: ["", "as-is"].includes(set) ? added : `${set}+${added}`,
@@ -75,10 +80,10 @@ function edit(document: Document, change: Change, { stays }: Source, now: Millis
     case "raise-max": {
       const { at, resource, to } = change;
       const path = at.kind === "queue" ? ["resources", "max"] : ["maxresources"];
-      return setIn(findScope(document, at), [...path, resource], quantityOf(resource, to));
+      return setIn(ownScope(document, at), [...path, resource], quantityOf(resource, to));
     }
     case "raise-max-applications":
-      return setIn(findScope(document, change.at), ["maxapplications"], change.to);
+      return setIn(ownScope(document, change.at), ["maxapplications"], change.to);
     case "set-property":
       return change.paths.every((path) =>
         setIn(findQueue(document, path), ["properties", change.name], change.value),
@@ -123,12 +128,28 @@ function durationOf(ms: Millis): string {
   return parts.map(renderDuration).join("").replaceAll(" ", "");
 }
 
-function findScope(document: Document, { kind, path, name }: AccountName): YAMLMap | undefined {
-  const queue = findQueue(document, path);
-  if (kind === "queue") return queue;
+/** The queue, or the limit of a user or group. A limit that others share is split first. */
+function ownScope(document: Document, at: AccountName): YAMLMap | undefined {
+  const queue = findQueue(document, at.path);
+  if (at.kind === "queue") return queue;
+  const limits = entriesOf(queue, "limits");
   const findLimit = (subject: string | null): YAMLMap | undefined =>
-    entriesOf(queue, "limits").find((limit) => limit.toJSON()[`${kind}s`]?.includes?.(subject));
-  return findLimit(name) ?? findLimit("*");
+    limits.find((limit) => limit.toJSON()[`${at.kind}s`]?.includes?.(subject));
+  const shared = findLimit(at.name) ?? findLimit("*");
+  const list = queue?.get("limits");
+  if (shared === undefined || !isSeq(list)) return undefined;
+  const parts = splitLimit({ users: [], groups: [], ...shared.toJSON() }, at);
+  if (parts.length === 1) return shared;
+  const entries = parts.map((part) => {
+    const entry = shared.clone() as YAMLMap;
+    for (const key of ["users", "groups"] as const) {
+      if (part[key].length === 0) entry.delete(key);
+      else entry.set(key, document.createNode(part[key], { flow: true }));
+    }
+    return entry;
+  });
+  list.items.splice(list.items.indexOf(shared), 1, ...entries);
+  return entries[parts.findIndex(({ isOwn }) => isOwn)];
 }
 
 function findQueue(document: Document, path: string): YAMLMap | undefined {

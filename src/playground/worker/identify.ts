@@ -9,7 +9,7 @@ import { isSacct } from "../../sim/logs/slurm/sacct.js";
 import { isSlurmConf } from "../../sim/logs/slurm/slurm-conf.js";
 import { findAssociationHeader } from "../../sim/queues/associations.js";
 import { importQueues } from "../../sim/queues/import-queues.js";
-import { hasQueues } from "../command.js";
+import { hasQueues, listsNodes } from "../command.js";
 import { isScenario } from "../link.js";
 import type { Content } from "../messages.js";
 import { mount, readText } from "./input-files.js";
@@ -29,7 +29,7 @@ function contentOf(text: string, name: string): Omit<Content, "file"> {
   if (isManifest(text)) {
     const read = readObjects(text);
     if (read.ok ? read.objects.some(isWork) : text.includes("containers")) return { isLog: true };
-    const hasNodes = /\bkind\W+Node(List)?\b/.test(text);
+    const hasNodes = listsNodes(text);
     return hasNodes && !importQueues(text) ? { hasNodes } : { hasNodes, queues: text };
   }
   // A file that a slurm.conf includes can hold anything.
@@ -39,7 +39,10 @@ function contentOf(text: string, name: string): Omit<Content, "file"> {
   if (!hasQueues(text)) throw new Error(`${name}: is empty`);
   if (isScenario(text) || /^nodes:/m.test(text))
     return text.length > mebibyte ? { isLog: true } : { scenario: text };
-  return /partition|queues/i.test(text) ? { queues: text } : { isLog: true };
+  if (/partition|queues/i.test(text)) return { queues: text };
+  throw new Error(
+    `${name}: has an unknown format; expected a scenario, a job log, nodes or queues`,
+  );
 }
 
 /** A log can also have the columns of accounts and shares, but only jobs have times and sizes. */

@@ -57,6 +57,7 @@ export function inspect(run: RecordedRun, step: number, job: string | undefined)
     messages: listMessages(calls),
     job,
     isBackingOff: job !== undefined && isBackingOff(run, step, partition, job),
+    hasTimedOut: job !== undefined && hasTimedOut(run, step, job),
     explanation: explanation && renderExplanation(explanation),
     forecast: explanation && describeStart(state, host, explanation.applicationID),
     offers: (explanation?.remedies ?? []).map(({ changes }) => {
@@ -79,20 +80,42 @@ function describeStart(
   const forecast = new Forecast(state, host, { questions: [{ applicationID }] });
   forecast.run(() => performance.now() > deadline);
   const start = forecast.starts.of({ applicationID });
-  return start && renderForecast(start, state.now);
+  if (start?.likelyAt === null && start.reason === "not-reached")
+    return "No start forecast: the job is too far back to compute one here.";
+  const assumed =
+    "This assumes that jobs run as long as earlier ones or their limits suggest, and that no jobs or nodes are added.";
+  return (
+    start && `${renderForecast(start, state.now)}${start.likelyAt === null ? "" : ` ${assumed}`}`
+  );
+}
+
+/** Whether the placeholders of a job's latest attempt have timed out. */
+function hasTimedOut(run: RecordedRun, step: number, job: string): boolean {
+  let isTimedOut = false;
+  for (const [requests, effects] of run.steps.slice(0, step + 1).flatMap(({ calls }) => calls)) {
+    if (submits(requests, job)) isTimedOut = false;
+    isTimedOut ||= effects.some(
+      (effect) =>
+        effect.kind === "releasedAllocations" &&
+        effect.releases.some((it) => it.applicationID === job && it.terminationType === "TIMEOUT"),
+    );
+  }
+  return isTimedOut;
+}
+
+function submits(requests: readonly Request[], job: string): boolean {
+  return requests.some((each) => each.kind === "addApplication" && each.applicationID === job);
 }
 
 function isBackingOff(run: RecordedRun, step: number, partition: Partition, job: string): boolean {
-  const submits = ({ calls }: Step): boolean =>
-    calls.some(([requests]) =>
-      requests.some((each) => each.kind === "addApplication" && each.applicationID === job),
-    );
+  const isSubmission = ({ calls }: Step): boolean =>
+    calls.some(([requests]) => submits(requests, job));
   const state = partition.applications.get(job)?.state;
   return (
     state !== "Accepted" &&
     state !== "Running" &&
-    run.steps.slice(0, step + 1).some(submits) &&
-    run.steps.slice(step + 1).some(submits)
+    run.steps.slice(0, step + 1).some(isSubmission) &&
+    run.steps.slice(step + 1).some(isSubmission)
   );
 }
 

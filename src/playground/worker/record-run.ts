@@ -13,7 +13,7 @@ import { pageData } from "../../report/page/run-page.js";
 import { type Progress, simulate } from "../../sim/run/simulate.js";
 import type { Stay } from "../../sim/run/stay.js";
 import { memberCount, type Workload } from "../../sim/workload.js";
-import { argumentsOf, textNameOf } from "../command.js";
+import { argumentsOf, listsNodes, textNameOf } from "../command.js";
 import type { Input } from "../messages.js";
 import { mount } from "./input-files.js";
 
@@ -82,7 +82,10 @@ async function load(input: Input): Promise<LoadedRun> {
   const [file, options] = argumentsOf(input);
   const workload = workloadArguments(file, options);
   const loaded = loadRun({ workload, settings: settingsFrom(options), seed: undefined });
-  if (loaded.ok) return loaded;
+  const name = textNameOf(input);
+  const ignoresNodes = log && listsNodes(text) && options.get("nodes") !== name;
+  const notes = ignoresNodes ? [`${name}: its nodes are not used; set --nodes to ${name}`] : [];
+  if (loaded.ok) return { ...loaded, warnings: [...notes, ...loaded.warnings] };
   if ("message" in loaded) throw new Error(loaded.message);
   throw new Error(renderIssues(loaded.file, loaded.issues.slice(0, 1)).trimEnd());
 }

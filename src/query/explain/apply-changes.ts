@@ -4,10 +4,11 @@ import { optional } from "../../core/base/optional.js";
 import type { Request } from "../../core/contract/input.js";
 import type { View } from "../../core/ledger/view.js";
 import type { Partition } from "../../core/model/partition/partition.js";
-import { findGroupLimit, findUserLimit } from "../../core/model/queue/limit.js";
+import { findGroupLimit, findUserLimit, type Limit } from "../../core/model/queue/limit.js";
 import type { QueueSettings } from "../../core/model/queue/queue.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import type { Change } from "./explanation.js";
+import { splitLimit } from "./split-limit.js";
 
 type Raise = Extract<Change, { kind: "raise-max" | "raise-max-applications" }>;
 
@@ -86,5 +87,11 @@ function raised({ max, limits }: QueueSettings, change: Raise): Partial<QueueSet
     change.kind === "raise-max"
       ? { maxResources: { ...limit?.maxResources, [change.resource]: to } }
       : { maxApplications: to };
-  return { limits: limits.map((each) => (each === limit ? { ...each, ...bound } : each)) };
+  const split = (shared: Limit): Limit[] =>
+    splitLimit(shared, at).map(({ isOwn, ...names }) => ({
+      ...shared,
+      ...names,
+      ...(isOwn && bound),
+    }));
+  return { limits: limits.flatMap((each) => (each === limit ? split(each) : each)) };
 }
