@@ -7,7 +7,7 @@ import type { JobRecord, RunRecord, WaitCauses } from "../sim/run/run-record.js"
 import { calibratedFrom } from "../sim/wait-gap.js";
 import { type Calibration, calibrationOf, warnOfGap } from "./metrics/calibration.js";
 import { type PreemptionCost, preemptionCostOf } from "./metrics/preemption-cost.js";
-import { byQueue, waitsOf } from "./metrics/size-classes.js";
+import { byQueue, type SizeClass, sizeClassesOf, waitsOf } from "./metrics/size-classes.js";
 import { totalCausesOf } from "./metrics/wait-split.js";
 import { hoursOf, sumOf } from "./sums.js";
 import { type Utilisation, utilisationOf } from "./utilisation.js";
@@ -46,6 +46,8 @@ export interface Summary {
   /** Ascending by path. */
   readonly queues: readonly QueueSummary[];
   readonly total: QueueSummary;
+  /** Ascending by size. */
+  readonly sizes: readonly SizeClass[];
   readonly done: number;
   readonly rejected: number;
   readonly unfinished: number;
@@ -113,6 +115,7 @@ export function summarize(run: ReportedRun): Summary {
     capacity: capacity / unit,
     queues: ofQueues,
     total: all,
+    sizes: sizeClassesOf(run),
     done: count(jobs, "done"),
     rejected: count(jobs, "rejected"),
     unfinished: count(jobs, "unfinished"),

@@ -4,9 +4,9 @@ import { writeComparison } from "../../src/report/page/write-report.js";
 import { readScenario, simulate } from "../../src/sim/index.js";
 import { logSettings } from "../../src/sim/logs/workload-of-log.js";
 import { aJob, aRun } from "../report/a-run.js";
-import { aSacct, cpuBacklog, mixedNodes, oneAtATime } from "../simulator/logs/a-sacct.js";
-import { readLog } from "../simulator/logs/read-log.js";
-import { minutes } from "../simulator/run/a-workload.js";
+import { aSacct, cpuBacklog, mixedNodes, oneAtATime } from "../sim/logs/a-sacct.js";
+import { readLog } from "../sim/logs/read-log.js";
+import { minutes } from "../sim/run/a-workload.js";
 import { type OpenBrowser, type OpenPage, openBrowser } from "./open-browser.js";
 import { pageTemplate } from "./page-template.js";
 
@@ -161,13 +161,13 @@ test("a report opens on the export window, with both wait curves and the causes"
   expect(await page.textContent("#toolbar output")).toMatch(/^19h \d+m of 30d/);
   expect(samples.filter(({ waiting }) => waiting.size > 0)).toHaveLength(4);
   expect(await page.locator("#waits tbody tr").allTextContents()).toEqual([
-    "simulated0 s1h1h8100 %",
-    "recorded in the log0 s1h1h8100 %",
+    "simulated30m0 s1h1h8100 %",
+    "recorded in the log30m0 s1h1h8100 %",
   ]);
   expect(await page.textContent("#causes tbody")).toBe("all4h–––100 %–––");
-  expect(await page.textContent("#obstacles .legend")).toBe("cluster full");
+  expect(await page.textContent("#obstacles .legend")).toBe("too little free for the job");
   expect(await page.locator("#job-table .rows .row").nth(2).textContent()).toContain(
-    "cluster full 1h",
+    "too little free for it 1h",
   );
 });
 

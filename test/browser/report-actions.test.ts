@@ -185,8 +185,8 @@ test("waits by queue start with the longest, and have a dash where no job starte
   const rows = await page.locator("#waits tbody tr").allTextContents();
   expect(rows).toHaveLength(10);
   expect(rows.find((text) => text.startsWith("slow"))).toMatch(/1\dh.*2100 %$/);
-  expect(rows.at(-1)).toBe("tiny–––10 %");
-  const medians = await page.locator("#waits tbody td:nth-child(2)").allTextContents();
+  expect(rows.at(-1)).toBe("tiny––––10 %");
+  const medians = await page.locator("#waits tbody td:nth-child(3)").allTextContents();
   const hours = medians.map((text) => Number(/(\d+)h/.exec(text)?.[1] ?? 0));
   expect(hours).toEqual([...hours].sort((a, b) => b - a));
 });
@@ -266,4 +266,44 @@ applications: [${jobs}, { name: scattered, members: 200, at: 10m }]`;
   expect((await row.locator("details").textContent()).match(/\d{3}/g)).toHaveLength(201);
   const [name, { y }] = [await row.getByRole("button").boundingBox(), await row.boundingBox()];
   expect(name.y - y).toBeLessThan(20);
+});
+
+const eleven = `
+nodes: [{ name: n, count: 20, capacity: { gpu: 1 } }]
+defaults: { size: { gpu: 1 }, runTime: 1h }
+applications: [{ name: a, count: 11, members: 1 }, { name: wide, members: 20, at: 30m }]`;
+
+test("waits by size have a mean, and names sort by their numbers", async () => {
+  await open(reportOf(eleven));
+  expect(await page.locator("#waits tr").allInnerTexts()).toEqual([
+    expect.stringMatching(/^\s*mean\s/),
+    expect.stringMatching(/up to 1 gpu\s+0 s/),
+    expect.stringMatching(/above 16 gpu\s+30m/),
+  ]);
+  await page.click("#job-table th button:text-is('job')");
+  const names = await page.locator("#job-table tbody th").allTextContents();
+  expect(names.map((name) => Number(/\d+/.exec(name))).slice(8, 11)).toEqual([9, 10, 11]);
+});
+
+test("the job table of a period has its jobs, and one that is selected in the chart", async () => {
+  const read = readScenario(eleven);
+  const recorder = new Recorder(read.workload);
+  const run = simulate(read, {}, recorder);
+  const period = { from: 60_000, to: 7_200_000, allJobs: run.jobs };
+  await open(writeReport({ ...run, jobs: run.jobs.slice(-1), period }, recorder, [], template));
+  const names = () => page.locator("#job-table tbody th").allTextContents();
+  expect(await names()).toEqual(["wide"]);
+  await page.press("#nodes .chart", "ArrowRight");
+  await page.press("#nodes .chart", "Enter");
+  expect(await names()).toEqual([expect.stringMatching(/^a-/), "wide"]);
+});
+
+test("the toolbar takes the keys of the charts, and its focus does not scroll", async () => {
+  await open(reportOf(eleven));
+  await page.evaluate(() => scrollTo(0, 900));
+  await page.click("[aria-label='Zoom in']");
+  const top = await page.evaluate(() => scrollY);
+  await page.keyboard.press("Shift+Tab");
+  await page.keyboard.press("0");
+  expect([await shown(), await page.evaluate(() => scrollY)]).toEqual(["The whole run: 2h", top]);
 });

@@ -8,7 +8,7 @@ import { Recorder } from "../../src/report/page/recorder.js";
 import { writeReport } from "../../src/report/page/write-report.js";
 import { simulate } from "../../src/sim/run/simulate.js";
 import { aLab } from "../report/a-lab.js";
-import { aJob, aWorkload, minutes, promptly } from "../simulator/run/a-workload.js";
+import { aJob, aWorkload, minutes, promptly } from "../sim/run/a-workload.js";
 import { type OpenBrowser, type OpenPage, openBrowser } from "./open-browser.js";
 import { pageTemplate } from "./page-template.js";
 

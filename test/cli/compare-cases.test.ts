@@ -158,3 +158,23 @@ test("exact and perturbed results of one seed give a warning", async () => {
     "the workloads differ: exact runs are paired with perturbed runs for seed 2",
   );
 });
+
+test("size classes follow the width that an autoscaler can reach, under all settings", async () => {
+  const file = folder.file(
+    "autoscaled.yaml",
+    `nodes: [{ name: n, capacity: { gpu: 8 } }]
+autoscaler: { name: spot, most: 15, capacity: { gpu: 8 }, startUp: 3m, idle: 10m }
+defaults: { size: { gpu: 8 }, runTime: 1h }
+applications: [{ name: pair, members: 2 }, { name: wide, members: 12 }]`,
+  );
+  const { settings } = await compare(
+    ...["as-is", "add-nodes=1", "--workload", file, "--threads=1", "--seeds=1"],
+  );
+  const simulated = JSON.parse(ganger("simulate", file, "--json").stdout);
+  for (const { sizes } of [...settings, simulated]) {
+    expect(sizes.slice(2)).toMatchObject([
+      { name: "up to 32 gpu", jobs: 1 },
+      { name: "above 32 gpu", jobs: 1 },
+    ]);
+  }
+});

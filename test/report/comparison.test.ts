@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { compareRuns } from "../../src/report/comparison/compare-runs.js";
+import { comparisonData } from "../../src/report/comparison/comparison-data.js";
 import { differenceOf } from "../../src/report/comparison/difference.js";
 import { renderComparison } from "../../src/report/comparison/render-comparison.js";
 import { verdictOf } from "../../src/report/comparison/verdict.js";
@@ -147,7 +148,7 @@ test("tables fit into 100 columns, and name only what differs", () => {
   );
   const lines = renderComparison(compareRuns(results)).trimEnd().split("\n");
   expect(lines.filter((line) => line.length > 100)).toEqual([]);
-  expect(lines.filter((line) => /^start-gate {2}sort {9}/.test(line))).toHaveLength(3);
+  expect(lines.filter((line) => /^(jobs +)?start-gate {2}sort {9}/.test(line))).toHaveLength(3);
   expect(lines.find((line) => line.includes("starved"))).toContain("slowdown");
 });
 
@@ -208,6 +209,19 @@ test("results with different size classes show the waits of all jobs", () => {
   expect(renderComparison(compareRuns(results))).toMatch(
     /^wait of all jobs\nsettings +mean +median +p95\nold +15 min +10 min +20 min$/m,
   );
+});
+
+test("a class of an earlier release is not compared with another in its position", () => {
+  const jobs = [aJob("a", { amount: 16 })];
+  const [old, wide] = [2, 64].map((nodes) => aRun(jobs, { nodes, capacity: 8 * nodes }));
+  const now = resultOf("new", wide, []);
+  const before = { ...now, settings: "old", metrics: resultOf("old", old, []).metrics };
+  const comparison = compareRuns([before, now]);
+  expect(comparisonData(comparison).settings[1].sizes[2]).toMatchObject({
+    name: "up to 32 gpu",
+    wait: { mean: { difference: null } },
+  });
+  expect(renderComparison(comparison)).not.toContain("by size");
 });
 
 test("a queue that finishes fewer jobs is worse off", () => {

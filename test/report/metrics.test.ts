@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { jainOf } from "../../src/report/metrics/fairness.js";
 import { metricsOf } from "../../src/report/metrics/metrics.js";
 import type { Sample } from "../../src/report/sample.js";
+import { summarize } from "../../src/report/summary.js";
 import { aJob, aRun } from "./a-run.js";
 
 const hour = 3_600_000;
@@ -21,6 +22,19 @@ test("size classes are relative to the node size", () => {
     ["up to 8 gpu", 2, 5000],
     ["above 8 gpu", 1, 9000],
   ]);
+});
+
+test.each([
+  [100, 1, [1, 2, 4, 5, 64, 94], "1:1 4:2 16:1 64:1 64:1"],
+  [64, 8, [1, 8, 16, 128, 512], "1:1 8:1 32:1 128:1 128:1"],
+  [1, 1, [1], "1:1 1:0"],
+])("size classes follow the width of %d nodes of %d", (nodes, size, amounts, expected) => {
+  const jobs = amounts.map((amount) => aJob(`${amount}`, { amount }));
+  const run = aRun(jobs, { nodes, capacity: nodes * size });
+  const { sizes } = metricsOf(run, []);
+  expect(sizes.map(({ name, jobs }) => `${/\d+/.exec(name)}:${jobs}`).join(" ")).toBe(expected);
+  expect(new Set(sizes.map(({ name }) => name)).size).toBe(sizes.length);
+  expect(summarize(run).sizes).toEqual(sizes);
 });
 
 test.each([

@@ -53,8 +53,8 @@ export function comparisonData(comparison: Comparison): object {
       sizes: (contender.runs[0]?.sizes ?? []).map(({ name, jobs }, index) => ({
         name,
         jobs,
-        wait: waits(contender, (statistic) => waitOf(index, statistic)),
-        delay: waits(contender, (statistic) => waitOf(index, statistic, "delay")),
+        wait: waits(contender, (statistic) => waitOf({ name, index }, statistic)),
+        delay: waits(contender, (statistic) => waitOf({ name, index }, statistic, "delay")),
       })),
       queues: queuesIn([contender]).map((queue) => ({
         queue,

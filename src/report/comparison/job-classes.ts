@@ -1,6 +1,13 @@
 import type { Waiting } from "../waiting.js";
 import { type Contender, isFromEarlierRelease } from "./contender.js";
-import { type Criterion, type Measure, overallWaitOf, queueWaitOf, waitOf } from "./measures.js";
+import {
+  type Criterion,
+  type Measure,
+  overallWaitOf,
+  queueWaitOf,
+  type SizeKey,
+  waitOf,
+} from "./measures.js";
 
 /** Jobs that are compared together. */
 export interface JobClass {
@@ -34,16 +41,18 @@ export function queueNameIn(contenders: readonly Contender[], path: string): str
   return named.find((queue) => queue?.displayName)?.displayName ?? path;
 }
 
-/** The size classes in which a job started, each with its index in `Metrics.sizes`. */
-export function sizesIn(contenders: readonly Contender[]): { name: string; index: number }[] {
+/** The size classes in which a job started; none if the runs have different bounds. */
+export function sizesIn(contenders: readonly Contender[]): SizeKey[] {
   const runs = contenders.flatMap(({ runs }) => runs);
-  // Earlier releases had other bounds on mixed nodes, and no fourth class.
-  const compared = runs.some(isFromEarlierRelease) ? 4 : 3;
-  const bounds = runs.map(({ sizes }) => sizes.slice(0, compared).map(({ name }) => name));
+  // The earliest releases counted jobs without the resource in the first class.
+  const hasEarlier = runs.some(isFromEarlierRelease);
+  const bounds = runs.map(({ sizes }) =>
+    sizes.map(({ name }) => name).filter((name) => hasEarlier || !name.startsWith("without ")),
+  );
   if (new Set(bounds.map(String)).size > 1) return [];
   return (runs[0]?.sizes ?? [])
     .map(({ name }, index) => ({ name, index }))
-    .filter(({ index }) => runs.some((run) => waitOf(index, "mean")(run) !== null));
+    .filter((size) => runs.some((run) => waitOf(size, "mean")(run) !== null));
 }
 
 /** The paths of all queues that had a job, in ascending order. */
@@ -59,10 +68,10 @@ export function jobClassesIn(
 ): JobClass[] {
   const criterion = criterionOf(contenders);
   const sizes = sizesIn(contenders).map(
-    ({ name, index }): JobClass => ({
-      name: `jobs ${name}`,
+    (size): JobClass => ({
+      name: `jobs ${size.name}`,
       kind: "size",
-      measure: waitOf(index, figure, criterion),
+      measure: waitOf(size, figure, criterion),
     }),
   );
   const queues = queuesIn(contenders).map(

@@ -32,9 +32,19 @@ export function overallWaitOf(figure: keyof Waiting, of: Criterion = "wait"): Me
   return (metrics) => metrics[of]?.[figure] ?? null;
 }
 
-/** A statistic of the size class with the given index. */
-export function waitOf(index: number, figure: keyof Waiting, of: Criterion = "wait"): Measure {
-  return ({ sizes }) => sizes[index]?.[of]?.[figure] ?? null;
+/** A size class by its position in `Metrics.sizes`. Earlier releases may have another there. */
+export interface SizeKey {
+  readonly name: string;
+  readonly index: number;
+}
+
+/** A statistic of one size class. */
+export function waitOf(
+  { name, index }: SizeKey,
+  figure: keyof Waiting,
+  of: Criterion = "wait",
+): Measure {
+  return ({ sizes }) => (sizes[index]?.name === name ? (sizes[index][of]?.[figure] ?? null) : null);
 }
 
 /** A statistic of one queue. */

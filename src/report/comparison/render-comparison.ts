@@ -13,6 +13,7 @@ import {
   type ComparisonTable,
   causeTable,
   figureTables,
+  left,
   right,
   span,
   waitTable,
@@ -23,6 +24,7 @@ import { verdictOf } from "./verdict.js";
 export function renderComparison(comparison: Comparison): string {
   const { workload, contenders } = comparison;
   const tables: ComparisonTable[] = [
+    ...sizeTable(comparison),
     ...waitTable(contenders),
     ...causeTable(contenders),
     ...figureTables(comparison),
@@ -34,7 +36,6 @@ export function renderComparison(comparison: Comparison): string {
     workload,
     `${factsOf(comparison).join(", ")}; mean values`,
     ...wrap(describeSeeds(comparison)),
-    ...sizeTable(comparison),
     ...tables.flatMap(({ title, columns, rows, legend = [] }) => [
       "",
       title,
@@ -73,24 +74,17 @@ function renderSeeds(seeds: readonly number[]): string {
 
 const figures = ["mean", "p50", "p95"] as const;
 
-/** Three columns per size class; nothing if the results have no classes in common. */
-function sizeTable({ contenders }: Comparison): string[] {
+/** One row per size class and setting; nothing if the results have no classes in common. */
+function sizeTable({ contenders }: Comparison): ComparisonTable[] {
   const labels = labelsOf(contenders.map(({ settings }) => settings));
   const criterion = criterionOf(contenders);
-  const sizes = sizesIn(contenders).map(({ name, index }) => ({
-    name,
-    measures: figures.map((one) => waitOf(index, one, criterion)),
-  }));
-  if (sizes.length === 0) return [];
-  const columns = sizes.flatMap(() => ["mean", "median", "p95"].map(right));
-  const rows = contenders.map((contender, i) => [
-    ...(labels.rows[i] ?? []),
-    ...sizes.flatMap(({ measures }) => measures.map((measure) => span(contender, measure))),
-  ]);
-  const table = renderTable([...labels.columns, ...columns], rows);
-  const ends = [...(table[0] ?? "").matchAll(/p95/g)].map(({ index }) => index + 3);
-  const heading = sizes.reduce((line, { name }, i) => {
-    return `${line.padEnd((ends[i] ?? 0) - name.length)}${name}`;
-  }, String(criterion));
-  return ["", heading, ...table];
+  const rows = sizesIn(contenders).flatMap((size) =>
+    contenders.map((contender, i) => [
+      i === 0 ? size.name : "",
+      ...(labels.rows[i] ?? []),
+      ...figures.map((figure) => span(contender, waitOf(size, figure, criterion))),
+    ]),
+  );
+  const columns = [left("jobs"), ...labels.columns, ...["mean", "median", "p95"].map(right)];
+  return rows.length === 0 ? [] : [{ title: `${criterion} by size`, columns, rows }];
 }

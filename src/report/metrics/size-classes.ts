@@ -23,20 +23,25 @@ export interface JobSize {
   readonly most: number;
 }
 
-/** The sizes of jobs: up to an eighth of a typical node, up to a node, more, and nothing. */
-export function sizesOn(
-  cluster: Counted & Pick<RunRecord, "nodes" | "capacity" | "nodeSize">,
-): readonly JobSize[] {
-  const { nodes, capacity, resource, unit } = cluster;
+/** The dimensions of a cluster that decide its size classes. */
+export type ClusterScale = Pick<RunRecord, "nodes" | "capacity" | "nodeSize" | "maxCapacity">;
+
+/**
+ * The sizes of jobs: up to an eighth of a typical node, up to 1, 4, 16, ... nodes as long as the
+ * cluster can be wider, more, and nothing.
+ */
+export function sizesOn(cluster: Counted & ClusterScale): readonly JobSize[] {
+  const { nodes, capacity, maxCapacity = capacity, resource, unit } = cluster;
   const node = cluster.nodeSize ?? Math.max(1, Math.round(capacity / Math.max(1, nodes)));
   const eighth = Math.min(node, unit * Math.max(1, Math.floor(node / 8 / unit)));
+  const bounds = eighth < node ? [eighth, node] : [node];
+  for (let most = 4 * node; most < maxCapacity; most *= 4) bounds.push(most);
   // `nvidia.com/gpu` is too long for a column heading.
   const name = resource.slice(resource.lastIndexOf("/") + 1);
   const named = (amount: number) => `${renderUnits(cluster, amount)} ${name}`;
   return [
-    { name: `up to ${named(eighth)}`, most: eighth },
-    { name: `up to ${named(node)}`, most: node },
-    { name: `above ${named(node)}`, most: Number.POSITIVE_INFINITY },
+    ...bounds.map((most) => ({ name: `up to ${named(most)}`, most })),
+    { name: `above ${named(Math.max(...bounds))}`, most: Number.POSITIVE_INFINITY },
     { name: `without ${name}`, most: 0 },
   ];
 }
@@ -46,8 +51,8 @@ export function sizeOf(sizes: readonly JobSize[], amount: number): number {
   return sizes.findIndex(({ most }) => (amount === 0 ? most === 0 : amount <= most));
 }
 
-/** The waits of each size class. The first three are listed even if they are empty. */
-export function sizeClassesOf(run: RunRecord): SizeClass[] {
+/** The waits of each size class. Only the last, without the resource, is left out if empty. */
+export function sizeClassesOf(run: Omit<RunRecord, "seed">): SizeClass[] {
   const sizes = sizesOn(run);
   return sizes.flatMap(({ name, most }, index) => {
     const own = run.jobs.filter(({ amount }) => sizeOf(sizes, amount) === index);

@@ -1,6 +1,7 @@
 import type { Millis } from "../../core/base/time.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
 import type { StayEnd } from "../../sim/run/stay.js";
+import type { ClusterScale } from "../metrics/size-classes.js";
 import type { Summary } from "../summary.js";
 
 /** A queue's quota in the run's resource; null if not set. */
@@ -34,6 +35,7 @@ export interface PageHead {
   readonly warnings?: readonly string[];
   /** Base units per displayed unit, such as 1000 for vcore. */
   readonly unit: number;
+  readonly scale: ClusterScale;
   /** The timestamp of time 0; null if the run has no calendar dates. */
   readonly beginsAt: Millis | null;
   readonly nodes: readonly string[];

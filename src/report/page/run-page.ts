@@ -33,6 +33,12 @@ export function pageData(
       ...optional("origin", origin),
       ...(run.period && { period: { from: run.period.from, to: run.period.to } }),
       unit: run.unit,
+      scale: {
+        nodes: run.nodes,
+        capacity: run.capacity,
+        ...optional("nodeSize", run.nodeSize),
+        ...optional("maxCapacity", run.maxCapacity),
+      },
       beginsAt: scene.calendarStartAt ?? (scene.beginsAt || null),
       nodes: nodes.names,
       domains: [],

@@ -144,6 +144,8 @@ export interface RunRecord {
   readonly flavors?: readonly FlavorUsage[];
   /** The most common capacity among the nodes that have the resource. */
   readonly nodeSize?: Quantity;
+  /** With an autoscaler: the capacity to which the cluster can grow. */
+  readonly maxCapacity?: Quantity;
   /** By path, for the leaves with a guarantee of their own or of an ancestor. */
   readonly guaranteeWaits?: Readonly<Record<string, GuaranteeWait>>;
   /** If recorded and simulated waits are far apart: the likely cause, where the log shows one. */

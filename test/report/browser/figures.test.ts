@@ -5,7 +5,9 @@ import { bySize, startedWithin } from "../../../src/report/browser/charts/wait-c
 import { renderPercent, renderQuantity, renderTime } from "../../../src/report/browser/format.js";
 import { renderHostlist } from "../../../src/report/browser/tables/hostlist.js";
 import { sortRows } from "../../../src/report/browser/tables/sorting.js";
+import { pageData } from "../../../src/report/page/run-page.js";
 import { percentile } from "../../../src/report/waiting.js";
+import { aLab } from "../a-lab.js";
 import { aPage } from "./a-page.js";
 
 test("durations are formatted to the requested precision", () => {
@@ -54,6 +56,13 @@ test("the initial view leaves out a long tail", () => {
   const alone = aPage(1, [short, { job: 1, from: 1000, to: 1300, amount: 1 }]);
   expect(busyUntil(usageOf(alone.columns), 10_000)).toBeLessThan(1100);
   expect(busyUntil(usageOf(alone.columns), 1300)).toBe(1300);
+});
+
+test("a page has the size classes of its run, whichever nodes an autoscaler added", () => {
+  const { run, recorder, samples } = aLab({ nodes: 2, jobs: 10 });
+  const data = pageData({ ...run, nodeSize: 1, maxCapacity: 1000 }, recorder, samples);
+  const columns = { ...data.columns, jobAmount: new Float64Array(10).fill(100) };
+  expect(bySize({ ...data, columns }).map(({ name }) => name)).toEqual(["up to 256 gpu"]);
 });
 
 test("jobs are classified by size, without the rejected ones", () => {

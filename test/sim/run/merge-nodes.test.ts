@@ -175,7 +175,9 @@ describe("a log of over 10,000,000 whole nodes", () => {
   test("runs although its jobs are wider than the cluster", slow, () => {
     const { workload } = readSwf(text);
     const { jobs } = simulate({ ...workload, nodes: workload.nodes.slice(1) });
-    expect(jobs[0].reason).toMatch(/placed: 20000 of 20000; it can never start.*its gang needs/);
+    expect(jobs[0].reason).toMatch(
+      /placed: 20000 of 20000; it cannot start in the cluster.*its gang needs/,
+    );
   });
 
   test("is refused in one line where the real nodes are needed", slow, () => {

@@ -16,7 +16,7 @@ export const reasonLabels: Readonly<Record<PageReason, string>> = {
   confirmation: "awaiting placeholder replacement",
   paused: "backoff",
   "account-full": "quota or limit reached",
-  "cluster-full": "cluster full",
+  "cluster-full": "too little free for the job",
   "no-node": "no node fits",
   "kept-for-gang": "capacity reserved for a gang",
   "room-kept": "waiting for a reserved node",
@@ -29,5 +29,5 @@ export const reasonLabels: Readonly<Record<PageReason, string>> = {
   window: "nodes closed by a window",
   refused: "placement constraints",
   held: "held by the policy",
-  never: "can never fit",
+  never: "does not fit the current cluster",
 };

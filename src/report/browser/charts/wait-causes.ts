@@ -12,7 +12,8 @@ import { Legend } from "./legend.js";
 
 const hint =
   "Shares of the total wait. A share is not a saving, because the capacity that one job gains is " +
-  "lost to another: test a remedy with ganger compare. Fragmented capacity was free but did not " +
+  "lost to another: test a remedy with ganger compare. Cluster full means too little free " +
+  "capacity for that job, even if much was idle. Fragmented capacity was free but did not " +
   "fit; reserved capacity was kept for other jobs.";
 
 const colours = waitCauses.map((cause) => hueName(causeHues[cause]));
@@ -62,12 +63,15 @@ export function fillCauses(host: HTMLElement, { queues, total }: Summary): void 
   host.hidden = false;
 }
 
-/** The parts of a job's wait, longest first, such as `own quota 2h, cluster full 5m`. */
+/** A wide job can lack capacity while most of the cluster is idle. */
+const jobLabels = { ...causeLabels, clusterFull: "too little free for it" };
+
+/** The parts of a job's wait, longest first, such as `own quota 2h, reserved 5m`. */
 export function describeWait({ jobWait, jobWaitSplit }: Columns, job: number): string {
   return waitCauses
     .map((cause, i) => ({ cause, ms: jobWaitSplit[i * jobWait.length + job] ?? 0 }))
     .filter(({ ms }) => ms > 0)
     .sort((a, b) => b.ms - a.ms)
-    .map(({ cause, ms }) => `${causeLabels[cause]} ${renderTime(ms)}`)
+    .map(({ cause, ms }) => `${jobLabels[cause]} ${renderTime(ms)}`)
     .join(", ");
 }

@@ -4,11 +4,14 @@ import { sizeOf, sizesOn } from "../../metrics/size-classes.js";
 import type { PageData } from "../../page/page-data.js";
 import { outcomes } from "../../page/page-data.js";
 import { percentile } from "../../waiting.js";
+import { rankQueues } from "../colours.js";
 import { renderQueue } from "../format.js";
 
 /** Jobs whose waits form one distribution. */
 export interface WaitClass {
   readonly name: string;
+  /** The rank of its colour, if other charts have one for it. */
+  readonly hue?: number;
   /** Excludes rejected jobs. */
   readonly jobs: number;
   /** The waits of the jobs that started, ascending. */
@@ -17,9 +20,10 @@ export interface WaitClass {
 
 /** Groups jobs into the size classes of `ganger compare`. */
 export function bySize(data: PageData): WaitClass[] {
-  const { summary, unit } = data.head;
+  const { summary, unit, scale } = data.head;
+  // The scale of a recorded run has no node size.
   const nodeSize = typicalNodeSize(data.columns.nodeCapacity) ?? unit;
-  const sizes = sizesOn({ ...summary, unit, nodeSize });
+  const sizes = sizesOn({ resource: summary.resource, unit, nodeSize, ...scale });
   return classify(
     data,
     sizes.map(({ name }) => name),
@@ -30,10 +34,14 @@ export function bySize(data: PageData): WaitClass[] {
 /** Groups jobs by queue, with the longest median wait first. */
 export function byQueue(data: PageData): WaitClass[] {
   const names = data.head.queues.map(({ path }) => renderQueue(path));
-  return classify(data, names, (job) => data.columns.jobQueue[job] ?? 0).sort(
-    ({ waits: a }, { waits: b }) =>
-      percentile(b, 50) - percentile(a, 50) || percentile(b, 100) - percentile(a, 100),
-  );
+  const { ranks } = rankQueues(data.columns, names.length);
+  const hues = new Map(names.map((name, queue) => [name, ranks[queue] ?? 0]));
+  return classify(data, names, (job) => data.columns.jobQueue[job] ?? 0)
+    .map((each) => ({ ...each, hue: hues.get(each.name) ?? 0 }))
+    .sort(
+      ({ waits: a }, { waits: b }) =>
+        percentile(b, 50) - percentile(a, 50) || percentile(b, 100) - percentile(a, 100),
+    );
 }
 
 /** The simulated and the recorded waits of the calibrated jobs; empty if the log has none. */

@@ -1,6 +1,6 @@
 import uPlot from "uplot";
 import type { PageData } from "../../page/page-data.js";
-import { percentile } from "../../waiting.js";
+import { percentile, waitingOf } from "../../waiting.js";
 import { hueName } from "../colours.js";
 import { choice, make } from "../dom.js";
 import { renderCount, renderPercent, renderTime } from "../format.js";
@@ -93,8 +93,8 @@ function optionsOf(
     ],
     series: [
       {},
-      ...classes.map((_, i) => ({
-        stroke: () => theme.colour(hueName(i)),
+      ...classes.map(({ hue }, i) => ({
+        stroke: () => theme.colour(hueName(hue ?? i)),
         width: 2.5,
         dash: dashes[i] ?? [],
         points: { show: false },
@@ -104,14 +104,15 @@ function optionsOf(
 }
 
 function tableOf(classes: readonly WaitClass[]): HTMLElement {
-  const titles = ["", "median", "p95", "longest", "jobs", "started"];
-  const rows = classes.map(({ name, jobs, waits }, i) => {
+  const titles = ["", "mean", "median", "p95", "longest", "jobs", "started"];
+  const rows = classes.map(({ name, hue, jobs, waits }, i) => {
+    const waiting = waitingOf([...waits]);
     const line = make("i", { class: "swatch sample", "aria-hidden": "true" });
-    if (i < dashes.length) line.append(sampleOf(i));
+    if (i < dashes.length) line.append(sampleOf(i, hue ?? i));
     return [
       make("span", {}, line, name),
-      ...[50, 95, 100].map((rank) =>
-        waits.length === 0 ? "–" : renderTime(percentile(waits, rank)),
+      ...(["mean", "p50", "p95", "max"] as const).map((figure) =>
+        waiting === null ? "–" : renderTime(waiting[figure]),
       ),
       renderCount(jobs),
       renderPercent(waits.length / jobs),
@@ -121,14 +122,14 @@ function tableOf(classes: readonly WaitClass[]): HTMLElement {
 }
 
 /** A swatch with the line's colour and dash pattern. */
-function sampleOf(rank: number): SVGElement {
+function sampleOf(rank: number, hue: number): SVGElement {
   const name = "http://www.w3.org/2000/svg";
   const picture = document.createElementNS(name, "svg");
   picture.setAttribute("viewBox", "0 0 36 6");
   const line = document.createElementNS(name, "path");
   line.setAttribute("d", "M0 3H36");
   line.setAttribute("stroke-dasharray", (dashes[rank] ?? []).join(" "));
-  line.style.stroke = `var(${hueName(rank)})`;
+  line.style.stroke = `var(${hueName(hue)})`;
   picture.append(line);
   return picture;
 }

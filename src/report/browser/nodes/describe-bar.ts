@@ -13,6 +13,8 @@ export function describeBar({ head, columns }: PageData, bars: NodeBars, bar: nu
   const user = head.users[columns.jobUser[job] ?? 0] ?? "";
   const { resource } = head.summary;
   const amount = `${renderQuantity(head, bars.amount[bar] ?? 0)} ${resource}`;
+  const members = columns.jobMembers[job] ?? 0;
+  const total = `${renderQuantity(head, columns.jobAmount[job] ?? 0)} ${resource}`;
   const isPlaceholder = (bars.kind[bar] ?? 0) % 2 === 1;
   const pods = renderPlural(bars.members[bar] ?? 1, isPlaceholder ? "placeholder" : "member");
   const period = [from, to].map((at) => renderInstant(head.beginsAt, at)).join(" to ");
@@ -22,6 +24,7 @@ export function describeBar({ head, columns }: PageData, bars: NodeBars, bar: nu
   return [
     head.jobs[job] ?? "",
     `${renderQueue(queue)} · ${user}`,
+    ...(members > (bars.members[bar] ?? 1) ? [`${members} members with ${total} in all`] : []),
     `${pods} with ${amount} on ${head.nodes[node] ?? ""}${domain ? ` (${domain})` : ""}`,
     `${period} (${renderTime(to - from)})`,
     ...(waited === "" ? [] : [`why it waited: ${waited}`]),

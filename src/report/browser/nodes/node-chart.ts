@@ -188,9 +188,9 @@ export class NodeChart {
     const lines = describeBar(this.data, this.bars, bar);
     this.announcement.textContent = lines.join(", ");
     const { clientWidth, clientHeight } = this.chart.over;
-    const x = (Math.max(from, view.from) - view.from) / (view.to - view.from);
+    const xOf = (at: number) => (clientWidth * (at - view.from)) / (view.to - view.from);
     const y = (node + 1 - this.rows.top) / (this.rows.bottom - this.rows.top);
-    this.tooltip.show(lines, x * clientWidth, y * clientHeight - 8);
+    this.tooltip.show(lines, xOf(to), y * clientHeight - 8, xOf(from));
   }
 
   /** Shows the bar's job in the job table. */
@@ -207,7 +207,7 @@ export class NodeChart {
     const from = own.reduce((least, bar) => Math.min(least, bars.from[bar] ?? 0), Infinity);
     const to = own.reduce((most, bar) => Math.max(most, bars.to[bar] ?? 0), 0);
     const [top, bottom] = [nodeOf(bars, first), nodeOf(bars, last) + 1];
-    const [marginMs, marginRows] = [Math.max(1000, (to - from) / 2), (bottom - top) / 20];
+    const [marginMs, marginRows] = [Math.max(1000, to - from), (bottom - top) / 20];
     this.rows.show(top - marginRows, bottom + marginRows);
     this.charts.view.show(from - marginMs, to + marginMs);
     this.host.scrollIntoView({ block: "center" });

@@ -40,7 +40,7 @@ export function fillNodes(
       "p",
       { class: "hint" },
       "Each bar is a job on a node; click it to find the job. Drag to move, pinch or Ctrl+scroll ",
-      "to zoom, or use the arrow keys, + and −.",
+      "to zoom. Arrow keys go from bar to bar, and pan with Shift; + and − zoom, and 0 shows all.",
     ),
     make("div", { class: "controls" }, legend, colours),
     chart,
@@ -79,7 +79,7 @@ export function markLegend({ kind, away }: NodeBars): HTMLElement {
   return make(
     "ul",
     { class: "legend marks" },
-    make("li", {}, held, "allocated but idle"),
+    make("li", {}, held, "placeholder or idle member"),
     ...(away.size === 0 ? [] : [make("li", {}, gone, "node absent")]),
     ...items,
   );

@@ -8,8 +8,8 @@ export class Tooltip {
     host.append(this.box);
   }
 
-  /** Shows lines near a point of the host; the first is the title. */
-  show([title = "", ...lines]: readonly string[], x: number, y: number): void {
+  /** Shows lines to the right of a point of the host, or else left of `fromX`. The first is the title. */
+  show([title = "", ...lines]: readonly string[], x: number, y: number, fromX = x): void {
     this.box.replaceChildren(
       make("strong", {}, title),
       ...lines.map((line) => make("span", {}, line)),
@@ -17,7 +17,7 @@ export class Tooltip {
     this.box.hidden = false;
     const { clientWidth, clientHeight } = this.host;
     const { offsetWidth: width, offsetHeight: height } = this.box;
-    const right = x + 14 + width <= clientWidth ? x + 14 : x - 14 - width;
+    const right = x + 14 + width <= clientWidth ? x + 14 : fromX - 14 - width;
     const below = y + 16 + height <= clientHeight ? y + 16 : y - 12 - height;
     const left = Math.min(Math.max(0, right), Math.max(0, clientWidth - width));
     this.box.style.transform = `translate(${left}px, ${below}px)`;

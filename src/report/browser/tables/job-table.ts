@@ -25,6 +25,7 @@ export function fillJobTable(
   const table = new Table(host, {
     noun: "job",
     rows: jobs.length,
+    isListed: (job) => data.columns.jobCounted[job] === 1,
     columns: columnsOf(data, bars),
     filterFor: jobFilter(data),
     actionOf: (job) =>
@@ -57,6 +58,9 @@ function columnsOf({ head, columns }: PageData, bars: NodeBars): Column[] {
   const starts = columns.jobWait.map((wait, job) =>
     wait < 0 ? -1 : of(columns.jobSubmitted)(job) + wait,
   );
+  const runTimes = columns.jobWait.map((wait, job) =>
+    wait < 0 ? -1 : of(columns.jobLasts)(job) - wait,
+  );
   const nodes = (job: number): string[] => {
     const members = barsOfJob(bars, job).filter((bar) => (bars.kind[bar] ?? 0) % 2 === 0);
     return [...new Set(members.map((bar) => head.nodes[nodeOf(bars, bar)] ?? ""))];
@@ -66,6 +70,9 @@ function columnsOf({ head, columns }: PageData, bars: NodeBars): Column[] {
     label("job", name),
     figure("wait", columns.jobWait, renderTime),
     recorded,
+    figure(resource.replace(/^.*\//, ""), columns.jobAmount, (amount) =>
+      renderQuantity(head, amount),
+    ),
     label("why it waited", why),
     figure("submitted", columns.jobSubmitted, instant),
     figure("started", starts, instant),
@@ -75,13 +82,10 @@ function columnsOf({ head, columns }: PageData, bars: NodeBars): Column[] {
     },
     isInterrupted || isDelayed(total)
       ? figure("delay", columns.jobDelay, renderTime)
-      : figure("turnaround", columns.jobLasts, renderTime),
+      : figure("run time", runTimes, renderTime),
     label("queue", queue),
     label("user", user),
     figure("members", columns.jobMembers, renderCount),
-    figure(resource.replace(/^.*\//, ""), columns.jobAmount, (amount) =>
-      renderQuantity(head, amount),
-    ),
     showsAttempts && figure("attempts", columns.jobAttempts, renderCount),
     isInterrupted && figure("interrupted", columns.jobBroken, renderCount),
     !isAllDone && label("outcome", outcomeText),

@@ -16,7 +16,9 @@ export function sortRows(rows: Uint32Array, key: Key, direction: 1 | -1): Uint32
 }
 
 function sortTexts(rows: Uint32Array, key: Key, direction: 1 | -1): Uint32Array {
-  const named = Array.from(rows, (row) => ({ row, text: String(key(row)) }));
+  // Numbers are padded, so that job-2 comes before job-11.
+  const padded = (text: string): string => text.replace(/\d+/g, (run) => run.padStart(20, "0"));
+  const named = Array.from(rows, (row) => ({ row, text: padded(String(key(row))) }));
   named.sort((a, b) =>
     a.text < b.text ? -direction : a.text > b.text ? direction : a.row - b.row,
   );

@@ -18,6 +18,8 @@ export interface TablePlan {
   /** The name of a row, such as "job". */
   readonly noun: string;
   readonly rows: number;
+  /** A row that is not listed appears only while it is revealed. Default: all are. */
+  readonly isListed?: (row: number) => boolean;
   readonly columns: readonly Column[];
   /** Creates the row filter for a search text. */
   readonly filterFor: (words: string) => (row: number) => boolean;
@@ -48,7 +50,9 @@ export class Table {
     private readonly plan: TablePlan,
   ) {
     const { box, input } = this;
-    this.all = Uint32Array.from({ length: plan.rows }, (_, row) => row);
+    this.all = Uint32Array.from({ length: plan.rows }, (_, row) => row).filter(
+      plan.isListed ?? (() => true),
+    );
     this.rows = this.all;
     this.heads = plan.columns.map((column) => this.headOf(column));
     const head = make("thead", {}, make("tr", { class: "head" }, ...this.heads));
@@ -70,7 +74,7 @@ export class Table {
     this.picked = row;
     if (!this.rows.includes(row)) {
       this.input.value = "";
-      this.show();
+      this.show(this.all.includes(row) ? [] : [row]);
     }
     this.first = Math.max(0, this.rows.indexOf(row) - batch);
     this.body.replaceChildren(...this.render(this.first, this.first + 2 * batch));
@@ -96,13 +100,16 @@ export class Table {
   }
 
   /** Filters and sorts the rows. */
-  private show(): void {
+  private show(unlisted: readonly number[] = []): void {
     const { plan, sorted } = this;
     const words = this.input.value.trim().toLowerCase();
-    const found = words === "" ? this.all : this.all.filter(plan.filterFor(words));
+    const listed = words === "" ? this.all : this.all.filter(plan.filterFor(words));
+    const found = unlisted.length === 0 ? listed : Uint32Array.from([...unlisted, ...listed]);
     this.rows = sorted === undefined ? found : sortRows(found, sorted.column.key, sorted.direction);
     const { length } = this.rows;
-    const all = renderPlural(plan.rows, plan.noun);
+    const all =
+      renderPlural(this.all.length, plan.noun) +
+      (unlisted.length === 0 ? "" : ", and the selected one");
     this.count.textContent = words === "" ? all : `${renderPlural(length, plan.noun)} of ${all}`;
     this.body.parentElement?.setAttribute("aria-rowcount", String(length + 1));
     this.first = 0;

@@ -51,7 +51,7 @@ export function timeChart(
     if (plan.onKey?.(event.key, event.shiftKey) === true) event.preventDefault();
     else handleKey(event, panZoom);
   });
-  const draw = whenVisible(box, () => {
+  const draw = whenVisible(box, signal, () => {
     chart.batch(() => {
       chart.setData(data(), false);
       chart.setScale("x", { min: view.from, max: view.to });
@@ -105,8 +105,12 @@ function panZoomOf(view: View): PanZoom {
   };
 }
 
-/** Defers drawing until the element is visible. */
-function whenVisible(element: HTMLElement, draw: () => void): () => void {
+/** Defers drawing until the element is visible or printed. */
+function whenVisible(
+  element: HTMLElement,
+  signal: AbortSignal | undefined,
+  draw: () => void,
+): () => void {
   let isVisible = true;
   let isDue = false;
   new IntersectionObserver(([entry]) => {
@@ -114,6 +118,7 @@ function whenVisible(element: HTMLElement, draw: () => void): () => void {
     if (isVisible && isDue) draw();
     isDue = false;
   }).observe(element);
+  addEventListener("beforeprint", draw, signal && { signal });
   return () => {
     if (isVisible) draw();
     else isDue = true;

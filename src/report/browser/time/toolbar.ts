@@ -1,5 +1,6 @@
 import { button, make } from "../dom.js";
 import { renderCount, renderInstant, renderTime } from "../format.js";
+import { handleKey } from "./pan-zoom.js";
 import type { View } from "./view.js";
 
 /** Fills the toolbar that shows and changes the view. */
@@ -31,5 +32,6 @@ export function fillToolbar(bar: HTMLElement, view: View): void {
     button("+", () => view.zoom(0.5), { "aria-label": "Zoom in" }),
     all,
   );
+  bar.addEventListener("keydown", (event) => handleKey(event, view));
   bar.hidden = false;
 }
