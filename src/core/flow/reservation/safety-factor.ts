@@ -9,7 +9,7 @@
 import type { Millis } from "../../base/time.js";
 import type { Demand } from "../../index/asks/demand.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
-import { findPostponement, notePostponement } from "../../ledger/reservations.js";
+import { findPostponement, isOvertaken, notePostponement } from "../../ledger/reservations.js";
 import { findShortScopes } from "../../ledger/shortages.js";
 import type { View } from "../../ledger/view.js";
 import { safetyFactors } from "../../model/partition/run-times.js";
@@ -46,10 +46,6 @@ export function reviewSafetyFactor(view: View, entry: ReservationEntry): void {
   const safetyFactor = next ?? factor;
   notePostponement(demand, { guessingSince: view.now, safetyFactor, ignoresUntil: since });
   app.partition.reservations.invalidate(entry);
-}
-
-function isOvertaken(demand: Demand): boolean {
-  return typeof findPostponement(demand)?.passedAt === "number";
 }
 
 /**
