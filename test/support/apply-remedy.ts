@@ -6,7 +6,6 @@ import { findGroupLimit, findUserLimit, type Limit } from "../../src/core/model/
 import type { Queue } from "../../src/core/model/queue/queue.js";
 import type { SchedulerState } from "../../src/core/model/state.js";
 import type { Change, Remedy } from "../../src/query/explain/explanation.js";
-import { splitLimit } from "../../src/query/explain/split-limit.js";
 
 type OfKind<Kind extends Change["kind"]> = Extract<Change, { kind: Kind }>;
 type Raise = OfKind<"raise-max"> | OfKind<"raise-max-applications">;
@@ -83,10 +82,18 @@ function raised(queue: Queue, change: Raise): Queue {
   const limit = find(settings.limits, at.name ?? "");
   // The remedy names one user or group, so the others keep a limit that they share with it.
   const split = (shared: Limit): Limit[] =>
-    splitLimit(shared, at).map(({ isOwn, ...names }) => ({
-      ...(isOwn ? raisedLimit(shared, change) : shared),
-      ...names,
-    }));
+    ["user", "group"].flatMap((kind) => {
+      const names: string[] = shared[`${kind}s`];
+      const isUnlisted = kind === at.kind && !names.includes(at.name);
+      return names
+        .flatMap((name) => (name === "*" && isUnlisted ? [at.name, name] : name))
+        .map((name) => ({
+          ...(kind === at.kind && name === at.name ? raisedLimit(shared, change) : shared),
+          users: [],
+          groups: [],
+          [`${kind}s`]: [name],
+        }));
+    });
   const limits = settings.limits.flatMap((one) => (one === limit ? split(one) : one));
   return { ...queue, settings: { ...settings, limits } };
 }
