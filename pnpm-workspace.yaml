@@ -1,4 +1,3 @@
-# pnpm fails on an install script that is not listed here. `pnpm test` installs SQLite's binary.
+# pnpm fails on an install script that is not listed here.
 allowBuilds:
-  better-sqlite3: false
   msgpackr-extract: false

@@ -42,8 +42,7 @@ build_programs() {
   within 2400 nice -n 10 npm run --silent bed:kubernetes -- --build "$@"
 }
 
-# SQLite is compiled where its binary cannot be fetched, and optimizing it takes most of that time.
-step_install() { npm ci --ignore-scripts && CFLAGS=-O0 CXXFLAGS=-O0 npm run sqlite; }
+step_install() { npm ci --ignore-scripts; }
 
 step_build() { npm run build; }
 
@@ -65,49 +64,21 @@ step_start() { npm start; }
 
 step_test() { npm test; }
 
-# The steps that compute are faster on the newest Node, so they use the checkout that `newest` has
-# installed, whose SQLite binary fits that Node. With --full, they test the Node on PATH.
-prefer_newest_node() {
-  if [ -z "$full" ] && grep -qs '^newest  *passed' "$work/results"; then
-    find_newer_node newest && cd "$work/newest/ganger" || exit 1
-    PATH="$(dirname "$NEWER_NODE"):$PATH"
-  fi
-  echo "Node $(node --version)"
-}
-
 step_long() {
-  prefer_newest_node
   local fewer=yes
   [ -z "$full" ] || fewer=""
   ALL_FAULTS=$full FEWER_CASES=$fewer nice -n 10 npm run test:long
 }
 
 step_seeds() {
-  prefer_newest_node
   local plan=ci
   [ -z "$full" ] || plan=full
   nice -n 10 npm run test:simulation -- --plan "$plan"
 }
 
-# find_newer_node STEP installs a copy for that step, because `package` and `newest` can overlap.
-find_newer_node() {
-  [ -z "${NEWER_NODE:-}" ] || return 0
-  [ -d "$work/$1-node" ] || from_conda "$1-node" "nodejs>=24" || return
-  export NEWER_NODE="$work/$1-node/bin/node"
-}
+step_package() { ALL_FAULTS=$full npm run test:package; }
 
-step_package() {
-  if ! find_newer_node package; then
-    [ -z "$full" ] || lacks "Node 24 or later (NEWER_NODE)"
-    echo "Left out of package, for lack of Node 24 or later: the trace on a newer Node" >> "$work/left-out"
-  fi
-  ALL_FAULTS=$full npm run test:package
-}
-
-step_newest() {
-  find_newer_node newest || lacks "Node 24 or later (NEWER_NODE)"
-  PATH="$(dirname "$NEWER_NODE"):$PATH" within 1200 bash .ci/newest.sh "$work/newest"
-}
+step_newest() { within 1200 bash .ci/newest.sh "$work/newest"; }
 
 step_browser() { need_chromium && npm run test:browser; }
 
@@ -142,16 +113,6 @@ step_cluster() { build_programs; }
 
 # Two files at a time, each on its own cluster, because they spend much of their time waiting.
 step_kubernetes() { need_cluster && npm run test:kubernetes -- --tagsFilter '!operators' --maxWorkers 2; }
-
-# The scheduler as it is deployed: on the major version of Node that the Dockerfile names.
-step_image_node() {
-  local major
-  major=$(sed -n 's/^FROM node:\([0-9]*\).*/\1/p' docs/kubernetes/Dockerfile | tail -n 1)
-  [[ $(node --version) == "v$major."* ]] || from_conda image-node "nodejs=$major" || lacks "Node $major"
-  PATH="$work/image-node/bin:$PATH"
-  echo "Node $(node --version)"
-  need_cluster && npm run test:kubernetes -- live/deploy.test live/scheduling.test --maxWorkers 2
-}
 
 step_oldest() {
   from_conda oldest kubernetes-server=1.33 || lacks "Kubernetes 1.33"

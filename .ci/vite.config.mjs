@@ -15,7 +15,7 @@ export default ({ mode }) => {
     build: {
       outDir: source(`../dist/${folder}`),
       emptyOutDir: true,
-      target: "es2022",
+      target: "es2024",
       modulePreload: false,
       rolldownOptions: { checks: { pluginTimings: false } },
     },

@@ -14,16 +14,8 @@ updates:
         patterns: ["*"]
         update-types: [major]
     ignore:
-      # Their next major versions are not for Node 20.
-      - dependency-name: "@kubernetes/client-node"
-        update-types: ["version-update:semver-major"]
+      # It follows `engines`.
       - dependency-name: "@types/node"
-        update-types: ["version-update:semver-major"]
-      - dependency-name: better-sqlite3
-        update-types: ["version-update:semver-major"]
-      - dependency-name: commander
-        update-types: ["version-update:semver-major"]
-      - dependency-name: vitest
         update-types: ["version-update:semver-major"]
       # TypeDoc and some tests import the compiler of version 6.
       - dependency-name: typescript

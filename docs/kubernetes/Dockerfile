@@ -1,5 +1,5 @@
 # docker build -f docs/kubernetes/Dockerfile -t ganger:0.14.0 .
-FROM node:24-alpine AS build
+FROM node:26-alpine AS build
 WORKDIR /source
 COPY package.json package-lock.json ./
 RUN npm ci --ignore-scripts
@@ -14,7 +14,7 @@ RUN npm pkg delete devDependencies peerDependencies peerDependenciesMeta \
   && tar -xzf ganger-*.tgz && mv package node_modules/ganger \
   && npm rebuild --ignore-scripts ganger
 
-FROM node:24-alpine
+FROM node:26-alpine
 WORKDIR /ganger
 COPY --from=build /source/node_modules node_modules
 USER 1000

@@ -31,7 +31,7 @@ export class Runs {
 
   private async resume(run: Run, write: Promise<unknown>): Promise<void> {
     try {
-      for (let step: IteratorResult<Promise<unknown>, void> = { value: write }; !step.done; ) {
+      for (let step: IteratorResult<Promise<unknown>, void> = { value: write }; !step.done;) {
         this.isWaiting = true;
         const [outcome]: [PromiseSettledResult<unknown>] = await Promise.allSettled([step.value]);
         this.isWaiting = false;

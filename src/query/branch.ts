@@ -64,7 +64,7 @@ export class Branch {
   /** `settle`, with a pause after each call of the core. */
   *settleInSteps(requests: readonly Request[], at: Millis): Generator<void, void> {
     const { maxRequests = Number.POSITIVE_INFINITY, ...budget } = this.budget;
-    for (let pending = requests, isOver = false; !isOver; ) {
+    for (let pending = requests, isOver = false; !isOver;) {
       const [first, later] = [pending.slice(0, maxRequests), pending.slice(maxRequests)];
       const input = { requests: first, ...(later.length > 0 ? { maxSteps: 0 } : budget) };
       const { state, response } = advance(this.state, input, at, this.host);

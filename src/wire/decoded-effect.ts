@@ -11,12 +11,7 @@ import type {
 
 /** Fields of effects that the wire messages lack. */
 type CoreOnly =
-  | "submission"
-  | "arrival"
-  | "partitionName"
-  | "code"
-  | "preemption"
-  | "gracePeriodMs";
+  "submission" | "arrival" | "partitionName" | "code" | "preemption" | "gracePeriodMs";
 type OnWire<Value> = Omit<Value, CoreOnly>;
 
 /** Only allocations and releases name their partition. */

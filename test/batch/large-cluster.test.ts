@@ -25,7 +25,7 @@ testMany(seeds(12))("B-31 a reservation has the earliest start: seed %i", (seed)
   const cluster = new SharedCluster(racksOfFour(10));
   const running = new Map();
   for (const node of range(40)) {
-    for (let free = 8; free > 0; ) {
+    for (let free = 8; free > 0;) {
       const task = { node, size: Math.min(free, pick(1, 2, 4, 8)), limit: int(1, 60) * hour };
       const id = `t${node}-${free}`;
       cluster.tasks(id, "a", 1, task.size, { on: [node + 1], limit: task.limit });

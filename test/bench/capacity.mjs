@@ -67,7 +67,7 @@ function purchasesOf(capacity) {
   const purchases = [];
   let dealt = 0;
   for (const [model, all] of [...capacity].sort((a, b) => b[1] - a[1])) {
-    for (let left = all; left > 0; ) {
+    for (let left = all; left > 0;) {
       const gpus = Math.min(left, quarter - (dealt % quarter));
       purchases.push({ team: teams[Math.floor(dealt / quarter)], model, gpus });
       [dealt, left] = [dealt + gpus, left - gpus];

@@ -26,7 +26,7 @@ class Shim {
 
   send(first, laterMs = 0) {
     this.now += laterMs;
-    for (let requests = first, more = true; more || requests.length > 0; ) {
+    for (let requests = first, more = true; more || requests.length > 0;) {
       const { state, response } = this.core.advance(this.state, { requests }, this.now);
       [this.state, more] = [state, response.more];
       this.placed += response.newAllocations.filter(({ placeholder }) => !placeholder).length;

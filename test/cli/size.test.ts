@@ -42,7 +42,7 @@ test.each([1, 2, 3, 4, 5, 6])(
     const present = draw(2, 9);
     const input = log(Array.from({ length: 14 }, row).join(""), present);
     let scanned = 0;
-    for (let isMet = false; !isMet; ) {
+    for (let isMet = false; !isMet;) {
       const added = ++scanned - present;
       const set =
         added === 0 ? "as-is" : added > 0 ? `add-nodes=${added}` : `remove-nodes=${-added}`;

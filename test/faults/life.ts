@@ -20,12 +20,7 @@ export const horizonMs = 12 * hour;
 
 /** "eight" is the Job of the Kubernetes guide with eight members. */
 export type Gang =
-  | "declared"
-  | "elastic"
-  | "placeholders"
-  | "spare placeholder"
-  | "driver"
-  | "eight";
+  "declared" | "elastic" | "placeholders" | "spare placeholder" | "driver" | "eight";
 
 export interface Setup {
   gang: Gang;

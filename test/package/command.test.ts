@@ -47,7 +47,7 @@ test("the comment above each merged function names its source file", () => {
   expect(misplaced).toEqual([]);
 });
 
-// From Node 22 on, such an import also loads `fetch`, TLS and HTTP/2.
+// Such an import also loads `fetch`, TLS and HTTP/2.
 test("a client of the pool does not import node:http", () => {
   const files = readdirSync("dist/cli/pool").filter((name) => /^(main|merged-.*)\.js$/.test(name));
   const code = files.map((name) => readFileSync(`dist/cli/pool/${name}`, "utf8")).join("\n");

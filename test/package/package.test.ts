@@ -138,10 +138,8 @@ describe("other runtimes", () => {
     expect(expected).toContain("PREEMPTED_BY_SCHEDULER");
   });
 
-  // .ci/run installs the newer Node.
-  const programs = ["node_modules/.bin/bun", process.env["NEWER_NODE"] || []].flat();
-  test.each(programs)("%s gives the same trace", (program) => {
-    const path = resolve(installed.folder, program);
+  test("Bun gives the same trace", () => {
+    const path = resolve(installed.folder, "node_modules/.bin/bun");
     expect(traceOn(path, installed.folder) === expected).toBe(true);
   });
 

@@ -49,7 +49,7 @@ export function bisectShortcuts(
   fails: (scenario: Scenario) => boolean,
 ): Scenario {
   let off = scenario.shortcutsOff ?? names;
-  for (let size = off.length; size > 1; ) {
+  for (let size = off.length; size > 1;) {
     size = Math.ceil(size / 2);
     for (let i = off.length - size; i > -size; i -= size) {
       const shortcutsOff = off.filter((_, k) => k < i || k >= i + size);

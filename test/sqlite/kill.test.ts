@@ -71,7 +71,7 @@ test("the lock ends with its process, even if that has not been reaped", slow, a
   expect(open).toThrow(`in use by another scheduler (process ${child.pid})`);
   child.kill("SIGKILL");
   // Node reaps a child only in its event loop, which these retries keep from running.
-  for (const endsAt = Date.now() + 5000; Date.now() < endsAt; ) {
+  for (const endsAt = Date.now() + 5000; Date.now() < endsAt;) {
     try {
       return open();
     } catch {}

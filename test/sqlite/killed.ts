@@ -18,7 +18,7 @@ life.scheduler.on("effect", (effect) => {
   if (received === Number(lastMessage)) process.kill(process.pid, "SIGKILL");
 });
 say("returned", life.count);
-for (const endsAt = Date.now() + 20_000; Date.now() < endsAt; ) {
+for (const endsAt = Date.now() + 20_000; Date.now() < endsAt;) {
   life.goOn();
   say("returned", life.count);
 }

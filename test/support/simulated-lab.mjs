@@ -80,7 +80,7 @@ export async function simulatedLab(
     return run;
   };
   const pass = async (ms, isDone = () => false) => {
-    for (const end = now + ms; ; ) {
+    for (const end = now + ms; ;) {
       for (let n = 0; n < 4; n++) await turn();
       if (isDone()) return;
       const next = [...timers].reduce((a, b) => (b.at < a.at ? b : a), { at: Infinity });

@@ -98,7 +98,7 @@ test("lists are paged, in the scheduling order", slow, async () => {
   const { submit, get } = await start();
   for (let i = 0; i < 45; i++) submit(`job-${i}`, "red", { priority: i === 44 ? 1 : 0 });
   const ids = [];
-  for (let query = ""; query !== undefined; ) {
+  for (let query = ""; query !== undefined;) {
     const { json, headers } = await get(`${partition}/waiting${query}`);
     expect([json.length <= 20, headers["x-total-count"]]).toEqual([true, "45"]);
     ids.push(...json.map(({ applicationID }) => applicationID));

@@ -42,7 +42,7 @@ export function openCommands(folder, cores = availableParallelism()) {
 
 /** Resolves when a command succeeds; rejects when it fails or was killed. */
 async function watch(path, signal) {
-  for (let lost = 0; lost < 20; ) {
+  for (let lost = 0; lost < 20;) {
     const end = read(`${path}.end`);
     if (end === "0") return;
     if (end !== undefined) throw new Error(`exit ${end}`);

@@ -1,7 +1,6 @@
 /** A file's text, or a one-line error. */
 export type FileRead =
-  | { readonly ok: true; readonly text: string }
-  | { readonly ok: false; readonly message: string };
+  { readonly ok: true; readonly text: string } | { readonly ok: false; readonly message: string };
 
 /** In bytes. */
 export const mebibyte = 2 ** 20;

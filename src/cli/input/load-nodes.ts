@@ -8,8 +8,7 @@ import { exists, readInclude, readText } from "./input-files.js";
 
 /** The nodes of a simulated cluster, or an error in one line. */
 export type NodesLoaded =
-  | ({ readonly ok: true } & ClusterPlan)
-  | { readonly ok: false; readonly message: string };
+  ({ readonly ok: true } & ClusterPlan) | { readonly ok: false; readonly message: string };
 
 /**
  * Reads `64xgpu=8`, or a file: a slurm.conf, the output of `kubectl get nodes -o yaml`, or the node

@@ -10,13 +10,7 @@ interface OutputFormat {
 
 /** The name of a kind of output. */
 export type OutputKind =
-  | "report"
-  | "playground"
-  | "trace"
-  | "result"
-  | "csv"
-  | "junit"
-  | "snapshot";
+  "report" | "playground" | "trace" | "result" | "csv" | "junit" | "snapshot";
 
 const simulateHint = "to read a workload, use ganger simulate FILE";
 

@@ -3,12 +3,7 @@ import type { Resources } from "../model/resources/resources.js";
 
 /** An event for monitoring. No scheduling decision depends on events. Source: C-230, C-231. */
 export type SchedulerEvent =
-  | RequestEvent
-  | ApplicationEvent
-  | NodeEvent
-  | QueueEvent
-  | UserEvent
-  | GroupEvent;
+  RequestEvent | ApplicationEvent | NodeEvent | QueueEvent | UserEvent | GroupEvent;
 
 /** The fields of every event. Unused ones are empty, never absent. */
 interface Happened {

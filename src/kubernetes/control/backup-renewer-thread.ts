@@ -22,7 +22,7 @@ port.on("message", async ({ server, credentials, renewed }: Heartbeat) => {
     applyToHTTPSOptions: async (request) => void Object.assign(request, credentials),
   });
   const lease = new Lease(api, options);
-  for (let latest: LeaseObject | undefined = renewed; ; ) {
+  for (let latest: LeaseObject | undefined = renewed; ;) {
     await pauseFor(periodMs, signal);
     if (signal.aborted || performance.now() > endAt) return api.close();
     const askedAt = process.hrtime.bigint();

@@ -103,7 +103,7 @@ export class BufferWriter {
   private async empty(applicationID: string, signal: AbortSignal): Promise<void> {
     await this.mutex.take(() => this.shrink(this.storedOf(applicationID)));
     await this.runAll(this.storedOf(applicationID), async ({ object }) => {
-      for (let latest = object; isShrinking(latest) && !signal.aborted; ) {
+      for (let latest = object; isShrinking(latest) && !signal.aborted;) {
         await pauseFor(pollMs, signal);
         latest = await this.api.request("GET", pathOf(object.metadata));
       }

@@ -127,7 +127,7 @@ class FileWriter implements LogWriter {
   }
 
   append(text: string): void {
-    for (let rest: Buffer = Buffer.from(text); rest.length > 0; ) {
+    for (let rest: Buffer = Buffer.from(text); rest.length > 0;) {
       const bytes = wholeCharacters(rest, this.left);
       this.attempt(() => (bytes.length === 0 ? this.rotate() : this.write(bytes)));
       this.length += bytes.length;

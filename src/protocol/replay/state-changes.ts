@@ -17,14 +17,7 @@ import { isObject } from "./difference.js";
  * - `["list", { 0: ... }]`, `["table", { n1: ... }]`: changes of some items or rows
  */
 type Patch =
-  | string
-  | number
-  | boolean
-  | null
-  | []
-  | [unknown]
-  | ["list" | "table", Patches]
-  | Patches;
+  string | number | boolean | null | [] | [unknown] | ["list" | "table", Patches] | Patches;
 
 interface Patches {
   readonly [key: string]: Patch;

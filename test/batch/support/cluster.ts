@@ -184,7 +184,7 @@ export class Cluster {
 
   send(first) {
     if (this.collected) return void this.collected.push(...first);
-    for (let requests = first, more = true; more || requests.length > 0; ) {
+    for (let requests = first, more = true; more || requests.length > 0;) {
       const call = [this.state, { requests, ...this.budget }, this.now, this.host];
       const result = this.core.advance(...call);
       [this.state, this.wakeAt, more] = [

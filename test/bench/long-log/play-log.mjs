@@ -21,7 +21,7 @@ export function playLog(core, jobs, startGate, onSlice) {
   shim.requests.push(...nodes(nodeCount, { vcore: coresPerNode * 1000 }));
   settle(shim, scheduler, 0);
   let busyAt = 0;
-  for (let job = jobs.next(); !job.done || shim.living > 0; ) {
+  for (let job = jobs.next(); !job.done || shim.living > 0;) {
     const now = Math.min(job.done ? never : job.value.at, shim.nextEnd, scheduler.wakeAt);
     if (!job.done || shim.nextEnd !== never) busyAt = now;
     if (now === never || now > busyAt + dayMs || isOverBudget()) break;

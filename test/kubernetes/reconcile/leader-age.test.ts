@@ -58,7 +58,7 @@ class TimedCluster extends ObjectCluster {
   }
 
   run(ms: number): this {
-    for (const end = this.now + ms; this.now < end; ) {
+    for (const end = this.now + ms; this.now < end;) {
       this.wait(Math.min(end, this.shim.wakeAt ?? end, ...this.ends.values()) - this.now);
       const ended = [...this.ends].filter(([, at]) => at <= this.now).map(([name]) => name);
       for (const name of ended) this.ends.delete(name);

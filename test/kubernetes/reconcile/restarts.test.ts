@@ -149,7 +149,7 @@ class Run {
   /** When all have ended, nothing may be left. */
   finish(): void {
     const { cluster } = this;
-    for (let left = 1; left > 0; ) {
+    for (let left = 1; left > 0;) {
       for (const pod of this.boundPods())
         if (!pod.isPlaceholder) cluster.put({ ...pod, hasEnded: true });
       cluster.wait(3000);

@@ -60,7 +60,7 @@ async function run(seed: string, queues: string, path: string, failoverAt = 0): 
     const ended = keys.map((key) => merge(cluster.objects.get(key), inPhase("Succeeded")));
     return [startedAt + job.runsFor, () => cluster.add(...ended) && open.delete(job)];
   }
-  for (let now = tick; open.size > 0; ) {
+  for (let now = tick; open.size > 0;) {
     const [[at, act]] = [...open].map(stepOf).sort(([a], [b]) => a - b);
     const next = Math.min(at, cluster.shim.wakeAt ?? at);
     if (now < failoverAt && next >= failoverAt) {

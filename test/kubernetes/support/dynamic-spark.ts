@@ -66,7 +66,7 @@ export class DynamicSparkCluster extends ObjectCluster {
   }
 
   run(minutes: number): this {
-    for (const end = this.minute + minutes; this.minute < end; ) {
+    for (const end = this.minute + minutes; this.minute < end;) {
       this.wait(60_000).minute++;
       const victims = [...this.objects].filter(([, { metadata }]) => metadata.deletionTimestamp);
       this.delete(...victims.map(([key]) => key));

@@ -19,7 +19,7 @@ export function generateStreams(seed: number): Scenario {
   // A notebook that never ends is not in its way: it has a node, or a part of the quota, to spare.
   const spare = int(0, 1);
   if (spare > 0) jobs.push(jobOf("notebook", "root.a", { gpu, runs: 200 * hour }));
-  for (let time = 0; time <= due.at + longest; ) {
+  for (let time = 0; time <= due.at + longest;) {
     const runs = crashes && oneIn(2) ? 30 : int(longest / 2, longest);
     const user = lacks === "userMax" ? jobs[0].user : `user${int(1, 3)}`;
     const limit = hasLimits && oneIn(3) ? { limit: longest } : {};

@@ -14,8 +14,7 @@ export interface Subject {
 
 /** An effect, with each release of a batch as an item of its own. */
 export type Outcome =
-  | Exclude<Effect, { releases: unknown }>
-  | (Release & { readonly kind: "release" });
+  Exclude<Effect, { releases: unknown }> | (Release & { readonly kind: "release" });
 
 /** Flattens the batches of releases, because versions may group them differently. */
 export function outcomesOf(effects: readonly Effect[]): Outcome[] {

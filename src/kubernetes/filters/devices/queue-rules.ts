@@ -31,7 +31,7 @@ function queueOf({ partition }: ClusterBook, { application }: Pod): string | und
 /** The maximum of the root queue is only the cluster's capacity. */
 function isLimited({ partition }: ClusterBook, pod: Pod, path: string, type: string): boolean {
   const { user, groups = [] } = pod.facts.ugi;
-  for (let queue = partition?.queues.get(path); queue !== undefined; ) {
+  for (let queue = partition?.queues.get(path); queue !== undefined;) {
     const { max, limits, parent } = queue.settings;
     const own = limits.filter(
       (limit) =>

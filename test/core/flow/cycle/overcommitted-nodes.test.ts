@@ -30,7 +30,7 @@ describe.each(["batch", "modern"] as const)("G-36 under %s", (profile) => {
     const placeholders = ["p", "q"].map((key) => aPlaceholder("job", key, "gpu=4", "w"));
     let state = createState({ config: aConfig(), profile });
     for (const call of [[aNode("n1", "gpu=8"), aGang("job", "gpu=8"), ...placeholders], ...calls])
-      for (let requests = call; requests.length > 0; ) {
+      for (let requests = call; requests.length > 0;) {
         const next = advance(state, { requests }, state.now + 1000);
         state = next.state;
         expect(checkInvariants(state)).toEqual([]);

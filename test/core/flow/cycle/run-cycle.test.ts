@@ -10,7 +10,7 @@ import { aConfig, aNode, anApplication, anAsk } from "../../../../src/testing/in
 function placed(start: SchedulerState, maxSteps: number, host: HostCallbacks): string[] {
   const keys: string[] = [];
   let state = start;
-  for (let more = true; more; ) {
+  for (let more = true; more;) {
     const next = advance(state, { maxSteps }, state.now, host);
     keys.push(...next.response.newAllocations.map(({ allocationKey }) => allocationKey));
     ({ state } = next);

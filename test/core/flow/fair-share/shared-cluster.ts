@@ -80,7 +80,7 @@ export class SharedCluster {
   }
 
   send(first: Request[], at = this.state.now): this {
-    for (let requests = first, more = true; more || requests.length > 0; ) {
+    for (let requests = first, more = true; more || requests.length > 0;) {
       const { state, response } = advance(this.beforeCall(this.state), { requests }, at);
       [this.state, this.wakeAt, more] = [state, response.wakeAt, response.more];
       this.effects.push(...response.effects);

@@ -58,7 +58,7 @@ describe.each(profiles)("%s: when queues are cleaned up", (profile) => {
         .at(4000, removal("y"));
     const slept = start().at(1_000_000);
     const woken = start();
-    for (let at = woken.response?.wakeAt; at != null && at < 1_000_000; ) {
+    for (let at = woken.response?.wakeAt; at != null && at < 1_000_000;) {
       at = woken.at(at).response?.wakeAt;
     }
     woken.at(1_000_000);

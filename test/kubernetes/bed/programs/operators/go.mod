@@ -1,6 +1,6 @@
 module ganger.test/bed/operators
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/ray-project/kuberay/ray-operator v1.7.0
