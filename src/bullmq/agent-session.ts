@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Millis } from "../core/base/time.js";
-import { deferred } from "../host/deferred.js";
 import { AgentMembers } from "../pool/agent/agent-members.js";
 import { atMost } from "../pool/agent/at-most.js";
 import type { AgentMember } from "../pool/agent/attempt.js";
@@ -51,7 +50,7 @@ export class AgentSession {
   private readonly endpoint: Endpoint<AgentRequest>;
   private isEnding = false;
   private readonly heartbeats = new AbortController();
-  private readonly done = deferred<void>();
+  private readonly done = Promise.withResolvers<void>();
   private lastBeat: Promise<void> | undefined;
   private expiry: NodeJS.Timeout | undefined;
 

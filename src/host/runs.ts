@@ -1,5 +1,3 @@
-import { type Deferred, deferred } from "./deferred.js";
-
 /** Synchronous code that yields each write of an asynchronous store, and resumes after it. */
 export type Run = Generator<Promise<unknown>, void, undefined>;
 
@@ -11,7 +9,7 @@ export class Runs {
   /** True while a run waits for a write, and false while its code executes. */
   isWaiting = false;
   private current: Promise<void> | undefined;
-  private next: { readonly run: Run; readonly ended: Deferred<void> } | undefined;
+  private next: { readonly run: Run; readonly ended: PromiseWithResolvers<void> } | undefined;
 
   /** Settles when all runs so far have ended; undefined if they have. */
   get pending(): Promise<void> | undefined {
@@ -21,7 +19,7 @@ export class Runs {
   /** Starts a run, or makes it the next one. Throws what it throws before its first write. */
   start(run: Run): Promise<void> | undefined {
     if (this.isWaiting) {
-      this.next ??= { run, ended: deferred() };
+      this.next ??= { run, ended: Promise.withResolvers() };
       return this.next.ended.promise;
     }
     const first = run.next();

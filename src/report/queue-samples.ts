@@ -1,4 +1,3 @@
-import { groupBy } from "../core/base/group-by.js";
 import type { Queue } from "../core/model/queue/queue.js";
 import { parentPath, pathToRoot } from "../core/model/queue/tree.js";
 import { amountOf, plus, type ResourceType } from "../core/model/resources/resources.js";
@@ -17,7 +16,7 @@ interface QueueLoad extends Pick<Queue, "path" | "allocated" | "pending"> {
 /** Adds held jobs to what queues have pending. A dynamic queue may have been removed as empty. */
 export function withHeldJobs(queues: Iterable<Queue>, held: readonly HeldJob[]): QueueLoad[] {
   const loads = new Map<string, QueueLoad>([...queues].map((queue) => [queue.path, queue]));
-  for (const [leaf, jobs] of groupBy(held, ({ leaf }) => leaf)) {
+  for (const [leaf, jobs] of Map.groupBy(held, ({ leaf }) => leaf)) {
     const size = sizeOf(jobs.flatMap(({ job }) => job.groups));
     for (const path of pathToRoot(leaf)) {
       const { settings = {}, allocated = {}, pending = {} } = loads.get(path) ?? {};
@@ -67,7 +66,7 @@ function branchesOf(
   const active = [...queues].filter(
     ({ allocated, pending }) => amountOf(allocated, resource) + amountOf(pending, resource) !== 0,
   );
-  const byParent = groupBy(active, ({ path }) => parentPath(path) ?? null);
+  const byParent = Map.groupBy(active, ({ path }) => parentPath(path) ?? null);
   const branchesBelow = (path: string | null): readonly Branch[] =>
     (byParent.get(path) ?? []).map((queue) => {
       const branch = branchOf(queue, resource, branchesBelow(queue.path));

@@ -1,7 +1,6 @@
 import { refuseLabels } from "../constraints/node-rules.js";
 import { constraintTagIn, readPod } from "../constraints/tags.js";
 import { labelsBy } from "../constraints/topology-counts.js";
-import { groupBy } from "../core/base/group-by.js";
 import type { QueueConfig } from "../core/model/config.js";
 import {
   type FlavorSettings,
@@ -82,7 +81,7 @@ export function acceptedFlavorsIn(workload: Workload): AcceptedFlavors {
   const settings = flavorsOf(workload);
   if (settings.flavors === undefined) return ({ flavors }) => flavors;
   const all = autoscaler ? [...nodes, { ...autoscaler, id: autoscaler.name }] : nodes;
-  const byFlavor = groupBy(all, ({ attributes = {} }) => flavorOfNode(settings, attributes));
+  const byFlavor = Map.groupBy(all, ({ attributes = {} }) => flavorOfNode(settings, attributes));
   const allowedBy = (text: string): string[] => {
     const constraints = readPod(text).constraints ?? {};
     return flavorNamesOf(settings).filter((name) =>

@@ -1,4 +1,3 @@
-import { groupBy } from "../core/base/group-by.js";
 import type { Preemption, Release } from "../core/contract/response.js";
 import type { MemberName } from "../core/model/application/claim.js";
 import { findPartition } from "../core/model/partition/partition.js";
@@ -43,7 +42,7 @@ export function recordPreemptions(
   releases: readonly Release[],
   nameOf?: (member: MemberName) => string | undefined,
 ): PreemptionRecord[] {
-  const byCause = groupBy(
+  const byCause = Map.groupBy(
     releases.filter(({ preemption }) => preemption !== undefined),
     ({ applicationID, preemption }) =>
       JSON.stringify([applicationID, preemption?.rule, preemption?.ask?.applicationID]),

@@ -1,4 +1,3 @@
-import { groupBy } from "../../core/base/group-by.js";
 import { delayOf } from "../../report/metrics/preemption-cost.js";
 import { largestNodeOf, nodeFinder } from "../../sim/edits/resize-cluster.js";
 import { once } from "../../sim/logs/job-log.js";
@@ -49,7 +48,7 @@ export class GrowthPlan {
       const step = needed ? Math.ceil((models.length + 1) / 4) : count - models.length;
       models.push(...Array.from({ length: step }, () => model));
     }
-    const kinds = [...groupBy(models.slice(0, count), ({ id }) => id)];
+    const kinds = [...Map.groupBy(models.slice(0, count), ({ id }) => id)];
     if (kinds.every(([id]) => id === largestNodeOf(this.workload).id)) return count;
     return kinds.map(([id, { length }]) => `${length}x${id}`).join("+");
   }

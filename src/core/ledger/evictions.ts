@@ -1,4 +1,3 @@
-import { groupBy } from "../base/group-by.js";
 import type { Millis } from "../base/time.js";
 import type { ApplicationEntry, MemberEntry, QueueEntry } from "../index/entries.js";
 import { markQueueDirty, type View } from "./view.js";
@@ -43,7 +42,7 @@ function isWithin(
   const { perCall, perQueueAndMinute } = profile.evictions;
   if (perCall > 0 && before + victims.length > perCall) return false;
   if (perQueueAndMinute === 0) return true;
-  return [...groupBy(victims, ({ app }) => app.queue)].every(
+  return [...Map.groupBy(victims, ({ app }) => app.queue)].every(
     ([leaf, own]) => beforeAt(leaf) + own.length <= perQueueAndMinute,
   );
 }

@@ -3,7 +3,6 @@
 // would fill its other nodes until then. The times follow from the members and the windows, and are
 // not stored. Source: K-13, K-14.
 
-import { groupBy } from "../base/group-by.js";
 import type { Millis } from "../base/time.js";
 import { isLive } from "../index/asks/member-status.js";
 import { TreeLosses } from "../index/asks/tree/tree-losses.js";
@@ -62,7 +61,7 @@ function forecastApplication(app: ApplicationEntry, now: Millis): void {
     .sort((a, b) => a.at - b.at || a.member.order - b.member.order);
   ends.exposed[exposed.length > 0 ? "add" : "delete"](app);
   // Losses do not add up over time, because a gang may regain its surplus between two windows.
-  for (const [at, together] of groupBy(exposed, ({ at }) => at)) {
+  for (const [at, together] of Map.groupBy(exposed, ({ at }) => at)) {
     const losses = new UnitLosses(app);
     for (const { member } of together) {
       const unit = times.has(member) ? [] : losses.unitAround(member);

@@ -1,4 +1,3 @@
-import { groupBy } from "../base/group-by.js";
 import type { Table } from "../base/table.js";
 import { flavorOfNode, otherFlavor, withFlavorCharge } from "./partition/flavor.js";
 import type { Partition } from "./partition/partition.js";
@@ -38,7 +37,7 @@ export function withFlavorCharges(partition: Partition): Partition {
     keyOf: (usage: (typeof usages)[number]) => string,
   ): Table<Row> => {
     const edit = table.edit();
-    for (const [key, parts] of groupBy(usages, keyOf)) {
+    for (const [key, parts] of Map.groupBy(usages, keyOf)) {
       const row = table.get(key);
       if (row !== undefined)
         edit.set(key, { ...row, allocated: sumOf(parts.map(({ used }) => used)) });

@@ -1,4 +1,3 @@
-import { groupBy } from "../../core/base/group-by.js";
 import { ascending } from "../../core/base/order.js";
 import type { MemberName } from "../../core/model/application/claim.js";
 import { sumOf } from "../../core/model/resources/amounts.js";
@@ -19,7 +18,7 @@ export function listUnsubmitted(book: ClusterBook, waiting: readonly WaitingPod[
     const pod = book.pods.get(each.uid);
     return pod === undefined || pod.inCore.as === "ask" ? [] : { ...each, facts: pod.facts };
   });
-  return [...groupBy(unsent, ({ facts }) => facts.applicationID).values()]
+  return [...Map.groupBy(unsent, ({ facts }) => facts.applicationID).values()]
     .flatMap((pods) => {
       const [first] = pods;
       if (first === undefined) return [];

@@ -1,5 +1,4 @@
 import { must } from "../../core/base/fail.js";
-import { groupBy } from "../../core/base/group-by.js";
 import { ascending } from "../../core/base/order.js";
 import type { HostCallbacks } from "../../core/contract/host.js";
 import type { Request } from "../../core/contract/input.js";
@@ -134,7 +133,7 @@ function describeNode(node: NodeRecord, partition: Partition, run: RecordedRun):
     windows = [],
   } = node;
   const holders = new Set(reservations.map((key) => key.replace(/\|[^|]*$/, "")));
-  const byJob = [...groupBy(allocations, ({ applicationId }) => applicationId)];
+  const byJob = [...Map.groupBy(allocations, ({ applicationId }) => applicationId)];
   return {
     name: node.nodeID,
     notes: [

@@ -1,5 +1,4 @@
 import type { Millis } from "../../core/base/time.js";
-import { type Deferred, deferred } from "../../host/deferred.js";
 import { renderError } from "../../host/render-error.js";
 import { abortReasonOf, type StopCause } from "../job/member.js";
 import { ExitError, NonRetryableError } from "../job/member-errors.js";
@@ -30,7 +29,7 @@ export const runContexts = new WeakMap<
 
 /** An attempt that a request has named. Its `start`, `stop` and `wait` come in any order. */
 interface Known {
-  readonly outcome: Deferred<Outcome>;
+  readonly outcome: PromiseWithResolvers<Outcome>;
   /** It was started, or stopped before that. */
   isDecided: boolean;
 }
@@ -81,7 +80,7 @@ export class AgentMembers {
   }
 
   private get(key: string): Known {
-    const known = this.known.get(key) ?? { outcome: deferred(), isDecided: false };
+    const known = this.known.get(key) ?? { outcome: Promise.withResolvers(), isDecided: false };
     this.known.set(key, known);
     return known;
   }

@@ -1,7 +1,5 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
-import { groupBy } from "../../core/base/group-by.js";
-import { deferred } from "../../host/deferred.js";
 import type { WithheldDevice } from "../machines/withheld-devices.js";
 import { atMost } from "./at-most.js";
 import type { SentMember } from "./attempt.js";
@@ -36,7 +34,7 @@ export interface GpuReport {
  */
 export class GpuWatch {
   report: GpuReport = { number: 0, occupied: [] };
-  private changed = deferred<GpuReport>();
+  private changed = Promise.withResolvers<GpuReport>();
   /** By index, when a member last had the GPU; Infinity while it does. */
   private readonly usedUntil = new Map<number, number>();
   /** By index, the UUID and the memory. A GPU may be listed twice, to take two members. */
@@ -94,7 +92,10 @@ export class GpuWatch {
     this.listed ??= all.length;
     if (all.length < this.listed)
       return this.withholdAll(`it lists only ${all.length} of ${this.listed} GPUs`);
-    const byGpu = groupBy(await query("compute-apps=gpu_uuid,pid,used_memory"), ([uuid]) => uuid);
+    const byGpu = Map.groupBy(
+      await query("compute-apps=gpu_uuid,pid,used_memory"),
+      ([uuid]) => uuid,
+    );
     for (const [index, until] of this.usedUntil)
       if (until > startedAt) byGpu.delete(this.gpus[index]?.[0]);
     const occupied = this.gpus.flatMap(([uuid, totalMiB], index): WithheldDevice[] => {
@@ -126,7 +127,7 @@ export class GpuWatch {
     if (JSON.stringify(occupied) === JSON.stringify(this.report.occupied)) return;
     this.report = { number: this.report.number + 1, occupied };
     this.changed.resolve(this.report);
-    this.changed = deferred();
+    this.changed = Promise.withResolvers();
   }
 }
 

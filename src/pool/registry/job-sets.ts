@@ -1,6 +1,5 @@
 // The sets of jobs whose success a command can wait for: an array, or the group of a name.
 
-import { groupBy } from "../../core/base/group-by.js";
 import { quote, renderSome } from "../../query/render-amount.js";
 import type { JobController } from "../job/job-controller.js";
 
@@ -31,7 +30,7 @@ export function listAwaited(name: string, own: readonly JobController[]): JobCon
   const jobs = named.filter(({ spec }) => groups.has(spec.group));
   if (jobs.length >= maxGroupSize || jobs.some(({ spec }) => Number(spec.group) < 0))
     throw new Error(`${quote(name)} means ${maxGroupSize} jobs or more: give their ids`);
-  const submissions = [...groupBy(jobs, submissionOf).values()];
+  const submissions = [...Map.groupBy(jobs, submissionOf).values()];
   const isGivenUp = active.length === 0 && submissions.at(-1)?.every(isCancelled);
   const wanted = submissions.filter((runs) => isGivenUp || !runs.every(isCancelled)).flat();
   const reruns = new Map(wanted.map((job) => [originOf(job), job]));
@@ -39,7 +38,7 @@ export function listAwaited(name: string, own: readonly JobController[]): JobCon
   const originals = wanted.filter(({ spec }) => spec.copyOf === undefined);
   const last = originals.at(-1);
   if (last === undefined) return latest;
-  const reported = groupBy(own.filter(isReported), causeOf);
+  const reported = Map.groupBy(own.filter(isReported), causeOf);
   const isCauseKnown = (job: JobController, next: JobController): boolean =>
     reported.get(causeOf(job))?.some((it) => isReportedBetween(it, job, next)) ?? false;
   // The other runs of an array may have failed for other reasons, so each needs a new run.

@@ -1,4 +1,3 @@
-import { groupBy } from "../../core/base/group-by.js";
 import type { JobStatus } from "../job/job-handle.js";
 import { findArrayID } from "../registry/job-sets.js";
 
@@ -14,7 +13,7 @@ export function overviewOf<Status extends Pick<JobStatus, "id" | "state">>(
   jobs: readonly Status[],
   limit: number,
 ): JobOverview<Status> {
-  const groups = groupBy(jobs, ({ id, state }) =>
+  const groups = Map.groupBy(jobs, ({ id, state }) =>
     jobs.length <= limit || state === "running" ? id : `${findArrayID(id) ?? id} ${state}`,
   );
   const rows = [...groups.values()].flatMap((runs, at) => {

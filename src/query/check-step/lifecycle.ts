@@ -1,4 +1,3 @@
-import { groupBy } from "../../core/base/group-by.js";
 import type { AcceptedApplication, UpdatedApplication } from "../../core/contract/response.js";
 import type { Application } from "../../core/model/application/application.js";
 import { type ApplicationState, isTerminal } from "../../core/model/profile/life-cycle.js";
@@ -33,7 +32,7 @@ function messagesById({ before, response }: Step): Map<string, Message[]> {
       (effect) => effect.kind === "acceptedApplication" || effect.kind === "updatedApplication",
     )
     .filter(({ partitionName }) => partitionName === before.name);
-  return groupBy(messages, ({ applicationID }) => applicationID);
+  return Map.groupBy(messages, ({ applicationID }) => applicationID);
 }
 
 function* pathOf(step: Step, id: string, messages: readonly Message[]): Iterable<string> {

@@ -1,4 +1,3 @@
-import { groupBy } from "../../core/base/group-by.js";
 import type { Allocation } from "../../core/model/application/allocation.js";
 import type { Application } from "../../core/model/application/application.js";
 import {
@@ -91,7 +90,7 @@ function memberOf(applicationID: string, allocationKey: string): string {
 }
 
 function byMember(releases: readonly PlacedRelease[]): Map<string, PlacedRelease[]> {
-  return groupBy(releases, (release) => memberOf(release.applicationID, release.allocationKey));
+  return Map.groupBy(releases, (release) => memberOf(release.applicationID, release.allocationKey));
 }
 
 /**

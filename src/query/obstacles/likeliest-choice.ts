@@ -1,4 +1,3 @@
-import { groupBy } from "../../core/base/group-by.js";
 import { type Failure, isFailure } from "../../core/flow/cycle/failure.js";
 import { SubgangFailures } from "../../core/flow/cycle/shortcuts/subgang-failures.js";
 import { tryDemand } from "../../core/flow/cycle/try-demand.js";
@@ -78,7 +77,7 @@ function findUnreserved(view: View, first: Demand): ChoiceOutcome {
 /** Whether the host allows enough nodes for a demand, and for each of its task groups. */
 function hasEligibleNodes(view: View, demand: Demand): boolean {
   if (!hasHostFilter(view)) return true;
-  const groups = [...groupBy(demand.asks, ({ shape }) => shape.taskGroupName).values()];
+  const groups = [...Map.groupBy(demand.asks, ({ shape }) => shape.taskGroupName).values()];
   return [demand, ...groups.map((asks) => demandOfGang(demand.app, asks))].every((each) =>
     each.bounds.every((bound) => holdsWhenEmpty(eligibleNodes(view, each), bound)),
   );

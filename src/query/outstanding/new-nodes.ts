@@ -1,4 +1,3 @@
-import { groupBy } from "../../core/base/group-by.js";
 import { optional } from "../../core/base/optional.js";
 import { hasHostFilter, nodeFilterOf } from "../../core/flow/member/node-filter.js";
 import { pickNode } from "../../core/flow/member/pick-node.js";
@@ -98,7 +97,7 @@ export class NewNodes {
 
   /** The nodes added so far, by shape and domain. */
   count(): (AddedNode & { readonly count: number })[] {
-    const groups = groupBy(this.added, (node) => JSON.stringify(node));
+    const groups = Map.groupBy(this.added, (node) => JSON.stringify(node));
     return [...groups.values()].flatMap((same) =>
       same[0] ? [{ ...same[0], count: same.length }] : [],
     );

@@ -1,4 +1,3 @@
-import { groupBy } from "../../core/base/group-by.js";
 import type { Millis } from "../../core/base/time.js";
 import type { JobRecord, RunRecord } from "../../sim/run/run-record.js";
 import { type Counted, renderUnits } from "../render-units.js";
@@ -70,5 +69,5 @@ export function waitsOf(jobs: readonly JobRecord[]): Millis[] {
 
 /** Groups jobs by the path of their queue. */
 export function byQueue(jobs: readonly JobRecord[]): Map<string, JobRecord[]> {
-  return groupBy(jobs, ({ queue }) => queue);
+  return Map.groupBy(jobs, ({ queue }) => queue);
 }

@@ -1,4 +1,3 @@
-import { groupBy } from "../../core/base/group-by.js";
 import type { QueueConfig } from "../../core/model/config.js";
 import { amountOf } from "../../core/model/resources/resources.js";
 import { peakOf } from "../wait-gap.js";
@@ -12,7 +11,7 @@ import { type Job, jobSize, runTimeOf, type Workload } from "../workload.js";
 export function withObservedQuotas(workload: Workload): Workload | undefined {
   const { resource } = workload;
   const amountIn = (job: Job): number => amountOf(jobSize(job), resource);
-  const byQueue = groupBy(workload.jobs, (job) => job.queue.toLowerCase());
+  const byQueue = Map.groupBy(workload.jobs, (job) => job.queue.toLowerCase());
   let isChanged = false;
   const visit = (queue: QueueConfig, path: string): QueueConfig => {
     if (queue.queues?.length)

@@ -2,7 +2,6 @@ import { refuseLabels } from "../../constraints/node-rules.js";
 import { constraintTagIn, readPod } from "../../constraints/tags.js";
 import { labelsBy } from "../../constraints/topology-counts.js";
 import { must } from "../../core/base/fail.js";
-import { groupBy } from "../../core/base/group-by.js";
 import { optional } from "../../core/base/optional.js";
 import { flavorOfNode } from "../../core/model/partition/flavor.js";
 import {
@@ -98,7 +97,7 @@ export function nodeFinder(workload: Workload): (group: MemberPlan) => NodePlan 
           !refuseLabels(constraints, { id, labels: labelsBy(id, attributes) }) &&
           (flavors?.includes(flavorOfNode(settings, attributes)) ?? true),
       );
-      const byCapacity = groupBy(allowed, ({ capacity }) => renderResources(capacity));
+      const byCapacity = Map.groupBy(allowed, ({ capacity }) => renderResources(capacity));
       return [...byCapacity.values()].flatMap((same) => same.slice(0, 1));
     });
     const holds = ({ capacity }: NodePlan): number =>

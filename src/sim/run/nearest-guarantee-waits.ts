@@ -1,4 +1,3 @@
-import { groupBy } from "../../core/base/group-by.js";
 import type { Millis } from "../../core/base/time.js";
 import type { QueueEntry } from "../../core/index/entries.js";
 import { findUp } from "../../core/index/queues/find-up.js";
@@ -40,7 +39,7 @@ export class NearestGuaranteeWaits {
   /** Call this after the events of each timestamp. */
   update(now: Millis, held: readonly HeldJob[] = []): void {
     if (this.leaves.size === 0) return;
-    const heldIn = groupBy(held, ({ leaf }) => leaf);
+    const heldIn = Map.groupBy(held, ({ leaf }) => leaf);
     lookInto(this.stateOf(), {}, (view) => {
       const queues = findPartition(view, undefined)?.queues;
       for (const [path, leaf] of this.leaves) {

@@ -1,4 +1,3 @@
-import { groupBy } from "../../core/base/group-by.js";
 import { ascending, compare, inOrder } from "../../core/base/order.js";
 import type { HostCallbacks } from "../../core/contract/host.js";
 import type { Application, FinishedApplication } from "../../core/model/application/application.js";
@@ -102,7 +101,7 @@ export function applicationRecords(
   const meant = ids.flatMap((id) => partition.applications.get(id) ?? []);
   if (meant.length === 0) return [];
   const attemptOf = tryAsks(state, partition.name, callbacks);
-  const provisional = groupBy(provisionalNodes(partition), (each) => each.applicationID);
+  const provisional = Map.groupBy(provisionalNodes(partition), (each) => each.applicationID);
   return meant.map((app) => ({
     ...applicationRecord(partition.name, app, provisional.get(app.id) ?? [], attemptOf),
     ...omitEmpty({ ...history?.find(partition.name, app.id) }),

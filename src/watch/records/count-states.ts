@@ -1,4 +1,3 @@
-import { groupBy } from "../../core/base/group-by.js";
 import { ascending } from "../../core/base/order.js";
 import type { ApplicationState } from "../../core/model/profile/life-cycle.js";
 
@@ -6,7 +5,7 @@ import type { ApplicationState } from "../../core/model/profile/life-cycle.js";
 export function countStates(
   applications: Iterable<{ readonly state: ApplicationState }>,
 ): Readonly<Record<string, number>> {
-  const groups = [...groupBy(applications, ({ state }) => state)].sort(
+  const groups = [...Map.groupBy(applications, ({ state }) => state)].sort(
     ascending(([state]) => state),
   );
   return Object.fromEntries(groups.map(([state, { length }]) => [state, length]));

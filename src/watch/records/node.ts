@@ -1,4 +1,3 @@
-import { groupBy } from "../../core/base/group-by.js";
 import { ascending, compare } from "../../core/base/order.js";
 import type { Allocation } from "../../core/model/application/allocation.js";
 import { availableOn, type Node } from "../../core/model/node/node.js";
@@ -50,8 +49,8 @@ export function nodeRecords(partition: Partition, ids: readonly string[]): reado
   const allocations = [...applications.rows()].flatMap((app) =>
     [...app.allocations.rows()].filter(({ nodeID }) => wanted.has(nodeID)),
   );
-  const placed = groupBy(allocations, ({ nodeID }) => nodeID);
-  const reservations = groupBy(listReservations(partition), ({ node }) => node);
+  const placed = Map.groupBy(allocations, ({ nodeID }) => nodeID);
+  const reservations = Map.groupBy(listReservations(partition), ({ node }) => node);
   return ids
     .flatMap((id) => nodes.get(id) ?? [])
     .map((node) => nodeRecord(node, placed.get(node.id) ?? [], reservations.get(node.id) ?? []));

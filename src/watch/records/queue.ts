@@ -1,5 +1,4 @@
 import { must } from "../../core/base/fail.js";
-import { groupBy } from "../../core/base/group-by.js";
 import { ascending } from "../../core/base/order.js";
 import { findPartition, type Partition } from "../../core/model/partition/partition.js";
 import type { Queue } from "../../core/model/queue/queue.js";
@@ -72,7 +71,7 @@ export function queueTree(state: SchedulerState, partitionName?: string): QueueR
   if (row === undefined) return undefined;
   const partition = chargedPartition(row);
   const turns = queueStatuses(state, partition.name);
-  const below = groupBy(partition.queues.rows(), ({ settings }) => settings.parent);
+  const below = Map.groupBy(partition.queues.rows(), ({ settings }) => settings.parent);
   const describe = (queue: Queue): QueueRecord => {
     const children = (below.get(queue.path) ?? []).sort(ascending(({ path }) => path));
     const turn = must(turns.get(queue.path), "each queue has a status");

@@ -1,4 +1,3 @@
-import { groupBy } from "../../core/base/group-by.js";
 import { ascending } from "../../core/base/order.js";
 import type { Application } from "../../core/model/application/application.js";
 import { findPartition, type Partition } from "../../core/model/partition/partition.js";
@@ -70,13 +69,16 @@ function holdersOf(
   holderOf: (app: Application) => string | null,
 ): readonly Holder[] {
   const { queues, applications, [kind]: usages } = chargedPartition(partition);
-  const appsOf = groupBy([...applications.rows()].sort(ascending(({ id }) => id)), holderOf);
-  const known = groupBy([...usages.rows()].sort(ascending(({ path }) => path)), ({ name }) => name);
+  const appsOf = Map.groupBy([...applications.rows()].sort(ascending(({ id }) => id)), holderOf);
+  const known = Map.groupBy(
+    [...usages.rows()].sort(ascending(({ path }) => path)),
+    ({ name }) => name,
+  );
   return [...known].sort(ascending(([name]) => name)).map(([name, levels]) => {
     const apps = appsOf.get(name) ?? [];
-    const below = groupBy(levels, ({ path }) => parentPath(path));
+    const below = Map.groupBy(levels, ({ path }) => parentPath(path));
     const counted = apps.filter((app) => app.counted);
-    const running = groupBy(counted.flatMap(placesOf), ({ path }) => path);
+    const running = Map.groupBy(counted.flatMap(placesOf), ({ path }) => path);
     const describe = ({ path, allocated }: Pick<Usage, "path" | "allocated">): UsageRecord => {
       const limit = findLimit(queues.get(path)?.settings.limits ?? [], name);
       return {

@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { beforeAll, expect, onTestFinished, test } from "vitest";
-import { groupBy } from "../../../src/core/base/group-by.js";
 import type { Json } from "../bed/api.js";
 import { crd, create, pathOf } from "../bed/apply.js";
 import { interceptBindings } from "../bed/binding-webhook.js";
@@ -69,7 +68,7 @@ test("of 40 gangs, none that is grouped in time is bound in part", async () => {
   await untilHandled(40 * size);
   await until(async () => expect(watch.peak).toBeGreaterThanOrEqual(10 * size));
   await until(async () => {
-    const gangs = groupBy(await cluster.pods(), (pod) => pod.metadata.ownerReferences[0].name);
+    const gangs = Map.groupBy(await cluster.pods(), (pod) => pod.metadata.ownerReferences[0].name);
     // A slow request can still make the stand-in late for some.
     const timely = [...gangs.values()].filter((pods) =>
       pods.every(({ metadata }) => controller.tookMs.get(metadata.name) < 4000),

@@ -1,5 +1,4 @@
 import { must } from "../../base/fail.js";
-import { groupBy } from "../../base/group-by.js";
 import { totalOf } from "../../index/asks/demand.js";
 import type { Domain, MemberEntry, NodeEntry } from "../../index/entries.js";
 import { keysDownTo } from "../../index/nodes/domain.js";
@@ -136,7 +135,7 @@ export class BestFit {
     if (bins.length === 1) return bins;
     const path = [...scope.labels.keys(), key];
     const used = new Set(this.near.map((node) => scope.findPart(path, node)));
-    const tiers = groupBy(bins, ({ item }) =>
+    const tiers = Map.groupBy(bins, ({ item }) =>
       item.labels.get(key) === undefined ? "unlabelled" : used.has(item) ? "used" : "new",
     );
     let left = need;

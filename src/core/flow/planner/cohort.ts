@@ -1,4 +1,3 @@
-import { groupBy } from "../../base/group-by.js";
 import { optional } from "../../base/optional.js";
 import { ascending } from "../../base/order.js";
 import { boundsOf, type Demand, type SlotBound } from "../../index/asks/demand.js";
@@ -35,7 +34,7 @@ export function cohortOf(demand: Demand, withRunning = true): Cohort {
     withRunning && gangState.live > 0
       ? [...app.members.values()].filter((member) => isLive(member) && !leaving?.has(member))
       : [];
-  const byGroup = groupBy([...running, ...asks], ({ shape }) => shape.taskGroupName);
+  const byGroup = Map.groupBy([...running, ...asks], ({ shape }) => shape.taskGroupName);
   for (const members of byGroup.values()) members.sort(rankOrder);
   // A tree may have thousands of scopes, and a demand in only one of them.
   const asking = new Set<TopologyScope>();
@@ -90,7 +89,7 @@ function expectedBeside(demand: Demand): ReadonlyMap<string | null, NodeEntry[]>
   if (matchHeldPlaces(demand).size > 0 || asks.some(({ claim }) => claim !== null))
     return undefined;
   const places = placesOfMembers(app);
-  const byGroup = groupBy(places, ({ shape }) => shape.taskGroupName);
+  const byGroup = Map.groupBy(places, ({ shape }) => shape.taskGroupName);
   return new Map([...byGroup].map(([name, own]) => [name, own.flatMap(({ node }) => node ?? [])]));
 }
 
@@ -148,8 +147,9 @@ function findAnchor(anchors: readonly NodeEntry[], keys: readonly string[]): Nod
   const model = nodes[0]?.attributes;
   if (nodes.every(({ attributes }) => keys.every((key) => attributes[key] === model?.[key])))
     return nodes[0];
-  const byDomain = groupBy([...new Set(nodes)].sort(ascending(({ id }) => id)), ({ attributes }) =>
-    JSON.stringify(keys.map((key) => attributes[key])),
+  const byDomain = Map.groupBy(
+    [...new Set(nodes)].sort(ascending(({ id }) => id)),
+    ({ attributes }) => JSON.stringify(keys.map((key) => attributes[key])),
   );
   return [...byDomain.values()].reduce((a, b) => (b.length > a.length ? b : a))[0];
 }
@@ -198,7 +198,7 @@ function segmentsOf(
     offset += minMember;
   }
   const request = { required: segment.required, ...optional("preferred", preferred) };
-  return [...groupBy(segmentOf.keys(), (member) => segmentOf.get(member)).values()]
+  return [...Map.groupBy(segmentOf.keys(), (member) => segmentOf.get(member)).values()]
     .filter((members) => members.some(isPending))
     .map((members) => cohortWith(members, request, []))
     .sort((a, b) => Number(b.anchors.length > 0) - Number(a.anchors.length > 0));

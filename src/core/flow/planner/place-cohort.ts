@@ -1,5 +1,4 @@
 import { must } from "../../base/fail.js";
-import { groupBy } from "../../base/group-by.js";
 import { ascending } from "../../base/order.js";
 import { boundsOf } from "../../index/asks/demand.js";
 import type { Domain, NodeEntry } from "../../index/entries.js";
@@ -58,7 +57,7 @@ export function listHoldingParts(
   cohort: Cohort,
   scope: Domain,
 ): Domain[] {
-  const kinds = [...groupBy(cohort.parts, kindOfPart).values()];
+  const kinds = [...Map.groupBy(cohort.parts, kindOfPart).values()];
   const holdsAll = (same: readonly Cohort[], domain: Domain): boolean => {
     const part = must(same[0], "a kind has a part");
     const copiesIn = (inner: Domain): number =>
@@ -89,7 +88,7 @@ function requiredDomains(
   if (cohort.surplus === 0 || allowed.length < 2) return [allowed];
   const wanted = fit.need + Math.ceil(cohort.surplus / (cohort.segment?.size ?? 1));
   const shortfallOf = (domain: Domain): number => Math.max(0, wanted - fit.capacityOf(domain));
-  return groupBy(allowed.sort(ascending(shortfallOf)), shortfallOf).values();
+  return Map.groupBy(allowed.sort(ascending(shortfallOf)), shortfallOf).values();
 }
 
 /** Single domains from the preferred level up to the required one, each level best first. */

@@ -1,4 +1,3 @@
-import { groupBy } from "../../base/group-by.js";
 import type { Release } from "../../contract/response.js";
 import { demandOfAsk, nomineesOf } from "../../index/asks/demand.js";
 import { findGangDemandFor, needsNodesAtOnce } from "../../index/asks/eligibility.js";
@@ -24,7 +23,7 @@ import { findNamedMember } from "./outcomes.js";
  * Effects do not name the nominated nodes, so they are chosen anew.
  */
 export function restoreNominations(view: View, releases: readonly Release[]): void {
-  for (const [ask, own] of groupBy(releases, (each) => findPreemptor(view, each))) {
+  for (const [ask, own] of Map.groupBy(releases, (each) => findPreemptor(view, each))) {
     if (ask?.status !== "pending") continue;
     const victims = own
       .flatMap((each) => findNamedMember(view, each) ?? [])
@@ -76,7 +75,7 @@ function reserveNode(view: View, ask: MemberEntry, victims: readonly MemberEntry
   // A member of a gang that starts all at once must not be placed alone.
   const gang = findGangDemandFor(ask);
   if (gang !== undefined && needsNodesAtOnce(gang)) return;
-  for (const [node, local] of groupBy(victims, (victim) => victim.node)) {
+  for (const [node, local] of Map.groupBy(victims, (victim) => victim.node)) {
     if (node === null || !fitsWithout(node, local, ask)) continue;
     for (const { claim } of [...node.claims]) if (claim !== null) endClaim(claim);
     ask.app.partition.preemptionQueue.reindex(ask, () => {

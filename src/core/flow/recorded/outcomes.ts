@@ -1,4 +1,3 @@
-import { groupBy } from "../../base/group-by.js";
 import type { Effect, Release } from "../../contract/response.js";
 import type { ApplicationEntry, MemberEntry } from "../../index/entries.js";
 import type { View } from "../../ledger/view.js";
@@ -27,7 +26,7 @@ export function outcomesOf(effects: readonly Effect[]): Outcome[] {
 
 /** The recorded allocations, releases and state changes that this call has not emitted yet. */
 export function missingOutcomes(view: View, recorded: readonly Outcome[]): Outcome[] {
-  const emitted = groupBy(outcomesOf(view.effects), identityOf);
+  const emitted = Map.groupBy(outcomesOf(view.effects), identityOf);
   return recorded.filter((outcome) => {
     const identity = identityOf(outcome);
     return identity !== "" && emitted.get(identity)?.pop() === undefined;

@@ -1,4 +1,3 @@
-import { groupBy } from "../../base/group-by.js";
 import { closesNode } from "../../index/asks/claim-target.js";
 import { findGangDemand } from "../../index/asks/eligibility.js";
 import type { GangState } from "../../index/asks/gang-state.js";
@@ -97,7 +96,7 @@ function carryOver(view: View, app: ApplicationEntry, old: GangState, before: Su
     if (group !== undefined) group.hasLost = hasLost;
   }
   trackDegradation(view, app);
-  const held = groupBy(heldPlacesOf(app, "replacement"), ({ shape }) => shape.taskGroupName);
+  const held = Map.groupBy(heldPlacesOf(app, "replacement"), ({ shape }) => shape.taskGroupName);
   for (const [name, places] of held) {
     // Members within `minResources` have raised the old minimum, and will raise the new one.
     const declared = before.gang?.taskGroups.find((each) => each.name === name)?.minMember;

@@ -1,4 +1,3 @@
-import { groupBy } from "../../base/group-by.js";
 import type { Node } from "../../model/node/node.js";
 
 /** The nodes that share the values of some attributes: a rack, a block, or the whole partition. */
@@ -61,7 +60,7 @@ export class DomainOf<N extends Pick<Node, "attributes"> & { readonly ordinal: n
     const known = this.children.get(key);
     if (known !== undefined) return known;
     const children = new Map<string | undefined, DomainOf<N>>();
-    for (const [value, nodes] of groupBy(this.nodes, ({ attributes }) => attributes[key])) {
+    for (const [value, nodes] of Map.groupBy(this.nodes, ({ attributes }) => attributes[key])) {
       // Keys come from users: one that no node has must leave nothing behind.
       if (value === undefined && nodes.length === this.nodes.length)
         return children.set(value, this);

@@ -1,5 +1,4 @@
 import { must } from "../../base/fail.js";
-import { groupBy } from "../../base/group-by.js";
 import type { Millis } from "../../base/time.js";
 import type { ApplicationRank } from "../../policy/application-order.js";
 import { memberOrder } from "../asks/ask-set.js";
@@ -52,7 +51,7 @@ export class DuePreemptors {
       for (const leaf of leaves) for (const { ask } of this.byLeaf.get(leaf) ?? []) yield ask;
       return;
     }
-    const byChild = groupBy(leaves, (leaf) => childAbove(queue, leaf));
+    const byChild = Map.groupBy(leaves, (leaf) => childAbove(queue, leaf));
     const children = byChild.size === 1 ? byChild.keys() : queue.waiting;
     for (const child of children) yield* this.below(child, byChild.get(child) ?? []);
   }

@@ -1,4 +1,3 @@
-import { groupBy } from "../../base/group-by.js";
 import type { Application } from "../application/application.js";
 import { awaitsReplacement, heldOn } from "../application/ask.js";
 import type { Partition } from "../partition/partition.js";
@@ -39,7 +38,7 @@ function collectBelow<Part>(
   partsOf: (app: Application) => Part[],
 ): ReadonlyMap<string, readonly Part[]> {
   const below = new Map<string, Part[]>();
-  for (const [leaf, apps] of groupBy(applications, (app) => app.submission.queue)) {
+  for (const [leaf, apps] of Map.groupBy(applications, (app) => app.submission.queue)) {
     const parts = apps.flatMap(partsOf);
     for (const path of pathToRoot(leaf)) {
       const known = below.get(path) ?? [];

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../core/base/group-by.js";
 import { hashOf } from "../../../core/base/hash.js";
 import type { Site } from "../../../core/contract/host.js";
 import { amountOf } from "../../../core/model/resources/resources.js";
@@ -162,7 +161,7 @@ export class DevicePlan {
   ): boolean {
     const willBeFreed: IsFreed = (hold) => isFreed(hold) || isFreedByVictims(this.book, hold);
     let isComplete = true;
-    for (const batch of groupBy(pods, batchOf).values()) {
+    for (const batch of Map.groupBy(pods, batchOf).values()) {
       let attempt = this.choose(batch, node, isFreed, held);
       if (typeof attempt === "string") attempt = this.choose(batch, node, willBeFreed, held);
       if (typeof attempt === "string") isComplete = false;

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../core/base/group-by.js";
 import type { ClusterBook } from "../../cache/cluster-book.js";
 import type { PlannedClaim } from "../../cache/devices/device-cache.js";
 import type { Hold } from "../../cache/devices/holds.js";
@@ -16,7 +15,7 @@ export type Placed = readonly [Pod, PendingBinding];
 
 /** Chooses the devices of newly placed pods, and holds them. False if a pod cannot have any. */
 export function planDevices(book: ClusterBook, placed: readonly Placed[]): boolean {
-  const byNode = groupBy(placed, ([, { nodeName }]) => nodeName);
+  const byNode = Map.groupBy(placed, ([, { nodeName }]) => nodeName);
   return [...byNode].every(([nodeName, local]) => planOnNode(book, nodeName, local));
 }
 

@@ -1,5 +1,4 @@
 import { refuseNode } from "../../../constraints/index.js";
-import { groupBy } from "../../../core/base/group-by.js";
 import type { ClusterBook } from "../../cache/cluster-book.js";
 import type { Shortage } from "../../cache/devices/shortage-cache.js";
 import type { Application, Pod } from "../../cache/entries.js";
@@ -25,10 +24,12 @@ export function findShortage(book: ClusterBook, pod: Pod): Shortage | undefined 
 export function findGangShortage(book: ClusterBook, app: Application): Shortage | undefined {
   const { needs } = book.devices;
   const pending = [...app.members].filter((pod) => pod.inCore.as === "ask" && needs.has(pod));
-  const kinds = [...groupBy(pending, (pod) => shortageKeyOf(book, pod)).values()].map((pods) => ({
-    left: [...pods],
-    counts: new Map<string, number>(),
-  }));
+  const kinds = [...Map.groupBy(pending, (pod) => shortageKeyOf(book, pod)).values()].map(
+    (pods) => ({
+      left: [...pods],
+      counts: new Map<string, number>(),
+    }),
+  );
   for (const { facts } of book.nodes.values()) {
     const local: Pod[] = [];
     for (const { left, counts } of kinds) {

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../core/base/group-by.js";
 import { ascending, inOrder } from "../../../core/base/order.js";
 import type { GangSpec } from "../../../core/model/application/gang.js";
 import type { ClusterBook } from "../../cache/cluster-book.js";
@@ -113,7 +112,7 @@ export function withSliceSize(
 ): TopologyRequest {
   if (topology.segment?.size !== sizeOfJob) return topology;
   const present = pods.filter(({ isLeaving, hasEnded }) => !isLeaving && !hasEnded);
-  const jobs = groupBy(present, ({ labels }) => labels[jobIndexKey]);
+  const jobs = Map.groupBy(present, ({ labels }) => labels[jobIndexKey]);
   const size = Math.max(1, ...[...jobs.values()].map(({ length }) => length));
   return { ...topology, segment: { ...topology.segment, size } };
 }

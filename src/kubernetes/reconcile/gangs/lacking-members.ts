@@ -1,4 +1,3 @@
-import { groupBy } from "../../../core/base/group-by.js";
 import { sumOf } from "../../../core/model/resources/amounts.js";
 import { excessOf, isZero } from "../../../core/model/resources/resources.js";
 import { type ClusterBook, jobKeyOf } from "../../cache/cluster-book.js";
@@ -143,7 +142,7 @@ function gapsOfWorkload(
   const done = [...book.succeeded.get(app.id)].map(({ facts }) => facts);
   const all = [...covered, ...pending];
   // Pending pods show a Job, but may be the successors of those that are counted.
-  const counts = groupBy([...covered, ...done], jobKeyOf);
+  const counts = Map.groupBy([...covered, ...done], jobKeyOf);
   const jobs = [...new Set([...all, ...done].map(jobKeyOf))];
   const known = jobs.flatMap((key) => book.jobs.get(key)?.size ?? []);
   // A Job that is gone, or has no pods, is taken to be as large as the largest.
@@ -192,8 +191,8 @@ function byJob(
     const share = jobCount > 0 ? Math.ceil((covered.length + gaps.length) / jobCount) : undefined;
     return jobs.get(jobKeyOf(pod))?.size ?? share;
   };
-  const coveredByJob = groupBy(covered, jobKeyOf);
-  const retried = [...groupBy([...pending, ...covered], jobKeyOf)].flatMap(([key, [like]]) => {
+  const coveredByJob = Map.groupBy(covered, jobKeyOf);
+  const retried = [...Map.groupBy([...pending, ...covered], jobKeyOf)].flatMap(([key, [like]]) => {
     const lacking = ((like && sizeOfJob(like)) ?? 0) - (coveredByJob.get(key)?.length ?? 0);
     return times(Math.min(lacking, gaps.length), like);
   });

@@ -4,7 +4,6 @@
 
 import type { NodeSelectorTerm } from "../../../constraints/constraints.js";
 import { refuseNode } from "../../../constraints/index.js";
-import { groupBy } from "../../../core/base/group-by.js";
 import { descending, inOrder } from "../../../core/base/order.js";
 import { nodeFilterOf } from "../../../core/flow/member/node-filter.js";
 import { allowedDomains, type Cohort, cohortOf } from "../../../core/flow/planner/cohort.js";
@@ -106,7 +105,7 @@ export class DomainChoice {
     keys: readonly string[],
   ): Texts | undefined {
     const size = this.view.names.sizeOf(resources);
-    const ownPlaces = groupBy(placesFor(this.demand), ({ node }) => node);
+    const ownPlaces = Map.groupBy(placesFor(this.demand), ({ node }) => node);
     const slots = new Map<string, number>();
     for (const node of this.demand.app.partition.nodes.values()) {
       const { labels = {}, taints = [] } = this.book.nodes.get(node.id)?.facts ?? {};

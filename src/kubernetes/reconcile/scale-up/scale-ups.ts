@@ -1,5 +1,4 @@
 import { addCount } from "../../../constraints/placed-pods.js";
-import { groupBy } from "../../../core/base/group-by.js";
 import { hashOf } from "../../../core/base/hash.js";
 import type { Millis } from "../../../core/base/time.js";
 import type { Demand } from "../../../core/index/asks/demand.js";
@@ -74,7 +73,7 @@ export class ScaleUps {
     for (const id of this.attempts.keys()) if (this.isOver(id)) this.attempts.delete(id);
     if (!book.canScaleUp) return undefined;
     this.idleNodes.update(book);
-    const placed = groupBy([...book.bindings.keys()], ({ application }) => application);
+    const placed = Map.groupBy([...book.bindings.keys()], ({ application }) => application);
     // Unlike a pod, a buffer can avoid the nodes that a window closes.
     const lacking = waiting.filter(({ kind, wantsNode }) => wantsNode || kind === "window");
     const wanting = new Set(lacking.map(({ uid }) => book.pods.get(uid)?.application));
@@ -82,7 +81,7 @@ export class ScaleUps {
     return lookInto(state, host, (view) => {
       const [partition] = view.partitions;
       if (partition === undefined) return [];
-      const admitted = groupBy(
+      const admitted = Map.groupBy(
         outstandingIn(view, partition, this.isWithdrawn).demands,
         ({ app }) => app,
       );

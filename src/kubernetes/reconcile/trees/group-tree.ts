@@ -1,4 +1,3 @@
-import { groupBy } from "../../../core/base/group-by.js";
 import { ascending, inOrder } from "../../../core/base/order.js";
 import { type ClusterBook, groupKeyOf } from "../../cache/cluster-book.js";
 import type { Application } from "../../cache/entries.js";
@@ -57,7 +56,7 @@ function buildTree(
 ): Omit<GroupTree, "successes"> {
   const groups: PodGroupFacts[] = [];
   const warnings: string[] = [];
-  const byGroup = groupBy(pods, groupKeyOf);
+  const byGroup = Map.groupBy(pods, groupKeyOf);
   const nodeOf = (group: PodGroupFacts, depth: number): GroupNode => {
     const { namespace, name, format, gang, subgroups } = group;
     const key = groupKey(namespace, name, format);
@@ -86,7 +85,7 @@ function subgroupTreeOf(
   pods: readonly PodFacts[],
   warnings: string[],
 ): GroupNode {
-  const bySubgroup = groupBy(pods, ({ subgroup }) => subgroup);
+  const bySubgroup = Map.groupBy(pods, ({ subgroup }) => subgroup);
   const own = bySubgroup.get(undefined) ?? [];
   const tasks = gang?.taskGroups[0]?.roles ?? [];
   const dividedTasks = new Set(pods.flatMap(({ subgroup, role }) => (subgroup ? [role] : [])));
@@ -107,7 +106,7 @@ function subgroupTreeOf(
   }
   if (subgroups.listed.length > 0) warnings.push(...warnOfUnknownSubgroups(own));
   const wholeTasks = tasks.filter((task) => !dividedTasks.has(task.name));
-  const byTask = groupBy(own, ({ role, isLeader }) =>
+  const byTask = Map.groupBy(own, ({ role, isLeader }) =>
     wholeTasks.some((task) => task.name === role) ? role : isLeader === true,
   );
   const children = [
@@ -134,7 +133,7 @@ function listedTreeOf(
   { listed, minSubgroups }: Subgroups,
   bySubgroup: PodsBySubgroup,
 ): GroupNode {
-  const byParent = groupBy(listed, ({ parent }) => parent);
+  const byParent = Map.groupBy(listed, ({ parent }) => parent);
   const childrenOf = (parent: string | undefined): GroupNode[] =>
     (byParent.get(parent) ?? []).map(({ name, minMember, minSubgroups, topology }) => {
       const children = childrenOf(name);
@@ -152,7 +151,7 @@ function listedTreeOf(
 
 function policyNodesOf(subgroups: Subgroups, bySubgroup: PodsBySubgroup): GroupNode[] {
   const derived = [...bySubgroup].flatMap(([name, pods]) => (name ? [{ name, pods }] : []));
-  const byPolicy = groupBy(derived, ({ pods }) => findPolicy(subgroups, pods[0]?.labels ?? {}));
+  const byPolicy = Map.groupBy(derived, ({ pods }) => findPolicy(subgroups, pods[0]?.labels ?? {}));
   return subgroups.policies.map((policy, i) => {
     const { name, minMember, minSubgroups, topology } = policy;
     const children = (byPolicy.get(policy) ?? []).map((subgroup) => ({

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../core/base/group-by.js";
 import type { GangSpec, GangTaskGroup } from "../../../core/model/application/gang.js";
 import { noResources } from "../../../core/model/resources/resources.js";
 import type { ClusterBook } from "../../cache/cluster-book.js";
@@ -125,7 +124,7 @@ function declareTree(
  * Gives the topology request of each Kueue pod set to the widest groups that have only its pods.
  */
 function withPodSets(root: GroupNode, warn: Report): GroupNode {
-  const sizes = groupBy(podsWithin(root), ({ podSet }) => podSet?.name);
+  const sizes = Map.groupBy(podsWithin(root), ({ podSet }) => podSet?.name);
   const visit = (group: GroupNode): GroupNode => {
     const pods = podsWithin(group);
     const podSet = pods.find((pod) => pod.podSet !== undefined)?.podSet;

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../core/base/group-by.js";
 import { optional } from "../../../core/base/optional.js";
 import type { Millis } from "../../../core/base/time.js";
 import { isGroupTree } from "../../../core/model/application/gang.js";
@@ -50,7 +49,7 @@ export function jobsOf(pods: Iterable<RecordedPod>, period: RecordedPeriod): Rec
   const relevant = [...pods].filter(
     (pod) => pod.placedAt !== undefined || pod.endedAt === undefined,
   );
-  const byApplication = [...groupBy(relevant, ({ shape }) => shape.applicationID)].map(
+  const byApplication = [...Map.groupBy(relevant, ({ shape }) => shape.applicationID)].map(
     ([id, own]) => ({
       id,
       runs: joinAttempts(isGang(own) ? attemptsOf(own) : own.map((pod) => [pod])),
@@ -196,7 +195,7 @@ function groupsOf(
   medianMs: Millis,
 ): MemberPlan[] {
   const placed = attempt.filter(({ placedAt }) => placedAt !== undefined);
-  const kinds = groupBy(placed.length > 0 ? placed : attempt, ({ shape, size, pod }) =>
+  const kinds = Map.groupBy(placed.length > 0 ? placed : attempt, ({ shape, size, pod }) =>
     JSON.stringify([shape.taskGroupName, size, pod?.constraints]),
   );
   const lacking = minimumsOf(attempt);

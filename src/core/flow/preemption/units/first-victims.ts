@@ -1,5 +1,4 @@
 import { must } from "../../../base/fail.js";
-import { groupBy } from "../../../base/group-by.js";
 import { type Demand, totalOf } from "../../../index/asks/demand.js";
 import type { MemberEntry, NodeEntry } from "../../../index/entries.js";
 import { freeOn } from "../../../index/nodes/capacity.js";
@@ -67,7 +66,7 @@ export function listMixedNodes(victims: VictimSet, demand: Demand): NodeEntry[] 
 
 function slotsFreedBy({ members }: VictimUnit, size: Sum): number {
   let slots = 0;
-  for (const [node, local] of groupBy(members, ({ node }) => node)) {
+  for (const [node, local] of Map.groupBy(members, ({ node }) => node)) {
     const freed = totalOf(local);
     if (node !== null) slots += slotsIn((type) => freeOn(node, type) + amountIn(freed, type), size);
   }

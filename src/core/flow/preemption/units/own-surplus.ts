@@ -1,4 +1,3 @@
-import { groupBy } from "../../../base/group-by.js";
 import { type Demand, totalOf } from "../../../index/asks/demand.js";
 import type { GangState, Shortfall } from "../../../index/asks/gang-state.js";
 import type { MemberEntry } from "../../../index/entries.js";
@@ -52,7 +51,7 @@ export function mayFitInSurplus(demand: Demand): boolean {
 
 function shortfallOf({ app, total, sizes }: Demand, gang: GangState): Shortfall {
   const restOf = ({ types, amounts }: Sum, members: readonly MemberEntry[]): Sum => {
-    const groups = [...groupBy(members, ({ shape }) => shape.taskGroupName)];
+    const groups = [...Map.groupBy(members, ({ shape }) => shape.taskGroupName)];
     const freed = totalOf(
       groups.flatMap(([name, group]) => {
         const isCounted = !gang.tree && group.every(({ size }) => size.key === group[0]?.size.key);
@@ -62,7 +61,7 @@ function shortfallOf({ app, total, sizes }: Demand, gang: GangState): Shortfall 
     return { types, amounts: types.map((type, i) => (amounts[i] ?? 0) - amountIn(freed, type)) };
   };
   const own = [...app.members.values()].filter(mayBeEvicted);
-  const nodes = [...groupBy(own, ({ node }) => node)];
+  const nodes = [...Map.groupBy(own, ({ node }) => node)];
   return {
     total: restOf(total, own),
     sizes: sizes.map((size) => ({
