@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   type ConditionsHost,
@@ -104,8 +104,8 @@ const calls = fc.array(
   { minLength: 1, maxLength: 8 },
 );
 
-test("placements agree with an independent model of the devices", sampled, () => {
-  checkProperty(
+test("placements agree with an independent model of the devices", sampled, async () => {
+  await checkProperty(
     fc.property(fc.array(fc.integer({ min: 1, max: 4 }), { minLength: 1 }), calls, (sizes, all) => {
       const cluster = clusterWith(sharedDevices("gpu"));
       const machines = new Machines(sizes);

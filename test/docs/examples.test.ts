@@ -68,16 +68,20 @@ test("every entry point is in the API reference, with an example", () => {
   expect(modules.filter(({ code }) => code !== "").map(({ title }) => title)).toEqual(exported);
 });
 
-test.each(examples.filter(({ output }) => output !== undefined))("$title", ({ code, output }) => {
-  expect(runExample(code).join("\n")).toBe(output);
-});
+test.each(examples.filter(({ output }) => output !== undefined))(
+  "$title",
+  async ({ code, output }) => {
+    const lines = runExample(code);
+    await expect.poll(() => lines.join("\n"), { timeout: 10_000 }).toBe(output);
+  },
+);
 
 test("all examples type-check", slow, () => {
   const options: ts.CompilerOptions = {
     target: ts.ScriptTarget.ES2022,
     module: ts.ModuleKind.Preserve,
     paths: Object.fromEntries(modules.map(({ title, path }) => [title, [join(root, path)]])),
-    lib: ["lib.es2023.d.ts"],
+    lib: ["lib.es2025.d.ts"],
     strict: true,
     types: ["node"],
   };

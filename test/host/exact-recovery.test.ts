@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type Call, jobRequests, Scheduler, type Store } from "../../src/host/index.js";
 import { hash, type Request, type SchedulerConfig } from "../../src/index.js";
@@ -54,9 +54,9 @@ test("a nomination to capacity that another preemptor frees survives a crash", (
   live.stop();
 });
 
-test("recovery under other callbacks gives the live state after every call", slow, () => {
+test("recovery under other callbacks gives the live state after every call", slow, async () => {
   let reservations = 0;
-  for (const { config, calls } of fc.sample(batchStories, { numRuns: 8, seed: 3 })) {
+  for (const { config, calls } of await fc.sample(batchStories, { numRuns: 8, seed: 3 })) {
     const { live, submit, recover } = start(config);
     for (const { requests } of calls) {
       for (const next of [requests, missingConfirmations(live.state)]) {

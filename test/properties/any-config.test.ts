@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { advance } from "../../src/core/advance.js";
 import type { Request } from "../../src/core/contract/input.js";
@@ -310,9 +310,9 @@ function call(before: SchedulerState, requests: readonly Request[], wait = 0): S
 test.each(allProfiles)(
   "Q-67, Q-105, X-01 whatever is configured, nothing throws (%s)",
   slow,
-  (profile) => {
+  async (profile) => {
     const seen = { files: 0, accepted: 0, reloads: 0, reloaded: 0, placed: 0, charged: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(files, files, moves, moves, (first, second, early, late) => {
         seen.files += 1;
         const decoded = decodeConfig(Object(first));

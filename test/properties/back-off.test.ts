@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { advance } from "../../src/core/advance.js";
 import { createState } from "../../src/core/create-state.js";
@@ -60,8 +60,8 @@ function kindOf(obstacle: Obstacle): string {
   return obstacle.kind === "never" ? obstacle.because.kind : obstacle.kind;
 }
 
-test("C-38, X-01 backoff is the same with and without the index", slowSampled, () => {
-  checkProperty(
+test("C-38, X-01 backoff is the same with and without the index", slowSampled, async () => {
+  await checkProperty(
     fc.property(scripts, thresholds, ({ world, calls }, backoff) => {
       const host = hostOf(world);
       let kept = startWith(world, backoff);

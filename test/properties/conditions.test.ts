@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { advance } from "../../src/core/advance.js";
 import type { HostCallbacks } from "../../src/core/contract/host.js";
@@ -23,8 +23,8 @@ function sayingOnce({ refused }: World): HostCallbacks {
   };
 }
 
-test("C-88 conditionsOf and an equivalent predicate give equal results", slowSampled, () => {
-  checkProperty(
+test("C-88 conditionsOf and an equivalent predicate give equal results", slowSampled, async () => {
+  await checkProperty(
     fc.property(scripts, fc.boolean(), (script, isForgetful) => {
       const asked = hostOf(script.world);
       const kept = sayingOnce(script.world);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Request } from "../../src/core/contract/input.js";
 import { hash } from "../../src/query/hash.js";
@@ -8,8 +8,8 @@ import { checkProperty, sampled } from "../support/tiers.js";
 test(
   "I-21 a confirmation that comes again changes nothing and is listed as ignored",
   sampled,
-  () => {
-    checkProperty(
+  async () => {
+    await checkProperty(
       fc.property(scripts, (script) => {
         let state = script.start();
         for (const { at, requests, maxSteps } of script.calls) {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   type Constraints,
@@ -131,9 +131,13 @@ function take(
   }
 }
 
-test("C-88 no allocation violates a constraint, and no schedulable ask waits", sampled, () => {
-  const machines = fc.array(machine, { minLength: 1, maxLength: 5 });
-  const calls = fc.array(fc.array(step, { maxLength: 4 }), { minLength: 1, maxLength: 6 });
-  const profile = fc.constantFrom("modern", "batch");
-  checkProperty(fc.property(machines, calls, profile, play), { numRuns: 300, seed: 2026 });
-});
+test(
+  "C-88 no allocation violates a constraint, and no schedulable ask waits",
+  sampled,
+  async () => {
+    const machines = fc.array(machine, { minLength: 1, maxLength: 5 });
+    const calls = fc.array(fc.array(step, { maxLength: 4 }), { minLength: 1, maxLength: 6 });
+    const profile = fc.constantFrom("modern", "batch");
+    await checkProperty(fc.property(machines, calls, profile, play), { numRuns: 300, seed: 2026 });
+  },
+);

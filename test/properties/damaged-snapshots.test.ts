@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { SchedulerState } from "../../src/core/model/state.js";
 import { restore } from "../../src/protocol/restore.js";
@@ -54,10 +54,10 @@ function goOn(script: Script, from: SchedulerState, calls: Script["calls"]): voi
   if (state.now < 1e12) script.advance(state, {}, state.now + 86_400_000);
 }
 
-test("X-01 a damaged snapshot is rejected or gives a usable state", slow, () => {
+test("X-01 a damaged snapshot is rejected or gives a usable state", slow, async () => {
   const outcomes = { refused: 0, accepted: 0 };
   const many = fc.array(damages, { minLength: 20, maxLength: 20 });
-  fc.assert(
+  await fc.assert(
     fc.property(scripts, fc.nat(), many, (script, when, each) => {
       const count = when % (script.calls.length + 1);
       const state = script.calls[count - 1]?.after ?? script.start();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { hash } from "../../src/query/hash.js";
 import { scripts } from "../reference/script.js";
@@ -6,8 +6,8 @@ import { checkProperty, sampled } from "../support/tiers.js";
 
 const settings = { numRuns: 100, seed: 2021 };
 
-test("C-92, X-01 equal inputs give equal states and equal responses", sampled, () => {
-  checkProperty(
+test("C-92, X-01 equal inputs give equal states and equal responses", sampled, async () => {
+  await checkProperty(
     fc.property(scripts, (script) => {
       const one = script.play();
       const other = script.play();
@@ -18,8 +18,8 @@ test("C-92, X-01 equal inputs give equal states and equal responses", sampled, (
   );
 });
 
-test("X-01 dropping the index changes no result", sampled, () => {
-  checkProperty(
+test("X-01 dropping the index changes no result", sampled, async () => {
+  await checkProperty(
     fc.property(scripts, (script) => {
       let kept = script.start();
       let fresh = kept;
@@ -39,8 +39,8 @@ test("X-01 dropping the index changes no result", sampled, () => {
   );
 });
 
-test("X-01 no call changes an older state", sampled, () => {
-  checkProperty(
+test("X-01 no call changes an older state", sampled, async () => {
+  await checkProperty(
     fc.property(scripts, (script) => {
       const seen: { readonly state: ReturnType<typeof script.start>; readonly hash: string }[] = [];
       let state = script.start();
@@ -54,8 +54,8 @@ test("X-01 no call changes an older state", sampled, () => {
   );
 });
 
-test("X-01 branches of one state are independent", sampled, () => {
-  checkProperty(
+test("X-01 branches of one state are independent", sampled, async () => {
+  await checkProperty(
     fc.property(scripts, fc.nat(), (script, at) => {
       const expected = script.play();
       let state = script.start();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { advance } from "../../src/core/advance.js";
 import type { Millis } from "../../src/core/base/time.js";
@@ -70,24 +70,28 @@ function play(workload: Workload, settings: SimulationSettings) {
   return { state, jobs };
 }
 
-test("L-02 with true run times each start is foretold, and nothing has been asked", slow, () => {
-  let foretold = 0;
-  fc.assert(
-    fc.property(workloads, settings, (workload, settings) => {
-      const { state, jobs } = play(workload, settings);
-      const before = hash(state);
-      for (const { id, startedAt } of jobs) {
-        const estimate = estimateStart(state, { applicationID: id }, { runtimes: of(workload) });
-        if (estimate === undefined) continue;
-        expect([id, estimate]).toEqual([id, exactly(startedAt)]);
-        foretold += Number(startedAt !== null);
-      }
-      expect(hash(state)).toBe(before);
-    }),
-    { numRuns: 60, seed: 1014 },
-  );
-  expect(foretold).toBeGreaterThan(60);
-});
+test(
+  "L-02 with true run times each start is foretold, and nothing has been asked",
+  slow,
+  async () => {
+    let foretold = 0;
+    await fc.assert(
+      fc.property(workloads, settings, (workload, settings) => {
+        const { state, jobs } = play(workload, settings);
+        const before = hash(state);
+        for (const { id, startedAt } of jobs) {
+          const estimate = estimateStart(state, { applicationID: id }, { runtimes: of(workload) });
+          if (estimate === undefined) continue;
+          expect([id, estimate]).toEqual([id, exactly(startedAt)]);
+          foretold += Number(startedAt !== null);
+        }
+        expect(hash(state)).toBe(before);
+      }),
+      { numRuns: 60, seed: 1014 },
+    );
+    expect(foretold).toBeGreaterThan(60);
+  },
+);
 
 function of({ jobs }: Workload) {
   const times = new Map(jobs.map(({ id, groups }) => [id, groups[0]?.runsForMs]));

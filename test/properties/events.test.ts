@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { hash } from "../../src/query/hash.js";
 import { scripts } from "../reference/script.js";
@@ -7,8 +7,8 @@ import { checkProperty, sampled } from "../support/tiers.js";
 
 const settings = { numRuns: 100, seed: 2021, endOnFailure: true };
 
-test("C-231 requesting events changes no state or response", sampled, () => {
-  checkProperty(
+test("C-231 requesting events changes no state or response", sampled, async () => {
+  await checkProperty(
     fc.property(scripts, (script) => {
       let silent = script.start();
       let told = silent;
@@ -26,8 +26,8 @@ test("C-231 requesting events changes no state or response", sampled, () => {
   );
 });
 
-test("C-234 events alone reconstruct the contents of each state", sampled, () => {
-  checkProperty(
+test("C-234 events alone reconstruct the contents of each state", sampled, async () => {
+  await checkProperty(
     fc.property(scripts, (script) => {
       let state = script.start();
       for (const { at, requests, maxSteps } of script.calls) {

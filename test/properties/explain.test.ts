@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { HostCallbacks } from "../../src/core/contract/host.js";
 import type { SchedulerState } from "../../src/core/model/state.js";
@@ -22,8 +22,8 @@ const settings = {
 test(
   "L-01, L-02 one ask is explained as all are, and each remedy lets it pass",
   slowSampled,
-  () => {
-    checkProperty(
+  async () => {
+    await checkProperty(
       fc.property(scripts, (script) => {
         const host = hostOf(script.world);
         const { state } = script.play();
@@ -45,8 +45,8 @@ test(
   },
 );
 
-test("L-02 the ask reported as next is placed next", slowSampled, () => {
-  checkProperty(
+test("L-02 the ask reported as next is placed next", slowSampled, async () => {
+  await checkProperty(
     fc.property(scripts, (script) => {
       let state = script.start();
       for (const { at, requests } of script.calls) {
@@ -63,9 +63,9 @@ test("L-02 the ask reported as next is placed next", slowSampled, () => {
   );
 });
 
-test("L-02, C-87 no question changes anything that comes after it", slowSampled, () => {
+test("L-02, C-87 no question changes anything that comes after it", slowSampled, async () => {
   const shapes = [{ name: "any", resources: resources("memory=4 gpu=1") }];
-  checkProperty(
+  await checkProperty(
     fc.property(scripts, (script) => {
       const host = hostOf(script.world);
       let asked = script.start();

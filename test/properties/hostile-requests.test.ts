@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { advance } from "../../src/core/advance.js";
 import { createState } from "../../src/core/create-state.js";
@@ -18,8 +18,8 @@ const calls = fc.array(fc.array(hostileRequests(...configs), { maxLength: 8, siz
   size: "max",
 });
 
-test("L-20 L-23 no request makes a call throw or the index affect a result", sampled, () => {
-  checkProperty(
+test("L-20 L-23 no request makes a call throw or the index affect a result", sampled, async () => {
+  await checkProperty(
     fc.property(fc.constantFrom(...allProfiles), calls, (profile, all) => {
       let state = createState({ config: configs[0], profile });
       all.forEach((requests, i) => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { advance } from "../../src/core/advance.js";
 import type { Request } from "../../src/core/contract/input.js";
@@ -291,10 +291,10 @@ for (const { profile, startGate } of ways) {
   test(
     `Q-184, Q-189, Q-191, Q-205 no limit is exceeded (${profile}, gate ${startGate})`,
     slow,
-    () => {
+    async () => {
       let reached = 0;
       let takeovers = 0;
-      fc.assert(
+      await fc.assert(
         fc.property(ceilingsOfAll, moves, (ceilings, all) => {
           const lines = paths.map((path) =>
             [path, ...(ceilings[path] ?? []).map(render)].join(" "),

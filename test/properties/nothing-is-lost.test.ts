@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Request } from "../../src/core/contract/input.js";
 import type { SchedulerState } from "../../src/core/model/state.js";
@@ -25,21 +25,25 @@ const bigNode: Request = {
   schedulableResource: resources("memory=1000 gpu=1000"),
 };
 
-test("G-33 with enough capacity and all releases confirmed, no ask stays pending", sampled, () => {
-  checkProperty(
-    fc.property(openScripts, (script) => {
-      let { state } = script.play();
-      state = script.advance(state, { requests: [bigNode] }, state.now).state;
-      for (let round = 0; round < 100 && missingConfirmations(state).length > 0; round++) {
-        const requests = missingConfirmations(state);
-        state = script.advance(state, { requests }, state.now).state;
-      }
-      expect(missingConfirmations(state)).toEqual([]);
-      expect(asksOf(state)).toEqual([]);
-    }),
-    { numRuns: 200, seed: 2021 },
-  );
-});
+test(
+  "G-33 with enough capacity and all releases confirmed, no ask stays pending",
+  sampled,
+  async () => {
+    await checkProperty(
+      fc.property(openScripts, (script) => {
+        let { state } = script.play();
+        state = script.advance(state, { requests: [bigNode] }, state.now).state;
+        for (let round = 0; round < 100 && missingConfirmations(state).length > 0; round++) {
+          const requests = missingConfirmations(state);
+          state = script.advance(state, { requests }, state.now).state;
+        }
+        expect(missingConfirmations(state)).toEqual([]);
+        expect(asksOf(state)).toEqual([]);
+      }),
+      { numRuns: 200, seed: 2021 },
+    );
+  },
+);
 
 function asksOf({ partitions }: SchedulerState): string[] {
   return partitions.flatMap(({ applications }) =>

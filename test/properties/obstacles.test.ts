@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { hostOf } from "../reference/run.js";
 import { scripts } from "../reference/script.js";
@@ -10,8 +10,8 @@ const settings = { numRuns: 100, seed: 2021 };
 test(
   "L-01, L-02 whatever waits has one obstacle, the same with and without memory",
   sampled,
-  () => {
-    checkProperty(
+  async () => {
+    await checkProperty(
       fc.property(scripts, (script) => {
         let state = script.start();
         for (const { at, requests, maxSteps } of script.calls) {
@@ -27,8 +27,8 @@ test(
   },
 );
 
-test("L-02 a question changes nothing that comes after it", sampled, () => {
-  checkProperty(
+test("L-02 a question changes nothing that comes after it", sampled, async () => {
+  await checkProperty(
     fc.property(scripts, (script) => {
       let asked = script.start();
       let quiet = asked;

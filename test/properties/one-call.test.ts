@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Effect } from "../../src/core/contract/response.js";
 import { checkInvariants } from "../../src/core/model/invariants.js";
@@ -12,8 +12,8 @@ const settings = { numRuns: 100, seed: 2021 };
 test(
   "G-96 timers, requests and scheduling in one call are the same as one after the other",
   sampled,
-  () => {
-    checkProperty(
+  async () => {
+    await checkProperty(
       fc.property(scripts, (script) => {
         let state = script.start();
         for (const { at, requests, maxSteps, effects, after } of script.calls) {
@@ -28,8 +28,8 @@ test(
   },
 );
 
-test("I-08 to I-24 hold for many requests in one call", sampled, () => {
-  checkProperty(
+test("I-08 to I-24 hold for many requests in one call", sampled, async () => {
+  await checkProperty(
     fc.property(scripts, fc.integer({ min: 2, max: 6 }), (script, together) => {
       let state = script.start();
       for (let i = 0; i < script.calls.length; i += together) {
@@ -48,8 +48,8 @@ test("I-08 to I-24 hold for many requests in one call", sampled, () => {
 test(
   "G-95 one step a call or all steps in one call: the same effects in the same order",
   sampled,
-  () => {
-    checkProperty(
+  async () => {
+    await checkProperty(
       fc.property(scripts, (script) => {
         let whole = script.start();
         let stepped = whole;
@@ -76,8 +76,8 @@ test(
 test(
   "C-260, C-261 a step places one ask or one gang, and in the end nothing is left to do",
   sampled,
-  () => {
-    checkProperty(
+  async () => {
+    await checkProperty(
       fc.property(scripts, (script) => {
         let state = script.start();
         for (const { at, requests } of script.calls) {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Request } from "../../src/core/contract/input.js";
 import type { SchedulerConfig } from "../../src/core/model/config.js";
@@ -86,7 +86,7 @@ describe.each([...profiles, "batch"] as const)(
       app,
     });
 
-    test("Q-132, Q-141 queues among siblings", sampled, () => {
+    test("Q-132, Q-141 queues among siblings", sampled, async () => {
       const queues = fc.uniqueArray(queue, {
         selector: ({ path }) => path,
         maxLength: 8,
@@ -110,7 +110,7 @@ describe.each([...profiles, "batch"] as const)(
           expectSame(one, heard(configOf(some), turned, profile, now));
         },
       );
-      checkProperty(check, settings);
+      await checkProperty(check, settings);
     });
 
     test.each([
@@ -120,7 +120,7 @@ describe.each([...profiles, "batch"] as const)(
       ["fair", "priorities=off"],
       ["fair", "guaranteed m=4"],
       ["fair", "guaranteed m=4 c=3 priorities=off"],
-    ])("Q-132, Q-145 applications of a leaf: %s %s", sampled, (sort, words) => {
+    ])("Q-132, Q-145 applications of a leaf: %s %s", sampled, async (sort, words) => {
       const config = aConfig(`root.a sort=${sort} ${words}`);
       const check = fc.property(
         twice(apps),
@@ -134,10 +134,10 @@ describe.each([...profiles, "batch"] as const)(
           expectSame(one, heardOneByOne(config, turned, profile));
         },
       );
-      checkProperty(check, settings);
+      await checkProperty(check, settings);
     });
 
-    test("Q-147 asks of an application that differ in priority or age", sampled, () => {
+    test("Q-147 asks of an application that differ in priority or age", sampled, async () => {
       const ask = fc.record({
         priority: fc.integer({ min: -2, max: 2 }),
         created: fc.integer({ min: 0, max: 4 }),
@@ -162,7 +162,7 @@ describe.each([...profiles, "batch"] as const)(
         const keys = [...new Set(triedKeys(one))];
         expect(keys).toEqual(sorted.map((each) => `${each.priority} ${each.created}`));
       });
-      checkProperty(check, settings);
+      await checkProperty(check, settings);
     });
   },
 );
@@ -190,21 +190,25 @@ describe.each(["fair", "binpacking"] as const)("nodes, %s", (policy) => {
     return `g=${g} m=${m} c=${c}`;
   }
 
-  test("C-266, Q-132, Q-211 whatever they weigh, and however they were registered", sampled, () => {
-    const nodes = fc.uniqueArray(node, { selector: ({ id }) => id, maxLength: 7, size: "max" });
-    const wanted = fc.array(fc.constantFrom("m=1", "c=1", "g=1", "m=2 c=1", "c=3 g=1"), {
-      minLength: 1,
-      maxLength: 10,
-    });
-    const check = fc.property(twice(nodes), weights, wanted, ([some, others], odd, sizes) => {
-      const config = sortedBy({ policy, weights: odd });
-      const asks = sizes.map((wish, i) => anAsk("x", `k-${i}`, wish));
-      const requestsOf = (all: typeof some) => [anApplication("x"), ...all.map(about), ...asks];
-      const one = heard(config, requestsOf(some), "modern", now);
-      expectSame(one, heardOneByOne(config, requestsOf(others), "modern"));
-    });
-    checkProperty(check, { ...settings, numRuns: 150 });
-  });
+  test(
+    "C-266, Q-132, Q-211 whatever they weigh, and however they were registered",
+    sampled,
+    async () => {
+      const nodes = fc.uniqueArray(node, { selector: ({ id }) => id, maxLength: 7, size: "max" });
+      const wanted = fc.array(fc.constantFrom("m=1", "c=1", "g=1", "m=2 c=1", "c=3 g=1"), {
+        minLength: 1,
+        maxLength: 10,
+      });
+      const check = fc.property(twice(nodes), weights, wanted, ([some, others], odd, sizes) => {
+        const config = sortedBy({ policy, weights: odd });
+        const asks = sizes.map((wish, i) => anAsk("x", `k-${i}`, wish));
+        const requestsOf = (all: typeof some) => [anApplication("x"), ...all.map(about), ...asks];
+        const one = heard(config, requestsOf(some), "modern", now);
+        expectSame(one, heardOneByOne(config, requestsOf(others), "modern"));
+      });
+      await checkProperty(check, { ...settings, numRuns: 150 });
+    },
+  );
 
   function sortedBy(nodeSort: NodeSort): SchedulerConfig {
     return { partitions: aConfig().partitions.map((one) => ({ ...one, nodeSort })) };

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { awaitsReplacement } from "../../src/core/model/application/ask.js";
 import type { SchedulerState } from "../../src/core/model/state.js";
@@ -9,8 +9,8 @@ import { checkProperty, sampled } from "../support/tiers.js";
 test(
   "L-10 to L-13 with a shim that answers, no placeholder and no replacement is left",
   sampled,
-  () => {
-    checkProperty(
+  async () => {
+    await checkProperty(
       fc.property(scripts, (script) => {
         const { applications } = atRest(script).partitions[0] ?? {};
         for (const { id, state, allocations, asks } of applications?.rows() ?? []) {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { advance } from "../../src/core/advance.js";
 import type { Request } from "../../src/core/contract/input.js";
@@ -174,9 +174,9 @@ class Life {
   }
 }
 
-test("C-225 C-255 invariants hold whatever happens to victims", slow, () => {
+test("C-225 C-255 invariants hold whatever happens to victims", slow, async () => {
   let evicted = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(someLife, ({ profile, evictions, start, commands }) => {
       const life = new Life(new World(configWith(start), profile, {}, { evictions }));
       for (const [wait, command] of commands) life.run(command, wait);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { advance } from "../../src/core/advance.js";
 import type { Request } from "../../src/core/contract/input.js";
@@ -87,9 +87,9 @@ function isEviction({ preemption }: Release): boolean {
 }
 
 describe("work that comes back when it is evicted", () => {
-  test("C-150 evictions end", slow, () => {
+  test("C-150 evictions end", slow, async () => {
     let evicted = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(someLoop, (loop) => {
         const { evictions, lines, header } = play(loop);
         evicted += evictions.length;

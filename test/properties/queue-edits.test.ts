@@ -1,5 +1,5 @@
 // An administrator edits the queue file of a pool that has running and waiting jobs.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { pathToRoot } from "../../src/core/model/queue/tree.js";
 import type { Pool } from "../../src/host/index.js";
@@ -80,7 +80,7 @@ test(
   slow,
   async () => {
     const seen = { regrouped: 0, refused: 0 };
-    const edit = fc.asyncProperty(
+    const edit = fc.property(
       file,
       file,
       fc.array(job, { minLength: 3, maxLength: 8 }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { test } from "vitest";
 import { Run } from "../reference/run.js";
 import { shimCommands, ways, worldsOf } from "../support/commands.js";
@@ -11,8 +11,8 @@ for (const way of ways) {
   test(
     `C-227, I-01 to I-26, Q-189, Q-191 hold at all times, plain lists agree (${name})`,
     slowSampled,
-    () => {
-      checkProperty(
+    async () => {
+      await checkProperty(
         fc.property(worldsOf(way), commands, (world, chosen) => {
           fc.modelRun(() => ({ model: {}, real: new Run(world) }), chosen);
         }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { advance } from "../../src/core/advance.js";
 import { applyRecorded } from "../../src/core/apply-recorded.js";
@@ -19,8 +19,8 @@ const commands = fc.oneof(...contestedCommands, ...livelyCommands);
 let sample: Script[] | undefined;
 
 /** Made on first use, because only the slow tests need them. */
-function scripts(): Script[] {
-  sample ??= fc.sample(
+async function scripts(): Promise<Script[]> {
+  sample ??= await fc.sample(
     fc
       .tuple(
         fc.constantFrom(...livelyWays).chain(contestedWorldsOf),
@@ -38,10 +38,12 @@ function reworded(effects: readonly Effect[]): Effect[] {
   );
 }
 
-test("the record alone restores what the host was told, whatever its wording", slow, () => {
-  const all = JSON.stringify(scripts().map(({ calls }) => calls.map(({ effects }) => effects)));
+test("the record alone restores what the host was told, whatever its wording", slow, async () => {
+  const all = JSON.stringify(
+    (await scripts()).map(({ calls }) => calls.map(({ effects }) => effects)),
+  );
   for (const type of ["PREEMPTED", "PLACEHOLDER_REPLACED", "TIMEOUT"]) expect(all).toContain(type);
-  for (const script of scripts()) {
+  for (const script of await scripts()) {
     let state = script.start();
     for (const call of script.calls) {
       state = applyRecorded(state, { ...call, effects: reworded(call.effects) }).state;
@@ -59,8 +61,8 @@ test.each<[string, ProfileSettings]>([
   ["stricter checks", { caps: { taskGroups: 0, resourceTypes: 0 }, evictions: { perCall: 1 } }],
   ["shorter timeouts", { timing: { placeholderTimeout: 1, waiting: 1, starting: 1 } }],
   ["longer timeouts", { timing: { placeholderTimeout: day, waiting: day, starting: day } }],
-])("a version with %s and another predicate restores it too", slow, (_, settings) => {
-  for (const script of scripts()) {
+])("a version with %s and another predicate restores it too", slow, async (_, settings) => {
+  for (const script of await scripts()) {
     const replayer = new Replayer(changeProfile(script.start(), settings), {
       predicate: (_ask, node) => node.id !== "n1" || "not here",
     });
@@ -71,8 +73,8 @@ test.each<[string, ProfileSettings]>([
   }
 });
 
-test("the same version restores the whole state, reservations included", slow, () => {
-  for (const script of scripts().filter(({ world }) => world.refused.length === 0)) {
+test("the same version restores the whole state, reservations included", slow, async () => {
+  for (const script of (await scripts()).filter(({ world }) => world.refused.length === 0)) {
     const replayer = new Replayer(script.start());
     for (const call of script.calls) replayer.apply({ ...call, effects: reworded(call.effects) });
     expect(replayer.difference).toBeNull();
@@ -83,8 +85,10 @@ test("the same version restores the whole state, reservations included", slow, (
 test.each<ProfileSettings>([
   { choices: { startGate: "off", takeoverNode: "at-confirmation" } },
   { choices: { startGate: "fit", takeoverNode: "before-release" } },
-])("%j can be applied to any state", slow, (settings) => {
-  for (const { after } of scripts().flatMap(({ calls }) => calls.filter((_, i) => i % 20 === 19))) {
+])("%j can be applied to any state", slow, async (settings) => {
+  for (const { after } of (await scripts()).flatMap(({ calls }) =>
+    calls.filter((_, i) => i % 20 === 19),
+  )) {
     const changed = changeProfile(after, settings);
     expect(changed.profile.choices).toMatchObject(settings.choices ?? {});
     expect(hostView(changed)).toBe(hostView(after));

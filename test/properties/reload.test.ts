@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { advance } from "../../src/core/advance.js";
 import type { Input } from "../../src/core/contract/input.js";
@@ -24,32 +24,36 @@ import { checkProperty, sampled, slowSampled } from "../support/tiers.js";
 
 const settings = { numRuns: 60, seed: 2021 };
 
-test("Q-105, Q-106 reapplying the current configuration never changes anything", sampled, () => {
-  checkProperty(
-    fc.property(scripts, fc.array(fc.nat(), { minLength: 1, maxLength: 9 }), (script, places) => {
-      const again = { kind: "configure", config: aConfig(...script.world.queues) } as const;
-      let usual = script.start();
-      let state = usual;
-      for (const [i, { at, requests, maxSteps }] of script.calls.entries()) {
-        const expected = script.advance(usual, { requests, maxSteps }, at);
-        const place = (places[i % places.length] ?? 0) % (requests.length + 1);
-        const more = [...requests.slice(0, place), again, ...requests.slice(place)];
-        const next = script.advance(state, { requests: more, maxSteps }, at);
-        const { effects, ignored, more: left, wakeAt } = next.response;
-        expect(withoutAcceptedConfigs(effects)).toEqual(expected.response.effects);
-        expect(ignored).toEqual(expected.response.ignored);
-        expect({ left, wakeAt }).toEqual({
-          left: expected.response.more,
-          wakeAt: expected.response.wakeAt,
-        });
-        expect(hash(next.state)).toBe(hash(expected.state));
-        usual = expected.state;
-        state = next.state;
-      }
-    }),
-    settings,
-  );
-});
+test(
+  "Q-105, Q-106 reapplying the current configuration never changes anything",
+  sampled,
+  async () => {
+    await checkProperty(
+      fc.property(scripts, fc.array(fc.nat(), { minLength: 1, maxLength: 9 }), (script, places) => {
+        const again = { kind: "configure", config: aConfig(...script.world.queues) } as const;
+        let usual = script.start();
+        let state = usual;
+        for (const [i, { at, requests, maxSteps }] of script.calls.entries()) {
+          const expected = script.advance(usual, { requests, maxSteps }, at);
+          const place = (places[i % places.length] ?? 0) % (requests.length + 1);
+          const more = [...requests.slice(0, place), again, ...requests.slice(place)];
+          const next = script.advance(state, { requests: more, maxSteps }, at);
+          const { effects, ignored, more: left, wakeAt } = next.response;
+          expect(withoutAcceptedConfigs(effects)).toEqual(expected.response.effects);
+          expect(ignored).toEqual(expected.response.ignored);
+          expect({ left, wakeAt }).toEqual({
+            left: expected.response.more,
+            wakeAt: expected.response.wakeAt,
+          });
+          expect(hash(next.state)).toBe(hash(expected.state));
+          usual = expected.state;
+          state = next.state;
+        }
+      }),
+      settings,
+    );
+  },
+);
 
 /** Five files, and what a shim does while one after the other is in force. */
 const filesOfStory = fc.oneof(
@@ -67,8 +71,8 @@ const stories = filesOfStory.chain((files) =>
 test(
   "Q-105, X-01 reloads among all else: every state is sound, with or without memory",
   slowSampled,
-  () => {
-    checkProperty(
+  async () => {
+    await checkProperty(
       fc.property(stories, ({ files, profile, moves }) => {
         playMoves(startUnder(files[0] ?? "", profile), moves);
       }),
@@ -80,8 +84,8 @@ test(
 test(
   "I-18, Q-105 when everything is removed and time has passed nothing is held",
   slowSampled,
-  () => {
-    checkProperty(
+  async () => {
+    await checkProperty(
       fc.property(stories, ({ files, profile, moves }) => {
         const end = playMoves(startUnder(files[0] ?? "", profile), moves);
         const cleared = call(end, { requests: clearingOf(end) }, end.now);
@@ -99,8 +103,8 @@ test(
   },
 );
 
-test("Q-105 a reload done twice is a reload done once", slowSampled, () => {
-  checkProperty(
+test("Q-105 a reload done twice is a reload done once", slowSampled, async () => {
+  await checkProperty(
     fc.property(stories, ({ files, profile, moves }) => {
       const end = playMoves(startUnder(files[0] ?? "", profile), moves);
       const decoded = decodeConfig(files[1] ?? "");

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { snapshot } from "../../src/protocol/snapshot.js";
 import { hash } from "../../src/query/hash.js";
@@ -6,8 +6,8 @@ import { scripts } from "../reference/script.js";
 import { throughText } from "../support/through-text.js";
 import { checkProperty, sampled } from "../support/tiers.js";
 
-test("X-01 a restored state behaves like the original", sampled, () => {
-  checkProperty(
+test("X-01 a restored state behaves like the original", sampled, async () => {
+  await checkProperty(
     fc.property(scripts, (script) => {
       let kept = script.start();
       let read = throughText(kept);

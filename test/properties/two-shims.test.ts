@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { advance } from "../../src/core/advance.js";
 import { createState } from "../../src/core/create-state.js";
@@ -8,23 +8,27 @@ import { scripts } from "../reference/script.js";
 import { ShimBook } from "../support/shim-book.js";
 import { checkProperty, slowSampled } from "../support/tiers.js";
 
-test("L-24 shims that read the lists and the effects end in the same state", slowSampled, () => {
-  checkProperty(
-    fc.property(scripts, fc.integer({ min: 1, max: 8 }), (script, together) => {
-      const byLists = new ShimBook();
-      const byEffects = new ShimBook();
-      let state = script.start();
-      for (const { at, requests } of inGroups(script.calls, together)) {
-        const next = script.advance(state, { requests }, at);
-        byLists.hearLists(next.response);
-        byEffects.hearEffects(next.response);
-        expect(byLists).toEqual(byEffects);
-        state = next.state;
-      }
-    }),
-    { numRuns: 300, seed: 2021 },
-  );
-});
+test(
+  "L-24 shims that read the lists and the effects end in the same state",
+  slowSampled,
+  async () => {
+    await checkProperty(
+      fc.property(scripts, fc.integer({ min: 1, max: 8 }), (script, together) => {
+        const byLists = new ShimBook();
+        const byEffects = new ShimBook();
+        let state = script.start();
+        for (const { at, requests } of inGroups(script.calls, together)) {
+          const next = script.advance(state, { requests }, at);
+          byLists.hearLists(next.response);
+          byEffects.hearEffects(next.response);
+          expect(byLists).toEqual(byEffects);
+          state = next.state;
+        }
+      }),
+      { numRuns: 300, seed: 2021 },
+    );
+  },
+);
 
 describe.each(["classic", "modern", "batch"] as const)("%s", (profile) => {
   test("L-24 an id that ends and is used again in one call names a new application", () => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { advance } from "../../src/core/advance.js";
 import type { HostCallbacks } from "../../src/core/contract/host.js";
@@ -32,29 +32,33 @@ const gangs = fc
     ];
   });
 
-test("L-02, X-01 a dry run predicts the outcome and leaves the state unchanged", sampled, () => {
-  checkProperty(
-    fc.property(scripts, gangs, (script, gang) => {
-      const host = hostOf(script.world);
-      let state = script.start();
-      for (const { at, requests, maxSteps } of script.calls) {
-        state = script.advance(state, { maxSteps: 0 }, at).state;
-        for (const change of [gang, requests]) {
-          const before = hash(state);
-          expectTrue(state, change, host);
-          expect(hash(state)).toBe(before);
-          expect(peekIndex(state)).toBeDefined();
+test(
+  "L-02, X-01 a dry run predicts the outcome and leaves the state unchanged",
+  sampled,
+  async () => {
+    await checkProperty(
+      fc.property(scripts, gangs, (script, gang) => {
+        const host = hostOf(script.world);
+        let state = script.start();
+        for (const { at, requests, maxSteps } of script.calls) {
+          state = script.advance(state, { maxSteps: 0 }, at).state;
+          for (const change of [gang, requests]) {
+            const before = hash(state);
+            expectTrue(state, change, host);
+            expect(hash(state)).toBe(before);
+            expect(peekIndex(state)).toBeDefined();
+          }
+          const next = script.advance(state, { requests, maxSteps }, at);
+          const unasked = script.advance({ ...state }, { requests, maxSteps }, at);
+          expect(renderResponse(next.response)).toEqual(renderResponse(unasked.response));
+          expect(hash(next.state)).toBe(hash(unasked.state));
+          state = next.state;
         }
-        const next = script.advance(state, { requests, maxSteps }, at);
-        const unasked = script.advance({ ...state }, { requests, maxSteps }, at);
-        expect(renderResponse(next.response)).toEqual(renderResponse(unasked.response));
-        expect(hash(next.state)).toBe(hash(unasked.state));
-        state = next.state;
-      }
-    }),
-    settings,
-  );
-});
+      }),
+      settings,
+    );
+  },
+);
 
 function expectTrue(state: SchedulerState, requests: readonly Request[], host: HostCallbacks) {
   const { placed, delayed, waiting } = whatIf(state, { requests }, host);
@@ -73,8 +77,8 @@ function expectTrue(state: SchedulerState, requests: readonly Request[], host: H
   }
 }
 
-test("Q-105 the configuration in force is that with which a world was made", sampled, () => {
-  checkProperty(
+test("Q-105 the configuration in force is that with which a world was made", sampled, async () => {
+  await checkProperty(
     fc.property(scripts, (script) => {
       const { state } = script.play();
       const under = (config: SchedulerConfig) =>

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { typesOf } from "../../src/core/model/resources/resources.js";
 import { atMost } from "../../src/protocol/at-most.js";
@@ -86,7 +86,7 @@ test("what comes out is frozen and shares nothing with what went in", () => {
   expect(unfrozenIn(decoded.ok ? decoded.input : {}, "input")).toEqual([]);
 });
 
-test("never throws, for any value at all", sampled, () => {
+test("never throws, for any value at all", sampled, async () => {
   const value = fc.anything({
     withBigInt: true,
     withDate: true,
@@ -102,7 +102,7 @@ test("never throws, for any value at all", sampled, () => {
     return { ...fields, kind: name };
   });
   const input = fc.oneof(value, fc.record({ requests: fc.array(fc.oneof(value, request)) }));
-  checkProperty(
+  await checkProperty(
     fc.property(input, (anything) => {
       const decoded = decodeInput(anything);
       if (!decoded.ok) expect(decoded.issues.length).toBeGreaterThan(0);

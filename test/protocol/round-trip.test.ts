@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Input } from "../../src/core/contract/input.js";
 import { decodeInput } from "../../src/protocol/decode-input.js";
@@ -10,16 +10,16 @@ const input: fc.Arbitrary<Input> = fc.record(
   { requiredKeys: [] },
 );
 
-test("what the core's types allow comes out of the door equal to what went in", () => {
-  fc.assert(
+test("what the core's types allow comes out of the door equal to what went in", async () => {
+  await fc.assert(
     fc.property(input, (given) => {
       expect(decodeInput(given)).toEqual({ ok: true, input: given });
     }),
   );
 });
 
-test("what came through once comes through again as JSON, equal to the byte", () => {
-  fc.assert(
+test("what came through once comes through again as JSON, equal to the byte", async () => {
+  await fc.assert(
     fc.property(input, (given) => {
       const text = canonicalJson(given);
       const decoded = decodeInput(JSON.parse(text));
@@ -28,8 +28,8 @@ test("what came through once comes through again as JSON, equal to the byte", ()
   );
 });
 
-test("Q-06 amounts as bigint or decimal text mean the same as numbers", () => {
-  fc.assert(
+test("Q-06 amounts as bigint or decimal text mean the same as numbers", async () => {
+  await fc.assert(
     fc.property(anyAsk, fc.constantFrom(String, BigInt), (given, form) => {
       const entries = Object.entries(given.resourceAsk).map(([type, n]) => [type, form(n)]);
       const resourceAsk = Object.assign(Object.create(null), Object.fromEntries(entries));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { jobRequests, machineRequest } from "../../src/host/index.js";
 import { advance, createState, hash } from "../../src/index.js";
@@ -31,13 +31,13 @@ const states = fc
     return advance(empty, { requests: [{ kind: "configure", config }, ...requests] }, 0).state;
   });
 
-test("changes lead from any state to any other, whatever names users choose", sampled, () => {
+test("changes lead from any state to any other, whatever names users choose", sampled, async () => {
   const property = fc.property(states, states, (first, second) => {
     const changes = [encodeChanges(empty, first), encodeChanges(first, second)];
     const state = applyChanges(empty, changes, empty);
     expect(state && hash(state)).toBe(hash(second));
   });
-  checkProperty(property, { numRuns: 30, seed: 1, endOnFailure: true });
+  await checkProperty(property, { numRuns: 30, seed: 1, endOnFailure: true });
 });
 
 test("a call that changes only the time records only that", () => {

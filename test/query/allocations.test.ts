@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Scheduler } from "../../src/host/index.js";
 import {
@@ -28,7 +28,7 @@ const job = [aNode("n1", "gpu=8"), anApplication("job"), anAsk("job", "a", "gpu=
 test(
   "each allocation is listed and found as its effect announced it, in order of arrival",
   slow,
-  () => {
+  async () => {
     let compared = 0;
     const property = fc.property(batchStories, ({ config, calls }) => {
       const clock = new ManualClock();
@@ -52,7 +52,7 @@ test(
         }
       }
     });
-    fc.assert(property, { seed: 1, numRuns: 10 });
+    await fc.assert(property, { seed: 1, numRuns: 10 });
     expect(compared).toBeGreaterThan(20);
   },
 );

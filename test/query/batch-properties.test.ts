@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   advance,
@@ -71,8 +71,10 @@ function requestsOf({ form, gpus, queueName, priority, hours }: Job, id: string)
 }
 
 /** Runs seeded workloads, calls `query` after each job, and compares with an index built afresh. */
-function forEachState(query: (state: SchedulerState, host: HostCallbacks) => void): void {
-  fc.assert(
+async function forEachState(
+  query: (state: SchedulerState, host: HostCallbacks) => void,
+): Promise<void> {
+  await fc.assert(
     fc.property(world, ({ profile, startGate, hasSelectors, jobs }) => {
       const host = hasSelectors ? selectors : {};
       let state = submit(createState({ profile, config, choices: { startGate } }), [
@@ -103,9 +105,9 @@ function forEachState(query: (state: SchedulerState, host: HostCallbacks) => voi
   );
 }
 
-test("L-02 a remedy marked isEnough starts the job, in every profile", slow, () => {
+test("L-02 a remedy marked isEnough starts the job, in every profile", slow, async () => {
   let applied = 0;
-  forEachState((state, host) => {
+  await forEachState((state, host) => {
     for (const applicationID of new Set(obstacles(state, host).map((ask) => ask.applicationID))) {
       const explanation = explain(state, { applicationID }, host);
       for (const remedy of explanation?.remedies.filter(({ isEnough }) => isEnough) ?? []) {
@@ -126,8 +128,8 @@ test("L-02 a remedy marked isEnough starts the job, in every profile", slow, () 
   expect(applied).toBeGreaterThan(100);
 });
 
-test("L-01, X-01 queries agree with each other and leave the index intact", slow, () => {
-  forEachState((state, host) => {
+test("L-01, X-01 queries agree with each other and leave the index intact", slow, async () => {
+  await forEachState((state, host) => {
     whatIf(state, { requests: gang("j99", [4, 4], { runTimeLimitMs: hour }) }, host);
     expect(outstanding(state, shapes, host)).toEqual(outstanding({ ...state }, shapes, host));
     const waiting = obstacles(state, host);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { emptyTable, tableOf } from "../../src/core/base/table.js";
 import { resourcesOf } from "../../src/core/model/resources/resources.js";
@@ -46,8 +46,8 @@ test("X-01 each plain value has one text", () => {
   for (const [value, text] of vectors) expect(canonicalJson(value)).toBe(text);
 });
 
-test("X-01 the text is JSON of the same value, whatever the key order", () => {
-  fc.assert(
+test("X-01 the text is JSON of the same value, whatever the key order", async () => {
+  await fc.assert(
     fc.property(fc.jsonValue({ maxDepth: 4 }), (value) => {
       const text = canonicalJson(value);
       expect(JSON.parse(text)).toEqual(JSON.parse(JSON.stringify(value)));

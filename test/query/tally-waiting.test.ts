@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { obstacles } from "../../src/query/obstacles.js";
 import { tallyWaiting } from "../../src/query/tally-waiting.js";
@@ -8,9 +8,9 @@ import { slow } from "../support/tiers.js";
 /** A host that filters by allocation key could refuse one of two equivalent asks. */
 const worldsWithoutHost = scripts.filter(({ world }) => world.refused.length === 0);
 
-test("L-01 tallyWaiting counts what obstacles lists", slow, () => {
+test("L-01 tallyWaiting counts what obstacles lists", slow, async () => {
   let counted = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(worldsWithoutHost, (script) => {
       let state = script.start();
       for (const { at, requests, maxSteps } of script.calls) {

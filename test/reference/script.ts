@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Advance, advance } from "../../src/core/advance.js";
 import type { Input } from "../../src/core/contract/input.js";
 import type { Effect } from "../../src/core/contract/response.js";

@@ -1,4 +1,4 @@
-import type fc from "fast-check";
+import type * as fc from "fast-check";
 import type { Request } from "../../src/core/contract/input.js";
 import { renderRequest } from "./render-request.js";
 import type { Run } from "./run.js";

@@ -1,5 +1,5 @@
 import { gunzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { decodeNumbers, encodeNumbers } from "../../src/report/page/numbers.js";
 import { packPage, unpackPage } from "../../src/report/page/pack.js";
@@ -8,9 +8,9 @@ import { writeReport } from "../../src/report/page/write-report.js";
 import { aLab } from "./a-lab.js";
 
 describe("numbers", () => {
-  test("of any size and order survive a round trip", () => {
+  test("of any size and order survive a round trip", async () => {
     const half = Math.floor(Number.MAX_SAFE_INTEGER / 2);
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(fc.oneof(fc.integer(), fc.integer({ min: -half, max: half }))),
         (list) => {

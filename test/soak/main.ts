@@ -7,13 +7,17 @@ import { longLife } from "./long-life.js";
  * `npm run soak -- random [COMMANDS] [SEED]`: 200,000 random commands on small clusters, and what
  * memory is in use.
  */
-export function main([first = "5000000", ...more]: readonly string[]): void {
+export async function main([first = "5000000", ...more]: readonly string[]): Promise<void> {
   if (first === "random") return playRandom(more);
   if (!longLife(Number(first), more[0] ?? "batch")) process.exitCode = 1;
 }
 
-function playRandom([commands = "200000", seed = "2021", perCluster = "200"]: string[]): void {
-  soak({
+async function playRandom([
+  commands = "200000",
+  seed = "2021",
+  perCluster = "200",
+]: string[]): Promise<void> {
+  await soak({
     commands: Number(commands),
     perCluster: Number(perCluster),
     seed: Number(seed),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { NodeAction } from "../../src/core/contract/input.js";
 import type { TerminationType } from "../../src/core/model/application/allocation.js";
 import type { Timing } from "../../src/core/model/profile/timing.js";

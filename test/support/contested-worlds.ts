@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Request } from "../../src/core/contract/input.js";
 import type { QueueConfig, SchedulerConfig } from "../../src/core/model/config.js";
 import { resourcesOf } from "../../src/core/model/resources/resources.js";

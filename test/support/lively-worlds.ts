@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { resources } from "../../src/testing/index.js";
 import { living, pick, releaseOf } from "../reference/known.js";
 import type { Run, World } from "../reference/run.js";

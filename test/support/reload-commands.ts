@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Request } from "../../src/core/contract/input.js";
 import type { SchedulerState } from "../../src/core/model/state.js";
 import {

@@ -39,6 +39,8 @@ const modules = {
   "node:util": util,
 };
 
+const AsyncFunction = (async () => {}).constructor as FunctionConstructor;
+
 /** Runs an example of the documentation; returns the lines that it prints, now and later. */
 export function runExample(text: string, exports: object = {}): string[] {
   const { outputText } = ts.transpileModule(text, {
@@ -47,6 +49,8 @@ export function runExample(text: string, exports: object = {}): string[] {
   const lines: string[] = [];
   const console = { log: (...words: unknown[]) => lines.push(words.join(" ")) };
   const find = (name: keyof typeof modules) => modules[name];
-  new Function("require", "exports", "console", outputText)(find, exports, console);
+  // The errors of an example without a top-level `await` are thrown at once.
+  const Program = /^(?!\s).*\bawait /m.test(text) ? AsyncFunction : Function;
+  new Program("require", "exports", "console", outputText)(find, exports, console);
   return lines;
 }

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ways } from "./commands.js";
 import { contestedCommands, contestedWorldsOf } from "./contested-worlds.js";
 import { SoakRun, type Tally } from "./soak-run.js";
@@ -15,12 +15,12 @@ export interface Soak {
 }
 
 /** Lets anything happen to one small cluster after the other; throws where one is not sound. */
-export function soak({ commands, perCluster, seed, report }: Soak): Tally {
+export async function soak({ commands, perCluster, seed, report }: Soak): Promise<Tally> {
   const tally: Tally = new Map();
   const chosen = fc.commands(contestedCommands, { maxCommands: perCluster, size: "max" });
   for (let round = 0; (tally.get("command") ?? 0) < commands; round++) {
     for (const way of ways) {
-      fc.assert(
+      await fc.assert(
         fc.property(contestedWorldsOf(way), chosen, (world, all) => {
           fc.modelRun(() => ({ model: {}, real: new SoakRun(world, tally) }), all);
         }),

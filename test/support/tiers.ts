@@ -1,5 +1,5 @@
 // Divides tests between `npm test` and `npm run test:long`; see "Slow tests" in test/README.md.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, TestRunner, test } from "vitest";
 
 /** Options of a test that only `test:long` runs. */

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { advance } from "../../src/core/advance.js";
 import type { UpdateResponse } from "../../src/core/contract/response.js";
@@ -18,8 +18,8 @@ function play({ config, calls }: Story, profile: (typeof profiles)[number]): Upd
 }
 
 describe("stories", () => {
-  test.each(profiles)("in which nothing is refused or ignored (%s)", sampled, (profile) => {
-    checkProperty(
+  test.each(profiles)("in which nothing is refused or ignored (%s)", sampled, async (profile) => {
+    await checkProperty(
       fc.property(stories, (story) => {
         for (const { effects, ignored } of play(story, profile)) {
           expect(effects.filter(({ kind }) => kind.startsWith("rejected"))).toEqual([]);
@@ -30,12 +30,16 @@ describe("stories", () => {
     );
   });
 
-  test("shrink to a minimal case", () => {
+  test("shrink to a minimal case", async () => {
     const isPlaced = (story: Story) =>
       play(story, "classic").some(({ newAllocations }) => newAllocations.length > 0);
-    const { counterexample } = fc.check(
+    let counterexample: [Story] | null | undefined;
+    const onAllRunsComplete = (details: fc.RunDetails<[Story]>) => {
+      counterexample = details.counterexample;
+    };
+    await fc.assert(
       fc.property(stories, (story) => !isPlaced(story)),
-      { seed: 2021 },
+      { seed: 2021, noDefaultPlugins: true, plugins: [() => ({ onAllRunsComplete })] },
     );
     const kinds = counterexample?.[0].calls.flatMap(({ requests }) =>
       requests.map((one) => one.kind),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Scheduler } from "../../src/host/scheduler.js";
 import { podManners, stories } from "../../src/testing/arbitraries/index.js";
@@ -63,8 +63,8 @@ test("a node is lost with all that runs there", () => {
   expect(shim.disagreements()).toEqual([]);
 });
 
-test("whatever comes and however pods behave, both sides agree in the end", sampled, () => {
-  checkProperty(
+test("whatever comes and however pods behave, both sides agree in the end", sampled, async () => {
+  await checkProperty(
     fc.property(stories, podManners, ({ config, calls }, manners) => {
       const { clock, scheduler, shim } = open(manners, config);
       for (const { at, requests } of calls) {

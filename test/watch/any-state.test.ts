@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Application } from "../../src/core/model/application/application.js";
 import { plus, type Resources, resourcesOf } from "../../src/core/model/resources/resources.js";
@@ -15,8 +15,8 @@ const settings = { numRuns: 40, seed: 2021 };
 test(
   "X-01 whatever happened, all of it is JSON, adds up, and leaves the state as it was",
   sampled,
-  () => {
-    checkProperty(
+  async () => {
+    await checkProperty(
       fc.property(scripts, (script) => {
         const { state } = script.play();
         const before = hash(state);
@@ -44,8 +44,8 @@ test(
   },
 );
 
-test("C-270 allocated minus released equals the current allocations", sampled, () => {
-  checkProperty(
+test("C-270 allocated minus released equals the current allocations", sampled, async () => {
+  await checkProperty(
     fc.property(scripts, (script) => {
       const clock = new ManualClock();
       const scheduler = new Scheduler(script.start(), { clock });
@@ -73,8 +73,8 @@ test("C-270 allocated minus released equals the current allocations", sampled, (
   );
 });
 
-test("a time has each of its digits in JSON, and can be read back", () => {
-  fc.assert(
+test("a time has each of its digits in JSON, and can be read back", async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 999_999_999_999_999 }), (ms) => {
       expect(JSON.stringify(nanosOf(ms))).toBe(`${ms}000000`);
       expect(Math.round(nanosOf(ms) / 1e6)).toBe(ms);

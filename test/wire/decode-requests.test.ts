@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { advance } from "../../src/core/advance.js";
 import { createState } from "../../src/core/create-state.js";
@@ -166,13 +166,13 @@ describe("malformed messages", () => {
     });
   });
 
-  test("never throws, for any value at all", sampled, () => {
+  test("never throws, for any value at all", sampled, async () => {
     const value = fc.anything({ withBigInt: true, withMap: true, withNullPrototype: true });
     const field = fc.constantFrom("new", "remove", "allocations", "releases", "nodes", "rmID");
     const call = fc.constantFrom("application" as const, "allocation" as const, "node" as const);
     const item = fc.dictionary(fc.constantFrom("nodeID", "ugi", "resourcePerAlloc"), value);
     const message = fc.oneof(value, fc.dictionary(field, fc.oneof(value, fc.array(item))));
-    checkProperty(
+    await checkProperty(
       fc.property(call, message, (name, anything) => {
         const decoded = decode(name, anything);
         if (!decoded.ok) expect(decoded.issues.length).toBeGreaterThan(0);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Request } from "../../src/core/contract/input.js";
 import { decodeRequests, encodeRequests, type RequestEnvelope } from "../../src/wire/index.js";
@@ -8,8 +8,8 @@ import { checkProperty, sampled } from "../support/tiers.js";
 /** Requests without what the wire has no word for. */
 const encodable = anyRequest.filter(({ kind }) => kind !== "releaseAsk").map(withoutUnsupported);
 
-test("requests come back from the wire as they were, in their order", sampled, () => {
-  checkProperty(
+test("requests come back from the wire as they were, in their order", sampled, async () => {
+  await checkProperty(
     fc.property(fc.array(encodable, { maxLength: 8 }), fc.boolean(), (requests, asText) => {
       const envelopes = encode(requests);
       const sent = asText ? JSON.parse(JSON.stringify(envelopes)) : envelopes;
@@ -19,8 +19,8 @@ test("requests come back from the wire as they were, in their order", sampled, (
   );
 });
 
-test("no two neighbours could have gone in one message", () => {
-  fc.assert(
+test("no two neighbours could have gone in one message", async () => {
+  await fc.assert(
     fc.property(fc.array(encodable, { maxLength: 8 }), (requests) => {
       const envelopes = encode(requests);
       envelopes.slice(1).forEach((next, i) => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { createScheduler, jobRequests } from "../../src/host/index.js";
 import {
@@ -99,7 +99,7 @@ describe.each(profiles)("a failed binding in %s", (profile) => {
     ]);
   });
 
-  test("keeps the invariants at any point of a gang's life", sampled, () => {
+  test("keeps the invariants at any point of a gang's life", sampled, async () => {
     const step = fc.constantFrom<Request | number>(
       ...["p0", "p1", "r0", "r1", "0", "1", ""].map(failed),
       ...placeholders,
@@ -113,7 +113,7 @@ describe.each(profiles)("a failed binding in %s", (profile) => {
       900_000,
     );
     const steps = fc.array(step, { maxLength: 14, size: "max" });
-    checkProperty(
+    await checkProperty(
       fc.property(fc.constantFrom(gang, declared), steps, (first, all) => {
         const { send, confirm } = open(profile, first);
         for (const one of all) {

@@ -6,7 +6,7 @@
  * import * as fc from "fast-check";
  * import { gangs } from "ganger/testing/arbitraries";
  *
- * for (const [first] of fc.sample(gangs, 1)) console.log(first.kind); // addApplication
+ * for (const [first] of await fc.sample(gangs, { numRuns: 1 })) console.log(first.kind); // addApplication
  * ```
  *
  * @module ganger/testing/arbitraries

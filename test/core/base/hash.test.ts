@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { hashOf } from "../../../src/core/base/hash.js";
 
@@ -18,8 +18,8 @@ test.each(known)("the hash of %j is stable", (text, hash) => {
   expect(hashOf(text) >>> 0).toBe(hash);
 });
 
-test("a hash is a whole number of 32 bits, the same each time", () => {
-  fc.assert(
+test("a hash is a whole number of 32 bits, the same each time", async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: "binary" }), (text) => {
       expect(hashOf(text)).toBe(hashOf(text) | 0);
       expect(hashOf(`${text}`)).toBe(hashOf(text));

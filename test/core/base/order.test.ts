@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { ascending, compare, descending, inOrder } from "../../../src/core/base/order.js";
 
@@ -57,7 +57,7 @@ test("no order at all finds everything equal", () => {
   expect(inOrder<number>()(1, 2)).toBe(0);
 });
 
-test("an order that ends with a unique key gives the same list on shuffled input", () => {
+test("an order that ends with a unique key gives the same list on shuffled input", async () => {
   const people = fc.uniqueArray(aPerson, { selector: (person) => person.id });
   const shuffled = people.chain((all) =>
     fc.tuple(
@@ -65,15 +65,15 @@ test("an order that ends with a unique key gives the same list on shuffled input
       fc.shuffledSubarray(all, { minLength: all.length, maxLength: all.length }),
     ),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(shuffled, ([all, other]) => {
       expect([...other].sort(byRankThenName)).toEqual([...all].sort(byRankThenName));
     }),
   );
 });
 
-test("an order turns its sign when the items change places", () => {
-  fc.assert(
+test("an order turns its sign when the items change places", async () => {
+  await fc.assert(
     fc.property(aPerson, aPerson, (a, b) => {
       expect(byRankThenName(a, b) + byRankThenName(b, a)).toBe(0);
     }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Draft, Immer, isDraftable } from "immer";
 import { describe, expect, test } from "vitest";
 import { hashOf } from "../../../src/core/base/hash.js";
@@ -107,8 +107,8 @@ describe("a table and a Map", () => {
   test.each([
     ["one by one", oneByOne],
     ["in bulk", inBulk],
-  ])("hold the same after any changes, %s", sampled, (_, apply) => {
-    checkProperty(
+  ])("hold the same after any changes, %s", sampled, async (_, apply) => {
+    await checkProperty(
       fc.property(changes, changes, (first, then) => {
         const half = apply(emptyTable<Row>(), first);
         const model = changed(new Map(), first);
@@ -118,13 +118,13 @@ describe("a table and a Map", () => {
     );
   });
 
-  test("hold the same in every version that branched off on the way", sampled, () => {
+  test("hold the same in every version that branched off on the way", sampled, async () => {
     const aStep = fc.record({
       from: fc.nat(),
       apply: fc.constantFrom(oneByOne, inBulk),
       changes: anyChanges(pool, 12),
     });
-    checkProperty(
+    await checkProperty(
       fc.property(fc.array(aStep, { maxLength: 25 }), (steps) => {
         const start = { table: emptyTable<Row>(), model: new Map<string, Row>() };
         const versions = [start];
@@ -194,9 +194,9 @@ describe("the form of a table", () => {
     expect(tableOf([["a", { n: 1 }]])).not.toEqual(emptyTable());
   });
 
-  test("depends on its rows alone, not on how they came and went, unless three collide", () => {
+  test("depends on its rows alone, not on how they came and went, unless three collide", async () => {
     const keys = [...colliding.slice(0, 2), ...nearlyColliding, ...odd, ...plain];
-    fc.assert(
+    await fc.assert(
       fc.property(anyChanges(keys), fc.constantFrom(oneByOne, inBulk), (all, apply) => {
         const table = apply(emptyTable<Row>(), all);
         expect(table).toEqual(tableOf(listed(changed(new Map(), all)).reverse()));

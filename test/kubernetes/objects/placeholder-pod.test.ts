@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { PodObject } from "../../../src/kubernetes/objects/parsing/pod-object.js";
 import {
@@ -102,8 +102,8 @@ test("its name is stable and unique", () => {
   expect(new Set(others).size).toBe(others.length);
 });
 
-test("whatever a pod and a group are called, the name is a valid one", () => {
-  fc.assert(
+test("whatever a pod and a group are called, the name is a valid one", async () => {
+  await fc.assert(
     fc.property(fc.string(), fc.string({ minLength: 1 }), fc.nat(99_999), (pod, group, number) => {
       const { name } = placeholderOf(aDriver({ name: pod }, { name: group }), number).metadata;
       expect(name).toMatch(/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { areExact, isPositive } from "../../../src/core/model/resources/resources.js";
 import { totalOf } from "../../../src/kubernetes/objects/declarations/gang.js";
@@ -44,8 +44,8 @@ const annotations = fc.record({
 test(
   "whatever an annotation holds, a pod has a gang that can be counted, or says why not",
   sampled,
-  () => {
-    checkProperty(
+  async () => {
+    await checkProperty(
       fc.property(annotations, (annotations) => {
         const { gang, unsupported } = readPod({ metadata: { annotations } });
         if (gang === null) return;
@@ -59,8 +59,8 @@ test(
   },
 );
 
-test("whatever an annotation holds, a namespace is read", () => {
-  fc.assert(
+test("whatever an annotation holds, a namespace is read", async () => {
+  await fc.assert(
     fc.property(annotations, (annotations) => {
       const { tags } = readNamespace({ metadata: { name: "lab", annotations } });
       expect(Object.values(tags).every((tag) => typeof tag === "string")).toBe(true);

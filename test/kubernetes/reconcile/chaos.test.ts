@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { checkProperty, sampled } from "../../support/tiers.js";
 import { ChaosRun, events } from "../support/chaos-run.js";
@@ -16,8 +16,8 @@ describe.each([
   test.each(["fit", "quota"] as const)(
     "start gate %s: all run in the end, nothing is left, and pending pods have reasons",
     sampled,
-    (startGate) => {
-      checkProperty(
+    async (startGate) => {
+      await checkProperty(
         fc.property(fc.array(event, { maxLength: 25 }), (story) => {
           const run = new ChaosRun(startGate);
           for (let i = 0; i < fillRounds; i += 1) events["crowd"]?.(run, i, i);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { PodFacts } from "../../../src/kubernetes/objects/pods/read-pod.js";
 import { waitingPods } from "../../../src/kubernetes/reconcile/reports/waiting-pods.js";
@@ -65,13 +65,13 @@ test("a recreated member replaces its predecessor", () => {
   expect(cluster.log.filter((line) => line.startsWith("again"))).toEqual(["again to n1"]);
 });
 
-test("whatever its members want, a gang starts whole or not at all", sampled, () => {
+test("whatever its members want, a gang starts whole or not at all", sampled, async () => {
   const member = fc.record({
     size: fc.constantFrom(500, 1000, 2000),
     disk: fc.constantFrom("hdd", "ssd", undefined),
   });
   const gangs = fc.array(fc.array(member, { minLength: 1, maxLength: 5 }), { maxLength: 4 });
-  checkProperty(
+  await checkProperty(
     fc.property(gangs, (all) => {
       const cluster = aCluster();
       all.forEach((members, gang) => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { amountOf, fits, noResources, plus } from "../../../src/core/model/resources/resources.js";
 import type { PodFacts } from "../../../src/kubernetes/objects/pods/read-pod.js";
@@ -176,8 +176,8 @@ class Run {
 test(
   "whenever the scheduler is killed, gangs are whole, quotas hold and nothing is left",
   sampled,
-  () => {
-    checkProperty(
+  async () => {
+    await checkProperty(
       fc.property(fc.array(step, { maxLength: 25 }), (steps) => {
         const run = new Run();
         for (const each of steps) run.play(each);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { decodeConfig } from "../../../src/protocol/config/index.js";
 import { slow } from "../../support/tiers.js";
@@ -59,9 +59,9 @@ const file = fc.record({
 test(
   "Q-219 generated configurations are decoded or refused, as text and as object alike",
   slow,
-  () => {
+  async () => {
     let accepted = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(file, (source) => {
         const decoded = decodeConfig(source);
         const text = decodeConfig(JSON.stringify(source));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { atMost } from "../../../src/protocol/at-most.js";
 import { configureRequest, decodeConfig } from "../../../src/protocol/config/index.js";
@@ -127,7 +127,7 @@ test("an object that throws, holds itself or is no plain data is refused", slow,
   for (const source of sources) expect(codesOf(source)[0]).toBe("CFG_YAML");
 });
 
-test("never throws, for any text and any object", slow, () => {
+test("never throws, for any text and any object", slow, async () => {
   const words = [
     "partitions:",
     "queues:",
@@ -169,7 +169,7 @@ test("never throws, for any text and any object", slow, () => {
     fc.object({ withBigInt: true, withMap: true }),
     fc.anything().map(Object),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(text, object), (source) => {
       const decoded = decodeConfig(source);
       if (!decoded.ok) expect(decoded.issues.length).toBeGreaterThan(0);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { advance } from "../../../src/core/advance.js";
 import { checkInvariants } from "../../../src/core/model/invariants.js";
@@ -202,8 +202,8 @@ const numRuns = Number(process.env["RUNS"] ?? 20);
 test("any workload comes to an end, and every step on the way is sound", {
   ...sampled,
   timeout: 3_600_000,
-}, () => {
-  checkProperty(
+}, async () => {
+  await checkProperty(
     fc.property(someWorkload, someSettings, (workload, settings) => {
       const run = playChecked(workload, settings);
       expect(run.jobs.map((job) => job.id)).toEqual(workload.jobs.map((job) => job.id));
@@ -280,13 +280,13 @@ const policySettings = someSettings.map(
 test("a policy that returns the waiting jobs changes no request", {
   ...sampled,
   timeout: 3_600_000,
-}, () => {
+}, async () => {
   const traceOf = (workload: Workload, settings: SimulationSettings) => {
     const calls: unknown[] = [];
     const onCall = (at, requests) => calls.push([at, requests]);
     return [simulate(workload, settings, { onCall }), calls];
   };
-  checkProperty(
+  await checkProperty(
     fc.property(someWorkload, policySettings, (workload, settings) => {
       const policy: Policy = ({ waiting }) => waiting;
       expect(traceOf(workload, { ...settings, policy })).toEqual(traceOf(workload, settings));
@@ -298,8 +298,8 @@ test("a policy that returns the waiting jobs changes no request", {
 test("any policy comes to an end, and only the jobs that it returned start", {
   ...sampled,
   timeout: 3_600_000,
-}, () => {
-  checkProperty(
+}, async () => {
+  await checkProperty(
     fc.property(someWorkload, policySettings, fc.nat(), (workload, settings, seed) => {
       const { int } = dice(seed);
       let held: string[] = [];

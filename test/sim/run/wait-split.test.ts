@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { podTags } from "../../../src/constraints/index.js";
 import type { Obstacle } from "../../../src/core/model/obstacle.js";
@@ -151,11 +151,11 @@ const someJob = fc.record({
   runTimeLimitMs: fc.constantFrom(minutes(90), minutes(200)),
 });
 
-test("the split equals the pending reasons, summed over time", slow, () => {
+test("the split equals the pending reasons, summed over time", slow, async () => {
   const config = aConfig("root.a max gpu=9", "root.b limit users=bob gpu=9");
   const nodes = ["n1", "n2", "n3"].map((id) => ({ id, capacity: { gpu: 4 } }));
   const seen = new Set<string>();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(someJob, { minLength: 6, maxLength: 12 }), (plans) => {
       const jobs = plans.map((plan, index) => aJob(`job-${index}`, plan));
       const expected = jobs.map(() => ({ ...none }));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { checkInvariants } from "../../../../src/index.js";
 import { decodeConfig } from "../../../../src/protocol/config/index.js";
@@ -94,7 +94,7 @@ describe("B-34 reclaim", () => {
     expect(cluster.submit(12, a, b).run(hour).held("a b")).toEqual([0, 12]);
   });
 
-  test("evictions end, with the same decisions without the index", slowSampled, () => {
+  test("evictions end, with the same decisions without the index", slowSampled, async () => {
     const upTo = (max: number) => fc.integer({ min: 1, max });
     const names = ["p.a", "p.b", "c", "d"];
     const settings = fc
@@ -133,7 +133,7 @@ describe("B-34 reclaim", () => {
         expect(checkInvariants(cached.state)).toEqual([]);
       },
     );
-    checkProperty(property, { seed: 34, numRuns: 12, endOnFailure: true });
+    await checkProperty(property, { seed: 34, numRuns: 12, endOnFailure: true });
   });
 });
 

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { AllocationAsk } from "../../../../src/core/contract/input.js";
 import type { Release } from "../../../../src/core/contract/response.js";
@@ -341,7 +341,7 @@ describe("when", () => {
   });
 });
 
-test("Q-118 no queue loses more than its excess, or guaranteed resources", sampled, () => {
+test("Q-118 no queue loses more than its excess, or guaranteed resources", sampled, async () => {
   const amount = fc.integer({ min: 0, max: 9 });
   const leaf = fc.record({
     promised: amount,
@@ -351,7 +351,7 @@ test("Q-118 no queue loses more than its excess, or guaranteed resources", sampl
     leaves: fc.array(leaf, { minLength: 1, maxLength: 4 }),
     more: fc.tuple(amount, amount),
   });
-  checkProperty(
+  await checkProperty(
     fc.property(worlds, ({ leaves, more }) => {
       const promised = leaves.reduce((sum, each) => sum + each.promised, 0);
       const max = resources(`m=${promised + more[0]} g=${promised + more[1]}`);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Eviction } from "../../../../src/core/flow/preemption/eviction.js";
 import type { Allocation } from "../../../../src/core/model/application/allocation.js";
@@ -48,9 +48,9 @@ const someCrowd: fc.Arbitrary<Crowd & { readonly nodesTried: boolean }> = fc.rec
 });
 
 /** All plans that random worlds give, with the state that each was made on. */
-function holdsForPlans(law: (plan: Planned) => void, count = 1000): void {
+async function holdsForPlans(law: (plan: Planned) => void, count = 1000): Promise<void> {
   let plans = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(someCrowd, ({ nodesTried, ...crowd }) => {
       const onNode = crowd.nodes.length === 1;
       const held = onNode ? crowd.held.map((line) => line.replace("n2", "n1")) : crowd.held;
@@ -138,8 +138,8 @@ function isBelow(used: Resources, wanted: Resources, bound: Resources): boolean 
 }
 
 describe("laws of preemption", () => {
-  test("C-189 the ask fits once they are gone, and not while any of them stays", slow, () => {
-    holdsForPlans((plan) => {
+  test("C-189 the ask fits once they are gone, and not while any of them stays", slow, async () => {
+    await holdsForPlans((plan) => {
       const { victims } = plan;
       expect(plan.fitsWithout(victims)).toBe(true);
       for (const victim of victims) {
@@ -148,16 +148,16 @@ describe("laws of preemption", () => {
     });
   });
 
-  test("C-150 C-161 no victim is in the preemptor's leaf or outranks it", slow, () => {
-    holdsForPlans(({ rows, victims, leaf }) => {
+  test("C-150 C-161 no victim is in the preemptor's leaf or outranks it", slow, async () => {
+    await holdsForPlans(({ rows, victims, leaf }) => {
       const gone = rows.filter(({ key }) => victims.includes(key));
       expect(gone.filter(({ queue }) => queue === leaf)).toEqual([]);
       expect(gone.filter(({ shape }) => shape.priority > 0)).toEqual([]);
     });
   });
 
-  test("C-150 classic: no queue falls below its guarantee for a stranger", slow, () => {
-    holdsForPlans((plan) => {
+  test("C-150 classic: no queue falls below its guarantee for a stranger", slow, async () => {
+    await holdsForPlans((plan) => {
       if (plan.state.profile.name !== "classic") return;
       for (const queue of plan.queues) {
         if (isIn(plan.leaf, queue.path)) continue;
@@ -172,8 +172,8 @@ describe("laws of preemption", () => {
     });
   });
 
-  test("C-166 equal states give equal victims", slow, () => {
-    holdsForPlans(({ state, nodesTried, victims }) => {
+  test("C-166 equal states give equal victims", slow, async () => {
+    await holdsForPlans(({ state, nodesTried, victims }) => {
       const again = planIn({ ...state }, nodesTried);
       expect(typeof again === "string" || again.victims.map(({ shape }) => shape.key)).toEqual(
         victims,

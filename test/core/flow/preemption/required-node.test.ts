@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Request } from "../../../../src/core/contract/input.js";
 import {
@@ -104,47 +104,51 @@ describe.each(profiles)("%s: an ask that can run on one node only", (profile) =>
   });
 });
 
-test("C-191 to C-197 among all else every state is sound, with or without memory", slow, () => {
-  const key = fc.constantFrom("a", "b", "c", "d", "e", "f");
-  const what = fc.record({
-    kind: fc.constantFrom("ask", "bound", "bound", "placed", "placed", "release", "confirm"),
-    key,
-    node: fc.constantFrom("n1", "n2"),
-    size: fc.integer({ min: 1, max: 3 }),
-    priority: fc.constantFrom(0, 0, 1),
-    wait: fc.constantFrom(0, 1, 3000),
-  });
-  let evicted = 0;
-  fc.assert(
-    fc.property(
-      fc.constantFrom(...profiles),
-      fc.array(what, { minLength: 20, maxLength: 40 }),
-      (profile, all) => {
-        const nodes = ["n1", "n2"].map((id) => aNode(id, "v=4"));
-        const world = new World(aConfig("root.a"), profile).at(
-          0,
-          ...nodes,
-          spare,
-          anApplication("x"),
-        );
-        for (const { kind, key, node, size, priority, wait } of all) {
-          const told = [...world.app("x").allocations.rows()].filter(
-            ({ released }) => released !== null,
+test(
+  "C-191 to C-197 among all else every state is sound, with or without memory",
+  slow,
+  async () => {
+    const key = fc.constantFrom("a", "b", "c", "d", "e", "f");
+    const what = fc.record({
+      kind: fc.constantFrom("ask", "bound", "bound", "placed", "placed", "release", "confirm"),
+      key,
+      node: fc.constantFrom("n1", "n2"),
+      size: fc.integer({ min: 1, max: 3 }),
+      priority: fc.constantFrom(0, 0, 1),
+      wait: fc.constantFrom(0, 1, 3000),
+    });
+    let evicted = 0;
+    await fc.assert(
+      fc.property(
+        fc.constantFrom(...profiles),
+        fc.array(what, { minLength: 20, maxLength: 40 }),
+        (profile, all) => {
+          const nodes = ["n1", "n2"].map((id) => aNode(id, "v=4"));
+          const world = new World(aConfig("root.a"), profile).at(
+            0,
+            ...nodes,
+            spare,
+            anApplication("x"),
           );
-          const tags = { "yunikorn.apache.org/requiredNode": node };
-          const requests: Readonly<Record<typeof kind, readonly Request[]>> = {
-            ask: [anAsk("x", key, `v=${size}`, { priority })],
-            bound: [anAsk("x", `${key}-${node}`, `v=${size}`, { priority, tags })],
-            placed: [anAllocation("x", key, `v=${size}`, node, { priority })],
-            release: [aRelease("x", key)],
-            confirm: told.slice(0, size).map((one) => confirm(one.key)),
-          };
-          world.at(world.state.now + wait, ...(requests[kind] ?? []));
-          evicted += gone(world).length;
-        }
-      },
-    ),
-    { numRuns: 30, seed: 9 },
-  );
-  expect(evicted).toBeGreaterThan(9);
-});
+          for (const { kind, key, node, size, priority, wait } of all) {
+            const told = [...world.app("x").allocations.rows()].filter(
+              ({ released }) => released !== null,
+            );
+            const tags = { "yunikorn.apache.org/requiredNode": node };
+            const requests: Readonly<Record<typeof kind, readonly Request[]>> = {
+              ask: [anAsk("x", key, `v=${size}`, { priority })],
+              bound: [anAsk("x", `${key}-${node}`, `v=${size}`, { priority, tags })],
+              placed: [anAllocation("x", key, `v=${size}`, node, { priority })],
+              release: [aRelease("x", key)],
+              confirm: told.slice(0, size).map((one) => confirm(one.key)),
+            };
+            world.at(world.state.now + wait, ...(requests[kind] ?? []));
+            evicted += gone(world).length;
+          }
+        },
+      ),
+      { numRuns: 30, seed: 9 },
+    );
+    expect(evicted).toBeGreaterThan(9);
+  },
+);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Request } from "../../../../src/core/contract/input.js";
 import type { ProfileName } from "../../../../src/core/model/profile/profile.js";
@@ -132,8 +132,8 @@ function playAll(profile: ProfileName, calls: readonly { wait: number; deeds: De
 test.each(profiles)(
   "Q-103, X-01 the tree stays consistent under random changes (%s)",
   sampled,
-  (profile) => {
-    checkProperty(
+  async (profile) => {
+    await checkProperty(
       fc.property(fc.array(call, { maxLength: 12 }), (calls) => {
         const world = playAll(profile, calls);
         const all = ["x", "y", "z", "w"].map(removal);

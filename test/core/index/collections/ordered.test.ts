@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ascending, descending, inOrder } from "../../../../src/core/base/order.js";
 import { OrderedList } from "../../../../src/core/index/collections/ordered.js";
@@ -96,7 +96,7 @@ describe("OrderedList", () => {
     expect(heldBy(list)).toBeLessThan(50);
   });
 
-  test("through any changes it is as a plain array that is sorted again", () => {
+  test("through any changes it is as a plain array that is sorted again", async () => {
     const steps = fc.array(fc.record({ id: fc.nat(300), rank: fc.nat(2) }), { maxLength: 400 });
     const check = fc.property(steps, fc.constantFrom(undefined, 2, 32), (items, largestChunk) => {
       const list = new OrderedList(byRank, largestChunk);
@@ -104,10 +104,10 @@ describe("OrderedList", () => {
       for (const item of items) takeStep(list, plain, item);
       expectSame(list, plain);
     });
-    fc.assert(check, { numRuns: 900 });
+    await fc.assert(check, { numRuns: 900 });
   });
 
-  test("a long list that loses and gains items near its front stays sorted", sampled, () => {
+  test("a long list that loses and gains items near its front stays sorted", sampled, async () => {
     const picks = fc.array(fc.nat(12), { minLength: 100, maxLength: 200 });
     const check = fc.property(picks, (places) => {
       const list = new OrderedList(byRank);
@@ -119,7 +119,7 @@ describe("OrderedList", () => {
         expectSame(list, plain);
       }
     });
-    checkProperty(check, { numRuns: 8 });
+    await checkProperty(check, { numRuns: 8 });
   });
 });
 

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   noPriority,
@@ -6,9 +6,9 @@ import {
 } from "../../../../src/core/index/collections/priority-count.js";
 import { checkProperty, sampled } from "../../../support/tiers.js";
 
-test("the highest priority is that of the ones added and not removed since", sampled, () => {
+test("the highest priority is that of the ones added and not removed since", sampled, async () => {
   const step = fc.tuple(fc.constantFrom(noPriority, -1, 0, 3, 7), fc.boolean());
-  checkProperty(
+  await checkProperty(
     fc.property(fc.array(step, { size: "medium" }), (steps) => {
       const count = new PriorityCount();
       const present: number[] = [];

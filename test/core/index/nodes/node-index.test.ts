@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   type IndexedNode,
@@ -172,7 +172,7 @@ describe("NodeIndex", () => {
     expect(() => index.refresh(aNode("b", 1, [1]))).toThrow("node b is filed");
   });
 
-  test("the answers do not depend on the order in which nodes came", slow, () => {
+  test("the answers do not depend on the order in which nodes came", slow, async () => {
     const shuffled = fc
       .uniqueArray(anyNode(), { selector: (node) => node.id, maxLength: 12 })
       .chain((nodes) => fc.tuple(fc.constant(nodes), fc.shuffledSubarray(nodes, all(nodes))));
@@ -180,10 +180,10 @@ describe("NodeIndex", () => {
       expect(idsOf(indexOf(others).inOrder())).toEqual(idsOf(indexOf(nodes).inOrder()));
       expect(indexOf(others).firstFit(size, anyone)).toBe(indexOf(nodes).firstFit(size, anyone));
     });
-    fc.assert(check, { numRuns: 300 });
+    await fc.assert(check, { numRuns: 300 });
   });
 
-  test("through any changes it answers as a scan of all nodes in order does", slow, () => {
+  test("through any changes it answers as a scan of all nodes in order does", slow, async () => {
     const weights = fc.constantFrom([], [0], [0, 1], [1, 3], [0, 1, 2, 3]);
     const check = fc.property(
       weights,
@@ -200,10 +200,10 @@ describe("NodeIndex", () => {
         }
       },
     );
-    fc.assert(check, { numRuns: 400 });
+    await fc.assert(check, { numRuns: 400 });
   });
 
-  test("on many nodes, most of them full, it answers as a scan does", slow, () => {
+  test("on many nodes, most of them full, it answers as a scan does", slow, async () => {
     const amount = fc.oneof({ weight: 9, arbitrary: fc.nat(2) }, fc.nat(20));
     const frees = fc.array(fc.tuple(amount, amount, fc.nat(5)), { minLength: 300, maxLength: 300 });
     const check = fc.property(frees, fc.array(anySize(12), { minLength: 20 }), (all, sizes) => {
@@ -219,7 +219,7 @@ describe("NodeIndex", () => {
         index.refresh(found);
       }
     });
-    fc.assert(check, { numRuns: 30 });
+    await fc.assert(check, { numRuns: 30 });
   });
 });
 

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { hashOf } from "../../../../src/core/base/hash.js";
 import { NodeTree } from "../../../../src/core/index/nodes/node-tree.js";
@@ -18,7 +18,7 @@ describe("NodeTree", () => {
   test(
     "after any changes each subtree knows the maxima of its own rows, and is in order",
     slow,
-    () => {
+    async () => {
       const check = fc.property(fc.array(anyStep(), { maxLength: 80 }), (steps) => {
         const tree = new NodeTree<Item>(2);
         const filed = new Map<string, { slot: number; item: Item }>();
@@ -28,14 +28,14 @@ describe("NodeTree", () => {
           expect(tree.list()).toEqual([...filed.values()].map(({ item }) => item).sort(byPlace));
         }
       });
-      fc.assert(check, { numRuns: 200 });
+      await fc.assert(check, { numRuns: 200 });
     },
   );
 
   test.each([3, 40])(
     "a search within one of %i subsets finds what a plain scan finds",
     slow,
-    (count) => {
+    async (count) => {
       const subsets = Array.from({ length: count }, (_, i) => ({
         has: ({ id }) => hashOf(`${id} ${i}`) % 3 === 0,
       }));
@@ -52,7 +52,7 @@ describe("NodeTree", () => {
           expect(found).toEqual(subsets.map(({ has }) => fitting.filter(has).map(({ id }) => id)));
         }
       });
-      fc.assert(check, { numRuns: 10 });
+      await fc.assert(check, { numRuns: 10 });
     },
   );
 

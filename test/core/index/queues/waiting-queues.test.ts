@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { WaitingQueues } from "../../../../src/core/index/queues/waiting-queues.js";
 import type { QueueState } from "../../../../src/core/model/queue/queue-state.js";
@@ -71,8 +71,8 @@ const someHistory = fc.record({
 });
 
 describe("the children of a parent that want something", () => {
-  test("Q-87 Q-138 Q-139 Q-140 Q-141 match a plain sort after any change", sampled, () => {
-    checkProperty(
+  test("Q-87 Q-138 Q-139 Q-140 Q-141 match a plain sort after any change", sampled, async () => {
+    await checkProperty(
       fc.property(someHistory, ({ prioritySort, start, rounds }) => {
         const siblings = start.map((keys, i) => ({ path: `root.${i}`, ...keys }));
         const waiting = waitingOf(siblings, prioritySort);
@@ -109,9 +109,9 @@ describe("the children of a parent that want something", () => {
     }
   });
 
-  test("Q-138 Q-141 match a plain sort after each removal", slow, () => {
+  test("Q-138 Q-141 match a plain sort after each removal", slow, async () => {
     const many = fc.array(someKeys, { minLength: 20, maxLength: 60 });
-    fc.assert(
+    await fc.assert(
       fc.property(many, (start) => {
         const siblings = start.map((keys, i) => ({
           path: `root.${i}`,

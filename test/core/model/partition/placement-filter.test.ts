@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { compileExpression, matches } from "../../../../src/core/model/partition/expression.js";
 import {
@@ -73,14 +73,14 @@ const good = [
   "",
 ];
 
-test("Q-175 the common part of both syntaxes means what ECMAScript makes of it", slow, () => {
+test("Q-175 the common part of both syntaxes means what ECMAScript makes of it", slow, async () => {
   for (const text of good) {
     // An empty class, and braces without a count, are the only things in here that differ.
     const twin = new RegExp(text.replace("[]x]", "[\\]x]"));
     const expression = compileExpression(text);
     expect(expression, text).toBeDefined();
     const unit = fc.constantFrom(..."abcdxy-_ .$^(2345]{,}\t", "word", "dev", "qa-12", "\n");
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ unit, maxLength: 12 }), (subject) => {
         if (expression === undefined) return;
         expect([text, matches(expression, subject)]).toEqual([text, twin.test(subject)]);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { parseTagResources } from "../../../../src/core/model/queue/tag-resources.js";
 
@@ -88,14 +88,14 @@ describe("Q-23 resources in a tag, as JSON", () => {
     expect(Object.getPrototypeOf(tag)).toBeNull();
   });
 
-  test("no text makes it throw, however deep or long", () => {
+  test("no text makes it throw, however deep or long", async () => {
     const deep = '{"resources":'.repeat(100_000);
     expect(parseTagResources(deep)).toBeUndefined();
     expect(parseTagResources(`${"[".repeat(100_000)}${"]".repeat(100_000)}`)).toBeUndefined();
     const long = `${"x".repeat(500_000)}${'\\"'.repeat(50_000)}`;
     expect(parseTagResources(`{"resources":{"${long}":{"value":1}}}`)).toBeDefined();
     const pieces = fc.constantFrom('{"resources":', '{"a":', '{"value":', "1", '"', "}", "-", "\\");
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(fc.string(), fc.json(), fc.array(pieces)), (text) => {
         const tag = parseTagResources(typeof text === "string" ? text : text.join(""));
         expect(tag === undefined || Object.isFrozen(tag)).toBe(true);

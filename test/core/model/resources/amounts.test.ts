@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test, vi } from "vitest";
 import {
   type Amounts,
@@ -142,8 +142,8 @@ describe("C-01 a size fits per requested type; absent and negative capacity is 0
   });
 });
 
-test("totals and records answer alike", () => {
-  fc.assert(
+test("totals and records answer alike", async () => {
+  await fc.assert(
     fc.property(someResources, someResources, (a, b) => {
       const names = new TypeNames();
       const size = names.sizeOf(b);
@@ -158,12 +158,12 @@ test("totals and records answer alike", () => {
   );
 });
 
-test("L-20 a total is the number nearest to the sum, however large that is and once was", () => {
+test("L-20 a total is the number nearest to the sum, however large that is and once was", async () => {
   const moves = fc.array(fc.tuple(fc.maxSafeInteger(), fc.boolean()), {
     maxLength: 40,
     size: "max",
   });
-  fc.assert(
+  await fc.assert(
     fc.property(moves, fc.boolean(), (all, leaves) => {
       const totals: Amounts = [];
       const stays: number[] = [];
@@ -180,8 +180,8 @@ test("L-20 a total is the number nearest to the sum, however large that is and o
   );
 });
 
-test("an amount that is added and taken off leaves nothing", () => {
-  fc.assert(
+test("an amount that is added and taken off leaves nothing", async () => {
+  await fc.assert(
     fc.property(someResources, (resources) => {
       const names = new TypeNames();
       const totals = names.amountsOf(resources);

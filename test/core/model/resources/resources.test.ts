@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   amountOf,
@@ -105,8 +105,8 @@ describe("Q-08 sums and differences take all types, absent ones as 0", () => {
     expect(minus(a, b)).toEqual(difference);
   });
 
-  test("what was added can be taken off again", () => {
-    fc.assert(
+  test("what was added can be taken off again", async () => {
+    await fc.assert(
       fc.property(someResources, someResources, (a, b) => {
         expect(minus(plus(a, b), b)).toEqual(a);
         expect(isSame(plus(a, b), plus(b, a))).toBe(true);

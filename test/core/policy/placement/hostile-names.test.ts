@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { PlacementRule } from "../../../../src/core/model/partition/placement-rule.js";
 import { isQueueName, recoveryName } from "../../../../src/core/model/queue/names.js";
@@ -63,8 +63,8 @@ const kinds = [undefined, "leaf", "parent"] as const;
 test(
   "Q-151, Q-160, Q-182 whatever is asked: a path of queue names below root, or none",
   sampled,
-  () => {
-    checkProperty(
+  async () => {
+    await checkProperty(
       fc.property(rule, submitter, (rule, who) => {
         const answer = runRule(rule, who, kindOf);
         if (answer.kind !== "path") return;
@@ -81,8 +81,8 @@ test(
   },
 );
 
-test("Q-151 equal arguments get equal answers, and asking changes nothing", sampled, () => {
-  checkProperty(
+test("Q-151 equal arguments get equal answers, and asking changes nothing", sampled, async () => {
+  await checkProperty(
     fc.property(rule, submitter, (rule, who) => {
       const before = structuredClone(rule);
       const answer = runRule(rule, who, kindOf);
