@@ -23,18 +23,23 @@ function find(program) {
   return path;
 }
 
+async function listenOn(port) {
+  const server = createServer().listen(port, "127.0.0.1").unref();
+  const [listening] = await Promise.allSettled([once(server, "listening")]);
+  return listening.status === "fulfilled" ? server : undefined;
+}
+
 /**
- * Nothing else may take the port while its server restarts. So it lies below the ports of gangs and
- * of outgoing connections, and each of the two workers has its own range.
+ * Nothing else may take the port while its server is down, or this test's agents would join another
+ * test's pool. So it lies below the ports of gangs and of outgoing connections, and this process
+ * keeps a second port open as its lock.
  */
 async function freePort() {
-  const first = Number(process.env.VITEST_POOL_ID) % 2 ? 10_000 : 15_000;
   for (;;) {
-    const port = first + Math.floor(Math.random() * 5000);
-    const server = createServer().listen(port, "127.0.0.1");
-    const [listening] = await Promise.allSettled([once(server, "listening")]);
-    if (listening.status === "rejected") continue;
-    await once(server.close(), "close");
+    const port = 10_000 + Math.floor(Math.random() * 5000);
+    const probe = (await listenOn(port + 5000)) && (await listenOn(port));
+    if (!probe) continue;
+    await once(probe.close(), "close");
     return port;
   }
 }
