@@ -302,8 +302,10 @@ test("the toolbar takes the keys of the charts, and its focus does not scroll", 
   await open(reportOf(eleven));
   await page.evaluate(() => scrollTo(0, 900));
   await page.click("[aria-label='Zoom in']");
+  await poll(shown).toMatch(/^1h of 2h/);
   const top = await page.evaluate(() => scrollY);
   await page.keyboard.press("Shift+Tab");
   await page.keyboard.press("0");
-  expect([await shown(), await page.evaluate(() => scrollY)]).toEqual(["The whole run: 2h", top]);
+  await poll(shown).toBe("The whole run: 2h");
+  expect(await page.evaluate(() => scrollY)).toBe(top);
 });
