@@ -101,6 +101,21 @@ test("a gang that is cancelled while a needed member waits is unfinished", () =>
   expect(job.outcome).toBe("unfinished");
 });
 
+test.each([
+  [true, { outcome: "done", worked: 8, lost: 0 }],
+  [undefined, { outcome: "unfinished", worked: 0, lost: 8 }],
+])("one release without a key and with succeeded: %s ends the whole gang", (succeeded, end) => {
+  const gang = { taskGroups: [{ ...trainer, minMember: 2 }] };
+  const trainers = ["a", "b"].map((key) => ask(key, "gpu=4", "trainer"));
+  const { allocationKey: _, ...ofAll } = success;
+  const job = follow([
+    [0, aNode("n1", "gpu=8"), anApplication("job", { gang }), ...trainers],
+    [1, { ...ofAll, succeeded }],
+    [2, removal],
+  ]);
+  expect(job).toEqual(end);
+});
+
 function expectDone(path) {
   const { code, stdout } = ganger("report", path, "--out", `${path}.html`);
   expect([code, stdout]).toEqual([0, expect.stringContaining("1 done, 0 rejected, 0 unfinished")]);
