@@ -2,7 +2,7 @@ import type { Checker } from "../checker/checker.js";
 import { checkInvariants, createState, restore, snapshot } from "../product.js";
 import { Reference } from "../reference.js";
 import { createHost, startOptions } from "../requests.js";
-import type { Scenario } from "../scenario.js";
+import { hour, type Scenario } from "../scenario.js";
 import { settle } from "../settle.js";
 import { Shim } from "../shim.js";
 import type { Call } from "../simulate.js";
@@ -27,7 +27,8 @@ export function playLong(scenario: Scenario, calls: Call[], checker: Checker): v
     if (calls.length % 100 === 0)
       for (const fault of checkInvariants(result.state))
         verify("0-invariant", JSON.stringify(fault));
-    if (checker.violations.length > 0) return;
+    // It goes on for a while, so that a saved deviation shows when the delayed job starts.
+    if (call.at > checker.violations[0]?.at + 6 * hour * 1000) return;
   }
   if (scenario.jobs.some(({ user }) => user === "cheater"))
     compareWithModest(scenario, calls, verify);
