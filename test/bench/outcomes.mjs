@@ -63,9 +63,9 @@ async function measureLogs(dist) {
 const drillSeeds = (process.env.SEEDS ?? "1").split(",").map(Number);
 const drillTotal = "all rows";
 
-function runDrill(dist, pattern, seeds) {
+async function runDrill(dist, pattern, seeds) {
   const args = ["run", "fault-drill", "-t", pattern];
-  return linesOf("../../node_modules/vitest/vitest.mjs", args, {
+  const runs = await linesOf("../../node_modules/vitest/vitest.mjs", args, {
     cwd: pathOf("../.."),
     env: {
       ...process.env,
@@ -75,11 +75,12 @@ function runDrill(dist, pattern, seeds) {
       SEEDS: `${seeds}`,
     },
   });
+  if (runs.length === 0) throw new Error(`no row of the drill matches ${pattern}`);
+  return runs;
 }
 
 async function measureDrill(dist) {
   const runs = await runDrill(dist, options.faults ?? ".", drillSeeds);
-  if (runs.length === 0) throw new Error(`no row of the drill matches ${options.faults}`);
   // One row is too short for its CPU time to mean much.
   const cpuSeconds = runs.reduce((sum, run) => sum + run.cpuSeconds, 0);
   return [...runs, { name: drillTotal, figures: { "CPU s": cpuSeconds } }];
@@ -89,7 +90,7 @@ async function measureDrill(dist) {
 function repeatDrill(dist, names) {
   const seeds = [1, 2, 3, 4, 5].map((i) => Math.max(...drillSeeds) + i);
   const escaped = names.map((name) => name.replace(/[^\w ]/g, "\\$&"));
-  return runDrill(dist, `with seed \\d+ (${escaped.join("|")})$`, seeds);
+  return runDrill(dist, `with seed \\d+ > (${escaped.join("|")})$`, seeds);
 }
 
 function measurePool(dist) {
