@@ -146,3 +146,18 @@ test("the folder of release fe09f20 remembers which job is a service", async () 
   expect(listed).toMatchObject(jobs.map(({ why, at, forecast, ...kept }) => kept));
   expect(listed.filter(({ service }) => service)).toMatchObject([{ name: "web" }]);
 });
+
+test("the folder of release 7b95612 remembers which failure was shown", async () => {
+  const cwd = join(folder.path, "shown");
+  unpackRelease("7b95612", cwd);
+  const { start, run, exit } = poolCommand(cwd);
+  const serve = start("serve --name desk --cpus 2 --gpus 0");
+  await expect.poll(() => serve.output).toContain("takes jobs");
+  const { jobs } = JSON.parse(readFixture("7b95612", "local.json"));
+  expect(JSON.parse(await run("jobs --json"))).toMatchObject(
+    jobs.map(({ why, at, forecast, ...kept }) => kept),
+  );
+  await run("resume desk");
+  await run("wait shown");
+  expect(await exit(2, "wait unseen")).toContain("ambiguous");
+});
