@@ -13,6 +13,16 @@ const folder = new Folder();
 const server = await startPostgres();
 afterAll(() => server.remove());
 
+/** Starts `serve` in a copy of a release's pool folder, and waits until it takes jobs. */
+async function serveFolderOf(release: string, flags = "", variables = {}) {
+  const cwd = join(folder.path, release);
+  unpackRelease(release, cwd);
+  const command = poolCommand(cwd, variables);
+  const serve = command.start(`serve --name desk --cpus 2 --gpus 0 ${flags}`.trim());
+  await expect.poll(() => serve.output).toContain("takes jobs");
+  return command;
+}
+
 test.each(releasesWith("postgres.json"))(
   "the killed pool of release %s resumes from PostgreSQL",
   async (release) => {
@@ -46,11 +56,7 @@ test("`ganger pool serve` continues in the folder of release 9a131b8, with its l
 });
 
 test("the folder of release e4be8a1 keeps its attempts, its array and its user's queue", async () => {
-  const cwd = join(folder.path, "array");
-  unpackRelease("e4be8a1", cwd);
-  const { start, run, exit } = poolCommand(cwd);
-  const serve = start("serve --name desk --cpus 2 --gpus 0 --fair-share --keep-logs 3650d");
-  await expect.poll(() => serve.output).toContain("takes jobs");
+  const { run, exit } = await serveFolderOf("e4be8a1", "--fair-share --keep-logs 3650d");
   const { jobs } = JSON.parse(readFixture("e4be8a1", "local.json"));
   expect(JSON.parse(await run("jobs --json"))).toMatchObject(
     jobs.map(({ why, at, endedAt, forecast, ...kept }) => kept),
@@ -67,11 +73,7 @@ test("the folder of release e4be8a1 keeps its attempts, its array and its user's
 });
 
 test("the folder of release 374d92d remembers which run of an array was rerun", async () => {
-  const cwd = join(folder.path, "rerun");
-  unpackRelease("374d92d", cwd);
-  const { start, run, exit } = poolCommand(cwd, { REPAIRED: "yes" });
-  const serve = start("serve --name desk --cpus 2 --gpus 0 --keep-logs 3650d");
-  await expect.poll(() => serve.output).toContain("takes jobs");
+  const { run, exit } = await serveFolderOf("374d92d", "--keep-logs 3650d", { REPAIRED: "yes" });
   const { jobs, array, copy } = JSON.parse(readFixture("374d92d", "local.json"));
   expect(JSON.parse(await run("jobs --json"))).toMatchObject(
     jobs.map(({ why, at, endedAt, forecast, ...kept }) => kept),
@@ -83,11 +85,7 @@ test("the folder of release 374d92d remembers which run of an array was rerun", 
 });
 
 test("the folder of release 184867b keeps the queue of jobs with --after, and its numeric user", async () => {
-  const cwd = join(folder.path, "after");
-  unpackRelease("184867b", cwd);
-  const { start, run } = poolCommand(cwd);
-  const serve = start("serve --name desk --cpus 2 --gpus 0 --fair-share --keep-logs 3650d");
-  await expect.poll(() => serve.output).toContain("takes jobs");
+  const { run } = await serveFolderOf("184867b", "--fair-share --keep-logs 3650d");
   const { jobs } = JSON.parse(readFixture("184867b", "local.json"));
   const listed = JSON.parse(await run("jobs --json"));
   expect(listed).toMatchObject(jobs.map(({ why, at, endedAt, forecast, ...kept }) => kept));
@@ -102,11 +100,7 @@ test("the folder of release 184867b keeps the queue of jobs with --after, and it
 });
 
 test("the folder of release 9bf78bb remembers which job was submitted with --wait", async () => {
-  const cwd = join(folder.path, "foreground");
-  unpackRelease("9bf78bb", cwd);
-  const { start, run } = poolCommand(cwd);
-  const serve = start("serve --name desk --cpus 2 --gpus 0 --keep-logs 3650d");
-  await expect.poll(() => serve.output).toContain("takes jobs");
+  const { run } = await serveFolderOf("9bf78bb", "--keep-logs 3650d");
   const { jobs } = JSON.parse(readFixture("9bf78bb", "local.json"));
   expect(JSON.parse(await run("jobs --json"))).toMatchObject(
     jobs.map(({ why, at, endedAt, forecast, ...kept }) => kept),
@@ -120,11 +114,7 @@ test("the folder of release 9bf78bb remembers which job was submitted with --wai
 });
 
 test("the folder of release 1fab378 keeps a job's maximum run time, and an extended limit", async () => {
-  const cwd = join(folder.path, "limits");
-  unpackRelease("1fab378", cwd);
-  const { start, run } = poolCommand(cwd);
-  const serve = start("serve --name desk --cpus 2 --gpus 0");
-  await expect.poll(() => serve.output).toContain("takes jobs");
+  const { run } = await serveFolderOf("1fab378");
   const { jobs } = JSON.parse(readFixture("1fab378", "local.json"));
   const listJobs = async () => JSON.parse(await run("jobs --json"));
   expect(await listJobs()).toMatchObject(jobs.map(({ why, at, forecast, ...kept }) => kept));
@@ -136,11 +126,7 @@ test("the folder of release 1fab378 keeps a job's maximum run time, and an exten
 });
 
 test("the folder of release fe09f20 remembers which job is a service", async () => {
-  const cwd = join(folder.path, "service");
-  unpackRelease("fe09f20", cwd);
-  const { start, run } = poolCommand(cwd);
-  const serve = start("serve --name desk --cpus 2 --gpus 0");
-  await expect.poll(() => serve.output).toContain("takes jobs");
+  const { run } = await serveFolderOf("fe09f20");
   const { jobs } = JSON.parse(readFixture("fe09f20", "local.json"));
   const listed = JSON.parse(await run("jobs --json"));
   expect(listed).toMatchObject(jobs.map(({ why, at, forecast, ...kept }) => kept));
@@ -148,11 +134,7 @@ test("the folder of release fe09f20 remembers which job is a service", async () 
 });
 
 test("the folder of release 7b95612 remembers which failure was shown", async () => {
-  const cwd = join(folder.path, "shown");
-  unpackRelease("7b95612", cwd);
-  const { start, run, exit } = poolCommand(cwd);
-  const serve = start("serve --name desk --cpus 2 --gpus 0");
-  await expect.poll(() => serve.output).toContain("takes jobs");
+  const { run, exit } = await serveFolderOf("7b95612");
   const { jobs } = JSON.parse(readFixture("7b95612", "local.json"));
   expect(JSON.parse(await run("jobs --json"))).toMatchObject(
     jobs.map(({ why, at, forecast, ...kept }) => kept),

@@ -28,7 +28,8 @@ export function playLong(scenario: Scenario, calls: Call[], checker: Checker): v
       for (const fault of checkInvariants(result.state))
         verify("0-invariant", JSON.stringify(fault));
     // It goes on for a while, so that a saved deviation shows when the delayed job starts.
-    if (call.at > checker.violations[0]?.at + 6 * hour * 1000) return;
+    const [first] = checker.violations;
+    if (first && call.at > first.at + 6 * hour * 1000) return;
   }
   if (scenario.jobs.some(({ user }) => user === "cheater"))
     compareWithModest(scenario, calls, verify);
