@@ -14,7 +14,7 @@ import { clearTimer } from "../../ledger/timers.js";
 import { markApplicationDirty, type View } from "../../ledger/view.js";
 import type { Submission } from "../../model/application/application.js";
 import { topologyTextOf } from "../../model/application/topology-scope.js";
-import { endWait } from "../application/await-start.js";
+import { cancelGangWait } from "../application/await-start.js";
 import { endDegradation, trackDegradation } from "../application/reconcile-gangs.js";
 import { releaseHeldPlaces } from "../member/expected-members.js";
 import { countEnd } from "../member/remove-member.js";
@@ -39,7 +39,7 @@ export function replaceGang(
   const needed = old?.formerMinimum ?? listNeeded(app);
   endSplitReplacements(moves);
   if (submission.gang === undefined && !staysUndeclared) {
-    endWait(app);
+    cancelGangWait(app);
     endDegradation(app);
   }
   redeclare(app, () => {
