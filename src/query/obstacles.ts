@@ -2,7 +2,6 @@ import { ascending, inOrder } from "../core/base/order.js";
 import type { HostCallbacks } from "../core/contract/host.js";
 import { GateIterator } from "../core/flow/cycle/gate/gate-iterator.js";
 import { findVictims } from "../core/flow/cycle/try-preemption.js";
-import type { NoEviction } from "../core/flow/preemption/eviction.js";
 import { summarizeCause } from "../core/flow/preemption/eviction.js";
 import { findPreemptingDemand } from "../core/flow/preemption/preempting-demand.js";
 import { searchKeyOf } from "../core/flow/preemption/units/retries.js";
@@ -14,7 +13,7 @@ import type { PreemptorSet } from "../core/index/preemption/preemption-queue.js"
 import { usesGangPreemption } from "../core/index/preemption/preemptor-rules.js";
 import { budgetRefilledAt } from "../core/ledger/entitlement/lost-work-budget.js";
 import type { View } from "../core/ledger/view.js";
-import type { Obstacle } from "../core/model/obstacle.js";
+import type { NoEviction, Obstacle } from "../core/model/obstacle.js";
 import type { SchedulerState } from "../core/model/state.js";
 import { cached } from "./cached.js";
 import { lookInto } from "./look-into.js";

@@ -1,5 +1,5 @@
 import type { Millis } from "../core/base/time.js";
-import { findTag } from "../core/flow/request/tags.js";
+import { findTag } from "../core/model/application/tags.js";
 import type { QueueConfig } from "../core/model/config.js";
 import { amountOf } from "../core/model/resources/resources.js";
 import { findDisplayName } from "./display-names.js";

@@ -1,7 +1,7 @@
 // Questions to a running scheduler with a long backlog. Work is counted as changes of the index's
 // sorted lists. The clock advances by work and by timers alone, so any machine gives the same result.
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { OrderedList } from "../../src/core/index/collections/ordered.js";
+import { OrderedList } from "../../src/core/base/ordered-list.js";
 import { Forecaster } from "../../src/host/forecaster.js";
 import { jobRequests, machineRequest } from "../../src/host/index.js";
 import { advance, createState, explain } from "../../src/index.js";

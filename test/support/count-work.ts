@@ -1,7 +1,7 @@
 import { vi } from "vitest";
+import { OrderedList } from "../../src/core/base/ordered-list.js";
 import { emptyTable, type Table } from "../../src/core/base/table.js";
 import { GangAdmission } from "../../src/core/flow/cycle/gate/gang-admission.js";
-import { OrderedList } from "../../src/core/index/collections/ordered.js";
 import { type IndexedNode, NodeIndex } from "../../src/core/index/nodes/node-index.js";
 import { WaitList } from "../../src/core/index/waiting/wait-list.js";
 import { quotaBlocks } from "../../src/core/ledger/quota-blocks.js";

@@ -1,4 +1,5 @@
 import type { Millis } from "../base/time.js";
+import type { ApplicationState } from "../model/profile/life-cycle.js";
 import type { Resources } from "../model/resources/resources.js";
 
 /** An event for monitoring. No scheduling decision depends on events. Source: C-230, C-231. */
@@ -101,3 +102,22 @@ type NoteOf<Event extends SchedulerEvent> = Event extends SchedulerEvent
   ? Pick<Event, "kind" | "change" | "detail" | "objectID"> &
       Partial<Pick<Event, "referenceID" | "message" | "resources">>
   : never;
+
+/**
+ * The detail of the event that announces each application state. Waiting and Killed share the
+ * details of their modern equivalents.
+ */
+export const stateDetails: Readonly<Record<ApplicationState, ApplicationEvent["detail"]>> = {
+  New: "APP_NEW",
+  Accepted: "APP_ACCEPTED",
+  Starting: "APP_STARTING",
+  Running: "APP_RUNNING",
+  Waiting: "APP_COMPLETING",
+  Completing: "APP_COMPLETING",
+  Resuming: "APP_RESUMING",
+  Failing: "APP_FAILING",
+  Completed: "APP_COMPLETED",
+  Killed: "APP_FAILED",
+  Failed: "APP_FAILED",
+  Rejected: "APP_REJECT",
+};

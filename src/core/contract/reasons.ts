@@ -46,3 +46,6 @@ export type IgnoredCode =
   | "NEGATIVE_RESOURCES"
   | "QUANTITY_OVERFLOW"
   | "TOO_MANY_RESOURCE_TYPES";
+
+/** The failure cause of a gang that was not placed in time. */
+export const reservationTimeout = "ResourceReservationTimeout";

@@ -1,5 +1,5 @@
+import { OrderedList } from "../base/ordered-list.js";
 import { firingOrder, type Timer, type TimerKind } from "../model/timer/timer.js";
-import { OrderedList } from "./collections/ordered.js";
 
 /** Armed timers in firing order, all together and those of each kind. */
 export class DueTimers {

@@ -1,4 +1,5 @@
-import { applicantOf, type Identity } from "../../core/flow/request/admit.js";
+import type { Identity } from "../../core/contract/request-fields.js";
+import { applicantOf } from "../../core/flow/request/admit.js";
 import { decideLeaf } from "../../core/flow/request/decide-leaf.js";
 import { parentPath } from "../../core/model/queue/tree.js";
 import type { ClusterBook } from "./cluster-book.js";

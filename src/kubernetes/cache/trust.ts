@@ -3,9 +3,9 @@
 // which is checked here against those three. docs/internals/trusted-fields.md lists who writes what.
 
 import type { UserGroupInformation } from "../../core/contract/input.js";
+import { confinedTag } from "../../core/model/application/tag-names.js";
 import type { Partition } from "../../core/model/partition/partition.js";
-import type { PlacementRule } from "../../core/model/partition/placement-rule.js";
-import { usesNamespace } from "../../core/policy/placement/namespaces.js";
+import { type PlacementRule, usesNamespace } from "../../core/model/partition/placement-rule.js";
 import type { Texts } from "../objects/parsing/object-meta.js";
 import { quote } from "../objects/parsing/quote.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
@@ -69,7 +69,7 @@ export function grantedUserOf(book: ClusterBook, pod: PodFacts): UserGroupInform
 
 /** The tags of an application, with which the core checks the queue that its pods request. */
 export function grantedTagsOf(book: ClusterBook, { namespace }: { namespace: string }): Texts {
-  return { ...book.namespaces.get(namespace)?.tags, namespace, "ganger/confined": "true" };
+  return { ...book.namespaces.get(namespace)?.tags, namespace, [confinedTag]: "true" };
 }
 
 /** The configured leaves, and parents of dynamic ones, that a pod of any namespace can request. */

@@ -5,10 +5,10 @@
 
 import { hashOf } from "../../core/base/hash.js";
 import type { AddApplication } from "../../core/contract/input.js";
-import { acceptedLeafTag, lineageOf } from "../../core/flow/request/decide-leaf.js";
-import { findOwnQueue, ownQueueTag, submitterOf } from "../../core/flow/request/size-queues.js";
+import { findOwnQueue, submitterOf } from "../../core/flow/request/size-queues.js";
+import { acceptedLeafTag, ownQueueTag } from "../../core/model/application/tag-names.js";
 import { resolveProfile } from "../../core/model/profile/profiles.js";
-import { parentPath, recoveryPath } from "../../core/model/queue/tree.js";
+import { lineageOf, parentPath, recoveryPath } from "../../core/model/queue/tree.js";
 import { partitionsUnder } from "../../core/model/reconfigure.js";
 import { type ClusterBook, groupKeyOf } from "../cache/cluster-book.js";
 import { countNewQueues } from "../cache/created-queues.js";

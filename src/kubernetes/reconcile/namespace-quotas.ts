@@ -1,9 +1,8 @@
 import type { Request } from "../../core/contract/input.js";
-import { lineageOf } from "../../core/flow/request/decide-leaf.js";
 import { warnOfMisnamedQuotas } from "../../core/model/idle-settings.js";
 import type { QueueSettings } from "../../core/model/queue/queue.js";
 import { parseTagResources } from "../../core/model/queue/tag-resources.js";
-import { recoveryPath } from "../../core/model/queue/tree.js";
+import { lineageOf, recoveryPath } from "../../core/model/queue/tree.js";
 import { guaranteeOf, maximumOf, type Quota } from "../../core/model/resources/quota.js";
 import { typesOf } from "../../core/model/resources/resources.js";
 import { isDeeplyEqual } from "../../core/model/resources/sparse/equality.js";

@@ -11,11 +11,8 @@ import type {
 import type { Allocation, TerminationType } from "../../core/model/application/allocation.js";
 import type { PreemptionPolicy } from "../../core/model/application/ask.js";
 import type { TopologyRequest } from "../../core/model/application/gang.js";
-import { serviceTag } from "../../core/model/application/service.js";
-import {
-  defaultTerminationGraceMs,
-  terminationGraceTag,
-} from "../../core/model/application/termination-grace.js";
+import { serviceTag, terminationGraceTag } from "../../core/model/application/tag-names.js";
+import { defaultTerminationGraceMs } from "../../core/model/application/termination-grace.js";
 import { selectorTag } from "../machines/selector.js";
 import type { JobSpec } from "./job-spec.js";
 import { combineAmounts, taskGroupOf, taskGroupsOf } from "./task-groups.js";

@@ -1,4 +1,4 @@
-import { findTag } from "../../core/flow/request/tags.js";
+import { findTag } from "../../core/model/application/tags.js";
 import type { QueueConfig, SchedulerConfig } from "../../core/model/config.js";
 import { formatTagResources, parseTagResources } from "../../core/model/queue/tag-resources.js";
 import { guaranteeOf, maximumOf } from "../../core/model/resources/quota.js";

@@ -1,5 +1,5 @@
 import type { Millis } from "../../core/base/time.js";
-import { leastLostMs } from "../../core/ledger/entitlement/lost-work-budget.js";
+import { leastLostMs } from "../../core/model/application/allocation.js";
 import { type Pod, type Pods, rankOf } from "./pods.js";
 import type { World } from "./world.js";
 

@@ -1,7 +1,6 @@
 import type { HostCallbacks } from "../../core/contract/host.js";
-import type { NoEviction } from "../../core/flow/preemption/eviction.js";
 import type { MemberName } from "../../core/model/application/claim.js";
-import type { Obstacle } from "../../core/model/obstacle.js";
+import type { NoEviction, Obstacle } from "../../core/model/obstacle.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import { obstacles, type WaitingAsk } from "../../query/obstacles.js";
 import { nanosOf } from "./omit-empty.js";

@@ -1,4 +1,5 @@
 import type { MemberEntry, NodeEntry } from "../../index/entries.js";
+import type { NoEviction } from "../../model/obstacle.js";
 import type { QuotaAmounts } from "../../model/resources/share.js";
 
 /** The victims for an ask, and its nominated node. */
@@ -8,12 +9,6 @@ export interface Eviction {
   /** Empty if enough allocations on its required node are already terminating. */
   readonly victims: readonly MemberEntry[];
 }
-
-/**
- * Why an ask cannot preempt: no guarantee covers it, no candidate helps, all candidates do not
- * suffice, or an eviction limit applies. Source: C-94.
- */
-export type NoEviction = "guarantee" | "no-help" | "short" | "later";
 
 /** Why a search for victims failed, in the detail that explanations need. */
 export type NoVictims =

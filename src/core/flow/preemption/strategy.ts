@@ -10,13 +10,13 @@ import { evictableNow } from "../../ledger/evictions.js";
 import { findShortageFor } from "../../ledger/shortages.js";
 import { tentatively } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
+import type { NoEviction } from "../../model/obstacle.js";
 import { nodeFilterOf } from "../member/node-filter.js";
-import type { Eviction, NoEviction, NoVictims, QuotaEviction } from "./eviction.js";
+import type { Eviction, NoVictims, QuotaEviction } from "./eviction.js";
 import { unitsForAsk, unitsForSet } from "./units/preemptor-set.js";
 import { unitsForQuota, unitsForRequiredNode } from "./units/unit-victims.js";
 import type { Nomination } from "./units/victim-search.js";
-import type { FindShortfall } from "./yunikorn/plan-preemption.js";
-import { victimsForAsk } from "./yunikorn/plan-preemption.js";
+import { type FindShortfall, victimsForAsk } from "./yunikorn/plan-preemption.js";
 import { excessOf, planForQuota } from "./yunikorn/plan-quota.js";
 import { victimsForRequiredNode } from "./yunikorn/required-node.js";
 

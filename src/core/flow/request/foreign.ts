@@ -8,13 +8,13 @@ import type { NodeEntry, PartitionEntry } from "../../index/entries.js";
 import { endUselessClaims } from "../../ledger/claims.js";
 import { putForeign, takeForeign } from "../../ledger/nodes.js";
 import { ignore, type View } from "../../ledger/view.js";
+import { findTag, type Tags } from "../../model/application/tags.js";
 import { findPartition } from "../../model/partition/partition.js";
 import { isSame } from "../../model/resources/resources.js";
 import { emitRejectedAllocation } from "../messages/allocation-messages.js";
 import { type Refusal, refusal } from "../messages/refusal.js";
 import { refuseAmounts } from "./check-amounts.js";
 import { openPartitionFor } from "./partition-for.js";
-import { findTag, type Tags } from "./tags.js";
 
 /** Whether the tag `foreign` is present, with any value. Source: C-125. */
 export function isForeign(tags: Tags | undefined): boolean {

@@ -13,6 +13,7 @@ import {
   setWindows,
 } from "../../ledger/nodes.js";
 import { ignore, type View } from "../../ledger/view.js";
+import { keepTags } from "../../model/application/tags.js";
 import { keepWindows } from "../../model/node/window.js";
 import { findPartition } from "../../model/partition/partition.js";
 import { isSameData } from "../../model/reconfigure.js";
@@ -32,7 +33,6 @@ import { decommission } from "./decommission.js";
 import { followFlavor } from "./flavors.js";
 import { partitionFor, stopped } from "./partition-for.js";
 import { recoverAll, refuseAll } from "./recovery.js";
-import { keepTags } from "./tags.js";
 import { applyWindows, endPlacesAndNominations, refuseWindows } from "./windows.js";
 
 /** Applies a node request. Only a creation is answered. Source: C-104. */

@@ -1,8 +1,8 @@
 import { must } from "../../base/fail.js";
+import { OrderedList } from "../../base/ordered-list.js";
 import type { Millis } from "../../base/time.js";
 import type { ApplicationRank } from "../../policy/application-order.js";
 import { memberOrder } from "../asks/ask-set.js";
-import { OrderedList } from "../collections/ordered.js";
 import type { ApplicationEntry, MemberEntry, PartitionEntry, QueueEntry } from "../entries.js";
 import type { PreemptorSet } from "./preemption-queue.js";
 

@@ -1,6 +1,6 @@
+import { OrderedList } from "../../base/ordered-list.js";
 import type { MemberShape } from "../../model/application/ask.js";
 import { byPreemptionCost } from "../../policy/victim-order/victim-order.js";
-import { OrderedList } from "../collections/ordered.js";
 import { byNodeID, type IndexedNode } from "../nodes/node-index.js";
 
 interface Victim<N> {

@@ -1,9 +1,9 @@
 import type { Order } from "../../base/order.js";
+import { OrderedList } from "../../base/ordered-list.js";
 import type { Millis } from "../../base/time.js";
 import type { MemberShape } from "../../model/application/ask.js";
 import type { Partition, SurplusSearch } from "../../model/partition/partition.js";
 import type { MemberStatus } from "../asks/member-status.js";
-import { OrderedList } from "../collections/ordered.js";
 
 /** The fields of an ask that the preemption queue reads and owns. */
 export interface Preemptor<M extends Preemptor<M>> {

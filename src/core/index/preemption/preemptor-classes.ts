@@ -1,8 +1,8 @@
 import { must } from "../../base/fail.js";
+import { OrderedList } from "../../base/ordered-list.js";
 import type { ApplicationRank } from "../../policy/application-order.js";
 import { type Demand, demandOfAsk, mayPreemptOthers } from "../asks/demand.js";
 import { eligibilityOf, findGangDemand, isConfined, usesStartGate } from "../asks/eligibility.js";
-import { OrderedList } from "../collections/ordered.js";
 import type { ApplicationEntry, MemberEntry, QueueEntry } from "../entries.js";
 import type { PreemptorSet } from "./preemption-queue.js";
 

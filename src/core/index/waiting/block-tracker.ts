@@ -1,7 +1,7 @@
 import { ascending, inOrder } from "../../base/order.js";
+import { OrderedList } from "../../base/ordered-list.js";
 import type { Millis } from "../../base/time.js";
 import { findUngatedGang } from "../asks/eligibility.js";
-import { OrderedList } from "../collections/ordered.js";
 import type { MemberEntry, PartitionEntry, QueueEntry, QuotaScope } from "../entries.js";
 import { type BlockingResource, headroomAt, maximumAt } from "../queues/headroom.js";
 

@@ -1,4 +1,5 @@
 import { ascending } from "../../base/order.js";
+import { OrderedList } from "../../base/ordered-list.js";
 import type { Millis } from "../../base/time.js";
 import type { MemberShape } from "../../model/application/ask.js";
 import {
@@ -6,7 +7,6 @@ import {
   nextReservationDeadline,
 } from "../../model/application/reservation-deadline.js";
 import type { Profile } from "../../model/profile/profile.js";
-import { OrderedList } from "../collections/ordered.js";
 
 /** The fields of an ask that its reservation deadline reads and owns. */
 export interface DeadlineSubject<M extends DeadlineSubject<M>> extends DeadlineInput {

@@ -12,6 +12,7 @@ import type {
   QueueEntry,
 } from "../../index/entries.js";
 import { queuesUp } from "../../index/queues/find-up.js";
+import { leastLostMs } from "../../model/application/allocation.js";
 import { lostWorkPercentOf } from "../../model/queue/safeguards.js";
 import { shareOf } from "../../policy/node-order/packing.js";
 import { allocationsIn } from "../evictions.js";
@@ -31,9 +32,6 @@ const largestSharedCharge = 1 / 5;
 
 /** A child's overdraft takes at most this part from its parent, so its siblings keep a tenth. */
 const largestSharedOverdraft = 1 / 10;
-
-/** A restart is never free, so younger victims count as having run this long. */
-export const leastLostMs = 600_000;
 
 /** Long jobs are assumed to save their work hourly. */
 const mostLostMs = 3_600_000;

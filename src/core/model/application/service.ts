@@ -1,9 +1,7 @@
 import type { Submission } from "./application.js";
+import { serviceTag } from "./tag-names.js";
 
-/** With the value "true": the application runs until it is replaced or scaled down. */
-export const serviceTag = "ganger/service";
-
-/** Whether an application is not expected to end. A run-time limit overrides the tag. */
+/** Whether an application is not expected to end. A run-time limit overrides `serviceTag`. */
 export function isService({ tags, runTimeLimitMs }: Submission): boolean {
   return runTimeLimitMs === undefined && tags[serviceTag] === "true";
 }

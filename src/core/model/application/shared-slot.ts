@@ -1,7 +1,5 @@
 import type { Application, Submission } from "./application.js";
-
-/** With the value "true", the older form of `sharesApplicationSlot`. */
-export const sharedSlotTag = "ganger/sharedApplicationSlot";
+import { sharedSlotTag } from "./tag-names.js";
 
 /** Whether an application is exempt from every `maxapplications`. */
 export function sharesSlot({ sharesApplicationSlot, tags }: Submission): boolean {

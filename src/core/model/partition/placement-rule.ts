@@ -17,3 +17,9 @@ export interface PlacementRule {
   /** `fixed`: a queue path, lower case. `tag`: a tag name, lower case. Else empty. */
   readonly value: string;
 }
+
+/** Whether a rule, or one of its parents, names a queue after the tag `namespace`. */
+export function usesNamespace({ name, value, parent }: PlacementRule): boolean {
+  if (name === "tag" && value.toLowerCase() === "namespace") return true;
+  return parent !== null && usesNamespace(parent);
+}

@@ -1,4 +1,5 @@
 import { recoveryName } from "./names.js";
+import type { Queue, QueueSettings } from "./queue.js";
 
 /** The path of the top queue. */
 export const rootPath = "root";
@@ -32,4 +33,18 @@ export function pathToRoot(path: string): string[] {
   const paths: string[] = [];
   for (let at: string | undefined = path; at !== undefined; at = parentPath(at)) paths.push(at);
   return paths;
+}
+
+/** The settings of the existing queues on a path, the lowest first. */
+export function lineageOf(
+  { queues }: { readonly queues: { get(path: string): Pick<Queue, "settings"> | undefined } },
+  path: string,
+): readonly QueueSettings[] {
+  const lineage: QueueSettings[] = [];
+  for (const name of path.split(".")) {
+    const queue = queues.get(lineage[0] ? childPath(lineage[0].path, name) : name);
+    if (queue === undefined) break;
+    lineage.unshift(queue.settings);
+  }
+  return lineage;
 }

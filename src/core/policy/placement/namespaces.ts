@@ -1,13 +1,7 @@
-import type { PlacementRule } from "../../model/partition/placement-rule.js";
+import { type PlacementRule, usesNamespace } from "../../model/partition/placement-rule.js";
 import { nameIn } from "../../model/queue/tree.js";
 import type { Submitter } from "./rule-kinds.js";
 import { type KindOf, runRule } from "./run-rule.js";
-
-/** Whether a rule, or one of its parents, names a queue after the tag `namespace`. */
-export function usesNamespace({ name, value, parent }: PlacementRule): boolean {
-  if (name === "tag" && value.toLowerCase() === "namespace") return true;
-  return parent !== null && usesNamespace(parent);
-}
 
 /** The queues that rules with the tag `namespace` give, also as the parents of other rules. */
 export function namespaceQueuesOf(

@@ -2,10 +2,11 @@ import { advance } from "../../../../src/core/advance.js";
 import type { HostCallbacks } from "../../../../src/core/contract/host.js";
 import type { Request } from "../../../../src/core/contract/input.js";
 import { createState } from "../../../../src/core/create-state.js";
-import type { Eviction, NoEviction } from "../../../../src/core/flow/preemption/eviction.js";
+import type { Eviction } from "../../../../src/core/flow/preemption/eviction.js";
 import { planPreemption } from "../../../../src/core/flow/preemption/yunikorn/plan-preemption.js";
 import type { MemberEntry } from "../../../../src/core/index/entries.js";
 import { openView } from "../../../../src/core/ledger/open-view.js";
+import type { NoEviction } from "../../../../src/core/model/obstacle.js";
 import type { Choices, ProfileName } from "../../../../src/core/model/profile/profile.js";
 import type { SchedulerState } from "../../../../src/core/model/state.js";
 import {

@@ -1,12 +1,11 @@
 import type { Order } from "../../../base/order.js";
+import { OrderedList } from "../../../base/ordered-list.js";
 import type { AskClass } from "../../../index/asks/ask-class.js";
 import { Cursor } from "../../../index/collections/cursor.js";
-import { OrderedList } from "../../../index/collections/ordered.js";
 import type { ApplicationEntry, AskSet, QueueEntry } from "../../../index/entries.js";
 import type { View } from "../../../ledger/view.js";
 import type { Decision } from "../decision.js";
-import type { Failure } from "../failure.js";
-import { isFailure } from "../failure.js";
+import { type Failure, isFailure } from "../failure.js";
 import { GangAdmission } from "./gang-admission.js";
 
 /**

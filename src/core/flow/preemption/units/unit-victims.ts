@@ -8,8 +8,8 @@ import { branchOf, excessOver } from "../../../ledger/entitlement/guarantees.js"
 import { findFull } from "../../../ledger/shortages.js";
 import { tentatively } from "../../../ledger/transaction.js";
 import type { View } from "../../../ledger/view.js";
+import type { NoEviction } from "../../../model/obstacle.js";
 import { listOf } from "../../../model/resources/amounts.js";
-import type { NoEviction } from "../eviction.js";
 import { freeingOn } from "../freeing-capacity.js";
 import { chooseBehindFences } from "./fences.js";
 import { findOffer } from "./node-offers.js";

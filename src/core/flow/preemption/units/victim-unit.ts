@@ -3,10 +3,10 @@ import type { ApplicationEntry, MemberEntry } from "../../../index/entries.js";
 import type { Loss } from "../../../ledger/entitlement/borrowing.js";
 import { allocationsIn, isFirstEviction, whenEvictable } from "../../../ledger/evictions.js";
 import type { View } from "../../../ledger/view.js";
+import type { NoEviction } from "../../../model/obstacle.js";
 import type { Sum } from "../../../model/resources/amounts.js";
 import { shareOf } from "../../../policy/node-order/packing.js";
 import type { VictimCost } from "../../../policy/victim-order/unit-order.js";
-import type { NoEviction } from "../eviction.js";
 
 /**
  * What is evicted together: a task, a member that its gang can lose, or a whole gang. Source: B-13.

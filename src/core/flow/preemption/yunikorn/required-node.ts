@@ -4,11 +4,11 @@ import { fitsOn } from "../../../index/nodes/capacity.js";
 import { hasRunEnough, mayBeEvicted, whenEvictable } from "../../../ledger/evictions.js";
 import { tentatively } from "../../../ledger/transaction.js";
 import type { View } from "../../../ledger/view.js";
+import type { NoEviction } from "../../../model/obstacle.js";
 import { type Amounts, addTo, listOf } from "../../../model/resources/amounts.js";
 import { compareShares, sharesOf } from "../../../model/resources/share.js";
 import { victimClass } from "../../../policy/victim-order/victim-order.js";
 import { keyOrder } from "../../messages/release-messages.js";
-import type { NoEviction } from "../eviction.js";
 import { freeingOn } from "../freeing-capacity.js";
 import { neededVictims } from "./victims.js";
 

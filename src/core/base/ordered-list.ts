@@ -1,5 +1,5 @@
-import { invariant } from "../../base/fail.js";
-import type { Order } from "../../base/order.js";
+import { invariant } from "./fail.js";
+import type { Order } from "./order.js";
 
 /**
  * A sorted list, chunked so that inserts and removals cost about the same anywhere. An item's keys

@@ -1,8 +1,8 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { ascending, descending, inOrder } from "../../../../src/core/base/order.js";
-import { OrderedList } from "../../../../src/core/index/collections/ordered.js";
-import { checkProperty, sampled } from "../../../support/tiers.js";
+import { ascending, descending, inOrder } from "../../../src/core/base/order.js";
+import { OrderedList } from "../../../src/core/base/ordered-list.js";
+import { checkProperty, sampled } from "../../support/tiers.js";
 
 interface Item {
   readonly id: number;
