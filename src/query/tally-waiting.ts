@@ -57,3 +57,24 @@ export function tallyWaiting(
     };
   });
 }
+
+/**
+ * Free capacity on the nodes of the default partition that fit neither a pending ask nor a member
+ * that the host has yet to submit.
+ *
+ * @param unsubmitted  the sizes of those members
+ */
+export function strandedWith(
+  state: SchedulerState,
+  unsubmitted: readonly Resources[],
+  host: HostCallbacks,
+): Resources {
+  return lookInto(state, host, (view) => {
+    const partition = findPartition(view, undefined);
+    if (partition === undefined) return {};
+    const sizes = new Set(unsubmitted.map((size) => view.names.sizeOf(size)));
+    for (const { askSets } of partition.applications.values())
+      for (const { size } of askSets.values()) sizes.add(size);
+    return view.names.resourcesOf(strandedCapacity(partition, sizes));
+  });
+}

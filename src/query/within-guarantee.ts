@@ -1,12 +1,95 @@
+// Which jobs wait although they fit the unused part of a guarantee? Such a job should start within
+// the preemption delay, so the metrics and the simulator measure how long it waits.
+
 import { type Demand, demandOfAsk } from "../core/index/asks/demand.js";
 import { findGangDemand } from "../core/index/asks/eligibility.js";
 import { variantsOf } from "../core/index/asks/variants.js";
 import type { ApplicationEntry, QueueEntry } from "../core/index/entries.js";
 import { contains, findUp } from "../core/index/queues/find-up.js";
-import { findGuarantor } from "../core/ledger/entitlement/guarantees.js";
+import { covers, findGuarantor, isBelowGuarantee } from "../core/ledger/entitlement/guarantees.js";
+import type { Submission } from "../core/model/application/application.js";
+import { findPartition } from "../core/model/partition/partition.js";
+import type { TypeNames } from "../core/model/resources/amounts.js";
+import type { Resources } from "../core/model/resources/resources.js";
+import type { SchedulerState } from "../core/model/state.js";
+import { lookInto } from "./look-into.js";
+
+/** The waiting applications of all partitions that fit the guarantee of their leaf or an ancestor. */
+export function listWaitingWithinGuarantee(state: SchedulerState): Submission[] {
+  return lookInto(state, {}, ({ partitions }) =>
+    partitions
+      .filter(({ root }) => root.pendingCount > 0)
+      .flatMap(({ queues }) => [...queues.values()].filter(mayWaitWithinGuarantee))
+      .flatMap(({ applications }) => [...applications].filter((app) => waitsWithinGuarantee(app)))
+      .map(({ submission }) => submission),
+  );
+}
+
+/** What a job that the host has yet to submit needs in order to start. */
+export interface UnsubmittedDemand {
+  readonly total: Resources;
+  readonly acceptsFlavor: (name: string) => boolean;
+}
+
+/**
+ * Selects the leaves of the default partition with a waiting job that fits what their nearest
+ * guarantee has left. It is cheap enough for every step of a simulation.
+ *
+ * @param unsubmittedIn  the further demands of a leaf, which are read only until one fits
+ */
+export function findLeavesWithinGuarantee(
+  state: SchedulerState,
+  paths: Iterable<string>,
+  unsubmittedIn: (path: string) => Iterable<UnsubmittedDemand> | undefined,
+): ReadonlySet<string> {
+  return lookInto(state, {}, (view) => {
+    const queues = findPartition(view, undefined)?.queues;
+    const found = new Set<string>();
+    for (const path of paths) {
+      const leaf = queues?.get(path);
+      if (leaf === undefined) continue;
+      if (hasPendingFit(leaf) || hasUnsubmittedFit(leaf, unsubmittedIn(path), view.names))
+        found.add(path);
+    }
+    return found;
+  });
+}
+
+/**
+ * Whether a pending job of a leaf fits the nearest guarantee. One job stands for its ask class, so a
+ * long backlog is cheap.
+ */
+function hasPendingFit(leaf: QueueEntry): boolean {
+  if (leaf.pendingCount === 0) return false;
+  const nearest = findUp(leaf, ({ guaranteed }) => guaranteed !== null);
+  // A job in backoff is in no class.
+  const apps =
+    leaf.settings.backoff > 0
+      ? [...leaf.applications]
+      : [...leaf.askClasses.values()].map(({ askSets }) => askSets.first?.app);
+  return apps.some((app) => app !== undefined && waitsWithinGuarantee(app, nearest));
+}
+
+/** Whether one of the demands fits the nearest guarantee of a leaf, in some flavor that it accepts. */
+function hasUnsubmittedFit(
+  leaf: QueueEntry,
+  demands: Iterable<UnsubmittedDemand> | undefined,
+  names: TypeNames,
+): boolean {
+  if (demands === undefined) return false;
+  const { flavors } = leaf;
+  const nearest = findUp(leaf, ({ guaranteed }) => guaranteed !== null);
+  if (nearest === undefined || !isBelowGuarantee(nearest)) return false;
+  return Iterator.from(demands).some(({ total, acceptsFlavor }) => {
+    const size = names.sizeOf(total);
+    const accepted = flavors.names.filter(acceptsFlavor);
+    const sums = flavors.isEmpty ? [size] : accepted.map((name) => flavors.charge(size, [name]));
+    return sums.some((sum) => covers(nearest, sum));
+  });
+}
 
 /** False if no job of a queue can be waiting within a guarantee. */
-export function mayWaitWithinGuarantee(queue: QueueEntry): boolean {
+function mayWaitWithinGuarantee(queue: QueueEntry): boolean {
   return (
     queue.children.length === 0 &&
     queue.pending.some((amount) => amount > 0) &&
@@ -20,7 +103,7 @@ export function mayWaitWithinGuarantee(queue: QueueEntry): boolean {
  *
  * @param upTo  the highest queue whose guarantee counts; default: any ancestor
  */
-export function waitsWithinGuarantee(app: ApplicationEntry, upTo = app.partition.root): boolean {
+function waitsWithinGuarantee(app: ApplicationEntry, upTo = app.partition.root): boolean {
   if (app.pendingCount === 0) return false;
   const gang = findGangDemand(app);
   if (gang !== undefined) return fitsGuarantee(gang, upTo);

@@ -1,8 +1,7 @@
 import type { AddApplication } from "../../core/contract/input.js";
-import { applicantOf } from "../../core/flow/request/admit.js";
-import { decideLeaf } from "../../core/flow/request/decide-leaf.js";
 import type { Partition } from "../../core/model/partition/partition.js";
 import type { Queue } from "../../core/model/queue/queue.js";
+import { listConsultedQueues } from "../../query/placement.js";
 import type { Application } from "./entries.js";
 
 /**
@@ -15,16 +14,12 @@ export class BlockingQueues {
   private readonly blocks = new Map<string, { queue: Queue; apps: WeakSet<Application> }>();
 
   /** Adds those that the placement of a rejected application looks at. */
-  add({ placementRules, queues }: Partition, app: Application, request: AddApplication): void {
-    const get = (path: string): Queue | undefined => {
-      const queue = queues.get(path);
-      if (queue && (queue.state === "Draining" || !queue.settings.managed)) {
-        const apps = this.blocks.get(path)?.apps ?? new WeakSet();
-        this.blocks.set(path, { queue, apps: apps.add(app) });
-      }
-      return queue;
-    };
-    decideLeaf({ placementRules, queues: { get } }, applicantOf(request));
+  add(partition: Partition, app: Application, request: AddApplication): void {
+    for (const queue of listConsultedQueues(partition, request)) {
+      if (queue.state !== "Draining" && queue.settings.managed) continue;
+      const apps = this.blocks.get(queue.path)?.apps ?? new WeakSet();
+      this.blocks.set(queue.path, { queue, apps: apps.add(app) });
+    }
   }
 
   /** Forgets the queues that are gone or replaced. Returns the applications that they kept out. */

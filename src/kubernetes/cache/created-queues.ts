@@ -1,7 +1,7 @@
 import type { Identity } from "../../core/contract/request-fields.js";
-import { applicantOf } from "../../core/flow/request/admit.js";
-import { decideLeaf } from "../../core/flow/request/decide-leaf.js";
+import { findTag } from "../../core/model/application/tags.js";
 import { parentPath } from "../../core/model/queue/tree.js";
+import { findLeaf } from "../../query/placement.js";
 import type { ClusterBook } from "./cluster-book.js";
 
 // The core caps the dynamic queues of a partition, and a pod can name any new queue or user. So a
@@ -14,10 +14,9 @@ const maxCreatedQueues = 2500;
 export function refuseNewQueues(book: ClusterBook, identity: Identity): string | undefined {
   const { partition } = book;
   if (partition === undefined) return undefined;
-  const applicant = applicantOf(identity);
-  const leaf = decideLeaf(partition, applicant);
-  if (typeof leaf !== "string" || partition.queues.get(leaf)) return undefined;
-  return countNewQueues(book, applicant.findTag("namespace") ?? "", leaf);
+  const leaf = findLeaf(partition, identity);
+  if (leaf === undefined || partition.queues.get(leaf)) return undefined;
+  return countNewQueues(book, findTag(identity.tags ?? {}, "namespace") ?? "", leaf);
 }
 
 /** The same for a known leaf. */

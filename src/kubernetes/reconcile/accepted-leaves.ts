@@ -5,11 +5,11 @@
 
 import { hashOf } from "../../core/base/hash.js";
 import type { AddApplication } from "../../core/contract/input.js";
-import { findOwnQueue, submitterOf } from "../../core/flow/request/size-queues.js";
 import { acceptedLeafTag, ownQueueTag } from "../../core/model/application/tag-names.js";
 import { resolveProfile } from "../../core/model/profile/profiles.js";
 import { lineageOf, parentPath, recoveryPath } from "../../core/model/queue/tree.js";
 import { partitionsUnder } from "../../core/model/reconfigure.js";
+import { findNamespaceQueue } from "../../query/placement.js";
 import { type ClusterBook, groupKeyOf } from "../cache/cluster-book.js";
 import { countNewQueues } from "../cache/created-queues.js";
 import { type Application, firstOf } from "../cache/entries.js";
@@ -27,7 +27,7 @@ export function noteLeaf({ partition, handover }: ClusterBook, app: Application)
   const isDynamic = !partition.queues.get(path)?.settings.managed;
   const known = app.leaf;
   if (known?.path === path && known.isDynamic === isDynamic && !known.isRestored) return;
-  const ownQueue = isDynamic ? findOwnQueue(partition, submitterOf(submission), path) : undefined;
+  const ownQueue = isDynamic ? findNamespaceQueue(partition, submission) : undefined;
   if (known && known.path !== path) handover.isSaveDue = true;
   app.leaf = { path, isDynamic, ownQueue };
 }

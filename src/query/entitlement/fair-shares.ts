@@ -1,8 +1,11 @@
 import type { PartitionEntry, QueueEntry } from "../../core/index/entries.js";
 import { cappedDemand, usableGuarantee, weightOf } from "../../core/index/queues/weighted-share.js";
+import { findPartition } from "../../core/model/partition/partition.js";
 import type { Amounts, TypeNames } from "../../core/model/resources/amounts.js";
 import type { Resources } from "../../core/model/resources/resources.js";
+import type { SchedulerState } from "../../core/model/state.js";
 import { fillLevel } from "../../core/policy/queue-order/fill-level.js";
+import { lookInto } from "../look-into.js";
 
 /** The fair share of a queue whose siblings share by weight. Source: B-34, B-35. */
 export interface FairShare {
@@ -19,7 +22,18 @@ export interface FairShare {
   readonly pastUsage?: number;
 }
 
-/** The fair shares of all weighted queues of a partition, by path. */
+/** The fair shares of all weighted queues of a partition, by path; empty if it does not exist. */
+export function fairSharesOf(
+  state: SchedulerState,
+  partitionName: string,
+): ReadonlyMap<string, FairShare> {
+  return lookInto(state, {}, (view) => {
+    const partition = findPartition(view, partitionName);
+    return partition === undefined ? new Map() : listFairShares(view.names, partition);
+  });
+}
+
+/** Computes `fairSharesOf` for a query that has the index open. */
 export function listFairShares(
   names: TypeNames,
   { root, total }: PartitionEntry,

@@ -1,13 +1,8 @@
 import type { Millis } from "../../core/base/time.js";
-import type { QueueEntry } from "../../core/index/entries.js";
-import { findUp } from "../../core/index/queues/find-up.js";
-import { covers, isBelowGuarantee } from "../../core/ledger/entitlement/guarantees.js";
 import { findPartition } from "../../core/model/partition/partition.js";
 import type { Queue } from "../../core/model/queue/queue.js";
-import type { TypeNames } from "../../core/model/resources/amounts.js";
 import type { SchedulerState } from "../../core/model/state.js";
-import { lookInto } from "../../query/look-into.js";
-import { waitsWithinGuarantee } from "../../query/within-guarantee.js";
+import { findLeavesWithinGuarantee, type UnsubmittedDemand } from "../../query/within-guarantee.js";
 import type { AcceptedFlavors } from "../flavors.js";
 import type { HeldJob } from "../policy.js";
 import { type Job, minimumOf, sizeOf } from "../workload.js";
@@ -40,21 +35,19 @@ export class NearestGuaranteeWaits {
   update(now: Millis, held: readonly HeldJob[] = []): void {
     if (this.leaves.size === 0) return;
     const heldIn = Map.groupBy(held, ({ leaf }) => leaf);
-    lookInto(this.stateOf(), {}, (view) => {
-      const queues = findPartition(view, undefined)?.queues;
-      for (const [path, leaf] of this.leaves) {
-        if (leaf.since !== null) {
-          leaf.totalMs += now - this.updatedAt;
-          leaf.longestMs = Math.max(leaf.longestMs, now - leaf.since);
-        }
-        const queue = queues?.get(path);
-        const waits =
-          queue !== undefined &&
-          ((queue.pendingCount > 0 && hasSuchJob(queue)) ||
-            heldIn.get(path)?.some(({ job }) => this.fits(job, queue, view.names)));
-        leaf.since = waits ? (leaf.since ?? now) : null;
+    const waiting = findLeavesWithinGuarantee(this.stateOf(), this.leaves.keys(), (path) =>
+      heldIn
+        .get(path)
+        ?.values()
+        .flatMap(({ job }) => this.demandsOf(job)),
+    );
+    for (const [path, leaf] of this.leaves) {
+      if (leaf.since !== null) {
+        leaf.totalMs += now - this.updatedAt;
+        leaf.longestMs = Math.max(leaf.longestMs, now - leaf.since);
       }
-    });
+      leaf.since = waiting.has(path) ? (leaf.since ?? now) : null;
+    }
     this.updatedAt = now;
   }
 
@@ -66,20 +59,14 @@ export class NearestGuaranteeWaits {
     );
   }
 
-  /** Whether a held gang's minimum, or one held task, fits the nearest guarantee in some flavor. */
-  private fits({ gang, groups }: Job, leaf: QueueEntry, names: TypeNames): boolean {
-    const { flavors } = leaf;
-    const nearest = findUp(leaf, ({ guaranteed }) => guaranteed !== null);
-    if (nearest === undefined || !isBelowGuarantee(nearest)) return false;
+  /** The parts with which a held job could start: the minimum of a gang, or else any one task. */
+  private demandsOf({ gang, groups }: Job): UnsubmittedDemand[] {
     const parts = gang ? [minimumOf(groups)] : groups.map((group) => [{ ...group, members: 1 }]);
-    return parts.some((part) => {
-      const size = names.sizeOf(sizeOf(part));
-      const accepted = flavors.names.filter((name) =>
+    return parts.map((part) => ({
+      total: sizeOf(part),
+      acceptsFlavor: (name) =>
         part.every((group) => this.acceptedFlavors(group)?.includes(name) ?? true),
-      );
-      const sums = flavors.isEmpty ? [size] : accepted.map((name) => flavors.charge(size, [name]));
-      return sums.some((sum) => covers(nearest, sum));
-    });
+    }));
   }
 
   /** The nearest queue with a guarantee, at or above a path. */
@@ -89,15 +76,4 @@ export class NearestGuaranteeWaits {
     if (queue === undefined || queue.settings.guaranteed) return queue;
     return this.findGuarantor(queue.settings.parent);
   }
-}
-
-/** Only the nearest guarantee counts. One job stands for its ask class, so a long backlog is cheap. */
-function hasSuchJob(leaf: QueueEntry): boolean {
-  const nearest = findUp(leaf, ({ guaranteed }) => guaranteed !== null);
-  // A job in backoff is in no class.
-  const apps =
-    leaf.settings.backoff > 0
-      ? [...leaf.applications]
-      : [...leaf.askClasses.values()].map(({ askSets }) => askSets.first?.app);
-  return apps.some((app) => app !== undefined && waitsWithinGuarantee(app, nearest));
 }

@@ -1,8 +1,7 @@
 import type { Partition } from "../../core/model/partition/partition.js";
 import { amountOf, typesOf } from "../../core/model/resources/resources.js";
 import type { SchedulerState } from "../../core/model/state.js";
-import { type FairShare, listFairShares } from "../../query/entitlement/fair-shares.js";
-import { lookInto } from "../../query/look-into.js";
+import { type FairShare, fairSharesOf } from "../../query/entitlement/fair-shares.js";
 import type { Sample } from "./metric.js";
 import { Tally } from "./tally.js";
 
@@ -45,13 +44,11 @@ function listWeightedQueues(state: SchedulerState): WeightedQueue[] {
 
 function findWeightedQueues(state: SchedulerState): WeightedQueue[] {
   if (!state.partitions.some(usesFairShare)) return [];
-  return lookInto(state, {}, ({ names, partitions }) =>
-    partitions.flatMap((partition) =>
-      [...listFairShares(names, partition)].map(([queue, share]) => ({
-        labels: { partition: partition.name, queue },
-        share,
-      })),
-    ),
+  return state.partitions.flatMap(({ name: partition }) =>
+    [...fairSharesOf(state, partition)].map(([queue, share]) => ({
+      labels: { partition, queue },
+      share,
+    })),
   );
 }
 

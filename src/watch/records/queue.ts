@@ -10,9 +10,9 @@ import type { SchedulerState } from "../../core/model/state.js";
 import { chargedPartition } from "../../query/charged-partition.js";
 import { propertiesOf } from "../../query/config-in-force.js";
 import { headroom } from "../../query/headroom.js";
+import { type QueueStatus, queueStatuses } from "../../query/queue-status.js";
 import { usedPercent } from "../../query/sparse/percent.js";
 import { omitEmpty } from "./omit-empty.js";
-import { type QueueStatus, queueStatuses } from "./queue-status.js";
 
 /** A queue and its descendants. */
 export interface QueueRecord {

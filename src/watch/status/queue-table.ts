@@ -1,11 +1,10 @@
 import { compare } from "../../core/base/order.js";
-import { findPartition, type Partition } from "../../core/model/partition/partition.js";
+import type { Partition } from "../../core/model/partition/partition.js";
 import type { Queue } from "../../core/model/queue/queue.js";
 import { isBelow } from "../../core/model/queue/tree.js";
 import { amountOf, type Resources, typesOf } from "../../core/model/resources/resources.js";
 import type { SchedulerState } from "../../core/model/state.js";
-import { type FairShare, listFairShares } from "../../query/entitlement/fair-shares.js";
-import { lookInto } from "../../query/look-into.js";
+import { type FairShare, fairSharesOf } from "../../query/entitlement/fair-shares.js";
 import { renderAmount } from "../../query/render-amount.js";
 import { ownMax } from "../records/queue.js";
 import { type Html, html } from "./html.js";
@@ -26,16 +25,13 @@ export function renderQueues(
   queues: readonly Queue[],
   linkOf: (path: string) => string,
 ): Html {
-  const shares = lookInto(state, {}, (view) => {
-    const entry = findPartition(view, partition.name);
-    return entry && listFairShares(view.names, entry);
-  });
+  const shares = fairSharesOf(state, partition.name);
   const amounts = ["Used", "Guaranteed", "Fair share", "Maximum", "Pending"];
   return html`<table>
 <thead><tr><th>Queue</th><th>Resource</th>
 ${amounts.map((name) => html`<th class="amount">${name}</th>`)}
 <th>Of the cluster</th></tr></thead>
-${queues.map((queue) => rowsOf(partition, queue, shares?.get(queue.path), linkOf(queue.path)))}
+${queues.map((queue) => rowsOf(partition, queue, shares.get(queue.path), linkOf(queue.path)))}
 </table>
 <p class="soft">Orange is usage above a guarantee, which other queues may reclaim.
 The line marks the guarantee. Only queues that share by weight have a fair share.</p>`;

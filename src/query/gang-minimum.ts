@@ -1,5 +1,8 @@
-import type { GroupTree } from "../../core/index/asks/tree/group-tree.js";
-import type { GangMinimum } from "../../core/model/application/gang.js";
+// Do the members that a gang has make up its minimum? The simulator and the reports ask this after
+// every change, so the answer is kept up to date member by member.
+
+import { GroupTree } from "../core/index/asks/tree/group-tree.js";
+import type { GangMinimum, GangSpec } from "../core/model/application/gang.js";
 
 type Member = { readonly group: { readonly name: string } };
 
@@ -9,12 +12,11 @@ type Member = { readonly group: { readonly name: string } };
  */
 export class Minimum {
   private readonly groups = new Map<string, { needed: number; readonly present: Set<Member> }>();
+  private readonly tree: GroupTree | undefined;
 
-  /** @param tree  of a gang with optional groups, without members */
-  constructor(
-    groups: readonly GangMinimum[] = [],
-    private readonly tree?: GroupTree,
-  ) {
+  /** @param treeSpec  the declaration of the gang, if it has optional groups */
+  constructor(groups: readonly GangMinimum[] = [], treeSpec?: GangSpec) {
+    this.tree = treeSpec && new GroupTree(treeSpec, { disruption: "member", isGrowing: false });
     for (const { name, minMember } of groups) this.raise(name, minMember);
   }
 

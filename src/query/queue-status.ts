@@ -1,10 +1,13 @@
-import { noPriority } from "../../core/index/collections/priority-count.js";
-import type { QueueEntry } from "../../core/index/entries.js";
-import { hasSlotByState } from "../../core/ledger/count-state.js";
-import { findPartition } from "../../core/model/partition/partition.js";
-import { isRunningState } from "../../core/model/profile/life-cycle.js";
-import type { SchedulerState } from "../../core/model/state.js";
-import { lookInto } from "../../query/look-into.js";
+// What priority does each queue have now, and which applications below it are starting? The rows
+// of a queue hold neither, because both follow from its descendants.
+
+import { noPriority } from "../core/index/collections/priority-count.js";
+import type { QueueEntry } from "../core/index/entries.js";
+import { hasSlotByState } from "../core/ledger/count-state.js";
+import { findPartition } from "../core/model/partition/partition.js";
+import { isRunningState } from "../core/model/profile/life-cycle.js";
+import type { SchedulerState } from "../core/model/state.js";
+import { lookInto } from "./look-into.js";
 
 /** Scheduling status of a queue, derived from its descendants. */
 export interface QueueStatus {
