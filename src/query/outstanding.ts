@@ -95,17 +95,40 @@ export function outstanding(
 }
 
 /**
- * The demands that more nodes would start, each in the flavor whose quota it takes, for a shim that
- * requests the nodes itself. With `isWithdrawn`, the demands that it names take no quota, and the
- * others also take application slots.
+ * Whether a shim has stopped requesting nodes for an application in a flavor. The application then
+ * leaves its quota to the work behind it.
  */
-export function outstandingIn(
+export type IsWithdrawn = (applicationID: string, flavor: string | undefined) => boolean;
+
+/**
+ * The pending asks that more nodes would not start, because a quota or limit is used up, reserved,
+ * or needed by the asks before them.
+ *
+ * @param host  the same callbacks as for `advance`
+ * @param isWithdrawn  if given, the asks that are not withdrawn also take application slots
+ */
+export function asksOverQuota(
+  state: SchedulerState,
+  host: HostCallbacks,
+  isWithdrawn?: IsWithdrawn,
+): readonly LeftOutAsk[] {
+  return lookInto(state, host, (view) =>
+    view.partitions.flatMap((each) => new Pass(view, each, undefined, isWithdrawn).run().leftOut),
+  ).filter(({ because }) => because.kind === "held");
+}
+
+/**
+ * The demands that more nodes would start, each in the flavor whose quota it takes. Withdrawn
+ * demands take no quota, and the others also take application slots.
+ */
+export function outstandingDemands(
   view: View,
   partition: PartitionEntry,
-  isWithdrawn?: (demand: Demand) => boolean,
-): Pick<Outstanding, "leftOut"> & { readonly demands: readonly Demand[] } {
+  isWithdrawn: IsWithdrawn,
+): readonly Demand[] {
   const pass = new Pass(view, partition, undefined, isWithdrawn);
-  return { leftOut: pass.run().leftOut, demands: pass.demands };
+  pass.run();
+  return pass.demands;
 }
 
 /** One pass over what is pending in a partition. */
@@ -124,7 +147,7 @@ class Pass {
     private readonly view: View,
     private readonly partition: PartitionEntry,
     shapes: readonly NodeShape[] | undefined,
-    private readonly isWithdrawn?: (demand: Demand) => boolean,
+    private readonly isWithdrawn?: IsWithdrawn,
   ) {
     this.newNodes = shapes === undefined ? undefined : new NewNodes(view, partition, shapes);
   }
@@ -220,7 +243,8 @@ class Pass {
 
   private tryVariant(demand: Demand): LeftOutReason | undefined {
     const { first, flavor } = demand;
-    if (flavor === noFlavor || this.isWithdrawn?.(demand)) return { kind: "no-shape" };
+    if (flavor === noFlavor || this.isWithdrawn?.(demand.app.submission.id, flavor))
+      return { kind: "no-shape" };
     const blocking = blockingReservations(this.view, demand).filter(
       (entry) => !this.served.has(entry),
     );

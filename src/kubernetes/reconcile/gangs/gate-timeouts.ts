@@ -1,13 +1,13 @@
 import type { Millis } from "../../../core/base/time.js";
 import type { HostCallbacks } from "../../../core/contract/host.js";
 import type { SchedulerState } from "../../../core/model/state.js";
-import { lookInto } from "../../../query/look-into.js";
+import { type Fit, findPartialGangs } from "../../../query/partial-gangs.js";
 import { type ClusterBook, markDirty } from "../../cache/cluster-book.js";
 import { type Application, firstOf } from "../../cache/entries.js";
 import { isSchedulable } from "../../cache/pod-state.js";
 import { groupApplicationID } from "../../objects/declarations/pod-group-spec.js";
 import { reportTimeout } from "../reports/decisions.js";
-import { type Fit, findPartialGangs } from "./partial-gangs.js";
+import { ungrouped } from "./core-group.js";
 
 /** A check tries to place every pending gang, which is too costly for each change of a pod. */
 const checkIntervalMs = 1000;
@@ -68,10 +68,8 @@ export class GateTimeouts {
     const { book } = this;
     const timed = ids.filter((id) => hasTimeout(book.applications.get(id)));
     if (timed.length === 0) return new Map();
-    return lookInto(state, this.host, (view) => {
-      const [partition] = view.partitions;
-      return partition ? findPartialGangs(view, partition, timed, this.running) : new Map();
-    });
+    const candidates = { ids: timed, admitted: this.running, ignoredGroup: ungrouped };
+    return findPartialGangs(state, candidates, this.host);
   }
 
   private nextDueAt(): Millis {

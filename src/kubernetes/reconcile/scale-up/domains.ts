@@ -5,21 +5,18 @@
 import type { NodeSelectorTerm } from "../../../constraints/constraints.js";
 import { refuseNode } from "../../../constraints/index.js";
 import { descending, inOrder } from "../../../core/base/order.js";
-import { nodeFilterOf } from "../../../core/flow/member/node-filter.js";
-import { allowedDomains, type Cohort, cohortOf } from "../../../core/flow/planner/cohort.js";
-import type { Demand } from "../../../core/index/asks/demand.js";
-import type { MemberEntry } from "../../../core/index/entries.js";
-import { couldHold } from "../../../core/index/nodes/capacity.js";
-import { keysDownTo } from "../../../core/index/nodes/domain.js";
-import { slotsOn } from "../../../core/index/nodes/node-pool.js";
-import { placesFor } from "../../../core/ledger/held-places.js";
-import type { View } from "../../../core/ledger/view.js";
 import { sumOf } from "../../../core/model/resources/amounts.js";
 import { amountOf, typesOf } from "../../../core/model/resources/resources.js";
 import { cached } from "../../../query/cached.js";
-import type { ClusterBook } from "../../cache/cluster-book.js";
+import {
+  type DomainGroup,
+  type NodeDemand,
+  type SizedMember,
+  slotsByNode,
+} from "../../../query/capacity-needs.js";
 import type { Texts } from "../../objects/parsing/object-meta.js";
 import type { Attempt } from "../../objects/read-buffer.js";
+import type { Shim } from "../shim.js";
 import { podsOfAsk } from "./members.js";
 import {
   avoiding,
@@ -39,42 +36,35 @@ const largestFirst = inOrder<VirtualPod>(
 
 /** Turns a demand into virtual pods within the topology domains that it requires. */
 export class DomainChoice {
-  private readonly pods = new Map<MemberEntry, readonly VirtualPod[]>();
+  private readonly pods = new Map<SizedMember, readonly VirtualPod[]>();
   /** An autoscaler knows no windows, and would count on the nodes that they close. */
   private readonly openNodes: readonly NodeSelectorTerm[];
 
   /** @param attempt  keeps the chosen domains, so that they last until it times out */
   constructor(
-    private readonly book: ClusterBook,
-    private readonly view: View,
-    private readonly demand: Demand,
+    private readonly shim: Shim,
+    private readonly demand: NodeDemand,
     private readonly attempt: Attempt,
   ) {
-    const { refuse } = nodeFilterOf(view, demand.first);
-    const closed = [...demand.app.partition.nodes.values()]
-      .filter((node) => node.windows && refuse(node))
-      .map(({ attributes }) => attributes);
-    this.openNodes = hostTerms("NotIn", closed);
+    this.openNodes = hostTerms("NotIn", demand.closedNodes);
   }
 
   /** The pods to request now. */
   listPods(): readonly VirtualPod[] {
-    return this.podsOf(cohortOf(this.demand), `/${this.demand.subgang?.name ?? ""}`, {});
+    return this.podsOf(this.demand.group, `/${this.demand.subgang}`, {});
   }
 
-  private podsOf(cohort: Cohort, path: string, outer: Texts): readonly VirtualPod[] {
-    const { book, demand, attempt } = this;
-    const { required, parts, asks } = cohort;
+  private podsOf(group: DomainGroup, path: string, outer: Texts): readonly VirtualPod[] {
+    const { shim, demand, attempt } = this;
+    const { levels, anchor, parts, asks } = group;
     const pods = asks
-      .flatMap((ask) => cached(this.pods, ask, () => podsOfAsk(book, demand, ask)))
+      .flatMap((ask) => cached(this.pods, ask, () => podsOfAsk(shim.book, demand, ask)))
       .map((pod) => requiring(selecting(pod, outer), this.openNodes));
     const [largest] = pods.sort(largestFirst);
     if (largest === undefined) return [];
     // The level of a KAI Topology joins several labels.
-    const keys = required
-      ? keysDownTo(demand.app.partition.topologyLevels, required).join().split(",")
-      : [];
-    let domain = domainOf(this.findAnchor(cohort) ?? largest.constraints?.nodeSelector ?? {}, keys);
+    const keys = levels.flatMap((level) => level.split(","));
+    let domain = domainOf(anchor ?? largest.constraints?.nodeSelector ?? {}, keys);
     if (domain === undefined) {
       const isOneNode = keys.includes(hostnameKey);
       const common = requiringLike(largest, pods, (key) => isOneNode || keys.includes(key));
@@ -91,31 +81,23 @@ export class DomainChoice {
       : parts.flatMap((part, i) => this.podsOf(part, `${path}/${i}`, inner));
   }
 
-  /** The labels of a node in the domain that running members have fixed. */
-  private findAnchor(cohort: Cohort): Texts | undefined {
-    if (cohort.anchors.length === 0) return undefined;
-    const { partition } = this.demand.app;
-    return allowedDomains(partition, cohort, partition.nodeIndex.everywhere)[0]?.nodes[0]
-      ?.attributes;
-  }
-
   /** The domain with the most free slots. One that is full may not grow, so only one is tried. */
   private findDomain(
     { constraints, resources }: VirtualPod,
     keys: readonly string[],
   ): Texts | undefined {
-    const size = this.view.names.sizeOf(resources);
-    const ownPlaces = Map.groupBy(placesFor(this.demand), ({ node }) => node);
-    const slots = new Map<string, number>();
-    for (const node of this.demand.app.partition.nodes.values()) {
-      const { labels = {}, taints = [] } = this.book.nodes.get(node.id)?.facts ?? {};
-      const free = slotsOn(node, size) + (ownPlaces.get(node)?.length ?? 0);
-      const isCandidate = free > 0 || (this.attempt.failures === 0 && couldHold(node, size));
-      if (!isCandidate || refuseNode(constraints ?? {}, { id: node.id, labels, taints })) continue;
+    const { book, state, host } = this.shim;
+    const ownPlaces = Map.groupBy(this.demand.heldNodeIDs, (id) => id);
+    const slotsByDomain = new Map<string, number>();
+    for (const { id, slots, isLargeEnough } of slotsByNode(state, resources, host)) {
+      const { labels = {}, taints = [] } = book.nodes.get(id)?.facts ?? {};
+      const free = slots + (ownPlaces.get(id)?.length ?? 0);
+      const isCandidate = free > 0 || (this.attempt.failures === 0 && isLargeEnough);
+      if (!isCandidate || refuseNode(constraints ?? {}, { id, labels, taints })) continue;
       const domain = JSON.stringify(domainOf(labels, keys));
-      slots.set(domain, (slots.get(domain) ?? 0) + free);
+      slotsByDomain.set(domain, (slotsByDomain.get(domain) ?? 0) + free);
     }
-    const [best] = [...slots].sort().sort(descending(([, free]) => free));
+    const [best] = [...slotsByDomain].sort().sort(descending(([, free]) => free));
     return best && JSON.parse(best[0]);
   }
 }

@@ -1,19 +1,12 @@
 import type { NodeSelectorTerm } from "../../../constraints/constraints.js";
-import type { Demand } from "../../../core/index/asks/demand.js";
-import type { ApplicationEntry, MemberEntry } from "../../../core/index/entries.js";
-import { headroomAt } from "../../../core/index/queues/headroom.js";
-import { heldPlacesOf, placesFor } from "../../../core/ledger/held-places.js";
-import { recoveryPath } from "../../../core/model/queue/tree.js";
-import { sumOf } from "../../../core/model/resources/amounts.js";
 import {
   amountOf,
-  excessOf,
   type Resources,
   resourcesOf,
   typesOf,
 } from "../../../core/model/resources/resources.js";
+import type { NodeDemand, SizedMember } from "../../../query/capacity-needs.js";
 import { type ClusterBook, findMember } from "../../cache/cluster-book.js";
-import { keyOf, type Pod } from "../../cache/entries.js";
 import { podFinder } from "../../filters/expected-pods.js";
 import {
   avoiding,
@@ -35,80 +28,48 @@ const nodeTypeKeys = [
 const maxPieces = 500;
 
 /** The pod for one ask of a demand. The first ask also brings those of the remainder. */
-export function podsOfAsk(book: ClusterBook, demand: Demand, ask: MemberEntry): VirtualPod[] {
-  const { app, asks, first, remainder } = demand;
+export function podsOfAsk(book: ClusterBook, demand: NodeDemand, ask: SizedMember): VirtualPod[] {
   const pods = podOf(book, ask);
-  const worker = book.applications.get(app.submission.id)?.submission?.plan?.worker;
-  if (ask === first && remainder && worker) {
-    const asked = sumOf(asks.map(({ size }) => size.resources));
-    const rest = excessOf(app.submission.gang?.minResources ?? {}, asked);
-    for (const resources of splitRemainder(rest, ask.size.resources))
+  const worker = book.applications.get(ask.applicationID)?.submission?.plan?.worker;
+  if (ask === demand.first && demand.remainder && worker) {
+    for (const resources of splitRemainder(demand.remainder, ask.resources))
       pods.push(inFlavor(book, { ...worker, resources }, demand.flavor));
   }
   return pods;
 }
 
 /**
- * The pods for the capacity that an application holds without a pod, apart from what `requested`
- * will take. They only prefer their nodes. An autoscaler may plan a pending pod there first, and
- * must then add a like node for the virtual pod, on which the pending one will run.
+ * The pods for the capacity that an application holds without a pod. They only prefer their nodes.
+ * An autoscaler may plan a pending pod there first, and must then add a like node for the virtual
+ * pod, on which the pending one will run.
  */
-export function podsOfHeldPlaces(
-  book: ClusterBook,
-  app: ApplicationEntry,
-  requested: readonly Demand[],
-): VirtualPod[] {
-  const slots = book.applications.get(app.submission.id)?.submission?.placeholders?.values() ?? [];
-  const virtual = [...slots].flatMap(
-    ({ name, isVirtual }) => (isVirtual && app.members.get(name)) || [],
-  );
-  const taken = new Set(requested.flatMap(placesFor));
-  const places = [...heldPlacesOf(app), ...virtual].filter(
-    (each) => each.node && !taken.has(each) && isWithinQuota(each),
-  );
+export function podsOfHeldPlaces(book: ClusterBook, places: readonly SizedMember[]): VirtualPod[] {
   const preferred = termsOfNodes(places).map((preference) => ({ weight: 100, preference }));
   const affinity = { preferredDuringSchedulingIgnoredDuringExecution: preferred };
   return places.flatMap((place) => {
-    const labels = Object.entries(place.node?.attributes ?? {});
+    const labels = Object.entries(place.nodeAttributes);
     const type = Object.fromEntries(labels.filter(([key]) => nodeTypeKeys.includes(key)));
     return podOf(book, place).map((pod) => selecting(withAffinity(pod, affinity), type));
   });
 }
 
 /** The pods that keep the nodes of placed pods until their volumes are ready. They add no node. */
-export function podsOfBindings(
-  book: ClusterBook,
-  app: ApplicationEntry,
-  placed: readonly Pod[],
-): VirtualPod[] {
-  const members = placed.flatMap((pod) => app.members.get(keyOf(pod)) ?? []);
+export function podsOfBindings(book: ClusterBook, members: readonly SizedMember[]): VirtualPod[] {
   const terms = termsOfNodes(members);
   return members.flatMap((each) => podOf(book, each)).map((pod) => requiring(pod, terms));
 }
 
-function termsOfNodes(members: readonly MemberEntry[]): readonly NodeSelectorTerm[] {
-  const nodes = members.map(({ node }) => node?.attributes ?? {});
+function termsOfNodes(members: readonly SizedMember[]): readonly NodeSelectorTerm[] {
+  const nodes = members.map(({ nodeAttributes }) => nodeAttributes);
   return hostTerms("In", nodes);
 }
 
-/** A pod that was created bound has passed no quota, and may still leave a held place. */
-function isWithinQuota({ app, size }: MemberEntry): boolean {
-  if (app.queue.path === recoveryPath) return false;
-  const quotas = app.scopes.filter(({ max, isCluster }) => max !== null && !isCluster);
-  return quotas.every((scope) => size.types.every((type) => headroomAt(scope, type) >= 0));
-}
-
 /** A virtual pod has no volumes, so it gets their node affinity. Empty if the pod is unknown. */
-function podOf(book: ClusterBook, { app, shape, size }: MemberEntry): VirtualPod[] {
-  const member = {
-    applicationID: app.submission.id,
-    key: shape.key,
-    taskGroupName: shape.taskGroupName ?? "",
-  };
+function podOf(book: ClusterBook, member: SizedMember): VirtualPod[] {
   const like = podFinder(book)(member);
   if (like === null) return [];
   const { namespace, labels, constraints, hostPorts } = like;
-  const { resources, flavor } = size;
+  const { resources, flavor } = member;
   const pod = inFlavor(book, { namespace, labels, constraints, hostPorts, resources }, flavor);
   const facts = findMember(book, member)?.facts;
   const volumes = facts?.claims && book.storage.resolve(facts);

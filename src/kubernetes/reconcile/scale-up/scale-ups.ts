@@ -1,13 +1,15 @@
 import { addCount } from "../../../constraints/placed-pods.js";
 import { hashOf } from "../../../core/base/hash.js";
 import type { Millis } from "../../../core/base/time.js";
-import type { Demand } from "../../../core/index/asks/demand.js";
-import type { ApplicationEntry } from "../../../core/index/entries.js";
-import type { View } from "../../../core/ledger/view.js";
-import { lookInto } from "../../../query/look-into.js";
-import { outstandingIn } from "../../../query/outstanding.js";
+import {
+  type CapacityNeeds,
+  type CapacityQuestion,
+  capacityNeeds,
+  type NodeDemand,
+} from "../../../query/capacity-needs.js";
+import type { IsWithdrawn } from "../../../query/outstanding.js";
 import { renderTime } from "../../../query/render-amount.js";
-import { type Application, findFirst, firstOf, type Pod } from "../../cache/entries.js";
+import { type Application, findFirst, firstOf, keyOf, type Pod } from "../../cache/entries.js";
 import { toOneLine } from "../../objects/parsing/quote.js";
 import type { PauseSettings } from "../../objects/pods/pause-pod.js";
 import type { Attempt } from "../../objects/read-buffer.js";
@@ -20,8 +22,6 @@ import { type Buffer, toBuffers } from "./virtual-pods.js";
 
 /** Beyond this, the gangs of a namespace are left to their Unschedulable pods. */
 const maxBuffersPerNamespace = 200;
-/** The groups or surplus members of one gang that are requested at a time. */
-const maxDemands = 100;
 /** The backoff grows by half a timeout with each failure, up to so many. */
 const maxBackoffSteps = 4;
 const maxFailedDomains = 8;
@@ -54,8 +54,8 @@ export class ScaleUps {
   }
 
   /** Whether a demand has been withdrawn, and so leaves its quota to the work behind it. */
-  readonly isWithdrawn = ({ app, flavor }: Demand): boolean => {
-    const { retryAt, failedFlavors = [] } = this.attempts.get(app.submission.id) ?? {};
+  readonly isWithdrawn: IsWithdrawn = (id, flavor) => {
+    const { retryAt, failedFlavors = [] } = this.attempts.get(id) ?? {};
     return retryAt !== undefined || failedFlavors.includes(flavor ?? "");
   };
 
@@ -77,26 +77,28 @@ export class ScaleUps {
     // Unlike a pod, a buffer can avoid the nodes that a window closes.
     const lacking = waiting.filter(({ kind, wantsNode }) => wantsNode || kind === "window");
     const wanting = new Set(lacking.map(({ uid }) => book.pods.get(uid)?.application));
-    const counts = new Map<string, number>();
-    return lookInto(state, host, (view) => {
-      const [partition] = view.partitions;
-      if (partition === undefined) return [];
-      const admitted = Map.groupBy(
-        outstandingIn(view, partition, this.isWithdrawn).demands,
-        ({ app }) => app,
-      );
-      return [...book.applications.values()].flatMap((app) => {
-        const entry = partition.applications.get(app.id);
+    if (state.partitions.length === 0) return [];
+    const apps = [...book.applications.values()];
+    const questions = apps.map(
+      (app): CapacityQuestion => ({
+        applicationID: app.id,
         // The first new nodes may change the pending reason, which must not end the request.
-        const isWanted = wanting.has(app) || this.attempts.get(app.id)?.withdrawAt !== undefined;
-        const demands = entry && isWanted ? selectDemands(admitted.get(entry) ?? []) : [];
-        const buffers = this.buffersOf(view, app, entry, demands, placed.get(app));
-        const { namespace = "" } = buffers[0] ?? {};
-        if ((counts.get(namespace) ?? 0) + buffers.length > maxBuffersPerNamespace)
-          return this.fallBack(app, "its namespace has too many");
-        addCount(counts, namespace, buffers.length);
-        return buffers;
-      });
+        wantsNodes: wanting.has(app) || this.attempts.get(app.id)?.withdrawAt !== undefined,
+        virtualKeys: [...(app.submission?.placeholders?.values() ?? [])]
+          .filter(({ isVirtual }) => isVirtual)
+          .map(({ name }) => name),
+        placedKeys: placed.get(app)?.map(keyOf) ?? [],
+      }),
+    );
+    const needs = capacityNeeds(state, questions, this.isWithdrawn, host);
+    const counts = new Map<string, number>();
+    return apps.flatMap((app) => {
+      const buffers = this.buffersOf(app, needs.get(app.id), placed.has(app));
+      const { namespace = "" } = buffers[0] ?? {};
+      if ((counts.get(namespace) ?? 0) + buffers.length > maxBuffersPerNamespace)
+        return this.fallBack(app, "its namespace has too many");
+      addCount(counts, namespace, buffers.length);
+      return buffers;
     });
   }
 
@@ -130,25 +132,24 @@ export class ScaleUps {
   }
 
   private buffersOf(
-    view: View,
     app: Application,
-    entry: ApplicationEntry | undefined,
-    demands: readonly Demand[],
-    placed: readonly Pod[] = [],
+    needs: CapacityNeeds | undefined,
+    isBinding: boolean,
   ): readonly Buffer[] {
     const { book } = this.shim;
-    const isConcerned = demands.length > 0 || entry?.held || app.submission?.placeholders?.size;
-    if (!isConcerned && placed.length === 0 && !this.attempts.has(app.id)) return [];
+    const { demands = [], holdsPlaces, places = [], placed = [] } = needs ?? {};
+    const isConcerned = demands.length > 0 || holdsPlaces || app.submission?.placeholders?.size;
+    if (!isConcerned && !isBinding && !this.attempts.has(app.id)) return [];
     const refusal = this.refusals.get(app.id);
     if (refusal !== undefined) return this.fallBack(app, refusal.reason);
     if (findFirst(app, usesClaims)) return this.fallBack(app, "it uses ResourceClaims");
     const attempt = this.updateAttempt(app, demands[0]);
     const requested = attempt?.withdrawAt === undefined ? [] : demands;
-    const held = entry
-      ? [...podsOfHeldPlaces(book, entry, requested), ...podsOfBindings(book, entry, placed)]
-      : [];
+    // The pods of a requested demand already stand for the places that it will take.
+    const kept = places.filter(({ isTakenByDemand }) => !isTakenByDemand || requested.length === 0);
+    const held = [...podsOfHeldPlaces(book, kept), ...podsOfBindings(book, placed)];
     if (attempt === undefined) return toBuffers(app.id, held, book.settings);
-    const all = requested.flatMap((each) => new DomainChoice(book, view, each, attempt).listPods());
+    const all = requested.flatMap((each) => new DomainChoice(this.shim, each, attempt).listPods());
     const pods = this.idleNodes.restrict(all, attempt, this.now);
     const cause = causeOf(attempt);
     if (cause !== undefined) this.causes.set(app.id, cause);
@@ -161,7 +162,7 @@ export class ScaleUps {
 
   private updateAttempt(
     { id, state }: Application,
-    demand: Demand | undefined,
+    demand: NodeDemand | undefined,
   ): Attempt | undefined {
     const known = this.attempts.get(id);
     // A new leader submits a gang with missing members only after `gatherMs`.
@@ -190,8 +191,8 @@ export class ScaleUps {
   }
 
   /** The next attempt avoids the domains of this one or, if none was left, its flavor. */
-  private timeOut(attempt: Attempt, { app, flavor }: Demand): void {
-    const { id: application, queue } = app.submission;
+  private timeOut(attempt: Attempt, { first, queue, flavor }: NodeDemand): void {
+    const application = first.applicationID;
     const reason = `its nodes${renderDomains(attempt)} did not all arrive in time`;
     const tried = Object.values(attempt.domains);
     attempt.failedDomains =
@@ -210,17 +211,6 @@ export class ScaleUps {
       retryAt: renderTime(retryAt),
     });
   }
-}
-
-/**
- * A gang first gets the nodes for its minimum, whose start fixes the domains. Single pods need a
- * buffer only to stay in those.
- */
-function selectDemands(demands: readonly Demand[]): readonly Demand[] {
-  const { live = 0, topologyKey } = demands[0]?.app.gangState ?? {};
-  const whole = demands.filter(({ isGang }) => isGang);
-  if (whole.length > 0) return whole.slice(0, live > 0 ? maxDemands : 1);
-  return topologyKey ? demands.slice(0, maxDemands) : [];
 }
 
 /** A virtual pod cannot have a ResourceClaim. */

@@ -1,0 +1,218 @@
+// Answers which capacity an autoscaler has to add or keep for each application, for a shim that
+// requests the nodes itself. An application needs new nodes for the demands that only the size of
+// the cluster keeps from starting, and it needs to keep the nodes on which it holds places.
+//
+// For example, a gang of four lost a member and has another pending. Its `demands` have the pending
+// ask with the zone of the running members, and its `places` have the place of the lost member.
+
+import type { HostCallbacks } from "../core/contract/host.js";
+import { nodeFilterOf } from "../core/flow/member/node-filter.js";
+import { allowedDomains, type Cohort, cohortOf } from "../core/flow/planner/cohort.js";
+import type { Demand } from "../core/index/asks/demand.js";
+import type { ApplicationEntry, MemberEntry } from "../core/index/entries.js";
+import { couldHold } from "../core/index/nodes/capacity.js";
+import { keysDownTo } from "../core/index/nodes/domain.js";
+import { slotsOn } from "../core/index/nodes/node-pool.js";
+import { headroomAt } from "../core/index/queues/headroom.js";
+import { heldPlacesOf, placesFor } from "../core/ledger/held-places.js";
+import type { View } from "../core/ledger/view.js";
+import type { Node } from "../core/model/node/node.js";
+import { recoveryPath } from "../core/model/queue/tree.js";
+import { sumOf } from "../core/model/resources/amounts.js";
+import { excessOf, type Resources } from "../core/model/resources/resources.js";
+import type { SchedulerState } from "../core/model/state.js";
+import { cached } from "./cached.js";
+import { lookInto } from "./look-into.js";
+import { type IsWithdrawn, outstandingDemands } from "./outstanding.js";
+
+/** The groups or surplus members of one gang that are requested at a time. */
+const maxDemands = 100;
+
+/** What a shim wants to know about one application of the first partition. */
+export interface CapacityQuestion {
+  readonly applicationID: string;
+  /** Whether to list the demands that need new nodes. */
+  readonly wantsNodes: boolean;
+  /** The keys of its placeholders that have no process, and so count as held places. */
+  readonly virtualKeys: readonly string[];
+  /** The keys of the members to describe in `placed`. */
+  readonly placedKeys: readonly string[];
+}
+
+/** The capacity that one application needs to get or to keep. */
+export interface CapacityNeeds {
+  /** What more nodes would start. */
+  readonly demands: readonly NodeDemand[];
+  /** Whether it has any held place, even one that `places` omits. */
+  readonly holdsPlaces: boolean;
+  /** Its held places and virtual placeholders that have a node, and are within its quotas. */
+  readonly places: readonly (SizedMember & { readonly isTakenByDemand: boolean })[];
+  readonly placed: readonly SizedMember[];
+}
+
+/** An ask, an allocation or a held place, with the capacity that it takes. */
+export interface SizedMember {
+  readonly applicationID: string;
+  readonly key: string;
+  /** Empty if it has no task group. */
+  readonly taskGroupName: string;
+  readonly resources: Resources;
+  /** The flavor whose quota it takes. */
+  readonly flavor: string | undefined;
+  /** The attributes of its node; empty if it has none. */
+  readonly nodeAttributes: Node["attributes"];
+}
+
+/** Pending asks that would start together if the cluster had more nodes. */
+export interface NodeDemand {
+  readonly queue: string;
+  /** The flavor whose quota has admitted the asks. */
+  readonly flavor: string | undefined;
+  /** In a group tree, the group that the asks satisfy; otherwise empty. */
+  readonly subgang: string;
+  readonly group: DomainGroup;
+  readonly first: SizedMember;
+  /** The part of the gang's `minResources` that has no asks yet. */
+  readonly remainder: Resources | undefined;
+  /** The attributes of each node that has windows and refuses the first ask. */
+  readonly closedNodes: readonly Node["attributes"][];
+  /** The ID of the node of each held place that the asks may use. */
+  readonly heldNodeIDs: readonly string[];
+}
+
+/** Asks with a common topology request: a gang, a task group or a segment. */
+export interface DomainGroup {
+  /** An ask is the same object here, in `parts` and in its demand's `first`. */
+  readonly asks: readonly SizedMember[];
+  /** The topology levels on which their nodes must agree, outermost first. */
+  readonly levels: readonly string[];
+  /** The attributes of a node in the domain that running members have fixed. */
+  readonly anchor: Node["attributes"] | undefined;
+  /** The groups that divide its asks among them; none for an innermost group. */
+  readonly parts: readonly DomainGroup[];
+}
+
+/**
+ * The capacity that each application in question needs, by its ID. An application that the core
+ * does not know is omitted. Call it when `advance` has nothing `more` to do.
+ *
+ * @param host  the same callbacks as for `advance`
+ */
+export function capacityNeeds(
+  state: SchedulerState,
+  questions: readonly CapacityQuestion[],
+  isWithdrawn: IsWithdrawn,
+  host: HostCallbacks,
+): ReadonlyMap<string, CapacityNeeds> {
+  return lookInto(state, host, (view) => {
+    const needs = new Map<string, CapacityNeeds>();
+    const [partition] = view.partitions;
+    if (partition === undefined) return needs;
+    const admitted = Map.groupBy(
+      outstandingDemands(view, partition, isWithdrawn),
+      ({ app }) => app,
+    );
+    for (const { applicationID, wantsNodes, virtualKeys, placedKeys } of questions) {
+      const app = partition.applications.get(applicationID);
+      if (app === undefined) continue;
+      const demands = wantsNodes ? selectDemands(admitted.get(app) ?? []) : [];
+      const taken = new Set(demands.flatMap(placesFor));
+      needs.set(applicationID, {
+        demands: demands.map((demand) => describeDemand(view, demand)),
+        holdsPlaces: app.held !== null,
+        places: [...heldPlacesOf(app), ...findMembers(app, virtualKeys)]
+          .filter((place) => place.node && isWithinQuota(place))
+          .map((place) => ({ ...describeMember(place), isTakenByDemand: taken.has(place) })),
+        placed: findMembers(app, placedKeys).map(describeMember),
+      });
+    }
+    return needs;
+  });
+}
+
+/**
+ * For each node of the first partition: how many members with these resources fit in its free
+ * capacity, and whether it could hold one if it had only its foreign allocations.
+ *
+ * @param host  the same callbacks as for `advance`
+ */
+export function slotsByNode(
+  state: SchedulerState,
+  resources: Resources,
+  host: HostCallbacks,
+): readonly { readonly id: string; readonly slots: number; readonly isLargeEnough: boolean }[] {
+  return lookInto(state, host, ({ names, partitions }) => {
+    const size = names.sizeOf(resources);
+    return [...(partitions[0]?.nodes.values() ?? [])].map((node) => ({
+      id: node.id,
+      slots: slotsOn(node, size),
+      isLargeEnough: couldHold(node, size),
+    }));
+  });
+}
+
+/**
+ * Selects the demands of one application to request nodes for. A gang first gets the nodes for its
+ * minimum, whose start fixes the domains. Single asks need a request only to stay in those.
+ */
+function selectDemands(demands: readonly Demand[]): readonly Demand[] {
+  const { live = 0, topologyKey } = demands[0]?.app.gangState ?? {};
+  const whole = demands.filter(({ isGang }) => isGang);
+  if (whole.length > 0) return whole.slice(0, live > 0 ? maxDemands : 1);
+  return topologyKey ? demands.slice(0, maxDemands) : [];
+}
+
+function describeDemand(view: View, demand: Demand): NodeDemand {
+  const { partition, submission } = demand.app;
+  const members = new Map<MemberEntry, SizedMember>();
+  const describeAsk = (ask: MemberEntry) => cached(members, ask, () => describeMember(ask));
+  const describeGroup = (cohort: Cohort): DomainGroup => ({
+    asks: cohort.asks.map(describeAsk),
+    levels: cohort.required ? keysDownTo(partition.topologyLevels, cohort.required) : [],
+    anchor:
+      cohort.anchors.length === 0
+        ? undefined
+        : allowedDomains(partition, cohort, partition.nodeIndex.everywhere)[0]?.nodes[0]
+            ?.attributes,
+    parts: cohort.parts.map(describeGroup),
+  });
+  const { refuse } = nodeFilterOf(view, demand.first);
+  const asked = demand.asks.map(({ size }) => size.resources);
+  return {
+    queue: submission.queue,
+    flavor: demand.flavor,
+    subgang: demand.subgang?.name ?? "",
+    group: describeGroup(cohortOf(demand)),
+    first: describeAsk(demand.first),
+    remainder: demand.remainder && excessOf(submission.gang?.minResources ?? {}, sumOf(asked)),
+    closedNodes: [...partition.nodes.values()]
+      .filter((node) => node.windows && refuse(node))
+      .map(({ attributes }) => attributes),
+    heldNodeIDs: placesFor(demand).flatMap(({ node }) => node?.id ?? []),
+  };
+}
+
+function describeMember({ app, shape, size, node }: MemberEntry): SizedMember {
+  return {
+    applicationID: app.submission.id,
+    key: shape.key,
+    taskGroupName: shape.taskGroupName ?? "",
+    resources: size.resources,
+    flavor: size.flavor,
+    nodeAttributes: node?.attributes ?? {},
+  };
+}
+
+function findMembers({ members }: ApplicationEntry, keys: readonly string[]): MemberEntry[] {
+  return keys.flatMap((key) => members.get(key) ?? []);
+}
+
+/**
+ * Whether the quotas of a place's application are kept. A member that arrived with its node has
+ * passed no quota, and may still leave a held place.
+ */
+function isWithinQuota({ app, size }: MemberEntry): boolean {
+  if (app.queue.path === recoveryPath) return false;
+  const quotas = app.scopes.filter(({ max, isCluster }) => max !== null && !isCluster);
+  return quotas.every((scope) => size.types.every((type) => headroomAt(scope, type) >= 0));
+}
