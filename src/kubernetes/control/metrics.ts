@@ -1,5 +1,4 @@
 import { Histogram, type Metric, renderMetrics, type Sample, Tally } from "../../watch/index.js";
-import { readingGroups } from "../../watch/metrics/metric.js";
 import { QueueTally } from "../../watch/metrics/queue-tally.js";
 import {
   type GaugeSource,
@@ -117,7 +116,7 @@ export class Metrics {
       help: "Requests for the nodes of a gang that were withdrawn from the autoscaler",
       type: "counter",
       labels: ["queue"],
-      read: readingGroups(() => this.scaleUpTimeouts.read(source.state)),
+      read: () => this.scaleUpTimeouts.read(source.state),
     };
     return renderMetrics([...this.counted, timeouts, ...found, ...this.listOthers()]);
   }

@@ -6,9 +6,6 @@ export interface Sample {
   readonly part?: "_bucket" | "_sum" | "_count";
 }
 
-/** A nested list never changes. @internal */
-export type GroupedSamples = readonly (Sample | readonly Sample[])[];
-
 /** A Prometheus metric that is read on demand. */
 export interface Metric {
   readonly name: string;
@@ -16,14 +13,6 @@ export interface Metric {
   readonly type: "counter" | "gauge" | "histogram";
   readonly labels: readonly string[];
   readonly read: () => readonly Sample[];
-}
-
-/** @internal */
-type Read = Metric["read"] & { readonly grouped?: () => GroupedSamples };
-
-/** A `read` whose groups are rendered only once. @internal */
-export function readingGroups(grouped: () => GroupedSamples): Read {
-  return Object.assign(() => grouped().flat(), { grouped });
 }
 
 /** The HTTP content type of `renderMetrics` output. */
@@ -37,18 +26,8 @@ export function renderMetrics(metrics: readonly Metric[]): string {
     .concat("\n");
 }
 
-/** Most series of a large cluster are zeros, so their text is kept between scrapes. */
-const textOfGroup = new WeakMap<readonly Sample[], { name: string; text: string }>();
-
-function linesOf({ name, help, type, read }: Metric & { read: Read }): readonly string[] {
-  const values = (read.grouped ?? read)().map((each) => {
-    if ("value" in each) return lineOf(name, each);
-    const known = textOfGroup.get(each);
-    if (known?.name === name) return known.text;
-    const text = each.map((sample) => lineOf(name, sample)).join("\n");
-    textOfGroup.set(each, { name, text });
-    return text;
-  });
+function linesOf({ name, help, type, read }: Metric): readonly string[] {
+  const values = read().map((sample) => lineOf(name, sample));
   return [`# HELP ${name} ${escapeText(help)}`, `# TYPE ${name} ${type}`, ...values];
 }
 
