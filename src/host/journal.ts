@@ -7,7 +7,8 @@ import type { SchedulerState } from "../core/model/state.js";
 import { Replayer } from "../protocol/replay/replayer.js";
 import { countSoundCalls } from "../protocol/replay/sound-calls.js";
 import { applyChanges, encodeChanges } from "../protocol/replay/state-changes.js";
-import { restore } from "../protocol/restore.js";
+import { restoreAsStored } from "../protocol/restore.js";
+import { upgradeState } from "../protocol/snapshot/upgrade-state.js";
 import { snapshot } from "../protocol/snapshot.js";
 import { asApplied, checkSettings } from "./storable.js";
 import { type Call, isPromiseLike, type Notes, type Store } from "./store.js";
@@ -72,7 +73,8 @@ export class Journal {
         : 0;
     const patched = applyChanges(start, changes.slice(0, sound), start);
     const [base, skipped] = patched === undefined ? [start, 0] : [patched, sound];
-    const replayer = new Replayer(base, callbacks);
+    // The recorded changes apply to the state as it was stored. Only the core gets an upgraded one.
+    const replayer = new Replayer(upgradeState(base), callbacks);
     const undelivered: UpdateResponse[] = [];
     for (const [index, call] of calls.entries()) {
       if (index < skipped) continue;
@@ -83,7 +85,7 @@ export class Journal {
       ? applyChanges(base, changes.slice(skipped), replayer.state)
       : undefined;
     this.stored = exact ?? replayer.state;
-    const state = changeProfile(this.stored, settings);
+    const state = changeProfile(upgradeState(this.stored), settings);
     checkSettings(state);
     this.callsSinceSnapshot = calls.length;
     this.isDelivered = undelivered.length === 0;
@@ -144,7 +146,7 @@ export class Journal {
   }
 
   private restore(pieces: Iterable<string>): SchedulerState {
-    const restored = restore(pieces);
+    const restored = restoreAsStored(pieces);
     if (restored.ok) return restored.state;
     const [issue] = restored.issues;
     const where = issue?.line == null ? "" : `, line ${issue.line}`;

@@ -1,6 +1,6 @@
 import { compareTables, emptyTable, isTable, type Table } from "../../core/base/table.js";
 import type { SchedulerState } from "../../core/model/state.js";
-import { restore } from "../restore.js";
+import { restoreAsStored } from "../restore.js";
 import { snapshot } from "../snapshot.js";
 import { isObject } from "./difference.js";
 
@@ -32,7 +32,7 @@ export function encodeChanges(before: SchedulerState, after: SchedulerState): st
 
 /**
  * The state after recorded changes. Undefined if they are malformed or give a state that `restore`
- * refuses, as those of a very different version might.
+ * refuses, as those of a very different version might. The result still needs `upgradeState`.
  *
  * @param expected  returned itself if it is equal, which saves the validation
  */
@@ -45,7 +45,7 @@ export function applyChanges(
     const patched = changes.reduce<unknown>((state, text) => apply(state, JSON.parse(text)), start);
     if (diff(expected, patched) === "") return expected;
     // This validates and freezes the rows, and fills in what an earlier version did not have.
-    const restored = restore(snapshot(patched as SchedulerState));
+    const restored = restoreAsStored(snapshot(patched as SchedulerState));
     return restored.ok ? restored.state : undefined;
   } catch {
     return undefined;

@@ -1,0 +1,44 @@
+// Releases up to 0.14 did not store which bounds of a dynamic leaf come from tags. This file derives
+// that once, when a state is read, so that a reload knows only today's rows.
+//
+// A snapshot does not name its release, and a later release may have carried old rows along. The
+// conversion therefore recognizes a row by a combination of fields that only an old release wrote.
+
+import type { Application } from "../../core/model/application/application.js";
+import type { Partition } from "../../core/model/partition/partition.js";
+import { dynamicLeafUnder } from "../../core/model/queue/dynamic-queue.js";
+import { boundNames } from "../../core/model/queue/queue.js";
+import { recoveryPath } from "../../core/model/queue/tree.js";
+import { isSameData } from "../../core/model/reconfigure.js";
+import type { SchedulerState } from "../../core/model/state.js";
+
+/** Converts the rows of earlier releases. Returns the same object if the state has none. */
+export function upgradeState(state: SchedulerState): SchedulerState {
+  const partitions = state.partitions.map(addTaggedBounds);
+  if (partitions.every((each, index) => each === state.partitions[index])) return state;
+  return Object.freeze({ ...state, partitions: Object.freeze(partitions) });
+}
+
+/**
+ * Marks the bounds in which a dynamic leaf differs from its template as `tagged`, if one of its
+ * applications has a quota tag. Otherwise they come from an older template, and the next reload
+ * replaces them. Since 0.15, a leaf without `tagged` has exactly the bounds of its template.
+ */
+function addTaggedBounds(partition: Partition): Partition {
+  let { queues } = partition;
+  const withTags = [...partition.applications.rows()].filter(hasQuotaTag);
+  for (const path of new Set(withTags.map(({ submission }) => submission.queue))) {
+    const leaf = queues.get(path);
+    if (!leaf || leaf.settings.managed || leaf.settings.tagged || path === recoveryPath) continue;
+    const template = dynamicLeafUnder(path, (each) => queues.get(each)?.settings);
+    const tagged = boundNames.filter((name) => !isSameData(leaf.settings[name], template[name]));
+    if (tagged.length === 0) continue;
+    const settings = Object.freeze({ ...leaf.settings, tagged: Object.freeze(tagged) });
+    queues = queues.set(path, Object.freeze({ ...leaf, settings }));
+  }
+  return queues === partition.queues ? partition : Object.freeze({ ...partition, queues });
+}
+
+function hasQuotaTag({ submission }: Application): boolean {
+  return Object.keys(submission.tags).some((name) => /^namespace\.resource/i.test(name));
+}
