@@ -18,20 +18,21 @@ const largerTemplate = configureRequest(`partitions: [{ queues: [{ name: root, s
 
 function expectUpgraded(state: SchedulerState): void {
   expect(checkInvariants(state)).toEqual([]);
+  expect(state.partitions[0].applications.get("wide").postponement.safetyFactor).toBe(4);
   const [reloaded] = advance(state, { requests: [largerTemplate] }, storedAt).state.partitions;
   const maximumOf = (path: string) => reloaded.queues.get(path).settings.max.max.fpga;
   expect(["root.tagged", "root.stale"].map(maximumOf)).toEqual([3, 6]);
   expect(reloaded.reservations).toMatchObject([{ applicationID: "wide", safetyFactor: 4 }]);
 }
 
-test("a snapshot of 0.14 gets its tagged bounds, and only once", () => {
+test("a snapshot of 0.14 gets its safety factors and tagged bounds, and only once", () => {
   const { state } = restore(readFixture("fe09f20", "derived.jsonl"));
   expectUpgraded(state);
   const later = restoreAsStored(snapshot(advance(state, {}, 2 * storedAt).state)).state;
   expect(upgradeState(later)).toBe(later);
 });
 
-test("a store of 0.14 is upgraded, and opens the same way again", () => {
+test("a store of 0.14 is upgraded as of its last call, and opens the same way again", () => {
   const folder = mkdtempSync(join(tmpdir(), "ganger-upgrade-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   unpackRelease("fe09f20", folder);

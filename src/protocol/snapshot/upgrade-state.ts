@@ -1,11 +1,13 @@
-// Releases up to 0.14 did not store which bounds of a dynamic leaf come from tags. This file derives
-// that once, when a state is read, so that a reload knows only today's rows.
+// Releases up to 0.14 did not store two facts that scheduling now needs: the safety factor of a
+// job that holds a reservation, and which bounds of a dynamic leaf come from tags. This file derives
+// them once, when a state is read, so that the scheduling rules know only today's rows.
 //
-// A snapshot does not name its release, and a later release may have carried old rows along. The
+// A snapshot does not name its release, and a later release may have carried old rows along. Each
 // conversion therefore recognizes a row by a combination of fields that only an old release wrote.
 
 import type { Application } from "../../core/model/application/application.js";
 import type { Partition } from "../../core/model/partition/partition.js";
+import { safetyFactors } from "../../core/model/partition/run-times.js";
 import { dynamicLeafUnder } from "../../core/model/queue/dynamic-queue.js";
 import { boundNames } from "../../core/model/queue/queue.js";
 import { recoveryPath } from "../../core/model/queue/tree.js";
@@ -14,9 +16,27 @@ import type { SchedulerState } from "../../core/model/state.js";
 
 /** Converts the rows of earlier releases. Returns the same object if the state has none. */
 export function upgradeState(state: SchedulerState): SchedulerState {
-  const partitions = state.partitions.map(addTaggedBounds);
+  const partitions = state.partitions.map((each) => addTaggedBounds(addSafetyFactors(each, state)));
   if (partitions.every((each, index) => each === state.partitions[index])) return state;
   return Object.freeze({ ...state, partitions: Object.freeze(partitions) });
+}
+
+/**
+ * Gives each job that has `guessingSince` but no `safetyFactor` the factor that it had reached. Up to
+ * 0.14, it took the next one after each half of `gangClaimTimeoutMs`, by default every 12 hours.
+ */
+function addSafetyFactors(partition: Partition, { now, profile }: SchedulerState): Partition {
+  let { applications } = partition;
+  for (const app of partition.applications.rows()) {
+    const record = app.postponement;
+    if (typeof record?.guessingSince !== "number" || record.safetyFactor) continue;
+    const steps = (2 * (now - record.guessingSince)) / profile.timing.gangClaimTimeoutMs;
+    const safetyFactor = safetyFactors[Math.min(Math.floor(steps), safetyFactors.length - 1)] ?? 1;
+    const postponement = Object.freeze({ ...record, safetyFactor });
+    applications = applications.set(app.id, Object.freeze({ ...app, postponement }));
+  }
+  if (applications === partition.applications) return partition;
+  return Object.freeze({ ...partition, applications });
 }
 
 /**

@@ -270,6 +270,8 @@ test.each([
   cluster.tasks("unknown", "a", 1, 8, { runs: hour });
   cluster.gang("wide", "a", [[2, 8]]);
   cluster.wait(hours * hour);
+  // A snapshot has the time of the last call.
+  cluster.send([]);
   const stored = [...snapshot(cluster.state)].join("\n");
   expect(stored).toContain('"safetyFactor":1,');
   cluster.state = restore([stored.replace('"safetyFactor":1,', "")]).state;

@@ -18,12 +18,8 @@ import { findOpening } from "./around-windows.js";
 import { type Forecast, forecastNodes, forecastQuota, outside } from "./forecast.js";
 
 /** By how much a demand stretches predictions. A lapse does not reset that. Source: B-31. */
-export function safetyFactorOf({ now, profile }: View, demand: Demand): number {
-  const { guessingSince, safetyFactor } = findPostponement(demand) ?? {};
-  if (typeof safetyFactor === "number") return safetyFactor;
-  // A record from before 0.15 has no factor until its next plan. It had earned one every 12 hours.
-  const steps = (2 * (now - (guessingSince ?? now))) / profile.timing.gangClaimTimeoutMs;
-  return safetyFactors[Math.min(Math.floor(steps), safetyFactors.length - 1)] ?? 1;
+export function safetyFactorOf(demand: Demand): number {
+  return findPostponement(demand)?.safetyFactor ?? 1;
 }
 
 /** After a plan: gives a holder its first safety factor, or the next one. */
@@ -32,7 +28,7 @@ export function reviewSafetyFactor(view: View, entry: ReservationEntry): void {
   const record = findPostponement(demand);
   const guessingSince = record?.guessingSince ?? (row.isFirm ? undefined : row.madeAt);
   if (guessingSince === undefined) return;
-  const [factor, ignoresUntil] = [safetyFactorOf(view, demand), row.ignoresUntil ?? null];
+  const [factor, ignoresUntil] = [safetyFactorOf(demand), row.ignoresUntil ?? null];
   if (record?.safetyFactor !== factor || record.ignoresUntil !== ignoresUntil)
     notePostponement(demand, { guessingSince, safetyFactor: factor, ignoresUntil });
   // Work that started while the job was not the holder was not let in by its guesses. One that was
