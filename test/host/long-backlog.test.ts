@@ -128,7 +128,7 @@ test(
 test("the status page copies no large state to verify a remedy, but explain does", slow, () => {
   const { state, workOfRestart } = cluster(1100);
   const jobs = listWaitingJobs(state, "default").slice(0, 3);
-  const page = () => explainJobs(state, "default", jobs, { callbacks: {} });
+  const page = () => explainJobs(state, "default", jobs, { callbacks: {}, now: state.now });
   expect(workOf(page) / workOfRestart()).toBeLessThan(0.4);
   expect(page()[2].explanation).toContain("2 applications ahead of it may take the capacity first");
   expect(explain(state, jobs[2])?.remedies[0].isEnough).toBe(true);

@@ -87,19 +87,20 @@ export function statusHandler(
   });
   const forecaster = forecasterOf(scheduler, {
     state: () => scheduler.state,
-    now: () => presentTimeOf(scheduler.state),
+    now: () => presentTimeOf(scheduler),
     callbacks: () => scheduler.callbacks ?? {},
   });
   const answer = (url: string): Answer => {
     const outage = findOutage?.();
     if (outage !== undefined) return failure(503, outage);
     const { state, callbacks = {} } = scheduler;
+    const now = presentTimeOf(scheduler);
     const details = {
       ...optional("history", history),
       ...optional("nameOf", nameOf),
       ...optional("listUnsubmitted", listUnsubmitted),
     };
-    return answerSafely({ state, callbacks, forecaster, preemptions, ...details }, url);
+    return answerSafely({ state, now, callbacks, forecaster, preemptions, ...details }, url);
   };
   const throttle = new Throttle();
   return ({ method, url = "/", headers: { host = "" } }, response) => {
