@@ -1,7 +1,7 @@
 import type { Millis } from "../../core/base/time.js";
 import type { RunTimeOf } from "../../query/forecast/learned-run-times.js";
-import type { NoStartReason, Starts } from "../../query/forecast/start-forecast.js";
-import { Forecast } from "../../query/forecast.js";
+import type { NoStartReason, StartForecast } from "../../query/forecast/start-forecast.js";
+import { forecastStarts } from "../../query/forecast-starts.js";
 import type { QueryContext } from "./context.js";
 
 /** The times until all asks of an application, or the minimum of its gang, are placed. */
@@ -36,12 +36,12 @@ export function findStarts(
   const byLimits = simulate(context, applicationIDs, limitedTo(undefined), maxWorkMs);
   const { now } = context.state;
   return (applicationID) => {
-    const start = likely.of({ applicationID });
+    const start = likely({ applicationID });
     const isLearned = start?.likelyAt != null && runTime === undefined;
     return {
-      startsIn: waitOf(likely, applicationID),
+      startsIn: waitOf(start, now),
       startRange: isLearned ? [start.range[0] - now, start.range[1] - now] : null,
-      startsInByLimits: waitOf(byLimits, applicationID),
+      startsInByLimits: waitOf(byLimits({ applicationID }), now),
       noStartReason: start?.likelyAt === null ? start.reason : null,
     };
   };
@@ -49,7 +49,8 @@ export function findStarts(
 
 /** The time until an application starts if pods end only at their limits or by preemption. */
 export function findStartByLimits(context: QueryContext, applicationID: string): Millis | null {
-  return waitOf(simulate(context, [applicationID], limitedTo(undefined)), applicationID);
+  const startOf = simulate(context, [applicationID], limitedTo(undefined));
+  return waitOf(startOf({ applicationID }), context.state.now);
 }
 
 function limitedTo(runTime: Millis | undefined): RunTimeOf {
@@ -57,20 +58,19 @@ function limitedTo(runTime: Millis | undefined): RunTimeOf {
     runTime === undefined ? limitMs : Math.min(runTime, limitMs ?? runTime);
 }
 
+/** Forecasts the starts of some applications, for at most `workMs` of real time. */
 function simulate(
   { state, host }: QueryContext,
   applicationIDs: readonly string[],
   runTimeOf: RunTimeOf | undefined,
   workMs = Number.POSITIVE_INFINITY,
-): Starts {
+): ReturnType<typeof forecastStarts> {
   const deadline = performance.now() + workMs;
   const questions = applicationIDs.map((applicationID) => ({ applicationID }));
-  const forecast = new Forecast(state, host, { questions, runTimeOf });
-  forecast.run(() => performance.now() > deadline);
-  return forecast.starts;
+  const shouldStop = (): boolean => performance.now() > deadline;
+  return forecastStarts(state, { questions, runTimeOf, shouldStop }, host);
 }
 
-function waitOf(starts: Starts, applicationID: string): Millis | null {
-  const at = starts.of({ applicationID })?.likelyAt ?? null;
-  return at === null ? null : at - starts.now;
+function waitOf(start: StartForecast | undefined, now: Millis): Millis | null {
+  return start?.likelyAt == null ? null : start.likelyAt - now;
 }

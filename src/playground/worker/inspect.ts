@@ -10,7 +10,7 @@ import type { SchedulerState } from "../../core/model/state.js";
 import { chargedPartition } from "../../query/charged-partition.js";
 import { explain } from "../../query/explain.js";
 import { renderForecast } from "../../query/forecast/render-forecast.js";
-import { Forecast } from "../../query/forecast.js";
+import { forecastStarts } from "../../query/forecast-starts.js";
 import { renderChange, renderExplanation } from "../../query/render-explanation.js";
 import { renderInstant, renderQuantity } from "../../report/browser/format.js";
 import type { PageHead } from "../../report/page/page-data.js";
@@ -76,9 +76,9 @@ function describeStart(
   applicationID: string,
 ): string | undefined {
   const deadline = performance.now() + maxForecastMs;
-  const forecast = new Forecast(state, host, { questions: [{ applicationID }] });
-  forecast.run(() => performance.now() > deadline);
-  const start = forecast.starts.of({ applicationID });
+  const job = { applicationID };
+  const shouldStop = (): boolean => performance.now() > deadline;
+  const start = forecastStarts(state, { questions: [job], shouldStop }, host)(job);
   if (start?.likelyAt === null && start.reason === "not-reached")
     return "No start forecast: the job is too far back to compute one here.";
   const assumed =

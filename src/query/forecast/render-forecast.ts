@@ -10,7 +10,12 @@ const reasons: Record<NoStartReason, string> = {
   "not-reached": "it is still being computed, or the job is too far back in its queue",
 };
 
-/** "Likely to start in 50m (13m to 2h 40m).", or the reason why there is no forecast. */
+/**
+ * Describes a start forecast in one sentence, such as "Likely to start in 50m (13m to 2h 40m).", or
+ * says why there is none. The sentence names no other job or user.
+ *
+ * @param now  the time in ms from which the durations count
+ */
 export function renderForecast(start: StartForecast, now: Millis): string {
   if (start.likelyAt === null) return `No start forecast: ${reasons[start.reason]}.`;
   return `Likely to start ${renderLikelyStart(start, now)}.`;
