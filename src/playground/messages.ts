@@ -82,6 +82,8 @@ export interface Inspection {
   readonly hasTimedOut: boolean;
   /** Undefined if that job is not pending. */
   readonly explanation: string | undefined;
+  /** The job runs with its minimum, and the explanation is that of its surplus members. */
+  readonly isSurplus: boolean;
   /** Its likely start, from what the scheduler knows at this step. */
   readonly forecast: string | undefined;
   readonly offers: readonly Offer[];

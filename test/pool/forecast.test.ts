@@ -46,3 +46,17 @@ test("without a history or limits, a job says why it has no likely start", async
     /LIKELY START.* unknown run times /s,
   );
 });
+
+test("the durations of an explanation count from the present, and asking changes no state", async () => {
+  const { pool, clock } = await open({ machines: [{ name: "m", capacity: { gpu: 8 } }] });
+  await pool.submit({ each: { gpu: 4 }, runTimeLimit: "10h" });
+  const wide = await pool.submit({ each: { gpu: 8 }, runTimeLimit: "1h" });
+  await pass(clock, 10 * minute);
+  const small = await pool.submit({ each: { gpu: 4 }, runTimeLimit: "20h" });
+  await pass(clock, 440 * minute);
+  const { state } = pool.scheduler;
+  expect(clock.now() - state.now).toBeGreaterThan(420 * minute);
+  expect(wide.explain()).toContain("a start expected within 2h 30m");
+  expect(small.explain()).toContain("a run-time limit of at most 2h 30m");
+  expect(pool.scheduler.state).toBe(state);
+});

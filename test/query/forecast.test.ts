@@ -1,6 +1,13 @@
 import { describe, expect, test } from "vitest";
 import { jobRequests, machineRequest } from "../../src/host/index.js";
-import { advance, createState, estimateStart, hash, whatIf } from "../../src/index.js";
+import {
+  advance,
+  createState,
+  estimateStart,
+  forecastStarts,
+  hash,
+  whatIf,
+} from "../../src/index.js";
 import { renderForecast } from "../../src/query/forecast/render-forecast.js";
 import { Forecast } from "../../src/query/forecast.js";
 import { slow } from "../support/tiers.js";
@@ -164,4 +171,28 @@ test("whatIf uses the learned run times, and estimateStart does not", () => {
   });
   expect(delayed).toMatchObject([{ applicationID: "c", otherwiseAt: 4 * hour, at: 5 * hour }]);
   expect(estimateStart(state, { applicationID: "c" })?.likely).toBe(27 * hour);
+});
+
+describe("forecastStarts", () => {
+  const { state } = new Cluster()
+    .submit("first", { runTimeLimit: "10h" })
+    .submit("second", { runTimeLimit: "1h" })
+    .submit("third", { runTimeLimit: "1h" });
+  const [first, second, third] = ["first", "second", "third"].map((applicationID) => ({
+    applicationID,
+  }));
+
+  test("answers for all waiting jobs, with a range that narrows as time passes", () => {
+    const [early, late] = [0, 7 * hour].map((now) => forecastStarts(state, { now }));
+    expect(late(first)).toBeUndefined();
+    expect(late(second).likelyAt / hour).toBeCloseTo(10, 0);
+    expect(late(third).likelyAt / hour).toBeCloseTo(11, 0);
+    expect(early(second).range[0]).toBeLessThan(7 * hour);
+    expect(late(second).range[0]).toBeGreaterThan(7 * hour);
+  });
+
+  test("covers only the jobs in question, and only until it is stopped", () => {
+    expect(forecastStarts(state, { questions: [second] })(third)).toBeUndefined();
+    expect(forecastStarts(state, { shouldStop: () => true })(third).reason).toBe("not-reached");
+  });
 });

@@ -67,6 +67,16 @@ async function start(options = {}, callbacks = {}) {
 
 const partition = "/ws/v1/partition/default";
 
+test("durations count from the present of the scheduler's clock, not from its last call", async () => {
+  const { scheduler, clock, submit, get } = await start();
+  submit("urgent", "blue");
+  clock.moveTo(7000);
+  expect(scheduler.state.now).toBeLessThan(7000);
+  const [job] = (await get(`${partition}/waiting`)).json;
+  expect(job.explanation).toContain("It can preempt in 3s");
+  expect((await get("/")).text).toContain('<td class="amount">7s</td>');
+});
+
 test("the page shows queues, why jobs wait, and for whom one was preempted", async () => {
   const { clock, submit, get } = await start();
   submit("urgent", "blue");

@@ -1,3 +1,4 @@
+import { optional } from "../../core/base/optional.js";
 import type { Millis } from "../../core/base/time.js";
 import type { RunTimeOf } from "../../query/forecast/learned-run-times.js";
 import type { NoStartReason, StartForecast } from "../../query/forecast/start-forecast.js";
@@ -14,6 +15,8 @@ export interface StartTimes {
   readonly startsInByLimits: Millis | null;
   /** Why `startsIn` is null, if the application has asks. */
   readonly noStartReason: NoStartReason | null;
+  /** The application runs with its minimum, and the times are those of its surplus members. */
+  readonly isSurplus?: true;
 }
 
 /** A forecast that the user has not asked for with `--run-time` ends after this long. */
@@ -43,6 +46,7 @@ export function findStarts(
       startRange: isLearned ? [start.range[0] - now, start.range[1] - now] : null,
       startsInByLimits: waitOf(byLimits({ applicationID }), now),
       noStartReason: start?.likelyAt === null ? start.reason : null,
+      ...optional("isSurplus", start?.isSurplus),
     };
   };
 }

@@ -1,3 +1,4 @@
+import { optional } from "../../core/base/optional.js";
 import type { Millis } from "../../core/base/time.js";
 import type {
   ApplicationStatus,
@@ -22,7 +23,8 @@ export interface Explained extends StatusWithStart {
  * One line on where an application runs or why it is pending. If its pods wait for each other, the
  * line gives the root cause.
  */
-export function renderStatus({ applicationID, queue, outcome, pods }: ApplicationStatus): string {
+export function renderStatus(status: ApplicationStatus & Partial<StartTimes>): string {
+  const { applicationID, queue, outcome, pods, isSurplus } = status;
   const causes = pods.flatMap(({ waitsFor }) => waitsFor ?? []);
   const first = causes.find(({ kind }) => isRootCause(kind)) ?? causes[0];
   const where = queue === "" ? "" : ` in queue ${queue}`;
@@ -34,7 +36,7 @@ export function renderStatus({ applicationID, queue, outcome, pods }: Applicatio
     case "starts":
       return `${quote(applicationID)} starts at once${where}: ${renderPlaces(pods)}.`;
     case "waits":
-      return `${quote(applicationID)} waits${where}: ${first?.sentence}.`;
+      return `${quote(applicationID)} ${isSurplus ? "runs in part" : "waits"}${where}: ${first?.sentence}.`;
     case "refused":
       return `${quote(applicationID)} is rejected: ${first?.sentence.replace(/\.$/, "")}.`;
   }
@@ -64,18 +66,20 @@ export function renderExplained(explained: Explained, runTime: Millis | undefine
 
 function renderStart(status: StatusWithStart, runTime: Millis | undefined): string {
   const { outcome, startsIn, startRange, startsInByLimits, noStartReason: reason } = status;
+  const surplus = optional("isSurplus", status.isSurplus);
+  const starts = status.isSurplus ? "its surplus members start" : "it starts";
   if (runTime !== undefined) {
     if (startsIn !== null)
-      return ` Without further submissions, it starts in ${renderDuration(startsIn)}.`;
-    return outcome === "waits"
+      return ` Without further submissions, ${starts} in ${renderDuration(startsIn)}.`;
+    return outcome === "waits" && !status.isSurplus
       ? " It cannot start in the cluster as it is now, even after all running pods end."
       : "";
   }
-  if (reason !== null) return ` ${renderForecast({ likelyAt: null, reason }, 0)}`;
+  if (reason !== null) return ` ${renderForecast({ ...surplus, likelyAt: null, reason }, 0)}`;
   if (startsIn === null || startRange === null) return "";
-  const likely = ` ${renderForecast({ likelyAt: startsIn, range: startRange }, 0)}`;
+  const likely = ` ${renderForecast({ ...surplus, likelyAt: startsIn, range: startRange }, 0)}`;
   if (startsInByLimits === null || startsInByLimits === startsIn) return likely;
-  return `${likely} If all jobs run to their limits, it starts in ${renderDuration(startsInByLimits)}.`;
+  return `${likely} If all jobs run to their limits, ${starts} in ${renderDuration(startsInByLimits)}.`;
 }
 
 const maxListed = 8;

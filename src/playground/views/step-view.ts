@@ -83,7 +83,7 @@ function messageRow({ from, summary, json }: Message): HTMLElement {
 function describeJob(
   page: PageData,
   at: Millis,
-  { job, isBackingOff, hasTimedOut, explanation, forecast, offers }: Inspection,
+  { job, isBackingOff, hasTimedOut, explanation, isSurplus, forecast, offers }: Inspection,
   actions: Actions,
 ): (HTMLElement | string)[] {
   const times = findJob(page, job);
@@ -102,8 +102,9 @@ function describeJob(
   const remedies = offers
     .filter(({ input, until }) => (input ?? until) !== undefined)
     .map((offer) => button(offer.label, () => actions.accept(offer)));
+  const why = isSurplus ? `“${job}” runs. Why its surplus members wait` : `Why “${job}” waits`;
   return [
-    make("h3", {}, explanation ? `Why “${job}” waits` : `“${job}” ${state}`),
+    make("h3", {}, explanation ? why : `“${job}” ${state}`),
     explanation ? make("p", { id: "explanation" }, explanation) : "",
     forecast ? make("p", { id: "forecast" }, forecast) : "",
     remedies.length > 0 ? make("div", { id: "remedies", class: "bar" }, "Try:", ...remedies) : "",

@@ -58,6 +58,7 @@ export function inspect(run: RecordedRun, step: number, job: string | undefined)
     isBackingOff: job !== undefined && isBackingOff(run, step, partition, job),
     hasTimedOut: job !== undefined && hasTimedOut(run, step, job),
     explanation: explanation && renderExplanation(explanation),
+    isSurplus: explanation?.obstacle?.surplus !== undefined,
     forecast: explanation && describeStart(state, host, explanation.applicationID),
     offers: (explanation?.remedies ?? []).map(({ changes }) => {
       const label = changes

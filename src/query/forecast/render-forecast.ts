@@ -17,8 +17,10 @@ const reasons: Record<NoStartReason, string> = {
  * @param now  the time in ms from which the durations count
  */
 export function renderForecast(start: StartForecast, now: Millis): string {
-  if (start.likelyAt === null) return `No start forecast: ${reasons[start.reason]}.`;
-  return `Likely to start ${renderLikelyStart(start, now)}.`;
+  if (start.likelyAt === null)
+    return `No start forecast${start.isSurplus ? " for its surplus" : ""}: ${reasons[start.reason]}.`;
+  const subject = start.isSurplus ? "Its surplus members are likely" : "Likely";
+  return `${subject} to start ${renderLikelyStart(start, now)}.`;
 }
 
 /** "in 50m (13m to 2h 40m)"; empty without a likely start. */

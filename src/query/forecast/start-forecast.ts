@@ -3,8 +3,12 @@ import { defaultPartition } from "../../core/model/partition/partition.js";
 import type { Question } from "../explain.js";
 
 /** When a waiting job is likely to start, or why that is unknown. */
-export type StartForecast =
+export type StartForecast = {
+  /** The job already runs with its minimum, and this is the forecast for its surplus members. */
+  readonly isSurplus?: true;
+} & (
   | {
+      /** The likely time of the start, in ms. */
       readonly likelyAt: Millis;
       /** Most jobs start between these two times. Neither is a bound. */
       readonly range: readonly [fromAt: Millis, toAt: Millis];
@@ -18,7 +22,8 @@ export type StartForecast =
        * - `not-reached`: the forecast has not got that far within its budget.
        */
       readonly reason: "unknown-run-times" | "never" | "timeout" | "not-reached";
-    };
+    }
+);
 
 /** Why a job has no likely start. */
 export type NoStartReason = Extract<StartForecast, { likelyAt: null }>["reason"];
@@ -38,8 +43,9 @@ export class Starts {
     return this.byJob.get(jobKeyOf(job));
   }
 
-  set(job: Question, start: StartForecast): void {
-    this.byJob.set(jobKeyOf(job), Object.freeze(start));
+  set(job: Question & { readonly isSurplus?: boolean }, start: StartForecast): void {
+    const isMarked = job.isSurplus && start !== notReached;
+    this.byJob.set(jobKeyOf(job), Object.freeze(isMarked ? { ...start, isSurplus: true } : start));
   }
 }
 

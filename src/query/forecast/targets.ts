@@ -3,6 +3,7 @@ import type { View } from "../../core/ledger/view.js";
 import { findPartition } from "../../core/model/partition/partition.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import type { Question } from "../explain.js";
+import { countSurplus } from "../obstacles/find-obstacle.js";
 
 /** The asks whose placement counts as the start of a job. */
 export interface Target {
@@ -12,6 +13,8 @@ export interface Target {
   readonly missing: Set<string>;
   /** One of them is enough. */
   readonly needsAny: boolean;
+  /** The job already runs with its minimum. */
+  readonly isSurplus: boolean;
 }
 
 /** A question for each application that has asks. */
@@ -37,13 +40,13 @@ export function findTarget(
   const partition = findPartition(view.state, partitionName);
   const app = partition?.applications.get(applicationID);
   if (partition === undefined || app === undefined) return undefined;
+  const entry = findPartition(view, partitionName)?.applications.get(applicationID);
+  const isSurplus = entry !== undefined && countSurplus(entry) !== undefined;
+  const job = { partitionName: partition.name, applicationID, isSurplus };
   const targetOf = (keys: readonly string[], needsAny: boolean): Target | undefined =>
-    keys.length === 0
-      ? undefined
-      : { partitionName: partition.name, applicationID, missing: new Set(keys), needsAny };
+    keys.length === 0 ? undefined : { ...job, missing: new Set(keys), needsAny };
   if (allocationKey !== undefined)
     return targetOf(app.asks.has(allocationKey) ? [allocationKey] : [], false);
-  const entry = findPartition(view, partitionName)?.applications.get(applicationID);
   const demand = app.submission.gang && entry && findGangDemand(entry);
   if (demand === undefined) {
     const hasPlaceholders = [...app.asks.rows()].some(({ shape }) => shape.placeholder);

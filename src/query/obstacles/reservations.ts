@@ -62,7 +62,7 @@ export function describeReservation(
   return Object.freeze({
     startAt: isKnown ? startAt : null,
     isFirm: isKnown && isFirm && awaited.every(keepsLimit),
-    waitsFor: namesOf(awaited.filter((member) => !isPeer(member)).reverse()),
+    waitsFor: namesOf(awaited.filter(({ app }) => app !== entry.app).reverse()),
   });
 }
 
