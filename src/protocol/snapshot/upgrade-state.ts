@@ -6,6 +6,7 @@
 // conversion therefore recognizes a row by a combination of fields that only an old release wrote.
 
 import type { Application } from "../../core/model/application/application.js";
+import { findTag } from "../../core/model/application/tags.js";
 import type { Partition } from "../../core/model/partition/partition.js";
 import { safetyFactors } from "../../core/model/partition/run-times.js";
 import { dynamicLeafUnder } from "../../core/model/queue/dynamic-queue.js";
@@ -41,17 +42,21 @@ function addSafetyFactors(partition: Partition, { now, profile }: SchedulerState
 
 /**
  * Marks the bounds in which a dynamic leaf differs from its template as `tagged`, if one of its
- * applications has a quota tag. Otherwise they come from an older template, and the next reload
+ * applications has a tag for that bound. Otherwise they come from an older template, and the next reload
  * replaces them. Since 0.15, a leaf without `tagged` has exactly the bounds of its template.
  */
 function addTaggedBounds(partition: Partition): Partition {
   let { queues } = partition;
-  const withTags = [...partition.applications.rows()].filter(hasQuotaTag);
-  for (const path of new Set(withTags.map(({ submission }) => submission.queue))) {
+  const byLeaf = Map.groupBy(partition.applications.rows(), ({ submission }) => submission.queue);
+  for (const [path, applications] of byLeaf) {
     const leaf = queues.get(path);
     if (!leaf || leaf.settings.managed || leaf.settings.tagged || path === recoveryPath) continue;
     const template = dynamicLeafUnder(path, (each) => queues.get(each)?.settings);
-    const tagged = boundNames.filter((name) => !isSameData(leaf.settings[name], template[name]));
+    const tagged = boundNames.filter(
+      (name) =>
+        !isSameData(leaf.settings[name], template[name]) &&
+        applications.some((app) => hasTagFor(app, name)),
+    );
     if (tagged.length === 0) continue;
     const settings = Object.freeze({ ...leaf.settings, tagged: Object.freeze(tagged) });
     queues = queues.set(path, Object.freeze({ ...leaf, settings }));
@@ -59,6 +64,8 @@ function addTaggedBounds(partition: Partition): Partition {
   return queues === partition.queues ? partition : Object.freeze({ ...partition, queues });
 }
 
-function hasQuotaTag({ submission }: Application): boolean {
-  return Object.keys(submission.tags).some((name) => /^namespace\.resource/i.test(name));
+/** A tag for the maximum also clears the guarantee, and the reverse, so either tag sets both. */
+function hasTagFor({ submission }: Application, bound: (typeof boundNames)[number]): boolean {
+  const suffixes = bound === "maxApplications" ? ["maxapps"] : ["quota", "guaranteed"];
+  return suffixes.some((suffix) => findTag(submission.tags, `namespace.resource${suffix}`));
 }

@@ -69,4 +69,21 @@ describe.each(["batch", "modern", "classic"] as const)("Q-99 under %s", (profile
     // Also if the template is the same as in the snapshot.
     expect(settingsIn(send(state, reload(max(2)))).max.max).toEqual({ gpu: unedited });
   });
+
+  test("such a snapshot keeps only the bounds that a tag names", () => {
+    const stale = busy(`maxapplications: 5, ${max(2)}`, quotaTag(3));
+    const leaf = JSON.stringify(settingsIn(stale).path);
+    // As if the template had changed since the leaf was created.
+    const lines = [...snapshot(stale)].map((line) =>
+      line.includes(`"path":${leaf}`)
+        ? line
+            .replace(/,"tagged":\[.*?\]/, "")
+            .replace('"maxApplications":5', '"maxApplications":4')
+        : line,
+    );
+    const { state } = restore(lines);
+    expect(settingsIn(state)).toMatchObject({ maxApplications: 4, tagged: ["max"] });
+    const next = send(state, reload(`maxapplications: 20, ${max(6)}`));
+    expect(settingsIn(next)).toMatchObject({ maxApplications: 20, max: { max: { gpu: 3 } } });
+  });
 });
