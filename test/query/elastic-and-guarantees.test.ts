@@ -65,7 +65,7 @@ describe("a job that would exceed a guarantee", () => {
     ]);
     const members = 16 - gpusInUse;
     scheduler.submit(
-      jobRequests({ id: "borrower", queue: "root.other", members, each: { gpu: 1 } }),
+      jobRequests({ id: "borrower", queue: "root.other", members, gang: false, each: { gpu: 1 } }),
     );
     scheduler.submit(jobRequests({ id: "train", queue, each }));
     return explain(scheduler.state, { applicationID: "train" });
