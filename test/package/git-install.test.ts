@@ -24,8 +24,6 @@ test("installed from a git URL into a path with a space, the command runs", () =
   ]) {
     cpSync(join(root, name), join(repository, name), { recursive: true });
   }
-  // Saves compiling SQLite, a dev dependency that the build does not need.
-  folder.file("ganger/.npmrc", "ignore-scripts=true\n");
   const identity = ["-c", "user.name=test", "-c", "user.email=test@example.com"];
   run(repository, "git", "init");
   run(repository, "git", "add", ".");
