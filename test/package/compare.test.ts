@@ -1,6 +1,6 @@
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { V1Container, V1JobSpec, V1PodSpec } from "@kubernetes/client-node";
@@ -69,23 +69,7 @@ function expectFields(
   expect(Object.keys(found ?? {}).filter((key) => !known.includes(key))).toEqual([]);
 }
 
-test("without the package for threads a line says what would be quicker", () => {
-  const line = "ganger compare classic modern --workload knavigator --seeds 1 2>&1 >/dev/null";
-  expect(shell(line, installed.folder)).toBe(
-    "ganger: running sequentially; for parallel runs, npm install tinypool@2\n",
-  );
-});
-
-test("size names the package for threads too", () => {
-  writeFileSync(join(installed.folder, "one.csv"), "submit,run,gpu\n0,600,8\n");
-  const line =
-    "ganger size one.csv --columns submit=submit,run=run,gpu=gpu --nodes 1xgpu=8 --target p95=1m --seeds 2 --threads 2 2>&1";
-  expect(shell(line, installed.folder)).toContain("npm install tinypool@2");
-});
-
 test("on threads the first command of the docs prints what stands there", () => {
-  const place = join(installed.folder, "node_modules", "tinypool");
-  symlinkSync(resolve("node_modules/tinypool"), place);
   const [line = ""] = block("sh", "ganger compare").split("\n");
   expect(shell(`${line} 2>&1`, installed.folder)).toContain(
     block("text", "mean wait of") || "the documented output",

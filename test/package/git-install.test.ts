@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { cpSync, mkdirSync, readdirSync, symlinkSync } from "node:fs";
+import { cpSync, mkdirSync, readdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, test } from "vitest";
@@ -45,11 +45,19 @@ test("installed from a git URL into a path with a space, the command runs", () =
   ganger("playground");
   expect(readdirSync(project)).toEqual(expect.arrayContaining(["run.html", "playground.html"]));
 
-  symlinkSync(join(root, "node_modules/tinypool"), join(project, "node_modules/tinypool"));
   folder.file("my project/log.csv", "submit,run,gpu\n0,600,8\n1,600,8\n");
   const line =
     "compare as-is profile=modern --workload log.csv --columns submit=submit,run=run,gpu=gpu --nodes 1xgpu=8";
   expect(ganger(...line.split(" "), "--threads", "2")).toContain("modern");
+
+  const program = `import { createScheduler } from "ganger/host";
+    import { sqliteStore } from "ganger/sqlite";
+    const queues = { partitions: [{ queues: [{ name: "a" }] }] };
+    const scheduler = createScheduler({ queues, store: sqliteStore("state.db") });
+    scheduler.tick();
+    scheduler.stop();`;
+  run(project, process.execPath, "--input-type=module", "-e", program);
+  expect(readdirSync(project)).toContain("state.db");
 });
 
 test("a checkout with the default of Git for Windows keeps the line endings", () => {

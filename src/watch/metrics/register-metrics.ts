@@ -1,6 +1,6 @@
 import type { Metric } from "./metric.js";
 
-/** The part of the caller's `prom-client` module that is used. */
+/** The part of the caller's `@prometheus-io/client` module that is used. */
 export interface PromClient {
   readonly Counter: MetricClass;
   readonly Gauge: MetricClass;
@@ -9,7 +9,7 @@ export interface PromClient {
   readonly register: MetricRegistry;
 }
 
-/** The part of a `prom-client` registry that is used. */
+/** The part of a Prometheus registry that is used. */
 export interface MetricRegistry {
   getSingleMetric(name: string): unknown;
   registerMetric(metric: object): void;
@@ -23,8 +23,8 @@ type MetricClass = new (settings: {
 }) => { get(): Promise<object> };
 
 /**
- * Adds metrics to a `prom-client` registry, which reads them on each scrape. Skips names that are
- * already registered, so it can be called again for new metrics.
+ * Adds metrics to a registry of `@prometheus-io/client`, which reads them on each scrape.
+ * Skips names that are already registered, so it can be called again for new metrics.
  */
 export async function registerMetrics(
   metrics: readonly Metric[],
@@ -37,7 +37,7 @@ export async function registerMetrics(
     const labelNames = labels.filter((label) => type !== "histogram" || label !== "le");
     const metric = new classes[type]({ name, help, labelNames, registers: [] });
     const described = await metric.get();
-    // Bypass prom-client's value store, in which some user-chosen label values collide.
+    // Bypass the client's value store, in which some user-chosen label values collide.
     async function get(this: { readonly name: string }) {
       const values = read().map(({ part = "", ...value }) => {
         return { ...value, metricName: `${this.name}${part}` };
