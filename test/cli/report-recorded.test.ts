@@ -45,6 +45,24 @@ function cleanedStore(): string {
 }
 
 describe("ganger report", () => {
+  test("of a trace has the causes that the simulation gave, also with node selectors", () => {
+    const scenario = folder.file(
+      "models.yaml",
+      `nodes:
+  - { name: h, count: 2, capacity: { gpu: 8 }, attributes: { model: h100 } }
+  - { name: a, count: 2, capacity: { gpu: 8 }, attributes: { model: a100 } }
+applications:
+  - { name: train, count: 8, every: 10m, members: 1, size: { gpu: 8 }, runTime: 2h, constraints: { nodeSelector: { model: h100 } } }
+`,
+    );
+    const [trace, page] = ["models.jsonl", "models.html"].map((name) => join(folder.path, name));
+    const causesIn = ({ stdout }) => /^why jobs waited.*\n.*/m.exec(stdout)[0];
+    const simulated = causesIn(ganger("simulate", scenario, "--trace", trace));
+    // All of the wait is in the fourth column, "cluster full".
+    expect(simulated).toMatch(/( +-){3} +100(\.0)? %( +-){3}$/);
+    expect(causesIn(ganger("report", trace, "--out", page))).toEqual(simulated);
+  });
+
   test("of a workload is the page that `simulate --report` writes", slow, () => {
     const [one, other] = ["one.html", "other.html"].map((name) => join(folder.path, name));
     if (one === undefined || other === undefined) throw new Error("two names");

@@ -25,9 +25,11 @@ function replayAll(recording: Recording): Replayed {
     first ??= start;
     pods.applyState(start, cluster);
     checksums.add(start.checksum);
-    const { state: last } = replaySegment(segment, ({ requests = [] }, { state, response }) => {
-      pods.applyCall(state, cluster, requests, response.effects);
-      checksums.add(state.checksum);
+    const { state: last } = replaySegment(segment, {
+      hear({ requests = [] }, { state, response }) {
+        pods.applyCall(state, cluster, requests, response.effects);
+        checksums.add(state.checksum);
+      },
     });
     end = { last, cluster };
   }

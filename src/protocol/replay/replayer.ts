@@ -32,7 +32,8 @@ export class Replayer {
 
   constructor(
     public state: SchedulerState,
-    private host?: HostCallbacks | undefined,
+    /** The callbacks of the next call. They are dropped once they have thrown. */
+    public host?: HostCallbacks | undefined,
   ) {}
 
   /** Applies the next call. */

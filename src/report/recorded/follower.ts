@@ -2,6 +2,7 @@ import type { Advance } from "../../core/advance.js";
 import { optional } from "../../core/base/optional.js";
 import type { Millis } from "../../core/base/time.js";
 import type { NodeEvent } from "../../core/contract/event.js";
+import type { HostCallbacks } from "../../core/contract/host.js";
 import type { Input } from "../../core/contract/input.js";
 import type { SchedulerConfig } from "../../core/model/config.js";
 import type { Partition } from "../../core/model/partition/partition.js";
@@ -34,6 +35,7 @@ export class Follower implements Scene {
   private readonly cluster: RecordedNodes;
   private readonly past: PastJobs;
   private readonly sampler: Sampler;
+  private host: HostCallbacks = {};
   private placements = 0;
   private requests = 0;
   private calls = 0;
@@ -75,6 +77,18 @@ export class Follower implements Scene {
     return this.sampler.samples;
   }
 
+  /**
+   * Samples the state that has lasted since the last call. Call it before each `advance`, with the same
+   * time and callbacks. Without it, `hear` takes that sample afterwards, which is much slower because
+   * `advance` has taken the state's index, and which cannot apply the node filters.
+   */
+  waitUntil(at: Millis, host: HostCallbacks = {}): void {
+    this.host = host;
+    const now = Math.max(this.world.now, at - this.beginsAt);
+    if (now > this.world.now) this.sample(now);
+    this.world.now = now;
+  }
+
   /** Adds a call. It must have been made with `events: true`. */
   hear({ requests = [] }: Input, next: Advance): void {
     this.advanceTo(next.state);
@@ -96,9 +110,7 @@ export class Follower implements Scene {
   }
 
   private advanceTo(state: SchedulerState): void {
-    const now = Math.max(this.world.now, state.now - this.beginsAt);
-    if (now > this.world.now) this.sample(now);
-    this.world.now = now;
+    this.waitUntil(state.now, this.host);
     this.state = state;
   }
 
@@ -160,13 +172,9 @@ export class Follower implements Scene {
 
   /** Samples the state after the last call of a timestamp. */
   private sample(nextAt: Millis | null): void {
-    this.waits.count(
-      { state: this.state, host: {} },
-      this.world.now,
-      nextAt,
-      this.past.waitClockOf,
-    );
-    this.sampler.onProgress({ now: this.world.now, nextAt, state: this.state });
+    const moment = { now: this.world.now, nextAt, state: this.state, host: this.host };
+    this.waits.count(moment, moment.now, nextAt, this.past.waitClockOf);
+    this.sampler.onProgress(moment);
   }
 
   private applyNodeEvent({
