@@ -21,8 +21,9 @@ test.each(["http", "socks5"])(
     const cache = new AccessCache(config, 1);
     for (const certificate of ["first", "renewed"]) {
       folder.file("client.crt", certificate);
-      cache.forget();
-      expect(String((await cache.get()).agent.options.cert)).toBe(certificate);
+      const access = await cache.get();
+      expect(String(access.agent.options.cert)).toBe(certificate);
+      cache.forget(access);
     }
   },
 );
