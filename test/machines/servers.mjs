@@ -89,6 +89,18 @@ export async function startPostgres() {
   return new Server(url, folder, command, { user, signal: "SIGQUIT" }).start();
 }
 
+/** Writes a self-signed `server.crt` and its `server.key` into a server's folder. */
+export function addCertificate(folder) {
+  const request =
+    "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=localhost";
+  const files = ["-keyout", "server.key", "-out", "server.crt"];
+  execFileSync(find("openssl"), [...request.split(" "), ...files], {
+    cwd: folder,
+    stdio: "pipe",
+    ...user,
+  });
+}
+
 /** It persists nothing, so a crash loses all queues. */
 export async function startRedis() {
   const folder = mkdtempSync(join(tmpdir(), "ganger-redis-"));
@@ -97,8 +109,12 @@ export async function startRedis() {
   return new Server(`redis://127.0.0.1:${port}`, folder, command, { signal: "SIGKILL" }).start();
 }
 
-/** PgBouncer before a PostgreSQL server. Its databases are named after their pool modes. */
-export async function startPgBouncer({ url }) {
+/**
+ * PgBouncer before a PostgreSQL server. Its databases are named after their pool modes.
+ *
+ * @param prepare  may write files into its folder, and returns further lines of settings
+ */
+export async function startPgBouncer({ url }, prepare = (_folder) => []) {
   const folder = mkdtempSync(join(tmpdir(), "ganger-pgbouncer-"));
   if (user.uid !== undefined) chownSync(folder, user.uid, user.gid);
   const port = await freePort();
@@ -107,6 +123,7 @@ export async function startPgBouncer({ url }) {
     "[databases]",
     ...["session", "transaction"].map((mode) => `${mode} = ${target} pool_mode=${mode}`),
     `[pgbouncer]\nlisten_addr = 127.0.0.1\nlisten_port = ${port}\nunix_socket_dir =\nauth_type = any\n`,
+    ...prepare(folder),
   ];
   writeFileSync(join(folder, "pgbouncer.ini"), lines.join("\n"));
   const command = [find("pgbouncer"), "pgbouncer.ini"];
