@@ -11,13 +11,13 @@ import { findPlacesInWay } from "./obstacles/held-places.js";
 import { quote } from "./render-amount.js";
 import { expectedMembers } from "./render-explanation.js";
 
-/**
- * Names a held place without which an ask would start, in a clause such as `quota is held for a
- * replacement member of "train"`. Equivalent asks share one search.
- */
-export function heldPlaceFinder(view: View): (question: Question) => string | undefined {
-  const bySet = new Map<AskSet, string | undefined>();
-  const byKind = new Map<string | AskSet, string | undefined>();
+/** A clause such as "quota is held for a replacement member of", and the application that ends it. */
+export type HeldNote = { readonly text: string; readonly applicationID: string };
+
+/** Describes a held place without which an ask would start. Equivalent asks share one search. */
+export function heldPlaceFinder(view: View): (question: Question) => HeldNote | undefined {
+  const bySet = new Map<AskSet, HeldNote | undefined>();
+  const byKind = new Map<string | AskSet, HeldNote | undefined>();
   return (question) => {
     const found = findAsk(view, question);
     if (!found?.askSet || found.ask.app.partition.holding.size === 0) return undefined;
@@ -42,11 +42,12 @@ function kindOf(view: View, demand: Demand): string | undefined {
   return JSON.stringify([key, isGang, asks.some(isConfined), conditions, scopes]);
 }
 
-function describePlaceInWay(view: View, demand: Demand): string | undefined {
+function describePlaceInWay(view: View, demand: Demand): HeldNote | undefined {
   const [place] = findPlacesInWay(view, demand).places;
   if (place === undefined) return undefined;
   const { app, node } = place;
   const { purpose } = must(app.held?.get(place), "a held place has its terms");
   const what = node === null ? "quota" : `capacity on node ${quote(node.id)}`;
-  return `${what} is held for ${expectedMembers[purpose]} of ${quote(app.submission.id)}`;
+  const text = `${what} is held for ${expectedMembers[purpose]} of`;
+  return { text, applicationID: app.submission.id };
 }

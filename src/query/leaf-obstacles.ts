@@ -3,13 +3,13 @@
 
 import type { HostCallbacks } from "../core/contract/host.js";
 import type { SchedulerState } from "../core/model/state.js";
-import { heldPlaceFinder } from "./held-place-finder.js";
+import { type HeldNote, heldPlaceFinder } from "./held-place-finder.js";
 import { lookInto } from "./look-into.js";
 import { obstaclesIn, type WaitingAsk } from "./obstacles.js";
 
 /**
  * The pending reason of each ask in some leaves of the first partition. If a held place keeps an ask
- * from starting, `heldPlaceNote` names it: `quota is held for a replacement member of "train"`.
+ * from starting, `heldPlaceNote` describes it.
  *
  * @param paths  the full paths of the leaves; one that no longer exists is skipped
  * @param host  the same callbacks as for `advance`
@@ -18,7 +18,7 @@ export function leafObstacles(
   state: SchedulerState,
   paths: readonly string[],
   host: HostCallbacks,
-): readonly { readonly ask: WaitingAsk; readonly heldPlaceNote: string | undefined }[] {
+): readonly { readonly ask: WaitingAsk; readonly heldPlaceNote: HeldNote | undefined }[] {
   return lookInto(state, host, (view) =>
     paths.flatMap((path) => {
       const [partition] = view.partitions;

@@ -4,7 +4,7 @@ import { sumOf } from "../../core/model/resources/amounts.js";
 import type { WaitingJob } from "../../watch/status/waiting-jobs.js";
 import { type ClusterBook, findPod } from "../cache/cluster-book.js";
 import { firstOf } from "../cache/entries.js";
-import type { WaitingPod } from "../reconcile/reports/waiting-pods.js";
+import { type WaitingPod, withAllNames } from "../reconcile/reports/waiting-pods.js";
 
 /** The name of a member's pod. A placeholder without one goes by the pod that it was made for. */
 export function podNameOf(book: ClusterBook, member: MemberName): string | undefined {
@@ -16,7 +16,7 @@ export function podNameOf(book: ClusterBook, member: MemberName): string | undef
 export function listUnsubmitted(book: ClusterBook, waiting: readonly WaitingPod[]): WaitingJob[] {
   const unsent = waiting.flatMap((each) => {
     const pod = book.pods.get(each.uid);
-    return pod === undefined || pod.inCore.as === "ask" ? [] : { ...each, facts: pod.facts };
+    return pod && pod.inCore.as !== "ask" ? { ...withAllNames(each), facts: pod.facts } : [];
   });
   return [...Map.groupBy(unsent, ({ facts }) => facts.applicationID).values()]
     .flatMap((pods) => {

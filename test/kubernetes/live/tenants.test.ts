@@ -94,6 +94,26 @@ test("a tenant's DaemonSet evicts no guaranteed pod, even with a system class", 
   await editors.guests.delete(`${sets}/cache?propagationPolicy=Background`);
 });
 
+test("the events and conditions of a namespace name no pod of another", async () => {
+  await startWith(
+    "{ name: tag, value: namespace }",
+    "{ name: guests }, { name: vision, properties: { preemption.delay: 1s }, resources: { guaranteed: { nvidia.com/gpu: 24 } } }",
+  );
+  const written = (namespace: string) =>
+    cluster.bed.kubectl("get", "-n", namespace, "events,pods", "-o", "json");
+  await submit("guests", ...pods("fill", 4));
+  await untilSettled("guests", 3, 1);
+  await submit("vision", pod("secret"));
+  await untilSettled("vision", 1);
+  await until(async () =>
+    expect(await written("guests")).toMatch(/preempted by a job of another tenant.*root\.vision/),
+  );
+  for (const namespace of ["guests", "default"])
+    expect(await written(namespace)).not.toContain("secret");
+  expect(await written("vision")).not.toContain("fill");
+  expect(cluster.log()).toMatch(/event=preempted.*secret/);
+});
+
 test("a bound pod does not lead pending ones into the recovery queue", async () => {
   await startWith("{ name: tag, value: namespace }", "{ name: vision }");
   const sweep = labelled({ applicationId: "sweep" });

@@ -95,7 +95,7 @@ test("a DaemonSet pod preempts pods without a higher priority", () => {
   cluster.put(forNode(low, { priority: 5 }), forNode(high, { priority: 5 }));
   cluster.settle();
   expect(cluster.log.slice(2)).toEqual([
-    `evicted low: preempted by pod "kube-system/agent-${low}": it can run only on this node ` +
+    `evicted low: preempted by a job of another tenant: it can run only on this node ` +
       "(queue root.a, rule required-node)",
     `agent-${low} to ${low}`,
   ]);

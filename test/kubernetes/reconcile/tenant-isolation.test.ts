@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { slow } from "../../support/tiers.js";
-import { guardedSetups, runTenant } from "../support/tenant-run.js";
+import { guardedSetups, runNeighbours, runTenant } from "../support/tenant-run.js";
 
 const seeds = Number(process.env.SEEDS ?? 20);
 
@@ -31,3 +31,24 @@ test.each([
     expect(bindings.reduce((sum, count) => sum + count) / seeds).toBeGreaterThan(1);
   },
 );
+
+test("nothing that is written into a namespace names a pod, job or user of another", {
+  ...slow,
+  timeout: 300_000 + seeds * 2000,
+}, () => {
+  const texts = Array.from({ length: seeds }, (_, seed) => runNeighbours(seed))
+    .flat()
+    .join("\n");
+  // Each kind of text that could have such a name has come up.
+  for (const part of [
+    "preempted by a job of another tenant: its queue is below its guarantee (queue root.vision",
+    "such as a job of another tenant",
+    "waits for a job of another tenant",
+    "has a reservation for a job of another tenant",
+    "member of a job of another tenant",
+    "a terminating pod of another tenant",
+    "A pod in vision is stuck terminating",
+    'waits for "vision/secret',
+  ])
+    expect(texts.includes(part), part).toBe(true);
+});

@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { load, loadAll } from "js-yaml";
 import { checkInvariants } from "../../../src/core/model/invariants.js";
 import type { Action } from "../../../src/kubernetes/cache/action.js";
+import { waitingPods } from "../../../src/kubernetes/reconcile/reports/waiting-pods.js";
 import { ScaleUps } from "../../../src/kubernetes/reconcile/scale-up/scale-ups.js";
 import type { Json } from "../bed/api.js";
 import { ObjectCluster } from "./object-cluster.js";
@@ -346,4 +347,64 @@ export function runTenant(seed: number, among: Json = setups, steps = 30, adopts
       [`seed ${seed}, ${setup}, ${startGate}: ${problems[0]}`, ...history].join("\n"),
     );
   return placed.size;
+}
+
+/**
+ * The tenant's random objects compete with the jobs of the team `vision`, whose pods, applications and
+ * user have "secret" in their names. Throws if a text for one namespace has a name of the other.
+ * Returns the texts.
+ */
+export function runNeighbours(seed: number, steps = 30): string[] {
+  const pick = picker(`neighbours ${seed}`);
+  const shared = `{ name: lab, resources: { max: { ${gpu}: 24 } } }`;
+  const queues = pick(
+    queueFile(byNamespace, `${team("vision")}, { name: guests }`),
+    queueFile("{ name: fixed, value: root.lab }", shared),
+    queueFile("{ name: fixed, value: root.lab }", "{ name: lab }"),
+  );
+  const options = { additionalSchedulerNames: schedulerNames.slice(1) };
+  const cluster = new WatchedCluster(nodes("a1 a2 a3 b1"), options, queues);
+  const texts: string[] = [];
+  const write = (namespace: string, text = ""): void => {
+    const isLeak = namespace !== "vision" && text.includes("secret");
+    if (isLeak || (namespace !== "guests" && text.includes("guests/")))
+      throw new Error(`seed ${seed}: ${namespace} is told: ${text}`);
+    texts.push(text);
+  };
+  cluster.check = ({ kind, about, pod, message, reason }: Json) => {
+    // A report goes to the log, and the event of a node into the namespace `default`.
+    if (kind !== "report") write((about ?? pod)?.namespace || "default", message ?? reason);
+  };
+  const asUser = annotated({ [`${yunikorn}/user.info`]: '{"user":"secret-user"}' });
+  const submit = (name: string, namespace: string) => {
+    const size = pick(1, 2, 3);
+    const parts = [inNamespace(namespace), namespace === "vision" ? asUser : {}];
+    cluster.add(...pods(name, size, pick({}, inGang(name, size)), ...parts));
+  };
+  const disturbSecret = () => {
+    const bound = [...cluster.objects].filter(
+      ([key, { spec }]) => /secret/.test(key) && spec.nodeName,
+    );
+    if (bound.length === 0) return;
+    const [key] = pick(...bound);
+    const deletionTimestamp = new Date(cluster.now).toISOString();
+    if (pick(true, false)) cluster.patch(key, { metadata: { deletionTimestamp } });
+    else cluster.delete(key);
+  };
+  const ofTenant = eventsOf(cluster, pick, false);
+  for (let step = 0; step < steps; step++) {
+    pick(
+      pick(...ofTenant),
+      () => submit(`job${step}`, "guests"),
+      () => submit(`secret${step}`, "vision"),
+      disturbSecret,
+    )();
+    cluster.wait(pick(0, 5000, 40_000, 20 * 60_000));
+    for (const each of waitingPods(cluster.shim, cluster.now)) write(each.namespace, each.sentence);
+    cluster.shim.book.canScaleUp = true;
+    const { buffers } = planScaleUps(cluster.shim, new ScaleUps(cluster.shim, 60_000));
+    cluster.shim.book.canScaleUp = false;
+    for (const buffer of buffers) write(buffer.namespace, JSON.stringify(buffer));
+  }
+  return texts;
 }

@@ -1,19 +1,22 @@
 import type { Release } from "../../../core/contract/response.js";
 import { preemptionCauses } from "../../../watch/preemptions.js";
-import { type ClusterBook, findPod, jobKeyOf } from "../../cache/cluster-book.js";
+import { type ClusterBook, findPod, jobKeyOf, namespaceOf } from "../../cache/cluster-book.js";
 import type { Pod } from "../../cache/entries.js";
 import { fieldKeys } from "../../objects/parsing/field-keys.js";
 
 const withoutRetries =
   "; this fails its Job, which has backoffLimit: 0; to run it again without using a retry, raise that limit or add a podFailurePolicy that ignores DisruptionTarget";
 
-/** The message for an evicted pod: the preemptor, the queue and the rule. */
-export function whyEvicted(book: ClusterBook, { message, preemption }: Release): string {
+/** The message for an evicted pod: the preemptor if it is of the same namespace, the queue and the rule. */
+export function whyEvicted(book: ClusterBook, { facts }: Pod, release: Release): string {
+  const { message, preemption } = release;
   if (preemption === undefined) return message;
   const { rule, queue, ask } = preemption;
   const cause = `${preemptionCauses[rule]} (queue ${queue}, rule ${rule})`;
   if (ask === null) return cause;
   const pod = findPod(book, ask)?.facts;
+  if ((pod?.namespace ?? namespaceOf(book, ask.applicationID)) !== facts.namespace)
+    return `preempted by a job of another tenant: ${cause}`;
   const preemptor = pod
     ? `pod "${pod.namespace}/${pod.name}"`
     : `application "${ask.applicationID}"`;
