@@ -196,3 +196,15 @@ test("an image pull does not count as run time", () => {
   pulled.status.startTime = at(8);
   expect(replay([pulled]).hours).toBe(16);
 });
+
+test("the pods of a DaemonSet count the same whether or not it is exported", () => {
+  const daemonSet = {
+    ...job("agent", 7, {}),
+    apiVersion: "apps/v1",
+    kind: "DaemonSet",
+    status: {},
+  };
+  const items = [job("a", 8, { completionTime: at(9) }), pod("agent-x", [6, 6, 7], "agent")];
+  expect(replay([daemonSet, ...items])).toEqual(replay(items));
+  expect(replay([daemonSet, ...items], hour).hours).toBe(16);
+});

@@ -160,6 +160,21 @@ describe("manifests", () => {
   });
 });
 
+test.each([
+  ["Deployment", { replicas: 0 }],
+  ["StatefulSet", { replicas: 0 }],
+  ["DaemonSet", {}],
+])("a %s without pods is left out with a warning, and refused if it is alone", (kind, fields) => {
+  const idle = job("serve", fields).replace('"Job"', `"${kind}"`).replace("batch/v1", "apps/v1");
+  const found = read(all(idle, job("x")));
+  expect(found.workload.jobs.map(({ id }) => id)).toEqual(["lab/Job/x"]);
+  expect(found.warnings.join()).toContain(`${kind} serve`);
+  expect(read(idle)).toMatchObject({
+    ok: false,
+    message: expect.stringContaining(`${kind} serve`),
+  });
+});
+
 test("a CronJob beside other jobs is left out with a warning", () => {
   const found = read(all(job("nightly").replace('"Job"', '"CronJob"'), job("x")));
   expect(found.workload.jobs.map(({ id }) => id)).toEqual(["lab/Job/x"]);
