@@ -1,10 +1,9 @@
-import { execSync } from "node:child_process";
-import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
 import { openPool } from "../../src/host/index.js";
 import { findQueueFile } from "../../src/kubernetes/control/queue-file.js";
 import { mount, readText } from "../../src/playground/worker/input-files.js";
+import { decodeConfig } from "../../src/protocol/config/index.js";
 import { decodeChunks } from "../../src/protocol/decode-text.js";
 import { ganger } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
@@ -22,7 +21,6 @@ describe("a table", () => {
 
   test.each([
     ["UTF-8 with a byte order mark", Buffer.from(`\ufeff${table}`)],
-    ["UTF-8 with U+FFFD", Buffer.from(table.replace("lab", "\ufffd"))],
     ["UTF-16LE", utf16(table)],
     ["UTF-16BE", utf16(table).swap16()],
     ["gzipped UTF-16", gzipSync(utf16(table))],
@@ -31,40 +29,82 @@ describe("a table", () => {
   });
 
   test.each([
-    ["my $(jobs).csv", windows1252(table), "my $(jobs).utf8.csv"],
-    ["packed.csv.gz", gzipSync(windows1252(table)), "packed.utf8.csv"],
-    ["unmarked.csv", gzipSync(windows1252(table)), "unmarked.utf8.csv"],
-  ])("%s in Windows-1252 is refused, and the advised command converts it", (name, bytes, copy) => {
-    const { stdout, stderr } = simulate(folder.file(name, bytes));
-    expect([stdout, stderr]).toEqual(["", expect.stringContaining("line 3 is not UTF-8 text")]);
-    execSync(stderr.split("in its place: ")[1]);
-    expect(teamsIn(join(folder.path, copy))).toEqual(teams);
+    ["Windows-1252", windows1252(table)],
+    ["gzipped Windows-1252", gzipSync(windows1252(table))],
+    ["UTF-8 after a lossy conversion", Buffer.from(table.replace("Š", "\ufffd"))],
+  ])("in %s is refused for a name that it uses", (_, bytes) => {
+    const { stdout, stderr } = simulate(folder.file("jobs.csv", bytes));
+    const advice = /line 3: "\ufffdimon" is not UTF-8 text; save .* "CSV UTF-8"/;
+    expect([stdout, stderr]).toEqual(["", expect.stringMatching(advice)]);
   });
 
-  test("with one bad byte names its line, and not that of a valid U+FFFD", () => {
-    const bytes = Buffer.concat([Buffer.from(`${table}0,1,1,\ufffd\n`), windows1252("0,1,1,é")]);
-    const { stderr } = simulate(folder.file("jobs.csv", bytes));
-    expect(stderr).toMatch(/line 6 is not UTF-8 text; correct or delete its damaged character\n/);
+  test.each(["commentaire", "job_id", "numéro"])(
+    "in Windows-1252 is read if only its unmapped column %s and its title have accents",
+    (name) => {
+      const text = `Tâches\r\nsubmit;seconds;gpus;team;${name}\r\n0;60;1;lab;deuxième essai\r\n`;
+      expect(teamsIn(folder.file("jobs.csv", windows1252(text)))).toContain("root.lab");
+    },
+  );
+
+  test("in Windows-1252 says why a mapped column with an accent is not found", () => {
+    const file = folder.file("jobs.csv", windows1252("submit,durée,gpus\n0,60,1\n"));
+    const mapping = "submit=submit,run=durée,gpu=gpus";
+    const { stderr } = ganger("simulate", file, "--columns", mapping, "--nodes", "1xgpu=8");
+    expect(stderr).toContain("the header is not UTF-8 text");
   });
 
-  test("in UTF-16 without a byte order mark is not taken for Windows-1252", () => {
+  test("in UTF-16 without a byte order mark is refused as binary", () => {
     const file = folder.file("jobs.csv", utf16(table).subarray(2));
-    expect(simulate(file).stderr).toContain("the file is binary");
+    expect(simulate(file).stderr).toContain("has binary data");
   });
 
-  test("in UTF-16 that is cut within a character is refused", () => {
-    const file = folder.file("jobs.csv", utf16(table).subarray(0, -1));
-    expect(simulate(file).stderr).toContain("its UTF-16 text is damaged or truncated");
+  test("in UTF-16 that is cut within a name is refused", () => {
+    const file = folder.file("jobs.csv", utf16(table).subarray(0, -5));
+    expect(simulate(file).stderr).toContain('line 4: "Génomiqu\ufffd"');
   });
 });
 
-test.each(["nodes.conf", "topology.conf"])("a slurm.conf is refused for its %s", (name) => {
-  folder.file("nodes.conf", "NodeName=b CPUs=8\n");
-  folder.file(name, windows1252("\n# café\n"));
-  const conf = folder.file("slurm.conf", "NodeName=a CPUs=8 Gres=gpu:8\nInclude nodes.conf\n");
-  const log = folder.file("jobs.csv", table);
-  const { stdout, stderr } = ganger("simulate", log, "--columns", columns, "--nodes", conf);
-  expect([stdout, stderr]).toEqual(["", expect.stringContaining(`${name}: line 2 is not UTF-8`)]);
+describe("a slurm.conf in Windows-1252", () => {
+  function simulateWith(included) {
+    folder.file("nodes.conf", windows1252(included));
+    const conf = folder.file("slurm.conf", "NodeName=a CPUs=8 Gres=gpu:8\nInclude nodes.conf\n");
+    return ganger(
+      "simulate",
+      folder.file("jobs.csv", table),
+      "--columns",
+      columns,
+      "--nodes",
+      conf,
+    );
+  }
+
+  test("is read with accents in a comment and in a reason", () => {
+    const { stdout } = simulateWith('# café\nNodeName=b CPUs=8 Reason="défaut"\n');
+    expect(stdout).toContain("root.lab");
+  });
+
+  test("is refused for the name of a partition", () => {
+    const { stderr } = simulateWith("\nPartitionName=génie Nodes=a\n");
+    expect(stderr).toContain("nodes.conf: line 2: the value of partitionname is not UTF-8");
+  });
+});
+
+describe("a manifest in Windows-1252", () => {
+  function simulateWith(annotations) {
+    const spec = { containers: [{ name: "c", resources: { limits: { cpu: 1 } } }] };
+    const pod = { apiVersion: "v1", kind: "Pod", metadata: { name: "p", annotations }, spec };
+    const file = folder.file("pod.yaml", windows1252(`# équipe\n${JSON.stringify(pod)}\n`));
+    return ganger("simulate", file, "--nodes", "1xvcore=8", "--run-time", "1h");
+  }
+
+  test("is read with accents in a comment and in a description", () => {
+    expect(simulateWith({ description: "préparation" }).stdout).toContain("root.default");
+  });
+
+  test("is refused for the name of its user", () => {
+    const { stderr } = simulateWith({ "yunikorn.apache.org/user.info": '{"user": "josé"}' });
+    expect(stderr).toContain("yunikorn.apache.org/user.info is not UTF-8");
+  });
 });
 
 describe("sacct's fixed-width output", () => {
@@ -78,11 +118,11 @@ describe("sacct's fixed-width output", () => {
     Buffer.from("\n"),
   ];
   const header = ["JobID", "JobName", "Submit", "Elapsed", "AllocCPUS", "Partition"];
-  const logOf = (name, names = header) =>
+  const logOf = (name) =>
     Buffer.concat(
       [
-        names,
-        names.map(() => "-".repeat(10)),
+        header,
+        header.map(() => "-".repeat(10)),
         ["1", name, "0", "01:00:00", "8", "обучение"],
       ].flatMap(lineOf),
     );
@@ -98,13 +138,16 @@ describe("sacct's fixed-width output", () => {
 
   test("is read in the playground", async () => {
     await mount([new File([logOf("simulação_1")], "sacct.txt")]);
-    expect(readText("sacct.txt")).toMatchObject({ text: expect.stringContaining("simulaç+  ") });
+    expect(run(readText("sacct.txt").text).stdout).toContain("root.обучение");
   });
 
-  test("is refused for other bad bytes, as is another table with a cut", () => {
-    const damaged = Buffer.concat([logOf("train"), windows1252("café\n")]);
-    expect(run(damaged).stderr).toContain("line 4 is not UTF-8");
-    expect(run(logOf("train", [..."abcdef"])).stderr).toContain("line 3 is not UTF-8");
+  test.each([
+    ["in Latin-1", windows1252("   été-clé")],
+    ["with U+FFFD", Buffer.from("  a\ufffd\ufffdb")],
+  ])("is read with a job name %s", (_, name) => {
+    const bytes = logOf("0123456789");
+    name.copy(bytes, bytes.indexOf("0123456789"));
+    expect(run(bytes).stdout).toContain("root.обучение");
   });
 });
 
@@ -118,17 +161,7 @@ describe("a streamed file, wherever it is cut", () => {
 
   test("has its text", () => {
     for (const chunks of [Buffer.from(text), utf16(text)].flatMap(cuts))
-      expect([...decodeChunks(chunks, "f")].join("")).toBe(text);
-  });
-
-  test.each([
-    [4, Buffer.from(text).map((byte) => (byte === 0x62 ? 0xe9 : byte))],
-    [1, windows1252("# café\na\nb\n")],
-    [2, windows1252("abc\né\na\nb\n")],
-    [5, Buffer.from(text).subarray(0, -1)],
-  ])("names the bad line %i", (line, bytes) => {
-    for (const chunks of cuts(bytes))
-      expect(() => [...decodeChunks(chunks, "f")]).toThrow(`line ${line} is not UTF-8`);
+      expect([...decodeChunks(chunks)].join("")).toBe(text);
   });
 });
 
@@ -146,11 +179,28 @@ describe("a queue file", () => {
   });
 
   test("in Windows-1252 is refused by a pool", async () => {
-    await expect(open(windows1252(queues))).rejects.toThrow(/q\.yaml: line 2 is not UTF-8.*iconv/);
+    await expect(open(windows1252(queues))).rejects.toThrow(
+      /is not UTF-8 text; save the file.*line 2/,
+    );
   });
 
   test("in Windows-1252 is refused in a compressed ConfigMap", () => {
     const binaryData = { "queues.yaml.gz": gzipSync(windows1252(queues)).toString("base64") };
-    expect(String(findQueueFile({ binaryData }))).toContain("line 2 is not UTF-8");
+    expect(decodeConfig(findQueueFile({ binaryData })).issues).toMatchObject([
+      { line: 2, message: expect.stringContaining("is not UTF-8") },
+    ]);
+  });
+
+  test.each([
+    ["by itself", (text) => text],
+    [
+      "in a ConfigMap",
+      (text) => `kind: ConfigMap\ndata:\n  queues.yaml: |\n${text.replace(/^/gm, "    ")}`,
+    ],
+  ])("in Windows-1252 is refused %s only for a value, not for a comment", (_, wrap) => {
+    const validate = (text) => ganger("validate", folder.file("q.yaml", windows1252(wrap(text))));
+    expect(validate(`# équipe\n${queues.replace("é", "e")}`).code).toBe(0);
+    const { stdout, stderr } = validate(queues);
+    expect(stdout + stderr).toContain("is not UTF-8 text");
   });
 });

@@ -1,3 +1,4 @@
+import { isDamaged, notUtf8 } from "../../protocol/decode-text.js";
 import { readDocuments } from "../../protocol/documents.js";
 import { isPlainObject } from "../../protocol/plain-object.js";
 import type { ApiObject } from "../cache/resources.js";
@@ -15,10 +16,19 @@ export type ObjectsRead =
   | { readonly ok: true; readonly objects: readonly KubernetesObject[] }
   | { readonly ok: false; readonly message: string };
 
+/**
+ * In JSON, a label or annotation for the scheduler whose value has a damaged character, such as the
+ * name of a user. Kubernetes allows only ASCII in all other names that scheduling depends on.
+ */
+const damagedSetting = /"((?:yunikorn\.apache\.org|ganger)\/[\w.-]+)":"(?:[^"\\]|\\.)*\uFFFD/;
+
 /** Reads manifests, or the YAML or JSON output of `kubectl get`. Never throws. */
 export function readObjects(file: string): ObjectsRead {
   const read = readDocuments(file);
-  return read.ok ? readItems(read.documents.flatMap(itemsOf)) : read;
+  if (!read.ok) return read;
+  const key = isDamaged(file) && damagedSetting.exec(JSON.stringify(read.documents))?.[1];
+  if (key) return { ok: false, message: `the value of ${key} ${notUtf8}` };
+  return readItems(read.documents.flatMap(itemsOf));
 }
 
 /** Validates objects that are already parsed. */

@@ -1,4 +1,5 @@
 import type { ResourceType } from "../../core/model/resources/resources.js";
+import { isDamaged, notUtf8 } from "../../protocol/decode-text.js";
 import { foldName, type Row } from "./csv.js";
 import { InputError, type LogFault } from "./input-error.js";
 
@@ -77,8 +78,13 @@ export function getColumn(header: Row, field: string, source: string): Column {
     if (column !== undefined) return { ...column, field, unit };
   }
   if (/^\d/.test(source)) return { field, name: source, index: -1, unit: "" };
-  const names = header.fields.join(", ").slice(0, 1000);
-  throw new InputError(`there is no column ${source}, only ${names}`, header.line);
+  throw new InputError(`there is no column ${source}, only ${renderNames(header)}`, header.line);
+}
+
+/** Lists the names of a header, for an error about a column that it seems to lack. */
+export function renderNames({ fields }: Row): string {
+  const names = fields.join(", ").slice(0, 1000);
+  return isDamaged(names) ? `${names}; the header ${notUtf8}` : names;
 }
 
 /** The first of these columns that a header has. Case matters only between similar names. */
