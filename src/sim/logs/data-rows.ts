@@ -3,7 +3,7 @@ import type { Row, Table } from "./csv.js";
 import { InputError } from "./input-error.js";
 
 const remark = /^(?:#|```|\(\d+ rows?\)$|sacct: |[-+=]+$)/;
-const total = /^(?:(?:grand )?totals?|sum):?$/i;
+const total = /^(?:(?:grand )?total[es]?|sum(?:a|me)?|somme|gesamt):?$/i;
 
 /** Whether a short row is a comment or a message of the exporting tool. */
 export function isRemark({ fields }: Row): boolean {

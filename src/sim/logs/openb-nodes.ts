@@ -6,6 +6,7 @@ import { findColumn, getColumn } from "./columns.js";
 import { findHeader, hasColumns, openTable, type Row } from "./csv.js";
 import { forEachDataRow } from "./data-rows.js";
 import { catchInputError, InputError, type LogFault } from "./input-error.js";
+import { refuseRowsAbove } from "./titles.js";
 
 const header = ["sn", "cpu_milli", "memory_mib", "gpu", "model"];
 const mebibyte = 2 ** 20;
@@ -63,6 +64,7 @@ export function forEachOpenbRow(
     if (count < 0 || count >= 1e9) throw cellError(row, column, "from 0 to 999999999");
     return count;
   };
+  refuseRowsAbove(table, (row) => countIn(row, "cpu_milli") + countIn(row, "memory_mib") > 0);
   forEachDataRow(table, tally, (row) =>
     visit({
       line: row.line,

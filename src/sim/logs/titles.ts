@@ -1,70 +1,44 @@
-// Titles and sums above a header are skipped. A row there would be lost silently, so it is an error.
+// Titles and sums above a table's header are skipped. A job there would be lost silently, as happens
+// after `sort` or when two exports are joined, so it is an error. The reader of the rows decides:
+// a line that it can read as a job is no title. Rows of an export with other columns are beyond that
+// reader, and are recognized by the header above them, or by their id and timestamp.
 
-import type { HeaderLine } from "./csv.js";
+import type { HeaderLine, Row, Table } from "./csv.js";
 import { isTotal } from "./data-rows.js";
-
-type Form = "date" | "clock" | "number" | "text" | undefined;
-
-/** How many lines below the header show the forms of its columns. */
-const sampleLines = 20;
+import { catchInputError, InputError } from "./input-error.js";
 
 /**
- * The index of the first line above a header that could be a job, or -1.
+ * Throws if a line above the header is a row of the table.
  *
- * @param body  the table, from its header on
+ * @param isData  reads a line as a row; it may also throw an `InputError` to say no
  */
-export function findRowAmong(
-  above: readonly string[],
-  header: HeaderLine,
-  body: string,
-  split: (line: string) => readonly string[],
-): number {
-  const cellsOf = (line: string) => split(line).map((cell) => cell.replaceAll('"', "").trim());
-  const rows = body
-    .split("\n", sampleLines)
-    .filter((line, at) => at > 0 && hasNumbers(line, header))
-    .map((line) => cellsOf(line).map(formOf));
-  // Below the header of an earlier export, rows may have any columns.
+export function refuseRowsAbove(
+  { header, above = [] }: Table,
+  isData: (row: Row) => boolean,
+): void {
+  const row = above.find((each) => !isTotal(each) && catchInputError(() => isData(each)) === true);
+  if (row !== undefined) throw dataAbove(header, row);
+}
+
+/** Throws if a line above the header is a row of an export that has other columns. */
+export function refuseOtherExports(header: HeaderLine, above: readonly Row[]): void {
   let hasHeader = false;
-  return above.findIndex((line, at) => {
-    const fields = cellsOf(line);
-    if (hasNumbers(line, header))
-      return !isTotal({ line: at + 1, fields }) && (hasHeader || isLikeRows(fields, rows));
-    hasHeader ||= fields.filter((name) => name !== "" && header.fields.includes(name)).length > 2;
-    return false;
-  });
+  for (const row of above) {
+    const cells = row.fields.filter((cell) => cell !== "");
+    const numbers = cells.filter((cell) => /^\d/.test(cell)).length;
+    const hasIdAndTime = /^\d+[\w+.]*$/.test(row.fields[0] ?? "") && cells.some(isTimestamp);
+    const minNumbers = cells.length < header.fields.length ? 3 : 2;
+    if (numbers < minNumbers)
+      hasHeader ||= cells.filter((name) => header.fields.includes(name)).length > 2;
+    else if ((hasHeader || hasIdAndTime) && !isTotal(row)) throw dataAbove(header, row);
+  }
 }
 
-/** Most titles have few numbers, and fill few columns. */
-function hasNumbers(line: string, { separator, fields }: HeaderLine): boolean {
-  if (line.startsWith("#") || (separator === "" && !/^ *\d/.test(line))) return false;
-  const cells = line.split(separator || " ").filter((cell) => /[^\s"]/.test(cell));
-  const numbers = cells.filter((cell) => /^[\s"]*\d/.test(cell)).length;
-  return numbers >= (cells.length < fields.length ? 3 : 2);
+function isTimestamp(cell: string): boolean {
+  return /^\d+[-/.]\d+[-/.]\d+[T ]\d+:\d+:/.test(cell);
 }
 
-/** A title has words where the rows have numbers, and a sum lacks their ids or dates. */
-function isLikeRows(cells: readonly string[], rows: readonly (readonly Form[])[]): boolean {
-  const [first] = rows;
-  if (first === undefined) return true;
-  const forms = cells.map(formOf);
-  // An id and a timestamp make a job, whatever its other columns are.
-  if (forms[0] === "number" && cells.some((it) => formOf(it) === "date" && /:\d+:/.test(it)))
-    return true;
-  const lead = first.findIndex((form) => form !== undefined && form !== "text");
-  if (forms[lead] === undefined || (first.includes("date") && !forms.includes("date")))
-    return false;
-  return forms.every((form, at) => {
-    const known = rows.flatMap((row) => row[at] ?? []);
-    return !form || known.length === 0 || known.includes(form) || known.includes("text");
-  });
-}
-
-/** Undefined for a value that any column may have. */
-function formOf(cell: string): Form {
-  if (/^(?:|-|unknown|none|null|n\/?a|nan|unlimited|partition_limit)$/i.test(cell))
-    return undefined;
-  if (/^\d+[-/.]\d+[-/.]\d+(?:$|[T ]\d)/.test(cell)) return "date";
-  if (/^[\d-]+:[\d:.]+$/.test(cell)) return "clock";
-  return /^-?\d\S*(?: [KMGT]i?B?)?$/.test(cell) ? "number" : "text";
+function dataAbove(header: Row, { line }: Row): InputError {
+  const remedy = "put the header first, join only exports with the same columns, or delete titles";
+  return new InputError(`has data above the header in line ${header.line}; ${remedy}`, line);
 }

@@ -6,6 +6,7 @@ import { isTotal } from "../logs/data-rows.js";
 import { InputError } from "../logs/input-error.js";
 import { nameOf, once } from "../logs/job-log.js";
 import { parseTres } from "../logs/slurm/tres.js";
+import { refuseRowsAbove } from "../logs/titles.js";
 import { show } from "../scenario/messages.js";
 import type { Bounds, QueueSource, SourceQueue } from "./source.js";
 
@@ -36,6 +37,10 @@ export function readAssociations(text: string, header: HeaderLine, source: Queue
     if (/^(?:|-1|parent)$/i.test(value)) return undefined;
     throw new InputError(`${names[0]} must be a whole number, not ${show(value)}`, row.line);
   };
+  refuseRowsAbove(table, (row) => {
+    const hasNumber = ["Share", "Fairshare", "GrpJobs", "MaxJobs"].some((name) => count(row, name));
+    return cell(row, "account") !== "" && (hasNumber || cell(row, "grptres").includes("="));
+  });
   const accounts = new Map<string, SourceQueue>();
   const users = new Map<string, Map<string, Bounds>>();
   const clusters = new Set<string>();

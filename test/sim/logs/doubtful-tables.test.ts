@@ -225,6 +225,13 @@ describe("rows", () => {
     ["name,g,s,r\nada,1,0,60\ns,r,g,x\n0,60,1,1", "submit=s,run=r,gpu=g,priority=x", 2],
     ["0,60,1,None\ns,r,g,x\n0,60,1,5", least, 1],
     ["0,60,1\ns,r,g", least, 1],
+    [
+      "j-a;1001;2026-03-02 08:00:00;3600;8\nid;user;s;r;g\nj-b;u1;2026-03-02 09:00:00;60;1",
+      least,
+      1,
+    ],
+    ["j-a;2026-03-02;1h;8\nid;s;r;g\n2;2026-03-02;60;1", least, 1],
+    ['"a, b",0,60,1\nname,s,r,g\nc,0,60,1', least, 1],
   ])("jobs above the header are refused: %#", (text, mapping, line) => {
     expect(errorOf(text, mapping)).toContain(`line ${line}: has data above the header`);
   });
@@ -236,7 +243,9 @@ describe("rows", () => {
     "Jobs,1,GPUs,8,Hours,8",
     "Total,0,60,8",
     "Summe,,60,8,4",
+    "Summe,12345,60,8,4",
     ",,60,8,4",
+    ",12345,60,8,4",
   ])("the line %s above it is skipped", (title) => {
     for (const row of ["1,0,60,8,4", "a,0,60,8,4", "1,2026-01-02,60,8,4", "a,2026-01-02,60,8,4"]) {
       const table = `id,s,r,g,x\n${row}\n`;
