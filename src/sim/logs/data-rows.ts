@@ -47,10 +47,11 @@ export function forEachDataRow(table: Table, tally: RowTally, visit: (row: Row) 
 
 /** Whether more than `limit` rows pass a test. It is quick, because it disregards quotes. */
 export function hasMoreRows(table: Table, limit: number, test: (row: Row) => boolean): boolean {
-  const { header, separator, text = "" } = table;
+  const { header, lines } = table;
+  if (lines === undefined) return false;
   const hasMore = (counts: (content: string, line: number) => boolean): boolean => {
     let [count, line] = [0, header.line];
-    for (const [, content = ""] of text.matchAll(/\n(.*)/g)) {
+    for (const [, content = ""] of lines.text.matchAll(/\n(.*)/g)) {
       line += 1;
       if (counts(content, line)) count += 1;
       if (count > limit) return true;
@@ -58,7 +59,7 @@ export function hasMoreRows(table: Table, limit: number, test: (row: Row) => boo
     return false;
   };
   const passes = (content: string, line: number): boolean => {
-    const row = { line, fields: content.replaceAll('"', "").split(separator) };
+    const row = { line, fields: lines.split(content) };
     return row.fields.length === header.fields.length && !isTotal(row) && test(row);
   };
   return hasMore(Boolean) && hasMore(passes);

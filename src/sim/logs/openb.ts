@@ -36,7 +36,11 @@ export function readOpenb(
   const [ids, tally] = [new UniqueNames("#"), new RowTally()];
   const jobs: Job[] = [];
   let logEnd = 0;
+  let rows = 0;
+  // The first pass builds no job, so a list that is too long is refused before it fills the heap.
   const extendLog = ({ text, count }: OpenbRow): void => {
+    rows += 1;
+    if (rows > maxJobs) throw new InputError(tooManyJobs);
     for (const name of timeColumns) if (text(name) !== "") logEnd = Math.max(logEnd, count(name));
   };
   const add = (row: OpenbRow): void => {
@@ -53,7 +57,7 @@ export function readOpenb(
       if (lacks("creation_time")) tally.adjust("before-log", row.line, hours);
       else if (lacks("deletion_time")) tally.adjust("still-running", row.line, hours);
       if (runsForMs === minRunTimeMs) tally.adjust("zero-run-time", row.line, hours);
-      if (jobs.push({ ...job, id }) > maxJobs) throw new InputError(tooManyJobs);
+      jobs.push({ ...job, id });
     }
   };
   return catchInputError(() => {

@@ -1,9 +1,10 @@
+import { RowTally } from "../row-account.js";
 import type { NodePlan } from "../workload.js";
 import type { WorkloadRead } from "../workload-read.js";
 import { catchInputError, InputError } from "./input-error.js";
 import { maxJobs, normalizeLines, tooManyJobs } from "./job-log.js";
 import { readHeader } from "./swf-header.js";
-import { SwfJobs } from "./swf-jobs.js";
+import { findSkipReason, SwfJobs } from "./swf-jobs.js";
 import { fieldsPerLine, readNumbers } from "./swf-line.js";
 import { workloadOf } from "./workload-of-log.js";
 
@@ -33,12 +34,29 @@ export function readSwf(text: string, options: SwfOptions = {}): WorkloadRead {
   if (typeof nodes === "string") return { ok: false, message: nodes };
   const jobs = new SwfJobs(nodes.some(({ capacity }) => Object.hasOwn(capacity, "memory")));
   return catchInputError(() => {
-    readJobs(lines, jobs);
+    refuseTooManyJobs(lines);
+    forEachRecord(lines, jobs.tally, (line, values) => jobs.add(line, values));
     return workloadOf({ title, originAt, jobs: jobs.list, tally: jobs.tally, warnings: [] }, nodes);
   });
 }
 
-function readJobs(text: string, jobs: SwfJobs): void {
+/** Counts the jobs of a large log before any is built, because too many would exhaust the heap. */
+function refuseTooManyJobs(text: string): void {
+  // Each field takes at least a digit and a blank.
+  if (text.length < maxJobs * fieldsPerLine * 2) return;
+  let count = 0;
+  forEachRecord(text, new RowTally(), (_, values) => {
+    if (findSkipReason(values) === undefined) count += 1;
+    if (count > maxJobs) throw new InputError(tooManyJobs);
+  });
+}
+
+/** Visits each line of 18 numbers. `values` is reused for the next line. */
+function forEachRecord(
+  text: string,
+  tally: RowTally,
+  visit: (line: number, values: Float64Array) => void,
+): void {
   const values = new Float64Array(fieldsPerLine);
   let line = 0;
   for (let from = 0, to = 0; from < text.length; from = to + 1) {
@@ -47,7 +65,7 @@ function readJobs(text: string, jobs: SwfJobs): void {
     line += 1;
     const count = readNumbers(text, from, to, values);
     if (count === 0) {
-      if (/^\s*[^;\s]/.test(text.slice(from, to))) jobs.tally.skip("not-a-job", line);
+      if (/^\s*[^;\s]/.test(text.slice(from, to))) tally.skip("not-a-job", line);
       continue;
     }
     if (count !== fieldsPerLine) {
@@ -56,7 +74,6 @@ function readJobs(text: string, jobs: SwfJobs): void {
       const remedy = count < fieldsPerLine ? "" : `; drop the others with ${keepFields}`;
       throw new InputError(`has ${found}, a job has ${fieldsPerLine}${remedy}`, line);
     }
-    jobs.add(line, values);
-    if (jobs.list.length > maxJobs) throw new InputError(tooManyJobs);
+    visit(line, values);
   }
 }

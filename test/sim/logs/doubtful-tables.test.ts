@@ -1,7 +1,9 @@
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { findHeader, openTable } from "../../../src/sim/logs/csv.js";
 import { hasMoreRows } from "../../../src/sim/logs/data-rows.js";
 import { maxJobs } from "../../../src/sim/logs/job-log.js";
+import { readSwf } from "../../../src/sim/logs/swf.js";
+import { SwfJobs } from "../../../src/sim/logs/swf-jobs.js";
 import { jobSize } from "../../../src/sim/workload.js";
 import { slow } from "../../support/tiers.js";
 import { readLog } from "./read-log.js";
@@ -292,6 +294,21 @@ describe("the limit on jobs", () => {
   test("applies before any cell is parsed", { ...slow, timeout: 60_000 }, () => {
     const text = `s,r,g\ntomorrow,1,1\n${"0,0,1\n".repeat(maxJobs)}`;
     expect(errorOf(text, least)).toContain("has more than 2000000 jobs");
+  });
+
+  test("applies to an SWF log before any job is built", { ...slow, timeout: 60_000 }, () => {
+    const add = vi.spyOn(SwfJobs.prototype, "add");
+    onTestFinished(() => add.mockRestore());
+    const text = `; MaxProcs: 8\n${`${"1 ".repeat(17)}1\n`.repeat(maxJobs + 1)}`;
+    expect(readSwf(text).message).toContain("has more than 2000000 jobs");
+    expect(add).not.toHaveBeenCalled();
+  });
+
+  test("the quick count also reads fixed-width columns", () => {
+    const text = "s   r\n--- ---\n1   2\n3   4\n";
+    const table = openTable(text, findHeader(text, []));
+    const isJob = ({ fields }) => /\d/.test(fields[1]);
+    expect([1, 2].map((limit) => hasMoreRows(table, limit, isJob))).toEqual([true, false]);
   });
 
   test.each([
