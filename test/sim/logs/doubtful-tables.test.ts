@@ -185,6 +185,13 @@ describe("rows", () => {
     });
   });
 
+  test("a partition that ends in a dot is renamed with a warning, unlike one with an inner dot", () => {
+    const { warnings } = readLog(
+      `JobID|Submit|Elapsed|AllocCPUS|Partition\n1|${run}|a.b\n2|${run}|cpu.`,
+    );
+    expect(warnings).toContain('queues renamed: "cpu." is root.cpu');
+  });
+
   test("sacct output that cannot show steps is refused", () => {
     expect(errorOf(`Nr|Submit|Elapsed|AllocCPUS${steps}`)).toMatch(/no JobID.*--columns id=/);
   });
