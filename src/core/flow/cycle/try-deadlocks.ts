@@ -7,7 +7,7 @@ import { type Demand, demandOfGang, mayPreemptOthers } from "../../index/asks/de
 import { variantsOf } from "../../index/asks/variants.js";
 import type { MemberEntry, PartitionEntry } from "../../index/entries.js";
 import { deadlockPeriodMs } from "../../index/preemption/preemption-queue.js";
-import { mayContend } from "../../ledger/entitlement/contention.js";
+import { endsOptionalChain } from "../../ledger/entitlement/eviction-chains.js";
 import { couldEvict } from "../../ledger/entitlement/priority.js";
 import { findFull } from "../../ledger/shortages.js";
 import { tentatively } from "../../ledger/transaction.js";
@@ -32,10 +32,7 @@ export function tryDeadlocks(view: View, partition: PartitionEntry): Decision | 
   const failed = new Set<ShortGang>();
   const take = (taker: ShortGang, yielding?: ReadonlySet<ShortGang>): Decision | undefined => {
     const donors = short.filter((each) => each.sequence > taker.sequence || yielding?.has(each));
-    const found =
-      taker.demand &&
-      mayContend(taker.app) &&
-      planRepair(view, taker.demand, (each) => rulesFor(each, donors));
+    const found = taker.demand && planRepair(view, taker.demand, (each) => rulesFor(each, donors));
     if (found === "later" || found === "too-young") lookAgain();
     else if (typeof found !== "object") failed.add(taker);
     // Capacity that is free may be reserved by a donor.
@@ -113,6 +110,7 @@ function rulesFor(demand: Demand, donors: readonly ShortGang[]): VictimRules {
   const offered = new Set(donors.flatMap((gang) => gang.offered));
   const ruleFor: VictimRules["ruleFor"] = ({ app: donor, members, size, cost }) => {
     if (!members.every((member) => offered.has(member))) return undefined;
+    if (members.some(endsOptionalChain)) return undefined;
     if (donor.gangState?.disruption === "gang" && !cost.isSurplus) return undefined;
     // The victims still count for their queue, so their replacements would add nothing to it.
     const added = { types: size.types, amounts: size.types.map(() => 0) };

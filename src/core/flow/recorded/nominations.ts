@@ -1,4 +1,4 @@
-import type { Release } from "../../contract/response.js";
+import type { Preemption, Release } from "../../contract/response.js";
 import { demandOfAsk, nomineesOf } from "../../index/asks/demand.js";
 import { findGangDemandFor, needsNodesAtOnce } from "../../index/asks/eligibility.js";
 import { originalOf } from "../../index/asks/variants.js";
@@ -34,7 +34,7 @@ export function restoreNominations(view: View, releases: readonly Release[]): vo
     )
       chargeLostWork(ask.app, victims, view.now);
     if (usesGangPreemption(ask.app) && ask.shape.requiredNode === null)
-      planNodes(view, ask, victims);
+      planNodes(view, ask, victims, own[0]?.preemption?.rule);
     else reserveNode(view, ask, victims);
   }
 }
@@ -44,7 +44,12 @@ function findPreemptor(view: View, recorded: Release): MemberEntry | undefined {
   return ask && findNamedMember(view, { ...ask, partitionName: recorded.partitionName });
 }
 
-function planNodes(view: View, ask: MemberEntry, victims: readonly MemberEntry[]): void {
+function planNodes(
+  view: View,
+  ask: MemberEntry,
+  victims: readonly MemberEntry[],
+  rule: Preemption["rule"] | undefined,
+): void {
   const { partition } = ask.app;
   reconcileGangs(view, partition);
   const first = findGangDemandFor(ask) ?? demandOfAsk(ask);
@@ -68,7 +73,8 @@ function planNodes(view: View, ask: MemberEntry, victims: readonly MemberEntry[]
       },
     });
   });
-  if (typeof demand !== "string") holdNominatedNodes(view, demand, placements, victims);
+  if (typeof demand !== "string")
+    holdNominatedNodes(view, demand, placements, new Map(victims.map((each) => [each, rule])));
 }
 
 function reserveNode(view: View, ask: MemberEntry, victims: readonly MemberEntry[]): void {

@@ -10,7 +10,6 @@ import type {
 import { slotsOn } from "../../../index/nodes/node-pool.js";
 import { usesGangPreemption } from "../../../index/preemption/preemptor-rules.js";
 import { findUp } from "../../../index/queues/find-up.js";
-import { mayContend } from "../../../ledger/entitlement/contention.js";
 import { isBelowFairShare, mayReclaimFairShare } from "../../../ledger/entitlement/fair-share.js";
 import { findGuarantor, isBelowGuarantee } from "../../../ledger/entitlement/guarantees.js";
 import { budgetRefilledAt } from "../../../ledger/entitlement/lost-work-budget.js";
@@ -75,8 +74,7 @@ function findsNothing(view: View, demand: Demand, divisions: Divisions): boolean
 
 /** Whether a fair share lets a demand take from another leaf. To find out reads all siblings. */
 function reachesOtherLeaf(view: View, demand: Demand, divisions: Divisions): boolean {
-  const rights = `${lowestPriorityOf(demand)} ${mayContend(demand.app)}`;
-  const key = `${leafKeyOf(demand, view.now)} ${rights} ${demand.key}`;
+  const key = `${leafKeyOf(demand, view.now)} ${lowestPriorityOf(demand)} ${demand.key}`;
   const known = view.shortcuts.sharedSearches ? divisions.reachesOtherLeaf.get(key) : undefined;
   if (known !== undefined) return known;
   const leaves = victimRulesFor(view, demand, undefined, divisions)?.leaves;

@@ -2,7 +2,6 @@ import type { Demand } from "../../../index/asks/demand.js";
 import type { QueueEntry } from "../../../index/entries.js";
 import { preemptsNewerAt } from "../../../index/preemption/preemptor-rules.js";
 import { queuesUp } from "../../../index/queues/find-up.js";
-import { mayContend } from "../../../ledger/entitlement/contention.js";
 import { couldCover, covers, findGuarantor } from "../../../ledger/entitlement/guarantees.js";
 import { budgetRefilledAt } from "../../../ledger/entitlement/lost-work-budget.js";
 import type { View } from "../../../ledger/view.js";
@@ -35,7 +34,7 @@ export function listAttempts(view: View, demand: Demand): Attempt[] {
     attempts.flatMap(([rules, queue]) =>
       attempt(consolidationRules(view, demand, rules, true), queue),
     );
-  const isOld = view.now >= preemptsNewerAt(demand) && mayContend(app);
+  const isOld = view.now >= preemptsNewerAt(demand);
   const byAge = inLeaf(isOld ? owners : []).map(
     ([rules, queue]): Attempt => [withNewerJobs(rules, demand, view.now), queue],
   );

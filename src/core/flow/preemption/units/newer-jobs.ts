@@ -2,6 +2,7 @@ import type { Millis } from "../../../base/time.js";
 import type { Demand } from "../../../index/asks/demand.js";
 import { totalOf } from "../../../index/asks/demand.js";
 import type { ApplicationEntry, MemberEntry } from "../../../index/entries.js";
+import { endsOptionalChain } from "../../../ledger/entitlement/eviction-chains.js";
 import {
   findNearestGuarantee,
   isWithinGuaranteeAfter,
@@ -25,7 +26,8 @@ export function withNewerJobs(rules: VictimRules, demand: Demand, now: Millis): 
     evictsForGuarantee: true,
     ruleFor: (unit) => {
       const rule = rules.ruleFor(unit);
-      if (unit.app.queue === app.queue) return isNewer(unit.app, app) ? "priority" : rule;
+      if (unit.app.queue === app.queue)
+        return isNewer(unit.app, app) && !unit.members.some(endsOptionalChain) ? "priority" : rule;
       return rule && couldAnswer(unit, now) ? undefined : rule;
     },
   };
