@@ -66,12 +66,13 @@ function randomRun(seed) {
 /** The pending jobs that have a legal set of victims, which may be empty. */
 function entitledJobs(cluster, queues) {
   const oracle = new ReclaimOracle(cluster, queues);
-  // B-23: free capacity may be reserved for a job with as good a claim to a guarantee.
+  // B-23: free capacity may be reserved for a higher priority, or as good a claim to a guarantee.
   const isReservedAgainst = (job) =>
     cluster.partition.reservations?.some(({ applicationID, allocationKey }) => {
       const holder = cluster.jobs.get(applicationID);
       const members = holder.members.slice(allocationKey === null ? holder.live.size : -1);
       const sharesGuarantee = holder.queue.startsWith(oracle.findGuarantor(job));
+      if (holder.options.priority > job.options.priority) return true;
       return holder !== job && (sharesGuarantee || oracle.findGuarantor({ ...holder, members }));
     });
   return [...cluster.jobs.values()]
@@ -79,8 +80,9 @@ function entitledJobs(cluster, queues) {
     .filter((job) => !(oracle.fits(job) && isReservedAgainst(job)));
 }
 
-// In seed 1074 the victims are legal only in the order of their GPUs.
-testMany([...seeds(5), 1074])(
+// In seed 1074 the victims are legal only in the order of their GPUs. In seed 140 a job fits only on
+// a node that a borrower of higher priority has reserved.
+testMany([...seeds(5), 140, 1074])(
   "B-14 work within its guarantee starts in time if it has legal victims: seed %i",
   slow,
   (seed) => {

@@ -74,6 +74,8 @@ export interface Job {
   graceMs: number;
   submittedAt: number;
   hasStarted: boolean;
+  /** The `chainLength` of the pods that it starts next. */
+  chainLength?: number;
   /** When it last asked for a member, or lost one. */
   changedAt: number;
 }
@@ -96,6 +98,8 @@ export interface Pod {
   flavor?: string;
   node?: Node;
   startedAt?: number;
+  /** At most so many preemptions have led to its start: its job's, their victims', and so on. */
+  chainLength?: number;
   /** The termination type of a release that is not yet confirmed. */
   stopping?: string;
   overdueAt?: number;
@@ -287,6 +291,7 @@ export class Cluster {
     this.pending = without(this.pending, [pod]);
     this.placed = [...this.placed, pod];
     pod.startedAt = this.now;
+    pod.chainLength = pod.job.chainLength;
     pod.job.hasStarted = true;
   }
 

@@ -14,7 +14,7 @@ import {
   typesOf,
   without,
 } from "./cluster.js";
-import { findProtection, mayPreempt } from "./entitlement.js";
+import { mayBeProtected, mayPreempt } from "./entitlement.js";
 import { fits } from "./fit.js";
 import { variantsOf } from "./flavors.js";
 import { nodesOpenTo } from "./open-times.js";
@@ -81,7 +81,7 @@ export function deadlocks(checker: Checker): Check {
         !pod.isDriver &&
         !isKept(pod) &&
         !(pod.job.gang?.minResources && pod.startedAt <= pod.job.runningSince) &&
-        !findProtection(cluster, pod, job) &&
+        !mayBeProtected(cluster, pod, job) &&
         !mayPreempt(pod.job, job),
     );
     const hasUnits = jobs.some(({ gang }) => gang?.taskGroups.some((group) => group.disruption));

@@ -54,6 +54,14 @@ export function findProtection(cluster: Cluster, pod: Pod, preemptor: Job, at = 
   return at < startedAt + minimumMs ? "its minimum run time" : undefined;
 }
 
+/** Whether a pod may be safe from a preemptor, also as the end of a chain of three evictions. */
+export const mayBeProtected = (cluster: Cluster, pod: Pod, preemptor: Job, at = cluster.now) =>
+  pod.chainLength >= 3 || findProtection(cluster, pod, preemptor, at) !== undefined;
+
+/** Whether a pod may have won the fourth reclaim of a chain, and its guarantee may still cover it. */
+const mayEndChain = (pod: Pod, preemptor: Job) =>
+  pod.chainLength >= 4 && branchOf(pod.job, preemptor).some((queue) => mayCover(queue, [pod], []));
+
 /** Whether a guarantee names a type of the asks, and has enough left of each that it names. */
 export function mayCover(queue: Queue, asks: Pod[], pods: Pod[]): boolean {
   const { guaranteed = {} } = queue;
@@ -211,6 +219,7 @@ export function findReclaim(
       accepts(pod.job) &&
       !pod.job.queues.includes(guarantor) &&
       !findProtection(cluster, pod, demand.job, at) &&
+      !mayEndChain(pod, demand.job) &&
       types.some((type) => isBorrowed(unitOf(pod, placed), type, placed)),
   );
   return searchVictims(placed, candidates, isLegal, (left) => fits(demand, open, left));

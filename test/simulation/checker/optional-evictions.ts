@@ -20,9 +20,9 @@ import {
   without,
 } from "./cluster.js";
 import {
-  findProtection,
   guarantorsOf,
   isSurplus,
+  mayBeProtected,
   openNodes,
   possibleHolders,
   retryMs,
@@ -66,7 +66,7 @@ export function optionalEvictions(checker: Checker): Check {
         hasMinimum(pod.job, placed) &&
         (!(pod.group || pod.isDriver) ||
           placed.filter((each) => each.job === pod.job).length === 1) &&
-        !findProtection(cluster, pod, job, at) &&
+        !mayBeProtected(cluster, pod, job, at) &&
         cluster.shareOf([pod]) <= cluster.shareOf(asks)
       );
     };
@@ -126,7 +126,7 @@ export function optionalEvictions(checker: Checker): Check {
       .map((pod) => unitOf(pod, placed))
       .find(
         (unit) =>
-          unit.every((pod) => pod.size.gpu && !findProtection(cluster, pod, job, at)) &&
+          unit.every((pod) => pod.size.gpu && !mayBeProtected(cluster, pod, job, at)) &&
           levelOf(unit[0].job.queues[0], without(placed, unit)) >= wanted &&
           fits(demand, openNodes(cluster, demand, at + retryMs), without(placed, unit)),
       );

@@ -1,6 +1,6 @@
 import type { Check, Checker } from "./checker.js";
 import { durationOf, type Job, type Pod, second, without } from "./cluster.js";
-import { findProtection, openNodes, possibleHolders, retryMs } from "./entitlement.js";
+import { mayBeProtected, openNodes, possibleHolders, retryMs } from "./entitlement.js";
 import { fits, hasSlot } from "./fit.js";
 import { charge } from "./flavors.js";
 
@@ -68,7 +68,7 @@ export function updates(checker: Checker): Check {
             !pod.group &&
             pod.job.queues[0] === job.queues[0] &&
             pod.job.priority < job.priority &&
-            !findProtection(cluster, pod, job, at) &&
+            !mayBeProtected(cluster, pod, job, at) &&
             fits(demand, nodes, without(placed, [pod])),
         );
         if (checker.mayDelayEvictions(at)) checker.excuse("6-priority");

@@ -19,10 +19,10 @@ import {
 } from "./cluster.js";
 import {
   branchOf,
-  findProtection,
   findReclaim,
   guarantorsOf,
   isSurplus,
+  mayBeProtected,
   openNodes,
   outranks,
   unitOf,
@@ -88,7 +88,7 @@ export function victimOrder(checker: Checker): Check {
       ({ key, job }) => job.policy.allowPreemptOther && key !== preemptor.asks[0].key,
     );
     ownPart = shareOf(preemptor.asks) / shareOf([...preemptor.asks, ...others]);
-    const legal = placed.filter((pod) => !findProtection(cluster, pod, preemptor.job));
+    const legal = placed.filter((pod) => !mayBeProtected(cluster, pod, preemptor.job));
     for (const unit of without(legal, victims).map((pod) => unitOf(pod, placed))) {
       const [{ job }] = unit;
       if (
@@ -150,7 +150,7 @@ export function victimOrder(checker: Checker): Check {
         pod.startedAt < cluster.now &&
         isPlain(pod) &&
         !isSlow(pod.job) &&
-        !findProtection(cluster, pod, job);
+        !mayBeProtected(cluster, pod, job);
       if (!unit.every(isAlike) || shareOf(unit) <= shareOf([victim])) continue;
       if (typesOf([...tasks.asks, ...unit, victim]).join() !== "gpu") continue;
       if (!fits(tasks, openNodes(cluster, preemptor), without(placed, unit))) continue;

@@ -2,10 +2,12 @@ import { generateDefaults } from "../defaults/generate.js";
 import { generateLong } from "../long/generate.js";
 import type { Scenario } from "../scenario.js";
 import { generateBursts } from "./bursts.js";
+import { generateConflicts } from "./conflicts.js";
 import { generateDeadlocks } from "./deadlocks.js";
 import { generateKnownEnds } from "./known-ends.js";
 import { generateLimitedUsers } from "./limited-users.js";
 import { generateLoneDrivers } from "./lone-drivers.js";
+import { generateNotices } from "./notices.js";
 import { generateOutgrown } from "./outgrown.js";
 import { generateOverdue } from "./overdue.js";
 import { generateOvertaken } from "./overtaken.js";
@@ -23,11 +25,13 @@ import { generateVictims } from "./victims.js";
 /** Generators of situations that ordinary seeds rarely reach, by their name in `--with`. */
 export const focusedKinds: Record<string, (seed: number) => Scenario> = {
   bursts: generateBursts,
+  conflicts: generateConflicts,
   deadlocks: generateDeadlocks,
   defaults: generateDefaults,
   knownEnds: generateKnownEnds,
   limitedUsers: generateLimitedUsers,
   loneDrivers: generateLoneDrivers,
+  notices: generateNotices,
   outgrown: generateOutgrown,
   overdue: generateOverdue,
   overtaken: generateOvertaken,

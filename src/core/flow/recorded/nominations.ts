@@ -25,8 +25,9 @@ import { findNamedMember } from "./outcomes.js";
 export function restoreNominations(view: View, releases: readonly Release[]): void {
   for (const [ask, own] of Map.groupBy(releases, (each) => findPreemptor(view, each))) {
     if (ask?.status !== "pending") continue;
-    const victims = own
-      .flatMap((each) => findNamedMember(view, each) ?? [])
+    const ruleOf = new Map(own.map((each) => [findNamedMember(view, each), each.preemption?.rule]));
+    const victims = [...ruleOf.keys()]
+      .filter((each) => each !== undefined)
       .filter(({ released, releasedFor }) => released === "PREEMPTED_BY_SCHEDULER" && !releasedFor);
     // Effects do not tell newer jobs from surplus members, so these are not charged.
     if (
@@ -34,7 +35,7 @@ export function restoreNominations(view: View, releases: readonly Release[]): vo
     )
       chargeLostWork(ask.app, victims, view.now);
     if (usesGangPreemption(ask.app) && ask.shape.requiredNode === null)
-      planNodes(view, ask, victims, own[0]?.preemption?.rule);
+      planNodes(view, ask, new Map(victims.map((each) => [each, ruleOf.get(each)])));
     else reserveNode(view, ask, victims);
   }
 }
@@ -47,8 +48,7 @@ function findPreemptor(view: View, recorded: Release): MemberEntry | undefined {
 function planNodes(
   view: View,
   ask: MemberEntry,
-  victims: readonly MemberEntry[],
-  rule: Preemption["rule"] | undefined,
+  victims: ReadonlyMap<MemberEntry, Preemption["rule"] | undefined>,
 ): void {
   const { partition } = ask.app;
   reconcileGangs(view, partition);
@@ -64,7 +64,7 @@ function planNodes(
           .map((variant) => planPlacement(view, transaction, variant))
           .filter(isPlan);
         const isOnVictims = (plan: readonly Placement[]): boolean =>
-          plan.some(({ node }) => node.flavor === victims[0]?.node?.flavor);
+          plan.some(({ node }) => node.flavor === victims.keys().next().value?.node?.flavor);
         placements = (plans.find(isOnVictims) ?? plans[0] ?? placements).map(({ ask, node }) => ({
           ask: originalOf(ask),
           node,
@@ -73,8 +73,7 @@ function planNodes(
       },
     });
   });
-  if (typeof demand !== "string")
-    holdNominatedNodes(view, demand, placements, new Map(victims.map((each) => [each, rule])));
+  if (typeof demand !== "string") holdNominatedNodes(view, demand, placements, victims);
 }
 
 function reserveNode(view: View, ask: MemberEntry, victims: readonly MemberEntry[]): void {
