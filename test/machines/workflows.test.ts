@@ -256,20 +256,20 @@ test("a sub-make gets the flags and variables, and only its recipes become jobs"
   expect([await states(), read("out")]).toEqual([["succeeded"], "yes\n"]);
 });
 
-test("a signal during an unanswered submission cancels the array, and advises no remaining runs", async () => {
+test("a signal during an unanswered submission cancels the whole array", async () => {
   const { shell, dir, states } = await workflowPool(folder, "--cpus 1");
   const relay = join(dir, "relay");
   mkdirSync(localFolderOf(relay), { recursive: true });
   const close = await serveSocket(relay, async (request) => {
     const reply = await socketChannel(dir).call(request);
-    if (request.kind !== "submit" || !request.job.id.endsWith("_2")) return reply;
+    if (request.kind !== "array") return reply;
     run.signal("SIGTERM");
     return run.exited;
   });
   onTestFinished(close);
   const run = shell(foreground(`--dir ${relay} --array 1-9`, untilGo));
   expect([await run.exited, run.stderr]).toEqual(["SIGTERM", ""]);
-  await expect.poll(states).toEqual(["cancelled", "cancelled"]);
+  await expect.poll(states).toEqual(Array(9).fill("cancelled"));
 });
 
 test("a command in a job that has no pool names the flag that passes it", async () => {

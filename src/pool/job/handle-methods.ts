@@ -62,17 +62,21 @@ async function setRunTimeLimit(job: JobController, limit: string | Millis): Prom
   const runTimeLimitMs = decodeDuration("the time limit", limit);
   if (progress.ending && progress.ending.state !== "waiting")
     throw new Error(`job ${quote(spec.id)} has ended or is stopping: ${progress.ending.why}`);
-  // A user who means "two more hours" must not end the job.
-  for (const { placedAt, stopReason } of attempts.values()) {
-    if (stopReason !== undefined || placedAt + runTimeLimitMs > context.timers.now()) continue;
-    const problem = `job ${quote(spec.id)} has already run for ${renderDuration(runTimeLimitMs)} or more`;
-    throw new RangeError(`${problem}, and a time limit counts from each member's start`);
-  }
+  expectTimeLeft(job, runTimeLimitMs);
   await change(job, "setRunTimeLimit", { runTimeLimitMs }, () => {
     spec.runTimeLimitMs = runTimeLimitMs;
     context.outbox.persist(specValue(spec));
     for (const attempt of attempts.values()) context.launcher.followLimit(attempt);
   });
+}
+
+/** Throws if a time limit would end a running member: its user probably means "two more hours". */
+export function expectTimeLeft({ spec, attempts, context }: JobController, limitMs: Millis): void {
+  for (const { placedAt, stopReason } of attempts.values()) {
+    if (stopReason !== undefined || placedAt + limitMs > context.timers.now()) continue;
+    const problem = `job ${quote(spec.id)} has already run for ${renderDuration(limitMs)} or more`;
+    throw new RangeError(`${problem}, and a time limit counts from each member's start`);
+  }
 }
 
 /** Changes a job in the pool and in the scheduler, and resolves once that is persisted. */

@@ -7,7 +7,10 @@ import type { Pool } from "../pool.js";
 import { findArrayID } from "../registry/job-sets.js";
 import { overviewOf } from "./job-overview.js";
 import type { ClientRequest, JobFilter } from "./messages.js";
-import { dispatch, type Handlers, type Replies } from "./messages.js";
+import { answersOf, dispatch, type Handlers, type Replies } from "./messages.js";
+
+/** Each run stores its own copy of the job, and a far larger write would fail and close the pool. */
+const maxArrayMiB = 128;
 
 /** Answers a request of `connectPool`. A job in the reply becomes its `toJSON`. */
 export async function answerClient<Data>(
@@ -17,6 +20,14 @@ export async function answerClient<Data>(
 ): Promise<unknown> {
   const handlers: Handlers<ClientRequest, Replies<Job<Data>>> = {
     submit: ({ job }) => submit(pool, job as JobOptions<Data>),
+    // The pool joins the changes of one turn into one call of the scheduler, which is one atomic
+    // write. So these two handlers must not await anything between their changes.
+    array: ({ job, indexes }) => submitArray(pool, job as JobOptions<Data>, indexes),
+    each: ({ requests }) => {
+      // If one run is past a new time limit, its user meant more time, and the others keep theirs.
+      for (const it of requests) if (it.kind === "time") pool.expectTimeLeft(it.id, it.limitMs);
+      return answersOf(requests.map((it) => answerClient(pool, it, readLog)));
+    },
     job: ({ id }) => pool.job(id),
     jobs: () => pool.jobs,
     capacity: () => pool.capacity(),
@@ -54,6 +65,23 @@ export async function answerClient<Data>(
   return dispatch(handlers, request, () => {
     throw new Error("the scheduler runs an older version of ganger, which lacks this request");
   });
+}
+
+/** Submits the runs of an array. They differ only in their index, so all are accepted or none. */
+function submitArray<Data>(
+  pool: Pool<Data>,
+  job: JobOptions<Data>,
+  indexes: readonly number[],
+): Promise<Job<Data>[]> {
+  if (JSON.stringify(job).length * indexes.length > maxArrayMiB << 20)
+    throw new Error(
+      `the runs' commands and variables exceed ${maxArrayMiB} MiB in all: put them into a file`,
+    );
+  const runs = indexes.map((index) => {
+    const env = { ...job.env, GANGER_ARRAY_INDEX: `${index}` };
+    return submit(pool, { ...job, id: `${job.id}_${index}`, env });
+  });
+  return Promise.all(runs);
 }
 
 /** Refuses a huge gang that does not fit. Independent members need not fit at once. */

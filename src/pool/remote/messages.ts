@@ -45,6 +45,12 @@ export interface AgentReplies extends Record<"ping" | "start" | "stop", void> {
 /** From a client to the scheduler. */
 export type ClientRequest =
   | { readonly kind: "submit"; readonly job: JobOptions<unknown> | GroupedJobOptions<unknown> }
+  | {
+      readonly kind: "array";
+      readonly job: JobOptions<unknown>;
+      readonly indexes: readonly number[];
+    }
+  | { readonly kind: "each"; readonly requests: readonly ClientRequest[] }
   | { readonly kind: "job" | "ended" | "cancel"; readonly id: string }
   | { readonly kind: "change"; readonly id: string; readonly known: Omit<JobChange, "why"> }
   | { readonly kind: "priority"; readonly id: string; readonly priority: number }
@@ -64,6 +70,9 @@ export type ClientRequest =
 export interface Replies<Status = JobStatus>
   extends Record<"priority" | "time" | "drain" | "reopen" | "remove" | "reported", void> {
   readonly submit: Status;
+  readonly array: readonly Status[];
+  /** In the order of the requests. One that fails does not stop the others. */
+  readonly each: readonly Answer[];
   readonly job: Status | undefined;
   readonly ended: Status;
   readonly change: Status;
@@ -109,6 +118,11 @@ export interface Answer {
 /** The answer of a handler that has thrown. */
 export function encodeError(error: unknown): Answer {
   return { error: renderError(error), code: (error as Answer | undefined)?.code };
+}
+
+/** The answers of several handlers, once all have returned or thrown. */
+export function answersOf(replies: readonly Promise<unknown>[]): Promise<Answer[]> {
+  return Promise.all(replies.map((reply) => reply.then((value) => ({ value }), encodeError)));
 }
 
 /** The error for the caller. */
