@@ -73,6 +73,7 @@ test.each([
 test.each([
   ["missing empty", /no kubeconfig/],
   ["noContext empty", /no kubeconfig/],
+  ["onlyContext test", /no kubeconfig whose current context/],
   ["broken test", /unexpected end/],
 ])("KUBECONFIG of %s is an error", async (names, message) => {
   await expect(openListed(names)).rejects.toThrow(message);
