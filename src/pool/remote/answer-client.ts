@@ -75,7 +75,7 @@ function submitArray<Data>(
 ): Promise<Job<Data>[]> {
   if (JSON.stringify(job).length * indexes.length > maxArrayMiB << 20)
     throw new Error(
-      `the runs' commands and variables exceed ${maxArrayMiB} MiB in all: put them into a file`,
+      `the runs' commands and variables exceed ${maxArrayMiB} MiB in all: put them into a file, or submit smaller arrays`,
     );
   const runs = indexes.map((index) => {
     const env = { ...job.env, GANGER_ARRAY_INDEX: `${index}` };
