@@ -10,7 +10,8 @@ export type KindOf = (path: string) => "leaf" | "parent" | undefined;
 /** A rule's result: a lower-case path, no match, or an error. Source: Q-151. */
 export type RuleAnswer =
   | { readonly kind: "path"; readonly path: string }
-  | { readonly kind: "nothing" }
+  // `missing` is the queue that the rule names but may not create.
+  | { readonly kind: "nothing"; readonly missing?: string }
   | { readonly kind: "error"; readonly detail: string };
 
 const nothing: RuleAnswer = { kind: "nothing" };
@@ -34,13 +35,15 @@ export function runRule(rule: PlacementRule, submitter: Submitter, kindOf: KindO
   if (above.kind !== "path") return above;
 
   const path = names.reduce(childPath, above.path).toLowerCase();
-  if (isRecovery(path) || (!rule.create && kindOf(path) === undefined)) return nothing;
+  if (isRecovery(path)) return nothing;
   // A fixed parent is the same for all submitters, so it is only a default for short names.
   const isPersonal = rule.name === "provided" && rule.parent?.name !== "fixed";
   if (from === "root" && isPersonal && submitter.isConfined) {
     const parent = runParent(rule.parent, submitter, kindOf);
     if (parent.kind !== "path" || !`${path}.`.startsWith(`${parent.path}.`)) return nothing;
   }
+  // This test is the last, so that a confined submitter cannot tell which other queues exist.
+  if (!rule.create && kindOf(path) === undefined) return { kind: "nothing", missing: path };
   return { kind: "path", path };
 }
 

@@ -185,16 +185,23 @@ describe("texts by which people know a refusal", () => {
     return response?.rejectedApplications.map(({ reason }) => reason) ?? [];
   };
 
-  test("Q-121, Q-151 one whose rule fails", () => {
-    const [reason] = reasonsOf(submit("x", "x y"));
-    expect(reason).toMatch(/^PLACEMENT_FAILED: .*failed to place application x: /);
-    expect(reason).toContain("invalid queue name");
+  test.each([
+    ["x y", 'invalid queue name, by rule provided from "x y"'],
+    ["root.gone", 'there is no queue "root.gone"'],
+    ["gone", 'there is no queue "root.gone"; asked for "gone"'],
+    ["", "no placement rule matched; asked for no queue"],
+  ])("Q-121, Q-151, Q-155 a request for %j gets its cause once", (queue, cause) => {
+    expect(reasonsOf(submit("x", queue))).toEqual([`PLACEMENT_FAILED: application x: ${cause}`]);
   });
 
-  test("Q-121, Q-155 one that no rule wants", () => {
-    const [reason] = reasonsOf(submit("x", "root.gone"));
-    expect(reason).toContain("application rejected: no placement rule matched");
-    expect(reason).toContain("root.gone");
+  test("a confined submitter cannot tell which queues exist outside its own", () => {
+    const rule = "{name: provided, parent: {name: tag, value: ns}}";
+    const config = openConfig(rule, "queues: [{name: own, parent: true}, {name: other}]");
+    const tags = { ns: "own", "ganger/confined": "true" };
+    for (const queue of ["root.other", "root.gone"]) {
+      const { response } = new World(config).at(0, submit("x", queue, tags));
+      expect(response?.rejectedApplications[0]?.reason).toContain("x: no placement rule matched;");
+    }
   });
 
   test("Q-121 they are short whatever was asked for", () => {
