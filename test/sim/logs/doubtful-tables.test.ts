@@ -4,7 +4,7 @@ import { hasMoreRows } from "../../../src/sim/logs/data-rows.js";
 import { maxJobs } from "../../../src/sim/logs/job-log.js";
 import { readSwf } from "../../../src/sim/logs/swf.js";
 import { SwfJobs } from "../../../src/sim/logs/swf-jobs.js";
-import { jobSize } from "../../../src/sim/workload.js";
+import { jobSize, runTimeOf } from "../../../src/sim/workload.js";
 import { slow } from "../../support/tiers.js";
 import { readLog } from "./read-log.js";
 
@@ -48,7 +48,7 @@ describe("the proposed mapping", () => {
     ],
     [
       "Job ID,submitTime,Duration [h],GPUs,memGiB",
-      "'submit=submitTime,run=Duration [h],gpu=GPUs,memory=memGiB,id=Job ID'",
+      "'submit=submitTime,run=Duration [h]:h,gpu=GPUs,memory=memGiB:Gi,id=Job ID'",
     ],
     [
       "submit,wait_s,run,gpu_hours,gpus,after",
@@ -58,6 +58,18 @@ describe("the proposed mapping", () => {
     expect(errorOf(`${header}\n`)).toBe(
       `line 1: unknown header; map it with --columns ${proposal}`,
     );
+  });
+
+  test.each([
+    ["runtime_minutes", "90"],
+    ["Duration [h]", "1.5"],
+    ["run_ms", "5400000"],
+    ["runtime_seconds", "5400"],
+    ["runtime_minutes", "1:30:00"],
+  ])("for %s reads %s as 90 minutes", (name, value) => {
+    const text = `submit,${name},gpus\n0,${value},1\n`;
+    const [, mapping] = /--columns '?([^']+)/.exec(errorOf(text));
+    expect(runTimeOf(readLog(text, mapping, "1xgpu=1").jobs[0])).toBe(5_400_000);
   });
 
   test("a name that is neither a field nor a resource is refused", () => {
