@@ -7,6 +7,12 @@ import { Renderer } from "typedoc";
 /** The function in TypeDoc's script that turns a word of the query into a term for Lunr. */
 const defaultTermOf = /(\w+)=>\1\.length\?`\*\$\{\1\}\*`:""/;
 
+/** Where TypeDoc's script reads the query. */
+const defaultQuery = /\.value\.trim\(\)/;
+
+/** Turns punctuation into spaces. Lunr reads `:`, `^` and `~` as syntax, and indexes no final `?`. */
+const query = String.raw`.value.replace(/[^\p{L}\p{N}_]+/gu," ").trim()`;
+
 /** Requires every word, but ignores those of one or two letters if the query has longer ones. */
 const termOf = (word, _, words) =>
   word.length > 2 || words.every(({ length }) => length <= 2) ? `+*${word}*` : "";
@@ -16,11 +22,11 @@ export function load(app) {
   const patch = ({ outputDirectory }) => {
     const path = join(outputDirectory, "assets/main.js");
     const script = readFileSync(path, "utf8");
-    if (!defaultTermOf.test(script))
+    if (!defaultTermOf.test(script) || !defaultQuery.test(script))
       app.logger.error("TypeDoc's search has changed: update .ci/site-search.mjs.");
     writeFileSync(
       path,
-      script.replace(defaultTermOf, () => String(termOf)),
+      script.replace(defaultTermOf, () => String(termOf)).replace(defaultQuery, query),
     );
   };
   app.renderer.on(Renderer.EVENT_END, patch, afterAssets);
