@@ -1,7 +1,9 @@
 import { expect, test } from "vitest";
+import { parse } from "yaml";
 import { listCompletions } from "../../src/playground/editor/completions.js";
 import { decodeLink, encodeLink } from "../../src/playground/link.js";
 import { applyRemedy } from "../../src/playground/worker/apply-remedy.js";
+import { patchYaml } from "../../src/playground/worker/patch-yaml.js";
 import { explain } from "../../src/query/explain.js";
 import { simulate, stateAt } from "../../src/sim/run/simulate.js";
 import type { Stay } from "../../src/sim/run/stay.js";
@@ -160,4 +162,57 @@ queues:
   expect(starts.map((at) => Math.floor(at / 60_000))).toEqual([0, 60, 0, 5]);
   // With the shared limit raised, the other user's older job would take the last node.
   expect(raiseIn(text.replace("count: 4", "count: 3")).isEnough).toBe(true);
+});
+
+const typed = `nodes:
+-   name: n      # one kind
+    capacity: {gpu: 8}
+defaults: {size: {gpu: 8}, runTime: 1h, queue: root.lab}
+applications:
+- {name: first, members: 1}            # fills the quota
+- name: second                         # waits
+  members: 1
+  at: 5m
+queues:
+    partitions:
+    - name: default
+      queues:
+      - name: lab
+        submitacl: '*'
+        resources:
+            max: {gpu: 8}   # one node
+`;
+
+test.each([
+  [
+    { kind: "raise-max", at: { kind: "queue", path: "root.lab" }, resource: "gpu", to: 16 },
+    "max: {gpu: 8}",
+    "max: {gpu: 16}",
+  ],
+  [
+    { kind: "add-nodes", count: 1, shape: { gpu: 8 } },
+    "defaults:",
+    "- { name: added, count: 1, capacity: { gpu: 8 } }\ndefaults:",
+  ],
+  [
+    { kind: "set-property", paths: ["root.lab"], name: "preemption.delay", value: "1s" },
+    "# one node",
+    "# one node\n        properties: { preemption.delay: 1s }",
+  ],
+  [{ kind: "end-application", applicationID: "first" }, "members: 1}", "members: 1, runTime: 5m}"],
+  [{ kind: "end-application", applicationID: "second" }, /- name: second.*5m\n/s, ""],
+])("the remedy %j leaves all else as it was typed", (change, from, to) => {
+  expect(applyRemedy(runOf(typed), [change], 300_000)?.text).toBe(typed.replace(from, to));
+});
+
+test.each([
+  ["a: [x,  y,  z]", "a: [y,  z]"],
+  ["a: [x,  y,  z]", "a: [x]"],
+  ["a:\n- x # 1\n- y # 2\n# end\nb:  1", "a:\n- y # 2\n# end\nb:  1"],
+  ["a:\n  - b:  1 # 1\n  - c:  1", "a:\n  - b:  2 # 1\n  - { b: 1 }\n  - c:  1"],
+  ["a:\n   b:  1\n# on c\nc:  {}", "a:\n   b:  1\n   d: 2\n# on c\nc:  { e: 3 }"],
+  ["a:  &x {b: 1}\nc:  *x", "a:  &x {b: 1}\nc:  { b: 2 }"],
+  ["a:  1\r\nb:  2\r\n", "a:  3\r\nb:  2\r\n"],
+])("%j is patched to %j", (text, patched) => {
+  expect(patchYaml(text, parse(patched))).toBe(patched);
 });

@@ -1,4 +1,4 @@
-import { Document, isMap, isSeq, parseDocument, type YAMLMap } from "yaml";
+import { Document, isMap, isSeq, parse, type YAMLMap } from "yaml";
 import { parseQueues } from "../../cli/input/load-queues.js";
 import type { Millis } from "../../core/base/time.js";
 import type { AccountName } from "../../core/model/queue/account-name.js";
@@ -9,13 +9,14 @@ import { simulate } from "../../sim/run/simulate.js";
 import { readScenario } from "../../sim/scenario/read-scenario.js";
 import { hasQueues } from "../command.js";
 import type { Input } from "../messages.js";
+import { patchYaml } from "./patch-yaml.js";
 import type { RecordedRun } from "./record-run.js";
 
 type Source = Pick<RecordedRun, "input" | "stays" | "workload">;
 type AddNodes = Extract<Change, { kind: "add-nodes" }>;
 
 /**
- * Writes the changes of a remedy into the input of a run, and keeps its comments.
+ * Writes the changes of a remedy into the input of a run, and keeps its layout and comments.
  *
  * @returns undefined if the input cannot express one of them, or the edit would do something else
  */
@@ -29,7 +30,7 @@ export function applyRemedy(
     for (const change of changes) input &&= applyChange({ ...run, input }, change, now);
     return input && isEffective(input, changes, now) ? input : undefined;
   } catch {
-    // The value is behind an alias, or the removed entry has an anchor that others use.
+    // The text has several documents, or the removed entry has an anchor that others use.
     return undefined;
   }
 }
@@ -65,12 +66,10 @@ function applyChange(run: Source, change: Change, now: Millis): Input | undefine
     };
     return { text, log: { ...log, options } };
   }
-  const document = parseDocument(text, { merge: true });
   // Anchors and merge keys can spread an edit, or hide what it replaces. This copy has neither.
-  const expanded = new Document(document.toJS(), { aliasDuplicateObjects: false });
-  if (![document, expanded].every((each) => edit(each, change, run, now))) return undefined;
-  if (JSON.stringify(document.toJS()) !== JSON.stringify(expanded.toJS())) return undefined;
-  return { ...run.input, text: document.toString({ lineWidth: 0 }) };
+  const document = new Document(parse(text, { merge: true }), { aliasDuplicateObjects: false });
+  const patched = edit(document, change, run, now) && patchYaml(text, document.toJS());
+  return patched ? { ...run.input, text: patched } : undefined;
 }
 
 function edit(document: Document, change: Change, { stays }: Source, now: Millis): boolean {
@@ -100,7 +99,7 @@ function addNodes(document: Document, change: AddNodes): boolean {
   const names = entriesOf(document, "nodes").map((entry) => entry.get("name"));
   let name = "added";
   for (let i = 2; names.includes(name); i++) name = `added${i}`;
-  const capacity = document.createNode(Object.fromEntries(capacityOf(change)), { flow: true });
+  const capacity = Object.fromEntries(capacityOf(change));
   document.addIn(["nodes"], document.createNode({ name, count, capacity, attributes }));
   return true;
 }
@@ -144,7 +143,7 @@ function ownScope(document: Document, at: AccountName): YAMLMap | undefined {
     const entry = shared.clone() as YAMLMap;
     for (const key of ["users", "groups"] as const) {
       if (part[key].length === 0) entry.delete(key);
-      else entry.set(key, document.createNode(part[key], { flow: true }));
+      else entry.set(key, part[key]);
     }
     return entry;
   });
