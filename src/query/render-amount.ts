@@ -52,6 +52,20 @@ export function count(number: number, noun: string): string {
   return `${number} ${noun}${number === 1 ? "" : "s"}`;
 }
 
+/**
+ * Formats a fraction as "78 %". Only none is 0 % and only all is 100 %, so that rounding never hides
+ * one job in a thousand: a share near either gets a decimal, or else reads "<0.1 %" or ">99.9 %".
+ */
+export function renderPercent(part: number, decimals: 0 | 1 = 0): string {
+  const text = (100 * part).toFixed(decimals);
+  const shown = Number(text);
+  // The tolerance is for the rounding errors of sums and means.
+  const isExact = Math.abs(100 * part - shown) < 1e-10;
+  if (isExact || (shown !== 0 && shown !== 100)) return `${text} %`;
+  if (decimals === 0) return renderPercent(part, 1);
+  return 100 * part > shown ? `<${shown + 0.1} %` : `>${shown - 0.1} %`;
+}
+
 /** Truncates a list: "a, b, c and 4 more". */
 export function renderSome(names: readonly string[], most: number): string {
   const shown = names.slice(0, most).join(", ");

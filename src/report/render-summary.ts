@@ -1,5 +1,6 @@
 import type { Millis } from "../core/base/time.js";
 import { escapeControls } from "../protocol/escape-controls.js";
+import { renderPercent } from "../query/render-amount.js";
 import { waitCauses } from "../query/wait-causes.js";
 import { flavorRows } from "./flavor-table.js";
 import { judgedOf, type WaitPair } from "./metrics/calibration.js";
@@ -190,7 +191,7 @@ function atOtherQueues(rejections: readonly string[]): string[] {
 }
 
 function percent(part: number): string {
-  return `${(part * 100).toFixed(1)} %`;
+  return renderPercent(part, 1);
 }
 
 /** Formats an integer with thousands separators. */

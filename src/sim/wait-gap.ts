@@ -2,6 +2,7 @@ import type { Millis } from "../core/base/time.js";
 import { findTag } from "../core/model/application/tags.js";
 import type { QueueConfig } from "../core/model/config.js";
 import { amountOf } from "../core/model/resources/resources.js";
+import { renderPercent } from "../query/render-amount.js";
 import { findDisplayName } from "./display-names.js";
 import { guaranteeTag, maxTag } from "./edits/share-quotas.js";
 import { defaultUsers, once } from "./logs/job-log.js";
@@ -84,7 +85,7 @@ export function findGapCause(
   const amountIn = ({ groups }: Job): number =>
     groups.reduce((sum, { members, size }) => sum + members * amountOf(size, resource), 0);
   const peak = peakOf(all, amountIn) / capacityOf(workload);
-  const usage = `the log's peak usage is ${percent(peak)} of these nodes' ${resource}`;
+  const usage = `the log's peak usage is ${renderPercent(peak)} of these nodes' ${resource}`;
   if (simulated > recorded)
     return peak > 1.05 ? `missing nodes or oversubscription, since ${usage}` : undefined;
   const cause = findMissingLoad(workload, runs) ?? findConstraint(workload, runs);
@@ -180,9 +181,5 @@ function excessOf(runs: readonly RecordedRun[]): Millis {
 }
 
 function renderShare(share: number): string {
-  return `${percent(share)} of the extra waiting`;
-}
-
-function percent(part: number): string {
-  return `${Math.round(100 * part)} %`;
+  return `${renderPercent(share)} of the extra waiting`;
 }

@@ -132,7 +132,9 @@ test("a job's nodes and start are in the table, and a click shows all its bars",
   await poll(firstJob).toMatchObject({ job: "small", started: "2m", nodes: "gpu-301" });
   await page.click("#job-table .link");
   await poll(shown).toContain("on 25 of 600 nodes");
-  expect(await page.textContent(".tip:visible")).toMatch(/^small.* on gpu-3012m to 2h 2m/);
+  expect(await page.textContent("#nodes [role=status]")).toMatch(
+    /^small.* on gpu-301, 2m to 2h 2m/,
+  );
 });
 
 test.each([390, 1280, 1920])("at %d px, no text is cut, and names stay in view", async (width) => {
@@ -308,4 +310,49 @@ test("the toolbar takes the keys of the charts, and its focus does not scroll", 
   await page.keyboard.press("0");
   await poll(shown).toBe("The whole run: 2h");
   expect(await page.evaluate(() => scrollY)).toBe(top);
+});
+
+test("jobs that never start sort first by wait, and a search finds outcomes and nodes", async () => {
+  await open(reportOf(longNames));
+  await page.click("#job-table th button:text-is('wait')");
+  expect(await firstJob()).toMatchObject({ job: "stuck", wait: "not started" });
+  await search("job", "unfinished", "1 job of");
+  await open(reportOf(large));
+  await search("job", "gpu-001", "2 jobs of");
+  expect(await page.locator("#job-table tbody th").allTextContents()).toEqual(["head", "wide"]);
+});
+
+test("no tooltip covers a job that the table shows, or outlasts a zoom", async () => {
+  await open(reportOf(eleven));
+  await page.click("#job-table .link:text-is('wide')");
+  expect(await page.textContent("#nodes [role=status]")).toMatch(/^wide/);
+  expect(await page.isVisible(".tip")).toBe(false);
+  await page.keyboard.press("ArrowDown");
+  await poll(() => page.isVisible(".tip")).toBe(true);
+  await page.keyboard.press("+");
+  await poll(() => page.isVisible(".tip")).toBe(false);
+});
+
+test("the keys still work after Enter on Whole run", async () => {
+  await open(reportOf(eleven));
+  await page.click("[aria-label='Zoom in']");
+  await poll(shown).toMatch(/^1h of 2h/);
+  await page.getByRole("button", { name: "Whole run" }).press("Enter");
+  await poll(shown).toBe("The whole run: 2h");
+  await page.evaluate(() => new Promise(requestAnimationFrame));
+  await page.keyboard.press("+");
+  await poll(shown).toMatch(/ of 2h/);
+});
+
+test("a comparison marks the setting that finishes fewer jobs", async () => {
+  const read = readScenario(eleven);
+  const smaller = simulate({ ...read.workload, nodes: read.workload.nodes.slice(4) });
+  const results = [resultOf("as-is", simulate(read), []), resultOf("remove-nodes=4", smaller, [])];
+  await open(writeComparison(compareRuns(results), [], { template }));
+  const overview = page.getByLabel("wait of all jobs");
+  expect(await overview.locator("tbody th").allTextContents()).toEqual([
+    "remove-nodes=4 (not ranked)",
+    "as-is",
+  ]);
+  expect(await overview.textContent()).toContain("Hollow points are not ranked");
 });

@@ -1,3 +1,4 @@
+import { renderPercent } from "../../query/render-amount.js";
 import { renderShortDuration } from "../../report/short-duration.js";
 import type { Io } from "../io.js";
 import { StatusLine } from "../output/status-line.js";
@@ -35,7 +36,7 @@ export class RunsBar {
     const left = ((at - this.startedAt) / part) * (1 - part);
     // The start of a run is mostly loading, which says little about the rest.
     const rest = worked < 0.05 ? "" : `, about ${renderShortDuration(left)} left`;
-    this.line.show(`[${bar}] ${Math.floor(100 * part)} %, ${done} of ${this.runs} runs${rest}`);
+    this.line.show(`[${bar}] ${renderPercent(part)}, ${done} of ${this.runs} runs${rest}`);
   }
 
   /** Erases the bar. */

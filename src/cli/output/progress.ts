@@ -1,3 +1,4 @@
+import { renderPercent } from "../../query/render-amount.js";
 import { renderSpan } from "../../report/render-summary.js";
 import type { Progress } from "../../sim/run/simulate.js";
 import type { Io } from "../io.js";
@@ -20,8 +21,8 @@ export class ProgressLine {
     const now = this.io.now();
     if (now - this.shownAt < intervalMs) return;
     this.shownAt = now;
-    const percent = Math.floor((100 * settled) / Math.max(1, jobs));
-    this.line.show(`${percent} %  ${settled} of ${jobs} jobs done  at ${renderSpan(at)}`);
+    const percent = renderPercent(settled / Math.max(1, jobs));
+    this.line.show(`${percent}  ${settled} of ${jobs} jobs done  at ${renderSpan(at)}`);
   }
 
   /** Erases the line. */

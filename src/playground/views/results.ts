@@ -1,6 +1,6 @@
 import { fillCauses } from "../../report/browser/charts/wait-causes.js";
 import { find, make } from "../../report/browser/dom.js";
-import { renderCount, renderQueue, renderTime } from "../../report/browser/format.js";
+import { renderCount, renderQueue, renderShare, renderTime } from "../../report/browser/format.js";
 import { fillCalibration } from "../../report/browser/tables/calibration-table.js";
 import { plainTable } from "../../report/browser/tables/plain-table.js";
 import { fillFlavors } from "../../report/browser/tables/summary-tables.js";
@@ -70,12 +70,12 @@ export function showResults({ summary, warnings = [] }: PageHead, pinned?: Pinne
 
 /** Each period and each queue of any of the runs has a row. */
 function measuresOf(runs: readonly Summary[]): Measure[] {
-  const periods = new Set(runs.flatMap((run) => [...percentsBusy(run).keys()]));
+  const periods = new Set(runs.flatMap((run) => [...sharesBusy(run).keys()]));
   const perPeriod = [...periods].map(
     (period): Measure => [
       `utilisation ${period} in %`,
-      (run) => percentsBusy(run).get(period),
-      renderCount,
+      (run) => sharesBusy(run).get(period),
+      (part) => renderShare(part).replace(" %", ""),
     ],
   );
   const queues = runs.flatMap((run) => run.queues.slice(0, maxQueues));
@@ -91,10 +91,8 @@ function measuresOf(runs: readonly Summary[]): Measure[] {
 }
 
 /** The utilisation in each period that a report's header shows. */
-function percentsBusy({ utilisation }: Summary): Map<string, number> {
+function sharesBusy({ utilisation }: Summary): Map<string, number> {
   const { window, busy, busyWhileSubmitting: early } = utilisation;
-  if (window) return new Map([[renderPeriod(window), Math.round(100 * window.busy)]]);
-  const percents = new Map<string, number>();
-  if (early !== null) percents.set("during arrivals", Math.round(100 * early));
-  return percents.set("over the makespan", Math.round(100 * busy));
+  if (window) return new Map([[renderPeriod(window), window.busy]]);
+  return new Map(early === null ? [] : [["during arrivals", early]]).set("over the makespan", busy);
 }

@@ -1,4 +1,4 @@
-import { renderAmount } from "../../query/render-amount.js";
+import { renderAmount, renderPercent } from "../../query/render-amount.js";
 import type { PageHead } from "../page/page-data.js";
 
 const parts: readonly (readonly [unit: string, ms: number])[] = [
@@ -28,9 +28,8 @@ export function renderCount(count: number): string {
 }
 
 /** Formats a fraction as `78 %`, with one decimal below 10 %. */
-export function renderPercent(part: number): string {
-  const percent = part * 100;
-  return `${percent > 0 && percent < 10 ? percent.toFixed(1) : Math.round(percent)} %`;
+export function renderShare(part: number): string {
+  return renderPercent(part, part > 0 && part < 0.1 ? 1 : 0);
 }
 
 /** An amount of a run's resource, without its name. */

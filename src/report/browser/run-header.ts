@@ -3,7 +3,7 @@ import type { PageHead } from "../page/page-data.js";
 import type { Summary } from "../summary.js";
 import { headlineOf, renderPeriod } from "../utilisation.js";
 import { make } from "./dom.js";
-import { renderCount, renderDate, renderPercent, renderPlural, renderTime } from "./format.js";
+import { renderCount, renderDate, renderPlural, renderShare, renderTime } from "./format.js";
 import { fillHeading } from "./heading.js";
 import type { Theme } from "./theme.js";
 
@@ -30,8 +30,8 @@ function figuresOf({ utilisation, total, done, gangs, ...summary }: Summary): HT
   const headline = headlineOf(utilisation);
   const note =
     busyWhileSubmitting === null
-      ? `${renderPercent(reserved)} allocated but idle`
-      : `${renderPercent(busy)} over the makespan`;
+      ? `${renderShare(reserved)} allocated but idle`
+      : `${renderShare(busy)} over the makespan`;
   const undone = [
     ...(summary.rejected > 0 ? [`${renderCount(summary.rejected)} rejected`] : []),
     ...(summary.unfinished > 0 ? [`${renderCount(summary.unfinished)} unfinished`] : []),
@@ -39,7 +39,7 @@ function figuresOf({ utilisation, total, done, gangs, ...summary }: Summary): HT
   return [
     figure(
       window || busyWhileSubmitting === null ? "utilisation" : "utilisation during arrivals",
-      renderPercent(headline),
+      renderShare(headline),
       window ? renderPeriod(window) : note,
       make("meter", { min: "0", max: "1", value: String(headline), "aria-hidden": "true" }),
     ),

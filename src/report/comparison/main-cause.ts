@@ -1,3 +1,4 @@
+import { renderPercent } from "../../query/render-amount.js";
 import { type WaitCause, waitCauses } from "../../query/wait-causes.js";
 import type { WaitSplit } from "../../sim/run/run-record.js";
 import { timeIn } from "../../sim/run/wait-split.js";
@@ -44,8 +45,8 @@ export function findMainCause(runs: readonly Metrics[], path?: string): MainCaus
   const user = queues.find((each) => (each.displayName ?? each.queue) === name)?.limitedUser;
   const owner = cause === "userLimit" && user ? `, where user ${user} waits longest` : "";
   const place = `${waiting.length > 1 ? "above all " : ""}in queue ${name}${owner}`;
-  const share = Math.round((100 * timeIn(split, cause)) / waitIn(split));
-  const text = `${share} % of the wait is due to ${phrases[cause]}, ${place}`;
+  const share = renderPercent(timeIn(split, cause) / waitIn(split));
+  const text = `${share} of the wait is due to ${phrases[cause]}, ${place}`;
   return cause === "quotaAndCluster"
     ? { cause: "quota", clusterFullToo: true, text }
     : { cause, text };

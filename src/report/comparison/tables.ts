@@ -1,3 +1,4 @@
+import { renderPercent } from "../../query/render-amount.js";
 import { waitCauses } from "../../query/wait-causes.js";
 import { calibrationRows } from "../metrics/calibration.js";
 import { hasCost } from "../metrics/preemption-cost.js";
@@ -201,5 +202,5 @@ function number(mean: number | null): string {
 }
 
 function percent(part: number | null): string {
-  return part === null ? "-" : `${(part * 100).toFixed(1)} %`;
+  return part === null ? "-" : renderPercent(part, 1);
 }

@@ -1,4 +1,4 @@
-import { count } from "../../query/render-amount.js";
+import { count, renderPercent } from "../../query/render-amount.js";
 import { renderShortDuration } from "../short-duration.js";
 import { caveatsOf, findCalibrationWarning, hasUnknownDelays } from "./caveats.js";
 import { type Change, findChange, isUnchanged, negligibleMs } from "./change.js";
@@ -186,7 +186,7 @@ function describeOverall(change: Change | undefined, noun: Criterion): string {
   if (isUnchanged(change)) return `the mean ${noun} is the same`;
   const { mean, before, isInsignificant, isSmall } = change;
   if (isInsignificant) return `the change in the mean ${noun} is not significant`;
-  const percent = before < 1000 ? "" : ` (${Math.round((100 * Math.abs(mean)) / before)} %)`;
+  const percent = before < 1000 ? "" : ` (${renderPercent(Math.abs(mean) / before)})`;
   const size = `${renderShortDuration(Math.abs(mean))}${percent}`;
   const note = isSmall ? ", a small change" : "";
   return `the mean ${noun} ${mean < 0 ? "falls" : "rises"} by ${size}${note}`;

@@ -5,7 +5,7 @@ import { isBelow } from "../../core/model/queue/tree.js";
 import { amountOf, type Resources, typesOf } from "../../core/model/resources/resources.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import { type FairShare, fairSharesOf } from "../../query/entitlement/fair-shares.js";
-import { renderAmount } from "../../query/render-amount.js";
+import { renderAmount, renderPercent } from "../../query/render-amount.js";
 import { ownMax } from "../records/queue.js";
 import { type Html, html } from "./html.js";
 
@@ -80,7 +80,7 @@ function barOf(used: number, guaranteed: number | undefined, capacity: number): 
   const percent = (amount: number): string =>
     `${Math.min(100, (100 * amount) / Math.max(1, capacity)).toFixed(1)}%`;
   const mark = guaranteed !== undefined && percent(guaranteed);
-  return html`<div class="bar" role="img" aria-label="${percent(used)}">
+  return html`<div class="bar" role="img" aria-label="${renderPercent(used / Math.max(1, capacity), 1)}">
 <div class="borrowed" style="width: ${percent(used)}"></div>
 <div class="used" style="width: ${percent(Math.min(used, guaranteed ?? used))}"></div>
 ${mark && html`<div class="guarantee" style="left: ${mark}"></div>`}</div>`;

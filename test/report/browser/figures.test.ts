@@ -1,8 +1,9 @@
 import { expect, test } from "vitest";
+import { renderPercent } from "../../../src/query/render-amount.js";
 import { alignSteps } from "../../../src/report/browser/charts/steps.js";
 import { busyUntil, usageOf } from "../../../src/report/browser/charts/usage.js";
 import { bySize, startedWithin } from "../../../src/report/browser/charts/wait-classes.js";
-import { renderPercent, renderQuantity, renderTime } from "../../../src/report/browser/format.js";
+import { renderQuantity, renderShare, renderTime } from "../../../src/report/browser/format.js";
 import { renderHostlist } from "../../../src/report/browser/tables/hostlist.js";
 import { sortRows } from "../../../src/report/browser/tables/sorting.js";
 import { pageData } from "../../../src/report/page/run-page.js";
@@ -26,7 +27,7 @@ test("durations are formatted to the requested precision", () => {
     [48 * hour + 60_000, 4, "2d 1m"],
   ];
   for (const [ms, maximum, text] of rows) expect(renderTime(ms, maximum)).toBe(text);
-  expect([0, 0.0512, 0.8].map(renderPercent)).toEqual(["0 %", "5.1 %", "80 %"]);
+  expect([0, 0.0512, 0.8].map(renderShare)).toEqual(["0 %", "5.1 %", "80 %"]);
 });
 
 test.each([
@@ -104,4 +105,15 @@ test("shared GPUs are shown as whole devices", () => {
   const { head } = aPage(1, []);
   expect(renderQuantity(head, 4000)).toBe("4,000");
   expect(renderQuantity({ ...head, unit: 1000 }, 1_250_500)).toBe("1,250.5");
+});
+
+test.each([
+  [400 / 401, "99.8 %", "99.8 %"],
+  [0.99999, ">99.9 %", ">99.9 %"],
+  [0.00001, "<0.1 %", "<0.1 %"],
+  [0.002, "0.2 %", "0.2 %"],
+  [1.003, "100.3 %", "100.3 %"],
+  [0.7 + 0.2 + 0.1, "100 %", "100.0 %"],
+])("only none is 0 and only all is 100 per cent: %d", (part, inPage, inText) => {
+  expect([renderShare(part), renderPercent(part, 1)]).toEqual([inPage, inText]);
 });

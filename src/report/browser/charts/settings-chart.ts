@@ -29,7 +29,8 @@ export function fillSettings(
   if (isCurve) drawCurves(host, sorted, longest, theme);
   const bar = (ms: number | null, i: number): HTMLElement =>
     make("span", { style: `width: ${(100 * (ms ?? 0)) / longest}%; --own: var(${hueName(i)})` });
-  const rows = sorted.map(({ name, nodes, waits }) => {
+  const rows = sorted.map(({ name: setting, nodes, waits, isRanked }) => {
+    const name = isRanked ? setting : `${setting} (not ranked)`;
     const cells = waits.map((ms) => (ms === null ? "-" : renderShortDuration(ms)));
     if (isCurve) return [name, String(nodes), ...cells];
     return [
@@ -51,7 +52,8 @@ function drawCurves(
 ): void {
   const label = "Waits by number of nodes; the table has the figures";
   const plot = make("div", { class: "chart", role: "img", "aria-label": label });
-  host.append(plot);
+  const note = "Hollow points are not ranked: fewer jobs finish, and the figures omit the rest.";
+  host.append(plot, settings.every((it) => it.isRanked) ? "" : make("p", { class: "hint" }, note));
   const options: uPlot.Options = {
     width: 100,
     height,
@@ -76,13 +78,20 @@ function drawCurves(
     ],
     series: [
       {},
-      ...dashes.map((dash, i) => {
+      // Each figure has a curve through the ranked settings, and hollow points for the others.
+      ...dashes.flatMap((dash, i) => {
         const stroke = (): string => theme.colour(hueName(i));
-        return { stroke, dash, width: 2.5, points: { show: true, size: 8, fill: stroke } };
+        const hollow = { show: true, size: 12, width: 2, fill: "transparent" };
+        const filled = { show: true, size: 8, fill: stroke };
+        const curve = { stroke, dash, width: 2.5, spanGaps: true, points: filled };
+        return [curve, { stroke, paths: () => null, points: hollow }];
       }),
     ],
   };
-  const values = figures.map((_, i) => settings.map(({ waits }) => waits[i] ?? null));
+  const values = figures.flatMap((_, i) => [
+    settings.map(({ waits, isRanked }) => (isRanked ? waits[i] : null)),
+    settings.map(({ waits, isRanked }) => (isRanked ? null : waits[i])),
+  ]);
   const chart = new uPlot(options, [settings.map(({ nodes = 0 }) => nodes), ...values], plot);
   new ResizeObserver(() => chart.setSize({ width: plot.clientWidth, height })).observe(plot);
   theme.onChange(() => chart.redraw(false, true));

@@ -6,7 +6,7 @@ import type { Columns } from "../../page/page-data.js";
 import type { Summary } from "../../summary.js";
 import { causeHues, hueName } from "../colours.js";
 import { make } from "../dom.js";
-import { renderPercent, renderQueue, renderTime } from "../format.js";
+import { renderQueue, renderShare, renderTime } from "../format.js";
 import { plainTable } from "../tables/plain-table.js";
 import { Legend } from "./legend.js";
 
@@ -56,7 +56,7 @@ export function fillCauses(host: HTMLElement, { queues, total }: Summary): void 
   const rows = waiting.map((each) => [
     renderQueue(each.displayName ?? each.queue),
     renderTime(waitIn(each)),
-    ...sharesIn(each).map((share) => (share === null ? "–" : renderPercent(share))),
+    ...sharesIn(each).map((share) => (share === null ? "–" : renderShare(share))),
   ]);
   const titles = ["queue", "total wait", ...waitCauses.map((cause) => causeLabels[cause])];
   host.append(...causeChart(titles, rows, waiting));

@@ -3,7 +3,7 @@ import type { PageData } from "../../page/page-data.js";
 import { percentile, waitingOf } from "../../waiting.js";
 import { hueName } from "../colours.js";
 import { choice, make } from "../dom.js";
-import { renderCount, renderPercent, renderTime } from "../format.js";
+import { renderCount, renderShare, renderTime } from "../format.js";
 import { plainTable } from "../tables/plain-table.js";
 import type { Theme } from "../theme.js";
 import { axisStyle, fitLabels } from "../time/time-axis.js";
@@ -115,7 +115,7 @@ function tableOf(classes: readonly WaitClass[]): HTMLElement {
         waiting === null ? "–" : renderTime(waiting[figure]),
       ),
       renderCount(jobs),
-      renderPercent(waits.length / jobs),
+      renderShare(waits.length / jobs),
     ];
   });
   return plainTable(titles, rows);

@@ -22,7 +22,8 @@ export class NodeChart {
   private readonly rows: Rows;
   private readonly chart: uPlot;
   private readonly tooltip: Tooltip;
-  private readonly announcement = make("p", { class: "unseen", role: "status" });
+  /** Describes the bar that the keyboard or the job table has selected, without covering any. */
+  private readonly caption = make("p", { class: "hint", role: "status" });
   /** The bar under the pointer or keyboard cursor. */
   private bar: number | undefined;
   private pressedAt = 0;
@@ -41,7 +42,7 @@ export class NodeChart {
     this.rows = charts.view.rows;
     this.chart = timeChart(host, this.plan(), charts);
     this.tooltip = new Tooltip(this.chart.over);
-    host.append(this.announcement);
+    host.append(this.caption);
     this.listen();
   }
 
@@ -121,6 +122,7 @@ export class NodeChart {
       this.clickTimer = setTimeout(() => this.choose(bar), this.clickDelayMs);
     });
     this.host.addEventListener("focusout", () => this.reach(undefined));
+    this.charts.view.onChange(() => this.tooltip.hide());
     this.selection.onChange((where) => {
       if (where === "chart") this.showJob();
       else this.chart.redraw(false);
@@ -171,7 +173,10 @@ export class NodeChart {
       this.bar === undefined
         ? firstVisible(bars, rows.top, charts.view.from)
         : stepFrom(bars, this.bar, key);
-    if (next !== undefined) this.goTo(next);
+    if (next === undefined) return true;
+    this.goTo(next);
+    // The view reports its change in the next frame, and that hides the tooltip.
+    requestAnimationFrame(() => this.bar === next && this.showTooltipAt(next));
     return true;
   }
 
@@ -180,17 +185,25 @@ export class NodeChart {
     const { view } = this.charts;
     const [from, to] = [this.bars.from[bar] ?? 0, this.bars.to[bar] ?? 0];
     const length = view.to - view.from;
-    const node = nodeOf(this.bars, bar);
-    this.rows.reveal(node);
+    this.rows.reveal(nodeOf(this.bars, bar));
     if (to < view.from || from > view.to) view.show(from - length / 4, from + (3 * length) / 4);
     else view.show(view.from, view.to);
     this.reach(bar);
+    this.caption.textContent = describeBar(this.data, this.bars, bar).join(", ");
+  }
+
+  private showTooltipAt(bar: number): void {
+    const { view } = this.charts;
     const lines = describeBar(this.data, this.bars, bar);
-    this.announcement.textContent = lines.join(", ");
     const { clientWidth, clientHeight } = this.chart.over;
-    const xOf = (at: number) => (clientWidth * (at - view.from)) / (view.to - view.from);
-    const y = (node + 1 - this.rows.top) / (this.rows.bottom - this.rows.top);
-    this.tooltip.show(lines, xOf(to), y * clientHeight - 8, xOf(from));
+    const xOf = (at = 0) => (clientWidth * (at - view.from)) / (view.to - view.from);
+    const y = (nodeOf(this.bars, bar) + 1 - this.rows.top) / (this.rows.bottom - this.rows.top);
+    this.tooltip.show(
+      lines,
+      xOf(this.bars.to[bar]),
+      y * clientHeight - 8,
+      xOf(this.bars.from[bar]),
+    );
   }
 
   /** Shows the bar's job in the job table. */
@@ -210,8 +223,8 @@ export class NodeChart {
     const [marginMs, marginRows] = [Math.max(1000, to - from), (bottom - top) / 20];
     this.rows.show(top - marginRows, bottom + marginRows);
     this.charts.view.show(from - marginMs, to + marginMs);
-    this.host.scrollIntoView({ block: "center" });
     this.chart.root.parentElement?.focus({ preventScroll: true });
     this.goTo(first);
+    this.host.scrollIntoView({ block: "center" });
   }
 }

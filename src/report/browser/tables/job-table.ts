@@ -12,7 +12,7 @@ import {
 import { barsOfJob, type NodeBars, nodeOf } from "../nodes/node-bars.js";
 import type { Selection } from "../selection.js";
 import { renderHostlist } from "./hostlist.js";
-import { type Column, Table } from "./table.js";
+import { type Column, Table, type TablePlan } from "./table.js";
 
 /** Draws the job table. The name of a job that has bars links to them. */
 export function fillJobTable(
@@ -27,7 +27,7 @@ export function fillJobTable(
     rows: jobs.length,
     isListed: (job) => data.columns.jobCounted[job] === 1,
     columns: columnsOf(data, bars),
-    filterFor: jobFilter(data),
+    filterFor: jobFilter(data, bars),
     actionOf: (job) =>
       bars.firstOfJob[job] === -1 ? undefined : () => selection.pick(job, "chart"),
   });
@@ -55,9 +55,8 @@ function columnsOf({ head, columns }: PageData, bars: NodeBars): Column[] {
   const isAllDone = columns.jobOutcome.every((outcome) => outcomes[outcome] === "done");
   const why = (job: number) => describeWait(columns, job);
   const instant = (at: number): string => renderInstant(head.beginsAt, at);
-  const starts = columns.jobWait.map((wait, job) =>
-    wait < 0 ? -1 : of(columns.jobSubmitted)(job) + wait,
-  );
+  const waits = columns.jobWait.map((wait) => (wait < 0 ? Infinity : wait));
+  const starts = waits.map((wait, job) => of(columns.jobSubmitted)(job) + wait);
   const runTimes = columns.jobWait.map((wait, job) =>
     wait < 0 ? -1 : of(columns.jobLasts)(job) - wait,
   );
@@ -68,7 +67,7 @@ function columnsOf({ head, columns }: PageData, bars: NodeBars): Column[] {
   // The most useful columns come first, because a phone shows only a few.
   return [
     label("job", name),
-    figure("wait", columns.jobWait, renderTime),
+    figure("wait", waits, renderTime),
     recorded,
     figure(resource.replace(/^.*\//, ""), columns.jobAmount, (amount) =>
       renderQuantity(head, amount),
@@ -96,25 +95,28 @@ function label(title: string, text: (job: number) => string): Column {
   return { title, text, key: text };
 }
 
-/** A numeric column, in which a negative value means none. */
+/** A numeric column. A negative value means none, and infinity a start that has not come. */
 function figure(title: string, values: Float64Array, render: (value: number) => string): Column {
   const key = (job: number): number => values[job] ?? 0;
-  const text = (job: number): string => (key(job) < 0 ? "–" : render(key(job)));
+  const text = (job: number): string =>
+    key(job) < 0 ? "–" : key(job) === Infinity ? "not started" : render(key(job));
   return { title, isNumber: true, key, text };
 }
 
-/** Searches the names of jobs, queues and users. */
-function jobFilter({ head, columns }: PageData): (words: string) => (job: number) => boolean {
-  let names: readonly string[] | undefined;
+/** Searches the names of jobs, queues, users and nodes, and the outcomes with their reasons. */
+function jobFilter({ head, columns }: PageData, bars: NodeBars): TablePlan["filterFor"] {
   return (words) => {
-    names ??= head.jobs.map((name) => name.toLowerCase());
-    const known = names;
     const has = (text: string) => text.toLowerCase().includes(words);
     const queues = head.queues.map(({ path }) => has(path));
-    const users = head.users.map(has);
+    const [users, nodes] = [head.users.map(has), head.nodes.map(has)];
+    const [ends, reasons] = [outcomes.map(has), head.reasons.map(has)];
+    const namesNode = nodes.includes(true);
     return (job) =>
-      known[job]?.includes(words) === true ||
-      queues[columns.jobQueue[job] ?? 0] === true ||
-      users[columns.jobUser[job] ?? 0] === true;
+      has(head.jobs[job] ?? "") ||
+      queues[columns.jobQueue[job] ?? 0] ||
+      users[columns.jobUser[job] ?? 0] ||
+      ends[columns.jobOutcome[job] ?? 0] ||
+      reasons[columns.jobReason[job] ?? -1] ||
+      (namesNode && barsOfJob(bars, job).some((bar) => nodes[nodeOf(bars, bar)]));
   };
 }

@@ -3,7 +3,7 @@ import { hasCost } from "../../metrics/preemption-cost.js";
 import type { Summary } from "../../summary.js";
 import { renderPeriod } from "../../utilisation.js";
 import { make } from "../dom.js";
-import { renderCount, renderPercent, renderQueue, renderTime } from "../format.js";
+import { renderCount, renderQueue, renderShare, renderTime } from "../format.js";
 import { plainTable } from "./plain-table.js";
 
 /** Shows the utilisation of each Slurm partition, if there are several. */
@@ -11,7 +11,7 @@ export function fillPartitions(host: HTMLElement, { utilisation: { window } }: S
   if (window === undefined || window.partitions.length === 0) return;
   const rows = window.partitions.map(({ name, resource, busy }) => [
     name,
-    `${renderPercent(busy)} of its ${resource}`,
+    `${renderShare(busy)} of its ${resource}`,
   ]);
   host.append(plainTable(["partition", `utilisation ${renderPeriod(window)}`], rows));
 }

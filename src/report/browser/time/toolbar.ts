@@ -20,7 +20,8 @@ export function fillToolbar(bar: HTMLElement, view: View): void {
     );
     if (view.isWhole) shown.replaceChildren(`The whole run: ${length}`);
     else shown.replaceChildren(`${length} of ${renderTime(view.end)}${nodes}`, part);
-    all.disabled = view.isWhole;
+    // A button that is really disabled would lose the focus, and with it the keys.
+    all.setAttribute("aria-disabled", String(view.isWhole));
   };
   view.onChange(show);
   show();
