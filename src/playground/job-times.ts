@@ -7,6 +7,7 @@ interface JobTimes {
   readonly submittedAt: Millis;
   readonly startedAt: Millis;
   readonly endedAt: Millis;
+  readonly isInterrupted: boolean;
   /** Why it is not done, if so. */
   readonly reason: string | undefined;
 }
@@ -21,6 +22,7 @@ export function findJob({ head, columns }: PageData, id: string | undefined): Jo
     submittedAt,
     startedAt: after(columns.jobWait[job]),
     endedAt: after(columns.jobLasts[job]),
+    isInterrupted: (columns.jobBroken[job] ?? 0) > 0,
     reason: head.reasons[columns.jobReason[job] ?? -1],
   };
 }
@@ -45,11 +47,19 @@ export function renderCourse(page: PageData, id: string): string {
   return parts.filter(Boolean).join(" · ");
 }
 
-/** Compares the wait of a job in two runs. */
+/** Says how a job fares in a second run: a remedy can change its end and leave its first start. */
 export function renderOutcome(before: PageData, after: PageData, id: string | undefined): string {
-  const [old, wait] = [before, after].map((page) => {
-    const { submittedAt = 0, startedAt = Infinity } = findJob(page, id) ?? {};
-    return startedAt < Infinity ? renderTime(startedAt - submittedAt) : "for ever";
-  });
-  return `“${id}” ${wait === old ? `still waits ${wait}` : `now waits ${wait} instead of ${old}`}.`;
+  const [old, job] = [before, after].map((page) => findJob(page, id));
+  const [oldWait, wait] = [old, job].map((each) =>
+    each && each.startedAt < Infinity ? renderTime(each.startedAt - each.submittedAt) : "for ever",
+  );
+  // Not a number if the job ends in neither run.
+  const gain = (old?.endedAt ?? Infinity) - (job?.endedAt ?? Infinity);
+  const changes = [
+    wait !== oldWait && `now waits ${wait} instead of ${oldWait}`,
+    old?.isInterrupted && !job?.isInterrupted && "is no longer interrupted",
+    gain > 0 && (gain < Infinity ? `ends ${renderTime(gain)} earlier` : "now ends"),
+    gain < 0 && (gain > -Infinity ? `ends ${renderTime(-gain)} later` : "no longer ends"),
+  ].flatMap((change) => change || []);
+  return `“${id}” ${new Intl.ListFormat("en-GB").format(changes) || `still waits ${wait}`}.`;
 }

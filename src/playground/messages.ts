@@ -8,11 +8,18 @@ export interface Input {
   readonly log?: Log;
 }
 
-/** A job log, with the options of `ganger simulate` and the files that they name. */
+/**
+ * A workload outside the editor, with the options of `ganger simulate` and the files that they
+ * name: a job log, or a scenario whose queues a file replaces.
+ */
 export interface Log {
   readonly name: string;
   /** Absent after a reload, until the user opens it again. */
-  readonly file?: File;
+  readonly file?: File | undefined;
+  /** The text of a scenario, in place of `file`. */
+  readonly scenario?: string;
+  /** The columns that the proposed mapping leaves out, until the user edits it. */
+  readonly unmapped?: string | undefined;
   readonly attachments: readonly File[];
   /** The name of the file whose text is in the editor. */
   readonly queueFile?: string | undefined;

@@ -14,6 +14,9 @@ import { isScenario } from "../link.js";
 import type { Content } from "../messages.js";
 import { mount, readText } from "./input-files.js";
 
+/** The key under which a ConfigMap holds YuniKorn's queues, valid or not, outside a comment. */
+const queueMapKey = /^[^#\n]*\bqueues\.yaml(\.gz)?["']?\s*:/m;
+
 /** Finds out what files hold, with the tests of the command line's loaders. Throws if one is unreadable. */
 export async function identify(files: readonly File[]): Promise<Content[]> {
   await mount(files);
@@ -30,7 +33,8 @@ function contentOf(text: string, name: string): Omit<Content, "file"> {
     const read = readObjects(text);
     if (read.ok ? read.objects.some(isWork) : text.includes("containers")) return { isLog: true };
     const hasNodes = listsNodes(text);
-    return hasNodes && !importQueues(text) ? { hasNodes } : { hasNodes, queues: text };
+    const isOnlyNodes = hasNodes && !importQueues(text) && !queueMapKey.test(text);
+    return isOnlyNodes ? { hasNodes } : { hasNodes, queues: text };
   }
   // A file that a slurm.conf includes can hold anything.
   if (isSlurmConf(text) || isOpenbNodes(text) || name.endsWith(".conf")) return { hasNodes: true };

@@ -74,17 +74,19 @@ export async function recordRun(
 
 async function load(input: Input): Promise<LoadedRun> {
   const { text, log } = input;
-  if (log && !log.file) throw new Error(`Open ${log.name} again. Its options and queues are kept.`);
-  await mount([
-    new File([text], textNameOf(input)),
-    ...(log ? log.attachments.concat(log.file ?? []) : []),
-  ]);
+  const workloadFile =
+    log?.file ?? (log?.scenario ? new File([log.scenario], log.name) : undefined);
+  if (log && !workloadFile)
+    throw new Error(`Open ${log.name} again. Its options and queues are kept.`);
+  const name = textNameOf(input);
+  await mount([new File([text], name)].concat(log?.attachments ?? [], workloadFile ?? []));
   const [file, options] = argumentsOf(input);
   const workload = workloadArguments(file, options);
   const loaded = loadRun({ workload, settings: settingsFrom(options), seed: undefined });
-  const name = textNameOf(input);
   const ignoresNodes = log && listsNodes(text) && options.get("nodes") !== name;
-  const notes = ignoresNodes ? [`${name}: its nodes are not used; set --nodes to ${name}`] : [];
+  const advice = log?.scenario ? "" : `; set --nodes to ${name}`;
+  const notes = ignoresNodes ? [`${name}: its nodes are not used${advice}`] : [];
+  if (log?.unmapped) notes.push(`${log.name}: the proposed --columns leaves out ${log.unmapped}`);
   if (loaded.ok) return { ...loaded, warnings: [...notes, ...loaded.warnings] };
   if ("message" in loaded) throw new Error(loaded.message);
   throw new Error(renderIssues(loaded.file, loaded.issues.slice(0, 1)).trimEnd());
