@@ -253,6 +253,8 @@ describe("rows", () => {
     ],
     ["j-a;2026-03-02;1h;8\nid;s;r;g\n2;2026-03-02;60;1", least, 1],
     ['"a, b",0,60,1\nname,s,r,g\nc,0,60,1', least, 1],
+    ["a,Ren\uFFFD,0,60,1\nid,u,s,r,g\nb,ada,0,60,1", `${least},user=u`, 1],
+    [",zoe,0,60,1\nid,u,s,r,g\nb,ada,0,60,1", `${least},user=u`, 1],
   ])("jobs above the header are refused: %#", (text, mapping, line) => {
     expect(errorOf(text, mapping)).toContain(`line ${line}: has data above the header`);
   });
@@ -273,6 +275,14 @@ describe("rows", () => {
       expect(readLog(`${title}\n\n${table}`, least).jobs).toEqual(readLog(table, least).jobs);
     }
   });
+
+  test.each(["All jobs,,600,7200,12", "Jobs,2,2,7200,12"])(
+    "the sums %s above a log with dates are skipped",
+    (sums) => {
+      const table = "id,u,s,r,g\na,ada,2026-01-02 08:00:00,60,8\n";
+      expect(readLog(`${sums}\n${table}`, `${least},user=u`).jobs).toHaveLength(1);
+    },
+  );
 
   test.each(["2026-03-31 08:30 last 30 days", "30 days to 2026-03-31 08:30"])(
     "the line %s above fixed-width columns is skipped, and a job is not",
