@@ -48,6 +48,38 @@ describe("ganger explain on kubectl exports", () => {
     expect(last).toBe("2 applications running, 1 pending.");
   });
 
+  test("an elastic job whose minimum runs counts as running", () => {
+    const spec = {
+      schedulerName: "ganger",
+      containers: [{ name: "main", resources: { limits: { "nvidia.com/gpu": 4 } } }],
+    };
+    const labels = { "scheduling.x-k8s.io/pod-group": "rl", queue: "root.research.speech" };
+    const allocatable = { "nvidia.com/gpu": 8, pods: 110 };
+    const items = [
+      {
+        apiVersion: "scheduling.x-k8s.io/v1alpha1",
+        kind: "PodGroup",
+        metadata: { name: "rl" },
+        spec: { minMember: 2 },
+      },
+      { kind: "Pod", metadata: { name: "rl-0", labels }, spec: { ...spec, nodeName: "n" } },
+      { kind: "Pod", metadata: { name: "rl-1", labels }, spec: { ...spec, nodeName: "n" } },
+      { kind: "Pod", metadata: { name: "rl-2", labels }, spec },
+    ];
+    const node = { kind: "Node", metadata: { name: "n" }, status: { allocatable } };
+    const pods = folder.file("elastic.json", JSON.stringify({ kind: "List", items }));
+    const nodes = folder.file("node.json", JSON.stringify(node));
+    const { stdout } = ganger(
+      "explain",
+      "--pods",
+      pods,
+      "--nodes",
+      nodes,
+      `--queues=${example}/queues.yaml`,
+    );
+    expect(stdout).toMatch(/ runs in part in .*\n1 application running, 0 pending\.\n$/);
+  });
+
   test("with a run time the list includes start estimates", () => {
     const [first] = ask("--run-time", "4h").stdout.split("\n");
     expect(first).toMatch(/4 requested\. Without further submissions, it starts in 3h\.$/);

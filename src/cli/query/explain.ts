@@ -94,7 +94,8 @@ function overview(
   runTime: Millis | undefined,
 ): readonly string[] {
   const others = statuses.filter(({ outcome }) => outcome !== "runs");
-  const running = count(statuses.length - others.length, "application");
+  const pending = others.filter(({ isSurplus }) => !isSurplus).length;
+  const running = count(statuses.length - pending, "application");
   if (cluster?.pods.length === 0) {
     return ["There are no pods. Export them with: kubectl get pods --all-namespaces -o yaml"];
   }
@@ -104,7 +105,7 @@ function overview(
   }
   return [
     ...others.map((one) => renderWithStart(one, runTime)),
-    `${running} running, ${others.length} pending.`,
+    `${running} running, ${pending} pending.`,
   ];
 }
 
