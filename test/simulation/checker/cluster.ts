@@ -45,6 +45,8 @@ export interface Job {
   placeholderAsk?: Size;
   /** Set once its driver has asked: how many workers have. */
   workersAsked?: number;
+  /** How many of its workers are within `minResources`, whether or not a leader runs. */
+  workersAdmitted?: number;
   /** It has `disruption: gang`. */
   isIndivisible: boolean;
   /** It has the tag of a service. */
@@ -318,6 +320,7 @@ export class Cluster {
       const hasLeader = running.some(
         (pod) => pod.job === job && (pod.isDriver || pod.startedAt <= job.runningSince),
       );
+      job.workersAdmitted = admitted;
       job.minimum.g1 = hasLeader ? admitted : 0;
     }
   }

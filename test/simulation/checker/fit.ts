@@ -101,10 +101,9 @@ function hasDevice({ size }: Pod, node: Node, pods: Pod[]): boolean {
 }
 
 /** Whether a demand certainly fits the nodes and quotas beside `pods`. */
-export function fits(demand: Demand, nodes: Node[], pods: Pod[]): boolean {
+export function fits(demand: Demand, nodes: Node[], pods: Pod[], asks = withRest(demand)): boolean {
   const accepts = (ask, node, all) => hasCapacity(ask, node, all) && hasDevice(ask, node, all);
   if (demand.isDoubtful) return false;
-  const asks = withRest(demand);
   return !findFullQuota({ ...demand, asks }, pods) && canAssign(asks, nodes, pods, accepts);
 }
 

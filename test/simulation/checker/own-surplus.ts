@@ -5,6 +5,7 @@ import {
   countIn,
   durationOf,
   hasMinimum,
+  type Job,
   keysOf,
   type Pod,
   second,
@@ -12,7 +13,8 @@ import {
 } from "./cluster.js";
 import { missingOf } from "./deadlocks.js";
 import { findProtection, openNodes, retryMs, searchVictims } from "./entitlement.js";
-import { fits } from "./fit.js";
+import { fits, withRest } from "./fit.js";
+import { windowsAgainst } from "./open-times.js";
 
 /** Whether a gang lacks members, and has its minimum with them and without its victims. */
 export function takesOwnSurplus(cluster: Cluster, eviction: Eviction, pod: Pod): boolean {
@@ -26,10 +28,27 @@ export function takesOwnSurplus(cluster: Cluster, eviction: Eviction, pod: Pod):
 /** Promise 7: a gang's own surplus members do not keep it below its minimum. */
 export function ownSurplus(checker: Checker): Check {
   const { cluster } = checker;
+  /** The gangs whose driver was preempted and has not started again. They are not under repair. */
+  const preempted = new Set<Job>();
+  // During a repair, the workers within `minResources` stay in the minimum without their driver.
+  // Evicting one for the driver would only exchange one missing member for another.
+  const keepsWorkers = (job: Job) => job.workersAdmitted > 0 && !preempted.has(job);
+  const neededOf = (job: Job, group: string) =>
+    group === "g1" && keepsWorkers(job) ? job.workersAdmitted : job.minimum[group];
   const isSpare = ([{ job, group }, more]: Pod[], left: Pod[]) =>
-    !more && countIn(left, job, group) > job.minimum[group];
+    !more && countIn(left, job, group) > neededOf(job, group);
 
   return {
+    evict({ rules }) {
+      for (const [{ job, isDriver, node }, rule] of rules) {
+        // A window takes a node from a gang, unless it books that node for other queues.
+        const isBooked = windowsAgainst(job, node, cluster.now).some((w) => w.evict && w.queues);
+        if (isDriver && (rule !== "window" || isBooked)) preempted.add(job);
+      }
+    },
+    start(pods) {
+      for (const { job, isDriver } of pods) if (isDriver) preempted.delete(job);
+    },
     rest(until) {
       const { placed, running } = cluster;
       for (const job of new Set(running.map((pod) => pod.job))) {
@@ -49,7 +68,10 @@ export function ownSurplus(checker: Checker): Check {
             checker.excuse("7-surplus");
             continue;
           }
-          const fitsBeside = (pods: Pod[]) => fits(demand, openNodes(cluster, demand, until), pods);
+          // Workers that stay already occupy the rest of `minResources`.
+          const asks = keepsWorkers(job) ? demand.asks : withRest(demand);
+          const fitsBeside = (pods: Pod[]) =>
+            fits(demand, openNodes(cluster, demand, until), pods, asks);
           const found = until > at + retryMs && searchVictims(placed, own, isSpare, fitsBeside);
           checker.verify("7-surplus", found?.length > 0 && `${job.id} waits for ${keysOf(found)}`);
         }
