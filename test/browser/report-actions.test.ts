@@ -317,9 +317,23 @@ test("jobs that never start sort first by wait, and a search finds outcomes and 
   await page.click("#job-table th button:text-is('wait')");
   expect(await firstJob()).toMatchObject({ job: "stuck", wait: "not started" });
   await search("job", "unfinished", "1 job of");
+  await search("job", "no such job", "0 jobs of");
+  await search("job", "not started", "1 job of");
   await open(reportOf(large));
   await search("job", "gpu-001", "2 jobs of");
   expect(await page.locator("#job-table tbody th").allTextContents()).toEqual(["head", "wide"]);
+});
+
+test("a search for a job's number or name does not list all jobs of a node or an outcome", async () => {
+  await open(
+    reportOf(`
+nodes: [{ name: gpu, count: 20, capacity: { gpu: 8 } }]
+defaults: { size: { gpu: 8 }, runTime: 1h }
+applications: [{ name: one, members: 20 }, { name: "12", members: 20 }]`),
+  );
+  await search("job", "12", "1 job of");
+  await search("job", "gpu-12", "2 jobs of");
+  await search("job", "one", "1 job of");
 });
 
 test("no tooltip covers a job that the table shows, or outlasts a zoom", async () => {

@@ -108,8 +108,10 @@ function jobFilter({ head, columns }: PageData, bars: NodeBars): TablePlan["filt
   return (words) => {
     const has = (text: string) => text.toLowerCase().includes(words);
     const queues = head.queues.map(({ path }) => has(path));
-    const [users, nodes] = [head.users.map(has), head.nodes.map(has)];
-    const [ends, reasons] = [outcomes.map(has), head.reasons.map(has)];
+    // Otherwise, a search for the job 12 would list all jobs of gpu-12, and "one" all that are done.
+    const begins = (text: string) => text.toLowerCase().startsWith(words);
+    const [users, nodes] = [head.users.map(has), head.nodes.map(begins)];
+    const [ends, reasons] = [outcomes.map(begins), head.reasons.map(has)];
     const namesNode = nodes.includes(true);
     return (job) =>
       has(head.jobs[job] ?? "") ||
@@ -117,6 +119,7 @@ function jobFilter({ head, columns }: PageData, bars: NodeBars): TablePlan["filt
       users[columns.jobUser[job] ?? 0] ||
       ends[columns.jobOutcome[job] ?? 0] ||
       reasons[columns.jobReason[job] ?? -1] ||
+      ((columns.jobWait[job] ?? 0) < 0 && begins("not started")) ||
       (namesNode && barsOfJob(bars, job).some((bar) => nodes[nodeOf(bars, bar)]));
   };
 }
