@@ -25,12 +25,7 @@ export function constraintsHost(book: Book = podsInTags()): ConditionsHost {
   const namespaces = new Namespaces(book);
   const known = new WeakMap<Pod, PodRules>();
   const rulesOf = (pod: Pod): PodRules => {
-    let rules = known.get(pod);
-    if (rules === undefined) {
-      rules = readRules(pod, namespaces.labelsOf);
-      known.set(pod, rules);
-    }
-    return rules;
+    return known.getOrInsertComputed(pod, () => readRules(pod, namespaces.labelsOf));
   };
   const byPartition = new Map<string, TopologyCounts>();
   return {
@@ -39,9 +34,10 @@ export function constraintsHost(book: Book = podsInTags()): ConditionsHost {
       if (pod === null) return null;
       if (pod.unsupported != null) return refuseAll(pod.unsupported);
       const { partitionName } = sites;
-      const topology =
-        byPartition.get(partitionName) ?? new TopologyCounts(book, rulesOf, namespaces);
-      byPartition.set(partitionName, topology);
+      const topology = byPartition.getOrInsertComputed(
+        partitionName,
+        () => new TopologyCounts(book, rulesOf, namespaces),
+      );
       const rules = rulesOf(pod);
       const hasPodRules = hasInterPodRules(rules);
       if (hasPodRules) topology.trackPods();

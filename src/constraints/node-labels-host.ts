@@ -41,11 +41,10 @@ function labelConditionsOf({ constraints, hostPorts }: Pod): Conditions | undefi
     cacheKey: key,
     ignoresMembers: true,
     refuse: ({ id, attributes }) => {
-      let reason = reasons.get(id);
-      if (reason === undefined) {
-        reason = refuseLabels(constraints, { id, labels: labelsBy(id, attributes) }) ?? null;
-        reasons.set(id, reason);
-      }
+      const reason = reasons.getOrInsertComputed(
+        id,
+        () => refuseLabels(constraints, { id, labels: labelsBy(id, attributes) }) ?? null,
+      );
       return reason ?? undefined;
     },
   };

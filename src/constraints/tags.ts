@@ -25,12 +25,7 @@ export function readsOnlyTags({ podOf }: Book): boolean {
 const podsByTags = new WeakMap<object, Pod>();
 
 function podInTags({ tags }: AskedMember): Pod {
-  let pod = podsByTags.get(tags);
-  if (pod === undefined) {
-    pod = readPod(constraintTagIn(tags));
-    podsByTags.set(tags, pod);
-  }
-  return pod;
+  return podsByTags.getOrInsertComputed(tags, () => readPod(constraintTagIn(tags)));
 }
 
 /** The text of the tag that `podTags` writes. */

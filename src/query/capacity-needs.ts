@@ -21,7 +21,6 @@ import { recoveryPath } from "../core/model/queue/tree.js";
 import { sumOf } from "../core/model/resources/amounts.js";
 import { excessOf, type Resources } from "../core/model/resources/resources.js";
 import type { SchedulerState } from "../core/model/state.js";
-import { cached } from "./cached.js";
 import { lookInto } from "./look-into.js";
 import { type IsWithdrawn, outstandingDemands } from "./outstanding.js";
 
@@ -165,7 +164,8 @@ function selectDemands(demands: readonly Demand[]): readonly Demand[] {
 function describeDemand(view: View, demand: Demand): NodeDemand {
   const { partition, submission } = demand.app;
   const members = new Map<MemberEntry, SizedMember>();
-  const describeAsk = (ask: MemberEntry) => cached(members, ask, () => describeMember(ask));
+  const describeAsk = (ask: MemberEntry) =>
+    members.getOrInsertComputed(ask, () => describeMember(ask));
   const describeGroup = (cohort: Cohort): DomainGroup => ({
     asks: cohort.asks.map(describeAsk),
     levels: cohort.required ? keysDownTo(partition.topologyLevels, cohort.required) : [],

@@ -15,7 +15,6 @@ import { budgetRefilledAt } from "../core/ledger/entitlement/lost-work-budget.js
 import type { View } from "../core/ledger/view.js";
 import type { NoEviction, Obstacle } from "../core/model/obstacle.js";
 import type { SchedulerState } from "../core/model/state.js";
-import { cached } from "./cached.js";
 import { lookInto } from "./look-into.js";
 import { findCommon, isGated, ObstacleFinder } from "./obstacles/find-obstacle.js";
 
@@ -87,10 +86,10 @@ function whyNoVictims(
   const first = preemptorSet?.asks.first;
   if (!preemptorSet || !first || preemptorSet.soughtAt === null) return undefined;
   const searcher = (first.app.gangState?.tree && findGangDemandFor(first)?.subgang) ?? preemptorSet;
-  return cached(known, searcher, () => {
+  return known.getOrInsertComputed(searcher, () => {
     const refilledAt = budgetRefilledAt(first.app.queue);
     const views = refilledAt > view.now ? [view, { ...view, now: refilledAt }] : [view];
-    return cached(known, sharedKeyOf(views, first) ?? searcher, () => {
+    return known.getOrInsertComputed(sharedKeyOf(views, first) ?? searcher, () => {
       const answer = findVictims(view, first);
       if (typeof answer !== "string") return undefined;
       const lacksBudget = views[1] && typeof findVictims(views[1], first) !== "string";

@@ -29,7 +29,6 @@ import type { View } from "../core/ledger/view.js";
 import { otherFlavor } from "../core/model/partition/flavor.js";
 import type { Resources } from "../core/model/resources/resources.js";
 import type { SchedulerState } from "../core/model/state.js";
-import { cached } from "./cached.js";
 import { lookInto } from "./look-into.js";
 import { demandFor } from "./obstacles/describe-failure.js";
 import { likeliestChoice } from "./obstacles/likeliest-choice.js";
@@ -208,7 +207,7 @@ class Pass {
     const app = unit.asks[0]?.app;
     // Only holders and gangs are evaluated more than once.
     if (!app?.gangState && !app?.reservation) return unit.because ?? this.tryUnit(unit);
-    return cached(this.verdicts, unit, () => {
+    return this.verdicts.getOrInsertComputed(unit, () => {
       const ofMinimum = unit.minimum && this.verdictOf(unit.minimum);
       if (ofMinimum?.kind === "nominated") return { kind: "own-application" };
       return unit.because ?? ofMinimum ?? this.tryUnit(unit);

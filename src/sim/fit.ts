@@ -20,9 +20,7 @@ export interface ClusterCapacity {
 export function clusterCapacityOf(nodes: readonly NodePlan[]): ClusterCapacity {
   const kinds = new Map<string, { readonly capacity: Resources; nodes: number }>();
   for (const { capacity } of nodes) {
-    const kind = kinds.get(renderResources(capacity));
-    if (kind === undefined) kinds.set(renderResources(capacity), { capacity, nodes: 1 });
-    else kind.nodes += 1;
+    kinds.getOrInsert(renderResources(capacity), { capacity, nodes: 0 }).nodes += 1;
   }
   const list = [...kinds.values()];
   const total = list.reduce(

@@ -11,7 +11,6 @@ import {
 import { findPartition } from "../core/model/partition/partition.js";
 import type { Resources } from "../core/model/resources/resources.js";
 import { withoutFlavor } from "../query/render-amount.js";
-import { once } from "./logs/job-log.js";
 import type { MemberPlan, Workload } from "./workload.js";
 
 /** The flavors of the partition in which a workload runs. */
@@ -96,7 +95,7 @@ export function acceptedFlavorsIn(workload: Workload): AcceptedFlavors {
   const known = new Map<string, string[]>();
   return (group) => {
     const text = group.flavors ? undefined : constraintTagIn(group.tags ?? {});
-    const flavors = text === undefined ? [] : once(known, text, allowedBy);
+    const flavors = text === undefined ? [] : known.getOrInsertComputed(text, allowedBy);
     return flavors.length > 0 && flavors.length < byFlavor.size ? flavors : group.flavors;
   };
 }

@@ -5,7 +5,7 @@ import { amountOf } from "../core/model/resources/resources.js";
 import { renderPercent } from "../query/render-amount.js";
 import { findDisplayName } from "./display-names.js";
 import { guaranteeTag, maxTag } from "./edits/share-quotas.js";
-import { defaultUsers, once } from "./logs/job-log.js";
+import { defaultUsers } from "./logs/job-log.js";
 import { hasUnrequestedGpus } from "./main-resource.js";
 import { plural } from "./row-account.js";
 import type { JobRecord, RunRecord } from "./run/run-record.js";
@@ -115,7 +115,7 @@ function findConstraint(workload: Workload, runs: readonly RecordedRun[]): strin
 
 function findUserLimit(workload: Workload, runs: readonly RecordedRun[]): string | undefined {
   const byUser = new Map<string, RecordedRun[]>();
-  for (const run of runs) once(byUser, run.job.user, () => []).push(run);
+  for (const run of runs) byUser.getOrInsertComputed(run.job.user, () => []).push(run);
   for (const user of defaultUsers) byUser.delete(user);
   const total = excessOf(runs);
   const users = [...byUser]

@@ -44,8 +44,6 @@ export async function checkHost(open: OpenHost, check: HostCheck = {}): Promise<
 function memoryStores(): (life: number) => Store {
   const stores = new Map<number, Store>();
   return (life) => {
-    const store = stores.get(life) ?? new MemoryStore();
-    stores.set(life, store);
-    return store;
+    return stores.getOrInsertComputed(life, () => new MemoryStore());
   };
 }

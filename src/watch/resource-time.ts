@@ -14,10 +14,9 @@ export class ResourceTime {
   private readonly uses = new Map<ResourceUse, Map<string, Resources>>();
 
   add(use: ResourceUse, instanceType: string, resources: Resources, seconds: number): void {
-    const byType = this.uses.get(use) ?? new Map<string, Resources>();
+    const byType = this.uses.getOrInsertComputed(use, () => new Map());
     const known = byType.get(instanceType) ?? noResources;
     byType.set(instanceType, plus(known, multiplySparse(resources, seconds)));
-    this.uses.set(use, byType);
   }
 
   read(): ResourceHistory {

@@ -1,6 +1,5 @@
 import { delayOf } from "../../report/metrics/preemption-cost.js";
 import { largestNodeOf, nodeFinder } from "../../sim/edits/resize-cluster.js";
-import { once } from "../../sim/logs/job-log.js";
 import type { JobRecord } from "../../sim/run/run-record.js";
 import { timeIn } from "../../sim/run/wait-split.js";
 import type { NodePlan, Workload } from "../../sim/workload.js";
@@ -63,7 +62,7 @@ export class GrowthPlan {
       const lackMs = delayMs - limitedMs - timeIn(job, "other");
       if (lackMs <= 0) continue;
       for (const node of this.needs.get(job.id) ?? []) {
-        const score = once(scores, node, () => ({ late: 0, totalMs: 0 }));
+        const score = scores.getOrInsertComputed(node, () => ({ late: 0, totalMs: 0 }));
         if (statistic !== "mean" && delayMs > limitMs) score.late += lackMs / delayMs;
         score.totalMs += lackMs;
       }

@@ -168,10 +168,8 @@ export class OrderedList<T extends Keys, Keys = T> {
 
   private leastIn(chunk: T[], measure: (item: T) => number): T {
     this.least ??= new Map();
-    const known = this.least.get(chunk) ?? new WeakMap<(item: T) => number, T>();
-    const least = known.get(measure) ?? leastOf(chunk, measure);
-    this.least.set(chunk, known.set(measure, least));
-    return least;
+    const known = this.least.getOrInsertComputed(chunk, () => new WeakMap());
+    return known.getOrInsertComputed(measure, () => leastOf(chunk, measure));
   }
 
   private ties(other: T | undefined, item: Keys): boolean {

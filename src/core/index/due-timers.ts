@@ -21,10 +21,7 @@ export class DueTimers {
 
   /** Adds one that has been armed. */
   insert(timer: Timer): void {
-    const known = this.byKind.get(timer.kind);
-    const list = known ?? new OrderedList<Timer>(firingOrder);
-    if (known === undefined) this.byKind.set(timer.kind, list);
-    list.insert(timer);
+    this.byKind.getOrInsertComputed(timer.kind, () => new OrderedList(firingOrder)).insert(timer);
   }
 
   /** Removes an armed timer. */

@@ -56,9 +56,7 @@ function addNode({ at, nodes, byNode, freed }: ReleaseForecast, node: NodeEntry)
     ];
   });
   for (const [totals, size] of charges) {
-    const amounts = freed.get(totals) ?? [];
-    addTo(amounts, size);
-    freed.set(totals, amounts);
+    addTo(freed.getOrInsert(totals, []), size);
   }
   const copy = Object.assign({}, node, { allocated, original: node, releasing, charges });
   nodes.insert(copy);

@@ -61,9 +61,7 @@ export class Cordons {
   private share({ constraints, resources }: Need): SharedNeed {
     const { nodeSelector, affinity, tolerations } = constraints;
     const key = JSON.stringify([nodeSelector, affinity?.nodeAffinity, tolerations, resources]);
-    const shared = this.needs.get(key) ?? { key, constraints, resources, count: 0 };
-    this.needs.set(key, shared);
-    return shared;
+    return this.needs.getOrInsertComputed(key, () => ({ key, constraints, resources, count: 0 }));
   }
 }
 

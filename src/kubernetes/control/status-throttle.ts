@@ -116,11 +116,12 @@ export class StatusThrottle {
   }
 
   private findDue(pod: WaitingPod, now: Millis): Due | undefined {
-    let record = this.records.get(pod.uid);
-    if (record === undefined) {
-      record = { written: null, writtenAt: now, seenAt: now, timesByKind: new Map() };
-      this.records.set(pod.uid, record);
-    }
+    const record = this.records.getOrInsertComputed(pod.uid, () => ({
+      written: null,
+      writtenAt: now,
+      seenAt: now,
+      timesByKind: new Map(),
+    }));
     record.seenAt = now;
     const { written, writtenAt } = record;
     const rank = reasons.findIndex(({ is }) => is(pod, written));

@@ -19,10 +19,9 @@ export function attachLimitHost(book: ClusterBook): ConditionsHost {
     findMember(book, member)?.facts ??
     book.applications.get(member.applicationID)?.expected?.get(member.key)?.facts;
   const podsOn = ({ id, members }: Site): readonly PodFacts[] => {
-    const own =
-      cache.get(members) ??
-      members.flatMap((member) => findFacts(member) ?? []).filter(({ claims }) => claims);
-    cache.set(members, own);
+    const own = cache.getOrInsertComputed(members, () =>
+      members.flatMap((member) => findFacts(member) ?? []).filter(({ claims }) => claims),
+    );
     return [...own, ...(book.nodes.get(id)?.foreignPods ?? [])];
   };
   return {

@@ -18,8 +18,7 @@ export function presenceCheck(): (pod: Pod, sites: Sites) => boolean {
   const surveys = new WeakMap<Sites, Survey>();
   return ({ facts: { uid, nodeName }, inCore }, sites) => {
     if (inCore.as === "nothing" || inCore.as === "foreign") return nodeName !== null;
-    const survey = surveys.get(sites) ?? newSurvey(sites);
-    surveys.set(sites, survey);
+    const survey = surveys.getOrInsertComputed(sites, () => newSurvey(sites));
     const site = nodeName === null ? findUnbound(survey, sites, uid) : survey.byName.get(nodeName);
     return site?.members.some(({ key }) => key === uid) === true;
   };

@@ -18,14 +18,12 @@ export function volumeHost(book: ClusterBook): ConditionsHost {
   const cache = new WeakMap<readonly AskedMember[], readonly Consumer[]>();
   const consumersIn = (sites: Sites): readonly Consumer[] =>
     [...sites.all].flatMap(({ id: nodeName, members }) => {
-      const consumers =
-        cache.get(members) ??
+      return cache.getOrInsertComputed(members, () =>
         members.flatMap((member) => {
           const pod = findMember(book, member);
           return pod?.facts.claims && pod.facts.nodeName === null ? [{ pod, nodeName }] : [];
-        });
-      cache.set(members, consumers);
-      return consumers;
+        }),
+      );
     });
   const isPresent = presenceCheck();
   return {

@@ -2,7 +2,6 @@ import type { Constraints, Expression } from "../../constraints/constraints.js";
 import { hasAll, matchesLabels } from "../../constraints/selectors.js";
 import { type Flavor, flavorNamesOf } from "../../core/model/partition/flavor.js";
 import { amountOf } from "../../core/model/resources/resources.js";
-import { cached } from "../../query/cached.js";
 import { type ClusterBook, warnPod } from "../cache/cluster-book.js";
 import { type Application, findFirst, firstOf, keyOf, type Pod } from "../cache/entries.js";
 import type { GangPlan, PlaceholderSlot } from "../cache/submission.js";
@@ -57,7 +56,7 @@ export function slotFlavors(
       constraints: plan?.gang.taskGroups.find(({ name }) => name === group)?.constraints ?? null,
     };
   return ({ taskGroupName, template, size: resources }) => {
-    const model = cached(models, taskGroupName, () => modelOf(taskGroupName));
+    const model = models.getOrInsertComputed(taskGroupName, () => modelOf(taskGroupName));
     const constraints = (template ?? model).constraints ?? null;
     return acceptedFlavors(book, { constraints, flavorOrder: model.flavorOrder, resources });
   };

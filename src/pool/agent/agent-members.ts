@@ -80,9 +80,10 @@ export class AgentMembers {
   }
 
   private get(key: string): Known {
-    const known = this.known.get(key) ?? { outcome: Promise.withResolvers(), isDecided: false };
-    this.known.set(key, known);
-    return known;
+    return this.known.getOrInsertComputed(key, () => ({
+      outcome: Promise.withResolvers(),
+      isDecided: false,
+    }));
   }
 
   /** True only the first time. */

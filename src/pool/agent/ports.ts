@@ -17,8 +17,10 @@ export class Ports {
   /** A port that no other job has and no program listens on. It is kept until each key is released. */
   reserve(key: string): Promise<number> {
     const { number } = decodeMemberKey(key);
-    const job = this.jobs.get(number) ?? { port: this.take(preferredPort(key)), keys: new Set() };
-    this.jobs.set(number, job);
+    const job = this.jobs.getOrInsertComputed(number, () => ({
+      port: this.take(preferredPort(key)),
+      keys: new Set(),
+    }));
     job.keys.add(key);
     return job.port;
   }

@@ -14,11 +14,11 @@ export function allSweepsOf({ user }: JobSpec): string {
 /** Identifies a job's sweep: one user's jobs whose commands differ only in numbers. */
 export function sweepOf(spec: JobSpec): string {
   const { data, name, id } = spec;
-  const sweep =
-    sweeps.get(spec) ??
-    `${allSweepsOf(spec)}${hashOf((data ?? name ?? id).replaceAll(/\d[\d.]*(e-?\d+)?/g, ""))}/`;
-  sweeps.set(spec, sweep);
-  return sweep;
+  return sweeps.getOrInsertComputed(
+    spec,
+    () =>
+      `${allSweepsOf(spec)}${hashOf((data ?? name ?? id).replaceAll(/\d[\d.]*(e-?\d+)?/g, ""))}/`,
+  );
 }
 
 /** A trial must go to a run that has not failed, or one bad run at the head would fail them all. */

@@ -104,10 +104,7 @@ class Tree {
   private readonly children = new Map<QueueDraft, ReadonlyMap<string, QueueDraft>>();
 
   childOf(queue: QueueDraft, name: string): QueueDraft | undefined {
-    const known = this.children.get(queue);
-    if (known !== undefined) return known.get(name);
-    const found = new Map(queue.queues.map((child) => [child.name.toLowerCase(), child]));
-    this.children.set(queue, found);
-    return found.get(name);
+    const byName = () => new Map(queue.queues.map((child) => [child.name.toLowerCase(), child]));
+    return this.children.getOrInsertComputed(queue, byName).get(name);
   }
 }

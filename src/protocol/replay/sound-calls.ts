@@ -81,8 +81,7 @@ class KnownNames {
   }
 
   private addMembers(applicationID: string, keys: Iterable<string>): void {
-    const known = this.members.get(applicationID) ?? new Set<string>();
+    const known = this.members.getOrInsertComputed(applicationID, () => new Set());
     for (const key of keys) known.add(key);
-    this.members.set(applicationID, known);
   }
 }

@@ -5,7 +5,6 @@ import type { View } from "../../core/ledger/view.js";
 import type { GangMinimum } from "../../core/model/application/gang.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
 import { noResources } from "../../core/model/resources/resources.js";
-import { cached } from "../cached.js";
 
 /** What a group needs before it could start, with the children that are closest to complete. */
 interface Lack {
@@ -24,9 +23,8 @@ const known = new WeakMap<View, Map<GroupNode, Obstacle>>();
 export function describeIncomplete(view: View, tree: GroupTree, name: string | null): Obstacle {
   const subgang = tree.findSubgang(name) ?? tree.root;
   const incomplete = tree.findIncomplete(subgang, name) ?? subgang;
-  const reasons = known.get(view) ?? new Map<GroupNode, Obstacle>();
-  known.set(view, reasons);
-  return cached(reasons, incomplete, () => {
+  const reasons = known.getOrInsertComputed(view, () => new Map());
+  return reasons.getOrInsertComputed(incomplete, () => {
     const { members, groups } = lackOf(tree, incomplete);
     return {
       kind: "gang-incomplete",

@@ -13,7 +13,6 @@ import { baseOf } from "../../core/index/asks/variants.js";
 import { holdsWhenEmpty } from "../../core/index/nodes/node-pool.js";
 import { findShortage } from "../../core/ledger/shortages.js";
 import type { View } from "../../core/ledger/view.js";
-import { cached } from "../cached.js";
 
 /** The one choice of groups by which queries describe a subgang. */
 export interface LikeliestChoice {
@@ -33,9 +32,8 @@ export function likeliestChoice(view: View, first: Demand): LikeliestChoice {
   const { subgang } = first;
   if (subgang === undefined || !hasAlternatives(first))
     return { demand: first, isExhausted: false };
-  const choices = known.get(view) ?? new Map<GroupNode, LikeliestChoice>();
-  known.set(view, choices);
-  return cached(choices, subgang, () => choose(view, first));
+  const choices = known.getOrInsertComputed(view, () => new Map());
+  return choices.getOrInsertComputed(subgang, () => choose(view, first));
 }
 
 function choose(view: View, first: Demand): LikeliestChoice {

@@ -2,7 +2,6 @@ import type { ApplicationEntry, QuotaScope } from "../../core/index/entries.js";
 import { headroomAt } from "../../core/index/queues/headroom.js";
 import { freeSlotsFor, needsSlot } from "../../core/ledger/shortages.js";
 import { type Amounts, type Sum, shift } from "../../core/model/resources/amounts.js";
-import { cached } from "../cached.js";
 
 /** The quota that the asks listed so far would use. The cluster capacity is ignored. */
 export class PlannedUsage {
@@ -23,7 +22,7 @@ export class PlannedUsage {
   /** Takes the application slots for a start, or returns a scope that has none left. */
   takeSlots(app: ApplicationEntry): QuotaScope | undefined {
     const startingIn = (scope: QuotaScope): Set<ApplicationEntry> =>
-      cached(this.starting, scope, () => new Set());
+      this.starting.getOrInsertComputed(scope, () => new Set());
     const scopes = app.scopes.filter(
       (scope) => scope.maxApplications > 0 && needsSlot(app, scope) && !startingIn(scope).has(app),
     );

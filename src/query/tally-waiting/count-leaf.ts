@@ -5,7 +5,6 @@ import { demandOf } from "../../core/index/asks/eligibility.js";
 import type { AskSet, PartitionEntry, QueueEntry } from "../../core/index/entries.js";
 import type { View } from "../../core/ledger/view.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
-import { cached } from "../cached.js";
 import { describeFailure } from "../obstacles/describe-failure.js";
 import { findCommon, isGated, ObstacleFinder } from "../obstacles/find-obstacle.js";
 import { reservationsKey } from "../obstacles/reservations.js";
@@ -47,11 +46,7 @@ function reasonsByClass(view: View, leaf: QueueEntry): (askSet: AskSet) => Reaso
     if (askClass === null || leaf.settings.backoff > 0) return find();
     const key =
       app.partition.reservations.all.length === 0 ? "" : reservationsKey(view, demandOf(askSet));
-    return cached(
-      cached(reasons, askClass, () => new Map<string, Reason>()),
-      key,
-      find,
-    );
+    return reasons.getOrInsertComputed(askClass, () => new Map()).getOrInsertComputed(key, find);
   };
 }
 
@@ -64,7 +59,7 @@ function countGangs(view: View, leaf: QueueEntry, gangs: readonly AskSet[], coun
     if (failure === undefined || first === undefined) continue;
     count(
       askSet,
-      cached(reasons, failure, () => describeFailure(view, first, failure)),
+      reasons.getOrInsertComputed(failure, () => describeFailure(view, first, failure)),
     );
   }
 }

@@ -25,8 +25,7 @@ export function compareRuns(results: readonly RunResult[]): Comparison {
   const bySettings = new Map<string, Map<number, RunResult>>();
   for (const result of results) {
     const { settings, seed } = result;
-    const own = bySettings.get(settings) ?? new Map<number, RunResult>();
-    bySettings.set(settings, own.set(seed, result));
+    bySettings.getOrInsertComputed(settings, () => new Map()).set(seed, result);
   }
   const all = [...bySettings.values()];
   const seeds = [...new Set(results.map(({ seed }) => seed))]

@@ -37,9 +37,10 @@ export function meanOf({ runs }: Contender, measure: Measure): number | null {
 
 /** Whether any two seeds give different results. */
 export function variesBySeed({ runs }: Contender): boolean {
-  const known = variation.get(runs) ?? new Set(runs.map((run) => JSON.stringify(run))).size > 1;
-  variation.set(runs, known);
-  return known;
+  return variation.getOrInsertComputed(
+    runs,
+    () => new Set(runs.map((run) => JSON.stringify(run))).size > 1,
+  );
 }
 
 /** Cached because it is needed for every measure of every queue. */

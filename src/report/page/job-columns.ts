@@ -14,10 +14,7 @@ export class StringTable {
 
   /** The index of a string, which is added if new. */
   numberOf(text: string): number {
-    const known = this.numbers.get(text);
-    if (known !== undefined) return known;
-    this.numbers.set(text, this.numbers.size);
-    return this.numbers.size - 1;
+    return this.numbers.getOrInsert(text, this.numbers.size);
   }
 
   /** All strings, by index. */

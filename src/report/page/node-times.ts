@@ -40,8 +40,11 @@ export class NodeTimes {
 
   /** Adds or resizes a node. A new node counts as absent until now. */
   come(id: string, capacity: Quantity, now: Millis): void {
-    const node = this.nodes.get(id) ?? { number: this.nodes.size, capacity, awaySince: 0 };
-    this.nodes.set(id, node);
+    const node = this.nodes.getOrInsertComputed(id, () => ({
+      number: this.nodes.size,
+      capacity,
+      awaySince: 0,
+    }));
     node.capacity = Math.max(node.capacity, capacity);
     const { number, awaySince: from } = node;
     if (from !== null && from < now) {

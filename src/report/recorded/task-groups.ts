@@ -26,12 +26,11 @@ export class TaskGroups implements Pick<JobSeen, "groups"> {
   /** Counts an ask. A placeholder and its replacement are one member. */
   ask(name: string, size: Resources, placeholder: boolean): MemberSeen {
     const key = keyOf(name, size);
-    const kind = this.byKind.get(key) ?? {
+    const kind = this.byKind.getOrInsertComputed(key, () => ({
       members: 0,
       placeholders: 0,
       seen: { name, size, members: 0 },
-    };
-    this.byKind.set(key, kind);
+    }));
     kind[placeholder ? "placeholders" : "members"] += 1;
     const members = Math.max(kind.seen.members, kind.members, kind.placeholders);
     if (members > kind.seen.members) kind.seen = { name, size, members };

@@ -13,7 +13,6 @@ import {
 import { renderAmount } from "../../query/render-amount.js";
 import { DomainNumbering } from "../domains.js";
 import { flavorsOf } from "../flavors.js";
-import { once } from "../logs/job-log.js";
 import { gpuModelOf, hasGpus, isPartitionAttribute, partitionsOf } from "../logs/partitions.js";
 import { plural } from "../row-account.js";
 import type { MemberPlan, NodePlan, Workload } from "../workload.js";
@@ -90,7 +89,7 @@ export function nodeFinder(workload: Workload): (group: MemberPlan) => NodePlan 
   const known = new Map<string, NodePlan[]>();
   return ({ size, tags = {}, flavors }) => {
     const text = constraintTagIn(tags);
-    const kinds = once(known, `${flavors} ${text}`, () => {
+    const kinds = known.getOrInsertComputed(`${flavors} ${text}`, () => {
       const constraints = readPod(text).constraints ?? {};
       const allowed = nodes.filter(
         ({ id, attributes = {} }) =>

@@ -11,7 +11,6 @@ import {
   type ResourceType,
 } from "../../core/model/resources/resources.js";
 import { flavorsOf } from "../flavors.js";
-import { once } from "../logs/job-log.js";
 import type { Job, NodePlan, Workload } from "../workload.js";
 import { guaranteeTag, maxTag, unlimited } from "./share-quotas.js";
 
@@ -27,7 +26,7 @@ type Round = (amount: number) => number;
 export function scaleQuotas(workload: Workload, before: readonly NodePlan[]): Workload {
   const totals = new Map<ResourceType, readonly [number, number]>();
   const scale = (type: ResourceType, amount: number, round: Round): number => {
-    const [from, to] = once(totals, type, () => [
+    const [from, to] = totals.getOrInsertComputed(type, () => [
       totalOf(before, type, flavorsOf(workload)),
       totalOf(workload.nodes, type, flavorsOf(workload)),
     ]);

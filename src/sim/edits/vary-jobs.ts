@@ -1,5 +1,5 @@
 import type { Millis } from "../../core/base/time.js";
-import { defaultUsers, once } from "../logs/job-log.js";
+import { defaultUsers } from "../logs/job-log.js";
 import { Random } from "../random.js";
 import { type Job, type MemberPlan, runTimeOf, type Workload } from "../workload.js";
 
@@ -31,12 +31,14 @@ export function perturb(workload: Workload, seed: number): Workload {
   const shifts = workload.jobs.map((job): Shift => {
     const random = new Random(seedFor(job.id, seed));
     const factor = 1 + runTimeSpread * (2 * random.part() - 1);
-    const delayMs = once(delays, job.submitAt, () => random.within({ min: 0, max: maxDelayMs }));
+    const delayMs = delays.getOrInsertComputed(job.submitAt, () =>
+      random.within({ min: 0, max: maxDelayMs }),
+    );
     const endAt = job.submitAt + (job.recordedWaitMs ?? 0) + runTimeOf(job);
     return { job, endAt, delayMs, factor };
   });
   const byUser = new Map<string, Shift[]>();
-  for (const shift of shifts) once(byUser, shift.job.user, () => []).push(shift);
+  for (const shift of shifts) byUser.getOrInsertComputed(shift.job.user, () => []).push(shift);
   for (const [user, own] of byUser) keepChains(own, maxDelayMs, defaultUsers.has(user));
   const jobs = shifts.map(({ job, delayMs, factor }): Job => {
     const groups = job.groups.map((group) => stretch(group, factor, job.runTimeLimitMs));

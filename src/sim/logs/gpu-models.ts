@@ -1,7 +1,7 @@
 import { textIn } from "./cells.js";
 import type { Column } from "./columns.js";
 import type { Row } from "./csv.js";
-import { type LoggedJob, once } from "./job-log.js";
+import type { LoggedJob } from "./job-log.js";
 import { hasGpus, type Partitions } from "./partitions.js";
 import { findGpuType } from "./slurm/tres.js";
 
@@ -19,7 +19,7 @@ export function gpuModelReader({ fields }: Row): (row: Row) => string | undefine
       const text = textIn(row, column);
       const isSlurm = slurmColumn.test(column.name);
       const model = isSlurm ? findGpuType(text) : text;
-      if (model) return once(models, model, () => model.toLowerCase());
+      if (model) return models.getOrInsertComputed(model, () => model.toLowerCase());
     }
     return undefined;
   };
@@ -30,7 +30,10 @@ export function pooledModels(jobs: readonly LoggedJob[], partitions: Partitions)
   const pools = new Map<object, Set<string>>();
   for (const job of jobs) {
     const usesGpus = job.gpuModel && hasGpus(job.size);
-    if (usesGpus) once(pools, partitions.packerFor(job), () => new Set<string>()).add(job.gpuModel);
+    if (usesGpus)
+      pools
+        .getOrInsertComputed(partitions.packerFor(job), () => new Set<string>())
+        .add(job.gpuModel);
   }
   return [...new Set([...pools.values()].flatMap((pool) => (pool.size > 1 ? [...pool] : [])))];
 }

@@ -93,19 +93,6 @@ export function escapeCharacter(character: string): string {
   return `_${character.codePointAt(0)?.toString(16)}`;
 }
 
-/** The cached value of a key, computed on first use. */
-export function once<Key, Value>(
-  cache: Map<Key, Value>,
-  key: Key,
-  compute: (key: Key) => Value,
-): Value {
-  const cached = cache.get(key);
-  if (cached !== undefined) return cached;
-  const value = compute(key);
-  cache.set(key, value);
-  return value;
-}
-
 /** Hands out unique names: a repeated one gets a number, such as `77#2`. */
 export class UniqueNames {
   private readonly uses = new Map<string, number>();

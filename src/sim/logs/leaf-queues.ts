@@ -3,7 +3,7 @@ import type { QueueConfig } from "../../core/model/config.js";
 import { isQueueName, recoveryName } from "../../core/model/queue/names.js";
 import { show } from "../scenario/messages.js";
 import { InputError } from "./input-error.js";
-import { escapeCharacter, type LoggedJob, once, UniqueNames } from "./job-log.js";
+import { escapeCharacter, type LoggedJob, UniqueNames } from "./job-log.js";
 
 /** More queues than this suggest that the wrong column is mapped. */
 const maxQueues = 10_000;
@@ -78,7 +78,7 @@ function addLeaf(root: Branch, path: string, leaves: Set<Branch>): string | unde
   let branch = root;
   for (const name of path.split(".")) {
     if (leaves.has(branch)) return `the queue above ${path} has jobs of its own`;
-    branch = once(branch, name, (): Branch => new Map());
+    branch = branch.getOrInsertComputed(name, (): Branch => new Map());
   }
   if (branch.size > 0) return `the queue ${path} has jobs, and queues below it`;
   leaves.add(branch);

@@ -6,7 +6,7 @@ import { type Job, jobSize, modelLabel, type NodePlan, type Workload } from "../
 import type { WorkloadRead } from "../workload-read.js";
 import { hasColumns } from "./csv.js";
 import { catchInputError, InputError } from "./input-error.js";
-import { maxJobs, minRunTimeMs, once, tooManyJobs, UniqueNames } from "./job-log.js";
+import { maxJobs, minRunTimeMs, tooManyJobs, UniqueNames } from "./job-log.js";
 import { missingNodes } from "./nodes.js";
 import { forEachOpenbRow, type OpenbRow } from "./openb-nodes.js";
 import { withAccount } from "./workload-of-log.js";
@@ -44,7 +44,7 @@ export function readOpenb(
     for (const name of timeColumns) if (text(name) !== "") logEnd = Math.max(logEnd, count(name));
   };
   const add = (row: OpenbRow): void => {
-    const job = readPod(row, logEnd, (models) => once(tags, models, tagsFor));
+    const job = readPod(row, logEnd, (models) => tags.getOrInsertComputed(models, tagsFor));
     const [size, runsForMs] = [jobSize(job), job.groups[0]?.runsForMs ?? 0];
     const hours = (amountOf(size, "gpu") * runsForMs) / 1000 / hour;
     const misfit = findFitError(job.id, job.groups, capacity);

@@ -10,7 +10,7 @@ import { distinctNodesTag } from "../distinct-nodes.js";
 import { type ClusterCapacity, clusterCapacityOf, findFitError } from "../fit.js";
 import type { MemberPlan, MemberSeen, NodePlan } from "../workload.js";
 import { memberCount } from "../workload.js";
-import { type LoggedJob, minRunTimeMs, once } from "./job-log.js";
+import { type LoggedJob, minRunTimeMs } from "./job-log.js";
 
 /** The task groups of all jobs with the same request. */
 interface Packed {
@@ -35,14 +35,14 @@ export class Packer {
 
   /** The task groups of a job; none if the nodes can never hold it. */
   pack(job: LoggedJob): readonly MemberPlan[] {
-    const ofSize = once(this.cache, job.size, () => new Map<number, Packed>());
+    const ofSize = this.cache.getOrInsertComputed(job.size, () => new Map<number, Packed>());
     // Positive: the number of members. Negative: the node count. Zero: whole nodes.
     const split = job.members ?? -1 - (job.nodeCount ?? -1);
-    const { groups, tags, byRunTime } = once(ofSize, split, () => {
+    const { groups, tags, byRunTime } = ofSize.getOrInsertComputed(split, () => {
       const groups = this.divide(job);
       return { groups, tags: this.tagsFor(job, groups), byRunTime: new Map() };
     });
-    return once(byRunTime, Math.max(minRunTimeMs, job.runsForMs), (runsForMs) =>
+    return byRunTime.getOrInsertComputed(Math.max(minRunTimeMs, job.runsForMs), (runsForMs) =>
       groups.map(({ name, members, size }) =>
         tags ? { name, members, size, runsForMs, tags } : { name, members, size, runsForMs },
       ),

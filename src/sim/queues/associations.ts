@@ -4,7 +4,7 @@ import { findColumn } from "../logs/columns.js";
 import { findHeader, foldName, type HeaderLine, openTable, type Row } from "../logs/csv.js";
 import { isTotal } from "../logs/data-rows.js";
 import { InputError } from "../logs/input-error.js";
-import { nameOf, once } from "../logs/job-log.js";
+import { nameOf } from "../logs/job-log.js";
 import { parseTres } from "../logs/slurm/tres.js";
 import { refuseRowsAbove } from "../logs/titles.js";
 import { show } from "../scenario/messages.js";
@@ -65,10 +65,11 @@ export function readAssociations(text: string, header: HeaderLine, source: Queue
     const isBounded = Object.keys(max).length > 0 || Boolean(jobs || jobsPerUser);
     if (name === "root" || cell(row, "partition") !== "") {
       if (isBounded) source.omit("limits of root or for one partition", name);
-      if (name !== "root") once(accounts, name, (): SourceQueue => ({ kind: "account", name }));
+      if (name !== "root")
+        accounts.getOrInsertComputed(name, (): SourceQueue => ({ kind: "account", name }));
       return;
     }
-    const own = once(users, name, () => new Map<string, Bounds>());
+    const own = users.getOrInsertComputed(name, () => new Map<string, Bounds>());
     if (user === "") {
       const above = cell(row, ...parentColumns).toLowerCase();
       const parent = above === "root" ? undefined : above;
@@ -76,7 +77,7 @@ export function readAssociations(text: string, header: HeaderLine, source: Queue
       if (jobsPerUser) own.set("*", { maxApplications: jobsPerUser });
       return;
     }
-    once(accounts, name, (): SourceQueue => ({ kind: "account", name }));
+    accounts.getOrInsertComputed(name, (): SourceQueue => ({ kind: "account", name }));
     if ((weight ?? 1) !== 1) source.omit("the Share of users", name);
     const maxApplications = Math.min(jobs || Infinity, jobsPerUser || Infinity);
     if (isBounded) own.set(nameOf("user", user), { max, maxApplications });

@@ -1,6 +1,5 @@
 import { type FlavorSettings, flavorNamesOf } from "../../core/model/partition/flavor.js";
 import { flavorFinder, flavorsOf } from "../flavors.js";
-import { once } from "../logs/job-log.js";
 import { capacityOf, modelLabel, type Workload } from "../workload.js";
 import type { FlavorUsage, JobRecord } from "./run-record.js";
 
@@ -30,7 +29,10 @@ export class FlavorMeter {
   }
 
   add(jobID: string, nodeID: string, work: number): void {
-    const byJob = once(this.work, this.flavorOf(nodeID), () => new Map<string, number>());
+    const byJob = this.work.getOrInsertComputed(
+      this.flavorOf(nodeID),
+      () => new Map<string, number>(),
+    );
     byJob.set(jobID, (byJob.get(jobID) ?? 0) + work);
   }
 

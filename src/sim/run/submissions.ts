@@ -58,9 +58,7 @@ export class Submissions {
     if (after === undefined || before.size === 0) return false;
     const waiting = { index, thinkMs: after.thinkMs, left: before.size };
     for (const id of before) {
-      const others = this.waiting.get(id);
-      if (others === undefined) this.waiting.set(id, [waiting]);
-      else others.push(waiting);
+      this.waiting.getOrInsert(id, []).push(waiting);
     }
     return true;
   }

@@ -37,9 +37,7 @@ interface WeightedQueue {
 const weightedQueues = new WeakMap<SchedulerState, WeightedQueue[]>();
 
 function listWeightedQueues(state: SchedulerState): WeightedQueue[] {
-  const known = weightedQueues.get(state) ?? findWeightedQueues(state);
-  weightedQueues.set(state, known);
-  return known;
+  return weightedQueues.getOrInsertComputed(state, () => findWeightedQueues(state));
 }
 
 function findWeightedQueues(state: SchedulerState): WeightedQueue[] {

@@ -48,9 +48,7 @@ export class BestFit {
   }
 
   capacityOf(domain: Domain): number {
-    const capacity = this.capacities.get(domain) ?? this.countUnits(domain);
-    this.capacities.set(domain, capacity);
-    return capacity;
+    return this.capacities.getOrInsertComputed(domain, () => this.countUnits(domain));
   }
 
   /** The host's score for the best places of `need` members in a domain; 0 without preferences. */

@@ -73,8 +73,6 @@ export class Twins {
 
   private numberOf(description: readonly unknown[]): number {
     const text = JSON.stringify(description);
-    const number = this.numbers.get(text) ?? this.numbers.size;
-    this.numbers.set(text, number);
-    return number;
+    return this.numbers.getOrInsertComputed(text, () => this.numbers.size);
   }
 }

@@ -42,9 +42,7 @@ export function variantsOf(demand: Demand): readonly Demand[] {
 export function variantIn(demand: Demand, flavor: string | undefined): Demand {
   if (flavor === undefined || !needsFlavor(demand)) return demand;
   const { variants } = choicesOf(demand);
-  const variant = variants.get(flavor) ?? newVariant(demand, flavor);
-  variants.set(flavor, variant);
-  return variant;
+  return variants.getOrInsertComputed(flavor, () => newVariant(demand, flavor));
 }
 
 /** The flavors in which a gang runs, has preempted or holds places. Only relabelling makes two. */

@@ -99,11 +99,9 @@ export class NodeWindows<N extends WindowedNode> {
         if (excludes(window, leaf, future)) closesAt = Math.min(closesAt, window.startAt);
       return { node, closesAt };
     };
-    const closings =
-      this.closings.byBookings.get(key) ??
-      nodes.map(closingOf).sort((a, b) => compare(b.closesAt, a.closesAt));
-    this.closings.byBookings.set(key, closings);
-    return closings;
+    return this.closings.byBookings.getOrInsertComputed(key, () =>
+      nodes.map(closingOf).sort((a, b) => compare(b.closesAt, a.closesAt)),
+    );
   }
 
   /** The later starts or ends, in order. */

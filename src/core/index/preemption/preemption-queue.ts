@@ -163,8 +163,10 @@ export class PreemptionQueue<M extends Preemptor<M>> {
     if (this.rules.isNominee(ask)) this.nominees.insert(ask);
     if (!this.rules.mayPreempt(ask)) return;
     const key = this.rules.keyOf(ask);
-    const preemptorSet = this.byKey.get(key) ?? new PreemptorSet(key, ask.app, this.rules);
-    this.byKey.set(key, preemptorSet);
+    const preemptorSet = this.byKey.getOrInsertComputed(
+      key,
+      () => new PreemptorSet(key, ask.app, this.rules),
+    );
     this.change(preemptorSet, () => preemptorSet.asks.insert(ask));
     ask.preemptorSet = preemptorSet;
   }

@@ -138,9 +138,7 @@ export class BlockTracker {
   }
 
   private scaleAt(scope: QuotaScope, resource: BlockingResource): Scale {
-    const scales = this.scales.get(scope) ?? new Map<BlockingResource, Scale>();
-    const scale = scales.get(resource) ?? new Scale(headroomAt(scope, resource));
-    this.scales.set(scope, scales.set(resource, scale));
-    return scale;
+    const scales = this.scales.getOrInsertComputed(scope, () => new Map());
+    return scales.getOrInsertComputed(resource, () => new Scale(headroomAt(scope, resource)));
   }
 }

@@ -82,7 +82,5 @@ export function sizesByNode(
 }
 
 function add(sizes: Map<string, Resources[]>, name: string, size: Resources): void {
-  const known = sizes.get(name);
-  if (known === undefined) sizes.set(name, [size]);
-  else known.push(size);
+  sizes.getOrInsert(name, []).push(size);
 }

@@ -41,9 +41,8 @@ function collectBelow<Part>(
   for (const [leaf, apps] of Map.groupBy(applications, (app) => app.submission.queue)) {
     const parts = apps.flatMap(partsOf);
     for (const path of pathToRoot(leaf)) {
-      const known = below.get(path) ?? [];
+      const known = below.getOrInsert(path, []);
       for (const part of parts) known.push(part);
-      below.set(path, known);
     }
   }
   return below;

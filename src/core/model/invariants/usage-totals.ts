@@ -70,9 +70,7 @@ function chargedBy(
     if (name === null) continue;
     for (const path of pathToRoot(app.submission.queue)) {
       const key = usageKey(name, path);
-      const known = charged.get(key);
-      if (known === undefined) charged.set(key, [app]);
-      else known.push(app);
+      charged.getOrInsert(key, []).push(app);
     }
   }
   return charged;

@@ -6,8 +6,9 @@ export function findByName<Item extends { readonly name: string }>(
   name: string | null | undefined,
 ): Item | undefined {
   if (items.length < 16) return items.find((item) => item.name === name);
-  const index =
-    positions.get(items) ?? new Map<unknown, number>(items.map((item, i) => [item.name, i]));
-  positions.set(items, index);
+  const index = positions.getOrInsertComputed(
+    items,
+    () => new Map<unknown, number>(items.map((item, i) => [item.name, i])),
+  );
   return items[index.get(name) ?? items.length];
 }

@@ -66,8 +66,7 @@ function requestWrites(book: ClusterBook, pods: readonly PodProgress[]): void {
     for (const planned of plan.claims) {
       if (isWritten(book, pod, planned)) continue;
       const { key, allocation, extended } = planned;
-      const consumers = consumersByKey.get(key) ?? [];
-      consumersByKey.set(key, consumers);
+      const consumers = consumersByKey.getOrInsert(key, []);
       if (consumers.push({ name, uid }) > 1) continue;
       book.actions.push({
         kind: "reserveDevices",

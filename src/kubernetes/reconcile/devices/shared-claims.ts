@@ -37,9 +37,7 @@ export class SharedClaims {
     const { users, claims } = this.book.devices;
     if (users.get(key).size < 2 && !claims.get(key)?.reservedFor[maxConsumers - 1])
       return undefined;
-    const sharing = this.known.get(key) ?? this.survey(key);
-    this.known.set(key, sharing);
-    return sharing;
+    return this.known.getOrInsertComputed(key, () => this.survey(key));
   }
 
   private survey(key: string): Sharing {

@@ -34,10 +34,9 @@ export class EvictionGains {
   /** How many nodes, other than its own, have the free capacity for a pod. */
   countFreeNodes(pod: Pod): number {
     const [{ book }, { facts }, shape] = [this, pod, shapeOf(pod)];
-    const free =
-      this.freeNodes.get(shape) ??
-      [...book.nodes.values()].filter((node) => suits(node, facts, [...node.pods]));
-    this.freeNodes.set(shape, free);
+    const free = this.freeNodes.getOrInsertComputed(shape, () =>
+      [...book.nodes.values()].filter((node) => suits(node, facts, [...node.pods])),
+    );
     const closed = new Set([facts, ...listRefusals(book, facts)].map(({ nodeName }) => nodeName));
     return free.filter(({ name }) => !closed.has(name)).length;
   }

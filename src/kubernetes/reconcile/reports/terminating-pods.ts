@@ -36,8 +36,9 @@ export function terminatingPodFinder(
     const { kind, path, name } = obstacle.at;
     if (kind === "queue" && path === rootPath) return undefined;
     const key = JSON.stringify([kind, path, name, obstacle.resource]);
-    const charged = known.get(key) ?? listCharged(obstacle.at, obstacle.resource);
-    known.set(key, charged);
+    const charged = known.getOrInsertComputed(key, () =>
+      listCharged(obstacle.at, obstacle.resource),
+    );
     const [owner = ""] = charged.has(applicationID) ? [applicationID] : charged.keys();
     const pod = charged.get(owner);
     if (pod && !mayName(owner)) return "a terminating pod of another tenant still counts";

@@ -7,7 +7,6 @@ import { refuseNode } from "../../../constraints/index.js";
 import { descending, inOrder } from "../../../core/base/order.js";
 import { sumOf } from "../../../core/model/resources/amounts.js";
 import { amountOf, typesOf } from "../../../core/model/resources/resources.js";
-import { cached } from "../../../query/cached.js";
 import {
   type DomainGroup,
   type NodeDemand,
@@ -58,7 +57,7 @@ export class DomainChoice {
     const { shim, demand, attempt } = this;
     const { levels, anchor, parts, asks } = group;
     const pods = asks
-      .flatMap((ask) => cached(this.pods, ask, () => podsOfAsk(shim.book, demand, ask)))
+      .flatMap((ask) => this.pods.getOrInsertComputed(ask, () => podsOfAsk(shim.book, demand, ask)))
       .map((pod) => requiring(selecting(pod, outer), this.openNodes));
     const [largest] = pods.sort(largestFirst);
     if (largest === undefined) return [];

@@ -40,8 +40,7 @@ export class IdleNodes {
     const names = new Set(attempt.keptSince.map(([name]) => name));
     const overdue: NodeFacts["labels"][] = [];
     for (const node of this.empty.filter((each) => kinds.some((pod) => suits(each, pod)))) {
-      const since = this.keptSince.get(node.name) ?? now;
-      this.keptSince.set(node.name, since);
+      const since = this.keptSince.getOrInsertComputed(node.name, () => now);
       names.add(node.name);
       if (now < since + this.keepMs)
         attempt.withdrawAt &&= Math.min(attempt.withdrawAt, now + this.keepMs);

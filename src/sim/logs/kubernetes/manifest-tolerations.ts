@@ -1,6 +1,5 @@
 import type { Toleration } from "../../../constraints/constraints.js";
 import type { NewPod } from "../../../kubernetes/offline/workloads/workload.js";
-import { once } from "../job-log.js";
 
 /** Every pod gets these. They delay its eviction, and do not open a failing node to it. */
 const defaultKey = /^node\.kubernetes\.io\/(?:not-ready|unreachable)$/;
@@ -18,7 +17,7 @@ export function exportedTolerationsIn(
     const tolerations = (pod.spec?.tolerations ?? []).filter(
       ({ key = "" }) => !defaultKey.test(key),
     );
-    const kind = once(kinds, JSON.stringify(tolerations), () => ({
+    const kind = kinds.getOrInsertComputed(JSON.stringify(tolerations), () => ({
       tolerations,
       traits: new Set<string>(),
     }));

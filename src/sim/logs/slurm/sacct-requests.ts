@@ -1,7 +1,6 @@
 import { type Cells, cellError, textIn, valueIn } from "../cells.js";
 import { type Column, findColumn } from "../columns.js";
 import type { Row } from "../csv.js";
-import { once } from "../job-log.js";
 import { countGpus, parseCount, parseMemory, parseTres } from "./tres.js";
 
 /** Where a job's resources are, best first: an allocation can exceed the request. */
@@ -61,7 +60,7 @@ export class SacctRequests {
       return gpus && gpus * (isPerNode ? this.best(row, "nodes") || 1 : 1);
     }
     if (text.includes("=")) {
-      const amounts = once(this.lists, text, parseTres);
+      const amounts = this.lists.getOrInsertComputed(text, parseTres);
       return amounts && (amounts.get(field.endsWith("/gpu") ? "gpu" : field) ?? 0);
     }
     if (field !== "memory") {

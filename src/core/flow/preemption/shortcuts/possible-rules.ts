@@ -89,14 +89,13 @@ function mayGainInLeaf({ now }: View, demand: Demand, { lowestPriorities }: Divi
   if (queue.settings.preemptsNewer || hasAlternatives(demand)) return true;
   if (partition.ends.releasing.size > 0 && findUp(queue, (each) => each.guaranteed !== null))
     return true;
-  const lowest =
-    lowestPriorities.get(queue) ??
+  const lowest = lowestPriorities.getOrInsertComputed(queue, () =>
     victimsIn(partition, queue, now).victims.reduce(
       (least, { member }) =>
         mayBeReclaimed(member) ? Math.min(least, member.shape.priority) : least,
       Number.POSITIVE_INFINITY,
-    );
-  lowestPriorities.set(queue, lowest);
+    ),
+  );
   return lowest < lowestPriorityOf(demand) + Number(queue.surplusGangs.size > 0);
 }
 
@@ -126,9 +125,7 @@ function mayHaveOtherRule(ask: MemberEntry): boolean {
 function mayLeafReclaim(leaf: QueueEntry, divisions: Divisions): boolean {
   const mayClaim = (queue: QueueEntry): boolean =>
     isBelowGuarantee(queue) || isBelowFairShare(queue, divisions);
-  const answer = divisions.mayReclaim.get(leaf) ?? findUp(leaf, mayClaim) !== undefined;
-  divisions.mayReclaim.set(leaf, answer);
-  return answer;
+  return divisions.mayReclaim.getOrInsertComputed(leaf, () => findUp(leaf, mayClaim) !== undefined);
 }
 
 /** That counts as usage until the search lifts it. */

@@ -22,9 +22,7 @@ export class GangLosses {
   }
 
   ofTree(tree: GroupTree): TreeLosses {
-    const losses = this.byTree.get(tree) ?? new TreeLosses(tree);
-    this.byTree.set(tree, losses);
-    return losses;
+    return this.byTree.getOrInsertComputed(tree, () => new TreeLosses(tree));
   }
 
   /** The surplus members that a gang has left. */

@@ -48,14 +48,12 @@ export class Scarcity {
   private lackingUnder(members: readonly MemberEntry[]): readonly number[] {
     const only = members.length === 1 ? members[0]?.node : undefined;
     if (only) return this.lackingOn(only);
-    const known = this.byGang.get(members);
-    if (known !== undefined) return known;
-    const lacking = new Set<number>();
-    for (const { node } of members)
-      if (node !== null) for (const type of this.lackingOn(node)) lacking.add(type);
-    const types = [...lacking];
-    this.byGang.set(members, types);
-    return types;
+    return this.byGang.getOrInsertComputed(members, () => {
+      const lacking = new Set<number>();
+      for (const { node } of members)
+        if (node !== null) for (const type of this.lackingOn(node)) lacking.add(type);
+      return [...lacking];
+    });
   }
 
   /** Read on first use, which comes before any eviction from the node. */

@@ -70,9 +70,7 @@ export class Candidates {
       const group = `${app.submission.sequence} ${shape.taskGroupName}`;
       const before = evicted.get(group) ?? 0;
       if (this.gangs.isBrokenWithout(member, before)) {
-        const gang = gangs.get(app);
-        if (gang === undefined) gangs.set(app, [member]);
-        else gang.push(member);
+        gangs.getOrInsert(app, []).push(member);
         continue;
       }
       evicted.set(group, before + 1);

@@ -19,16 +19,15 @@ export class GangCounts {
   }
 
   private liveCountsOf(app: ApplicationEntry): ReadonlyMap<string, number> {
-    const known = this.known.get(app);
-    if (known !== undefined) return known;
-    const live = new Map<string, number>();
-    for (const { status, released, shape } of app.members.values()) {
-      const isLive = released === null || released === "PLACEHOLDER_REPLACED";
-      if (status !== "allocated" || !isLive) continue;
-      const name = shape.taskGroupName ?? "";
-      live.set(name, (live.get(name) ?? 0) + 1);
-    }
-    this.known.set(app, live);
-    return live;
+    return this.known.getOrInsertComputed(app, () => {
+      const live = new Map<string, number>();
+      for (const { status, released, shape } of app.members.values()) {
+        const isLive = released === null || released === "PLACEHOLDER_REPLACED";
+        if (status !== "allocated" || !isLive) continue;
+        const name = shape.taskGroupName ?? "";
+        live.set(name, (live.get(name) ?? 0) + 1);
+      }
+      return live;
+    });
   }
 }

@@ -67,9 +67,7 @@ export class Tallies {
   }
 
   private edit(node: GroupNode): Tally {
-    const tally = this.byNode.get(node) ?? { ...this.get(node) };
-    this.byNode.set(node, tally);
-    return tally;
+    return this.byNode.getOrInsertComputed(node, () => ({ ...this.get(node) }));
   }
 }
 
