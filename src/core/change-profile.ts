@@ -95,7 +95,7 @@ function listChanges(old: Profile, next: Profile): string[] {
 /** Updates the timers of the start gate and the placeholder replacements in progress. */
 function adapt(view: View, app: ApplicationEntry, old: Profile): void {
   const { startGate, takeoverNode } = view.profile.choices;
-  app.gangState?.noteChange();
+  app.gangState?.markChanged();
   if (startGate !== old.choices.startGate || old.choices.gangDisruption) awaitAsks(view, app);
   if (takeoverNode === old.choices.takeoverNode) return;
   for (const { claim } of app.members.values()) {

@@ -118,7 +118,7 @@ export function capacityNeeds(
       const taken = new Set(demands.flatMap(placesFor));
       needs.set(applicationID, {
         demands: demands.map((demand) => describeDemand(view, demand)),
-        holdsPlaces: app.held !== null,
+        holdsPlaces: app.heldPlaces !== null,
         places: [...heldPlacesOf(app), ...findMembers(app, virtualKeys)]
           .filter((place) => place.node && isWithinQuota(place))
           .map((place) => ({ ...describeMember(place), isTakenByDemand: taken.has(place) })),

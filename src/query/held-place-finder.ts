@@ -35,7 +35,7 @@ export function heldPlaceFinder(view: View): (question: Question) => HeldNote | 
 /** Equal for demands of different applications that get the same answer. */
 function kindOf(view: View, demand: Demand): string | undefined {
   const { app, key, isGang, asks } = demand;
-  const hasCapacity = app.held !== null || app.nominatedCount > 0 || app.gangState?.live;
+  const hasCapacity = app.heldPlaces !== null || app.nominatedCount > 0 || app.gangState?.live;
   const conditions = hasCapacity ? undefined : conditionsKeyOf(view, demand);
   if (conditions === undefined) return undefined;
   const scopes = [app.partition.name, app.queue.path, app.limitKey, app.eligibilityFlags];
@@ -46,7 +46,7 @@ function describePlaceInWay(view: View, demand: Demand): HeldNote | undefined {
   const [place] = findPlacesInWay(view, demand).places;
   if (place === undefined) return undefined;
   const { app, node } = place;
-  const { purpose } = must(app.held?.get(place), "a held place has its terms");
+  const { purpose } = must(app.heldPlaces?.get(place), "a held place has its terms");
   const what = node === null ? "quota" : `capacity on node ${quote(node.id)}`;
   const text = `${what} is held for ${expectedMembers[purpose]} of`;
   return { text, applicationID: app.submission.id };

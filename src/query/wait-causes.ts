@@ -56,8 +56,8 @@ export function findWaitCauses(
       for (const { askSets } of leaf.askClasses.values()) {
         let shared: MeasuredCause | undefined;
         for (const askSet of askSets) {
-          const { submission, nominatedCount, held } = askSet.app;
-          const isTypical = nominatedCount === 0 && held === null;
+          const { submission, nominatedCount, heldPlaces } = askSet.app;
+          const isTypical = nominatedCount === 0 && heldPlaces === null;
           const cause = (isTypical ? shared : undefined) ?? causeOf(view, askSet);
           if (isTypical) shared = cause;
           report(submission.id, cause);
@@ -77,7 +77,7 @@ function causeOf(view: View, askSet: AskSet): MeasuredCause {
     view,
     eligibility === "gang" ? demandOf(askSet) : demandOfAsk(first),
   );
-  const isPlain = askSet.app.nominatedCount === 0 && askSet.app.held === null;
+  const isPlain = askSet.app.nominatedCount === 0 && askSet.app.heldPlaces === null;
   const shortage = isPlain ? findDemandShortage(demand) : undefined;
   if (shortage !== undefined) return causeOfFailure(view, demand, shortage);
   if (eligibility === "claim") return causeAtNodes(view, demand);

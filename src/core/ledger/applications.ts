@@ -4,22 +4,22 @@ import type { ApplicationEntry, MemberEntry } from "../index/entries.js";
 import { chargeUser, discharge } from "../index/queues/usage.js";
 import type { TerminationType } from "../model/application/allocation.js";
 import { requestedOf } from "../model/resources/amounts.js";
-import { noteOfApplication } from "./notes.js";
+import { emitApplicationEvent } from "./member-events.js";
 
 /** Counts an application among those of its partition, leaf and user. */
 export function registerApplication(app: ApplicationEntry): void {
   app.partition.applications.set(app.submission.id, app);
   app.queue.applications.add(app);
-  app.partition.requestedTypes.count(app.gang.types, 1);
+  app.partition.requestedTypes.count(app.announcedSize.types, 1);
   chargeUser(app);
-  noteInQueue(app, "add");
+  emitQueueMembershipEvent(app, "add");
 }
 
 /** Undoes `registerApplication`, and takes the application off its group as well. */
 export function unregisterApplication(app: ApplicationEntry): void {
   app.partition.applications.delete(app.submission.id);
   app.queue.applications.delete(app);
-  app.partition.requestedTypes.count(app.gang.types, -1);
+  app.partition.requestedTypes.count(app.announcedSize.types, -1);
   discharge(app);
   app.partition.note?.({
     kind: "application",
@@ -27,10 +27,13 @@ export function unregisterApplication(app: ApplicationEntry): void {
     detail: "DETAILS_NONE",
     objectID: app.submission.id,
   });
-  noteInQueue(app, "remove");
+  emitQueueMembershipEvent(app, "remove");
 }
 
-function noteInQueue({ partition, queue, submission }: ApplicationEntry, change: "add" | "remove") {
+function emitQueueMembershipEvent(
+  { partition, queue, submission }: ApplicationEntry,
+  change: "add" | "remove",
+) {
   partition.note?.({
     kind: "queue",
     change,
@@ -45,7 +48,7 @@ export function joinApplication(member: MemberEntry): void {
   countUnevictable(member, 1);
   member.app.members.set(member.shape.key, member);
   member.app.partition.requestedTypes.count(requestedOf(member.size).types, 1);
-  noteOfApplication(member, "add", "APP_REQUEST");
+  emitApplicationEvent(member, "add", "APP_REQUEST");
 }
 
 /** Undoes `joinApplication`. */
@@ -53,7 +56,7 @@ export function leaveApplication(member: MemberEntry, type: TerminationType): vo
   member.app.members.delete(member.shape.key);
   countUnevictable(member, -1);
   member.app.partition.requestedTypes.count(requestedOf(member.size).types, -1);
-  noteOfApplication(member, "remove", type === "TIMEOUT" ? "REQUEST_TIMEOUT" : "REQUEST_CANCEL");
+  emitApplicationEvent(member, "remove", type === "TIMEOUT" ? "REQUEST_TIMEOUT" : "REQUEST_CANCEL");
 }
 
 /** The first and the last such member change which windows the others must avoid. Source: K-12. */

@@ -6,14 +6,14 @@ import { markApplicationDirty, type View } from "./view.js";
 
 /** Counts a new placeholder ask, which may replace a withdrawn one. */
 export function countIn(view: View, app: ApplicationEntry): void {
-  const { gang, wholeGang } = app;
-  const isLess = gang.amounts.some((amount, i) => amount !== wholeGang.amounts[i]);
+  const { announcedSize, wholeGang } = app;
+  const isLess = announcedSize.amounts.some((amount, i) => amount !== wholeGang.amounts[i]);
   if (isLess) shrinkGang(view, app, wholeGang);
 }
 
 /** Shrinks a gang by a withdrawn placeholder ask. Source: L-13. */
 export function countOut(view: View, app: ApplicationEntry, { types, amounts }: Size): void {
-  if (app.life.timedOut || app.gang.types.length === 0) return;
+  if (app.life.timedOut || app.announcedSize.types.length === 0) return;
   const left = app.wholeGang.types.map((type, i) => {
     const less = amounts[types.indexOf(type)] ?? 0;
     return (app.wholeGang.amounts[i] ?? 0) - less;
@@ -31,17 +31,17 @@ export function dropAnnouncedSize({ names }: View, app: ApplicationEntry): void 
   app.wholeGang = names.sizeOf(noResources);
   app.placeholdersPlaced.fill(0);
   refreshGangReserved(app);
-  app.partition.requestedTypes.count(app.gang.types, -1);
-  app.gang = app.wholeGang;
+  app.partition.requestedTypes.count(app.announcedSize.types, -1);
+  app.announcedSize = app.wholeGang;
 }
 
 /** Lowers a gang's complete size, but not below what was already requested. */
 function shrinkGang(view: View, app: ApplicationEntry, { types, amounts }: Sum): void {
   const whole: Amounts = [];
-  app.gang.types.forEach((type, i) => {
+  app.announcedSize.types.forEach((type, i) => {
     const there = (app.placeholdersPlaced[type] ?? 0) + (app.placeholdersAsked[type] ?? 0);
     const wanted = amounts[types.indexOf(type)] ?? 0;
-    shift(whole, type, Math.max(wanted, Math.min(there, app.gang.amounts[i] ?? 0)));
+    shift(whole, type, Math.max(wanted, Math.min(there, app.announcedSize.amounts[i] ?? 0)));
   });
   app.wholeGang = view.names.sizeOf(view.names.resourcesOf(whole));
   refreshGangReserved(app);

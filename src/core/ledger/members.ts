@@ -2,7 +2,7 @@ import type { MemberEntry } from "../index/entries.js";
 import type { TerminationType } from "../model/application/allocation.js";
 import { leaveApplication } from "./applications.js";
 import { moveMember, removed } from "./bookkeeping.js";
-import { noteRelease } from "./notes.js";
+import { emitReleaseEvents } from "./member-events.js";
 import { markMemberDirty } from "./view.js";
 
 /**
@@ -13,7 +13,7 @@ import { markMemberDirty } from "./view.js";
  */
 export function dropMember(member: MemberEntry, type: TerminationType): void {
   const { releasedFor } = member;
-  noteRelease(member, type);
+  emitReleaseEvents(member, type);
   moveMember(member, removed);
   leaveApplication(member, type);
   if (releasedFor === null) return;

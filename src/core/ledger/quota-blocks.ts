@@ -4,7 +4,7 @@ import type { MemberEntry, QuotaScope } from "../index/entries.js";
 import { headroomAt } from "../index/queues/headroom.js";
 import { type Amounts, addTo } from "../model/resources/amounts.js";
 import { renderResources } from "../model/resources/resources.js";
-import { noteRequest } from "./notes.js";
+import { emitRequestEvent } from "./member-events.js";
 import { findFull, lacksSlot } from "./shortages.js";
 import type { View } from "./view.js";
 
@@ -84,7 +84,7 @@ function blockByHeadroom(
     emit: (view, ask, isBlocked) => {
       const { app, shape } = ask;
       const text = `Request '${shape.key}' ${words[isBlocked ? "held" : "free"](app.queue.path)}`;
-      if (!isBlocked) return noteRequest(ask, text);
+      if (!isBlocked) return emitRequestEvent(ask, text);
       const size = findUngatedGang(ask)?.total ?? ask.size;
       const available: Record<string, number> = Object.create(null);
       for (const type of size.types) {
@@ -95,7 +95,7 @@ function blockByHeadroom(
       addTo(total, size);
       const requested = renderResources(view.names.resourcesOf(total));
       const numbers = `requested ${requested}, available ${renderResources(available)}`;
-      noteRequest(ask, `${text} (${numbers})`);
+      emitRequestEvent(ask, `${text} (${numbers})`);
     },
   };
 }

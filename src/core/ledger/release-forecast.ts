@@ -23,7 +23,7 @@ export function releaseForecastOf(partition: PartitionEntry, now: Millis): Relea
 }
 
 /** Notes that a release on a node has begun or ended. The forecast ends with the last one. */
-export function noteReleaseOn(partition: PartitionEntry, node: NodeEntry): void {
+export function updateReleaseForecast(partition: PartitionEntry, node: NodeEntry): void {
   partition.nodeIndex.touch(node);
   if (partition.ends.releasing.size > 0) return;
   partition.releaseForecast = null;

@@ -68,7 +68,8 @@ function findUnreserved(view: View, first: Demand): ChoiceOutcome {
   return searchChoices(view, first, {
     budget: maxStartTrials,
     succeeds: (demand) => !isFailure(tryDemand(view, demand, [])),
-    rulesOut: (least) => first.app.held === null && findShortage(first.app, least) !== undefined,
+    rulesOut: (least) =>
+      first.app.heldPlaces === null && findShortage(first.app, least) !== undefined,
   });
 }
 

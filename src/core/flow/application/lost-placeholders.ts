@@ -10,9 +10,10 @@ import { armAsksTimer } from "./await-start.js";
 
 /** Whether a gang has nothing but asks, and too few in a task group that has lost a placeholder. */
 export function awaitsLostPlaceholders(app: ApplicationEntry): boolean {
-  const { gangState: gang, groups, pendingCount, members, held } = app;
+  const { gangState: gang, groups, pendingCount, members, heldPlaces } = app;
   if (!gang || gang.isDeclaredTree || gang.isComplete) return false;
-  if (pendingCount === 0 || pendingCount < members.size || held || isBeforeGate(app)) return false;
+  if (pendingCount === 0 || pendingCount < members.size || heldPlaces || isBeforeGate(app))
+    return false;
   const hasDriver = [...members.values()].some(({ shape }) => shape.originator);
   // Without a driver, members that have run before can ask again by themselves, however late.
   const uses = app.submission.gang ? [] : gang.placeholderUse;

@@ -15,7 +15,7 @@ export function findNodeToReserve(
   const node = findTightest(ask);
   if (node === undefined) return undefined;
   if (refuseReservation(node) === undefined) return { ask, node };
-  ask.app.partition.waiting.noteRefusedReservation();
+  ask.app.partition.waiting.recordRefusedReservation();
   return "refused";
 }
 

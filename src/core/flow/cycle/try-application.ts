@@ -39,7 +39,7 @@ export function tryApplication(
   partition.waiting.waitFor("unreserved-node", askClass);
   if ([...failures.values()].some(({ at }) => at === "reserved"))
     partition.waiting.waitFor("placement", askClass);
-  if (app.held !== null) partition.waiting.waitFor("capacity", askClass);
+  if (app.heldPlaces !== null) partition.waiting.waitFor("capacity", askClass);
   return undefined;
 }
 

@@ -21,7 +21,7 @@ export function tryAsk(view: View, ask: MemberEntry, filter?: NodeFilter): Decis
   if (ask.size.wanted !== undefined)
     return tryFlavors(demandOfAsk(ask), ({ first }) => tryAsk(view, first));
   const { partition, gangState } = ask.app;
-  if (ask.app.held !== null && placesFor(demandOfAsk(ask)).length > 0)
+  if (ask.app.heldPlaces !== null && placesFor(demandOfAsk(ask)).length > 0)
     return tryDemand(view, demandOfAsk(ask));
   const needsPlanner = ask.claim?.kind === "nomination" || gangState?.topologyKey;
   if (ask.shape.requiredNode === null && (needsPlanner || partition.reservations.all.length > 0)) {

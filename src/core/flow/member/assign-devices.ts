@@ -1,6 +1,6 @@
 import { ascending } from "../../base/order.js";
 import type { MemberEntry, NodeEntry } from "../../index/entries.js";
-import { askedMember, noteSite, sitesOf } from "../../index/nodes/sites.js";
+import { askedMember, markSiteChanged, sitesOf } from "../../index/nodes/sites.js";
 import type { Transaction } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
 import { markMemberDirty } from "../../ledger/view.js";
@@ -23,7 +23,7 @@ export function assignDevices(view: View, members: readonly MemberEntry[]): void
     for (const each of open.sort(ascending(({ order }) => order))) {
       each.devices = chooseDevices(view, each, node);
       if (each.devices === undefined) continue;
-      noteSite(app.partition, node);
+      markSiteChanged(app.partition, node);
       markMemberDirty(each);
     }
   }
@@ -42,7 +42,7 @@ export function assignDevicesIn(
   const devices = chooseDevices(view, ask, node);
   if (devices === undefined) return;
   transaction.set(ask, "devices", devices);
-  noteSite(transaction.partition, node);
+  markSiteChanged(transaction.partition, node);
 }
 
 function chooseDevices(

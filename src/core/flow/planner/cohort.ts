@@ -85,7 +85,7 @@ export function cohortOf(demand: Demand, withRunning = true): Cohort {
  */
 function expectedBeside(demand: Demand): ReadonlyMap<string | null, NodeEntry[]> | undefined {
   const { app, asks, subgang } = demand;
-  if (subgang === undefined || app.held === null) return undefined;
+  if (subgang === undefined || app.heldPlaces === null) return undefined;
   if (matchHeldPlaces(demand).size > 0 || asks.some(({ claim }) => claim !== null))
     return undefined;
   const places = placesOfMembers(app);

@@ -84,7 +84,7 @@ export function planPlacement(
 function lacksOpenNodes(view: View, nodes: NodePool<NodeEntry>, demand: Demand): boolean {
   const { app, asks, bounds } = demand;
   const { windows, nodes: all } = app.partition;
-  if (windows.nodes.size * 4 <= all.size || app.held !== null) return false;
+  if (windows.nodes.size * 4 <= all.size || app.heldPlaces !== null) return false;
   if (!view.shortcuts.openSlots) return false;
   const span = view.span ?? spanOf(app, view.now);
   const { from, until, likelyUntil = until } = span;

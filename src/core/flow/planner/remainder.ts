@@ -118,7 +118,7 @@ function splitRemainder(remainder: Sum, nodes: readonly NodeEntry[]): Map<NodeEn
  * Plans the held places for the rest of `minResources`, beside asks that are only planned. Leaves
  * the transaction unchanged.
  */
-export function holdRemainder(
+export function planRemainder(
   view: View,
   transaction: Transaction,
   demand: Demand,

@@ -6,7 +6,7 @@ import { redeclare } from "../../ledger/bookkeeping.js";
 import { markApplicationDirty, type View } from "../../ledger/view.js";
 import { keepSubmission } from "../../model/application/application.js";
 import { predictRunTime } from "../application/run-history.js";
-import { noteNewLimit } from "../reservation/postponement.js";
+import { recordNewLimit } from "../reservation/postponement.js";
 import { isDuration } from "./applications.js";
 
 /**
@@ -20,7 +20,7 @@ export function changeLimit(view: View, app: ApplicationEntry, wantedMs?: Millis
   const { runTimeLimitMs, predictedRunTimeMs: _, ...kept } = app.submission;
   const limitMs = isDuration(wantedMs) ? wantedMs : undefined;
   if (limitMs === runTimeLimitMs) return false;
-  noteNewLimit(view, app, limitMs ?? Number.POSITIVE_INFINITY);
+  recordNewLimit(view, app, limitMs ?? Number.POSITIVE_INFINITY);
   const next = { ...kept, ...optional("runTimeLimitMs", limitMs) };
   const predictedMs = predictRunTime(app.partition, app.queue, next);
   redeclare(app, () => {

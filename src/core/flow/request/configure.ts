@@ -12,7 +12,7 @@ import { capHolds } from "../member/expected-members.js";
 import { emitAcceptedConfig, emitRejectedConfig } from "../messages/config-messages.js";
 import { armCleanup } from "../queue/arm-cleanup.js";
 import { followFlavors } from "./flavors.js";
-import { noteReload } from "./note-reload.js";
+import { emitReloadEvents } from "./reload-events.js";
 import { removePartition } from "./remove-partition.js";
 
 /**
@@ -41,7 +41,7 @@ export function configure(view: View, request: Configure): void {
     draft.partitions = castDraft([...partitions]);
   });
   if (!view.shortcuts.reloadInPlace || !reloadInPlace(view, next)) reopen(view, next);
-  noteReload(view, written.partitions);
+  emitReloadEvents(view, written.partitions);
   for (const partition of view.partitions) {
     const [before, after] = [written, next].map((state) => findPartition(state, partition.name));
     partition.preemptionQueue.hasChanged = !(before && after && hasSameSettings(before, after));

@@ -61,11 +61,17 @@ function textOf(gang: GangSpec | undefined): string | undefined {
 
 /** False for an ask that would resize a member, or begin a second set of placeholders. */
 function continuesJob(app: ApplicationEntry, ask: AllocationAsk): boolean {
-  const { members, life, gang, placeholdersPlaced: placed, placeholdersAsked: asked } = app;
+  const {
+    members,
+    life,
+    announcedSize,
+    placeholdersPlaced: placed,
+    placeholdersAsked: asked,
+  } = app;
   const known = members.get(ask.allocationKey);
   if (known !== undefined) return isSame(known.size.resources, ask.resourceAsk);
-  if (!ask.placeholder || gang.types.length === 0) return true;
+  if (!ask.placeholder || announcedSize.types.length === 0) return true;
   const isMissing = (type: number, i: number): boolean =>
-    (placed[type] ?? 0) + (asked[type] ?? 0) < (gang.amounts[i] ?? 0);
-  return !isIdleState(life.state) && gang.types.some(isMissing);
+    (placed[type] ?? 0) + (asked[type] ?? 0) < (announcedSize.amounts[i] ?? 0);
+  return !isIdleState(life.state) && announcedSize.types.some(isMissing);
 }

@@ -1,7 +1,7 @@
 import { ascending, descending } from "../../base/order.js";
 import type { ApplicationEntry, PartitionEntry } from "../../index/entries.js";
 import { dropCapacity, withdrawNode } from "../../ledger/nodes.js";
-import { noteQueue } from "../../ledger/queue-notes.js";
+import { emitQueueEvents } from "../../ledger/queue-events.js";
 import type { View } from "../../ledger/view.js";
 import { endApplication, statesToFailure } from "./end-application.js";
 
@@ -23,7 +23,7 @@ export function removePartition(view: View, partition: PartitionEntry): void {
     dropCapacity(view, partition, node);
   }
   for (const queue of [...partition.queues.values()].sort(descending(({ path }) => path))) {
-    noteQueue(partition, queue.settings, "remove");
+    emitQueueEvents(partition, queue.settings, "remove");
   }
 }
 

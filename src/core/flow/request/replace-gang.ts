@@ -5,7 +5,7 @@ import { isLive } from "../../index/asks/member-status.js";
 import type { ApplicationEntry, MemberEntry } from "../../index/entries.js";
 import { newGangState } from "../../index/new-entries.js";
 import { retryUnitSearches } from "../../index/preemption/preemptor-rules.js";
-import { noteVictimChange } from "../../index/preemption/victim-list.js";
+import { markVictimsChanged } from "../../index/preemption/victim-list.js";
 import { redeclare, setShape } from "../../ledger/bookkeeping.js";
 import { endClaim, endNominations } from "../../ledger/claims.js";
 import { dropAnnouncedSize } from "../../ledger/gang.js";
@@ -55,11 +55,11 @@ export function replaceGang(
   endInvalidClaims(app, isRegrouped);
   // What is known about the demands of a tree is filed under its application.
   if (app.gangState?.tree !== undefined) partition.emptyCluster = null;
-  app.gangState?.noteChange();
+  app.gangState?.markChanged();
   // The new declaration may turn its members into victims.
   retryUnitSearches(partition);
   retryUnitSearches(app);
-  noteVictimChange(app, "order");
+  markVictimsChanged(app, "order");
   markApplicationDirty(app);
 }
 

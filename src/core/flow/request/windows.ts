@@ -35,7 +35,7 @@ export function applyWindows(
   setWindows(view, partition, node, windows);
   const excluded = [...node.members].filter((member) => {
     const { app, shape } = member;
-    const purpose = app.held?.get(member)?.purpose;
+    const purpose = app.heldPlaces?.get(member)?.purpose;
     const isUnderway =
       purpose === "replacement" ||
       (purpose === "remainder" && app.realCount + app.placeholderCount > 0);

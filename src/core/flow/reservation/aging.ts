@@ -48,7 +48,7 @@ const byServedAt = inOrder<QueueEntry>(
 );
 
 /** Before a start: a leaf is served when its first job starts, or an aged one. */
-export function noteServed({ now }: View, demand: Demand): void {
+export function recordServed({ now }: View, demand: Demand): void {
   const { queue, submission } = demand.app;
   if (unservedSince(demand.app) > now) return;
   if (hasAged(demand)) queue.served = Object.freeze({ at: now, agedApplication: submission.id });

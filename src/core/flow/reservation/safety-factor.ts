@@ -9,7 +9,7 @@
 import type { Millis } from "../../base/time.js";
 import type { Demand } from "../../index/asks/demand.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
-import { findPostponement, isOvertaken, notePostponement } from "../../ledger/reservations.js";
+import { findPostponement, isOvertaken, updatePostponement } from "../../ledger/reservations.js";
 import { findShortScopes } from "../../ledger/shortages.js";
 import type { View } from "../../ledger/view.js";
 import { safetyFactors } from "../../model/partition/run-times.js";
@@ -30,7 +30,7 @@ export function reviewSafetyFactor(view: View, entry: ReservationEntry): void {
   if (guessingSince === undefined) return;
   const [factor, ignoresUntil] = [safetyFactorOf(demand), row.ignoresUntil ?? null];
   if (record?.safetyFactor !== factor || record.ignoresUntil !== ignoresUntil)
-    notePostponement(demand, { guessingSince, safetyFactor: factor, ignoresUntil });
+    updatePostponement(demand, { guessingSince, safetyFactor: factor, ignoresUntil });
   // Work that started while the job was not the holder was not let in by its guesses. One that was
   // overtaken continues its step, or frequent urgent jobs would keep it from ever completing one.
   const heldSince = isOvertaken(demand) ? guessingSince : (record?.heldSince ?? row.madeAt);
@@ -40,7 +40,7 @@ export function reviewSafetyFactor(view: View, entry: ReservationEntry): void {
   if (since === view.now || (next === undefined && ignoresUntil !== null)) return;
   if (!isDelayedByGuesses(view, entry, since)) return;
   const safetyFactor = next ?? factor;
-  notePostponement(demand, { guessingSince: view.now, safetyFactor, ignoresUntil: since });
+  updatePostponement(demand, { guessingSince: view.now, safetyFactor, ignoresUntil: since });
   app.partition.reservations.invalidate(entry);
 }
 

@@ -36,7 +36,7 @@ export function isLoneDriver(app: ApplicationEntry): boolean {
  * has overtaken and that still wait may be unable to start, so it moves behind as many more. A gang
  * behind 300 blocked jobs is then overtaken about ten times, and not 300.
  */
-export function noteOvertaking(app: ApplicationEntry): void {
+export function recordOvertaking(app: ApplicationEntry): void {
   if (!app.gangState?.wantsOnlySurplus || !isLoneDriver(app)) return;
   const [own, current] = [positionOf(app), driverPositionOf(app)];
   const later = [...app.queue.applications]

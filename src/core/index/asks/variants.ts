@@ -46,10 +46,10 @@ export function variantIn(demand: Demand, flavor: string | undefined): Demand {
 }
 
 /** The flavors in which a gang runs, has preempted or holds places. Only relabelling makes two. */
-export function fixedFlavorsOf({ gangState, held }: ApplicationEntry): string[] {
+export function fixedFlavorsOf({ gangState, heldPlaces }: ApplicationEntry): string[] {
   if (gangState === null) return [];
   const fixed = [...(gangState.flavors?.keys() ?? [])];
-  for (const [{ size, shape }, { purpose }] of held ?? [])
+  for (const [{ size, shape }, { purpose }] of heldPlaces ?? [])
     if (size.flavor !== undefined && (purpose === "remainder" || ownFlavorOf(shape) === undefined))
       fixed.push(size.flavor);
   return fixed;

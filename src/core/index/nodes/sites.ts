@@ -106,16 +106,16 @@ export function sitesOf(partition: HostPartition): Sites {
 /** Adds a member to a node's members. */
 export function enterNode(member: PlacedMember, node: HostNode): void {
   node.members.add(member);
-  noteSite(member.app.partition, node);
+  markSiteChanged(member.app.partition, node);
 }
 
 /** Removes a member from a node's members. */
 export function leaveNode(member: PlacedMember, node: HostNode): void {
-  if (node.members.delete(member)) noteSite(member.app.partition, node);
+  if (node.members.delete(member)) markSiteChanged(member.app.partition, node);
 }
 
 /** Tells the host that the members of a node have changed. */
-export function noteSite({ sites }: HostPartition, { site }: HostNode): void {
+export function markSiteChanged({ sites }: HostPartition, { site }: HostNode): void {
   site.renew();
   sites?.changed.push(site);
 }

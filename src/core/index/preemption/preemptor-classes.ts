@@ -111,7 +111,7 @@ function classify(ask: MemberEntry): Classified {
 /** Undefined if the search also depends on the rest of its application, as on running members. */
 function findComparableDemand(ask: MemberEntry): Demand | undefined {
   const { app, shape, claim } = ask;
-  if (app.realCount + app.placeholderCount + app.nominatedCount > 0 || app.held !== null)
+  if (app.realCount + app.placeholderCount + app.nominatedCount > 0 || app.heldPlaces !== null)
     return undefined;
   if (claim !== null || app.gangState?.tree || usesStartGate(app)) return undefined;
   const { placeholder, taskGroupName: group } = shape;

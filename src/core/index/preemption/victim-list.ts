@@ -61,11 +61,11 @@ export class VictimList {
  *
  * @param kind  `order`: it may add victims or reorder them; `gang`: it does so if any are left
  */
-export function noteVictimChange(app: ApplicationEntry, kind?: "order" | "gang"): void {
+export function markVictimsChanged(app: ApplicationEntry, kind?: "order" | "gang"): void {
   const { queue } = app;
   const { victims: list } = queue;
   if (list === null) return;
-  const holdsNothing = app.realCount + app.placeholderCount === 0 && app.held === null;
+  const holdsNothing = app.realCount + app.placeholderCount === 0 && app.heldPlaces === null;
   if (holdsNothing && !list.byApplication.has(app)) return;
   list.changed.add(app);
   if (kind === "gang") list.changedGangs.add(app);

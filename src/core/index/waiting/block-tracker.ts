@@ -61,7 +61,7 @@ export const period: Millis = 15_000;
  */
 export class BlockTracker {
   /** The blocks that were reported and have not ended. */
-  readonly held = new Set<string>();
+  readonly blocked = new Set<string>();
   private readonly trackedAsks = new Map<QueueEntry, ReadonlyMap<string, TrackedAsk>>();
   private readonly scales = new WeakMap<QuotaScope, Map<BlockingResource, Scale>>();
   /** Asks by the phase of their reporting period. */

@@ -129,6 +129,6 @@ function mayLeafReclaim(leaf: QueueEntry, divisions: Divisions): boolean {
 }
 
 /** That counts as usage until the search lifts it. */
-export function hasCapacitySetAside({ nominatedCount, held }: ApplicationEntry): boolean {
-  return nominatedCount > 0 || held !== null;
+export function hasCapacitySetAside({ nominatedCount, heldPlaces }: ApplicationEntry): boolean {
+  return nominatedCount > 0 || heldPlaces !== null;
 }

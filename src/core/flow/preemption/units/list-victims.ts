@@ -78,14 +78,14 @@ function lostWorkOf({ member, share, since, isSurplus }: ListedVictim, now: Mill
   return baseCostOf(member, isSurplus || !Number.isFinite(around) ? around : 0, now).lostWork;
 }
 
-function usesNodes({ realCount, placeholderCount, held }: ApplicationEntry): boolean {
-  return realCount + placeholderCount > 0 || held !== null;
+function usesNodes({ realCount, placeholderCount, heldPlaces }: ApplicationEntry): boolean {
+  return realCount + placeholderCount > 0 || heldPlaces !== null;
 }
 
 function listApplication(app: ApplicationEntry, now: Millis): ListedVictim[] {
-  const { members, gangState, held } = app;
+  const { members, gangState, heldPlaces } = app;
   if (!usesNodes(app)) return [];
-  const own = [...members.values(), ...(held?.keys() ?? [])].filter(mayBeReclaimed);
+  const own = [...members.values(), ...(heldPlaces?.keys() ?? [])].filter(mayBeReclaimed);
   // Any member could go as surplus, but only as many as there are: the youngest are listed so.
   const surplus = !gangState?.hasSurplus
     ? undefined

@@ -35,8 +35,8 @@ export function surplusRules(demand: Demand, ignoresReleases: boolean): VictimRu
 
 /** False if a quota or every node stays too full. It costs far less than a search for victims. */
 export function mayFitInSurplus(demand: Demand): boolean {
-  const { gangState: gang, partition, held, scopes } = demand.app;
-  if (gang === null || held !== null || partition.ends.releasing.size > 0) return true;
+  const { gangState: gang, partition, heldPlaces, scopes } = demand.app;
+  if (gang === null || heldPlaces !== null || partition.ends.releasing.size > 0) return true;
   gang.knownShortfall ??= shortfallOf(demand, gang);
   const { total, sizes } = gang.knownShortfall;
   return (

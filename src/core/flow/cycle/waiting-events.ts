@@ -4,7 +4,7 @@ import { eligibilityOf, gangDemandOf, usesStartGate } from "../../index/asks/eli
 import { reindexMarked, requeueFiltered } from "../../index/asks/reindex.js";
 import type { AskSet, MemberEntry, PartitionEntry, QueueEntry } from "../../index/entries.js";
 import { BlockTracker, period } from "../../index/waiting/block-tracker.js";
-import { noteRequest } from "../../ledger/notes.js";
+import { emitRequestEvent } from "../../ledger/member-events.js";
 import { type BlockedAsk, type QuotaBlock, quotaBlocks } from "../../ledger/quota-blocks.js";
 import type { View } from "../../ledger/view.js";
 import { findPartition } from "../../model/partition/partition.js";
@@ -16,44 +16,44 @@ import { tallyRefusals } from "../member/tally-refusals.js";
  * Records the blocked asks at the start of a call, so that events depend only on the two states.
  * Reuses the previous call's result if there is one. Source: C-232.
  */
-export function noteBlocked(view: View): BlockTracker {
+export function trackBlockedAsks(view: View): BlockTracker {
   const { index, state, partitions } = view;
   const known = index.blockTrackers.get(state);
   view.tracker = known ?? new BlockTracker();
   if (known !== undefined) return known;
   const { now } = refreshTracked(view.tracker, partitions, leavesOf(partitions));
-  for (const key of findBlocked(now).keys()) view.tracker.held.add(key);
+  for (const key of findBlocked(now).keys()) view.tracker.blocked.add(key);
   index.blockTrackers.set(state, view.tracker);
   return view.tracker;
 }
 
 /** Emits the unblocked event for an ask that is about to be placed. */
-export function noteUnblocked(view: View, ask: MemberEntry): void {
-  const { held } = view.tracker ?? {};
-  if (held === undefined || held.size === 0) return;
+export function emitUnblockedEvent(view: View, ask: MemberEntry): void {
+  const { blocked } = view.tracker ?? {};
+  if (blocked === undefined || blocked.size === 0) return;
   for (const block of quotaBlocks) {
-    if (held.delete(keyOf(block, ask))) block.emit(view, ask, false);
+    if (blocked.delete(keyOf(block, ask))) block.emit(view, ask, false);
   }
 }
 
 /**
  * Emits events for asks that became unblocked, blocked or filtered out.
  *
- * @param tracker  the result of `noteBlocked`
+ * @param tracker  the result of `trackBlockedAsks`
  * @param before  the state at the start of the call
  */
-export function noteWaiting(view: View, tracker: BlockTracker, before: SchedulerState): void {
+export function emitWaitingEvents(view: View, tracker: BlockTracker, before: SchedulerState): void {
   const { partitions, index } = view;
   // A reload may change or rebuild any entry.
   const isKept = index.blockTrackers.delete(before);
   const gone = isKept ? [] : tracker.clear();
   const leaves = isKept ? tracker.findChanged(partitions) : leavesOf(partitions);
   const { known, now } = refreshTracked(tracker, partitions, leaves);
-  reportBlocked(view, tracker.held, inSchedulingOrder([...gone, ...known]), findBlocked(now));
+  reportBlocked(view, tracker.blocked, inSchedulingOrder([...gone, ...known]), findBlocked(now));
   if (view.host.predicate === undefined && view.host.conditionsOf === undefined) return;
   const due = new Set([...now, ...tracker.findDue(before.now, view.now)]);
   for (const ask of inSchedulingOrder(due))
-    if (isDue(ask, before, view.now)) noteRefusals(view, ask);
+    if (isDue(ask, before, view.now)) emitRefusalEvents(view, ask);
 }
 
 /** @param reported the blocks that were already reported; updated in place */
@@ -167,12 +167,12 @@ function isDue({ shape }: MemberEntry, before: SchedulerState, now: Millis): boo
 }
 
 /** Source: C-56. */
-function noteRefusals(view: View, ask: MemberEntry): void {
+function emitRefusalEvents(view: View, ask: MemberEntry): void {
   const { nodeIndex } = ask.app.partition;
   if (!nodeIndex.holds(ask.size, 1)) return;
   const { refuse } = nodeFilterOf(view, ask);
   if (nodeIndex.anyFit(ask.size, (node) => refuse(node) === undefined)) return;
   const refusals = [...tallyRefusals(view, ask)].sort(ascending(({ reason }) => reason));
   const reasons = refusals.map(({ reason, nodes }) => `${reason} (${nodes}x); `).join("");
-  noteRequest(ask, `Unschedulable request '${ask.shape.key}': ${reasons}`);
+  emitRequestEvent(ask, `Unschedulable request '${ask.shape.key}': ${reasons}`);
 }

@@ -1,6 +1,6 @@
 import { ascending, compare } from "../../base/order.js";
 import type { PartitionEntry } from "../../index/entries.js";
-import { noteQueue, noteSettings } from "../../ledger/queue-notes.js";
+import { emitQueueEvents, emitSettingsEvents } from "../../ledger/queue-events.js";
 import type { View } from "../../ledger/view.js";
 import type { Application } from "../../model/application/application.js";
 import { findPartition, type Partition } from "../../model/partition/partition.js";
@@ -12,16 +12,16 @@ import { isZero, plus } from "../../model/resources/resources.js";
  *
  * @param before  the partitions before the reload
  */
-export function noteReload(view: View, before: readonly Partition[]): void {
+export function emitReloadEvents(view: View, before: readonly Partition[]): void {
   if (view.events === null) return;
   for (const partition of view.partitions) {
     const old = findPartition({ partitions: before }, partition.name);
     const now = findPartition(view.state, partition.name);
     if (now === undefined) continue;
-    noteQueues(partition, old, now);
+    emitChangedQueueEvents(partition, old, now);
     if (old?.applications === now.applications) continue;
     for (const app of [...now.applications.rows()].sort(bySubmission)) {
-      noteRecharge(partition, old?.applications.get(app.id)?.group ?? null, app);
+      emitRechargeEvents(partition, old?.applications.get(app.id)?.group ?? null, app);
     }
   }
 }
@@ -29,21 +29,25 @@ export function noteReload(view: View, before: readonly Partition[]): void {
 const bySubmission = ascending<Application>((app) => app.submission.sequence);
 
 /** Children are removed before their parents and added after them. */
-function noteQueues(partition: PartitionEntry, old: Partition | undefined, now: Partition): void {
+function emitChangedQueueEvents(
+  partition: PartitionEntry,
+  old: Partition | undefined,
+  now: Partition,
+): void {
   const known = [...(old?.queues.keys() ?? [])].sort(compare);
   for (const path of known.reverse()) {
     const queue = old?.queues.get(path);
-    if (queue && !now.queues.has(path)) noteQueue(partition, queue.settings, "remove");
+    if (queue && !now.queues.has(path)) emitQueueEvents(partition, queue.settings, "remove");
   }
   for (const path of [...now.queues.keys()].sort(compare)) {
     const [queue, before] = [now.queues.get(path), old?.queues.get(path)];
-    if (queue && before) noteSettings(partition, before.settings, queue.settings);
-    else if (queue) noteQueue(partition, queue.settings, "add");
+    if (queue && before) emitSettingsEvents(partition, before.settings, queue.settings);
+    else if (queue) emitQueueEvents(partition, queue.settings, "add");
   }
 }
 
 /** An application's usage moves with it to its new group. Source: Q-201. */
-function noteRecharge({ note }: PartitionEntry, old: string | null, app: Application): void {
+function emitRechargeEvents({ note }: PartitionEntry, old: string | null, app: Application): void {
   if (old === app.group) return;
   const held = plus(app.allocated, app.allocatedPlaceholder);
   const moves = [

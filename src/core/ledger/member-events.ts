@@ -3,7 +3,7 @@ import type { ClaimEntry, MemberEntry, NodeEntry } from "../index/entries.js";
 import type { TerminationType } from "../model/application/allocation.js";
 
 /** Emits the node event for an added or removed member. */
-export function noteOnNode(
+export function emitNodeEvent(
   { app, shape, size }: MemberEntry,
   node: NodeEntry,
   change: "add" | "remove",
@@ -20,10 +20,10 @@ export function noteOnNode(
 }
 
 /** Emits the events of a new allocation, after any state change that it caused. Source: C-235. */
-export function noteAllocated(member: MemberEntry): void {
+export function emitAllocationEvents(member: MemberEntry): void {
   if (member.app.partition.note === null) return;
-  noteUsage(member, "add");
-  noteOfApplication(member, "add", "APP_ALLOC");
+  emitUsageEvents(member, "add");
+  emitApplicationEvent(member, "add", "APP_ALLOC");
 }
 
 const endings: Readonly<Record<TerminationType, ApplicationEvent["detail"]>> = {
@@ -38,13 +38,13 @@ const endings: Readonly<Record<TerminationType, ApplicationEvent["detail"]>> = {
  * Emits the events of a release. Whether a replaced placeholder frees its node is known only once
  * the real member has one. Source: C-235.
  */
-export function noteRelease(member: MemberEntry, type: TerminationType): void {
+export function emitReleaseEvents(member: MemberEntry, type: TerminationType): void {
   const { app, node, releasedFor } = member;
   if (app.partition.note === null || node === null) return;
-  noteOfApplication(member, "remove", endings[type]);
-  noteUsage(member, "remove");
+  emitApplicationEvent(member, "remove", endings[type]);
+  emitUsageEvents(member, "remove");
   const isReplaced = type === "PLACEHOLDER_REPLACED" && releasedFor?.kind === "replacement";
-  if (!isReplaced) noteOnNode(member, node, "remove");
+  if (!isReplaced) emitNodeEvent(member, node, "remove");
 }
 
 /**
@@ -52,7 +52,7 @@ export function noteRelease(member: MemberEntry, type: TerminationType): void {
  *
  * @param about  default: the ask itself
  */
-export function noteRequest(
+export function emitRequestEvent(
   { app, shape, size }: MemberEntry,
   message: string,
   { size: { resources } }: Pick<MemberEntry, "size"> = { size },
@@ -69,7 +69,7 @@ export function noteRequest(
 }
 
 /** Emits an application event about a member. */
-export function noteOfApplication(
+export function emitApplicationEvent(
   { app, shape, size }: MemberEntry,
   change: "add" | "remove",
   detail: ApplicationEvent["detail"],
@@ -89,15 +89,15 @@ export function noteOfApplication(
  *
  * @param ended  the ask's previous claim
  */
-export function noteClaims(ask: MemberEntry, ended: ClaimEntry | null): void {
+export function emitClaimEvents(ask: MemberEntry, ended: ClaimEntry | null): void {
   const { claim, node } = ask;
   const [before, now] = [takenBy(ended), takenBy(claim)];
-  if (before !== null && before !== (now ?? node)) noteOnNode(ask, before, "remove");
-  if (now !== null && now !== before) noteOnNode(ask, now, "add");
+  if (before !== null && before !== (now ?? node)) emitNodeEvent(ask, before, "remove");
+  if (now !== null && now !== before) emitNodeEvent(ask, now, "add");
   const [left, kept] = [reservedBy(ended), reservedBy(claim)];
   if (left === kept) return;
-  if (left !== null) noteOnNode(ask, left, "remove", "NODE_RESERVATION");
-  if (kept !== null) noteOnNode(ask, kept, "add", "NODE_RESERVATION");
+  if (left !== null) emitNodeEvent(ask, left, "remove", "NODE_RESERVATION");
+  if (kept !== null) emitNodeEvent(ask, kept, "add", "NODE_RESERVATION");
 }
 
 function takenBy(claim: ClaimEntry | null): NodeEntry | null {
@@ -109,7 +109,7 @@ function reservedBy(claim: ClaimEntry | null): NodeEntry | null {
 }
 
 /** Emits user and group usage events for each queue on the path. */
-function noteUsage({ app, size }: MemberEntry, change: "add" | "remove"): void {
+function emitUsageEvents({ app, size }: MemberEntry, change: "add" | "remove"): void {
   for (const { kind, name, path } of app.usages) {
     const resource = { change, objectID: name, referenceID: path, resources: size.resources };
     const event: EventNote =

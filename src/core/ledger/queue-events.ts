@@ -9,16 +9,20 @@ import { isDeeplyEqual } from "../model/resources/sparse/equality.js";
 type Listener = Pick<PartitionEntry, "note">;
 
 /** Emits the events for a created or deleted queue and its limits. */
-export function noteQueue(to: Listener, queue: QueueSettings, change: "add" | "remove"): void {
+export function emitQueueEvents(
+  to: Listener,
+  queue: QueueSettings,
+  change: "add" | "remove",
+): void {
   const { path, managed, limits } = queue;
   const detail = managed ? "DETAILS_NONE" : "QUEUE_DYNAMIC";
-  if (change === "remove") noteLimits(to, path, limits, []);
+  if (change === "remove") emitLimitEvents(to, path, limits, []);
   to.note?.({ kind: "queue", change, detail, objectID: path });
-  if (change === "add") noteLimits(to, path, [], limits);
+  if (change === "add") emitLimitEvents(to, path, [], limits);
 }
 
 /** Emits the events for a queue's changed settings. */
-export function noteSettings(to: Listener, before: QueueSettings, now: QueueSettings): void {
+export function emitSettingsEvents(to: Listener, before: QueueSettings, now: QueueSettings): void {
   if (to.note === null || before === now) return;
   const { path, kind, max, guaranteed } = now;
   const set = (detail: QueueEvent["detail"], message: string, resources: Resources) =>
@@ -30,10 +34,10 @@ export function noteSettings(to: Listener, before: QueueSettings, now: QueueSett
   if (!isDeeplyEqual(before.guaranteed?.max ?? null, guaranteed?.max ?? null)) {
     set("QUEUE_GUARANTEED", "", guaranteed?.max ?? noResources);
   }
-  noteLimits(to, path, before.limits, now.limits);
+  emitLimitEvents(to, path, before.limits, now.limits);
 }
 
-function noteLimits(
+function emitLimitEvents(
   to: Listener,
   path: string,
   before: readonly Limit[],
@@ -42,16 +46,17 @@ function noteLimits(
   if (to.note === null || before === now) return;
   for (const kind of ["user", "group"] as const) {
     const [old, fresh] = [limitsByName(before, kind), limitsByName(now, kind)];
-    for (const name of old.keys()) if (!fresh.has(name)) noteLimit(to, kind, name, path, null);
+    for (const name of old.keys()) if (!fresh.has(name)) emitLimitEvent(to, kind, name, path, null);
     for (const [name, limit] of fresh) {
       const known = old.get(name);
-      if (known === undefined || !isSameLimit(known, limit)) noteLimit(to, kind, name, path, limit);
+      if (known === undefined || !isSameLimit(known, limit))
+        emitLimitEvent(to, kind, name, path, limit);
     }
   }
 }
 
 /** @param limit null if it was removed */
-function noteLimit(
+function emitLimitEvent(
   { note }: Listener,
   kind: "user" | "group",
   objectID: string,
