@@ -14,7 +14,7 @@ export class OrderedList<T extends Keys, Keys = T> {
   /** Where the last change ended within its chunk. Only a first guess for the next search. */
   private hint = 0;
   /** By chunk and measure, its first item with the lowest value; null until that is asked for. */
-  private least: Map<T[], WeakMap<(item: T) => number, T>> | null = null;
+  private leastByChunk: Map<T[], WeakMap<(item: T) => number, T>> | null = null;
 
   /**
    * @param order  total: no two items of the list ever tie
@@ -40,18 +40,18 @@ export class OrderedList<T extends Keys, Keys = T> {
 
   /** The item that ties with these keys, or undefined. */
   find(keys: Keys): T | undefined {
-    const chunk = this.chunks[this.chunkOf(keys)] ?? [];
-    const found = chunk[this.placeIn(chunk, keys)];
+    const chunk = this.chunks[this.chunkIndexOf(keys)] ?? [];
+    const found = chunk[this.indexIn(chunk, keys)];
     return this.ties(found, keys) ? found : undefined;
   }
 
   /** The first item after these keys. Unlike an iterator, this allows changes between two calls. */
   after(keys: Keys): T | undefined {
-    const at = this.chunkOf(keys);
-    const chunk = this.chunks[at] ?? [];
-    if (chunk[this.hint] !== keys) this.hint = this.placeIn(chunk, keys);
+    const chunkIndex = this.chunkIndexOf(keys);
+    const chunk = this.chunks[chunkIndex] ?? [];
+    if (chunk[this.hint] !== keys) this.hint = this.indexIn(chunk, keys);
     if (chunk[this.hint] === keys || this.ties(chunk[this.hint], keys)) this.hint += 1;
-    return chunk[this.hint] ?? this.chunks[at + 1]?.[0];
+    return chunk[this.hint] ?? this.chunks[chunkIndex + 1]?.[0];
   }
 
   /** The first item whose value is at most `bound`. The value of an item must never change. */
@@ -62,49 +62,46 @@ export class OrderedList<T extends Keys, Keys = T> {
 
   /** The first item with the lowest value. The value of an item must never change. */
   findLeast(measure: (item: T) => number): T | undefined {
-    return this.count === 0
-      ? undefined
-      : leastOf(
-          this.chunks.map((chunk) => this.leastIn(chunk, measure)),
-          measure,
-        );
+    if (this.count === 0) return undefined;
+    const candidates = this.chunks.map((chunk) => this.leastIn(chunk, measure));
+    return leastOf(candidates, measure);
   }
 
   /** Adds an item in its place. */
   insert(item: T): void {
-    const at = this.chunkOf(item);
-    const chunk = this.chunks[at];
+    const chunkIndex = this.chunkIndexOf(item);
+    const chunk = this.chunks[chunkIndex];
     this.changes++;
     this.count++;
     if (chunk === undefined) {
       this.chunks.push([item]);
       return;
     }
-    const place = this.placeIn(chunk, item);
-    invariant(!this.ties(chunk[place], item), "no two items of an ordered list tie");
-    this.least?.delete(chunk);
-    this.hint = place + 1;
-    if (place === chunk.length) chunk.push(item);
-    else chunk.splice(place, 0, item);
-    if (chunk.length > this.largestChunk) this.cut(at, chunk);
+    const index = this.indexIn(chunk, item);
+    invariant(!this.ties(chunk[index], item), "no two items of an ordered list tie");
+    this.leastByChunk?.delete(chunk);
+    this.hint = index + 1;
+    if (index === chunk.length) chunk.push(item);
+    else chunk.splice(index, 0, item);
+    if (chunk.length > this.largestChunk) this.splitChunk(chunkIndex, chunk);
   }
 
   /** Takes out the item that ties with this one, which must be there. */
   remove(item: Keys): void {
     // The first item is the one removed most often.
     const isFirst = this.first === item;
-    const at = isFirst ? 0 : this.chunkOf(item);
-    const chunk = this.chunks[at] ?? [];
-    const place = isFirst ? 0 : this.placeIn(chunk, item);
-    const isListed = isFirst || this.ties(chunk[place], item);
+    const chunkIndex = isFirst ? 0 : this.chunkIndexOf(item);
+    const chunk = this.chunks[chunkIndex] ?? [];
+    const index = isFirst ? 0 : this.indexIn(chunk, item);
+    const isListed = isFirst || this.ties(chunk[index], item);
     invariant(isListed, "what is removed from an ordered list is in it");
-    this.hint = place;
+    this.hint = index;
     this.changes++;
     this.count--;
-    this.least?.delete(chunk);
-    if (place === 0) chunk.shift();
-    else chunk.splice(place, 1);
-    if (chunk.length === 0) this.chunks.splice(at, 1);
+    this.leastByChunk?.delete(chunk);
+    if (index === 0) chunk.shift();
+    else chunk.splice(index, 1);
+    if (chunk.length === 0) this.chunks.splice(chunkIndex, 1);
   }
 
   /** All items in order. The list must not change until the walk is over or given up. */
@@ -120,18 +117,18 @@ export class OrderedList<T extends Keys, Keys = T> {
 
   /** Iterates from the first item at or after these keys. The list must not change meanwhile. */
   *from(keys: Keys): IterableIterator<T> {
-    const at = this.chunkOf(keys);
-    const chunk = this.chunks[at] ?? [];
-    let place = this.placeIn(chunk, keys);
-    for (let i = at; i < this.chunks.length; i++) {
+    const chunkIndex = this.chunkIndexOf(keys);
+    const chunk = this.chunks[chunkIndex] ?? [];
+    let index = this.indexIn(chunk, keys);
+    for (let i = chunkIndex; i < this.chunks.length; i++) {
       const items = this.chunks[i] ?? [];
-      for (let item = items[place]; item !== undefined; item = items[++place]) yield item;
-      place = 0;
+      for (let item = items[index]; item !== undefined; item = items[++index]) yield item;
+      index = 0;
     }
   }
 
   /** The chunk that contains an item or would receive it. */
-  private chunkOf(item: Keys): number {
+  private chunkIndexOf(item: Keys): number {
     let low = 0;
     let high = Math.max(0, this.chunks.length - 1);
     while (low < high) {
@@ -145,7 +142,7 @@ export class OrderedList<T extends Keys, Keys = T> {
   }
 
   /** The lower bound of an item within a chunk. */
-  private placeIn(chunk: readonly T[], item: Keys): number {
+  private indexIn(chunk: readonly T[], item: Keys): number {
     let low = 0;
     let high = chunk.length;
     // Neighbours are often changed in a row, such as the members of a gang.
@@ -167,8 +164,8 @@ export class OrderedList<T extends Keys, Keys = T> {
   }
 
   private leastIn(chunk: T[], measure: (item: T) => number): T {
-    this.least ??= new Map();
-    const known = this.least.getOrInsertComputed(chunk, () => new WeakMap());
+    this.leastByChunk ??= new Map();
+    const known = this.leastByChunk.getOrInsertComputed(chunk, () => new WeakMap());
     return known.getOrInsertComputed(measure, () => leastOf(chunk, measure));
   }
 
@@ -176,8 +173,8 @@ export class OrderedList<T extends Keys, Keys = T> {
     return other !== undefined && this.order(other, item) === 0;
   }
 
-  private cut(at: number, chunk: T[]): void {
-    this.chunks.splice(at + 1, 0, chunk.splice(chunk.length >>> 1));
+  private splitChunk(chunkIndex: number, chunk: T[]): void {
+    this.chunks.splice(chunkIndex + 1, 0, chunk.splice(chunk.length >>> 1));
   }
 }
 

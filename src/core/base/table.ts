@@ -38,7 +38,7 @@ export interface TableEdit<Row> {
 
 /** A table without rows. */
 export function emptyTable<Row>(): Table<Row> {
-  return noRows;
+  return theEmptyTable;
 }
 
 /** A table of these rows. The last row of a key wins. */
@@ -82,13 +82,13 @@ class TrieTable<Row> implements Table<Row> {
 
   set(key: string, row: Row): Table<Row> {
     const change = new Change();
-    return this.after(putRow(this.root, new Leaf(hashOf(key), key, row), change), change);
+    return this.withRoot(putRow(this.root, new Leaf(hashOf(key), key, row), change), change);
   }
 
   delete(key: string): Table<Row> {
     if (this.root === undefined) return this;
     const change = new Change();
-    return this.after(dropRow(this.root, hashOf(key), key, change), change);
+    return this.withRoot(dropRow(this.root, hashOf(key), key, change), change);
   }
 
   edit(): TableEdit<Row> {
@@ -111,12 +111,12 @@ class TrieTable<Row> implements Table<Row> {
   }
 
   /** The table after a change; this one if nothing changed. */
-  after(root: Trie<Row> | undefined, change: Change): Table<Row> {
+  withRoot(root: Trie<Row> | undefined, change: Change): Table<Row> {
     return root === this.root ? this : new TrieTable(root, this.size + change.growth);
   }
 }
 
-const noRows: Table<never> = new TrieTable<never>(undefined, 0);
+const theEmptyTable: Table<never> = new TrieTable<never>(undefined, 0);
 
 class TrieEdit<Row> implements TableEdit<Row> {
   private readonly change = new Change();
@@ -145,7 +145,7 @@ class TrieEdit<Row> implements TableEdit<Row> {
   done(): Table<Row> {
     this.expectOpen();
     this.isOpen = false;
-    return this.start.after(this.root, this.change);
+    return this.start.withRoot(this.root, this.change);
   }
 
   private expectOpen(): void {

@@ -23,7 +23,7 @@ const bitsPerBranch = 5;
 class Branch<Row> {
   constructor(
     readonly owner: Owner,
-    public map: number,
+    public bitmap: number,
     public children: Trie<Row>[],
   ) {}
 }
@@ -35,10 +35,10 @@ export function findLeaf<Row>(
   key: string,
 ): Leaf<Row> | undefined {
   let node = root;
-  for (let used = 0; node instanceof Branch; used += bitsPerBranch) {
-    const slot = slotOf(hash, used);
-    if (!isTaken(node.map, slot)) return undefined;
-    node = node.children[indexOf(node.map, slot)];
+  for (let usedBits = 0; node instanceof Branch; usedBits += bitsPerBranch) {
+    const slot = slotOf(hash, usedBits);
+    if (!isTaken(node.bitmap, slot)) return undefined;
+    node = node.children[indexOf(node.bitmap, slot)];
   }
   if (node instanceof CollisionTree) node = leafFor(node, key);
   return node !== undefined && node.hash === hash && node.key === key ? node : undefined;
@@ -49,21 +49,21 @@ export function putRow<Row>(
   node: Trie<Row> | undefined,
   leaf: Leaf<Row>,
   change: Change,
-  used = 0,
+  usedBits = 0,
 ): Trie<Row> {
   if (node instanceof Branch) {
-    const slot = slotOf(leaf.hash, used);
-    const at = indexOf(node.map, slot);
-    if (!isTaken(node.map, slot)) return insertChild(node, slot, at, leaf, change);
+    const slot = slotOf(leaf.hash, usedBits);
+    const at = indexOf(node.bitmap, slot);
+    if (!isTaken(node.bitmap, slot)) return insertChild(node, slot, at, leaf, change);
     const old = node.children[at];
-    const child = putRow(old, leaf, change, used + bitsPerBranch);
+    const child = putRow(old, leaf, change, usedBits + bitsPerBranch);
     return child === old ? node : replaceChild(node, at, child, change);
   }
   if (node === undefined || node.hash !== leaf.hash) {
     change.growth++;
-    return node === undefined ? leaf : fork(node, leaf, change, used);
+    return node === undefined ? leaf : fork(node, leaf, change, usedBits);
   }
-  return collide(node, leaf, change);
+  return putInLeaves(node, leaf, change);
 }
 
 /** The tree without a key, or undefined when nothing is left; the same tree where it is absent. */
@@ -72,14 +72,15 @@ export function dropRow<Row>(
   hash: number,
   key: string,
   change: Change,
-  used = 0,
+  usedBits = 0,
 ): Trie<Row> | undefined {
-  if (!(node instanceof Branch)) return node.hash === hash ? separate(node, key, change) : node;
-  const slot = slotOf(hash, used);
-  const at = indexOf(node.map, slot);
+  if (!(node instanceof Branch))
+    return node.hash === hash ? dropFromLeaves(node, key, change) : node;
+  const slot = slotOf(hash, usedBits);
+  const at = indexOf(node.bitmap, slot);
   const child = node.children[at];
-  if (child === undefined || !isTaken(node.map, slot)) return node;
-  const rest = dropRow(child, hash, key, change, used + bitsPerBranch);
+  if (child === undefined || !isTaken(node.bitmap, slot)) return node;
+  const rest = dropRow(child, hash, key, change, usedBits + bitsPerBranch);
   if (rest === child) return node;
   if (rest === undefined) return removeChild(node, slot, at, change);
   // Collapse a branch that has only one leaf left.
@@ -102,15 +103,19 @@ export function compareTries<Row>(
 ): void {
   if (before === after) return;
   if (before instanceof Branch && after instanceof Branch) {
-    for (let slots = before.map | after.map, i = 0, k = 0; slots !== 0; slots &= slots - 1) {
+    let beforeIndex = 0;
+    let afterIndex = 0;
+    for (let slots = before.bitmap | after.bitmap; slots !== 0; slots &= slots - 1) {
       const bit = slots & -slots;
-      const old = before.map & bit ? before.children[i++] : undefined;
-      compareTries(old, after.map & bit ? after.children[k++] : undefined, visit);
+      const oldChild = before.bitmap & bit ? before.children[beforeIndex++] : undefined;
+      const newChild = after.bitmap & bit ? after.children[afterIndex++] : undefined;
+      compareTries(oldChild, newChild, visit);
     }
     return;
   }
   const rows = new Map<string, Row>();
-  const [old, current] = [new Walk(before), new Walk(after)];
+  const old = new Walk(before);
+  const current = new Walk(after);
   for (let leaf = old.next(); leaf !== undefined; leaf = old.next()) rows.set(leaf.key, leaf.row);
   for (let leaf = current.next(); leaf !== undefined; leaf = current.next()) {
     if (rows.get(leaf.key) !== leaf.row) visit(leaf.key, rows.get(leaf.key), leaf.row);
@@ -121,8 +126,8 @@ export function compareTries<Row>(
 
 /** Goes through the leaves by unsigned hash, then key. */
 export class Walk<Row> {
-  private readonly lists: (readonly Trie<Row>[])[] = [];
-  private readonly places: number[] = [];
+  private readonly siblings: (readonly Trie<Row>[])[] = [];
+  private readonly nextIndexes: number[] = [];
 
   constructor(root: Trie<Row> | undefined) {
     if (root !== undefined) this.enter([root]);
@@ -130,10 +135,10 @@ export class Walk<Row> {
 
   /** The next leaf, or undefined after the last one. */
   next(): Leaf<Row> | undefined {
-    for (let depth = this.lists.length - 1; depth >= 0; depth = this.lists.length - 1) {
-      const place = this.places[depth] ?? 0;
-      const node = this.lists[depth]?.[place];
-      this.places[depth] = place + 1;
+    for (let depth = this.siblings.length - 1; depth >= 0; depth = this.siblings.length - 1) {
+      const index = this.nextIndexes[depth] ?? 0;
+      const node = this.siblings[depth]?.[index];
+      this.nextIndexes[depth] = index + 1;
       if (node instanceof Leaf) return node;
       if (node === undefined) this.leave();
       else this.enter(node instanceof Branch ? node.children : [node.left, node.right]);
@@ -142,50 +147,54 @@ export class Walk<Row> {
   }
 
   private enter(list: readonly Trie<Row>[]): void {
-    this.lists.push(list);
-    this.places.push(0);
+    this.siblings.push(list);
+    this.nextIndexes.push(0);
   }
 
   private leave(): void {
-    this.lists.pop();
-    this.places.pop();
+    this.siblings.pop();
+    this.nextIndexes.pop();
   }
 }
 
 /** The next five bits of a hash, as a number; the last two are read as if zeros followed. */
-function slotOf(hash: number, used: number): number {
-  return (hash << used) >>> (32 - bitsPerBranch);
+function slotOf(hash: number, usedBits: number): number {
+  return (hash << usedBits) >>> (32 - bitsPerBranch);
 }
 
-function isTaken(map: number, slot: number): boolean {
-  return ((map >>> slot) & 1) !== 0;
+function isTaken(bitmap: number, slot: number): boolean {
+  return ((bitmap >>> slot) & 1) !== 0;
 }
 
 /** The number of children before a slot: a population count of the lower bits. */
-function indexOf(map: number, slot: number): number {
-  const below = map & ~(-1 << slot);
+function indexOf(bitmap: number, slot: number): number {
+  const below = bitmap & ~(-1 << slot);
   const pairs = below - ((below >>> 1) & 0x55555555);
   const fours = (pairs & 0x33333333) + ((pairs >>> 2) & 0x33333333);
   return Math.imul((fours + (fours >>> 4)) & 0x0f0f0f0f, 0x01010101) >>> 24;
 }
 
 /** Creates the branches that separate two different hashes. */
-function fork<Row>(a: Leaves<Row>, b: Leaf<Row>, change: Change, used: number): Branch<Row> {
-  const slotA = slotOf(a.hash, used);
-  const slotB = slotOf(b.hash, used);
-  const map = (1 << slotA) | (1 << slotB);
-  if (slotA !== slotB) return new Branch(change.owner, map, slotA < slotB ? [a, b] : [b, a]);
-  return new Branch(change.owner, map, [fork(a, b, change, used + bitsPerBranch)]);
+function fork<Row>(a: Leaves<Row>, b: Leaf<Row>, change: Change, usedBits: number): Branch<Row> {
+  const slotA = slotOf(a.hash, usedBits);
+  const slotB = slotOf(b.hash, usedBits);
+  const bitmap = (1 << slotA) | (1 << slotB);
+  if (slotA !== slotB) return new Branch(change.owner, bitmap, slotA < slotB ? [a, b] : [b, a]);
+  return new Branch(change.owner, bitmap, [fork(a, b, change, usedBits + bitsPerBranch)]);
 }
 
-function collide<Row>(old: Leaves<Row>, leaf: Leaf<Row>, change: Change): Leaves<Row> {
+function putInLeaves<Row>(old: Leaves<Row>, leaf: Leaf<Row>, change: Change): Leaves<Row> {
   const known = leafFor(old, leaf.key);
   if (known.key !== leaf.key) change.growth++;
   else if (known.row === leaf.row) return old;
   return putLeaf(old, leaf);
 }
 
-function separate<Row>(old: Leaves<Row>, key: string, change: Change): Leaves<Row> | undefined {
+function dropFromLeaves<Row>(
+  old: Leaves<Row>,
+  key: string,
+  change: Change,
+): Leaves<Row> | undefined {
   if (leafFor(old, key).key !== key) return old;
   change.growth--;
   return dropLeaf(old, key);
@@ -197,9 +206,9 @@ function replaceChild<Row>(
   child: Trie<Row>,
   change: Change,
 ): Branch<Row> {
-  const mine = branch.owner === change.owner ? branch.children : branch.children.slice();
-  mine[at] = child;
-  return withChildren(branch, branch.map, mine, change);
+  const children = branch.owner === change.owner ? branch.children : branch.children.slice();
+  children[at] = child;
+  return withChildren(branch, branch.bitmap, children, change);
 }
 
 function insertChild<Row>(
@@ -218,7 +227,7 @@ function insertChild<Row>(
   }
   if (to === at) children[to] = child;
   change.growth++;
-  return withChildren(branch, branch.map | (1 << slot), children, change);
+  return withChildren(branch, branch.bitmap | (1 << slot), children, change);
 }
 
 function removeChild<Row>(
@@ -233,17 +242,17 @@ function removeChild<Row>(
   for (const child of branch.children) if (from++ !== at) children[to++] = child;
   const first = children[0];
   if (children.length <= 1 && !(first instanceof Branch)) return first;
-  return withChildren(branch, branch.map & ~(1 << slot), children, change);
+  return withChildren(branch, branch.bitmap & ~(1 << slot), children, change);
 }
 
 function withChildren<Row>(
   branch: Branch<Row>,
-  map: number,
+  bitmap: number,
   children: Trie<Row>[],
   change: Change,
 ): Branch<Row> {
-  if (branch.owner !== change.owner) return new Branch(change.owner, map, children);
-  branch.map = map;
+  if (branch.owner !== change.owner) return new Branch(change.owner, bitmap, children);
+  branch.bitmap = bitmap;
   branch.children = children;
   return branch;
 }

@@ -21,8 +21,8 @@ export function trackBlockedAsks(view: View): BlockTracker {
   const known = index.blockTrackers.get(state);
   view.tracker = known ?? new BlockTracker();
   if (known !== undefined) return known;
-  const { now } = refreshTracked(view.tracker, partitions, leavesOf(partitions));
-  for (const key of findBlocked(now).keys()) view.tracker.blocked.add(key);
+  const { current } = refreshTracked(view.tracker, partitions, allQueuesOf(partitions));
+  for (const key of findBlocked(current).keys()) view.tracker.blocked.add(key);
   index.blockTrackers.set(state, view.tracker);
   return view.tracker;
 }
@@ -45,14 +45,19 @@ export function emitUnblockedEvent(view: View, ask: MemberEntry): void {
 export function emitWaitingEvents(view: View, tracker: BlockTracker, before: SchedulerState): void {
   const { partitions, index } = view;
   // A reload may change or rebuild any entry.
-  const isKept = index.blockTrackers.delete(before);
-  const gone = isKept ? [] : tracker.clear();
-  const leaves = isKept ? tracker.findChanged(partitions) : leavesOf(partitions);
-  const { known, now } = refreshTracked(tracker, partitions, leaves);
-  reportBlocked(view, tracker.blocked, inSchedulingOrder([...gone, ...known]), findBlocked(now));
+  const isIndexKept = index.blockTrackers.delete(before);
+  const cleared = isIndexKept ? [] : tracker.clear();
+  const leaves = isIndexKept ? tracker.findChanged(partitions) : allQueuesOf(partitions);
+  const { previous, current } = refreshTracked(tracker, partitions, leaves);
+  reportBlocked(
+    view,
+    tracker.blocked,
+    inArrivalOrder([...cleared, ...previous]),
+    findBlocked(current),
+  );
   if (view.host.predicate === undefined && view.host.conditionsOf === undefined) return;
-  const due = new Set([...now, ...tracker.findDue(before.now, view.now)]);
-  for (const ask of inSchedulingOrder(due))
+  const due = new Set([...current, ...tracker.findDue(before.now, view.now)]);
+  for (const ask of inArrivalOrder(due))
     if (isDue(ask, before, view.now)) emitRefusalEvents(view, ask);
 }
 
@@ -60,18 +65,19 @@ export function emitWaitingEvents(view: View, tracker: BlockTracker, before: Sch
 function reportBlocked(
   view: View,
   reported: Set<string>,
-  known: readonly MemberEntry[],
-  held: ReadonlyMap<string, BlockedAsk>,
+  previous: readonly MemberEntry[],
+  blockedNow: ReadonlyMap<string, BlockedAsk>,
 ): void {
-  for (const old of known) {
+  for (const old of previous) {
     for (const block of quotaBlocks) {
       const key = keyOf(block, old);
-      if (held.has(key) || !reported.delete(key)) continue;
+      if (blockedNow.has(key) || !reported.has(key)) continue;
+      reported.delete(key);
       const ask = findAgain(view, old);
       if (ask !== undefined && !block.isBlocked(ask)) block.emit(view, ask, false);
     }
   }
-  for (const [key, { block, ask }] of held) {
+  for (const [key, { block, ask }] of blockedNow) {
     if (!reported.has(key)) block.emit(view, ask, true);
     reported.add(key);
   }
@@ -82,28 +88,28 @@ function refreshTracked(
   tracker: BlockTracker,
   partitions: readonly PartitionEntry[],
   leaves: Iterable<QueueEntry>,
-): { readonly known: readonly MemberEntry[]; readonly now: readonly MemberEntry[] } {
+): { readonly previous: readonly MemberEntry[]; readonly current: readonly MemberEntry[] } {
   for (const partition of partitions) {
     // Cached filter results from earlier calls must not affect events.
     requeueFiltered(partition);
     reindexMarked(partition);
   }
-  const known: MemberEntry[] = [];
-  const now: MemberEntry[] = [];
+  const previous: MemberEntry[] = [];
+  const current: MemberEntry[] = [];
   for (const leaf of leaves) {
-    const first = firstIn(leaf);
-    known.push(...tracker.replace(leaf, first));
-    now.push(...first.values());
+    const first = findRepresentatives(leaf);
+    previous.push(...tracker.replace(leaf, first));
+    current.push(...first.values());
   }
-  return { known, now: inSchedulingOrder(now) };
+  return { previous, current: inArrivalOrder(current) };
 }
 
 /** The first eligible ask of each class in a leaf. */
-function firstIn(leaf: QueueEntry): ReadonlyMap<string, MemberEntry> {
+function findRepresentatives(leaf: QueueEntry): ReadonlyMap<string, MemberEntry> {
   const byKind = new Map<string, AskSet>();
   for (const { askSets } of leaf.askClasses.values()) {
     const { first: askSet } = askSets;
-    if (askSet === undefined || !isTried(askSet)) continue;
+    if (askSet === undefined || !isEligible(askSet)) continue;
     const { app, size, requiredNode } = askSet;
     const need =
       eligibilityOf(askSet) === "gang"
@@ -118,7 +124,7 @@ function firstIn(leaf: QueueEntry): ReadonlyMap<string, MemberEntry> {
   return first;
 }
 
-function isTried(askSet: AskSet): boolean {
+function isEligible(askSet: AskSet): boolean {
   const eligibility = eligibilityOf(askSet);
   if (askSet.app.partition.state === "Stopped") return false;
   return (
@@ -128,24 +134,24 @@ function isTried(askSet: AskSet): boolean {
   );
 }
 
-function* leavesOf(partitions: readonly PartitionEntry[]): Generator<QueueEntry> {
+function* allQueuesOf(partitions: readonly PartitionEntry[]): Generator<QueueEntry> {
   for (const { queues } of partitions) yield* queues.values();
 }
 
 /** In the order of their arrival. */
-function inSchedulingOrder(asks: Iterable<MemberEntry>): readonly MemberEntry[] {
+function inArrivalOrder(asks: Iterable<MemberEntry>): readonly MemberEntry[] {
   return [...asks].sort(ascending(({ shape }) => shape.arrival));
 }
 
-function findBlocked(first: readonly MemberEntry[]): ReadonlyMap<string, BlockedAsk> {
-  const held = new Map<string, BlockedAsk>();
-  for (const ask of first) {
+function findBlocked(asks: readonly MemberEntry[]): ReadonlyMap<string, BlockedAsk> {
+  const blockedNow = new Map<string, BlockedAsk>();
+  for (const ask of asks) {
     for (const block of quotaBlocks) {
       const key = keyOf(block, ask);
-      if (!held.has(key) && block.isBlocked(ask)) held.set(key, { block, ask });
+      if (!blockedNow.has(key) && block.isBlocked(ask)) blockedNow.set(key, { block, ask });
     }
   }
-  return held;
+  return blockedNow;
 }
 
 /** Applications and asks share one number sequence. */
