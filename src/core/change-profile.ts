@@ -83,6 +83,9 @@ function withProfile(
   });
 }
 
+/**
+ * Names the settings that differ, such as `timing.waiting`, or only the profile if that differs.
+ */
 function listChanges(old: Profile, next: Profile): string[] {
   if (old.name !== next.name) return [`profile from "${old.name}" to "${next.name}"`];
   return (["choices", "timing", "caps", "evictions"] as const).flatMap((part) => {

@@ -29,14 +29,16 @@ export class CollisionTree<Row> {
   }
 }
 
-/** The only leaf that may have a key. */
+/** Returns the leaf at which a search for `key` ends. The caller checks whether it has that key. */
 export function leafFor<Row>(node: Leaves<Row>, key: string): Leaf<Row> {
   let at = node;
   while (at instanceof CollisionTree) at = key < at.from ? at.left : at.right;
   return at;
 }
 
-/** The leaves with one of the same hash put in or replaced. */
+/**
+ * Returns the leaves with `leaf` added, or in place of the one with its key. Hashes must be equal.
+ */
 export function putLeaf<Row>(node: Leaves<Row>, leaf: Leaf<Row>): Leaves<Row> {
   if (node instanceof CollisionTree) {
     const { left, from, right } = node;
@@ -50,7 +52,7 @@ export function putLeaf<Row>(node: Leaves<Row>, leaf: Leaf<Row>): Leaves<Row> {
     : new CollisionTree(leaf, node.key, node);
 }
 
-/** The leaves without one that is there, or undefined when none is left. */
+/** Returns the leaves without that of `key`, which must exist; undefined if none is left. */
 export function dropLeaf<Row>(node: Leaves<Row>, key: string): Leaves<Row> | undefined {
   if (node instanceof Leaf) return undefined;
   const { left, from, right } = node;

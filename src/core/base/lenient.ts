@@ -11,10 +11,10 @@ export type ReportMistake = (code: "UNKNOWN_FIELD" | "INVALID_VALUE", message: s
 /** Returns a value of the expected type, or undefined to have the default apply. */
 export type Reader = (value: unknown, path: string, report: ReportMistake) => unknown;
 
-/** For callers that only need the value. */
+/** Discards all reports, for callers that only need the value. */
 export const ignoreMistakes: ReportMistake = () => undefined;
 
-/** For a value that is validated elsewhere. */
+/** Returns a value as it is, because it is validated elsewhere. */
 export const unchecked: Reader = (value) => value;
 
 /** A boolean. Other values count by their truthiness. */

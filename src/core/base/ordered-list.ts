@@ -1,19 +1,36 @@
+// A mutable sorted list for large collections that change often, such as the pending jobs of a
+// queue. In one flat array, each insert or removal would move thousands of items. So the items are
+// kept in consecutive sorted arrays, called *chunks*, of at most 512 by default. An operation first
+// finds the chunk by binary search, and then searches or changes only that chunk. A chunk that
+// grows too large is split in half, and one that becomes empty is dropped.
+//
+// For example, with chunks of at most 3, inserting 4 into [1 3 5] [7 9] gives [1 3] [4 5] [7 9].
+//
+// The list can also search by a *measure*, a number that is unrelated to its order, such as a job's
+// run time. Each chunk caches its item with the lowest measure, so such a search skips whole
+// chunks.
+
 import { invariant } from "./fail.js";
 import type { Order } from "./order.js";
 
 /**
- * A sorted list, chunked so that inserts and removals cost about the same anywhere. An item's keys
- * must not change while it is listed.
+ * A sorted list of items of type `T`. `Keys` is the part of an item that the order reads, and must
+ * not change while the item is listed. Two values *tie* if the order returns 0 for them.
  */
 export class OrderedList<T extends Keys, Keys = T> {
   private readonly order: Order<Keys>;
-  /** None of them is empty. */
+  /** The items in order, divided into chunks. No chunk is empty. */
   private readonly chunks: T[][] = [];
   private count = 0;
+  /** Counts inserts and removals, so that the iterator can detect a change. */
   private changes = 0;
-  /** Where the last change ended within its chunk. Only a first guess for the next search. */
+  /**
+   * The index within its chunk at which the last operation ended. The next search tries it first.
+   */
   private hint = 0;
-  /** By chunk and measure, its first item with the lowest value; null until that is asked for. */
+  /**
+   * By chunk and measure, the first item with the lowest value. Null until the first such search.
+   */
   private leastByChunk: Map<T[], WeakMap<(item: T) => number, T>> | null = null;
 
   /**
@@ -33,7 +50,7 @@ export class OrderedList<T extends Keys, Keys = T> {
     return this.count;
   }
 
-  /** The item that goes before all others, or undefined when the list is empty. */
+  /** The first item in the order; undefined if the list is empty. */
   get first(): T | undefined {
     return this.chunks[0]?.[0];
   }
@@ -49,18 +66,25 @@ export class OrderedList<T extends Keys, Keys = T> {
   after(keys: Keys): T | undefined {
     const chunkIndex = this.chunkIndexOf(keys);
     const chunk = this.chunks[chunkIndex] ?? [];
+    // A caller that steps through the list passes the previous result, at which the hint points.
     if (chunk[this.hint] !== keys) this.hint = this.indexIn(chunk, keys);
+    // Skip the item that has these keys, if it is listed.
     if (chunk[this.hint] === keys || this.ties(chunk[this.hint], keys)) this.hint += 1;
     return chunk[this.hint] ?? this.chunks[chunkIndex + 1]?.[0];
   }
 
-  /** The first item whose value is at most `bound`. The value of an item must never change. */
+  /**
+   * The first item whose measure is at most `bound`; undefined if there is none. The measure of an
+   * item must never change, because the lowest of each chunk is cached.
+   */
   findAtMost(measure: (item: T) => number, bound: number): T | undefined {
     const chunk = this.chunks.find((each) => measure(this.leastIn(each, measure)) <= bound);
     return chunk?.find((item) => measure(item) <= bound);
   }
 
-  /** The first item with the lowest value. The value of an item must never change. */
+  /**
+   * The first item with the lowest measure, which must never change; undefined in an empty list.
+   */
   findLeast(measure: (item: T) => number): T | undefined {
     if (this.count === 0) return undefined;
     const candidates = this.chunks.map((chunk) => this.leastIn(chunk, measure));
@@ -73,6 +97,7 @@ export class OrderedList<T extends Keys, Keys = T> {
     const chunk = this.chunks[chunkIndex];
     this.changes++;
     this.count++;
+    // Only an empty list has no chunk for the item.
     if (chunk === undefined) {
       this.chunks.push([item]);
       return;
@@ -86,9 +111,9 @@ export class OrderedList<T extends Keys, Keys = T> {
     if (chunk.length > this.largestChunk) this.splitChunk(chunkIndex, chunk);
   }
 
-  /** Takes out the item that ties with this one, which must be there. */
+  /** Removes the item that ties with these keys. Throws if there is none. */
   remove(item: Keys): void {
-    // The first item is the one removed most often.
+    // The first item is removed most often, and needs no search.
     const isFirst = this.first === item;
     const chunkIndex = isFirst ? 0 : this.chunkIndexOf(item);
     const chunk = this.chunks[chunkIndex] ?? [];
@@ -104,7 +129,7 @@ export class OrderedList<T extends Keys, Keys = T> {
     if (chunk.length === 0) this.chunks.splice(chunkIndex, 1);
   }
 
-  /** All items in order. The list must not change until the walk is over or given up. */
+  /** Iterates over all items in order. Throws if the list changes between two items. */
   *[Symbol.iterator](): IterableIterator<T> {
     const { changes } = this;
     for (const chunk of this.chunks) {
@@ -127,7 +152,10 @@ export class OrderedList<T extends Keys, Keys = T> {
     }
   }
 
-  /** The chunk that contains an item or would receive it. */
+  /**
+   * The index of the chunk that contains an item or would receive it: the first chunk that does not
+   * end before the item, or else the last one. 0 for an empty list.
+   */
   private chunkIndexOf(item: Keys): number {
     let low = 0;
     let high = Math.max(0, this.chunks.length - 1);
@@ -141,11 +169,13 @@ export class OrderedList<T extends Keys, Keys = T> {
     return low;
   }
 
-  /** The lower bound of an item within a chunk. */
+  /** The index of the first item of a chunk that is not before `item`; the length if all are. */
   private indexIn(chunk: readonly T[], item: Keys): number {
     let low = 0;
     let high = chunk.length;
-    // Neighbours are often changed in a row, such as the members of a gang.
+    // Neighbours are often changed in a row, such as the members of a gang. So the hint is tried
+    // first. The four cases: the result is before the hint, at it, at the chunk's end, or in
+    // between.
     const hint = Math.min(this.hint, high);
     if (hint > 0 && !this.isBefore(chunk[hint - 1], item)) high = hint - 1;
     else if (hint === high || !this.isBefore(chunk[hint], item)) return hint;
@@ -159,25 +189,30 @@ export class OrderedList<T extends Keys, Keys = T> {
     return low;
   }
 
+  /** Whether `other` exists and comes before `item`. */
   private isBefore(other: T | undefined, item: Keys): boolean {
     return other !== undefined && this.order(other, item) < 0;
   }
 
+  /** The first item of a chunk with the lowest measure. It is cached until the chunk changes. */
   private leastIn(chunk: T[], measure: (item: T) => number): T {
     this.leastByChunk ??= new Map();
     const known = this.leastByChunk.getOrInsertComputed(chunk, () => new WeakMap());
     return known.getOrInsertComputed(measure, () => leastOf(chunk, measure));
   }
 
+  /** Whether `other` exists and is equal to `item` in the order. */
   private ties(other: T | undefined, item: Keys): boolean {
     return other !== undefined && this.order(other, item) === 0;
   }
 
+  /** Moves the second half of a chunk into a new chunk behind it. */
   private splitChunk(chunkIndex: number, chunk: T[]): void {
     this.chunks.splice(chunkIndex + 1, 0, chunk.splice(chunk.length >>> 1));
   }
 }
 
+/** The first item with the lowest measure. `items` must not be empty. */
 function leastOf<T>(items: readonly T[], measure: (item: T) => number): T {
   return items.reduce((least, item) => (measure(item) < measure(least) ? item : least));
 }

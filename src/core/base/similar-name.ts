@@ -22,7 +22,10 @@ function normalize(name: string): string {
   return name.toLowerCase().replaceAll(/[-_. ]/g, "");
 }
 
-/** An edit inserts, deletes or replaces a character, or swaps two neighbours. */
+/**
+ * Whether at most `edits` edits turn `a` into `b`. An edit inserts, deletes or replaces a
+ * character, or swaps two neighbours.
+ */
 function isWithin(edits: number, a: string, b: string): boolean {
   if (a === b) return true;
   if (edits === 0 || Math.abs(a.length - b.length) > edits) return false;

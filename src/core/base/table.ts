@@ -1,3 +1,11 @@
+// A table is the immutable map in which the scheduler's state keeps its *rows*, such as nodes or
+// applications, by id. Each call of the scheduler returns a new state and leaves the old one
+// usable, so copying a map for every change would be too slow. A table is therefore a persistent
+// hash trie (`trie.ts`): a change copies only the few branches above its row, and shares the rest.
+//
+// For example, `nodes.set("n1", row)` returns a new table and leaves `nodes` as it was. For many
+// changes, `edit` starts a batch that copies a branch once and then changes that copy in place.
+
 import { Leaf } from "./collision-tree.js";
 import { invariant } from "./fail.js";
 import { hashOf } from "./hash.js";
@@ -12,27 +20,40 @@ import {
   Walk,
 } from "./trie.js";
 
-/** An immutable map from strings to rows. Every change returns a new table. */
+/**
+ * An immutable map from strings to rows. Every change returns a new table. The order of iteration
+ * is neither alphabetical nor that of insertion, but is the same for tables with the same keys.
+ */
 export interface Table<Row> {
+  /** The number of rows. */
   readonly size: number;
+  /** The row of a key; undefined if there is none. */
   get(key: string): Row | undefined;
+  /** Whether a row has this key. */
   has(key: string): boolean;
-  /** @hidden */
+  /** Returns a table with this row added or replaced; this table if it has the row. @hidden */
   set(key: string, row: Row): Table<Row>;
-  /** @hidden */
+  /** Returns a table without this key; this table if the key is absent. @hidden */
   delete(key: string): Table<Row>;
-  /** @hidden */
+  /** Starts a batch of changes, which is faster than one `set` or `delete` for each. @hidden */
   edit(): TableEdit<Row>;
+  /** Iterates over the keys. */
   keys(): IterableIterator<string>;
+  /** Iterates over the rows, in the order of `keys`. */
   rows(): IterableIterator<Row>;
+  /** Iterates over the pairs of key and row, in the order of `keys`. */
   entries(): IterableIterator<[string, Row]>;
 }
 
-/** A batch of changes to a table, invisible until `done`. */
+/** A batch of changes that leads to a new table. The table that it began with never changes. */
 export interface TableEdit<Row> {
+  /** The row of a key after the changes so far; undefined if there is none. */
   get(key: string): Row | undefined;
+  /** Adds or replaces a row. */
   set(key: string, row: Row): void;
+  /** Removes the row of a key, if there is one. */
   delete(key: string): void;
+  /** Ends the batch and returns the resulting table. Any further use of the batch throws. */
   done(): Table<Row>;
 }
 
@@ -53,7 +74,10 @@ export function isTable(value: unknown): value is Table<unknown> {
   return value instanceof TrieTable;
 }
 
-/** Visits the rows that differ between two versions of a table, in time proportional to them. */
+/**
+ * Calls `visit` for each key whose row was added, removed or replaced between two versions of a
+ * table. It skips what they share, so the time depends on the changes and not on the table's size.
+ */
 export function compareTables<Row>(
   before: Table<Row>,
   after: Table<Row>,
@@ -63,9 +87,13 @@ export function compareTables<Row>(
   compareTries(before.root, after.root, visit);
 }
 
-/** Iterates by unsigned key hash, then key. As a class instance, it is opaque to immer. */
+/**
+ * The one implementation of `Table`. It iterates by unsigned key hash, then key. As a class
+ * instance, it is opaque to immer, which therefore neither drafts nor freezes its branches.
+ */
 class TrieTable<Row> implements Table<Row> {
   constructor(
+    /** Undefined: the table is empty. */
     readonly root: Trie<Row> | undefined,
     readonly size: number,
   ) {
@@ -110,15 +138,18 @@ class TrieTable<Row> implements Table<Row> {
     for (let leaf = walk.next(); leaf !== undefined; leaf = walk.next()) yield [leaf.key, leaf.row];
   }
 
-  /** The table after a change; this one if nothing changed. */
+  /** Wraps the trie that a change has produced in a table. Returns this one if nothing changed. */
   withRoot(root: Trie<Row> | undefined, change: Change): Table<Row> {
     return root === this.root ? this : new TrieTable(root, this.size + change.growth);
   }
 }
 
+/** All new tables start from this one, whatever their type of row. */
 const theEmptyTable: Table<never> = new TrieTable<never>(undefined, 0);
 
+/** The implementation of `TableEdit`. */
 class TrieEdit<Row> implements TableEdit<Row> {
+  /** Shared by all operations of the batch, so that they may mutate the branches it has created. */
   private readonly change = new Change();
   private isOpen = true;
 
@@ -148,6 +179,7 @@ class TrieEdit<Row> implements TableEdit<Row> {
     return this.start.withRoot(this.root, this.change);
   }
 
+  /** Throws after `done`, because a later change would mutate branches of the finished table. */
   private expectOpen(): void {
     invariant(this.isOpen, "an edit is used until it is done, not after");
   }

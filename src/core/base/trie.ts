@@ -1,25 +1,40 @@
+// A persistent hash array mapped trie (HAMT): the immutable map from string keys to *rows* (values)
+// behind the tables of the scheduler's state. A `Leaf` holds one key with its 32-bit hash and its
+// row. Each `Branch` reads the next five bits of the hash, top bits first, and so chooses one of 32
+// *slots*. Leaves whose whole hashes are equal share a `CollisionTree`. The type `Leaves` is either
+// a single leaf or such a tree.
+//
+// A branch stores only the children that exist, and a bitmap of their slots. For example, with
+// children in the slots 1, 4 and 9, the child of slot 9 has index 2, because two lower bits are
+// set.
+//
+// A change copies the branches on the path to its leaf, and shares all others with the old trie. A
+// batch of changes would copy the same branches again and again. So each branch records which
+// `Change` created it, and that change alone may mutate it in place.
+
 import { CollisionTree, dropLeaf, Leaf, type Leaves, leafFor, putLeaf } from "./collision-tree.js";
 
 /**
- * The hash trie inside a table. Each branch consumes five hash bits, top bits first, so iteration
- * is by unsigned hash, then key. The shape depends on history only where three or more keys
- * collide; the order never does (decision 26).
+ * A trie or one of its subtrees. Iteration is by unsigned hash, then key, and never depends on the
+ * order of insertion. The shape does so only where three or more keys have the same hash.
  */
 export type Trie<Row> = Branch<Row> | Leaves<Row>;
 
-/** Identifies the change that created a branch and may still mutate it. */
+/** A token that identifies the `Change` that created a branch, and that may still mutate it. */
 class Owner {}
 
-/** One change of a tree, of one row or in bulk. */
+/** One insertion or removal, or one batch of them. It must not be used once its trie is shared. */
 export class Change {
   readonly owner = new Owner();
-  /** The change in row count. */
+  /** The number of rows added, less the number removed. */
   growth = 0;
 }
 
 const bitsPerBranch = 5;
 
-/** Up to 32 children without gaps; bit n of the map is set where a child with bits n exists. */
+/**
+ * An inner node with up to 32 children, in slot order. Bit n of `bitmap` is set if slot n has one.
+ */
 class Branch<Row> {
   constructor(
     readonly owner: Owner,
@@ -28,7 +43,7 @@ class Branch<Row> {
   ) {}
 }
 
-/** The leaf of a key, or undefined. */
+/** The leaf of a key; undefined if it is absent. An undefined `root` is the empty trie. */
 export function findLeaf<Row>(
   root: Trie<Row> | undefined,
   hash: number,
@@ -44,7 +59,12 @@ export function findLeaf<Row>(
   return node !== undefined && node.hash === hash && node.key === key ? node : undefined;
 }
 
-/** Inserts or replaces a row. Returns the same tree if nothing changes. */
+/**
+ * Returns the trie with a row inserted or replaced. That is `node` itself if it has this row
+ * already, or if `change` has mutated it in place.
+ *
+ * @param usedBits  how many bits of the hash the branches above `node` have read
+ */
 export function putRow<Row>(
   node: Trie<Row> | undefined,
   leaf: Leaf<Row>,
@@ -59,6 +79,7 @@ export function putRow<Row>(
     const child = putRow(old, leaf, change, usedBits + bitsPerBranch);
     return child === old ? node : replaceChild(node, at, child, change);
   }
+  // The trie is empty, or the slot holds another hash, from which new branches separate the leaf.
   if (node === undefined || node.hash !== leaf.hash) {
     change.growth++;
     return node === undefined ? leaf : fork(node, leaf, change, usedBits);
@@ -66,7 +87,12 @@ export function putRow<Row>(
   return putInLeaves(node, leaf, change);
 }
 
-/** The tree without a key, or undefined when nothing is left; the same tree where it is absent. */
+/**
+ * Returns the trie without a key; undefined if no row is left. That is `node` itself if the key is
+ * absent, or if `change` has mutated it in place.
+ *
+ * @param usedBits  how many bits of the hash the branches above `node` have read
+ */
 export function dropRow<Row>(
   node: Trie<Row>,
   hash: number,
@@ -105,6 +131,8 @@ export function compareTries<Row>(
   if (before instanceof Branch && after instanceof Branch) {
     let beforeIndex = 0;
     let afterIndex = 0;
+    // Visit each slot that either branch uses. `slots & -slots` is the lowest bit that is set, and
+    // `slots &= slots - 1` clears it.
     for (let slots = before.bitmap | after.bitmap; slots !== 0; slots &= slots - 1) {
       const bit = slots & -slots;
       const oldChild = before.bitmap & bit ? before.children[beforeIndex++] : undefined;
@@ -113,6 +141,7 @@ export function compareTries<Row>(
     }
     return;
   }
+  // At least one side is no branch, so their rows are compared by key.
   const rows = new Map<string, Row>();
   const old = new Walk(before);
   const current = new Walk(after);
@@ -121,12 +150,15 @@ export function compareTries<Row>(
     if (rows.get(leaf.key) !== leaf.row) visit(leaf.key, rows.get(leaf.key), leaf.row);
     rows.delete(leaf.key);
   }
+  // The rows that remain exist only in `before`.
   for (const [key, row] of rows) visit(key, row, undefined);
 }
 
-/** Goes through the leaves by unsigned hash, then key. */
+/** Iterates over the leaves of a trie, depth first, and so by unsigned hash, then key. */
 export class Walk<Row> {
+  /** A stack with the nodes of each level, from the root down to the current position. */
   private readonly siblings: (readonly Trie<Row>[])[] = [];
+  /** For each level of that stack, the index of the node to visit next. */
   private readonly nextIndexes: number[] = [];
 
   constructor(root: Trie<Row> | undefined) {
@@ -140,6 +172,7 @@ export class Walk<Row> {
       const node = this.siblings[depth]?.[index];
       this.nextIndexes[depth] = index + 1;
       if (node instanceof Leaf) return node;
+      // Go up when a level is exhausted. Otherwise go down into the branch or collision tree.
       if (node === undefined) this.leave();
       else this.enter(node instanceof Branch ? node.children : [node.left, node.right]);
     }
@@ -157,24 +190,28 @@ export class Walk<Row> {
   }
 }
 
-/** The next five bits of a hash, as a number; the last two are read as if zeros followed. */
+/**
+ * The slot for the five bits that follow `usedBits`. The last two are read as if zeros followed.
+ */
 function slotOf(hash: number, usedBits: number): number {
   return (hash << usedBits) >>> (32 - bitsPerBranch);
 }
 
+/** Whether a branch with this bitmap has a child in a slot. */
 function isTaken(bitmap: number, slot: number): boolean {
   return ((bitmap >>> slot) & 1) !== 0;
 }
 
-/** The number of children before a slot: a population count of the lower bits. */
+/** The index in `children` for a slot: the number of bits that are set below it. */
 function indexOf(bitmap: number, slot: number): number {
   const below = bitmap & ~(-1 << slot);
+  // The standard population count: sum the bits in pairs, then in fours, then in bytes.
   const pairs = below - ((below >>> 1) & 0x55555555);
   const fours = (pairs & 0x33333333) + ((pairs >>> 2) & 0x33333333);
   return Math.imul((fours + (fours >>> 4)) & 0x0f0f0f0f, 0x01010101) >>> 24;
 }
 
-/** Creates the branches that separate two different hashes. */
+/** Creates the branches that separate two different hashes, down to the level where they differ. */
 function fork<Row>(a: Leaves<Row>, b: Leaf<Row>, change: Change, usedBits: number): Branch<Row> {
   const slotA = slotOf(a.hash, usedBits);
   const slotB = slotOf(b.hash, usedBits);
@@ -183,6 +220,7 @@ function fork<Row>(a: Leaves<Row>, b: Leaf<Row>, change: Change, usedBits: numbe
   return new Branch(change.owner, bitmap, [fork(a, b, change, usedBits + bitsPerBranch)]);
 }
 
+/** Adds or replaces a leaf among those with the same hash. Returns `old` if it has that row. */
 function putInLeaves<Row>(old: Leaves<Row>, leaf: Leaf<Row>, change: Change): Leaves<Row> {
   const known = leafFor(old, leaf.key);
   if (known.key !== leaf.key) change.growth++;
@@ -190,6 +228,9 @@ function putInLeaves<Row>(old: Leaves<Row>, leaf: Leaf<Row>, change: Change): Le
   return putLeaf(old, leaf);
 }
 
+/**
+ * Removes a key from the leaves with its hash. Returns `old` if absent, undefined if none is left.
+ */
 function dropFromLeaves<Row>(
   old: Leaves<Row>,
   key: string,
@@ -200,6 +241,7 @@ function dropFromLeaves<Row>(
   return dropLeaf(old, key);
 }
 
+/** Returns the branch with another child at the index `at`. */
 function replaceChild<Row>(
   branch: Branch<Row>,
   at: number,
@@ -211,6 +253,7 @@ function replaceChild<Row>(
   return withChildren(branch, branch.bitmap, children, change);
 }
 
+/** Returns the branch with a new leaf in an empty slot, whose index in `children` is `at`. */
 function insertChild<Row>(
   branch: Branch<Row>,
   slot: number,
@@ -225,11 +268,13 @@ function insertChild<Row>(
     if (to === at) children[to++] = child;
     children[to++] = old;
   }
+  // The new child is the last one.
   if (to === at) children[to] = child;
   change.growth++;
   return withChildren(branch, branch.bitmap | (1 << slot), children, change);
 }
 
+/** Returns the branch without the child in a slot, whose index in `children` is `at`. */
 function removeChild<Row>(
   branch: Branch<Row>,
   slot: number,
@@ -241,10 +286,13 @@ function removeChild<Row>(
   let to = 0;
   for (const child of branch.children) if (from++ !== at) children[to++] = child;
   const first = children[0];
+  // An empty branch disappears, and a lone leaf or collision tree moves up. A lone branch cannot
+  // move up, because its depth decides which bits it reads.
   if (children.length <= 1 && !(first instanceof Branch)) return first;
   return withChildren(branch, branch.bitmap & ~(1 << slot), children, change);
 }
 
+/** Gives a branch new children: in place if `change` has created it, and otherwise in a copy. */
 function withChildren<Row>(
   branch: Branch<Row>,
   bitmap: number,

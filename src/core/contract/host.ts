@@ -5,6 +5,7 @@ import type { Resources } from "../model/resources/resources.js";
 
 /** An ask or allocation, as passed to host callbacks. */
 export interface AskedMember extends MemberShape {
+  /** What it requests or uses on one node, in base units. */
   readonly resources: Resources;
   /** The result of `assign`; absent until it is allocated, and for tentative placements. */
   readonly devices?: Allocation["devices"];
@@ -12,7 +13,9 @@ export interface AskedMember extends MemberShape {
 
 /** A node and its allocations. */
 export interface Site {
+  /** The `nodeID` with which the shim registered the node. */
   readonly id: NodeID;
+  /** The node's labels. */
   readonly attributes: Readonly<Record<string, string>>;
   /** Capacity, as the shim reported it. */
   readonly total: Resources;
@@ -25,8 +28,9 @@ export interface Site {
 
 /** The nodes of a partition. Replaced in each call, and when a node is added or removed. */
 export interface Sites {
+  /** The name of the partition to which the nodes belong. */
   readonly partitionName: string;
-  /** Includes draining nodes. */
+  /** All nodes of the partition, including draining ones. */
   readonly all: Iterable<Site>;
   /** The nodes whose members changed since this object was created, in order. */
   readonly changed: readonly Site[];
@@ -39,6 +43,7 @@ export interface Sites {
 
 /** The placeholder that an ask would replace. */
 export interface Replaced {
+  /** The allocated placeholder. */
   readonly member: AskedMember;
   /** The placeholder's node. */
   readonly site: Site;
@@ -80,8 +85,8 @@ export interface Conditions {
 }
 
 /**
- * Scheduling extensions. They must be pure functions, and are never stored in the state. Source:
- * C-88.
+ * The shim's extensions of scheduling, such as node filters and scores. They must be pure
+ * functions, and are never stored in the state.
  */
 export interface HostCallbacks {
   /**
@@ -95,7 +100,7 @@ export interface HostCallbacks {
    * Returns the index of the last victim that must be evicted for the ask to run on the node, or
    * null if evicting all would not help. Absent: the other callbacks are evaluated without the
    * victims. In `batch` it is shown only the victims chosen so far, and again with more after a
-   * null. Source: C-90.
+   * null.
    *
    * @param victims  in eviction order
    * @param first  the index up to which victims are needed for their resources; -1: none

@@ -1,4 +1,4 @@
-/** Why a request was rejected. Every reason text starts with its code. Source: A-11, L-21. */
+/** Why a request was rejected. Every reason text starts with its code. */
 export type RejectionCode =
   | "PARTITION_UNKNOWN"
   | "PARTITION_STOPPED"
@@ -32,7 +32,7 @@ export type RejectionCode =
   | "INVALID_SUBMISSION_TIME"
   | "INVALID_WINDOW";
 
-/** Why a request changed nothing and got no message. Source: A-11. */
+/** Why a request changed nothing and got no message. */
 export type IgnoredCode =
   | "UNKNOWN_PARTITION"
   | "UNKNOWN_APPLICATION"

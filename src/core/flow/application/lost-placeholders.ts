@@ -1,6 +1,6 @@
 // A gang that has lost all its allocations starts again only with an ask for each member. A driver
 // cannot ask for its workers before it runs, so it depends on the shim to ask for the lost
-// placeholders again. The placeholder timeout bounds that wait. Source: L-13.
+// placeholders again. The placeholder timeout bounds that wait.
 
 import { isBeforeGate } from "../../index/asks/eligibility.js";
 import type { ApplicationEntry } from "../../index/entries.js";
@@ -24,7 +24,10 @@ export function awaitsLostPlaceholders(app: ApplicationEntry): boolean {
   );
 }
 
-/** Runs the timer `asks` during that wait. Before the start gate, `awaitAsks` owns the timer. */
+/**
+ * Keeps the timer `asks` running exactly while a gang awaits lost placeholders. Before the start
+ * gate, `awaitAsks` owns that timer.
+ */
 export function reconcileLostPlaceholders(view: View, app: ApplicationEntry): void {
   const { partition, submission, groups } = app;
   if (groups.size === 0 || isBeforeGate(app)) return;

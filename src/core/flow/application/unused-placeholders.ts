@@ -1,9 +1,9 @@
 // Without a declaration, the placeholders set the minimum of a gang, although the job may never use
 // them all. So while real members run, the minimum of a task group follows what the job has or asks
-// for. It stays between the most members that have run at once and the number of placeholders.
-// With three placeholders and two members, a retry that takes the spare lowers the minimum to two,
-// and the third member is *postponed*. If it asks before the placeholder timeout, the minimum is
-// three again. Source: B-05.
+// for. It stays between the most members that have run at once and the number of placeholders. With
+// three placeholders and two members, a retry that takes the spare lowers the minimum to two, and
+// the third member is *postponed*. If it asks before the placeholder timeout, the minimum is three
+// again.
 
 import type { GangState } from "../../index/asks/gang-state.js";
 import { isLive } from "../../index/asks/member-status.js";

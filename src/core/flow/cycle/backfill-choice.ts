@@ -13,12 +13,14 @@ import { type Placeable, type SharedAttempts, tryAskClass } from "./try-ask-clas
 /**
  * Chooses what a leaf starts next while reservations exist. An ask class may then offer an ask set
  * from behind its first, so several classes are compared: in the order of the leaf or, for work
- * behind a holder in a `due` leaf, by predicted run time times size. Source: B-31, B-32.
+ * behind a holder in a `due` leaf, by predicted run time times size.
  */
 export class BackfillChoice {
+  /** The best start so far. `area` is its predicted run time times its size, or 0 if unused. */
   private best: (Placeable & { readonly area: number }) | undefined;
   /** Classes that were considered, and that are tried again in the next step. */
   private passed: WaitList | undefined;
+  /** Whether shorter jobs may go before the order of the leaf. */
   private readonly mayReorder: boolean;
 
   constructor(
@@ -33,7 +35,7 @@ export class BackfillChoice {
     this.mayReorder = leaf.settings.applicationSortPolicy === "due" && !holders.some(isReady);
   }
 
-  /** Whether nothing from this ask set on can be better. */
+  /** Whether the best start so far is final, because no ask set from this one on can beat it. */
   isSettledBefore(askSet: AskSet): boolean {
     return (
       this.best !== undefined &&
@@ -42,6 +44,7 @@ export class BackfillChoice {
     );
   }
 
+  /** Tries a class if it could beat the best start so far, and sets it aside until `finish`. */
   consider(askClass: AskClass, first: AskSet): void {
     const isByArea = this.mayReorder && reservationsAhead(demandOf(first)).length > 0;
     const shortest = isByArea ? (askClass.askSets.findLeast(likelyRunTime) ?? first) : first;
@@ -61,6 +64,7 @@ export class BackfillChoice {
     this.passed.wait(askClass, 0);
   }
 
+  /** Requeues the classes that were set aside, and returns the best start, if any. */
   finish(): Decision | undefined {
     this.passed?.requeueUpTo(0);
     return this.best?.decision;

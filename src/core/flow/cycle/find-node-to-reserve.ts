@@ -5,8 +5,8 @@ import type { NodeFilter } from "../member/node-filter.js";
 import type { Placement } from "../planner/packing.js";
 
 /**
- * The node to reserve for an unschedulable ask. None if the host filters out the best one. Source:
- * C-54 to C-57.
+ * Chooses the node to reserve for an ask that fits nowhere. Returns "refused" if the host filters
+ * out the best node, and undefined if no node qualifies.
  */
 export function findNodeToReserve(
   ask: MemberEntry,

@@ -3,7 +3,7 @@ import { anyNode, type NodeFilter } from "../member/node-filter.js";
 import { pickNode } from "../member/pick-node.js";
 import type { Failure } from "./failure.js";
 
-/** Selects a node for an ask, or returns why none fits. Source: C-41 to C-45. */
+/** Selects a node for an ask, or returns why none fits. */
 export function findNode(ask: MemberEntry, filter: NodeFilter): NodeEntry | Failure {
   const { nodeIndex, emptyCluster } = ask.app.partition;
   // Answers that are already kept narrow the search; see `findKeptAnswers`.

@@ -21,7 +21,7 @@ export class LoopGuard {
   /** The weighted number of decisions since the last new one. */
   private repeats = 0;
 
-  /** Notes a decision that has been applied. Returns a warning if the cycle has to be ended. */
+  /** Records a decision that has been applied. Returns a warning if the cycle has to be ended. */
   check({ effects }: View, decision: Decision): Warning | undefined {
     const { seen } = this;
     if (effects.length > this.effectCount) {

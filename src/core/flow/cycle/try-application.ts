@@ -14,7 +14,7 @@ import { tryAsk } from "./try-ask.js";
 /**
  * Tries all asks of an application in order, in a leaf with backoff. The application backs off once
  * enough asks found no node and further members follow. If none can be placed, they all wait until
- * one is unblocked or the application changes. Source: C-36 to C-38, Q-90.
+ * one is unblocked or the application changes.
  */
 export function tryApplication(
   view: View,
@@ -43,7 +43,10 @@ export function tryApplication(
   return undefined;
 }
 
-/** The asks by ask set. Reserved asks were already tried, but still count towards backoff. */
+/**
+ * Lists the asks to try, by ask set. Asks with a reserved node were already tried, but still count
+ * towards backoff.
+ */
 function listsOf(
   { askSets }: ApplicationEntry,
   askClass: AskClass,
@@ -58,7 +61,7 @@ function isReservedFor({ reservationStatus, requiredNode }: AskSet): boolean {
   return reservationStatus === "claim" && requiredNode === null;
 }
 
-/** Equivalent asks are subject to the same quotas. */
+/** Yields the asks of a set until one has hit a quota, which would block the others too. */
 function* asksWhile({ asks }: AskSet, isOpen: () => boolean): Generator<MemberEntry> {
   for (const ask of asks) {
     if (!isOpen()) return;
@@ -66,7 +69,11 @@ function* asksWhile({ asks }: AskSet, isOpen: () => boolean): Generator<MemberEn
   }
 }
 
-/** @param failures collects the failed attempts */
+/**
+ * Tries to place an ask or to reserve a node for it, unless an equivalent ask has failed before.
+ *
+ * @param failures  collects the failed attempts, by kind of ask
+ */
 function tryOnce(view: View, ask: MemberEntry, failures: Map<string, Failure>): Decision | Failure {
   const filter = nodeFilterOf(view, ask);
   const alike = filter.key === undefined ? `ask ${ask.shape.arrival}` : `all ${filter.key}`;
@@ -88,7 +95,9 @@ function failureOfClaimant({ app, size }: MemberEntry): Failure {
   return findShortage(app, size) ?? { at: "nodes", size };
 }
 
-/** Includes allocated members and asks that wait for other reasons. */
+/**
+ * Whether any member follows an ask, including allocations and asks that wait for other reasons.
+ */
 function isAnyAfter(ask: MemberEntry): boolean {
   for (const other of ask.app.members.values()) if (memberOrder(ask, other) < 0) return true;
   return false;

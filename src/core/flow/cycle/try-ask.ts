@@ -13,7 +13,7 @@ import { tryFlavors } from "./try-flavors.js";
 import { tryRequiredNode } from "./try-required-node.js";
 
 /**
- * Finds a placement for an ask, or returns why there is none. Source: C-35, Q-89, Q-192.
+ * Finds a placement for an ask, or returns why there is none.
  *
  * @param filter  its node filter; default: requested from the host if needed
  */

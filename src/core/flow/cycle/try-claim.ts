@@ -20,7 +20,7 @@ import { walkQueues } from "./walk-queues.js";
 
 /**
  * The next reserved ask that fits its reserved node or another one. The others wait for node
- * capacity. Source: C-63 to C-67.
+ * capacity.
  */
 export function tryClaim(view: View, partition: PartitionEntry): Decision | undefined {
   if (partition.root.claim.below.size === 0) return undefined;
@@ -59,8 +59,9 @@ export function canUseClaim(view: View, ask: MemberEntry): boolean {
 }
 
 /**
- * Checks nodes before quotas. Any release may free headroom, so an ask waiting on a quota would be
- * retried each time although its node is still full.
+ * Says what a reserved ask waits for. Full nodes take precedence over quotas: any release may free
+ * headroom, so an ask waiting on a quota would be retried each time although its node is still
+ * full.
  */
 function findFailure(ask: MemberEntry, filter: NodeFilter): Failure {
   const own = findOwn(ask, filter);
@@ -87,7 +88,8 @@ function findOwn(ask: MemberEntry, { requeueHint, refuse }: NodeFilter): NodeEnt
 }
 
 /**
- * What victims free on a node belongs to their preemptors. YuniKorn gives it to the oldest claim.
+ * The asks that have preempted on a node, and so go before an ask that has only reserved it. Empty
+ * under YuniKorn's preemption, which gives freed capacity to the oldest claim.
  */
 function preemptorsAhead({ app, claim }: MemberEntry, { claims }: NodeEntry): MemberEntry[] {
   if (claim?.kind !== "reservation" || !usesGangPreemption(app.partition)) return [];

@@ -1,7 +1,7 @@
 // Gangs that keep running below their minimum can wait for each other for ever: two gangs of three
 // each lose one of six nodes, or two drivers each get two of their three executors. So after its
 // grace period such a gang takes what it lacks from later ones, if that makes it whole. No whole
-// gang loses a member, so each round leaves one short gang fewer. Source: B-09.
+// gang loses a member, so each round leaves one short gang fewer.
 
 import { type Demand, demandOfGang, mayPreemptOthers } from "../../index/asks/demand.js";
 import { variantsOf } from "../../index/asks/variants.js";
@@ -101,7 +101,10 @@ function listFitting(
   });
 }
 
-/** Every protection of a victim holds, except that of its queue's guarantee. */
+/**
+ * The rules for taking members from `donors`. Every protection of a victim holds, except that of
+ * its queue's guarantee.
+ */
 function rulesFor(demand: Demand, donors: readonly ShortGang[]): VictimRules {
   const { app, total } = demand;
   const priority = lowestPriorityOf(demand);

@@ -9,7 +9,10 @@ import { findDemandShortage } from "../../ledger/shortages.js";
 import type { Decision } from "./decision.js";
 import { type Failure, isAtNodes, isFailure } from "./failure.js";
 
-/** Starts a demand in the first flavor that works, that of a held place first. Source: K-05. */
+/**
+ * Starts a demand in the first flavor that works. It tries the flavors of its held places first,
+ * and then those that a guarantee covers.
+ */
 export function tryFlavors(
   demand: Demand,
   attempt: (variant: Demand) => Decision | Failure,
@@ -34,7 +37,10 @@ export function tryFlavors(
   return Object.assign({}, refused, must(main, "a demand has a variant"), { byFlavor });
 }
 
-/** Under the gate `quota` one placeholder fixes the flavor, whose quota must hold them all. */
+/**
+ * Checks the whole gang against the quota of one placeholder's flavor. Under the gate `quota`, the
+ * first placeholder fixes the flavor for all.
+ */
 function findGateShortage({ app, isGang, flavor }: Demand): Failure | undefined {
   if (isGang || app.gangState === null || !usesStartGate(app)) return undefined;
   return findDemandShortage(variantIn(app.gangState.demand, flavor));

@@ -20,7 +20,7 @@ import { tryAsk } from "./try-ask.js";
 import { costOfRecordedFailure, isOutOfBudget } from "./work-budget.js";
 
 /**
- * The next preemption. Asks without victims retry later. Source: C-35, C-37, C-154.
+ * The next preemption. Asks without victims retry later.
  *
  * @param next  a demand that is about to start; only preemptors that could evict it are tried
  */
@@ -71,6 +71,7 @@ export function tryPreemption(
     : { kind: "postponeSearch", asks: failed, retriesUnprompted };
 }
 
+/** Yields the due preemptors of other jobs that could evict `next`. It reads only the first few. */
 function* threatsTo(next: Demand, due: Iterable<MemberEntry>): Generator<MemberEntry> {
   let read = 0;
   for (const ask of due) {

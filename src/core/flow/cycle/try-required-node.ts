@@ -6,7 +6,7 @@ import type { Failure } from "./failure.js";
 
 /**
  * Places an ask on its required node, even if that is draining, or reserves the node at once. Only
- * earlier required-node asks take precedence. Source: C-70 to C-75.
+ * earlier required-node asks take precedence.
  */
 export function tryRequiredNode(
   ask: MemberEntry,

@@ -20,7 +20,6 @@ const takerOrder = inOrder<ApplicationEntry>(
  * their minimum, and cannot start. Two gangs of three that hold two nodes and one would otherwise
  * both wait until their places expire. Only a gang that holds places itself may take them, so new
  * work gains nothing. It follows the other starts, so no gang can start on its own.
- * Source: B-08.
  */
 export function tryStalledGangs(view: View, { holding }: PartitionEntry): Decision | undefined {
   if (holding.size < 2) return undefined;

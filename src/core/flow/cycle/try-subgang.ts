@@ -20,10 +20,7 @@ export interface NoChoice {
   readonly isExhausted: boolean;
 }
 
-/**
- * Starts a subgang with any choice of groups that fits, and any other demand as it is. Source:
- * B-51.
- */
+/** Starts a subgang with any choice of groups that fits, and any other demand as it is. */
 export function tryAnyChoice(view: View, first: Demand): Decision | NoChoice {
   const outcome = tryDemand(view, first);
   if (!isFailure(outcome)) return outcome;

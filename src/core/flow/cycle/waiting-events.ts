@@ -1,3 +1,17 @@
+// Emits the monitoring events that say why asks (pending pods) wait. No decision depends on them.
+//
+// - A *block* is a quota, a user or group limit, or a lack of application slots that keeps an ask
+//   from starting. One event is emitted when it begins, and one when it ends.
+// - If nodes have room for an ask but the caller's node filters refuse them all, an event lists the
+//   reasons. It is repeated at most once in each period of 15 s.
+//
+// A backlog may be large, so only one *representative* of each kind of ask in a leaf queue is
+// tracked. For example, if 1,000 equal asks exceed a quota, only the first gets an event. A
+// `BlockTracker` carries the representatives and the reported blocks from call to call.
+//
+// `trackBlockedAsks` runs at the start of a call, `emitUnblockedEvent` before each placement, and
+// `emitWaitingEvents` at the end, where it compares the blocks with those already reported.
+
 import { ascending } from "../../base/order.js";
 import type { Millis } from "../../base/time.js";
 import { eligibilityOf, gangDemandOf, usesStartGate } from "../../index/asks/eligibility.js";
@@ -13,8 +27,8 @@ import { nodeFilterOf } from "../member/node-filter.js";
 import { tallyRefusals } from "../member/tally-refusals.js";
 
 /**
- * Records the blocked asks at the start of a call, so that events depend only on the two states.
- * Reuses the previous call's result if there is one. Source: C-232.
+ * Returns the tracker with the blocks that exist at the start of a call. If the previous call left
+ * none, it is built from the state, so that events depend only on the old and the new state.
  */
 export function trackBlockedAsks(view: View): BlockTracker {
   const { index, state, partitions } = view;
@@ -27,7 +41,7 @@ export function trackBlockedAsks(view: View): BlockTracker {
   return view.tracker;
 }
 
-/** Emits the unblocked event for an ask that is about to be placed. */
+/** Reports the end of each reported block of an ask that is about to be placed. */
 export function emitUnblockedEvent(view: View, ask: MemberEntry): void {
   const { blocked } = view.tracker ?? {};
   if (blocked === undefined || blocked.size === 0) return;
@@ -37,14 +51,15 @@ export function emitUnblockedEvent(view: View, ask: MemberEntry): void {
 }
 
 /**
- * Emits events for asks that became unblocked, blocked or filtered out.
+ * Emits the events for asks that became unblocked, blocked or filtered out during a call.
  *
  * @param tracker  the result of `trackBlockedAsks`
  * @param before  the state at the start of the call
  */
 export function emitWaitingEvents(view: View, tracker: BlockTracker, before: SchedulerState): void {
   const { partitions, index } = view;
-  // A reload may change or rebuild any entry.
+  // Usually only the changed queues are read. But a reload of the configuration may change any
+  // queue, and leaves an index without this tracker. All queues are then read again.
   const isIndexKept = index.blockTrackers.delete(before);
   const cleared = isIndexKept ? [] : tracker.clear();
   const leaves = isIndexKept ? tracker.findChanged(partitions) : allQueuesOf(partitions);
@@ -55,13 +70,20 @@ export function emitWaitingEvents(view: View, tracker: BlockTracker, before: Sch
     inArrivalOrder([...cleared, ...previous]),
     findBlocked(current),
   );
+  // Without node filters, there are no refusals to report.
   if (view.host.predicate === undefined && view.host.conditionsOf === undefined) return;
   const due = new Set([...current, ...tracker.findDue(before.now, view.now)]);
   for (const ask of inArrivalOrder(due))
     if (isDue(ask, before, view.now)) emitRefusalEvents(view, ask);
 }
 
-/** @param reported the blocks that were already reported; updated in place */
+/**
+ * Emits an event for each block that has ended, and then for each that has begun.
+ *
+ * @param reported  the keys of the blocks that were already reported; updated in place
+ * @param previous  the former representatives of the queues that were read again
+ * @param blockedNow  the blocks of their present representatives, by key
+ */
 function reportBlocked(
   view: View,
   reported: Set<string>,
@@ -73,6 +95,7 @@ function reportBlocked(
       const key = keyOf(block, old);
       if (blockedNow.has(key) || !reported.has(key)) continue;
       reported.delete(key);
+      // An ask that has gone, or is still blocked but no longer a representative, gets no event.
       const ask = findAgain(view, old);
       if (ask !== undefined && !block.isBlocked(ask)) block.emit(view, ask, false);
     }
@@ -83,7 +106,7 @@ function reportBlocked(
   }
 }
 
-/** Rescans leaves and returns the asks tracked there before and now. */
+/** Chooses the representatives of some leaf queues again, and returns the old and the new ones. */
 function refreshTracked(
   tracker: BlockTracker,
   partitions: readonly PartitionEntry[],
@@ -104,9 +127,15 @@ function refreshTracked(
   return { previous, current: inArrivalOrder(current) };
 }
 
-/** The first eligible ask of each class in a leaf. */
+/**
+ * Returns, for each kind of ask in a leaf queue, the first in scheduling order. Asks are of one
+ * kind if they need the same, and their applications are in the same condition under the same
+ * limits.
+ */
 function findRepresentatives(leaf: QueueEntry): ReadonlyMap<string, MemberEntry> {
   const byKind = new Map<string, AskSet>();
+  // An ask set holds equal asks of one job, and a class holds equivalent ask sets, in order.
+  // Several classes may be of one kind, for example if only their node filters differ.
   for (const { askSets } of leaf.askClasses.values()) {
     const { first: askSet } = askSets;
     if (askSet === undefined || !isEligible(askSet)) continue;
@@ -124,6 +153,10 @@ function findRepresentatives(leaf: QueueEntry): ReadonlyMap<string, MemberEntry>
   return first;
 }
 
+/**
+ * Whether the scheduler would check these asks against their quotas. It does not for asks that wait
+ * for their own application, in a stopped partition, or for the admission of their gang.
+ */
 function isEligible(askSet: AskSet): boolean {
   const eligibility = eligibilityOf(askSet);
   if (askSet.app.partition.state === "Stopped") return false;
@@ -143,6 +176,7 @@ function inArrivalOrder(asks: Iterable<MemberEntry>): readonly MemberEntry[] {
   return [...asks].sort(ascending(({ shape }) => shape.arrival));
 }
 
+/** The blocks that apply to these asks now, by key. The first ask of a key stands for it. */
 function findBlocked(asks: readonly MemberEntry[]): ReadonlyMap<string, BlockedAsk> {
   const blockedNow = new Map<string, BlockedAsk>();
   for (const ask of asks) {
@@ -154,7 +188,10 @@ function findBlocked(asks: readonly MemberEntry[]): ReadonlyMap<string, BlockedA
   return blockedNow;
 }
 
-/** Applications and asks share one number sequence. */
+/**
+ * Identifies a block of one ask, or of a whole application. The keys cannot collide, because asks
+ * and applications are numbered from one sequence.
+ */
 function keyOf({ of, name }: QuotaBlock, { app, shape }: MemberEntry): string {
   return `${of === "ask" ? shape.arrival : app.submission.sequence} ${name}`;
 }
@@ -172,7 +209,10 @@ function isDue({ shape }: MemberEntry, before: SchedulerState, now: Millis): boo
   return shape.arrival > before.sequence || periodAt(now) > periodAt(before.now);
 }
 
-/** Source: C-56. */
+/**
+ * Emits an event that counts the nodes for each reason of the node filter. It does so only if some
+ * nodes have room for the ask, and the filter refuses all of those.
+ */
 function emitRefusalEvents(view: View, ask: MemberEntry): void {
   const { nodeIndex } = ask.app.partition;
   if (!nodeIndex.holds(ask.size, 1)) return;

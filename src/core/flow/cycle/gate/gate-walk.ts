@@ -9,7 +9,7 @@ import { GateIterator } from "./gate-iterator.js";
 
 /**
  * One pass over a leaf's unstarted gangs, in order. If none can start, they wait together on their
- * blocking resources. Source: G-20.
+ * blocking resources.
  */
 export class GateWalk {
   private readonly gangs: GateIterator;
@@ -50,7 +50,10 @@ export class GateWalk {
     return undefined;
   }
 
-  /** Under `quota`, the first placed member starts the gang, so it may reserve a node. */
+  /**
+   * Finds a node for a blocked gang to reserve. Only under `quota`, where one placed member starts
+   * the gang.
+   */
   private findNodeToReserve(
     { reservationStatus, asks }: AskSet,
     failure: Failure,
@@ -67,7 +70,7 @@ export class GateWalk {
     return undefined;
   }
 
-  /** An infeasible gang blocks no other, so it waits separately. */
+  /** Moves the infeasible gangs to a wait list of their own, because they block no other gang. */
   private dismissInfeasible(): void {
     for (const askClass of this.gangs.admission.infeasible) {
       askClass.leave();
