@@ -84,7 +84,7 @@ export function putRow<Row>(
     change.growth++;
     return node === undefined ? leaf : fork(node, leaf, change, usedBits);
   }
-  return putInLeaves(node, leaf, change);
+  return putKey(node, leaf, change);
 }
 
 /**
@@ -100,8 +100,7 @@ export function dropRow<Row>(
   change: Change,
   usedBits = 0,
 ): Trie<Row> | undefined {
-  if (!(node instanceof Branch))
-    return node.hash === hash ? dropFromLeaves(node, key, change) : node;
+  if (!(node instanceof Branch)) return node.hash === hash ? dropKey(node, key, change) : node;
   const slot = slotOf(hash, usedBits);
   const at = indexOf(node.bitmap, slot);
   const child = node.children[at];
@@ -221,7 +220,7 @@ function fork<Row>(a: Leaves<Row>, b: Leaf<Row>, change: Change, usedBits: numbe
 }
 
 /** Adds or replaces a leaf among those with the same hash. Returns `old` if it has that row. */
-function putInLeaves<Row>(old: Leaves<Row>, leaf: Leaf<Row>, change: Change): Leaves<Row> {
+function putKey<Row>(old: Leaves<Row>, leaf: Leaf<Row>, change: Change): Leaves<Row> {
   const known = leafFor(old, leaf.key);
   if (known.key !== leaf.key) change.growth++;
   else if (known.row === leaf.row) return old;
@@ -231,11 +230,7 @@ function putInLeaves<Row>(old: Leaves<Row>, leaf: Leaf<Row>, change: Change): Le
 /**
  * Removes a key from the leaves with its hash. Returns `old` if absent, undefined if none is left.
  */
-function dropFromLeaves<Row>(
-  old: Leaves<Row>,
-  key: string,
-  change: Change,
-): Leaves<Row> | undefined {
+function dropKey<Row>(old: Leaves<Row>, key: string, change: Change): Leaves<Row> | undefined {
   if (leafFor(old, key).key !== key) return old;
   change.growth--;
   return dropLeaf(old, key);

@@ -64,12 +64,8 @@ export function emitWaitingEvents(view: View, tracker: BlockTracker, before: Sch
   const cleared = isIndexKept ? [] : tracker.clear();
   const leaves = isIndexKept ? tracker.findChanged(partitions) : allQueuesOf(partitions);
   const { previous, current } = refreshTracked(tracker, partitions, leaves);
-  reportBlocked(
-    view,
-    tracker.blocked,
-    inArrivalOrder([...cleared, ...previous]),
-    findBlocked(current),
-  );
+  const former = inArrivalOrder([...cleared, ...previous]);
+  reportBlocked(view, tracker.blocked, former, findBlocked(current));
   // Without node filters, there are no refusals to report.
   if (view.host.predicate === undefined && view.host.conditionsOf === undefined) return;
   const due = new Set([...current, ...tracker.findDue(before.now, view.now)]);
