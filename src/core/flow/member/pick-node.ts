@@ -16,14 +16,14 @@ export function pickNode(
   within?: NodeSet<NodeEntry>,
 ): NodeEntry | undefined {
   let best: NodeEntry | undefined;
-  let most = Number.NEGATIVE_INFINITY;
+  let bestScore = Number.NEGATIVE_INFINITY;
   const isChosen = (node: NodeEntry): boolean => {
     if (refuse(node) !== undefined) return false;
     if (score === undefined) return true;
-    const suits = score(node);
-    if (best === undefined || suits > most) {
+    const nodeScore = score(node);
+    if (best === undefined || nodeScore > bestScore) {
       best = node;
-      most = suits;
+      bestScore = nodeScore;
     }
     return false;
   };

@@ -27,18 +27,18 @@ export function withAssumedMembers(
   keepsTags = false,
 ): Demand | undefined {
   if (remainder === undefined) return undefined;
-  const countOf = ({ size }: MemberEntry): number =>
+  const copiesOf = ({ size }: MemberEntry): number =>
     slotsIn((type) => amountIn(remainder, type), size);
   const model = [...asks]
     .reverse()
     .find((ask) =>
       remainder.types.every(
-        (type) => countOf(ask) * amountIn(ask.size, type) === amountIn(remainder, type),
+        (type) => copiesOf(ask) * amountIn(ask.size, type) === amountIn(remainder, type),
       ),
     );
-  if (model === undefined || countOf(model) > maxAssumedMembers) return undefined;
+  if (model === undefined || copiesOf(model) > maxAssumedMembers) return undefined;
   const shape = remainderShapeOf(model, keepsTags);
-  const assumed = Array.from({ length: countOf(model) }, () => expectedAsk({ ...model, shape }));
+  const assumed = Array.from({ length: copiesOf(model) }, () => expectedAsk({ ...model, shape }));
   const whole = demandOfGang(app, [...asks, ...assumed]);
   return whole.bounds.every((bound) => holdsWhenEmpty(app.partition.nodes.values(), bound))
     ? whole

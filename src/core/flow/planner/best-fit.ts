@@ -54,7 +54,8 @@ export class BestFit {
   /** The host's score for the best places of `need` members in a domain; 0 without preferences. */
   scoreOf(domain: Domain, need: number = this.cohort.asks.length): number {
     if (!this.hasScore) return 0;
-    let [total, left] = [0, need];
+    let total = 0;
+    let left = need;
     for (const { capacity, score } of this.sortByScore(this.binsOf(domain))) {
       total += score * Math.min(left, capacity);
       left = Math.max(0, left - capacity);
@@ -69,7 +70,7 @@ export class BestFit {
     const weight = narrower.reduce((product) => product * levelWeight, 1);
     let cost = 0;
     let left = need;
-    for (const { item, capacity } of this.partsOf(scope, key, narrower, need)) {
+    for (const { item, capacity } of this.orderSubdomains(scope, key, narrower, need)) {
       if (left <= 0) break;
       const share = Math.min(left, capacity);
       cost +=
@@ -89,7 +90,7 @@ export class BestFit {
     const [key, ...narrower] = keys;
     if (key === undefined) return yield [scope, need];
     let left = need;
-    for (const { item, capacity } of this.partsOf(scope, key, narrower, need)) {
+    for (const { item, capacity } of this.orderSubdomains(scope, key, narrower, need)) {
       const share = Math.min(left, capacity);
       yield* this.spread(item, narrower, share);
       left -= share;
@@ -104,13 +105,13 @@ export class BestFit {
         share === 0
           ? domain.nodes
           : sortForFilling(this.binsOf(domain), share, () => 0).map(({ item }) => item);
-      for (const node of this.preferredFirst(sorted)) nodes.push(node);
+      for (const node of this.bestScoreFirst(sorted)) nodes.push(node);
     }
     // Without a preferred level, closeness is only a default, and the host's preferences win.
-    return this.cohort.preferred === undefined ? this.preferredFirst(nodes) : nodes;
+    return this.cohort.preferred === undefined ? this.bestScoreFirst(nodes) : nodes;
   }
 
-  private preferredFirst(nodes: readonly NodeEntry[]): readonly NodeEntry[] {
+  private bestScoreFirst(nodes: readonly NodeEntry[]): readonly NodeEntry[] {
     return this.hasScore ? this.sortByScore(this.binsOf({ nodes })).map(({ item }) => item) : nodes;
   }
 
@@ -121,7 +122,7 @@ export class BestFit {
       .sort((a, b) => b.score - a.score);
   }
 
-  private partsOf(
+  private orderSubdomains(
     scope: Domain,
     key: string,
     narrower: readonly string[],
@@ -200,7 +201,8 @@ function sortForFilling<Item>(
   scoreOf: (item: Item, share: number) => number = () => 0,
 ): Bin<Item>[] {
   bins.sort((a, b) => b.capacity - a.capacity || scoreOf(b.item, need) - scoreOf(a.item, need));
-  let [filled, left] = [0, need];
+  let filled = 0;
+  let left = need;
   for (const { capacity } of bins) {
     if (capacity >= left) break;
     filled += 1;

@@ -51,7 +51,8 @@ export function searchChoices(view: View, first: Demand, trial: Trial): ChoiceOu
 }
 
 /** So many asks in a trial, or groups in a choice, cost as much as one more trial. */
-const [asksPerTrial, groupsPerTrial] = [16, 256];
+const asksPerTrial = 16;
+const groupsPerTrial = 256;
 
 class ChoiceSearch {
   private readonly chooser: Chooser;
@@ -60,7 +61,7 @@ class ChoiceSearch {
   private readonly limits = new Map<GroupNode, number>();
   private readonly floors = new Map<GroupNode, number>();
   private readonly failed = new Set<string>();
-  private left: number;
+  private trialsLeft: number;
   private learns = true;
 
   constructor(
@@ -71,7 +72,7 @@ class ChoiceSearch {
   ) {
     this.chooser = new Chooser(treeOf(first.app), subgang);
     this.failed.add(keyOf(choiceOf(first)));
-    this.left = trial.budget;
+    this.trialsLeft = trial.budget;
   }
 
   run(): ChoiceOutcome {
@@ -79,12 +80,12 @@ class ChoiceSearch {
     this.ruleOutSingleGroups();
     const found = this.isRuledOut() ? undefined : this.search();
     if (found !== undefined) return found;
-    const outcome = this.left > 0 ? "none" : "exhausted";
+    const outcome = this.trialsLeft > 0 ? "none" : "exhausted";
     if (!this.twins.hasAffinity) return outcome;
     // A group may fit only beside another, so the failure of a part has proven nothing.
     this.limits.clear();
     this.learns = false;
-    this.left = maxAffinityChoices;
+    this.trialsLeft = maxAffinityChoices;
     return this.search() ?? outcome;
   }
 
@@ -116,7 +117,7 @@ class ChoiceSearch {
       if (node.available < count) continue;
       const kind = this.twins.kindOf(node);
       // The other half of the budget is kept for whole choices.
-      if (!verdicts.has(kind) && 2 * this.left > this.trial.budget)
+      if (!verdicts.has(kind) && 2 * this.trialsLeft > this.trial.budget)
         verdicts.set(kind, this.tryPart(new Map([[node, count]])));
       if (verdicts.get(kind) === false) this.limits.set(node, 0);
     }
@@ -124,21 +125,22 @@ class ChoiceSearch {
 
   private search(): Demand | undefined {
     const { chooser, limits, floors } = this;
-    this.left -= chooser.nodes.length / groupsPerTrial;
+    this.trialsLeft -= chooser.nodes.length / groupsPerTrial;
     const choice = chooser.choose(this.limitOf, this.twins.twinOf);
     if (choice === undefined) return undefined;
     const found = this.tryWhole(choice);
     if (found !== undefined) return found;
     const conflict = this.findConflict(choice);
-    const before = conflict.map(([node]) => floors.get(node) ?? 0);
+    const outerFloors = conflict.map(([node]) => floors.get(node) ?? 0);
     conflict.forEach(([node, count], i) => {
-      floors.set(node, Math.max(before[i] ?? 0, count));
+      floors.set(node, Math.max(outerFloors[i] ?? 0, count));
     });
     // Each turn covers the solutions that keep the groups before this one.
     for (const [i, [node, count]] of [...conflict.entries()].reverse()) {
-      const [floor, limit] = [before[i] ?? 0, this.limitOf(node)];
+      const floor = outerFloors[i] ?? 0;
+      const limit = this.limitOf(node);
       floors.set(node, floor);
-      if (count <= floor || this.left <= 0) continue;
+      if (count <= floor || this.trialsLeft <= 0) continue;
       limits.set(node, count - 1 < node.missing ? 0 : count - 1);
       const next = this.search();
       if (next !== undefined) return next;
@@ -150,13 +152,14 @@ class ChoiceSearch {
   /** Groups of a failed choice, of which a solution cannot have all. */
   private findConflict(choice: Choice): (readonly [GroupNode, number])[] {
     const entries = [...choice];
-    let [fits, fails] = [0, entries.length];
-    while (this.learns && fails - fits > 1 && this.left > 0) {
-      const middle = (fits + fails) >>> 1;
-      if (this.tryPart(new Map(entries.slice(0, middle)))) fits = middle;
-      else fails = middle;
+    let longestFitting = 0;
+    let shortestFailing = entries.length;
+    while (this.learns && shortestFailing - longestFitting > 1 && this.trialsLeft > 0) {
+      const middle = (longestFitting + shortestFailing) >>> 1;
+      if (this.tryPart(new Map(entries.slice(0, middle)))) longestFitting = middle;
+      else shortestFailing = middle;
     }
-    const conflict = new Map(entries.slice(0, fails));
+    const conflict = new Map(entries.slice(0, shortestFailing));
     // A limit on a leaf also holds for its later twins, so only the last of them matters.
     for (const [node, count] of [...conflict]) {
       const twin = node.children.length === 0 ? this.twins.twinOf(node) : undefined;
@@ -167,17 +170,17 @@ class ChoiceSearch {
 
   private tryWhole(choice: Choice): Demand | undefined {
     const key = keyOf(choice);
-    this.left -= 1;
+    this.trialsLeft -= 1;
     if (this.failed.has(key)) return undefined;
     this.failed.add(key);
     const demand = demandOfChoice(this.first.app, this.subgang, choice);
-    this.left -= demand.asks.length / asksPerTrial;
+    this.trialsLeft -= demand.asks.length / asksPerTrial;
     return this.trial.succeeds(demand, true) ? demand : undefined;
   }
 
   private tryPart(part: Choice): boolean {
     const demand = demandOfPart(this.first.app, this.subgang, part);
-    this.left -= 1 + demand.asks.length / asksPerTrial;
+    this.trialsLeft -= 1 + demand.asks.length / asksPerTrial;
     return this.trial.succeeds(demand, false);
   }
 }

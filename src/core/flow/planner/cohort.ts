@@ -37,21 +37,22 @@ export function cohortOf(demand: Demand, withRunning = true): Cohort {
   const byGroup = Map.groupBy([...running, ...asks], ({ shape }) => shape.taskGroupName);
   for (const members of byGroup.values()) members.sort(rankOrder);
   // A tree may have thousands of scopes, and a demand in only one of them.
-  const asking = new Set<TopologyScope>();
+  const scopesWithAsks = new Set<TopologyScope>();
   for (const { shape } of asks) {
     let scope = gangState.scopes.byGroup.get(shape.taskGroupName ?? "");
-    for (; scope !== undefined && !asking.has(scope); scope = scope.parent) asking.add(scope);
+    for (; scope !== undefined && !scopesWithAsks.has(scope); scope = scope.parent)
+      scopesWithAsks.add(scope);
   }
   const expected = withRunning ? expectedBeside(demand) : undefined;
   const membersOf = ({ name }: GangTaskGroup): MemberEntry[] => byGroup.get(name) ?? [];
-  const ofGroups = (
+  const cohortOfGroups = (
     groups: readonly GangTaskGroup[],
     request: TopologyRequest,
     parts?: readonly Cohort[],
   ): Cohort[] => {
     const members: MemberEntry[] = [];
     for (const group of groups) for (const member of membersOf(group)) members.push(member);
-    if (!members.some(isPending)) return [];
+    if (!members.some(needsNode)) return [];
     const cohort = cohortWith(members, request, parts ?? segmentsOf(groups, membersOf, request));
     const { tree } = gangState;
     const surplus = groups.reduce(
@@ -63,20 +64,20 @@ export function cohortOf(demand: Demand, withRunning = true): Cohort {
       : cohort.anchors;
     return [{ ...cohort, anchors, surplus: withRunning ? Math.max(0, surplus) : 0 }];
   };
-  const ofScope = (scope: TopologyScope): Cohort[] => {
+  const cohortOfScope = (scope: TopologyScope): Cohort[] => {
     const { groups, children, request } = scope;
-    if (children.length === 0) return ofGroups(groups, request);
+    if (children.length === 0) return cohortOfGroups(groups, request);
     const parts = [
-      ...ofGroups(groups, inheritedFrom(scope)),
-      ...children.filter((child) => asking.has(child)).flatMap(ofScope),
+      ...cohortOfGroups(groups, inheritedFrom(scope)),
+      ...children.filter((child) => scopesWithAsks.has(child)).flatMap(cohortOfScope),
     ].sort(
       (a, b) => Number(isConfined(b)) - Number(isConfined(a)) || b.asks.length - a.asks.length,
     );
     const { segment: _, ...whole } = request;
-    return ofGroups(groupsWithin(scope), whole, parts);
+    return cohortOfGroups(groupsWithin(scope), whole, parts);
   };
   // An ask outside the task groups is no member of the gang.
-  return ofScope(gangState.scopes.root)[0] ?? cohortWith(asks, {}, []);
+  return cohortOfScope(gangState.scopes.root)[0] ?? cohortWith(asks, {}, []);
 }
 
 /**
@@ -154,7 +155,7 @@ function findAnchor(anchors: readonly NodeEntry[], keys: readonly string[]): Nod
   return [...byDomain.values()].reduce((a, b) => (b.length > a.length ? b : a))[0];
 }
 
-function isPending({ status }: MemberEntry): boolean {
+function needsNode({ status }: MemberEntry): boolean {
   return status !== "allocated";
 }
 
@@ -167,7 +168,7 @@ function cohortWith(
   { required, preferred, segment }: TopologyRequest,
   parts: readonly Cohort[],
 ): Cohort {
-  const asks = members.filter(isPending);
+  const asks = members.filter(needsNode);
   const nodes = new Set<NodeEntry>();
   if (asks.length < members.length) for (const { node } of members) if (node) nodes.add(node);
   const anchors = [...nodes];
@@ -187,19 +188,19 @@ function segmentsOf(
     const members = membersOf(group);
     const { name, minMember } = group;
     members.forEach((member, i) => {
-      const at = members.length < minMember ? (member.shape.rank ?? i) : i;
+      const position = members.length < minMember ? (member.shape.rank ?? i) : i;
       segmentOf.set(
         member,
-        at < minMember
-          ? Math.floor((offset + at) / segment.size)
-          : `${name} ${Math.floor((at - minMember) / segment.size)}`,
+        position < minMember
+          ? Math.floor((offset + position) / segment.size)
+          : `${name} ${Math.floor((position - minMember) / segment.size)}`,
       );
     });
     offset += minMember;
   }
   const request = { required: segment.required, ...optional("preferred", preferred) };
   return [...Map.groupBy(segmentOf.keys(), (member) => segmentOf.get(member)).values()]
-    .filter((members) => members.some(isPending))
+    .filter((members) => members.some(needsNode))
     .map((members) => cohortWith(members, request, []))
     .sort((a, b) => Number(b.anchors.length > 0) - Number(a.anchors.length > 0));
 }

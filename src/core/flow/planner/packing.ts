@@ -70,6 +70,11 @@ export class Packing {
     return isAllowed;
   }
 
+  giveUp(): false {
+    this.isExhausted = true;
+    return false;
+  }
+
   /** The host's conditions for an ask. They hold until the next change or question. */
   filterFor(ask: MemberEntry): NodeFilter {
     const filter = this.options.isHypothetical ? anyNode : nodeFilterOf(this.view, ask);
@@ -116,10 +121,10 @@ export class Packing {
     for (const ask of asks) {
       const { key, hasAffinity } = this.filterFor(ask);
       const { requiredNode, taskGroupName, tags } = ask.shape;
-      const own =
+      const filterKey =
         key ??
         (asks.length > maxDistinctAsks ? JSON.stringify([taskGroupName, tags]) : ask.shape.key);
-      const conditions = requiredNode === null ? own : `${own} on ${requiredNode}`;
+      const conditions = requiredNode === null ? filterKey : `${filterKey} on ${requiredNode}`;
       const name = keepsOrder || conditions === "" ? ask.size.key : `${ask.size.key} ${conditions}`;
       // Most asks are like the one before, which saves hashing a long name.
       if (last?.conditions !== conditions || last.first.size.key !== ask.size.key)

@@ -148,14 +148,14 @@ function placeInside(packing: Packing, cohort: Cohort, domain: Domain, fit: Best
       : placeSegments(packing, cohort, segment.required, domain, fit),
   );
   if (isPlaced) return true;
-  const areEqual =
+  const areSegmentsEqual =
     segment !== undefined &&
     asks.length % segment.size === 0 &&
     bounds.length === 1 &&
     anchors.length === 0 &&
     packing.shapesOf(asks).length === 1;
-  if (areEqual || (parts.length === 1 && segment === undefined)) return false;
-  if (countLeaves(cohort) > maxJointCohorts) return packing.mayBacktrack(-1);
+  if (areSegmentsEqual || (parts.length === 1 && segment === undefined)) return false;
+  if (countLeaves(cohort) > maxJointCohorts) return packing.giveUp();
   return assignDomains(
     packing,
     parts.map((part) => [part, domain]),
@@ -208,10 +208,10 @@ function placeSegments(
  */
 function assignDomains(
   packing: Packing,
-  open: readonly (readonly [Cohort, Domain])[],
+  unassigned: readonly (readonly [Cohort, Domain])[],
   shapes: readonly ScopedShape[],
 ): boolean {
-  const [next, ...rest] = open;
+  const [next, ...rest] = unassigned;
   if (next === undefined) return searchPlacement(packing, shapes);
   const [cohort, scope] = next;
   const { transaction } = packing;
@@ -226,14 +226,8 @@ function assignDomains(
     packing.steps += 1 + Math.floor((sharing.length + nodes.length) / 8);
     if (!mayHold(transaction, { bounds: boundsOf(sharing) }, domain)) continue;
     const parts = cohort.parts.map((part) => [part, domain] as const);
-    if (
-      assignDomains(
-        packing,
-        [...parts, ...rest],
-        [...shapes, ...own.map((shape) => ({ ...shape, nodes }))],
-      )
-    )
-      return true;
+    const assigned = [...shapes, ...own.map((shape) => ({ ...shape, nodes }))];
+    if (assignDomains(packing, [...parts, ...rest], assigned)) return true;
     if (!packing.mayBacktrack(jointBudget)) break;
   }
   return false;

@@ -60,11 +60,12 @@ export function planPlacement(
   if (direct !== undefined)
     return direct.length === demand.asks.length ? direct : { at: "nodes", size: demand.first.size };
   const checkpoint = transaction.checkpoint();
-  const isPlaced = gangState?.topologyKey
-    ? placeCohort(packing, cohortOf(demand, !options.isHypothetical), transaction.nodes.everywhere)
-    : isMixedOnly(view, demand, options)
-      ? packMixed(packing, demand)
-      : pack(packing, demand.asks);
+  let isPlaced: boolean;
+  if (gangState?.topologyKey) {
+    const cohort = cohortOf(demand, !options.isHypothetical);
+    isPlaced = placeCohort(packing, cohort, transaction.nodes.everywhere);
+  } else if (isMixedOnly(view, demand, options)) isPlaced = packMixed(packing, demand);
+  else isPlaced = pack(packing, demand.asks);
   const placements = [...packing.placements];
   const isWhole = isPlaced && remainderFits(view, transaction, demand, options.isHypothetical);
   transaction.rollback(checkpoint);
@@ -131,7 +132,8 @@ export function findShortBound(
 /** Equal for demands that the host treats alike; empty: no conditions; undefined: unknown. */
 export function conditionsKeyOf(view: View, { asks }: Demand): string | undefined {
   if (!hasHostFilter(view)) return "";
-  let [text, last] = ["", ""];
+  let text = "";
+  let last = "";
   for (const [i, ask] of asks.entries()) {
     const { key } = nodeFilterOf(view, ask);
     if (key === undefined) return undefined;

@@ -78,12 +78,12 @@ function largestFirst(
     .sort(
       inOrder(
         ascending(({ attributes }) => Number(attributes[level] !== domain)),
-        descending((node) => partOn(node, remainder)),
+        descending((node) => fractionOn(node, remainder)),
       ),
     );
 }
 
-function partOn(node: NodeEntry, remainder: Sum): number {
+function fractionOn(node: NodeEntry, remainder: Sum): number {
   return Math.max(
     0,
     Math.min(1, ...remainder.types.map((type) => freeOn(node, type) / amountIn(remainder, type))),
@@ -102,7 +102,7 @@ function splitRemainder(remainder: Sum, nodes: readonly NodeEntry[]): Map<NodeEn
         const taken = Math.min(
           left,
           freeOn(node, type) - (piece[type] ?? 0),
-          isProportional ? Math.floor(partOn(node, remainder) * whole + 0.5) : left,
+          isProportional ? Math.floor(fractionOn(node, remainder) * whole + 0.5) : left,
         );
         if (taken <= 0) continue;
         shift(piece, type, taken);

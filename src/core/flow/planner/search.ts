@@ -17,7 +17,7 @@ export interface ScopedShape extends Shape {
  * Places shapes by backtracking, the most constrained first, within a step budget. Source: B-11.
  */
 export function searchPlacement(packing: Packing, scoped: readonly ScopedShape[]): boolean {
-  if (scoped.length > maxShapes) return packing.mayBacktrack(-1);
+  if (scoped.length > maxShapes) return packing.giveUp();
   const shapes = scoped
     .map((shape) => withUsableNodes(packing, shape))
     .sort((a, b) => a.nodes.length - b.nodes.length);
@@ -38,16 +38,12 @@ export function searchPlacement(packing: Packing, scoped: readonly ScopedShape[]
   );
   if (!isSmall) {
     for (const domain of affinityDomains(packing, shapes, nodes)) {
-      if (
-        search.run(
-          shapes.map((shape) =>
-            shape.hasAffinity
-              ? { ...shape, nodes: [...domain].filter((node) => shape.usable.has(node)) }
-              : shape,
-          ),
-        )
-      )
-        return true;
+      const confined = shapes.map((shape) =>
+        shape.hasAffinity
+          ? { ...shape, nodes: [...domain].filter((node) => shape.usable.has(node)) }
+          : shape,
+      );
+      if (search.run(confined)) return true;
     }
   }
   return search.run(shapes);
@@ -64,7 +60,7 @@ function withUsableNodes(
 }
 
 /** One member's position in the search. */
-interface Choice {
+interface Frame {
   /** The next slot to try. */
   at: number;
   readonly checkpoint: number;
@@ -120,16 +116,16 @@ class Backtracking {
     const { packing } = this;
     const slots = this.listSlots(shape, rest);
     const tried = new Set<string>();
-    const choices: Choice[] = [{ at: 0, checkpoint: packing.transaction.checkpoint(), tried: [] }];
+    const stack: Frame[] = [{ at: 0, checkpoint: packing.transaction.checkpoint(), tried: [] }];
     let wasComplete = false;
-    for (let choice = choices.at(-1); choice !== undefined; choice = choices.at(-1)) {
-      const ask = shape.asks[choices.length - 1];
+    for (let frame = stack.at(-1); frame !== undefined; frame = stack.at(-1)) {
+      const ask = shape.asks[stack.length - 1];
       if (ask === undefined) {
         if (this.solve(rest)) return true;
         wasComplete = true;
-      } else if (this.placeNext(ask, slots, choice, tried)) {
-        choices.push({
-          at: shape.hasAffinity ? 0 : choice.at + 1,
+      } else if (this.placeNext(ask, slots, frame, tried)) {
+        stack.push({
+          at: shape.hasAffinity ? 0 : frame.at + 1,
           checkpoint: packing.transaction.checkpoint(),
           tried: [],
         });
@@ -137,8 +133,8 @@ class Backtracking {
       }
       // On many nodes, shuffling members that the host refuses next to each other is hopeless.
       if (!(wasComplete || this.isSmall) || !packing.mayBacktrack(this.budget)) return false;
-      for (const name of choices.pop()?.tried ?? []) tried.delete(name);
-      const previous = choices.at(-1);
+      for (const name of stack.pop()?.tried ?? []) tried.delete(name);
+      const previous = stack.at(-1);
       if (previous === undefined) break;
       packing.transaction.rollback(previous.checkpoint);
       const name = this.nameOf(must(slots[previous.at], "a placed member has a slot"));
@@ -151,18 +147,18 @@ class Backtracking {
   private placeNext(
     ask: MemberEntry,
     slots: readonly NodeEntry[],
-    choice: Choice,
+    frame: Frame,
     tried: ReadonlySet<string>,
   ): boolean {
     const { packing } = this;
     const filter = packing.filterFor(ask);
     const isUntried = (node: NodeEntry): boolean =>
       tried.size === 0 || !tried.has(this.nameOf(node));
-    const from = choice.at;
-    let node = slots[choice.at];
+    const from = frame.at;
+    let node = slots[frame.at];
     while (node !== undefined && !(packing.accepts(ask, filter, node) && isUntried(node)))
-      node = slots[++choice.at];
-    packing.steps += Math.floor((choice.at - from) / 8);
+      node = slots[++frame.at];
+    packing.steps += Math.floor((frame.at - from) / 8);
     if (node !== undefined) packing.place(ask, node);
     return node !== undefined;
   }
@@ -172,18 +168,18 @@ class Backtracking {
     { first, asks, nodes }: ScopedShape,
     rest: readonly ScopedShape[],
   ): NodeEntry[] {
-    const rivals = rest.map((shape) => ({ size: shape.first.size, nodes: new Set(shape.nodes) }));
+    const later = rest.map((shape) => ({ size: shape.first.size, nodes: new Set(shape.nodes) }));
     const slots: { node: NodeEntry; loss: number }[] = [];
     for (const node of nodes) {
-      const local = rivals.filter((rival) => rival.nodes.has(node));
-      const leftAfter = (placed: number): number => {
+      const local = later.filter((other) => other.nodes.has(node));
+      const slotsLeftAfter = (placed: number): number => {
         const free = (type: number): number =>
           freeOn(node, type) - placed * amountIn(first.size, type);
         return local.reduce((sum, { size }) => sum + slotsIn(free, size), 0);
       };
       const count = Math.min(asks.length, this.packing.slotsFor(first, node));
       for (let placed = 0, loss = 0; placed < count; placed++) {
-        loss = Math.max(loss, leftAfter(placed) - leftAfter(placed + 1));
+        loss = Math.max(loss, slotsLeftAfter(placed) - slotsLeftAfter(placed + 1));
         slots.push({ node, loss });
       }
     }

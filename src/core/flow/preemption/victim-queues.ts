@@ -90,9 +90,9 @@ function highestBelow({ settings }: QueueEntry, highest: number): number | undef
 
 /** Whether the ask would exceed this queue's own maximum. */
 function isFull(queue: QueueEntry, size: Size): boolean {
-  const held: Amounts = [...queue.allocated];
-  addTo(held, size);
-  return held.some((amount, type) => amount > lowestMaximum(queue, type));
+  const used: Amounts = [...queue.allocated];
+  addTo(used, size);
+  return used.some((amount, type) => amount > lowestMaximum(queue, type));
 }
 
 function lowestMaximum(queue: QueueEntry, type: number): number {

@@ -50,16 +50,16 @@ export function clearCohort(
   const bound = must(cohort.bounds[0], "a cohort has a bound");
   const { size } = bound;
   const emptiest = nodes.sortByFreeSlots(allowedDomains(partition, cohort, scope), size);
-  const areMany = Math.min(emptiest.length, compared) > maxComparedDomains;
-  const estimates = areMany
+  const hasManyDomains = Math.min(emptiest.length, compared) > maxComparedDomains;
+  const estimates = hasManyDomains
     ? rankDomains(victims, emptiest, bound, usableBy(victims, cohort))
     : undefined;
   const domains = estimates === undefined ? emptiest : [...estimates.keys()];
-  const areFew = cohort.segment === undefined && cohort.parts.length < manyGroups;
-  const perPart = areFew ? Number.POSITIVE_INFINITY : comparedPartDomains;
+  const hasFewParts = cohort.segment === undefined && cohort.parts.length < manyGroups;
+  const comparedPerPart = hasFewParts ? Number.POSITIVE_INFINITY : comparedPartDomains;
   const clear = (domain: Domain): boolean =>
     cohort.parts.length > 0
-      ? cohort.parts.every((part) => clearCohort(victims, packing, part, domain, perPart))
+      ? cohort.parts.every((part) => clearCohort(victims, packing, part, domain, comparedPerPart))
       : clearDomain(victims, packing, cohort, domain);
   const [only, other] = domains;
   if (only !== undefined && other === undefined && cohort.preferred === undefined)
@@ -68,7 +68,7 @@ export function clearCohort(
     victims,
     packing,
     domains,
-    areMany ? maxTriedEstimates : compared,
+    hasManyDomains ? maxTriedEstimates : compared,
     clear,
     undefined,
     estimates,
@@ -107,10 +107,8 @@ function findInFewest(
   isAffordable: Affordable,
 ): Clearing<Domain> | undefined {
   if (cohort.parts.length > 0) return undefined;
-  const [allowed, used] = [
-    new Set(known.option.nodes),
-    new Set(known.placements.map(({ node }) => node)),
-  ];
+  const allowed = new Set(known.option.nodes);
+  const used = new Set(known.placements.map(({ node }) => node));
   const parts = largest.filter(({ nodes }) => nodes.some((node) => allowed.has(node)));
   const { length: spanned } = parts.filter(({ nodes }) => nodes.some((node) => used.has(node)));
   for (let count = 2; count < spanned; count += 1 + Math.floor(count / 8)) {
@@ -144,7 +142,8 @@ function sortByPotential(
   size: Sum,
 ): { readonly domain: Domain; readonly potential: number }[] {
   const rated = domains.map((domain) => {
-    let [potential, free] = [0, 0];
+    let potential = 0;
+    let free = 0;
     for (const node of domain.nodes) {
       potential += potentialOn(victims, node, size);
       free += slotsOn(node, size);
@@ -170,13 +169,8 @@ function clearDomain(
       clearShape(victims, packing, shape, near && shape.hasAffinity ? [...near] : all),
     );
   const regions = asks.length === 1 ? [] : [...affinityDomains(packing, shapes, domain.nodes)];
-  return (
-    applyClearing(
-      victims,
-      packing,
-      findClearing(victims, packing, regions, Number.POSITIVE_INFINITY, clear),
-    ) || clear()
-  );
+  const best = findClearing(victims, packing, regions, Number.POSITIVE_INFINITY, clear);
+  return applyClearing(victims, packing, best) || clear();
 }
 
 /** The most constrained shapes first, but last those that wait for another to be placed. */
