@@ -6,8 +6,8 @@ import { requestsAround } from "../../model/application/topology-scope.js";
 import type { NodeFilter } from "./node-filter.js";
 
 /**
- * The best-scoring node that fits an ask and passes its filter. Ties follow the node order. Source:
- * C-41 to C-45.
+ * Finds the best-scoring node that has capacity for an ask and passes its filter. Without a score,
+ * and in a tie, the first in the order of the node sort policy wins.
  */
 export function pickNode(
   nodes: NodeIndex<NodeEntry>,
@@ -17,6 +17,7 @@ export function pickNode(
 ): NodeEntry | undefined {
   let best: NodeEntry | undefined;
   let bestScore = Number.NEGATIVE_INFINITY;
+  // True ends the search. With a score it is never true, so that all nodes are compared.
   const isChosen = (node: NodeEntry): boolean => {
     if (refuse(node) !== undefined) return false;
     if (score === undefined) return true;

@@ -5,7 +5,7 @@ import { tell, type View } from "../../ledger/view.js";
 import { findPartition } from "../../model/partition/partition.js";
 import { partitionNameOf, type Refusal, reasonFor } from "./refusal.js";
 
-/** Emits `newAllocation`. Source: G-23, G-43. */
+/** Tells the shim, with the effect `newAllocation`, that a member has got a node. */
 export function emitNewAllocation(view: View, member: MemberEntry): void {
   const { app, shape, size, node } = member;
   const effect: Mutable<NewAllocation> = {
@@ -25,7 +25,7 @@ export function emitNewAllocation(view: View, member: MemberEntry): void {
   tell(view, effect);
 }
 
-/** Emits `rejectedAllocation`. Source: A-08, C-130. */
+/** Tells the shim, with the effect `rejectedAllocation`, why an ask or allocation was rejected. */
 export function emitRejectedAllocation(
   view: View,
   request: { applicationID: string; allocationKey: string; partitionName?: string },

@@ -29,7 +29,10 @@ export function emitRejectedApplication(
   return reason;
 }
 
-/** Emits `updatedApplication`, for the current state or an announced final one (A-05). */
+/**
+ * Emits `updatedApplication`. `state` is the application's current state, or a final state that is
+ * announced before the shim has confirmed the last releases.
+ */
 export function emitState(
   view: View,
   app: ApplicationEntry,

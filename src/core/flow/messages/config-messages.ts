@@ -6,7 +6,7 @@ export function emitAcceptedConfig(view: View, checksum: string | null): void {
   tell(view, { kind: "acceptedConfig", checksum });
 }
 
-/** Emits `rejectedConfig`. Source: Q-110. */
+/** Emits `rejectedConfig`, whose reason names the code, the path in the file and the error. */
 export function emitRejectedConfig(view: View, { code, path, message }: ConfigFault): void {
   const reason = `${code}: ${path === "" ? "the configuration" : path}: ${message}`;
   tell(view, { kind: "rejectedConfig", code, path, reason });

@@ -2,13 +2,13 @@ import type { NodeRequest } from "../../contract/input.js";
 import { tell, type View } from "../../ledger/view.js";
 import { partitionNameOf, type Refusal, reasonFor } from "./refusal.js";
 
-/** Emits `acceptedNode`. Source: C-104. */
+/** Emits `acceptedNode`. */
 export function emitAcceptedNode(view: View, request: NodeRequest): void {
   const { nodeID } = request;
   tell(view, { kind: "acceptedNode", partitionName: partitionNameOf(request), nodeID });
 }
 
-/** Emits `rejectedNode`. Source: C-104, C-105. */
+/** Emits `rejectedNode`. */
 export function emitRejectedNode(view: View, request: NodeRequest, refused: Refusal): void {
   const { nodeID } = request;
   tell(view, {

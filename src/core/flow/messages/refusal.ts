@@ -13,6 +13,7 @@ export function refusal(code: RejectionCode, detail: string): Refusal {
   return { code, detail: `${detail.slice(0, longestDetail)}...` };
 }
 
+/** The length, in characters, at which the detail of a rejection is cut off. */
 const longestDetail = 2000;
 
 /** A request's partition name, with the default applied. */
@@ -20,7 +21,7 @@ export function partitionNameOf({ partitionName = "" }: { partitionName?: string
   return partitionName === "" ? defaultPartition : partitionName;
 }
 
-/** The reason text of a rejection: code, subject, detail. Source: A-11. */
+/** The reason text of a rejection: code, subject, detail. */
 export function reasonFor(subject: string, { code, detail }: Refusal): string {
   return `${code}: ${subject}: ${detail}`;
 }

@@ -7,7 +7,7 @@ import type { TerminationType } from "../../model/application/allocation.js";
 import { graceOf } from "../../model/application/termination-grace.js";
 import { graceCapOf } from "../../model/queue/safeguards.js";
 
-/** Keys in one message ascend; of equal keys, the application decides. Source: A-12. */
+/** The order of the releases in one effect: by allocation key, and then by application id. */
 export const keyOrder: Order<MemberEntry> = inOrder(
   ascending((member) => member.shape.key),
   ascending((member) => member.app.submission.id),
@@ -27,8 +27,8 @@ export function emitReleased(
 }
 
 /**
- * Emits the release of dropped asks, as the kind of effect that the profile uses. Source: A-09,
- * G-55.
+ * Tells the shim of dropped asks, unless there are none. `classic` has an effect of its own for
+ * them, and the other profiles list them like released allocations.
  */
 export function emitDroppedAsks(
   view: View,

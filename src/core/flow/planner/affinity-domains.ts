@@ -2,8 +2,9 @@ import type { NodeEntry } from "../../index/entries.js";
 import type { Packing, Shape } from "./packing.js";
 
 /**
- * The domains to which a required affinity would confine a gang. The host's rules are opaque, so
- * each is found by placing one member and asking where the others may then run. Source: B-11.
+ * Lists the sets of nodes, such as zones, to which a required pod affinity would confine a gang.
+ * The host's rules are opaque, so each set is found by placing one member, and asking where the
+ * other members may then run.
  */
 export function* affinityDomains(
   packing: Packing,

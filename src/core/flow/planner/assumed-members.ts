@@ -1,3 +1,18 @@
+// Decides how the planner treats the remainder of a gang. A demand is the asks (pending pods) that
+// must start in one step. Its remainder is the part of the gang's `minResources` that has no asks
+// yet, typically the workers that a leader creates once it runs. The gang may start only if the
+// remainder fits too, but the sizes of those workers are unknown. There are two cases.
+//
+// - The remainder is a whole multiple of an ask's size. A leader of 8 GPUs with `minResources` of
+//   32 most likely gets three workers of 8. `withAssumedMembers` adds such members to the demand,
+//   and the planner finds a node for each.
+// - Otherwise the remainder only has to fit in sum: a remainder of 20 GPUs fits if the usable nodes
+//   have 20 free between them. `remainderFits` checks that.
+//
+// A member's `shape` is its description: key, task group, tags and so on. The host, the program
+// that embeds the scheduler, derives the member's node filter from it. A flavor is a kind of node,
+// such as a GPU model.
+
 import { frozenCopy } from "../../base/frozen-copy.js";
 import type { Demand } from "../../index/asks/demand.js";
 import { demandOfGang, isRemainderStrict } from "../../index/asks/demand.js";
@@ -16,11 +31,11 @@ import { spanOf } from "../member/open-nodes.js";
 import { maxAssumedMembers } from "./tuning.js";
 
 /**
- * A demand with its remainder as further members, if that is a whole multiple of a member's size:
- * a leader of 8 GPUs with `minResources` of 32 most likely gets three workers of 8. Undefined if
- * no size divides it or such members could never fit; the remainder then only has to fit in sum.
+ * Returns a demand in which assumed members, copies of one of its asks, replace the remainder. They
+ * follow the real asks in the list. Returns undefined if there is no remainder, no ask's size
+ * divides it, or the members would be too many or could not fit even the empty cluster.
  *
- * @param keepsTags  whether they also have the node filters of that member
+ * @param keepsTags  whether the copies keep the tags, and so the node filters, of that ask
  */
 export function withAssumedMembers(
   { app, asks, remainder }: Demand,
@@ -29,6 +44,7 @@ export function withAssumedMembers(
   if (remainder === undefined) return undefined;
   const copiesOf = ({ size }: MemberEntry): number =>
     slotsIn((type) => amountIn(remainder, type), size);
+  // The model is the last ask whose size divides the remainder exactly, in every resource type.
   const model = [...asks]
     .reverse()
     .find((ask) =>
@@ -50,7 +66,10 @@ export function fitsOnlyInSum(demand: Demand): boolean {
   return demand.remainder !== undefined && withAssumedMembers(demand) === undefined;
 }
 
-/** How node filters see a part of a remainder. Its key is empty, as no ask's can be. */
+/**
+ * Derives from an ask the description of a member that stands for a part of the remainder. Its key
+ * is empty, as no real ask's can be, which is how the planner tells the two apart.
+ */
 export function remainderShapeOf(
   { shape: { rank, ...shape } }: MemberEntry,
   keepsTags: boolean,
@@ -66,7 +85,7 @@ export function remainderShapeOf(
   });
 }
 
-/** An ask that does not exist yet, for the planner. */
+/** Builds a pending ask that belongs to no state, so that the planner can find a node for it. */
 export function expectedAsk({
   app,
   shape,
@@ -76,13 +95,17 @@ export function expectedAsk({
 }
 
 /**
- * The nodes on which a remainder of unknown shape may be held: those that the host accepts for it,
- * or all open ones of its flavor if these could never hold it and it is not strict.
+ * Returns a test for the nodes that may hold a remainder that only has to fit in sum. These are the
+ * nodes of the demand's flavor that the host accepts for a member without tags. If even their whole
+ * capacity is too small, the real workers must have other filters, such as tolerations. Then every
+ * node of the flavor counts unless a maintenance or booking window closes it, provided that the
+ * application lacks the tag `ganger/strictRemainder`.
  */
 export function remainderFilterOf(view: View, demand: Demand): (node: NodeEntry) => boolean {
   const { app, first, remainder } = demand;
   const flavor =
     remainder && app.partition.flavors.appliesTo(remainder) ? demand.flavor : undefined;
+  // Without a flavor, every node passes.
   const isInFlavor = (node: NodeEntry): boolean => node.flavor === (flavor ?? node.flavor);
   if (remainder === undefined || !hasHostFilter(view)) return isInFlavor;
   const shape = remainderShapeOf(first, false);
@@ -90,7 +113,7 @@ export function remainderFilterOf(view: View, demand: Demand): (node: NodeEntry)
   const accepted = [...app.partition.nodes.values()].filter(
     (node) => isInFlavor(node) && !refuse(node),
   );
-  // A plan for the empty cluster has copies of the nodes.
+  // Compare ids, because a plan for the empty cluster works on copies of the nodes.
   const ids = new Set(accepted.map(({ id }) => id));
   return isRemainderStrict(demand) || holdsInSum(accepted, remainder, capacityOf)
     ? ({ id }) => ids.has(id)
@@ -99,9 +122,10 @@ export function remainderFilterOf(view: View, demand: Demand): (node: NodeEntry)
 }
 
 /**
- * Whether the nodes have, in sum, enough free for the remainder of a demand whose asks are placed.
+ * Whether the usable nodes have, in sum, enough free capacity for a demand's remainder. Call it
+ * while the demand's asks are placed in the transaction. True if there is no remainder.
  *
- * @param isHypothetical  the asks ignored their filters, so they may really run on other nodes
+ * @param isHypothetical  the asks were placed without their node filters
  */
 export function remainderFits(
   view: View,
@@ -113,6 +137,8 @@ export function remainderFits(
   if (remainder === undefined) return true;
   const open = [...nodes.everywhere.nodes].filter(isOpen);
   const usable = open.filter(remainderFilterOf(view, demand));
+  // Asks that ignored their filters may sit on the remainder's nodes, although they would really
+  // run elsewhere. So only the size of those nodes counts, and the free capacity of all nodes.
   return isHypothetical
     ? holdsInSum(usable, remainder, capacityOf) && holdsInSum(open, remainder, freeOn)
     : holdsInSum(usable, remainder, freeOn);
@@ -122,6 +148,7 @@ function capacityOf({ total }: NodeEntry, type: number): number {
   return total[type] ?? 0;
 }
 
+/** Whether `amountOn`, added up over some nodes, reaches a sum in every resource type. */
 function holdsInSum(
   nodes: Iterable<NodeEntry>,
   { types, amounts }: Sum,

@@ -1,3 +1,21 @@
+// Orders topology domains and nodes so that a gang spans as few domains as possible, and leaves
+// large ones free for later jobs. This file only counts and sorts; `place-cohort.ts` places the
+// members.
+//
+// - A level is a node label such as `block` or `rack`, and a domain is the nodes that share its
+//   value. `keys` is always a list of levels, widest first, and `scope` the domain within which to
+//   look.
+// - A cohort is the asks (pending pods) that one topology request covers. It may consist of
+//   segments: runs of consecutive ranks that must each share a domain.
+// - Needs and capacities are counted in units. A unit is a segment if the cohort has segments, and
+//   otherwise one member of its most frequent size.
+// - A score is a node preference of the host, the program that embeds the scheduler.
+//
+// At each level, the largest domains are filled first, and what is left goes to the tightest domain
+// that holds it. For example, 10 members meet racks with capacity for 8, 6 and 3. The first rack
+// takes 8, and the other 2 go to the rack of 3, so that the rack of 6 stays whole. The same is then
+// done within each rack, down to the nodes.
+
 import { must } from "../../base/fail.js";
 import { totalOf } from "../../index/asks/demand.js";
 import type { Domain, MemberEntry, NodeEntry } from "../../index/entries.js";
@@ -7,25 +25,22 @@ import { anyNode } from "../member/node-filter.js";
 import type { Cohort } from "./cohort.js";
 import type { Packing } from "./packing.js";
 
-/** A domain or node, and how many units it has capacity for. */
+/** A domain or a node, and its free capacity: in units for a domain, in members for a node. */
 interface Bin<Item> {
   readonly item: Item;
   readonly capacity: number;
 }
 
-/** One more domain of a wider level costs more than any number of narrower ones. */
+/** A domain costs this many of the next narrower level, so that wider levels decide first. */
 const levelWeight = 4096;
 
-/**
- * Spreads a cohort over the fewest domains, level by level: the largest are filled first, and the
- * remainder goes to the tightest that holds it. The unit is a segment if the cohort has segments,
- * and otherwise its most frequent member. Source: B-41.
- */
+/** Rates and orders the domains for one cohort, by the capacity that is free in the transaction. */
 export class BestFit {
   /** How many units the cohort needs. */
   readonly need: number;
+  /** An ask of the most frequent size. Its size and node filter stand for those of all members. */
   private readonly sample: MemberEntry;
-  /** Whether free capacity alone decides, so that the counts of the node pool apply. */
+  /** Whether free capacity alone decides, so that the node pool's own slot counts can be used. */
   private readonly isPlain: boolean;
   private readonly hasScore: boolean;
   private readonly capacities = new Map<Domain, number>();
@@ -47,11 +62,14 @@ export class BestFit {
     this.need = segment === undefined ? unitsIn(cohort, this.sample.size) : parts.length;
   }
 
+  /**
+   * Returns how many units fit in a domain. The first answer is cached, despite later placements.
+   */
   capacityOf(domain: Domain): number {
     return this.capacities.getOrInsertComputed(domain, () => this.countUnits(domain));
   }
 
-  /** The host's score for the best places of `need` members in a domain; 0 without preferences. */
+  /** Sums the host's scores of the best places for `need` members in a domain; 0 without scores. */
   scoreOf(domain: Domain, need: number = this.cohort.asks.length): number {
     if (!this.hasScore) return 0;
     let total = 0;
@@ -63,7 +81,10 @@ export class BestFit {
     return total;
   }
 
-  /** A measure of how many domains of the levels `keys` it takes to hold `need` in a scope. */
+  /**
+   * Rates how widely `need` units would be spread within a scope; lower is better. It counts the
+   * domains that they would use at each of the levels `keys`, with a weight for each level.
+   */
   costOf(scope: Domain, keys: readonly string[], need: number = this.need): number {
     const [key, ...narrower] = keys;
     if (key === undefined) return 0;
@@ -73,6 +94,7 @@ export class BestFit {
     for (const { item, capacity } of this.orderSubdomains(scope, key, narrower, need)) {
       if (left <= 0) break;
       const share = Math.min(left, capacity);
+      // Nodes without the label are in no common domain, so each unit there counts as one domain.
       cost +=
         weight * (item.labels.get(key) === undefined ? share : 1) +
         this.costOf(item, narrower, share);
@@ -81,7 +103,10 @@ export class BestFit {
     return cost;
   }
 
-  /** The parts of a scope at the last of `keys` in the order of filling, each with its share. */
+  /**
+   * Lists all domains of a scope at the last of the levels `keys`, in the order of filling. Each
+   * comes with the number of units that it should take, which is 0 once `need` is covered.
+   */
   *spread(
     scope: Domain,
     keys: readonly string[],
@@ -97,7 +122,7 @@ export class BestFit {
     }
   }
 
-  /** The nodes of a scope in the order of filling. Those that should not be needed come last. */
+  /** Lists a scope's nodes in the order of filling. Those that should not be needed come last. */
   nodesOf(scope: Domain, keys: readonly string[]): readonly NodeEntry[] {
     const nodes: NodeEntry[] = [];
     for (const [domain, share] of this.spread(scope, keys)) {
@@ -111,6 +136,7 @@ export class BestFit {
     return this.cohort.preferred === undefined ? this.bestScoreFirst(nodes) : nodes;
   }
 
+  /** Sorts nodes by the host's score, if there is one. Equal nodes keep their order. */
   private bestScoreFirst(nodes: readonly NodeEntry[]): readonly NodeEntry[] {
     return this.hasScore ? this.sortByScore(this.binsOf({ nodes })).map(({ item }) => item) : nodes;
   }
@@ -122,6 +148,13 @@ export class BestFit {
       .sort((a, b) => b.score - a.score);
   }
 
+  /**
+   * Splits a scope by the level `key`, and sorts the parts in the order in which `need` units fill
+   * them. Domains that the gang already uses come first, then new ones, and last the nodes without
+   * the label.
+   *
+   * @param narrower  the levels below `key`, whose cost decides which part takes the last units
+   */
   private orderSubdomains(
     scope: Domain,
     key: string,
@@ -129,6 +162,7 @@ export class BestFit {
     need: number,
   ): Bin<Domain>[] {
     const parts = scope.split(key);
+    // Nothing is to be placed here, so counting the capacities would be wasted.
     if (need === 0) return parts.map((item) => ({ item, capacity: 0 }));
     const bins = parts.map((item) => ({ item, capacity: this.capacityOf(item) }));
     if (bins.length === 1) return bins;
@@ -156,6 +190,7 @@ export class BestFit {
     return ordered;
   }
 
+  /** Counts the units that fit in a domain. A segment must fit whole in one domain of its level. */
   private countUnits(domain: Domain): number {
     const { segment } = this.cohort;
     if (segment === undefined) return this.countMembers(domain);
@@ -170,6 +205,7 @@ export class BestFit {
     return this.binsOf(domain).reduce((sum, { capacity }) => sum + capacity, 0);
   }
 
+  /** Pairs each node with the number of members that it can take; 0 if the filter refuses it. */
   private binsOf({ nodes }: Pick<Domain, "nodes">): Bin<NodeEntry>[] {
     const { packing, sample } = this;
     const filter = packing.filterFor(sample);
@@ -186,13 +222,15 @@ function unitsIn({ asks, bounds }: Cohort, size: Sum): number {
   if (bounds.length === 1) return asks.length;
   const total = totalOf(asks);
   return Math.max(
+    // `-floor(-x)` rounds up. The resource type that needs the most members decides.
     ...size.types.map((type) => -Math.floor(-amountIn(total, type) / amountIn(size, type))),
   );
 }
 
 /**
- * Largest first, but the remainder of `need` goes to the cheapest, best, then tightest that holds
- * it.
+ * Sorts bins in place, largest first. Then it finds the point at which one bin can hold the rest of
+ * `need`, and moves the best such bin there: the one with the lowest cost, then the highest score,
+ * then the least capacity. For a need of 10, capacities of 8, 6 and 3 become 8, 3 and 6.
  */
 function sortForFilling<Item>(
   bins: Bin<Item>[],
@@ -201,6 +239,7 @@ function sortForFilling<Item>(
   scoreOf: (item: Item, share: number) => number = () => 0,
 ): Bin<Item>[] {
   bins.sort((a, b) => b.capacity - a.capacity || scoreOf(b.item, need) - scoreOf(a.item, need));
+  // Count the bins that are filled completely, and find what is left for the last one.
   let filled = 0;
   let left = need;
   for (const { capacity } of bins) {
@@ -208,6 +247,7 @@ function sortForFilling<Item>(
     filled += 1;
     left -= capacity;
   }
+  // Of the following bins, choose the best that holds all that is left.
   let best: { at: number; cost: number; score: number; capacity: number } | undefined;
   for (let at = filled; left > 0; at++) {
     const bin = bins[at];

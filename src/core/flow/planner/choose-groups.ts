@@ -1,3 +1,24 @@
+// Chooses the task groups with which a gang starts, if it needs only some of them. The groups of
+// such a gang form a tree. A subgang is a group, or the root, that has to start in one step. A
+// choice says how many asks (pending pods) each group within it contributes, and a demand is those
+// asks. A trial is the caller's test of a demand: whether it fits now, can reserve nodes, or can
+// preempt.
+//
+// The search learns from failures. The smallest choice is tried first. If it fails, so does every
+// choice that contains it, and bisection finds the shortest prefix of its groups that already
+// fails: the conflict. Any solution has fewer asks in one of these groups, so the search limits
+// each in turn and continues with the smallest choice that is left.
+//
+// For example, a gang needs two of a, b, c and d. No node accepts a, and b and c need the same
+// node. After {a, b} fails, each group is tried alone, which rules out a. Then {b, c} fails, so a
+// solution lacks c or b. Without c, the smallest choice is {b, d}, and that fits.
+//
+// The usual cost is one trial. After a failure it is one more per kind of group, and a logarithmic
+// number per conflict. Equal siblings, called twins, are only ever chosen in order, so k of n twins
+// have one conflict at most. In general the problem is NP-hard, and a budget bounds the search.
+//
+// In this file, `node` is a group of the tree, and never a machine.
+
 import type { Demand } from "../../index/asks/demand.js";
 import type { GroupNode } from "../../index/asks/tree/group-node.js";
 import { type Choice, Chooser } from "../../index/asks/tree/smallest-choice.js";
@@ -13,35 +34,28 @@ import { amountIn, type Sum } from "../../model/resources/amounts.js";
 import { maxAffinityChoices } from "./tuning.js";
 import { Twins } from "./twins.js";
 
-// Chooses the groups with which a subgang starts, by learning from failures. The smallest choice is
-// tried first. If it fails, so does every choice that contains it, and bisection finds the shortest
-// prefix of its groups that already fails. Any solution has fewer asks in one of these groups, so
-// the search limits each in turn and continues with the smallest choice that is left.
-//
-// For example, a gang needs two of a, b, c and d. No node accepts a, and b and c need the same
-// node. After {a, b} fails, each group is tried alone, which rules out a. Then {b, c} fails, so a
-// solution lacks c or b. Without c, the smallest choice is {b, d}, and that fits.
-//
-// The usual cost is one trial. After a failure it is one more per kind of group, and a logarithmic
-// number per conflict. Equal siblings are only ever chosen in order, so k of n equal groups have
-// one conflict at most. In general the problem is NP-hard, and a budget bounds the search.
-
-/** What a choice is for. Whatever fails for some asks is assumed to fail for more. */
+/** The caller's test of a choice. If it fails for some asks, it is assumed to fail for more. */
 export interface Trial {
-  /** @param isWhole  false for a part of a choice, which is only tried to learn from it */
+  /**
+   * Tests the asks of a choice.
+   *
+   * @param isWhole  false for a part of a choice, which is only tried to learn from it
+   */
   succeeds(demand: Demand, isWhole: boolean): boolean;
-  /** Whether no demand can succeed whose total is at least this. */
+  /** A cheap test: true if every demand that needs at least these resources must fail. */
   rulesOut?(least: Sum): boolean;
-  /** How many trials the search may make; one of many asks counts as several. */
+  /** How many trials the search may make. A trial with many asks counts as several. */
   readonly budget: number;
 }
 
-/** The demand that succeeded, or whether the failure of the search is a proof. */
+/** The demand that succeeded; `none` if no choice can; `exhausted` if the budget ran out first. */
 export type ChoiceOutcome = Demand | "none" | "exhausted";
 
 /**
- * Finds a choice for the subgang of a demand with which a trial succeeds. For any other demand, it
- * only makes the trial. Source: B-51.
+ * Finds a choice of groups for which a trial succeeds. If the demand is not for a subgang, or the
+ * subgang has only one choice, this makes just the one trial.
+ *
+ * @param first  the demand of the smallest choice
  */
 export function searchChoices(view: View, first: Demand, trial: Trial): ChoiceOutcome {
   if (trial.succeeds(first, true)) return first;
@@ -50,18 +64,27 @@ export function searchChoices(view: View, first: Demand, trial: Trial): ChoiceOu
   return new ChoiceSearch(view, first, subgang, trial).run();
 }
 
-/** So many asks in a trial, or groups in a choice, cost as much as one more trial. */
+/** A trial costs one more unit of the budget for every so many asks. */
 const asksPerTrial = 16;
+/** Computing a choice costs one unit of the budget for every so many groups of the subgang. */
 const groupsPerTrial = 256;
 
+/** One search for another choice, after the smallest has failed. */
 class ChoiceSearch {
+  /** Computes the smallest choice within the limits, without looking at any machine. */
   private readonly chooser: Chooser;
   private knownTwins: Twins | undefined;
-  /** By group, the most asks that a solution can have, and the fewest that are yet to be tried. */
+  /** By group, the most asks that it may contribute in the present branch of the search. */
   private readonly limits = new Map<GroupNode, number>();
+  /**
+   * By group, the number of asks below which the present branch need not limit it, because other
+   * branches cover those choices.
+   */
   private readonly floors = new Map<GroupNode, number>();
+  /** The keys of the whole choices that have been tried, so that none is tried twice. */
   private readonly failed = new Set<string>();
   private trialsLeft: number;
+  /** Whether a failed part of a choice counts as proof against all choices that contain it. */
   private learns = true;
 
   constructor(
@@ -75,20 +98,26 @@ class ChoiceSearch {
     this.trialsLeft = trial.budget;
   }
 
+  /**
+   * Rules out what it can cheaply, searches, and searches once more if pod affinity is involved.
+   */
   run(): ChoiceOutcome {
     if (this.isRuledOut()) return "none";
     this.ruleOutSingleGroups();
+    // Check again, because without the groups just ruled out a choice may need more resources.
     const found = this.isRuledOut() ? undefined : this.search();
     if (found !== undefined) return found;
     const outcome = this.trialsLeft > 0 ? "none" : "exhausted";
     if (!this.twins.hasAffinity) return outcome;
-    // A group may fit only beside another, so the failure of a part has proven nothing.
+    // Under pod affinity a group may fit only beside another, so the failure of a part has proven
+    // nothing. Forget what was learned, and try a few more whole choices.
     this.limits.clear();
     this.learns = false;
     this.trialsLeft = maxAffinityChoices;
     return this.search() ?? outcome;
   }
 
+  /** The equal groups of the subgang. They are found on first use, which reads every ask. */
   private get twins(): Twins {
     this.knownTwins ??= new Twins(this.view, this.first.app, this.subgang);
     return this.knownTwins;
@@ -96,12 +125,16 @@ class ChoiceSearch {
 
   private readonly limitOf = (node: GroupNode): number => this.limits.get(node) ?? node.available;
 
+  /**
+   * Whether `trial.rulesOut` rejects the least resources that any choice within the limits needs.
+   */
   private isRuledOut(): boolean {
     const { chooser, subgang, trial } = this;
     if (trial.rulesOut === undefined) return false;
     const leastOf = (type: number): number =>
       chooser.listLeast(({ size }) => amountIn(size, type), this.limitOf).get(subgang) ?? 0;
     const least = this.first.total.types.map((type) => [type, leastOf(type)] as const);
+    // An infinite amount means that no choice within the limits satisfies the subgang.
     if (least.some(([, amount]) => !Number.isFinite(amount))) return true;
     const needed = least.filter(([, amount]) => amount > 0);
     return trial.rulesOut({
@@ -110,19 +143,27 @@ class ChoiceSearch {
     });
   }
 
+  /**
+   * Tries the minimum of each group alone, and limits a group that fails to 0 asks. Equal groups
+   * share one trial.
+   */
   private ruleOutSingleGroups(): void {
     const verdicts = new Map<number, boolean>();
     for (const node of this.chooser.nodes) {
       const count = Math.max(1, node.missing);
       if (node.available < count) continue;
       const kind = this.twins.kindOf(node);
-      // The other half of the budget is kept for whole choices.
+      // Spend only half of the budget here, and keep the rest for whole choices.
       if (!verdicts.has(kind) && 2 * this.trialsLeft > this.trial.budget)
         verdicts.set(kind, this.tryPart(new Map([[node, count]])));
       if (verdicts.get(kind) === false) this.limits.set(node, 0);
     }
   }
 
+  /**
+   * Tries the smallest choice within the limits. If that fails, it recurses once for each group of
+   * the conflict, with fewer asks allowed in that group. Returns undefined if no branch succeeds.
+   */
   private search(): Demand | undefined {
     const { chooser, limits, floors } = this;
     this.trialsLeft -= chooser.nodes.length / groupsPerTrial;
@@ -135,12 +176,14 @@ class ChoiceSearch {
     conflict.forEach(([node, count], i) => {
       floors.set(node, Math.max(outerFloors[i] ?? 0, count));
     });
-    // Each turn covers the solutions that keep the groups before this one.
+    // Limit the groups from the last to the first. Each branch covers the solutions that have fewer
+    // asks in its group, but keep the asks of the groups before it, whose floors are still raised.
     for (const [i, [node, count]] of [...conflict.entries()].reverse()) {
       const floor = outerFloors[i] ?? 0;
       const limit = this.limitOf(node);
       floors.set(node, floor);
       if (count <= floor || this.trialsLeft <= 0) continue;
+      // Fewer asks than a group lacks for its minimum are useless, so it is then left out.
       limits.set(node, count - 1 < node.missing ? 0 : count - 1);
       const next = this.search();
       if (next !== undefined) return next;
@@ -149,7 +192,11 @@ class ChoiceSearch {
     return undefined;
   }
 
-  /** Groups of a failed choice, of which a solution cannot have all. */
+  /**
+   * Finds by bisection the shortest prefix of a failed choice that fails too, as pairs of a group
+   * and its number of asks. No solution contains all of them. Without `learns`, it takes the whole
+   * choice.
+   */
   private findConflict(choice: Choice): (readonly [GroupNode, number])[] {
     const entries = [...choice];
     let longestFitting = 0;
@@ -160,7 +207,8 @@ class ChoiceSearch {
       else shortestFailing = middle;
     }
     const conflict = new Map(entries.slice(0, shortestFailing));
-    // A limit on a leaf also holds for its later twins, so only the last of them matters.
+    // A group without children never gets more asks than its earlier twin. So a branch that limits
+    // the later twin also covers the solutions that a limit on the earlier one would find.
     for (const [node, count] of [...conflict]) {
       const twin = node.children.length === 0 ? this.twins.twinOf(node) : undefined;
       if (twin !== undefined && (conflict.get(twin) ?? 0) <= count) conflict.delete(twin);
@@ -168,6 +216,9 @@ class ChoiceSearch {
     return [...conflict];
   }
 
+  /**
+   * Tries a choice that satisfies the subgang. Returns undefined if it fails, or has failed before.
+   */
   private tryWhole(choice: Choice): Demand | undefined {
     const key = keyOf(choice);
     this.trialsLeft -= 1;
@@ -178,6 +229,7 @@ class ChoiceSearch {
     return this.trial.succeeds(demand, true) ? demand : undefined;
   }
 
+  /** Whether some groups succeed on their own, although they may not satisfy the subgang. */
   private tryPart(part: Choice): boolean {
     const demand = demandOfPart(this.first.app, this.subgang, part);
     this.trialsLeft -= 1 + demand.asks.length / asksPerTrial;

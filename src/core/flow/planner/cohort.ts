@@ -1,3 +1,19 @@
+// Turns a gang's topology requests into a tree of cohorts, which the planner then places.
+//
+// - A demand is the asks (pending pods) that must start in one step.
+// - A level is a node label such as `block` or `rack`, and a domain is the nodes that share its
+//   value. A request can require or prefer that its members share one domain of a level. It can
+//   also divide them into segments: runs of consecutive ranks that must each share a domain.
+// - A gang and each of its task groups may have a request, and requests nest. A `TopologyScope` is
+//   the task groups that one request covers.
+// - A cohort is the asks of a demand that one request covers, or that form one segment.
+//
+// For example, a gang of 8 requires one block, with segments of 4 that each require a rack. Its
+// cohort has 8 asks, `required: "block"` and two parts, each with 4 asks and `required: "rack"`. If
+// rank 5 later fails, the cohort of the repair has one ask and one part. The nodes of the running
+// members are its anchors: they keep the new member in the same block, and in the rack of ranks 4,
+// 6 and 7.
+
 import { optional } from "../../base/optional.js";
 import { ascending } from "../../base/order.js";
 import { boundsOf, type Demand, type SlotBound } from "../../index/asks/demand.js";
@@ -9,34 +25,43 @@ import { matchHeldPlaces, placesOfMembers } from "../../ledger/held-places.js";
 import type { GangTaskGroup, TopologyRequest } from "../../model/application/gang.js";
 import { inheritedFrom, type TopologyScope } from "../../model/application/topology-scope.js";
 
-/** Asks with a common topology request: a gang, a task group or a segment. Source: B-40. */
+/** Asks with a common topology request: a gang, a task group or a segment. */
 export interface Cohort {
   readonly asks: readonly MemberEntry[];
+  /** Necessary conditions of the form "`count` members of `size` must fit", for quick rejection. */
   readonly bounds: readonly SlotBound[];
-  /** How many pending asks above the minimum will have to join its required domain. */
+  /** How many pending asks above the gang's minimum will later have to join its required domain. */
   readonly surplus: number;
-  /** The nodes of its members that already run. They fix its required domain. Source: B-42. */
+  /** The nodes of its members that already run, or are expected. They fix its required domain. */
   readonly anchors: readonly NodeEntry[];
+  /** The level at which all its members must share a domain; undefined: none. */
   readonly required: string | undefined;
+  /** The level at which its members should span few domains; undefined: none. */
   readonly preferred: string | undefined;
-  /** Set if its parts are segments. */
+  /** The size and the required level of its segments. Set only if its parts are segments. */
   readonly segment: TopologyRequest["segment"];
-  /** Cohorts that divide its asks among them; none for a leaf. */
+  /** The cohorts that divide its asks among them, in the order of placement. May be empty. */
   readonly parts: readonly Cohort[];
 }
 
-/** The cohorts of a demand as a tree, with one for each topology scope that has asks. */
+/**
+ * Builds the tree of cohorts for a demand, with one cohort for each topology scope that has asks.
+ * Without a topology request, the result is a single cohort that requires nothing.
+ *
+ * @param withRunning  false to ignore running, expected and surplus members, as on an empty cluster
+ */
 export function cohortOf(demand: Demand, withRunning = true): Cohort {
   const { app, asks, leaving } = demand;
   const { gangState } = app;
   if (gangState?.scopes === undefined) return cohortWith(asks, {}, []);
+  // `leaving` members are about to be moved to other nodes, so they fix no domain.
   const running =
     withRunning && gangState.live > 0
       ? [...app.members.values()].filter((member) => isLive(member) && !leaving?.has(member))
       : [];
   const byGroup = Map.groupBy([...running, ...asks], ({ shape }) => shape.taskGroupName);
   for (const members of byGroup.values()) members.sort(rankOrder);
-  // A tree may have thousands of scopes, and a demand in only one of them.
+  // Find the scopes that contain an ask. A gang may have thousands, and asks in only one of them.
   const scopesWithAsks = new Set<TopologyScope>();
   for (const { shape } of asks) {
     let scope = gangState.scopes.byGroup.get(shape.taskGroupName ?? "");
@@ -45,6 +70,8 @@ export function cohortOf(demand: Demand, withRunning = true): Cohort {
   }
   const expected = withRunning ? expectedBeside(demand) : undefined;
   const membersOf = ({ name }: GangTaskGroup): MemberEntry[] => byGroup.get(name) ?? [];
+  // Builds the cohort of some task groups, as a list that is empty if they have no ask. Unless
+  // `parts` are given, its parts are the segments of the request.
   const cohortOfGroups = (
     groups: readonly GangTaskGroup[],
     request: TopologyRequest,
@@ -55,6 +82,7 @@ export function cohortOf(demand: Demand, withRunning = true): Cohort {
     if (!members.some(needsNode)) return [];
     const cohort = cohortWith(members, request, parts ?? segmentsOf(groups, membersOf, request));
     const { tree } = gangState;
+    // If the groups form a tree, the surplus is all their available asks less the cohort's own.
     const surplus = groups.reduce(
       (sum, { name }) => sum + (tree?.find(name)?.available ?? gangState.pendingSurplusOf(name)),
       tree === undefined ? 0 : -cohort.asks.length,
@@ -64,6 +92,8 @@ export function cohortOf(demand: Demand, withRunning = true): Cohort {
       : cohort.anchors;
     return [{ ...cohort, anchors, surplus: withRunning ? Math.max(0, surplus) : 0 }];
   };
+  // Builds the cohort of a scope. If it has inner scopes, its parts are their cohorts, and one for
+  // its own task groups. Parts with a required level or segments go first, and then larger ones.
   const cohortOfScope = (scope: TopologyScope): Cohort[] => {
     const { groups, children, request } = scope;
     if (children.length === 0) return cohortOfGroups(groups, request);
@@ -73,6 +103,7 @@ export function cohortOf(demand: Demand, withRunning = true): Cohort {
     ].sort(
       (a, b) => Number(isConfined(b)) - Number(isConfined(a)) || b.asks.length - a.asks.length,
     );
+    // Segments belong to the parts, which have inherited them.
     const { segment: _, ...whole } = request;
     return cohortOfGroups(groupsWithin(scope), whole, parts);
   };
@@ -81,8 +112,11 @@ export function cohortOf(demand: Demand, withRunning = true): Cohort {
 }
 
 /**
- * By task group, the nodes that are held for other groups of a subgang's tree. They fix its domains
- * as running members do, or the expected members could not take their places.
+ * Returns, by task group, the nodes on which capacity is held for members that are expected back,
+ * such as retries. It applies to a subgang: a group of a gang that starts separately from the other
+ * groups. Those nodes fix its domains as running members do, or the expected members could no
+ * longer take their places. Returns undefined for any other demand, and for a subgang whose own
+ * asks have held places or nodes assigned to them.
  */
 function expectedBeside(demand: Demand): ReadonlyMap<string | null, NodeEntry[]> | undefined {
   const { app, asks, subgang } = demand;
@@ -94,26 +128,31 @@ function expectedBeside(demand: Demand): ReadonlyMap<string | null, NodeEntry[]>
   return new Map([...byGroup].map(([name, own]) => [name, own.flatMap(({ node }) => node ?? [])]));
 }
 
-/** The cohort of a demand, less a level that has one part and requires nothing. */
+/** Returns the cohort of a demand, or its only part if the outer cohort requires no domain. */
 export function innermostCohort(demand: Demand): Cohort {
   const whole = cohortOf(demand);
   const [only, other] = whole.parts;
   return whole.required === undefined && only !== undefined && other === undefined ? only : whole;
 }
 
+/** Lists the task groups of a scope and of all scopes inside it. */
 function groupsWithin(scope: TopologyScope, into: GangTaskGroup[] = []): GangTaskGroup[] {
   for (const group of scope.groups) into.push(group);
   for (const child of scope.children) groupsWithin(child, into);
   return into;
 }
 
-/** The domains that satisfy the required level of a cohort, whatever their capacity. */
+/**
+ * Lists the domains within `scope` that satisfy a cohort's required level, whatever their capacity.
+ * That is `scope` itself if nothing is required, and at most one domain if the cohort has anchors.
+ */
 export function allowedDomains(
   { topologyLevels }: PartitionEntry,
   { required, anchors }: Cohort,
   scope: Domain,
 ): readonly Domain[] {
   if (required === undefined) return [scope];
+  // A domain is identified by its labels at all levels down to its own, such as block and rack.
   const keys = keysDownTo(topologyLevels, required);
   const anchor = findAnchor(anchors, keys);
   if (anchor === undefined) return scope.domainsAt(keys);
@@ -121,7 +160,9 @@ export function allowedDomains(
   return domain === undefined ? [] : [domain];
 }
 
-/** Whether some nodes for the asks of a cohort agree with all the domains that it requires. */
+/**
+ * Whether an assignment of asks to nodes satisfies the required levels of a cohort and its parts.
+ */
 export function keepsDomains(
   partition: PartitionEntry,
   cohort: Cohort,
@@ -139,8 +180,10 @@ export function keepsDomains(
 }
 
 /**
- * The node that fixes the required domain. Members that started before the request may be in
- * several domains. Then the one with most of their nodes counts, whatever their order of arrival.
+ * Finds an anchor in the domain that further members must join; undefined if no anchor has the
+ * label of the last of `keys`. Members that started before the request was made may be in several
+ * domains. The domain with most of their nodes then wins, and in a tie the one with the lowest node
+ * id.
  */
 function findAnchor(anchors: readonly NodeEntry[], keys: readonly string[]): NodeEntry | undefined {
   const level = keys.at(-1) ?? "";
@@ -159,10 +202,12 @@ function needsNode({ status }: MemberEntry): boolean {
   return status !== "allocated";
 }
 
+/** Whether a cohort must keep to some domains, and so has fewer options than one that need not. */
 function isConfined({ required, segment }: Cohort): boolean {
   return required !== undefined || segment !== undefined;
 }
 
+/** Builds a cohort from members. The pending ones become its asks, the other ones its anchors. */
 function cohortWith(
   members: readonly MemberEntry[],
   { required, preferred, segment }: TopologyRequest,
@@ -175,7 +220,14 @@ function cohortWith(
   return { asks, bounds: boundsOf(asks), surplus: 0, anchors, required, preferred, segment, parts };
 }
 
-/** Surplus members form segments of their own. Where members are missing, ranks show the gaps. */
+/**
+ * Divides the members of some task groups into segments, and returns a cohort for each segment that
+ * has an ask; none if the request has no segments. The minimums of the groups are numbered in one
+ * run, so a segment may span two groups. A group's members above its minimum form segments of their
+ * own. Segments with running members come first, because they have no choice of domain.
+ *
+ * @param membersOf  the running and pending members of a group, in rank order
+ */
 function segmentsOf(
   groups: readonly GangTaskGroup[],
   membersOf: (group: GangTaskGroup) => readonly MemberEntry[],
@@ -188,6 +240,7 @@ function segmentsOf(
     const members = membersOf(group);
     const { name, minMember } = group;
     members.forEach((member, i) => {
+      // If members are missing, the index in the list would close the gaps, so the rank counts.
       const position = members.length < minMember ? (member.shape.rank ?? i) : i;
       segmentOf.set(
         member,

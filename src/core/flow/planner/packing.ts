@@ -1,3 +1,18 @@
+// Holds the state of one run of the planner, which looks for nodes on which some asks (pending
+// pods) fit together. First fit (`pack.ts`), the choice of topology domains (`place-cohort.ts`) and
+// the backtracking search (`search.ts`) all test and place asks through one `Packing`.
+//
+// Placements are tentative. They are made in a transaction, so later asks see the capacity as used,
+// and a rollback undoes them. Beside them, the packing records what the caller needs to explain a
+// failure: which node filters refused a node, and whether the search gave up. Node filters, also
+// called conditions, come from the host, the program that embeds the scheduler.
+//
+// The planner works on shapes: sets of asks with equal sizes and equal filters. A gang of one
+// launcher and 64 workers has two shapes, so a search need not try the workers in different orders.
+// A node has as many slots for a shape as it can take asks of it: 8 free GPUs are 2 slots for asks
+// of 3. The field `shape` of a single ask is something else: its description, with key, tags and
+// task group.
+
 import { compare } from "../../base/order.js";
 import type { MemberEntry, NodeEntry } from "../../index/entries.js";
 import { slotsOn } from "../../index/nodes/node-pool.js";
@@ -17,36 +32,39 @@ export interface Placement {
 
 /** What distinguishes one use of the planner from another, besides the state of the transaction. */
 export interface PlanOptions {
-  /** How many members of a size a node may take at most. Default: as many as fit. */
+  /** Limits how many members of a size a node may take. Default: as many as fit. */
   readonly limitOn?: ((node: NodeEntry, size: Sum) => number) | undefined;
   /** Nodes to fill first, where there is no topology request. */
   readonly preferred?: readonly NodeEntry[];
-  /** Never goes back on a choice, so a failure is cheap but proves nothing. */
+  /** Forbids backtracking, so that a failure is cheap but proves nothing. Default: false. */
   readonly isGreedy?: boolean;
-  /** Ignores the host's conditions and the members that already run. */
+  /** Ignores node filters, and the domains that running members have fixed. Default: false. */
   readonly isHypothetical?: boolean;
 }
 
-/** Asks that can be exchanged for each other. */
+/** Asks that can be exchanged for each other, because their sizes and node filters are equal. */
 export interface Shape {
   readonly asks: readonly MemberEntry[];
+  /** The first of `asks`, which stands for all of them in tests of a node. */
   readonly first: MemberEntry;
-  /** Placing another member may make the host accept a node that it refuses now. */
+  /** Whether placing another member may make the host accept a node that it refuses now. */
   readonly hasAffinity: boolean;
 }
 
+/** A shape while `shapesOf` collects its asks. `conditions` names its filter and required node. */
 type GrowingShape = Shape & { readonly asks: MemberEntry[]; readonly conditions: string };
 
 /** One run of the planner: the placements so far, the steps spent, and what was in the way. */
 export class Packing {
-  /** They follow the rollbacks of the transaction. */
+  /** The placements so far. A rollback of the transaction removes those that it undoes. */
   readonly placements: Placement[] = [];
-  /** The conditions that refused a node, one for each key. */
+  /** The filters that have refused a node with enough free capacity, by their keys. */
   readonly refusals = new Map<string | undefined, NodeFilter>();
-  /** The host has conditions for one of the asks. */
+  /** Whether any ask that was looked at has a node filter. */
   hasConditions = false;
+  /** The work done so far, which budgets limit. A placement is one step, and scans add more. */
   steps = 0;
-  /** The search was cut short, so a failure proves nothing. */
+  /** Whether the search was cut short, so that a failure proves nothing. */
   isExhausted = false;
   private readonly dropLast = (): void => void this.placements.pop();
 
@@ -56,6 +74,9 @@ export class Packing {
     readonly options: PlanOptions = {},
   ) {}
 
+  /**
+   * Allocates an ask on a node in the transaction. The caller has checked that the node accepts it.
+   */
   place(ask: MemberEntry, node: NodeEntry): void {
     this.steps += 1;
     this.transaction.allocate(ask, node);
@@ -63,34 +84,44 @@ export class Packing {
     this.transaction.onRollback(this.dropLast);
   }
 
-  /** Whether the search may go back on a choice. Source: B-11. */
+  /**
+   * Whether the search may undo a choice to try another, given its budget of steps. If it may not,
+   * the packing is marked as exhausted.
+   */
   mayBacktrack(budget: number): boolean {
     const isAllowed = this.steps <= budget && !this.options.isGreedy;
     this.isExhausted ||= !isAllowed;
     return isAllowed;
   }
 
+  /**
+   * Marks the packing as exhausted, for a problem that is too large to search, and returns false.
+   */
   giveUp(): false {
     this.isExhausted = true;
     return false;
   }
 
-  /** The host's conditions for an ask. They hold until the next change or question. */
+  /** Returns an ask's node filter. It is valid until the next placement or request for a filter. */
   filterFor(ask: MemberEntry): NodeFilter {
     const filter = this.options.isHypothetical ? anyNode : nodeFilterOf(this.view, ask);
     this.hasConditions ||= filter !== anyNode;
     return filter;
   }
 
-  /** How many asks like this one a node has capacity for. */
+  /** Returns how many asks like this one a node has capacity for. Node filters are not applied. */
   slotsFor({ size, shape }: MemberEntry, node: NodeEntry): number {
+    // An ask that requires a node has no slot on any other.
     if ((shape.requiredNode ?? node.id) !== node.id) return 0;
+    // A search for victims counts terminating pods as gone, but removes them only from the nodes
+    // that it needs. A node where that is still deferred shows outdated capacity, and is not used.
     if (this.transaction.deferred?.has(node)) return 0;
     const slots = slotsOn(node, size);
     const { limitOn } = this.options;
     return slots === 0 || limitOn === undefined ? slots : Math.min(slots, limitOn(node, size));
   }
 
+  /** Whether a node has a slot for an ask and passes its filter. Records a filter that refuses. */
   accepts(ask: MemberEntry, filter: NodeFilter, node: NodeEntry): boolean {
     if (this.slotsFor(ask, node) === 0) return false;
     if (filter.refuse(node) === undefined) return true;
@@ -98,21 +129,25 @@ export class Packing {
     return false;
   }
 
-  /** The best node for an ask by the host's score and the node sort policy. */
+  /**
+   * Finds the best accepting node by the host's score and the node sort policy; undefined if none.
+   */
   pick(ask: MemberEntry, filter: NodeFilter): NodeEntry | undefined {
     const { nodes } = this.transaction;
     if (filter.score === undefined)
       return nodes.firstFit(ask.size, (node) => this.accepts(ask, filter, node));
     return pickNode(nodes, ask, {
       ...filter,
+      // Any string refuses the node. The reason is not read here.
       refuse: (node) => (this.accepts(ask, filter, node) ? undefined : ""),
     });
   }
 
   /**
-   * Groups asks into shapes, largest first.
+   * Groups asks into shapes, and sorts them by the size of one ask, largest first.
    *
-   * @param keepsOrder  merges only neighbours, so that asks of one size stay in rank order
+   * @param keepsOrder  adds an ask only to the latest shape of its size, so that asks of one size
+   * stay in rank order even if their filters alternate
    */
   shapesOf(asks: readonly MemberEntry[], keepsOrder = false): Shape[] {
     const all: Shape[] = [];
@@ -121,6 +156,9 @@ export class Packing {
     for (const ask of asks) {
       const { key, hasAffinity } = this.filterFor(ask);
       const { requiredNode, taskGroupName, tags } = ask.shape;
+      // A filter without a key may treat every ask differently, so each ask is a shape of its own.
+      // With many asks that is too costly, and those of one task group with equal tags count as
+      // alike.
       const filterKey =
         key ??
         (asks.length > maxDistinctAsks ? JSON.stringify([taskGroupName, tags]) : ask.shape.key);
@@ -138,6 +176,7 @@ export class Packing {
       all.push(last);
     }
     const { total } = this.transaction.partition;
+    // Sizes are compared by their dominant share of the cluster, and their text breaks ties.
     return all.sort(
       ({ first: { size: a } }, { first: { size: b } }) =>
         shareOf(b, total) - shareOf(a, total) ||

@@ -1,3 +1,21 @@
+// Places a gang that has a topology request, by choosing domains from the outside in.
+//
+// - A level is a node label such as `block` or `rack`, and a domain is the nodes that share its
+//   value. `scope` is the domain within which to look.
+// - A cohort is the asks (pending pods) that one request covers. It may require or prefer a level.
+//   Its parts are smaller cohorts: task groups with requests of their own, or segments, which are
+//   runs of consecutive ranks. Its anchors are the nodes of its running members.
+// - Its bounds are necessary conditions of the form "`count` members of `size` must fit".
+// - A `Packing` makes tentative placements in a transaction, and counts the steps of the search.
+//
+// 1. `requiredDomains` lists the domains of the required level that counting does not rule out.
+// 2. `candidateDomains` orders them, after the domains of the preferred level inside them.
+// 3. `placeInside` tries one. It packs the asks, or places each part by the same three steps.
+// 4. If the parts do not fit one after another, `assignDomains` tries all combinations of domains.
+//
+// For example, 4 members require a block and prefer a rack. Every rack that holds 4 is tried first,
+// the tightest first. If there is none, the block in which they span the fewest racks takes them.
+
 import { must } from "../../base/fail.js";
 import { ascending } from "../../base/order.js";
 import { boundsOf } from "../../index/asks/demand.js";
@@ -11,7 +29,12 @@ import type { Packing } from "./packing.js";
 import { type ScopedShape, searchPlacement } from "./search.js";
 import { jointBudget, maxJointCohorts } from "./tuning.js";
 
-/** Places a cohort in the best domain of a scope that holds it. Source: B-41. */
+/**
+ * Places a cohort in the best domain of a scope that holds it. Returns false, with nothing placed,
+ * if it finds none.
+ *
+ * @param near  the nodes whose domains are filled first
+ */
 export function placeCohort(
   packing: Packing,
   cohort: Cohort,
@@ -27,7 +50,9 @@ export function placeCohort(
   return false;
 }
 
-/** Whether the free capacity of a domain meets the necessary conditions of a cohort. */
+/**
+ * Whether a domain's free capacity meets the bounds of a cohort. True does not prove that it fits.
+ */
 export function mayHold(
   { nodes }: Pick<Transaction, "nodes">,
   { bounds }: Pick<Cohort, "bounds">,
@@ -36,7 +61,7 @@ export function mayHold(
   return bounds.every(({ size, count }) => nodes.countSlots(size, domain) >= count);
 }
 
-/** The allowed domains of a scope for which `mayHold` is true. */
+/** Lists the domains of a cohort's required level, within a scope, that meet its bounds. */
 export function listHolding(
   { nodes, partition }: Pick<Transaction, "nodes" | "partition">,
   cohort: Cohort,
@@ -49,8 +74,9 @@ export function listHolding(
 }
 
 /**
- * Those of `listHolding` in which counting also finds the required domains of all parts. Equal parts
- * are counted together: racks with three free nodes and one hold one segment of two, but not both.
+ * Like `listHolding`, but a domain must also contain, by counting, the required domains of all
+ * parts. Equal parts are counted together: two racks with three free nodes and one hold one segment
+ * of two nodes, but not two such segments.
  */
 export function listHoldingParts(
   transaction: Transaction,
@@ -72,12 +98,18 @@ export function listHoldingParts(
   );
 }
 
+/**
+ * Returns a key that equal parts share. A part with anchors or parts of its own equals no other.
+ */
 function kindOfPart(part: Cohort): Cohort | string {
   if (part.anchors.length + part.parts.length > 0) return part;
   return `${part.required} ${part.bounds.map(({ size, count }) => `${count} ${size.key}`)}`;
 }
 
-/** The required domains in tiers: those that also hold the most surplus members come first. */
+/**
+ * Lists the domains of `listHolding` in tiers, the best tier first. The surplus members of an
+ * elastic gang must later join the same domain, so domains that also hold more of them come first.
+ */
 function requiredDomains(
   { transaction }: Packing,
   cohort: Cohort,
@@ -86,12 +118,18 @@ function requiredDomains(
 ): Iterable<readonly Domain[]> {
   const allowed = listHolding(transaction, cohort, scope);
   if (cohort.surplus === 0 || allowed.length < 2) return [allowed];
+  // `fit` counts in segments if the cohort has any, and otherwise in members.
   const wanted = fit.need + Math.ceil(cohort.surplus / (cohort.segment?.size ?? 1));
   const shortfallOf = (domain: Domain): number => Math.max(0, wanted - fit.capacityOf(domain));
   return Map.groupBy(allowed.sort(ascending(shortfallOf)), shortfallOf).values();
 }
 
-/** Single domains from the preferred level up to the required one, each level best first. */
+/**
+ * Yields the domains in which to try the whole cohort: first those of the preferred level, then
+ * those of each wider level, and last the `allowed` domains themselves.
+ *
+ * @param isAnchored  whether the cohort should stay near members that are already placed
+ */
 function* candidateDomains(
   packing: Packing,
   cohort: Cohort,
@@ -103,7 +141,8 @@ function* candidateDomains(
   const holds = (domain: Domain): boolean => mayHold(transaction, cohort, domain);
   const keys = preferredKeys(packing, cohort);
   const tried = new Set<Domain>();
-  // Next to members that are placed, their domains come before a new one that holds all the rest.
+  // Depth 0 stands for the allowed domains. An anchored cohort starts there, because it should fill
+  // the racks of its placed members before it takes a new rack that holds all the rest.
   for (let depth = isAnchored ? 0 : keys.length; depth >= 0; depth--) {
     const level =
       depth === 0 ? allowed : allowed.flatMap((domain) => domain.domainsAt(keys.slice(0, depth)));
@@ -120,6 +159,8 @@ function* candidateDomains(
         score: fit.scoreOf(domain),
         cost: fit.costOf(domain, keys.slice(depth)),
       }))
+      // Domains that hold the whole need come first. Then those win in which the cohort spans the
+      // fewest narrower domains, then those that the node scores prefer, and then the tightest.
       .sort(
         (a, b) =>
           Number(a.capacity < fit.need) - Number(b.capacity < fit.need) ||
@@ -131,14 +172,17 @@ function* candidateDomains(
   }
 }
 
+/** Lists the levels from the widest down to a cohort's preferred one; none without a preference. */
 function preferredKeys({ transaction }: Packing, { preferred }: Cohort): readonly string[] {
   return preferred === undefined ? [] : keysDownTo(transaction.partition.topologyLevels, preferred);
 }
 
+/** Places a cohort within one domain. Returns false, with nothing placed, if it does not fit. */
 function placeInside(packing: Packing, cohort: Cohort, domain: Domain, fit: BestFit): boolean {
   const { parts, segment, asks, bounds, anchors } = cohort;
   if (parts.length === 0) {
     const { topologyLevels = [] } = packing.transaction.partition;
+    // Even without a preference, members are kept close together at all levels of the partition.
     const keys = cohort.preferred === undefined ? topologyLevels : preferredKeys(packing, cohort);
     return pack(packing, asks, fit.nodesOf(domain, keys));
   }
@@ -148,6 +192,8 @@ function placeInside(packing: Packing, cohort: Cohort, domain: Domain, fit: Best
       : placeSegments(packing, cohort, segment.required, domain, fit),
   );
   if (isPlaced) return true;
+  // The parts were placed one by one, so an early part may have taken the only domain that suits a
+  // later one. That cannot happen among equal, whole segments, or with a single task group.
   const areSegmentsEqual =
     segment !== undefined &&
     asks.length % segment.size === 0 &&
@@ -163,16 +209,19 @@ function placeInside(packing: Packing, cohort: Cohort, domain: Domain, fit: Best
   );
 }
 
+/** Counts the innermost cohorts of a tree. A cohort without parts counts as 1. */
 function countLeaves({ parts }: Cohort): number {
   return parts.reduce((sum, part) => sum + countLeaves(part), 0) || 1;
 }
 
+/** Places the parts of a cohort one after another, each in its best domain within `domain`. */
 function placeGroups(
   packing: Packing,
   { parts, preferred, anchors }: Cohort,
   domain: Domain,
 ): boolean {
   return parts.every((part) => {
+    // A part with the same preferred level as the whole stays near all members placed so far.
     const isShared = preferred !== undefined && part.preferred === preferred;
     const near = isShared
       ? [...anchors, ...packing.placements.map(({ node }) => node)]
@@ -181,6 +230,10 @@ function placeGroups(
   });
 }
 
+/**
+ * Places the segments of a cohort one after another, each in a single domain of `level`. They fill
+ * those domains in the order of `fit`, so that consecutive ranks stay close.
+ */
 function placeSegments(
   packing: Packing,
   cohort: Cohort,
@@ -190,21 +243,29 @@ function placeSegments(
 ): boolean {
   const keys = keysDownTo(packing.transaction.partition.topologyLevels, level);
   const preferred = preferredKeys(packing, cohort);
+  // A preferred level that is wider than that of the segments decides the order first.
   const wider = preferred.includes(level) ? [] : preferred;
   const domains = [...fit.spread(scope, [...wider, ...keys])].map(([domain]) => domain);
   let at = 0;
   return cohort.parts.every((segment) => {
+    // Stay in a domain until a segment no longer fits there, and never go back to an earlier one.
     if (segment.anchors.length === 0) {
       for (let domain = domains[at]; domain !== undefined; domain = domains[++at]) {
         if (placeCohort(packing, segment, domain)) return true;
       }
     }
+    // An anchored segment goes to the domain of its anchors. Any other may still fit a skipped one.
     return placeCohort(packing, segment, scope);
   });
 }
 
 /**
- * Tries every choice of required domains for the `open` cohorts, and packs all members together.
+ * Tries every combination of required domains for some cohorts, within a budget of steps. Each call
+ * chooses the domain of the first cohort and recurses. Once all have one, a backtracking search
+ * places all their members together.
+ *
+ * @param unassigned  the cohorts that still need a domain, each with the scope to choose from
+ * @param shapes  the sets of equal asks that have a domain, each with the nodes of that domain
  */
 function assignDomains(
   packing: Packing,
@@ -215,14 +276,17 @@ function assignDomains(
   if (next === undefined) return searchPlacement(packing, shapes);
   const [cohort, scope] = next;
   const { transaction } = packing;
+  // A cohort with parts leaves its asks to them.
   const own = cohort.parts.length > 0 ? [] : packing.shapesOf(cohort.asks);
   for (const domain of allowedDomains(transaction.partition, cohort, scope)) {
     const { nodes } = domain;
     if (!mayHold(transaction, cohort, domain)) continue;
+    // The domain must also hold the asks of the earlier cohorts that have chosen it.
     const sharing = [
       ...cohort.asks,
       ...shapes.flatMap((shape) => (shape.nodes === nodes ? shape.asks : [])),
     ];
+    // Charge the budget for the check: one step, and one more per eight asks or nodes.
     packing.steps += 1 + Math.floor((sharing.length + nodes.length) / 8);
     if (!mayHold(transaction, { bounds: boundsOf(sharing) }, domain)) continue;
     const parts = cohort.parts.map((part) => [part, domain] as const);

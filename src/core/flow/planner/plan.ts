@@ -1,9 +1,19 @@
-// The planner finds nodes on which the asks of a demand fit together. Starts, reservations and
-// preemption all ask it, so that they cannot disagree. It counts slots, chooses topology domains,
-// packs by first fit, and backtracks only for tight or constrained demands: members of 4, 3 and 3
-// GPUs fit nodes of 6 and 4 only if the 4 goes to the smaller node. It leaves the transaction
-// unchanged, and an exhausted budget never proves a demand infeasible. First fit costs one node
-// search per member; tuning.ts bounds the rest. See docs/internals/planner.md.
+// The entry point of the planner, which finds nodes on which the asks (pending pods) of a demand
+// fit together. A demand is the asks that must start in one step, such as a gang's minimum. Starts,
+// reservations and preemption all use this planner, so that they cannot disagree.
+//
+// 1. It counts slots: how many members of a size each node can take. Too few prove a failure.
+// 2. If the gang has a topology request, it chooses domains such as racks (`place-cohort.ts`).
+// 3. It packs by first fit, the largest members first (`pack.ts`).
+// 4. It backtracks, but only for tight or constrained demands (`search.ts`). Members of 4, 3 and 3
+//    GPUs fit nodes of 6 and 4 only if the 4 goes to the smaller node.
+//
+// First fit costs one node search per member, and `tuning.ts` bounds the rest. An exhausted budget
+// never proves that a demand cannot fit. See docs/internals/planner.md.
+//
+// The host is the program that embeds the scheduler. Its node filters, or conditions, handle
+// selectors, affinity and the like. A window is a time in which a node is closed or booked. The
+// remainder of a demand is the part of its gang's `minResources` that has no asks yet.
 
 import type { Demand } from "../../index/asks/demand.js";
 import type { NodeEntry } from "../../index/entries.js";
@@ -22,19 +32,22 @@ import { Packing, type Placement, type PlanOptions } from "./packing.js";
 import { placeCohort } from "./place-cohort.js";
 import { maxShapes } from "./tuning.js";
 
-/** Why the planner found no placement. */
+/**
+ * Why the planner found no placement, which tells the caller what change is worth a retry.
+ * `isExhausted` means that the search gave up, so that the failure proves nothing.
+ */
 export type PlanFailure =
   /** Too few members of this size fit. */
   | { readonly at: "nodes"; readonly size: Sum }
   /** The members fit one by one, but not together; or the search ran out of steps. */
   | { readonly at: "order"; readonly isExhausted?: boolean }
-  /** The host refused nodes with free capacity. */
+  /** Filters or windows refused nodes with free capacity. The hint says which starts may help. */
   | { readonly at: "host"; readonly requeueHint: RequeueHint; readonly isExhausted?: boolean };
 
 /**
- * The gang planner: a node for each ask of a demand, in the state that the transaction shows, which
- * it leaves unchanged. Start, repair, feasibility, reservation and preemption differ only in what
- * the transaction has removed, and in the options. Quotas are not checked. Source: B-10.
+ * Finds a node for each ask of a demand, or the reason why it cannot. It plans in the state that
+ * the transaction shows, and leaves that unchanged. Callers differ only in their options, and in
+ * what they have removed in the transaction, such as victims. Quotas are not checked.
  */
 export function planPlacement(
   view: View,
@@ -42,6 +55,8 @@ export function planPlacement(
   demand: Demand,
   options: PlanOptions = {},
 ): readonly Placement[] | PlanFailure {
+  // If possible, plan the remainder as further members. They have empty keys, and are left out of
+  // the result.
   const whole = withAssumedMembers(demand);
   if (whole !== undefined) {
     const plan = planPlacement(view, transaction, whole, options);
@@ -53,12 +68,14 @@ export function planPlacement(
     return { at: "host", requeueHint: neverRequeue, isExhausted: false };
   const { gangState } = demand.app;
   const packing = new Packing(view, transaction, options);
+  // A shortcut for equal members that each fill a node. It yields undefined if it does not apply.
   const direct =
     view.shortcuts.onePerNode && isPlain(view, demand, options)
       ? packOnePerNode(packing, demand)
       : undefined;
   if (direct !== undefined)
     return direct.length === demand.asks.length ? direct : { at: "nodes", size: demand.first.size };
+  // Place the asks tentatively, check the remainder beside them, and undo it all.
   const checkpoint = transaction.checkpoint();
   let isPlaced: boolean;
   if (gangState?.topologyKey) {
@@ -70,6 +87,9 @@ export function planPlacement(
   const isWhole = isPlaced && remainderFits(view, transaction, demand, options.isHypothetical);
   transaction.rollback(checkpoint);
   if (isPlaced) return isWhole ? placements : { at: "order" };
+  // Name the cause. `nodes` is the most specific one, and says that only more slots of one size can
+  // help. That is not certain for mixed sizes, after giving up, or if running members fix the
+  // domain.
   const { refusals, isExhausted } = packing;
   if (refusals.size > 0)
     return { at: "host", requeueHint: anyOf([...refusals.values()]), isExhausted };
@@ -79,22 +99,29 @@ export function planPlacement(
 }
 
 /**
- * A proof by counting that windows leave too few slots. Nodes stand idle before a window, and the
- * search would visit each of them for every waiting job. It pays only where many nodes have one.
+ * Whether counting proves that windows leave too few slots for a demand that starts now. This is
+ * only a shortcut, so false is always safe. Nodes stand idle before a window, and the search would
+ * otherwise visit each of them for every waiting job.
  */
 function lacksOpenNodes(view: View, nodes: NodePool<NodeEntry>, demand: Demand): boolean {
   const { app, asks, bounds } = demand;
   const { windows, nodes: all } = app.partition;
+  // Counting pays only if over a quarter of the nodes have a window. It would be wrong for an
+  // application with held places (capacity kept for it), which it may take until a window starts.
   if (windows.nodes.size * 4 <= all.size || app.heldPlaces !== null) return false;
   if (!view.shortcuts.openSlots) return false;
+  // The job needs its nodes from `from` to `until`. A window that evicts counts only if it starts
+  // before `likelyUntil`, the end that is predicted for the job.
   const span = view.span ?? spanOf(app, view.now);
   const { from, until, likelyUntil = until } = span;
   if (from !== view.now || !windows.startsBefore(until)) return false;
+  // An ask that requires a node ignores windows.
   if (asks.some(({ shape }) => shape.requiredNode !== null)) return false;
   const closings = windows.listClosings(nodes.everywhere.nodes, app.queue.path, from);
   return bounds.some(({ size, count }) => {
     let slots = 0;
     for (const { node, closesAt } of closings) {
+      // The nodes that close last come first, so after one that closes too early all the rest do.
       if (closesAt < likelyUntil || slots >= count) break;
       if (closesAt >= until || !isClosed(node, app.queue.path, span)) slots += slotsOn(node, size);
     }
@@ -109,7 +136,10 @@ function isPlain(view: View, demand: Demand, { preferred }: PlanOptions): boolea
   return !hasHostFilter(view) && asks.every(({ shape }) => shape.requiredNode === null);
 }
 
-/** Whether nothing but their different sizes makes it hard to place the asks of a demand. */
+/**
+ * Whether a demand has several sizes, but no node filter and no limit per node, so that `packMixed`
+ * can decide by free capacity alone.
+ */
 function isMixedOnly(
   view: View,
   demand: Demand,
@@ -120,7 +150,10 @@ function isMixedOnly(
   return conditionsKeyOf(view, demand) === "";
 }
 
-/** A proof by counting that a demand does not fit. */
+/**
+ * Returns a failure if the nodes have too few slots for one of a demand's bounds, each of which
+ * says that `count` members of `size` must fit. Undefined does not prove that the demand fits.
+ */
 export function findShortBound(
   nodes: NodePool<NodeEntry>,
   { bounds }: Demand,
@@ -129,7 +162,11 @@ export function findShortBound(
   return undefined;
 }
 
-/** Equal for demands that the host treats alike; empty: no conditions; undefined: unknown. */
+/**
+ * Returns a key that is equal for demands whose asks have the same node filters. It is empty if
+ * they have none, and undefined if a filter has no key, so that the demand can be compared with no
+ * other.
+ */
 export function conditionsKeyOf(view: View, { asks }: Demand): string | undefined {
   if (!hasHostFilter(view)) return "";
   let text = "";
@@ -137,6 +174,7 @@ export function conditionsKeyOf(view: View, { asks }: Demand): string | undefine
   for (const [i, ask] of asks.entries()) {
     const { key } = nodeFilterOf(view, ask);
     if (key === undefined) return undefined;
+    // A run of asks with one key is written once. The length keeps adjacent keys apart.
     if (key !== last) text += `${i} ${key.length} ${key}`;
     last = key;
   }

@@ -1,3 +1,17 @@
+// Chooses the nodes on which capacity is held for the remainder of a gang: the part of its
+// `minResources` that has no asks (pending pods) yet. For example, a leader of 8 GPUs starts with
+// `minResources` of 32, and creates its workers a minute later. Meanwhile, the other 24 GPUs are
+// set aside as held places, which count against nodes and quotas but need no pod.
+//
+// The sizes of the workers are unknown, so `spreadRemainder` tries two ways:
+// 1. If the remainder is a multiple of an ask's size, it plans members of that size: here, three
+//    places of 8 GPUs.
+// 2. Otherwise it cuts the remainder into a few large pieces, from the nodes with the most free
+//    capacity. A remainder of 20 GPUs on nodes with 8 free becomes pieces of 8, 8 and 4.
+//
+// A demand is the asks that start in one step, together with this remainder. `spreadRemainder` and
+// `planRemainder` only return the places. `restoreRemainder` also holds them.
+
 import { ascending, descending, inOrder } from "../../base/order.js";
 import type { Millis } from "../../base/time.js";
 import type { Demand } from "../../index/asks/demand.js";
@@ -26,7 +40,11 @@ import type { Placement } from "./packing.js";
 import { isPlan, planPlacement } from "./plan.js";
 
 /**
- * The places to hold for the remainder of a gang whose asks are on their nodes.
+ * Plans the held places for a demand's remainder; none if it has no remainder. The demand's asks
+ * must already be on their nodes, really or in a transaction.
+ *
+ * @param placements  the nodes of those asks, near which the places should be
+ * @param durationMs  how long the places last, at most the queue's `preemption.maxgraceperiod`
  */
 export function spreadRemainder(
   view: View,
@@ -38,6 +56,8 @@ export function spreadRemainder(
   if (remainder === undefined) return [];
   const hold = holdUntil("remainder", view.now + Math.min(graceCapOf(app.queue), durationMs));
   const preferred = largestFirst(app, remainder, placements);
+  // Plan assumed members, first with the tags, and so the node filters, of the ask that they copy,
+  // and then without them. They follow the real asks in the list.
   for (const keepsTags of [true, false]) {
     const assumed = withAssumedMembers(demand, keepsTags)?.asks.slice(asks.length);
     const plan =
@@ -48,6 +68,7 @@ export function spreadRemainder(
     if (plan && isPlan(plan))
       return plan.map(({ ask: { shape, size }, node }) => ({ app, shape, size, node, hold }));
   }
+  // No such members fit, so hold pieces of any size on the nodes that the remainder may use.
   const shape = remainderShapeOf(first, false);
   return [...splitRemainder(remainder, preferred.filter(remainderFilterOf(view, demand)))].map(
     ([node, piece]) => ({
@@ -61,8 +82,9 @@ export function spreadRemainder(
 }
 
 /**
- * The nodes that hold the most of a remainder, those in the gang's topology domain first. Few,
- * large pieces suit members of any size.
+ * Lists the schedulable, unreserved nodes in the order in which a remainder should use them. Those
+ * in the topology domain (such as the rack) of the gang's first placement come first, and then
+ * those that hold the most of the remainder, because few, large pieces suit members of any size.
  */
 function largestFirst(
   app: ApplicationEntry,
@@ -70,6 +92,7 @@ function largestFirst(
   placements: readonly Placement[],
 ): NodeEntry[] {
   const { topology } = app.submission.gang ?? {};
+  // Without a topology request, no node has the label "", so all count as one domain.
   const level = topology?.required ?? topology?.preferred ?? "";
   const domain = placements[0]?.node.attributes[level];
   return app.partition.nodeIndex
@@ -83,6 +106,9 @@ function largestFirst(
     );
 }
 
+/**
+ * Returns the fraction of a remainder, from 0 to 1, that a node has free in every resource type.
+ */
 function fractionOn(node: NodeEntry, remainder: Sum): number {
   return Math.max(
     0,
@@ -90,12 +116,17 @@ function fractionOn(node: NodeEntry, remainder: Sum): number {
   );
 }
 
-/** Divides a remainder among nodes, with its types in proportion as far as possible. */
+/**
+ * Divides a remainder among nodes, in their order, and returns the piece of each. What finds no
+ * free capacity is left out.
+ */
 function splitRemainder(remainder: Sum, nodes: readonly NodeEntry[]): Map<NodeEntry, Amounts> {
   const pieces = new Map<NodeEntry, Amounts>();
   for (const type of remainder.types) {
     const whole = amountIn(remainder, type);
     let left = whole;
+    // The first pass keeps the types in proportion, because a worker needs its GPUs and its CPUs on
+    // the same node. The second pass puts what is left wherever it is free.
     for (const isProportional of [true, false]) {
       for (const node of nodes) {
         const piece = pieces.get(node) ?? [];
@@ -115,8 +146,8 @@ function splitRemainder(remainder: Sum, nodes: readonly NodeEntry[]): Map<NodeEn
 }
 
 /**
- * Plans the held places for the rest of `minResources`, beside asks that are only planned. Leaves
- * the transaction unchanged.
+ * Like `spreadRemainder`, for asks that are only planned. It puts them on their nodes tentatively,
+ * and leaves the transaction unchanged.
  */
 export function planRemainder(
   view: View,
@@ -133,7 +164,8 @@ export function planRemainder(
 }
 
 /**
- * Holds a remainder for an application that already runs, unless a quota has no headroom for it.
+ * Holds `resources` as the remainder of an application that already runs, when an `updateGang` asks
+ * for that. Does nothing if no member runs, or if a quota has no headroom for it.
  */
 export function restoreRemainder(
   view: View,
@@ -143,9 +175,12 @@ export function restoreRemainder(
 ): void {
   const live = [...app.members.values()].filter(isLive).sort(ascending(({ order }) => order));
   const remainder = view.names.sizeOf(resources);
+  // The cluster's own total is no quota here: free capacity is checked on the nodes.
   const quotas = app.scopes.filter(({ isCluster }) => !isCluster);
   if (live.length === 0) return;
   const placements = live.flatMap((ask) => (ask.node === null ? [] : { ask, node: ask.node }));
+  // There is one variant for each flavor (kind of node) that the gang accepts. Of those within the
+  // quotas, take the first whose nodes have enough free capacity, or else the first.
   const allowed = variantsOf({ ...demandOfGang(app, live), remainder }).filter(
     (each) => findFull(quotas, each.remainder ?? remainder) === undefined,
   );

@@ -1,3 +1,20 @@
+// The planner's backtracking search, for gangs that first fit cannot place. It works on shapes:
+// sets of asks (pending pods) with equal sizes and node filters. A node has one slot for each ask
+// of a shape that it can take. A `Packing` makes the tentative placements, and counts steps against
+// a budget.
+//
+// 1. `searchPlacement` sorts the shapes, the one with the fewest usable nodes first.
+// 2. `solve` takes the next shape, and `arrange` tries each distribution of its asks over its
+//    slots. After each complete distribution, it calls `solve` for the remaining shapes.
+// 3. `listSlots` puts those slots first that take the fewest slots from the remaining shapes.
+//
+// For example, members of 4, 3 and 3 GPUs meet nodes of 6 and 4. The 4 would take two slots of 3 on
+// the first node, but only one on the second. So it goes to the second, and the rest fits.
+//
+// Node filters come from the host, the program that embeds the scheduler. A shape has affinity if
+// placing another member may make its filter accept a node that it refuses now. The order of
+// placement then matters, so the search tries several orders of such shapes.
+
 import { must } from "../../base/fail.js";
 import type { MemberEntry, NodeEntry } from "../../index/entries.js";
 import { freeOn } from "../../index/nodes/capacity.js";
@@ -14,7 +31,8 @@ export interface ScopedShape extends Shape {
 }
 
 /**
- * Places shapes by backtracking, the most constrained first, within a step budget. Source: B-11.
+ * Places all asks of some shapes in the packing's transaction, by backtracking. Returns false, with
+ * nothing placed, if it finds no way. That is no proof if the packing is then marked as exhausted.
  */
 export function searchPlacement(packing: Packing, scoped: readonly ScopedShape[]): boolean {
   if (scoped.length > maxShapes) return packing.giveUp();
@@ -24,18 +42,23 @@ export function searchPlacement(packing: Packing, scoped: readonly ScopedShape[]
   const nodes = [...new Set(shapes.flatMap((shape) => shape.nodes))];
   const members = shapes.reduce((sum, { asks }) => sum + asks.length, 0);
   const isSmall = members * nodes.length <= smallProblem;
+  // If only capacity matters and all shapes may use the same nodes, then nodes with equal usable
+  // capacity can be exchanged, and a failure on one holds for the rest.
   const isSymmetric =
     !packing.hasConditions &&
     packing.options.limitOn === undefined &&
     scoped.every(
       (shape) => shape.nodes === scoped[0]?.nodes && shape.first.shape.requiredNode === null,
     );
+  // The budget of a small problem is meant to try everything. A large one gets far less.
   const search = new Backtracking(
     packing,
     isSmall ? exhaustiveBudget : 2000 + 4 * members,
     isSmall,
     isSymmetric ? usableCapacityFor(scoped.map(({ first }) => first.size)) : ({ id }) => id,
   );
+  // A large problem could spend its budget in one zone. So first try, one by one, each set of nodes
+  // to which affinity would confine the gang.
   if (!isSmall) {
     for (const domain of affinityDomains(packing, shapes, nodes)) {
       const confined = shapes.map((shape) =>
@@ -49,7 +72,10 @@ export function searchPlacement(packing: Packing, scoped: readonly ScopedShape[]
   return search.run(shapes);
 }
 
-/** Under affinity the host may accept a node later, so only capacity rules one out. */
+/**
+ * Narrows a shape to the nodes that accept one of its asks now. Under affinity the filter may
+ * accept a node later, so only a lack of capacity rules one out.
+ */
 function withUsableNodes(
   packing: Packing,
   shape: ScopedShape,
@@ -59,17 +85,23 @@ function withUsableNodes(
   return { ...shape, nodes, usable: new Set(nodes) };
 }
 
-/** One member's position in the search. */
+/** The state of the search for one ask of a shape. */
 interface Frame {
-  /** The next slot to try. */
+  /** The index of the slot that the ask is placed on, or of the next one to try. */
   at: number;
+  /** The state of the transaction before the ask was placed. */
   readonly checkpoint: number;
-  /** The nodes on which it was tried. Later members of its shape need not try them again. */
+  /** The names of the nodes on which the ask has failed. Later asks of its shape skip them too. */
   readonly tried: string[];
 }
 
+/** A depth-first search over the distributions of shapes on their nodes. */
 class Backtracking {
-  /** @param nameOf  equal for nodes that can be exchanged */
+  /**
+   * @param budget  the number of steps after which no choice is undone any more
+   * @param isSmall  whether the problem is small enough to try everything
+   * @param nameOf  returns a name that is equal for nodes that can be exchanged
+   */
   constructor(
     private readonly packing: Packing,
     private readonly budget: number,
@@ -78,7 +110,8 @@ class Backtracking {
   ) {}
 
   /**
-   * Under affinity a shape may need another to be placed before it, so several orders are tried.
+   * Places all shapes, or none. A shape with affinity may need another to be placed before it, so
+   * several orders of such shapes are tried, each after and before the shapes without affinity.
    */
   run(shapes: readonly ScopedShape[]): boolean {
     const plain = shapes.filter(({ hasAffinity }) => !hasAffinity);
@@ -93,6 +126,7 @@ class Backtracking {
     return false;
   }
 
+  /** Places shapes in the given order, or none. It fails at once if one has too few slots left. */
   private solve(shapes: readonly ScopedShape[]): boolean {
     const [shape, ...rest] = shapes;
     if (shape === undefined) return true;
@@ -102,6 +136,7 @@ class Backtracking {
     );
   }
 
+  /** Whether a shape's nodes have a slot for each of its asks. Reading 16 nodes costs one step. */
   private hasSlots({ first, asks, nodes }: ScopedShape): boolean {
     this.packing.steps += Math.floor(nodes.length / 16);
     let slots = 0;
@@ -111,28 +146,38 @@ class Backtracking {
     });
   }
 
-  /** Tries each distribution of a shape over its nodes until the remaining shapes fit as well. */
+  /**
+   * Tries each distribution of a shape over its nodes until the remaining shapes fit as well. On
+   * failure the caller rolls back. It keeps a stack, with one frame for each placed ask and one for
+   * the next, instead of recursing for each ask.
+   */
   private arrange(shape: ScopedShape, rest: readonly ScopedShape[]): boolean {
     const { packing } = this;
     const slots = this.listSlots(shape, rest);
+    // The union of `tried` over all frames on the stack.
     const tried = new Set<string>();
     const stack: Frame[] = [{ at: 0, checkpoint: packing.transaction.checkpoint(), tried: [] }];
     let wasComplete = false;
     for (let frame = stack.at(-1); frame !== undefined; frame = stack.at(-1)) {
       const ask = shape.asks[stack.length - 1];
+      // Past the last ask, the whole shape is placed.
       if (ask === undefined) {
         if (this.solve(rest)) return true;
         wasComplete = true;
       } else if (this.placeNext(ask, slots, frame, tried)) {
         stack.push({
+          // Equal asks take slots in ascending order, so that no distribution is tried twice. Under
+          // affinity, a slot that was refused earlier may have become acceptable.
           at: shape.hasAffinity ? 0 : frame.at + 1,
           checkpoint: packing.transaction.checkpoint(),
           tried: [],
         });
         continue;
       }
-      // On many nodes, shuffling members that the host refuses next to each other is hopeless.
+      // This is a dead end. A large problem backtracks only if the shape has fitted once: on many
+      // nodes, shuffling members that the host refuses next to each other is hopeless.
       if (!(wasComplete || this.isSmall) || !packing.mayBacktrack(this.budget)) return false;
+      // Drop this frame, undo the previous ask's placement, and rule out its node for that ask.
       for (const name of stack.pop()?.tried ?? []) tried.delete(name);
       const previous = stack.at(-1);
       if (previous === undefined) break;
@@ -144,6 +189,10 @@ class Backtracking {
     return false;
   }
 
+  /**
+   * Places an ask on the first slot, from `frame.at` on, whose node accepts it and is not in
+   * `tried`. Leaves `frame.at` at that slot. Skipping 8 slots costs one step.
+   */
   private placeNext(
     ask: MemberEntry,
     slots: readonly NodeEntry[],
@@ -163,7 +212,10 @@ class Backtracking {
     return node !== undefined;
   }
 
-  /** Each node once per member that fits, those first that cost the remaining shapes least. */
+  /**
+   * Lists each node once for every ask of a shape that fits there. The slots are sorted by their
+   * loss: how many slots the remaining shapes lose if this one is taken.
+   */
   private listSlots(
     { first, asks, nodes }: ScopedShape,
     rest: readonly ScopedShape[],
@@ -179,6 +231,7 @@ class Backtracking {
       };
       const count = Math.min(asks.length, this.packing.slotsFor(first, node));
       for (let placed = 0, loss = 0; placed < count; placed++) {
+        // A node's later slot can only be taken after its earlier ones, so its loss is no lower.
         loss = Math.max(loss, slotsLeftAfter(placed) - slotsLeftAfter(placed + 1));
         slots.push({ node, loss });
       }
@@ -187,7 +240,7 @@ class Backtracking {
   }
 }
 
-/** All orders of some items. Each item leads once before any leads twice. */
+/** Yields all orders of some items. Each item is first in one order before any is first in two. */
 function* permutationsOf<Item>(items: readonly Item[]): Generator<readonly Item[]> {
   if (items.length < 2) return yield items;
   for (const tail of permutationsOf(items.slice(1))) {
@@ -196,7 +249,10 @@ function* permutationsOf<Item>(items: readonly Item[]): Generator<readonly Item[
   }
 }
 
-/** Describes a node by the part of its free capacity that members of some sizes could use. */
+/**
+ * Returns a function that describes a node by the part of its free capacity that members of some
+ * sizes could use. For members of 4 GPUs, nodes with 4 and with 7 free get the same description.
+ */
 export function usableCapacityFor(sizes: readonly Sum[]): (node: NodeEntry) => string {
   const types = [...new Set(sizes.flatMap((size) => size.types))];
   return (node) => {

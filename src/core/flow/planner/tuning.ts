@@ -6,13 +6,15 @@ export const smallProblem = 128;
 /** The steps of the search on a small problem. */
 export const exhaustiveBudget = 100_000;
 
-/** With more shapes than this, only first fit is tried. */
+/** With more shapes (sets of interchangeable asks) than this, only first fit is tried. */
 export const maxShapes = 128;
 
-/** Further orders of shapes that depend on each other are not tried. */
+/** How many orders the search tries for shapes that depend on each other by affinity. */
 export const maxShapeOrders = 24;
 
-/** Above this, asks under a host predicate are assumed to be alike if their tags are. */
+/**
+ * With more asks than this under a host predicate, those with equal task groups and tags are alike.
+ */
 export const maxDistinctAsks = 32;
 
 /** More cohorts than this get their domains one by one, without backtracking. */

@@ -9,8 +9,9 @@ import { nodeFilterOf } from "../member/node-filter.js";
 export class Twins {
   /** Whether placing one of the asks may make the host accept another. */
   hasAffinity = false;
+  /** A number for each distinct description of an ask, a group or a kind. */
   private readonly numbers = new Map<string, number>();
-  /** Equal for groups whose subtrees are alike. */
+  /** By group, a number that is equal for groups whose subtrees are alike. */
   private readonly shapes = new Map<GroupNode, number>();
   private readonly kinds = new Map<GroupNode, number>();
   private readonly earlier = new Map<GroupNode, GroupNode>();
@@ -49,6 +50,10 @@ export class Twins {
     return this.kinds.get(node) ?? -1;
   }
 
+  /**
+   * Lists what must be equal for two groups to be exchanged. A group that has running members or
+   * held places, or that shares segments, includes its name, and so is like no other.
+   */
   private describe(node: GroupNode, isHeld: boolean): unknown[] {
     const { name, declared, missing, succeeded, minGroups, minTotalMembers, children } = node;
     const scope = this.app.gangState?.scopes?.byGroup.get(name);

@@ -39,8 +39,8 @@ export interface QuotaEviction {
   /** What is to be freed. */
   readonly amount: QuotaAmounts;
   readonly victims: readonly MemberEntry[];
-  /** Those of them that may go now. */
+  /** The victims that may be evicted now. */
   readonly ready: readonly MemberEntry[];
-  /** An eviction limit holds others back. */
+  /** Whether further victims have to wait, for example because of an eviction limit. */
   readonly isPostponed: boolean;
 }

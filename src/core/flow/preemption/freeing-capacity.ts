@@ -12,12 +12,14 @@ export function freeingOn(node: NodeEntry, ask: MemberEntry, isFreed = isLeaving
   return freeing;
 }
 
-/** A replaced placeholder's capacity is not available to other asks. */
+/**
+ * Whether an allocation is being released. A replaced placeholder's capacity goes to its member.
+ */
 function isLeaving({ status, released }: MemberEntry): boolean {
   return status === "allocated" && released !== null && released !== "PLACEHOLDER_REPLACED";
 }
 
-/** Whether the claim belongs to another required-node preemptor. Source: C-197. */
+/** Whether an ask has preempted on the node that it requires, and so owns what is freed for it. */
 function isRequiredNodePreemptor({ claim, shape }: MemberEntry): boolean {
   return claim?.kind === "preemption" && shape.requiredNode !== null;
 }

@@ -9,8 +9,8 @@ import type { MemberEntry } from "../../index/entries.js";
 import { findGangShortage } from "../../ledger/shortages.js";
 
 /**
- * Whether an ask waits only for resources. A gang's first placeholder may preempt once the start
- * gate would admit it. Source: C-221, C-223.
+ * Whether an ask waits only for resources, and so may preempt. A member that waits for a
+ * placeholder does not. A gang's first placeholder does once the start gate would admit the gang.
  */
 export function waitsOnlyForResources({ app, shape }: MemberEntry): boolean {
   const { placeholder, taskGroupName: group } = shape;
@@ -20,7 +20,11 @@ export function waitsOnlyForResources({ app, shape }: MemberEntry): boolean {
   return app.partition.choices.startGate === "quota" && findGangShortage(app) === undefined;
 }
 
-/** The whole minimum of an ask's gang, or the ask alone. Source: B-12. */
+/**
+ * Returns what an ask would preempt for: the whole minimum of its gang, or the ask alone. Returns
+ * undefined if the ask waits for something else, or if every ask of that minimum already has a
+ * claim.
+ */
 export function findPreemptingDemand(ask: MemberEntry): Demand | undefined {
   const gang = findGangDemandFor(ask);
   if (gang === undefined || !needsNodesAtOnce(gang))

@@ -28,19 +28,24 @@ type Search = (
 
 /** One way to choose victims. No search changes anything. */
 export interface PreemptionStrategy {
+  /** Finds the victims for one ask, or for the gang minimum that it belongs to. */
   readonly forAsk: Search;
   /** For the first ask of a preemptor set, or another ask of that set. */
   readonly forSet: Search;
+  /** Finds the victims on the one node that an ask requires, such as a DaemonSet's pod. */
   forRequiredNode(
     view: View,
     ask: MemberEntry,
     node: NodeEntry,
   ): readonly MemberEntry[] | NoEviction;
-  /** Apply each eviction before reading the next, so that it counts against the limits. */
+  /**
+   * Finds the victims that bring a queue back to its maximum. Apply each eviction before reading
+   * the next, so that it counts against the eviction limits.
+   */
   forQuota(view: View, partition: PartitionEntry, queue: QueueEntry): Iterable<QuotaEviction>;
 }
 
-/** Evicts tasks, surplus members and whole gangs, for a whole demand. Source: B-12, B-13. */
+/** Evicts tasks, surplus members and whole gangs, for a whole demand. */
 const byUnits: PreemptionStrategy = {
   forAsk: unitsForAsk,
   forSet: unitsForSet,
@@ -69,7 +74,7 @@ export function strategyFor(subject: ApplicationEntry | PartitionEntry): Preempt
   return usesGangPreemption(subject) ? byUnits : byAllocations;
 }
 
-/** Plans the preemption for a required-node ask on its reserved node. Source: C-191, C-195. */
+/** Plans the preemption for a required-node ask on its reserved node. */
 export function planRequiredNodeEviction(view: View, ask: MemberEntry): Eviction | NoEviction {
   const node = ask.claim?.node ?? null;
   if (node === null || findShortageFor(ask) !== undefined) return "no-help";

@@ -7,13 +7,17 @@ export type VictimQueues = ReadonlyMap<QueueEntry, number>;
 
 /**
  * Finds an ask's victim queues. The search goes up to the first preemption fence or full queue,
- * because only victims below that one help. Source: C-155 to C-157.
+ * because only victims below that one help.
  */
 export function victimQueuesOf({ app, shape, size }: MemberEntry): VictimQueues {
   return victimQueuesFrom(app.queue, shape.priority, (queue) => isFull(queue, size));
 }
 
-/** The other leaves in reach of a priority, up to a preemption fence or the queue that `isTop`. */
+/**
+ * Finds the other leaves that a priority can preempt, up to a preemption fence or the first queue
+ * for which `isTop` holds. On the way up, offsets shift the priority and priority fences replace
+ * it.
+ */
 function victimQueuesFrom(
   leaf: QueueEntry,
   priority: number,
@@ -59,6 +63,12 @@ export function reachableLeaves(
   return leaves;
 }
 
+/**
+ * Adds the leaves below a queue to `victimQueues`, except those with preemption disabled.
+ *
+ * @param highest  the highest priority that may be preempted in `queue`
+ * @param priorities  that priority for each queue on the preemptor's own path
+ */
 function addLeaves(
   victimQueues: Map<QueueEntry, number>,
   queue: QueueEntry,
@@ -80,7 +90,11 @@ function addLeaves(
   }
 }
 
-/** A priority fence gives its whole subtree one priority. Undefined if that exceeds the ask's. */
+/**
+ * Converts the highest preemptable priority in a parent to that in its child. A priority fence
+ * gives its whole subtree one priority, so the result is infinite, or undefined if that priority is
+ * too high.
+ */
 function highestBelow({ settings }: QueueEntry, highest: number): number | undefined {
   const { priorityPolicy, priorityOffset } = settings;
   if (highest === Number.POSITIVE_INFINITY) return highest;

@@ -7,11 +7,15 @@ import type { Decision } from "../decision.js";
 import type { Failure } from "../failure.js";
 import { type NoChoice, tryAnyChoice } from "../try-subgang.js";
 
-/** The failures of subgangs while nothing changes, so that equal siblings are tried only once. */
+/**
+ * Remembers which subgangs have failed to start, so that of equal siblings only one is tried. A
+ * subgang is a group of a gang's tree that starts in one step. Valid only while nothing changes.
+ */
 export class SubgangFailures {
+  /** The failures by parent group, and then by the key that equal siblings share. */
   private byParent: Map<GroupNode, Map<string, NoChoice>> | undefined;
 
-  /** Like `tryAnyChoice`. */
+  /** Returns what `tryAnyChoice` would, but reuses the failure of an equal sibling. */
   tryStart(view: View, first: Demand): Decision | NoChoice {
     const { app, subgang } = first;
     if (

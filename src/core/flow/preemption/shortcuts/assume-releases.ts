@@ -14,7 +14,7 @@ import { maxDeferringAsks } from "../units/tuning.js";
 /**
  * Makes a transaction show the awaited releases as complete, for the victim search of a demand.
  * Where that gives the same plan, a node is only updated once the search needs it, so that the cost
- * does not grow with the number of earlier preemptors. Source: B-13.
+ * does not grow with the number of earlier preemptors.
  *
  * @param withinMs  releases that may take longer are left out
  */
@@ -46,6 +46,7 @@ function isPlacedByFirstFit(view: View, demand: Demand): boolean {
   return isUniform(view, demand);
 }
 
+/** Returns the functions with which a search applies the awaited releases, one node at a time. */
 function deferReleases(
   view: View,
   transaction: Transaction,

@@ -8,7 +8,9 @@ import { budgetRefilledAt } from "../../../ledger/entitlement/lost-work-budget.j
 import { lacksSlot } from "../../../ledger/shortages.js";
 import { isAtMost, isEmpty, listOf } from "../../../model/resources/amounts.js";
 
-/** Equal for sibling leaves from which equal demands find the same victims. */
+/**
+ * Returns a key that is equal for sibling leaves from which equal demands find the same victims.
+ */
 export function leafKeyOf({ app, total }: Demand, now: Millis): string {
   const { queue: leaf } = app;
   const { parent, allocated, reclaiming, guaranteed } = leaf;

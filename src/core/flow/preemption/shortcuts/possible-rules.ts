@@ -1,3 +1,21 @@
+// Cheap tests that tell when a search for preemption victims is bound to fail, so that a large
+// backlog need not search the cluster. They only save work: in doubt, each answers that the search
+// may succeed.
+//
+// A demand, the asks (pending pods) that must start in one step, may preempt by these rules:
+// - It reclaims from other queues if it is within a guarantee, or if its queue is below its fair
+//   share.
+// - It evicts lower priorities, or newer jobs, in its own leaf queue (`preemption.withinqueue`).
+// - It moves running work to other nodes, to gather scattered free capacity (consolidation).
+//
+// For example, 5,000 jobs wait in a leaf that uses more than its guarantee and its fair share, and
+// the other rules are off. `mayLeafHaveRule` dismisses them all with one test. `mayHaveRule` tests
+// one ask, and `hasNothingToTake` also looks at whether there is any victim.
+//
+// A demand has one variant for each flavor (kind of node) that it accepts. It has alternatives if
+// its gang could also start with other task groups. `Divisions` caches fair shares, and the answers
+// of this file, while nothing changes.
+
 import type { Demand } from "../../../index/asks/demand.js";
 import { hasAlternatives } from "../../../index/asks/tree/subgang-demand.js";
 import { variantsOf } from "../../../index/asks/variants.js";
@@ -23,15 +41,23 @@ import { victimsIn } from "../units/list-victims.js";
 import { lowestPriorityOf, victimRulesFor } from "../units/victim-rules.js";
 import { leafKeyOf } from "./equal-leaves.js";
 
-/** False if `listAttempts` would be empty, which is much cheaper to see for many asks at once. */
+/**
+ * Whether some preemption rule may apply to an ask. False only if none does, which is much cheaper
+ * to see here than by building the rules (`listAttempts`).
+ */
 export function mayHaveRule(ask: MemberEntry, divisions: Divisions): boolean {
   const { app, shape } = ask;
+  // Asks that require a node, and those under YuniKorn's own search, follow other rules.
   if (shape.requiredNode !== null || !usesGangPreemption(app)) return true;
   if (app.queue.settings.preemptsWithinQueue || mayHaveOtherRule(ask)) return true;
+  // The test of the whole leaf does not cover a gang whose task groups form a tree.
   if (!app.gangState?.tree && !mayLeafReclaim(app.queue, divisions)) return false;
   const demand = findPreemptingDemand(ask);
+  // The ask waits for something other than resources, or has already preempted.
   if (demand === undefined) return false;
   return (
+    // Other task groups may be entitled where these are not. A guarantor is a queue whose unused
+    // guarantee covers the demand.
     hasAlternatives(demand) ||
     variantsOf(demand).some(
       (each) => findGuarantor(each) !== undefined || mayReclaimFairShare(each, divisions),
@@ -40,8 +66,9 @@ export function mayHaveRule(ask: MemberEntry, divisions: Divisions): boolean {
 }
 
 /**
- * False if no preemption rule can apply to the jobs of a leaf. Jobs with a required node, a group
- * tree or capacity set aside are not covered.
+ * Whether some preemption rule may apply to the jobs of a leaf. False does not cover jobs with a
+ * required node, a tree of task groups or capacity set aside, which the caller must test one by
+ * one.
  */
 export function mayLeafHaveRule(
   partition: PartitionEntry,
@@ -53,8 +80,9 @@ export function mayLeafHaveRule(
 }
 
 /**
- * Whether an ask can only claim a fair share or outrank work of its leaf, nothing has to give way,
- * and the releases in progress are too few for it. Its node filter makes no difference to that.
+ * Whether a search for an ask is bound to fail although a rule may apply: there is no victim for
+ * its fair share or its priority, and the releases in progress free too little. The answer does not
+ * depend on the ask's node filter, so it holds for equal asks with other filters too.
  */
 export function hasNothingToTake(view: View, ask: MemberEntry, divisions: Divisions): boolean {
   const demand = findPreemptingDemand(ask);
@@ -62,30 +90,43 @@ export function hasNothingToTake(view: View, ask: MemberEntry, divisions: Divisi
   return variantsOf(demand).every((each) => findsNothing(view, each, divisions));
 }
 
+/**
+ * Does the test of `hasNothingToTake` for one variant. A demand within a guarantee always searches.
+ */
 function findsNothing(view: View, demand: Demand, divisions: Divisions): boolean {
   const { partition, queue } = demand.app;
   if (findGuarantor(demand) !== undefined) return false;
-  // Only a failed search arms the timer for the budget.
+  // The queue has used up its budget for the work that evictions may waste. The search must run all
+  // the same, because only a failed search arms the timer that retries when the budget is refilled.
   if (budgetRefilledAt(queue) > view.now) return false;
   if (queue.settings.preemptsWithinQueue && mayGainInLeaf(view, demand, divisions)) return false;
   if (reachesOtherLeaf(view, demand, divisions)) return false;
+  // There is no victim, but a search also succeeds if the pods that are terminating free enough.
   return partition.ends.releasing.size === 0 || lacksSlotsAfterReleases(view, demand);
 }
 
-/** Whether a fair share lets a demand take from another leaf. To find out reads all siblings. */
+/**
+ * Whether its fair share lets a demand take victims from another leaf. Finding out reads all
+ * sibling queues, so equal demands of equal leaves share the answer.
+ */
 function reachesOtherLeaf(view: View, demand: Demand, divisions: Divisions): boolean {
   const key = `${leafKeyOf(demand, view.now)} ${lowestPriorityOf(demand)} ${demand.key}`;
   const known = view.shortcuts.sharedSearches ? divisions.reachesOtherLeaf.get(key) : undefined;
   if (known !== undefined) return known;
   const leaves = victimRulesFor(view, demand, undefined, divisions)?.leaves;
+  // `leaves` may include the demand's own leaf, which does not count.
   const answer = leaves !== undefined && leaves.size > Number(leaves.has(demand.app.queue));
   divisions.reachesOtherLeaf.set(key, answer);
   return answer;
 }
 
-/** False if `preemption.withinqueue` gives a demand neither a victim nor a guarantee. */
+/**
+ * Whether `preemption.withinqueue` may help a demand: its leaf may have a victim for it, or
+ * releases in progress may bring it within a guarantee.
+ */
 function mayGainInLeaf({ now }: View, demand: Demand, { lowestPriorities }: Divisions): boolean {
   const { partition, queue } = demand.app;
+  // Comparing priorities says nothing about eviction by age, or about other task groups.
   if (queue.settings.preemptsNewer || hasAlternatives(demand)) return true;
   if (partition.ends.releasing.size > 0 && findUp(queue, (each) => each.guaranteed !== null))
     return true;
@@ -96,14 +137,20 @@ function mayGainInLeaf({ now }: View, demand: Demand, { lowestPriorities }: Divi
       Number.POSITIVE_INFINITY,
     ),
   );
+  // A victim needs a lower priority. An equal one is enough for a member above its gang's minimum.
   return lowest < lowestPriorityOf(demand) + Number(queue.surplusGangs.size > 0);
 }
 
-/** Whether counting shows that a demand will not fit once the awaited releases are complete. */
+/**
+ * Whether counting shows that a demand will not fit once the awaited releases are complete. Each of
+ * its bounds says that `count` members of `size` must fit.
+ */
 function lacksSlotsAfterReleases(view: View, demand: Demand): boolean {
   const { partition } = demand.app;
+  // These are copies of the nodes with releases in progress, as they will be afterwards.
   const { nodes } = releaseForecastOf(partition, view.now);
   return demand.bounds.some(({ size, count }) => {
+    // Subtract the slots that the releases add. The slots that are free now must cover the rest.
     let missing = count;
     nodes.firstFit(size, (node) => {
       missing -= slotsOn(node, size) - slotsOn(node.original, size);
@@ -113,7 +160,11 @@ function lacksSlotsAfterReleases(view: View, demand: Demand): boolean {
   });
 }
 
-/** Whether an ask may evict in other queues although its own now use more than their share. */
+/**
+ * Whether an ask may preempt in other queues even if its own seems to use more than its share: some
+ * of that usage is only set aside for the ask's application, or the ask may consolidate. Moves free
+ * nothing in sum, so consolidation needs enough free capacity in total.
+ */
 function mayHaveOtherRule(ask: MemberEntry): boolean {
   const { app } = ask;
   if (hasCapacitySetAside(app)) return true;
@@ -121,14 +172,21 @@ function mayHaveOtherRule(ask: MemberEntry): boolean {
   return demand !== undefined && (hasAlternatives(demand) || fitsInSum(demand));
 }
 
-/** Most of a backlog is in queues that have more than their share, whatever the demand. */
+/**
+ * Whether a leaf or one of its ancestors is below its guarantee or its fair share. Most of a
+ * backlog is in leaves for which this is false, whatever the demand.
+ */
 function mayLeafReclaim(leaf: QueueEntry, divisions: Divisions): boolean {
   const mayClaim = (queue: QueueEntry): boolean =>
     isBelowGuarantee(queue) || isBelowFairShare(queue, divisions);
   return divisions.mayReclaim.getOrInsertComputed(leaf, () => findUp(leaf, mayClaim) !== undefined);
 }
 
-/** That counts as usage until the search lifts it. */
+/**
+ * Whether capacity is kept for an application: nodes nominated after a preemption, or places held
+ * for expected members. It counts as usage of the queue, but a search for that application
+ * discounts it.
+ */
 export function hasCapacitySetAside({ nominatedCount, heldPlaces }: ApplicationEntry): boolean {
   return nominatedCount > 0 || heldPlaces !== null;
 }

@@ -48,6 +48,7 @@ export function listAttempts(view: View, demand: Demand): Attempt[] {
   ];
 }
 
+/** Returns a list of one attempt, or an empty list if there are no rules. */
 function attempt(rules: VictimRules | undefined, queue: QueueEntry | null): Attempt[] {
   return rules === undefined ? [] : [[rules, queue]];
 }

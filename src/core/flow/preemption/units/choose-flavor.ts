@@ -20,8 +20,9 @@ const failureOrder: readonly NoVictims[] = [
 ];
 
 /**
- * The victims in the first flavor in which a demand can reclaim, or else preempt by another rule.
- * Evicting wastes work, so there are none while it could borrow in any flavor. Source: K-05.
+ * Searches for victims in each flavor of a demand. It takes the first flavor in which the demand
+ * reclaims a guarantee, or else the first in which another rule finds victims. Evicting wastes
+ * work, so it returns `fits` instead if the demand could start in another flavor without victims.
  */
 export function nominateInBestFlavor(
   view: View,

@@ -1,3 +1,22 @@
+// The greedy step of the search for preemption victims. It places a gang's asks (pending pods) one
+// by one, and where no node has space, it evicts the cheapest victims that make space on one node.
+// To clear a node or a domain means just that. Everything happens in a transaction, so options can
+// be tried, compared and rolled back. The caller later spares the victims that prove unnecessary.
+//
+// - A domain is the nodes that share a topology label, such as a rack, and `scope` is the domain
+//   within which to look. A cohort is the asks that one topology request covers. Its parts are
+//   smaller cohorts: task groups, or segments of consecutive ranks. A shape is a set of equal asks.
+// - `victims` holds the victims chosen so far, and knows the candidates that the rules allow. A
+//   unit is what is evicted together, such as one task or a whole gang. A moved unit is evicted
+//   only if it can restart on another node.
+// - An offer is the units whose eviction lets one more ask onto a node. A clearing is the victims
+//   and placements of a whole trial, which can be applied again after its rollback.
+//
+// `clearCohort` compares domains, `clearDomain` orders the shapes within one, and `clearShape`
+// takes an offer for each ask. For example, two members of 8 GPUs require one rack. Rack A has a
+// free node and one with an hour-old task, and rack B has two nodes with day-old tasks. Both are
+// tried, and A wins because it loses less work.
+
 import { must } from "../../../base/fail.js";
 import { ascending } from "../../../base/order.js";
 import type { Domain, MemberEntry, NodeEntry } from "../../../index/entries.js";
@@ -35,9 +54,11 @@ import type { VictimSet } from "./victim-set.js";
 import { isMoved, type VictimUnit } from "./victim-unit.js";
 
 /**
- * Places a cohort member by member, evicting the cheapest victims wherever nothing is free. Of the
- * domains that it may use, it takes the one with the cheapest victims. It keeps to a
- * preferred level if that evicts no more. Source: B-13, B-42.
+ * Places a cohort in the domain, of those that it may use, whose victims are cheapest, and evicts
+ * them in the transaction. It keeps to few domains of a preferred level if that evicts no more.
+ * Returns false, with nothing changed, if no domain can be cleared.
+ *
+ * @param compared  after how many domains that can be cleared the comparison stops
  */
 export function clearCohort(
   victims: VictimSet,
@@ -47,14 +68,17 @@ export function clearCohort(
   compared = Number.POSITIVE_INFINITY,
 ): boolean {
   const { partition, nodes } = packing.transaction;
+  // The first bound has the most frequent member size, and how many members need at least that.
   const bound = must(cohort.bounds[0], "a cohort has a bound");
   const { size } = bound;
   const emptiest = nodes.sortByFreeSlots(allowedDomains(partition, cohort, scope), size);
+  // Trying a domain is costly. Where there are many, they are tried in the order of an estimate.
   const hasManyDomains = Math.min(emptiest.length, compared) > maxComparedDomains;
   const estimates = hasManyDomains
     ? rankDomains(victims, emptiest, bound, usableBy(victims, cohort))
     : undefined;
   const domains = estimates === undefined ? emptiest : [...estimates.keys()];
+  // Each part compares domains of its own, so with segments or many parts each compares only a few.
   const hasFewParts = cohort.segment === undefined && cohort.parts.length < manyGroups;
   const comparedPerPart = hasFewParts ? Number.POSITIVE_INFINITY : comparedPartDomains;
   const clear = (domain: Domain): boolean =>
@@ -62,6 +86,7 @@ export function clearCohort(
       ? cohort.parts.every((part) => clearCohort(victims, packing, part, domain, comparedPerPart))
       : clearDomain(victims, packing, cohort, domain);
   const [only, other] = domains;
+  // With a single domain and no preferred level, there is nothing to compare.
   if (only !== undefined && other === undefined && cohort.preferred === undefined)
     return packing.transaction.attempt(() => clear(only));
   let best = findClearing(
@@ -75,14 +100,18 @@ export function clearCohort(
   );
   if (best === undefined || cohort.preferred === undefined || cohort.asks.length === 1)
     return applyClearing(victims, packing, best);
+  // Now try to narrow the result, level by level down to the preferred one. A narrower clearing
+  // replaces `best` only if its victims are no larger and no better protected than these.
   const isAffordable = costsAtMost(best, partition.total);
   const keys = keysDownTo(partition.topologyLevels, cohort.preferred);
   for (let depth = 1; depth <= keys.length; depth++) {
     const level = keys.slice(0, depth);
+    // Skip a level at which the allowed domains are already single domains.
     if (level.every((key) => domains[0]?.labels.get(key) !== undefined)) continue;
     const parts = domains.flatMap((domain) => domain.domainsAt(level));
     const rated = sortByPotential(victims, parts, size);
     const largest = rated.map(({ domain }) => domain);
+    // Only a domain that would hold all members without its candidates is worth a trial.
     const sufficient = rated.filter(({ potential }) => potential >= bound.count).length;
     const single = findClearing(
       victims,
@@ -97,7 +126,13 @@ export function clearCohort(
   return applyClearing(victims, packing, best);
 }
 
-/** For a cohort that no single preferred domain holds: fewer of them than `known` uses. */
+/**
+ * For a cohort that no single domain of a preferred level holds: finds a clearing that spans fewer
+ * of them than `known` does. It tries the two largest together, then three, and so on. Returns
+ * undefined if none is affordable, or if the cohort has parts.
+ *
+ * @param largest  the domains of that level, those that could hold the most members first
+ */
 function findInFewest(
   victims: VictimSet,
   packing: Packing,
@@ -107,10 +142,12 @@ function findInFewest(
   isAffordable: Affordable,
 ): Clearing<Domain> | undefined {
   if (cohort.parts.length > 0) return undefined;
+  // Stay within the domain that `known` has chosen.
   const allowed = new Set(known.option.nodes);
   const used = new Set(known.placements.map(({ node }) => node));
   const parts = largest.filter(({ nodes }) => nodes.some((node) => allowed.has(node)));
   const { length: spanned } = parts.filter(({ nodes }) => nodes.some((node) => used.has(node)));
+  // From 8 domains on, the count grows in larger steps, which bounds the number of trials.
   for (let count = 2; count < spanned; count += 1 + Math.floor(count / 8)) {
     const nodes = parts.slice(0, count).flatMap((part) => part.nodes);
     const union = new DomainOf(nodes, must(parts[0], "a placement has a domain").labels);
@@ -127,15 +164,19 @@ function findInFewest(
   return undefined;
 }
 
-/** False for a node that every ask refuses, whatever runs on it. */
+/** Returns a test that is false for a node that every ask refuses, whatever is evicted there. */
 export function usableBy({ view }: VictimSet, { asks }: Cohort): (node: NodeEntry) => boolean {
   const all = asks.map((ask) => nodeFilterOf(view, ask));
+  // Filters with equal keys give equal answers, so one of each is enough.
   const filters = [...new Map(all.map((filter) => [filter.key ?? filter, filter])).values()];
   return (node) =>
     filters.some((filter) => !filter.ignoresMembers || filter.refuse(node) === undefined);
 }
 
-/** Domains by how many members would fit without their candidates, then by how many fit now. */
+/**
+ * Sorts domains by their potential, highest first: how many members of a size would fit if all
+ * candidates were evicted. Of equal ones, that in which more members fit now comes first.
+ */
 function sortByPotential(
   victims: VictimSet,
   domains: readonly Domain[],
@@ -153,6 +194,10 @@ function sortByPotential(
   return rated.sort((a, b) => b.potential - a.potential || b.free - a.free);
 }
 
+/**
+ * Places the asks of a cohort without parts in one domain, and evicts as needed. On failure the
+ * caller rolls back.
+ */
 function clearDomain(
   victims: VictimSet,
   packing: Packing,
@@ -160,6 +205,7 @@ function clearDomain(
   domain: Domain,
 ): boolean {
   const isEverywhere = domain.labels.size === 0;
+  // Skip a domain that would be too small even if it were empty.
   if (!isEverywhere && !bounds.every((bound) => holdsWhenEmpty(domain.nodes, bound))) return false;
   const shapes = packing.shapesOf(asks);
   if (shapes.length > 1 && packing.hasConditions) sortByAcceptedNodes(packing, shapes, domain);
@@ -168,12 +214,17 @@ function clearDomain(
     shapes.every((shape) =>
       clearShape(victims, packing, shape, near && shape.hasAffinity ? [...near] : all),
     );
+  // Pod affinity may confine the gang to a region, such as the zone of its first member. Compare
+  // all regions, and clear without one if there is none or none works.
   const regions = asks.length === 1 ? [] : [...affinityDomains(packing, shapes, domain.nodes)];
   const best = findClearing(victims, packing, regions, Number.POSITIVE_INFINITY, clear);
   return applyClearing(victims, packing, best) || clear();
 }
 
-/** The most constrained shapes first, but last those that wait for another to be placed. */
+/**
+ * Sorts shapes in place, those whose filters accept the fewest nodes first. A shape that accepts no
+ * node comes last, because its affinity may be waiting for another shape to be placed.
+ */
 function sortByAcceptedNodes(packing: Packing, shapes: Shape[], { nodes }: Domain): void {
   const counts = new Map(
     shapes.map((shape) => {
@@ -184,7 +235,12 @@ function sortByAcceptedNodes(packing: Packing, shapes: Shape[], { nodes }: Domai
   shapes.sort(ascending((shape) => counts.get(shape) ?? 0));
 }
 
-/** @param only  the nodes to use; undefined: all */
+/**
+ * Places each ask of a shape on a node with free capacity, or else evicts the cheapest offer for
+ * it. Returns false if an ask gets neither, and the caller then rolls back.
+ *
+ * @param only  the nodes to use; undefined: all
+ */
 function clearShape(
   victims: VictimSet,
   packing: Packing,
@@ -192,11 +248,13 @@ function clearShape(
   only: readonly NodeEntry[] | undefined,
 ): boolean {
   const allowed = only && new Set(only);
+  // A stack of the nodes that may have a free slot. Evictions add the nodes that they free.
   const mayHaveSpace = only?.filter((node) => fitsOn(node, first.size)) ?? [];
   let offers: NodeOffers | undefined;
   const rejected = new Set<NodeEntry>();
   const findFree = (ask: MemberEntry): NodeEntry | undefined => {
     const filter = packing.filterFor(ask);
+    // Search the whole cluster until that first fails. After that, only freed nodes can have space.
     if (only === undefined && offers === undefined) return packing.pick(ask, filter);
     for (let node = mayHaveSpace.at(-1); node !== undefined; node = mayHaveSpace.at(-1)) {
       if (packing.accepts(ask, filter, node)) return node;
@@ -207,6 +265,9 @@ function clearShape(
   return asks.every((ask) => {
     let node = findFree(ask);
     if (node === undefined) {
+      // The arguments are the nodes, how many of their offers are compared at a time, and a cheap
+      // estimate of an offer. All nodes are compared within a domain, or if the fewest victims are
+      // wanted; otherwise only the most promising ones.
       offers ??= new NodeOffers(
         only?.map((node) => ({ node })) ?? promisingNodes(victims, first.size),
         only || victims.rules.minimizesCount
@@ -221,6 +282,7 @@ function clearShape(
       if (offer === undefined) return false;
       for (const unit of offer.units) {
         victims.evict(unit);
+        // An evicted gang also frees other nodes, which later asks can use.
         for (const { node: freed } of unit.members)
           if (freed !== null && allowed?.has(freed) !== false) mayHaveSpace.push(freed);
       }
@@ -231,7 +293,13 @@ function clearShape(
   });
 }
 
-/** The cheapest offer for an ask after which every moved victim still has a new place. */
+/**
+ * Finds the cheapest offer for an ask after which every moved victim still has a new node, and
+ * changes nothing. Returns undefined if there is none, or after `maxRejectedMoves` nodes have
+ * failed.
+ *
+ * @param rejected  the nodes whose moved victims found no new node; this function adds to it
+ */
 function findViableOffer(
   victims: VictimSet,
   packing: Packing,
@@ -250,6 +318,7 @@ function findViableOffer(
         ? findOffer(victims, node, ask.size, () => fits(node))
         : undefined,
     );
+    // Without an offer, or without a move in it, there is nothing more to check.
     if (!offer?.units.some(isMoved)) return offer;
     const checkpoint = transaction.checkpoint();
     for (const unit of offer.units) victims.evict(unit);
@@ -262,7 +331,11 @@ function findViableOffer(
   return undefined;
 }
 
-/** Places the moved victims, reclaiming space for them where nothing is free. */
+/**
+ * Places all moved victims on new nodes in the transaction. Where nothing is free, it evicts other
+ * victims for them, if the rules allow any that need no new node themselves. Returns the new
+ * placements, or undefined if a moved victim gets none. The caller then rolls back.
+ */
 export function clearForMoved(victims: VictimSet): readonly Placement[] | undefined {
   const { view, transaction } = victims;
   const moving = new Set(
@@ -271,6 +344,7 @@ export function clearForMoved(victims: VictimSet): readonly Placement[] | undefi
       .filter(isMoved)
       .map(({ app }) => app),
   );
+  // A move must not cause another move, nor evict a member of a gang that is being moved.
   const isReclaimed = (unit: VictimUnit): boolean =>
     !isMoved(unit) && !(unit.app.gangState && moving.has(unit.app));
   return relocate(victims, (demand) => {

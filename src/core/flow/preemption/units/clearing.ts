@@ -19,7 +19,8 @@ export interface Clearing<Option> {
 export type Affordable = (units: readonly VictimUnit[]) => boolean;
 
 /**
- * The option with the cheapest victims among the first `compared` that work. Changes nothing.
+ * Tries `clear` on each option, and returns the one with the cheapest victims among the first
+ * `compared` that work; undefined if none does. Every trial is rolled back.
  *
  * @param estimates  if the options are sorted by these, it stops at one that promises no gain
  */
@@ -52,12 +53,12 @@ export function findClearing<Option>(
   return best;
 }
 
-/** Sums in another order differ by rounding. */
+/** Whether `a` is cheaper than `b` by more than the rounding error of a sum in another order. */
 function isCheaper(a: VictimCost, b: VictimCost): boolean {
   return (costClassOrder(a, b) || a.lostWork - b.lostWork * (1 - 1e-9)) < 0;
 }
 
-/** Evicts and places as found; false if nothing was. */
+/** Evicts the victims and makes the placements of a clearing. Returns false if there is none. */
 export function applyClearing(
   victims: VictimSet,
   packing: Packing,

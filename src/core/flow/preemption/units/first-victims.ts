@@ -14,9 +14,9 @@ import type { VictimSet } from "./victim-set.js";
 import { shareOfUnit, type VictimUnit } from "./victim-unit.js";
 
 /**
- * The units with which a failed reclaim starts again, those that free most first. Cheap victims may
- * use up what a queue borrows: with 8 GPUs borrowed it can lose a gang of 2 x 8, but not after
- * a task of 8.
+ * Lists the units with which a failed reclaim starts again, those that free most first. Cheap
+ * victims may use up what a queue borrows: with 8 GPUs borrowed it can lose a gang of 2 x 8, but
+ * not after a task of 8.
  */
 export function listFirstVictims(victims: VictimSet, demand: Demand): VictimUnit[] {
   const { allocationCount, total } = victims.transaction.partition;
@@ -64,6 +64,7 @@ export function listMixedNodes(victims: VictimSet, demand: Demand): NodeEntry[] 
   return takeDistinct(mixed, (node) => kindOfNode(victims, demand, node), maxSearchedNodes);
 }
 
+/** Counts the members of a size that would fit on a unit's nodes after its eviction. */
 function slotsFreedBy({ members }: VictimUnit, size: Sum): number {
   let slots = 0;
   for (const [node, local] of Map.groupBy(members, ({ node }) => node)) {
@@ -77,6 +78,9 @@ function kindOfMember({ app, size }: MemberEntry): string {
   return `${app.queue.path} ${size.key} ${app.gangState?.live}`;
 }
 
+/**
+ * Returns a key that is equal for nodes with equal capacity and members, unless topology matters.
+ */
 function kindOfNode(victims: VictimSet, { app }: Demand, node: NodeEntry | null): string {
   if (node === null || app.gangState?.topologyKey) return `${node?.id}`;
   const members = Array.from(
@@ -86,6 +90,7 @@ function kindOfNode(victims: VictimSet, { app }: Demand, node: NodeEntry | null)
   return `${node.total} ${node.occupied} ${members.sort()}`;
 }
 
+/** Returns the first item of each kind, up to `count` items. */
 function takeDistinct<T>(items: readonly T[], kindOf: (item: T) => string, count: number): T[] {
   const kinds = new Set<string>();
   const taken: T[] = [];

@@ -9,7 +9,7 @@ import type { VictimSet } from "./victim-set.js";
 
 /**
  * Whether the host's `preemptionPredicate` accepts the chosen victims on a node as enough for an
- * ask. If it does not, the search offers more victims or other ones. Source: C-90.
+ * ask. If it does not, the search offers more victims or other ones.
  */
 export function hostApproves(victims: VictimSet, ask: MemberEntry, node: NodeEntry): boolean {
   const { host, names } = victims.view;
