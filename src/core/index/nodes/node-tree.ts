@@ -23,10 +23,10 @@ export class NodeTree<T extends { readonly id: string }> {
   private right = new Int32Array(firstCapacity);
   private parent = new Int32Array(firstCapacity);
   /** The neighbours in order, as a ring through slot 0. */
-  private before = new Int32Array(firstCapacity);
-  private after = new Int32Array(firstCapacity);
-  private own: Float64Array;
-  private best: Float64Array;
+  private previous = new Int32Array(firstCapacity);
+  private next = new Int32Array(firstCapacity);
+  private rows: Float64Array;
+  private maxima: Float64Array;
 
   /** A bit for each of `subsets`: whether it has the item, and any item of the subtree. */
   private ownBits = new Int32Array(firstCapacity);
@@ -36,14 +36,14 @@ export class NodeTree<T extends { readonly id: string }> {
 
   private columns: number;
   private root = 0;
-  private readonly spare: number[] = [];
+  private readonly freeSlots: number[] = [];
 
   /** @param columns  how long a row is, at least 1; it can grow */
   constructor(columns: number) {
     this.columns = columns;
-    this.own = new Float64Array(firstCapacity * columns);
-    this.best = new Float64Array(firstCapacity * columns);
-    this.best[0] = -1;
+    this.rows = new Float64Array(firstCapacity * columns);
+    this.maxima = new Float64Array(firstCapacity * columns);
+    this.maxima[0] = -1;
   }
 
   /** Adds columns, a few more than asked for; they hold 0 in every row. */
@@ -51,8 +51,8 @@ export class NodeTree<T extends { readonly id: string }> {
     if (wanted <= this.columns) return;
     const columns = Math.max(wanted, 2 * this.columns);
     const capacity = this.scores.length;
-    this.own = widened(this.own, this.columns, columns, capacity);
-    this.best = widened(this.best, this.columns, columns, capacity);
+    this.rows = widened(this.rows, this.columns, columns, capacity);
+    this.maxima = widened(this.maxima, this.columns, columns, capacity);
     this.columns = columns;
   }
 
@@ -62,7 +62,7 @@ export class NodeTree<T extends { readonly id: string }> {
    * @param row  at least 0 in each column; -1 in the first column: this item is never found
    */
   insert(item: T, score: number, row: Float64Array): number {
-    const slot = this.spare.pop() ?? this.freshSlot();
+    const slot = this.freeSlots.pop() ?? this.freshSlot();
     this.items[slot] = item;
     if (this.subsets.size > 0) this.subsets.clear();
     this.write(slot, score, row);
@@ -74,15 +74,15 @@ export class NodeTree<T extends { readonly id: string }> {
   remove(slot: number): void {
     this.unlink(slot);
     this.items[slot] = undefined;
-    this.spare.push(slot);
+    this.freeSlots.push(slot);
   }
 
   /** Repositions an item for its new score. Fast if its position is unchanged. */
   update(slot: number, item: T, score: number, row: Float64Array): void {
     this.items[slot] = item;
-    if (this.staysWith(slot, score)) {
+    if (this.keepsPosition(slot, score)) {
       this.write(slot, score, row);
-      this.renewUpwards(slot);
+      this.repairUpwards(slot);
       return;
     }
     this.unlink(slot);
@@ -110,13 +110,13 @@ export class NodeTree<T extends { readonly id: string }> {
 
   /** The maximum of a column. */
   most(column: number): number {
-    return this.best[this.root * this.columns + column] ?? 0;
+    return this.maxima[this.root * this.columns + column] ?? 0;
   }
 
   /** All items in order. */
   list(): T[] {
     const items: T[] = [];
-    for (let slot = this.after[0] ?? 0; slot !== 0; slot = this.after[slot] ?? 0) {
+    for (let slot = this.next[0] ?? 0; slot !== 0; slot = this.next[slot] ?? 0) {
       const item = this.items[slot];
       if (item !== undefined) items.push(item);
     }
@@ -130,7 +130,10 @@ export class NodeTree<T extends { readonly id: string }> {
     const before = yield* this.subtrees(this.left[slot]);
     const after = yield* this.subtrees(this.right[slot]);
     const items = [...before, item, ...after];
-    yield { items, best: [...this.best.subarray(slot * this.columns, (slot + 1) * this.columns)] };
+    yield {
+      items,
+      best: [...this.maxima.subarray(slot * this.columns, (slot + 1) * this.columns)],
+    };
     return items;
   }
 
@@ -170,12 +173,12 @@ export class NodeTree<T extends { readonly id: string }> {
     bit: number,
   ): number {
     if (slot === 0 || ((this.anyBits[slot] ?? 0) & bit) !== bit) return 0;
-    if (!reaches(this.best, slot * this.columns, this.columns, need)) return 0;
+    if (!reaches(this.maxima, slot * this.columns, this.columns, need)) return 0;
     const earlier = this.seek(this.left[slot] ?? 0, need, accepts, bit);
     if (earlier !== 0) return earlier;
     if (
       ((this.ownBits[slot] ?? 0) & bit) === bit &&
-      reaches(this.own, slot * this.columns, this.columns, need)
+      reaches(this.rows, slot * this.columns, this.columns, need)
     ) {
       const item = this.items[slot];
       if (item !== undefined && accepts(item)) return slot;
@@ -187,14 +190,14 @@ export class NodeTree<T extends { readonly id: string }> {
     this.scores[slot] = score;
     const start = slot * this.columns;
     for (let column = 0; column < this.columns; column++) {
-      this.own[start + column] = row[column] ?? 0;
+      this.rows[start + column] = row[column] ?? 0;
     }
   }
 
-  private staysWith(slot: number, score: number): boolean {
+  private keepsPosition(slot: number, score: number): boolean {
     const id = this.items[slot]?.id ?? "";
-    const before = this.before[slot] ?? 0;
-    const after = this.after[slot] ?? 0;
+    const before = this.previous[slot] ?? 0;
+    const after = this.next[slot] ?? 0;
     if (before !== 0 && !this.isBefore(before, score, id)) return false;
     return after === 0 || !this.isBefore(after, score, id);
   }
@@ -208,16 +211,16 @@ export class NodeTree<T extends { readonly id: string }> {
 
   /** Inserts a slot as a leaf. */
   private link(slot: number): void {
-    const above = this.leafParent(slot);
+    const above = this.attachLeaf(slot);
     this.left[slot] = 0;
     this.right[slot] = 0;
     this.parent[slot] = above;
-    this.renew(slot);
-    this.renewUpwards(above);
+    this.recompute(slot);
+    this.repairUpwards(above);
   }
 
   /** Attaches a new leaf to its parent and its neighbours. */
-  private leafParent(slot: number): number {
+  private attachLeaf(slot: number): number {
     const score = this.scores[slot] ?? 0;
     const id = this.items[slot]?.id ?? "";
     let above = 0;
@@ -231,36 +234,36 @@ export class NodeTree<T extends { readonly id: string }> {
     if (above === 0) this.root = slot;
     else if (goesRight) this.right[above] = slot;
     else this.left[above] = slot;
-    if (goesRight) this.join(above, slot, this.after[above] ?? 0);
-    else this.join(this.before[above] ?? 0, slot, above);
+    if (goesRight) this.join(above, slot, this.next[above] ?? 0);
+    else this.join(this.previous[above] ?? 0, slot, above);
     return above;
   }
 
   private join(before: number, slot: number, after: number): void {
-    this.after[before] = slot;
-    this.before[slot] = before;
-    this.after[slot] = after;
-    this.before[after] = slot;
+    this.next[before] = slot;
+    this.previous[slot] = before;
+    this.next[slot] = after;
+    this.previous[after] = slot;
   }
 
   /** Takes a slot out; where it has two children, the next one in order takes its place. */
   private unlink(slot: number): void {
-    const before = this.before[slot] ?? 0;
-    const after = this.after[slot] ?? 0;
+    const before = this.previous[slot] ?? 0;
+    const after = this.next[slot] ?? 0;
     if (this.left[slot] === 0 || this.right[slot] === 0) this.takeOut(slot);
     else {
       this.takeOut(after);
       this.replaceWith(slot, after);
     }
-    this.after[before] = after;
-    this.before[after] = before;
+    this.next[before] = after;
+    this.previous[after] = before;
   }
 
   /** Takes out a slot with one child at most, which then takes its place. */
   private takeOut(slot: number): void {
     const above = this.parent[slot] ?? 0;
     this.replaceChild(above, slot, (this.left[slot] ?? 0) || (this.right[slot] ?? 0));
-    this.renewUpwards(above);
+    this.repairUpwards(above);
   }
 
   /** Replaces a slot with a detached one. */
@@ -276,12 +279,12 @@ export class NodeTree<T extends { readonly id: string }> {
     this.heights[slot] = this.heights[old] ?? 0;
     this.anyBits[slot] = this.anyBits[old] ?? 0;
     const { columns } = this;
-    this.best.copyWithin(slot * columns, old * columns, (old + 1) * columns);
-    this.renewUpwards(slot);
+    this.maxima.copyWithin(slot * columns, old * columns, (old + 1) * columns);
+    this.repairUpwards(slot);
   }
 
   /** Rotates a slot above its parent. */
-  private lift(slot: number): void {
+  private rotateUp(slot: number): void {
     const above = this.parent[slot] ?? 0;
     const isLeft = this.left[above] === slot;
     const near = isLeft ? this.left : this.right;
@@ -292,8 +295,8 @@ export class NodeTree<T extends { readonly id: string }> {
     this.parent[between] = above;
     far[slot] = above;
     this.parent[above] = slot;
-    this.renew(above);
-    this.renew(slot);
+    this.recompute(above);
+    this.recompute(slot);
   }
 
   private replaceChild(above: number, old: number, slot: number): void {
@@ -304,40 +307,40 @@ export class NodeTree<T extends { readonly id: string }> {
   }
 
   /** Updates ancestors until one is unchanged. */
-  private renewUpwards(slot: number): void {
+  private repairUpwards(slot: number): void {
     let at = slot;
     while (at !== 0) {
-      const lean = this.leanOf(at);
-      if (lean > 1) at = this.turn(at, this.left, this.right);
-      else if (lean < -1) at = this.turn(at, this.right, this.left);
-      else if (!this.renew(at)) return;
+      const balance = this.balanceOf(at);
+      if (balance > 1) at = this.rebalance(at, this.left, this.right);
+      else if (balance < -1) at = this.rebalance(at, this.right, this.left);
+      else if (!this.recompute(at)) return;
       at = this.parent[at] ?? 0;
     }
   }
 
   /** How much higher the left side of a subtree is. */
-  private leanOf(slot: number): number {
+  private balanceOf(slot: number): number {
     const { heights, left, right } = this;
     return (heights[left[slot] ?? 0] ?? 0) - (heights[right[slot] ?? 0] ?? 0);
   }
 
   /** Rebalances a subtree with a single or double rotation, and returns its new root. */
-  private turn(slot: number, near: Int32Array, far: Int32Array): number {
+  private rebalance(slot: number, near: Int32Array, far: Int32Array): number {
     const { heights } = this;
     const child = near[slot] ?? 0;
     const inner = far[child] ?? 0;
     if ((heights[inner] ?? 0) <= (heights[near[child] ?? 0] ?? 0)) {
-      this.lift(child);
+      this.rotateUp(child);
       return child;
     }
-    this.lift(inner);
-    this.lift(inner);
+    this.rotateUp(inner);
+    this.rotateUp(inner);
     return inner;
   }
 
   /** Renews the height and the maxima of one subtree from its children; true when one changed. */
-  private renew(slot: number): boolean {
-    const { own, best, columns, heights, anyBits } = this;
+  private recompute(slot: number): boolean {
+    const { rows, maxima, columns, heights, anyBits } = this;
     const at = slot * columns;
     const leftSlot = this.left[slot] ?? 0;
     const rightSlot = this.right[slot] ?? 0;
@@ -349,13 +352,13 @@ export class NodeTree<T extends { readonly id: string }> {
     anyBits[slot] = any;
     heights[slot] = height;
     for (let column = 0; column < columns; column++) {
-      let most = own[at + column] ?? 0;
-      const mostLeft = best[left + column] ?? 0;
-      const mostRight = best[right + column] ?? 0;
+      let most = rows[at + column] ?? 0;
+      const mostLeft = maxima[left + column] ?? 0;
+      const mostRight = maxima[right + column] ?? 0;
       if (mostLeft > most) most = mostLeft;
       if (mostRight > most) most = mostRight;
-      if (best[at + column] === most) continue;
-      best[at + column] = most;
+      if (maxima[at + column] === most) continue;
+      maxima[at + column] = most;
       changed = true;
     }
     return changed;
@@ -369,17 +372,17 @@ export class NodeTree<T extends { readonly id: string }> {
   }
 
   private grow(capacity: number): void {
-    this.scores = longer(this.scores, new Float64Array(capacity));
-    this.heights = longer(this.heights, new Int32Array(capacity));
-    this.ownBits = longer(this.ownBits, new Int32Array(capacity));
-    this.anyBits = longer(this.anyBits, new Int32Array(capacity));
-    this.left = longer(this.left, new Int32Array(capacity));
-    this.right = longer(this.right, new Int32Array(capacity));
-    this.parent = longer(this.parent, new Int32Array(capacity));
-    this.before = longer(this.before, new Int32Array(capacity));
-    this.after = longer(this.after, new Int32Array(capacity));
-    this.own = longer(this.own, new Float64Array(capacity * this.columns));
-    this.best = longer(this.best, new Float64Array(capacity * this.columns));
+    this.scores = copyInto(this.scores, new Float64Array(capacity));
+    this.heights = copyInto(this.heights, new Int32Array(capacity));
+    this.ownBits = copyInto(this.ownBits, new Int32Array(capacity));
+    this.anyBits = copyInto(this.anyBits, new Int32Array(capacity));
+    this.left = copyInto(this.left, new Int32Array(capacity));
+    this.right = copyInto(this.right, new Int32Array(capacity));
+    this.parent = copyInto(this.parent, new Int32Array(capacity));
+    this.previous = copyInto(this.previous, new Int32Array(capacity));
+    this.next = copyInto(this.next, new Int32Array(capacity));
+    this.rows = copyInto(this.rows, new Float64Array(capacity * this.columns));
+    this.maxima = copyInto(this.maxima, new Float64Array(capacity * this.columns));
   }
 }
 
@@ -393,7 +396,7 @@ function reaches(rows: Float64Array, start: number, columns: number, need: Float
   return true;
 }
 
-function longer<A extends Float64Array | Int32Array>(old: A, fresh: A): A {
+function copyInto<A extends Float64Array | Int32Array>(old: A, fresh: A): A {
   fresh.set(old);
   return fresh;
 }

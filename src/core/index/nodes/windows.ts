@@ -65,7 +65,8 @@ export class NodeWindows<N extends WindowedNode> {
 
   /** Call this after the windows of a node have changed. */
   track(node: N): void {
-    this.nodes[node.windows === undefined ? "delete" : "add"](node);
+    if (node.windows === undefined) this.nodes.delete(node);
+    else this.nodes.add(node);
     this.known = null;
     this.closings = null;
   }
@@ -131,8 +132,10 @@ export class NodeWindows<N extends WindowedNode> {
         until: until + delayMs,
         likelyUntil: likelyUntil + delayMs,
       };
-      if (!fits(span, endAt(next))) [first, length] = [next, length * 2];
-      else if (next === first + 1) return span.from;
+      if (!fits(span, endAt(next))) {
+        first = next;
+        length *= 2;
+      } else if (next === first + 1) return span.from;
       else length = Math.ceil((next - first) / 4);
     }
     return undefined;

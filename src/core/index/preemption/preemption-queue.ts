@@ -99,16 +99,16 @@ export class PreemptionQueue<M extends Preemptor<M>> {
     PreemptorSet<M>,
     Record<"entitledAt" | "arrival", number>
   >((a, b) => a.entitledAt - b.entitledAt || a.arrival - b.arrival);
-  private readonly stalled = new OrderedList<PreemptorSet<M>>(bySearchTime);
+  private readonly awaitingRetry = new OrderedList<PreemptorSet<M>>(bySearchTime);
   private readonly awaitingRound = new OrderedList<PreemptorSet<M>>(bySearchTime);
 
   /**
-   * @param retry  the minimum interval between searches
+   * @param retryMs  the minimum interval between searches
    * @param classes  is told which sets wait for a round
    */
   constructor(
     partition: Partition,
-    private readonly retry: Millis,
+    private readonly retryMs: Millis,
     private readonly rules: PreemptorRules<M>,
     private readonly classes: Record<"add" | "delete", (set: PreemptorSet<M>) => void>,
   ) {
@@ -121,7 +121,7 @@ export class PreemptionQueue<M extends Preemptor<M>> {
   /** Records the time of a change, if a preemptor is waiting for one. */
   recordChange(now: Millis): void {
     if (this.awaitingRound.size === 0) this.retriedAt = 0;
-    if (this.stalled.size + this.awaitingRound.size === 0) this.changedAt = 0;
+    if (this.awaitingRetry.size + this.awaitingRound.size === 0) this.changedAt = 0;
     else if (this.hasChanged) this.changedAt = now;
     if (this.hasChanged) this.resumeDeadlockSearch(now);
     const { surplusSearch: search } = this;
@@ -167,7 +167,7 @@ export class PreemptionQueue<M extends Preemptor<M>> {
       key,
       () => new PreemptorSet(key, ask.app, this.rules),
     );
-    this.change(preemptorSet, () => preemptorSet.asks.insert(ask));
+    this.updateSet(preemptorSet, () => preemptorSet.asks.insert(ask));
     ask.preemptorSet = preemptorSet;
   }
 
@@ -176,7 +176,7 @@ export class PreemptionQueue<M extends Preemptor<M>> {
     if (this.rules.isNominee(ask)) this.nominees.remove(ask);
     const { preemptorSet } = ask;
     if (preemptorSet === null) return;
-    this.change(preemptorSet, () => preemptorSet.asks.remove(ask));
+    this.updateSet(preemptorSet, () => preemptorSet.asks.remove(ask));
     if (preemptorSet.asks.size === 0) this.byKey.delete(preemptorSet.key);
     ask.preemptorSet = null;
   }
@@ -198,7 +198,7 @@ export class PreemptionQueue<M extends Preemptor<M>> {
       ask.soughtAt = at;
     };
     if (ask.preemptorSet === null) this.reindex(ask, set);
-    else this.change(ask.preemptorSet, set);
+    else this.updateSet(ask.preemptorSet, set);
   }
 
   /** The preemptors that may search now, without the first searches that were due by `after`. */
@@ -223,8 +223,9 @@ export class PreemptionQueue<M extends Preemptor<M>> {
 
   /** Whether `due` lists any ask. */
   hasDue(now: Millis): boolean {
-    const [fresh, stalled] = [this.fresh.first, this.stalled.first];
-    return Boolean((fresh && this.isDue(fresh, now)) || (stalled && this.isDue(stalled, now)));
+    const fresh = this.fresh.first;
+    const failed = this.awaitingRetry.first;
+    return Boolean((fresh && this.isDue(fresh, now)) || (failed && this.isDue(failed, now)));
   }
 
   /** The changes since they were last taken. */
@@ -238,11 +239,12 @@ export class PreemptionQueue<M extends Preemptor<M>> {
   /** The time of the next search; infinite if there is none. */
   nextAfter(now: Millis): Millis {
     let next = this.roundAt > now ? this.roundAt : Number.POSITIVE_INFINITY;
-    if (this.fresh.size + this.stalled.size === 0) return next;
+    if (this.fresh.size + this.awaitingRetry.size === 0) return next;
     for (const searches of [this.firstSearches(now), this.retries()]) {
       for (const { at } of searches) {
-        if (at > now) next = Math.min(next, at);
-        if (at > now) break;
+        if (at <= now) continue;
+        next = Math.min(next, at);
+        break;
       }
     }
     return next;
@@ -269,7 +271,7 @@ export class PreemptionQueue<M extends Preemptor<M>> {
 
   /** Preemptors that have seen a change since their failed search. */
   private *retries(): Generator<DueSearch<M>> {
-    for (const { first, soughtAt } of this.stalled) {
+    for (const { first, soughtAt } of this.awaitingRetry) {
       if (first === undefined || soughtAt === null || soughtAt > this.changedAt) return;
       yield { at: this.retryAt(soughtAt), ask: first };
     }
@@ -277,10 +279,10 @@ export class PreemptionQueue<M extends Preemptor<M>> {
 
   /** Not twice at one instant, or a call would never end. */
   private retryAt(soughtAt: Millis): Millis {
-    return soughtAt + Math.max(1, this.retry);
+    return soughtAt + Math.max(1, this.retryMs);
   }
 
-  private change(preemptorSet: PreemptorSet<M>, change: () => void): void {
+  private updateSet(preemptorSet: PreemptorSet<M>, change: () => void): void {
     this.changes?.sets.add(preemptorSet);
     if (preemptorSet.asks.size > 0) this.listOf(preemptorSet).remove(preemptorSet);
     if (preemptorSet.soughtAt !== null) this.classes.delete(preemptorSet);
@@ -292,7 +294,7 @@ export class PreemptionQueue<M extends Preemptor<M>> {
 
   private listOf({ first }: PreemptorSet<M>): OrderedList<PreemptorSet<M>> {
     if (first === undefined || first.soughtAt === null) return this.fresh;
-    return this.rules.retriesInRounds(first) ? this.awaitingRound : this.stalled;
+    return this.rules.retriesInRounds(first) ? this.awaitingRound : this.awaitingRetry;
   }
 }
 

@@ -49,7 +49,7 @@ export class PreemptorClasses {
   }
 
   /** Marks an application whose rank or demands may have changed. */
-  note(app: ApplicationEntry): void {
+  markChanged(app: ApplicationEntry): void {
     if (this.setsOf.has(app)) this.changed.add(app);
   }
 

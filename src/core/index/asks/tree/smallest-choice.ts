@@ -28,9 +28,9 @@ export class Chooser {
         : Math.max(0, ...size.types.map((type, i) => (size.amounts[i] ?? 0) / (totals[type] || 1)));
     const weights = this.listLeast(weightOf, (node) => node.available);
     for (const node of this.nodes) {
-      const heaviest = (a: GroupNode, b: GroupNode): number =>
+      const heaviestFirst = (a: GroupNode, b: GroupNode): number =>
         Math.sign((weights.get(b) ?? 0) - (weights.get(a) ?? 0)) || 0;
-      this.largestFirst.set(node, [...node.children].reverse().sort(heaviest));
+      this.largestFirst.set(node, [...node.children].reverse().sort(heaviestFirst));
     }
   }
 
@@ -71,37 +71,40 @@ export class Chooser {
     weightOf: (ask: MemberEntry) => number,
     limitOf: (node: GroupNode) => number,
   ): ReadonlyMap<GroupNode, number> {
-    const never = Number.POSITIVE_INFINITY;
-    const [least, lightest] = [new Map<GroupNode, number>(), new Map<GroupNode, number>()];
-    const counted = new Map<GroupNode, number>();
+    const impossible = Number.POSITIVE_INFINITY;
+    const least = new Map<GroupNode, number>();
+    const lightest = new Map<GroupNode, number>();
+    const presentWithin = new Map<GroupNode, number>();
     for (const node of [...this.nodes].reverse()) {
       const { children, missing, minGroups } = node;
       const own = node.asks.slice(0, limitOf(node)).map(weightOf);
       const ofChildren = children.map((child) => least.get(child) ?? 0);
       const parts = [...own.slice(0, missing), ...ofChildren.sort(byValue).slice(0, minGroups)];
-      const light = [...own, ...children.map((child) => lightest.get(child) ?? never)].reduce(
-        (a, b) => Math.min(a, b),
-        never,
-      );
+      const lightestAsk = [
+        ...own,
+        ...children.map((child) => lightest.get(child) ?? impossible),
+      ].reduce((a, b) => Math.min(a, b), impossible);
       const count = children.reduce(
-        (sum, child) => sum + (counted.get(child) ?? 0),
+        (sum, child) => sum + (presentWithin.get(child) ?? 0),
         node.running.size + node.succeeded,
       );
-      const byParts = parts.length < missing + minGroups ? never : parts.reduce((a, b) => a + b, 0);
-      const byTotal = count < node.minTotalMembers ? (node.minTotalMembers - count) * light : 0;
+      const byParts =
+        parts.length < missing + minGroups ? impossible : parts.reduce((a, b) => a + b, 0);
+      const byTotal =
+        count < node.minTotalMembers ? (node.minTotalMembers - count) * lightestAsk : 0;
       least.set(node, Math.max(byParts, byTotal));
-      lightest.set(node, light);
-      counted.set(node, count);
+      lightest.set(node, lightestAsk);
+      presentWithin.set(node, count);
     }
     return least;
   }
 
   private trim(draft: Draft, node: GroupNode): void {
-    const kept = (this.largestFirst.get(node) ?? []).filter(
-      (child) => !draft.tryWithout(child.listSubtree(), node),
-    );
+    const kept: GroupNode[] = [];
+    for (const child of this.largestFirst.get(node) ?? [])
+      if (!draft.tryWithout(child.listSubtree(), node)) kept.push(child);
     for (const child of kept) this.trim(draft, child);
-    draft.lower(node);
+    draft.dropSurplus(node);
   }
 }
 
@@ -134,23 +137,23 @@ class Draft {
   tryWithout(nodes: readonly GroupNode[], parent: GroupNode): boolean {
     const before = nodes.map((node) => [node, this.get(node)] as const);
     for (const node of nodes) this.set(node, 0);
-    if (this.holdsFrom(parent)) return true;
+    if (this.isSatisfiedFrom(parent)) return true;
     for (const [node, count] of before) this.set(node, count);
     return false;
   }
 
   /** Leaves out the asks above a group's own minimum that no total needs. */
-  lower(node: GroupNode): void {
+  dropSurplus(node: GroupNode): void {
     const most = this.get(node);
     for (let count = node.missing; count <= most; count++) {
       this.set(node, count);
-      if (this.holdsFrom(node)) return;
+      if (this.isSatisfiedFrom(node)) return;
     }
   }
 
   /** Whether a group and its ancestors up to the subgang are satisfied. */
-  private holdsFrom(node: GroupNode): boolean {
+  private isSatisfiedFrom(node: GroupNode): boolean {
     if (!this.tallies.isSatisfied(node)) return false;
-    return node === this.subgang || node.parent === undefined || this.holdsFrom(node.parent);
+    return node === this.subgang || node.parent === undefined || this.isSatisfiedFrom(node.parent);
   }
 }

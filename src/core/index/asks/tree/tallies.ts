@@ -37,10 +37,13 @@ export class Tallies {
 
   /** Adds members to a group, or takes them away. */
   add(group: GroupNode, count: number): void {
-    let [own, groups, total] = [count, 0, count];
+    let own = count;
+    let groups = 0;
+    let total = count;
     for (let node: GroupNode | undefined = group; node && (groups || total); node = node.parent) {
       const tally = this.edit(node);
-      const [was, before] = [satisfies(tally, node), tally.total];
+      const was = satisfies(tally, node);
+      const before = tally.total;
       tally.own += own;
       tally.groups += groups;
       tally.total += total;
