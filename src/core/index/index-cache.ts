@@ -2,7 +2,10 @@ import type { SchedulerState } from "../model/state.js";
 import type { PartitionEntry } from "./entries.js";
 import type { Index } from "./state-index.js";
 
-/** The only cache outside a state. It never affects a result. Source: X-01. */
+/**
+ * The index of each state that has one. An index is derived from its state, so it only saves work
+ * and never affects a result. This is the only cache outside a state.
+ */
 const indexes = new WeakMap<SchedulerState, Index>();
 
 /**
@@ -15,7 +18,7 @@ export function takeIndex(state: SchedulerState): Index | undefined {
   return index;
 }
 
-/** The index that a state has now, if any; it stays there. */
+/** Returns a state's cached index, if it has one, and leaves it in the cache. */
 export function peekIndex(state: SchedulerState): Index | undefined {
   return indexes.get(state);
 }
@@ -33,6 +36,7 @@ function needsRebuild(
   { names, initialTypeCount, initialSequence, partitions }: Index,
   { sequence }: SchedulerState,
 ): boolean {
+  // Types are never removed from an index. A few more than twice the initial number do no harm.
   const fresh = names.count - 2 * initialTypeCount;
   if (fresh <= 16) return false;
   return fresh > 1000 || sequence - initialSequence > sum(partitions.map(sizeOf));

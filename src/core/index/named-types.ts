@@ -8,7 +8,7 @@ export class NamedTypes {
     this.count(types, 1);
   }
 
-  /** How many types are named. */
+  /** How many types are in use. */
   get size(): number {
     return this.named;
   }

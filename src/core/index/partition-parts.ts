@@ -11,7 +11,7 @@ import type { ApplicationEntry, NodeEntry, QueueEntry, UsageEntry } from "./entr
 import type { Flavors } from "./flavors.js";
 import type { NamedTypes } from "./named-types.js";
 
-/** The configuration of a partition. A reload builds a new index. */
+/** The configuration of a partition, as the index holds it. */
 export interface PartitionSettings {
   readonly name: string;
   readonly nodeSort: NodeSort;

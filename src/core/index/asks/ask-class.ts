@@ -13,7 +13,10 @@ export function isStage(eligibility: string): eligibility is Stage {
   return eligibility === "claim" || eligibility === "replacement" || eligibility === "placement";
 }
 
-/** Propagates a change of activity to the ancestors. */
+/**
+ * Tells the ancestors of a queue whether it has asks to try in a stage, so that the cycle skips
+ * subtrees that have none.
+ */
 export function markActive(queue: QueueEntry, stage: Stage): void {
   const { parent } = queue;
   if (parent === null) return;
@@ -31,7 +34,10 @@ function hasActiveAsks(queue: QueueEntry, stage: Stage): boolean {
   return askClasses.size > 0 || below.size > 0 || (stage === "placement" && queue.gate.isOpen);
 }
 
-/** The asks of a class in order. Merging is deferred until the second is needed. */
+/**
+ * Yields the asks of a class in order. Most callers need only the first, so the rest are sorted on
+ * demand.
+ */
 export function* asksOf({ askSets }: AskClass): Generator<MemberEntry> {
   const first = askSets.first?.asks.first;
   if (first === undefined) return;

@@ -1,13 +1,16 @@
 import { must } from "../../base/fail.js";
 import type { Claim, ClaimKind } from "../../model/application/claim.js";
 
-/** What is held for an ask, and where. */
+/** The kind of a claim and its node. A claim keeps capacity for a pending ask. */
 export type ClaimTarget<N> =
   /** The node takes no other ask until this one fits. */
   | { readonly kind: "reservation"; readonly node: N }
   /** The node takes no other ask while this ask's victims stop there. */
   | { readonly kind: "preemption"; readonly node: N }
-  /** Node and quotas set the size of the ask aside, and the node stays open. Source: B-12. */
+  /**
+   * The ask has preempted. Its size is set aside on the node and in its quotas, and the node stays
+   * open.
+   */
   | { readonly kind: "nomination"; readonly node: N }
   /** The ask replaces a placeholder. Without a node, one is chosen at the confirmation. */
   | {
@@ -40,7 +43,7 @@ export const storedClaimKinds: Readonly<Record<ClaimTarget<unknown>["kind"], Cla
   replacement: "takeover",
 };
 
-/** Reads the stored form. */
+/** Converts a stored claim. `node` is the entry of the node that the claim names, if any. */
 export function decodeClaim<N>(
   { kind, counted, nominated }: Claim,
   node: N | undefined,

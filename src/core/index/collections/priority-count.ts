@@ -1,4 +1,4 @@
-/** The priority of an application or queue without pending asks. Source: Q-133. */
+/** The priority of an application or queue without pending asks: the lowest 32-bit integer. */
 export const noPriority = -2147483648;
 
 /** A multiset of priorities that tracks its maximum. */

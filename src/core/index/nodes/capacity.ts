@@ -1,7 +1,10 @@
 import type { Sum } from "../../model/resources/amounts.js";
 import type { IndexedNode } from "./node-index.js";
 
-/** Whether a size fits a node's free capacity, even if the node is unschedulable. Source: C-01. */
+/**
+ * Whether a size fits a node's free capacity, even if the node is unschedulable. A node has 0 of a
+ * type that it does not name.
+ */
 export function fitsOn(node: IndexedNode, { types, amounts }: Sum): boolean {
   for (let i = 0; i < types.length; i++) {
     if ((amounts[i] ?? 0) > freeOn(node, types[i] ?? 0)) return false;

@@ -34,7 +34,10 @@ export class DomainOf<N extends Pick<Node, "attributes"> & { readonly ordinal: n
     return this.labels.has(key) ? [this] : [...this.childrenBy(key).values()];
   }
 
-  /** Its domains at the last of `keys`, each identified by its values for all. Source: B-41. */
+  /**
+   * Its domains at the last of `keys`. A domain is identified by its values for all keys, so
+   * equally named racks of two blocks differ. A node without the last attribute is in none.
+   */
   domainsAt(keys: readonly string[]): readonly DomainOf<N>[] {
     const level = JSON.stringify(keys);
     const known = this.byLevel.get(level);
@@ -71,7 +74,10 @@ export class DomainOf<N extends Pick<Node, "attributes"> & { readonly ordinal: n
   }
 }
 
-/** The attribute keys that identify a domain of a level, widest first. Source: B-40. */
+/**
+ * The attribute keys that identify a domain of a level, widest first. A level that the partition
+ * does not list is a topology of its own, with that one key.
+ */
 export function keysDownTo(
   levels: readonly string[] | undefined,
   level: string,

@@ -1,41 +1,66 @@
-/** The items of a subtree and its stored maxima. */
+// This tree finds the first node, in the order of the node sort policy, that has enough free
+// resources. It is an AVL tree of items (the nodes), ordered by score and then id. Each item has a
+// *row* of numbers, with one *column* per resource. Each subtree stores the maximum of every
+// column, so a search skips a subtree in which some column is too small.
+//
+// For example, the rows are (CPUs, GPUs), and a subtree holds (8, 0) and (2, 1). Its maxima are (8,
+// 1). A search for (1, 2) skips it. A search for (4, 1) enters it, and finds nothing. So the result
+// is always that of a linear scan.
+//
+// Every allocation updates the tree, so it has no object per item. An item has a number, its
+// *slot*, which indexes parallel typed arrays. Slot 0 means "none": it is the child of a leaf, the
+// parent of the root, and the result of a failed search.
+//
+// The public methods come first. They are followed by the search, by linking and unlinking, and by
+// the rotations that keep the tree balanced.
+
+/** For tests: the items of a subtree, and its stored maxima (`best`). */
 export interface Subtree<T> {
   readonly items: readonly T[];
   readonly best: readonly number[];
 }
 
-/** Some of the items. It never changes. */
+/** Some of the items, such as the nodes that a filter accepts. Its contents must never change. */
 export interface Subset<T> {
   has(item: T): boolean;
 }
 
-/**
- * A height-balanced tree of items ordered by (score, id), each with a row of numbers. Subtrees
- * store their column maxima, which prunes the search for the first sufficient row. Items are
- * addressed by slot; slot 0 means none.
- */
+/** A balanced tree of items ordered by (score, id), with a search for the first sufficient row. */
 export class NodeTree<T extends { readonly id: string }> {
-  /** By slot. A row starts at `slot * columns`. */
+  /**
+   * The item in each slot; undefined in a free one. The following arrays are indexed by slot too.
+   */
   private items: (T | undefined)[] = [undefined];
   private scores = new Float64Array(firstCapacity);
   private heights = new Int32Array(firstCapacity);
   private left = new Int32Array(firstCapacity);
   private right = new Int32Array(firstCapacity);
   private parent = new Int32Array(firstCapacity);
-  /** The neighbours in order, as a ring through slot 0. */
+  /**
+   * The neighbours in sort order. They form a ring through slot 0, so `next[0]` is the first item.
+   */
   private previous = new Int32Array(firstCapacity);
   private next = new Int32Array(firstCapacity);
+  /** The row of each item. That of a slot starts at `slot * columns`. */
   private rows: Float64Array;
+  /** The column maxima of each slot's subtree, in the same layout. */
   private maxima: Float64Array;
 
-  /** A bit for each of `subsets`: whether it has the item, and any item of the subtree. */
+  /** One bit for each of `subsets`: whether it contains the slot's item. */
   private ownBits = new Int32Array(firstCapacity);
+  /** One bit for each of `subsets`: whether it contains any item of the slot's subtree. */
   private anyBits = new Int32Array(firstCapacity);
+  /** The subsets that are marked in the tree, each with its bit. */
   private readonly subsets = new Map<Subset<T>, number>();
+  /**
+   * How many items searches have visited in vain since the last marking, because their subset was
+   * not marked.
+   */
   private unmarkedVisits = 0;
 
   private columns: number;
   private root = 0;
+  /** The slots of removed items, for reuse. */
   private readonly freeSlots: number[] = [];
 
   /** @param columns  how long a row is, at least 1; it can grow */
@@ -43,10 +68,14 @@ export class NodeTree<T extends { readonly id: string }> {
     this.columns = columns;
     this.rows = new Float64Array(firstCapacity * columns);
     this.maxima = new Float64Array(firstCapacity * columns);
+    // Slot 0 is the empty subtree. Like an item that is never found, it has -1 in its first column.
     this.maxima[0] = -1;
   }
 
-  /** Adds columns, a few more than asked for; they hold 0 in every row. */
+  /**
+   * Makes rows at least `wanted` columns long. New columns hold 0. The width at least doubles, so
+   * that copying is rare.
+   */
   widen(wanted: number): void {
     if (wanted <= this.columns) return;
     const columns = Math.max(wanted, 2 * this.columns);
@@ -64,6 +93,7 @@ export class NodeTree<T extends { readonly id: string }> {
   insert(item: T, score: number, row: Float64Array): number {
     const slot = this.freeSlots.pop() ?? this.freshSlot();
     this.items[slot] = item;
+    // The new item has no marks, so the marks of all subsets are void.
     if (this.subsets.size > 0) this.subsets.clear();
     this.write(slot, score, row);
     this.link(slot);
@@ -77,7 +107,9 @@ export class NodeTree<T extends { readonly id: string }> {
     this.freeSlots.push(slot);
   }
 
-  /** Repositions an item for its new score. Fast if its position is unchanged. */
+  /**
+   * Gives an item a new score and row. It is relinked only if its position in the order changes.
+   */
   update(slot: number, item: T, score: number, row: Float64Array): void {
     this.items[slot] = item;
     if (this.keepsPosition(slot, score)) {
@@ -97,6 +129,7 @@ export class NodeTree<T extends { readonly id: string }> {
    * @param within  the only items to consider
    */
   find(need: Float64Array, accepts: (item: T) => boolean, within?: Subset<T>): T | undefined {
+    // A marked subset prunes the search. Any other is tested item by item.
     const bit = within === undefined ? 0 : this.bitOf(within);
     if (within === undefined || bit !== 0)
       return this.items[this.seek(this.root, need, accepts, bit)];
@@ -108,7 +141,7 @@ export class NodeTree<T extends { readonly id: string }> {
     return this.items[this.seek(this.root, need, acceptsWithin, 0)];
   }
 
-  /** The maximum of a column. */
+  /** The maximum of a column over all items. */
   most(column: number): number {
     return this.maxima[this.root * this.columns + column] ?? 0;
   }
@@ -123,7 +156,7 @@ export class NodeTree<T extends { readonly id: string }> {
     return items;
   }
 
-  /** For tests: every subtree below a slot. */
+  /** For tests: yields every subtree at or below a slot, and returns the items of the whole. */
   *subtrees(slot = this.root): Generator<Subtree<T>, readonly T[]> {
     const item = this.items[slot];
     if (item === undefined) return [];
@@ -138,9 +171,10 @@ export class NodeTree<T extends { readonly id: string }> {
   }
 
   /**
-   * Idle nodes that a filter refuses, such as tainted ones, are neighbours in the order, so a mark on
-   * each subtree lets a search skip them. Marking reads all items, and so waits until searches have
-   * visited as many in vain. 0: the subset is not marked.
+   * Returns the bit that marks a subset in the tree, or 0 if it is not marked. Idle nodes that a
+   * filter refuses, such as tainted ones, are neighbours in the order, so marks let a search skip
+   * them by the subtree. Marking reads all items, so a subset is marked only once searches have
+   * visited as many in vain.
    */
   private bitOf(subset: Subset<T>): number {
     const known = this.subsets.get(subset);
@@ -153,6 +187,7 @@ export class NodeTree<T extends { readonly id: string }> {
     return bit;
   }
 
+  /** Sets or clears a subset's bit throughout a subtree, and returns the subtree's `anyBits`. */
   private mark(slot: number, subset: Subset<T>, bit: number): number {
     const item = this.items[slot];
     if (item === undefined) return 0;
@@ -166,6 +201,12 @@ export class NodeTree<T extends { readonly id: string }> {
     return any;
   }
 
+  /**
+   * Returns the first slot of a subtree whose row reaches `need` and whose item is accepted; 0 if
+   * there is none.
+   *
+   * @param bit  the mark that the item must have; 0 allows every item
+   */
   private seek(
     slot: number,
     need: Float64Array,
@@ -186,6 +227,7 @@ export class NodeTree<T extends { readonly id: string }> {
     return this.seek(this.right[slot] ?? 0, need, accepts, bit);
   }
 
+  /** Stores an item's score and row, without updating the tree. A short row is padded with 0. */
   private write(slot: number, score: number, row: Float64Array): void {
     this.scores[slot] = score;
     const start = slot * this.columns;
@@ -194,6 +236,7 @@ export class NodeTree<T extends { readonly id: string }> {
     }
   }
 
+  /** Whether an item would still lie between its two neighbours with a new score. */
   private keepsPosition(slot: number, score: number): boolean {
     const id = this.items[slot]?.id ?? "";
     const before = this.previous[slot] ?? 0;
@@ -209,7 +252,7 @@ export class NodeTree<T extends { readonly id: string }> {
     return (this.items[slot]?.id ?? "") < id;
   }
 
-  /** Inserts a slot as a leaf. */
+  /** Inserts a slot as a leaf, and restores the balance and the maxima above it. */
   private link(slot: number): void {
     const above = this.attachLeaf(slot);
     this.left[slot] = 0;
@@ -219,7 +262,10 @@ export class NodeTree<T extends { readonly id: string }> {
     this.repairUpwards(above);
   }
 
-  /** Attaches a new leaf to its parent and its neighbours. */
+  /**
+   * Finds the place of a new leaf, and links its parent and its neighbours to it. Returns the
+   * parent, or 0 if the tree was empty.
+   */
   private attachLeaf(slot: number): number {
     const score = this.scores[slot] ?? 0;
     const id = this.items[slot]?.id ?? "";
@@ -239,6 +285,7 @@ export class NodeTree<T extends { readonly id: string }> {
     return above;
   }
 
+  /** Puts a slot between two neighbours in the ring. */
   private join(before: number, slot: number, after: number): void {
     this.next[before] = slot;
     this.previous[slot] = before;
@@ -266,7 +313,7 @@ export class NodeTree<T extends { readonly id: string }> {
     this.repairUpwards(above);
   }
 
-  /** Replaces a slot with a detached one. */
+  /** Puts a detached `slot` in the place of `old`, with the same parent and children. */
   private replaceWith(old: number, slot: number): void {
     const left = this.left[old] ?? 0;
     const right = this.right[old] ?? 0;
@@ -299,6 +346,7 @@ export class NodeTree<T extends { readonly id: string }> {
     this.recompute(slot);
   }
 
+  /** Makes `slot` the child of `above` in place of `old`, or the root if `above` is 0. */
   private replaceChild(above: number, old: number, slot: number): void {
     if (above === 0) this.root = slot;
     else if (this.left[above] === old) this.left[above] = slot;
@@ -306,7 +354,10 @@ export class NodeTree<T extends { readonly id: string }> {
     this.parent[slot] = above;
   }
 
-  /** Updates ancestors until one is unchanged. */
+  /**
+   * Rebalances and recomputes the subtrees from a slot up to the root. It stops at the first that
+   * has not changed, because those above it cannot have changed either.
+   */
   private repairUpwards(slot: number): void {
     let at = slot;
     while (at !== 0) {
@@ -318,13 +369,18 @@ export class NodeTree<T extends { readonly id: string }> {
     }
   }
 
-  /** How much higher the left side of a subtree is. */
+  /** By how much a slot's left subtree is higher than its right one. */
   private balanceOf(slot: number): number {
     const { heights, left, right } = this;
     return (heights[left[slot] ?? 0] ?? 0) - (heights[right[slot] ?? 0] ?? 0);
   }
 
-  /** Rebalances a subtree with a single or double rotation, and returns its new root. */
+  /**
+   * Rebalances a subtree with a single or double rotation, and returns its new root.
+   *
+   * @param near  the child links of the side that is too high: `left` or `right`
+   * @param far  those of the other side
+   */
   private rebalance(slot: number, near: Int32Array, far: Int32Array): number {
     const { heights } = this;
     const child = near[slot] ?? 0;
@@ -333,12 +389,16 @@ export class NodeTree<T extends { readonly id: string }> {
       this.rotateUp(child);
       return child;
     }
+    // The inner grandchild is the higher one, so it rises by two levels.
     this.rotateUp(inner);
     this.rotateUp(inner);
     return inner;
   }
 
-  /** Renews the height and the maxima of one subtree from its children; true when one changed. */
+  /**
+   * Recomputes the height, marks and maxima of a subtree from its children. Returns whether any has
+   * changed.
+   */
   private recompute(slot: number): boolean {
     const { rows, maxima, columns, heights, anyBits } = this;
     const at = slot * columns;
@@ -364,6 +424,7 @@ export class NodeTree<T extends { readonly id: string }> {
     return changed;
   }
 
+  /** Returns a slot that has never been used, and doubles the arrays if they are full. */
   private freshSlot(): number {
     const slot = this.items.length;
     this.items.push(undefined);
@@ -386,9 +447,12 @@ export class NodeTree<T extends { readonly id: string }> {
   }
 }
 
+/** How many slots the arrays have at first. */
 const firstCapacity = 16;
+/** How many subsets can be marked at once. Their bits must fit in a positive 32-bit integer. */
 const maxSubsets = 30;
 
+/** Whether the row that begins at `start` is at least `need` in every column. */
 function reaches(rows: Float64Array, start: number, columns: number, need: Float64Array): boolean {
   for (let column = 0; column < columns; column++) {
     if ((rows[start + column] ?? 0) < (need[column] ?? 0)) return false;
@@ -401,6 +465,7 @@ function copyInto<A extends Float64Array | Int32Array>(old: A, fresh: A): A {
   return fresh;
 }
 
+/** Copies rows of `from` columns into a new array with rows of `to` columns. */
 function widened(old: Float64Array, from: number, to: number, capacity: number): Float64Array {
   const fresh = new Float64Array(capacity * to);
   for (let slot = 0; slot < capacity; slot++) {

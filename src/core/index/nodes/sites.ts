@@ -1,3 +1,11 @@
+// The host, which is the program around the core, can filter and score nodes with callbacks, for
+// example for pod affinity. These callbacks must not see the mutable index. This file gives them
+// read-only views instead: a *site* for a node, and an `AskedMember` for an ask or allocation. The
+// views are built on first use, and cached until their subject changes.
+//
+// A host may keep counts of its own, such as pods per zone. So the views of a partition also list
+// the sites whose members have changed, and the host need not read every node in each call.
+
 import { optional } from "../../base/optional.js";
 import { ascending } from "../../base/order.js";
 import type { AskedMember, Site, Sites } from "../../contract/host.js";
@@ -20,6 +28,7 @@ interface PlacedMember extends HostMember {
   readonly app: { readonly partition: HostPartition };
 }
 
+/** The fields of a node that its site shows. */
 interface SiteSource extends Pick<Site, "id" | "attributes"> {
   readonly capacity: Resources;
   readonly members: Set<HostMember>;
@@ -65,16 +74,24 @@ const byArrival = ascending<AskedMember>(({ arrival }) => arrival);
 
 /** A partition's nodes as passed to host callbacks in one call. */
 export class PartitionSites implements Sites {
+  /**
+   * The sites whose members have changed since this object was created, in order and with repeats.
+   */
   readonly changed: Site[] = [];
+  /** Whether it has been passed to the host. */
   isSeen = false;
 
+  /** @param changedBefore  the `changed` of the object that this one follows */
   constructor(
     readonly partitionName: string,
     private readonly nodes: ReadonlyMap<NodeID, HostNode>,
     readonly changedBefore?: readonly Site[],
   ) {}
 
-  /** One that no host has seen stays in use, so that a call without filters loses no changes. */
+  /**
+   * Returns the object for the next call. One that the host has not seen stays in use, so that a
+   * call without filters loses no changes, unless it lists more changes than there are nodes.
+   */
   forNextCall(): PartitionSites {
     if (!this.isSeen && this.changed.length <= this.nodes.size) return this;
     return new PartitionSites(this.partitionName, this.nodes, this.changed);

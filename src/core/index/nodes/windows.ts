@@ -1,3 +1,12 @@
+// A *window* is a time in which a node is closed, as for maintenance, or booked for some queues,
+// like a Slurm reservation. A member may only start on a node if its *span*, the time for which it
+// will need the node, overlaps no window that excludes its leaf queue. For example, a node closes
+// from 12:00 to 14:00. At 10:00, a job with a limit of two hours may start there, and one with
+// three hours has to wait until 14:00.
+//
+// This file first has that test for one window and one node. `NodeWindows` then answers questions
+// about all windows of a partition, above all when a blocked job could start (`findEnd`).
+
 import { compare } from "../../base/order.js";
 import type { Millis } from "../../base/time.js";
 import { endOfWindow, type NodeWindow } from "../../model/node/window.js";
@@ -7,7 +16,10 @@ import { isBelow } from "../../model/queue/tree.js";
 export interface Span {
   readonly from: Millis;
   readonly until: Millis;
-  /** An earlier end, which counts instead against windows with `evict`. Source: K-12. */
+  /**
+   * An earlier, predicted end of work without a time limit. It counts in place of `until` against a
+   * window with `evict`, because such a window evicts the work if the prediction is wrong.
+   */
   readonly likelyUntil?: Millis | undefined;
 }
 
@@ -16,7 +28,10 @@ export interface WindowedNode {
   windows: readonly NodeWindow[] | undefined;
 }
 
-/** Whether a window keeps the work of a leaf off its node during a span. Source: K-10, K-11. */
+/**
+ * Whether a window keeps the work of a leaf off its node during a span: the two overlap, and the
+ * window is not booked for that leaf or a queue above it.
+ */
 export function excludes(window: NodeWindow, leaf: string, span: Span): boolean {
   const { from, until, likelyUntil = until } = span;
   return (
@@ -26,7 +41,7 @@ export function excludes(window: NodeWindow, leaf: string, span: Span): boolean 
   );
 }
 
-/** Whether any window of a node does. */
+/** Whether any window of a node keeps the work of a leaf off it during a span. */
 export function isClosed({ windows }: WindowedNode, leaf: string, span: Span): boolean {
   // This runs for every node of every plan, and `some` is slow on a frozen array.
   for (let i = 0; i < (windows?.length ?? 0); i++) {
@@ -42,17 +57,22 @@ interface Closing<N> {
   readonly closesAt: Millis;
 }
 
-/** A search for an opening makes so many trials, and then settles for the last end. */
+/** After this many trials, `findEnd` tries only the last end. */
 const maxTrials = 64;
 
 /** The nodes of a partition that have windows, and the times at which these start and end. */
 export class NodeWindows<N extends WindowedNode> {
   readonly nodes = new Set<N>();
+  /** The cache of `summary`; null after a change. */
   private known: {
     readonly starts: Millis[];
     readonly ends: Millis[];
     readonly queues: string[];
   } | null = null;
+  /**
+   * The cache of `listClosings`, for one array of nodes and until the next window ends. Leaves with
+   * the same bookings share a list.
+   */
   private closings: {
     readonly nodes: readonly N[];
     readonly expiresAt: Millis;
@@ -76,17 +96,20 @@ export class NodeWindows<N extends WindowedNode> {
     return !this.isEmpty && (this.summary.starts[0] ?? time) < time;
   }
 
-  /** Whether any window admits the work of a leaf. */
+  /** Whether any window is booked for a leaf, or for a queue above it. */
   isBookedFor(leaf: string): boolean {
     return this.summary.queues.some((path) => isBelow(leaf, path));
   }
 
-  /** Equal for leaves that the same windows admit. */
+  /** A key that is equal for leaves for which the same windows are booked. */
   bookingsOf(leaf: string): string {
     return this.summary.queues.filter((path) => isBelow(leaf, path)).join();
   }
 
-  /** Some nodes by the time at which they close to a leaf, the latest first. */
+  /**
+   * Lists nodes with the time at which each next closes to a leaf, the latest first. For a node
+   * that is closed now, that time has passed.
+   */
   listClosings(nodes: readonly N[], leaf: string, now: Millis): readonly Closing<N>[] {
     if (this.closings?.nodes !== nodes || now >= this.closings.expiresAt) {
       const [expiresAt = Number.POSITIVE_INFINITY] = this.listAfter(now, "ends");
@@ -105,17 +128,26 @@ export class NodeWindows<N extends WindowedNode> {
     );
   }
 
-  /** The later starts or ends, in order. */
+  /**
+   * Lists the times after `time` at which windows start, or end, in order. An endless window has no
+   * end.
+   */
   listAfter(time: Millis, kind: "starts" | "ends"): Millis[] {
     return this.summary[kind].filter((at) => at > time && Number.isFinite(at));
   }
 
   /**
-   * The first end of a window to which a span can be postponed. A rolling upgrade has thousands,
-   * so one trial rules out a whole run: the span from its last start to its first finish, even if
-   * negative, overlaps only the windows that are in the way throughout.
+   * Finds the first end of a window at which a span fits, if it is postponed to start then. Returns
+   * undefined if there is none.
    *
-   * @param fits  also gets the end that follows the run
+   * A rolling upgrade has thousands of ends, so each trial tests a *run* of consecutive ones. It
+   * tests the time that all their postponed spans share, from the last start to the first finish.
+   * For a span of 5 hours and the ends 10:00, 11:00 and 12:00, that is 12:00 to 15:00. If that does
+   * not fit, no end of the run does. This also holds if the finish lies before the start: such a
+   * span overlaps only the windows that cover the whole gap.
+   *
+   * @param fits  tests a span. It also gets the end that follows the run, which is infinite after
+   *   the last.
    */
   findEnd(
     { from, until, likelyUntil = until }: Span,
@@ -123,6 +155,7 @@ export class NodeWindows<N extends WindowedNode> {
   ): Millis | undefined {
     const ends = this.listAfter(from, "ends");
     const endAt = (i: number): Millis => ends[i] ?? Number.POSITIVE_INFINITY;
+    // The run is `ends[first]` up to, but without, `ends[next]`.
     for (let first = 0, length = 1, trials = 0; first < ends.length; trials++) {
       if (trials === maxTrials) first = ends.length - 1;
       const next = Math.min(first + length, ends.length);
@@ -133,14 +166,19 @@ export class NodeWindows<N extends WindowedNode> {
         likelyUntil: likelyUntil + delayMs,
       };
       if (!fits(span, endAt(next))) {
+        // The whole run is ruled out. Go on with a longer one.
         first = next;
         length *= 2;
       } else if (next === first + 1) return span.from;
+      // The run may contain the answer. Try its first quarter.
       else length = Math.ceil((next - first) / 4);
     }
     return undefined;
   }
 
+  /**
+   * The distinct starts and ends of all windows, in order, and the queues for which any is booked.
+   */
   private get summary(): NonNullable<NodeWindows<N>["known"]> {
     if (this.known !== null) return this.known;
     const all = [...this.nodes].flatMap(({ windows = [] }) => windows);

@@ -12,7 +12,7 @@ interface Listed {
   readonly rank: ApplicationRank;
 }
 
-/** The preemptors that may search now, kept in order between steps and calls. */
+/** The preemptors that may search for victims now, kept in order between steps and calls. */
 export class DuePreemptors {
   private readonly byLeaf = new Map<QueueEntry, OrderedList<Listed>>();
   private readonly bySet = new Map<PreemptorSet<MemberEntry>, Listed>();
@@ -22,7 +22,9 @@ export class DuePreemptors {
 
   constructor(private readonly partition: PartitionEntry) {}
 
-  /** Stops collecting changes once sorting afresh is no dearer than following them. */
+  /**
+   * Discards this cache once following the collected changes would cost as much as sorting afresh.
+   */
   dropIfUnused(): void {
     const { partition } = this;
     const { changes } = partition.preemptionQueue;
@@ -31,7 +33,10 @@ export class DuePreemptors {
     partition.duePreemptors = undefined;
   }
 
-  /** The asks in the scheduling order of their queues and applications. Source: C-16. */
+  /**
+   * Lists the first ask of each due preemptor set, in the scheduling order of queues and
+   * applications.
+   */
   inOrder(now: Millis): Iterable<MemberEntry> {
     const { preemptionQueue: queue, root } = this.partition;
     const { sets, reranked } = queue.takeChanges();
@@ -46,6 +51,7 @@ export class DuePreemptors {
     return this.below(root, [...this.byLeaf.keys()]);
   }
 
+  /** Yields the listed asks of some leaves below a queue, in scheduling order. */
   private *below(queue: QueueEntry, leaves: readonly QueueEntry[]): Generator<MemberEntry> {
     if (leaves.length < 2) {
       for (const leaf of leaves) for (const { ask } of this.byLeaf.get(leaf) ?? []) yield ask;

@@ -1,3 +1,23 @@
+// A search for victims is costly, and on a full cluster most searches fail. This file decides when
+// each *preemptor*, a pending ask that may preempt, searches. Equivalent asks of one application
+// form a *preemptor set*, of which only the first ask searches. A set is in one of three lists:
+// - `fresh`: it has not searched yet. It is due at `entitledAt`, usually after its queue's
+//   preemption delay.
+// - `awaitingRetry`: its search has failed. It is due again once the cluster has changed and the
+//   retry interval has passed since that search. This is YuniKorn's rule.
+// - `awaitingRound`: its search has failed, and it uses the gang planner's search. All such sets
+//   are reviewed together in a *round*, which is due by the same rule. A round skips the sets that
+//   cannot succeed, so a backlog costs little.
+//
+// For example, a search fails at 100 s, and the retry interval is 15 s. If an allocation ends at
+// 105 s, the set is due at 115 s. If nothing changes, it never searches again.
+//
+// The queue also lists the *nominees*, which have preempted and wait for their victims to stop. And
+// it keeps the due times of two searches that repair gangs below their minimum: one among gangs
+// that block each other (a deadlock), and one among a gang's own surplus members.
+//
+// In this file, `M` is the type of an ask.
+
 import type { Order } from "../../base/order.js";
 import { OrderedList } from "../../base/ordered-list.js";
 import type { Millis } from "../../base/time.js";
@@ -10,6 +30,7 @@ export interface Preemptor<M extends Preemptor<M>> {
   readonly app: object;
   shape: MemberShape;
   status: MemberStatus;
+  /** The capacity that is kept for it, such as the node on which it has preempted; null: none. */
   readonly claim: { readonly madeAt: Millis } | null;
   /** When its last search for victims failed; null: never. */
   soughtAt: Millis | null;
@@ -20,22 +41,26 @@ export interface Preemptor<M extends Preemptor<M>> {
 /** The policy by which the preemption queue admits, orders and groups asks. */
 export interface PreemptorRules<M> {
   mayPreempt(ask: M): boolean;
+  /** Whether it has preempted, and waits for its victims. */
   isNominee(ask: M): boolean;
   /** Whether its failed search is repeated in a round, rather than on its own timer. */
   retriesInRounds(ask: M): boolean;
+  /** When it may first search. */
   entitledAt(ask: M): Millis;
+  /** Equal for the asks of one preemptor set. */
   keyOf(ask: M): string;
 }
 
 /**
  * A preemptor set: pending asks of one application that would find the same victims. Only the first
- * searches, and if it fails they all wait. Source: C-154.
+ * searches, and if it fails they all wait.
  */
 export class PreemptorSet<M extends Preemptor<M>> {
   readonly asks: OrderedList<M>;
   first: M | undefined;
   /** When the first ask may search. */
   entitledAt: Millis = 0;
+  /** The arrival number of the first ask, which breaks ties. */
   arrival = 0;
   /** When the first ask's last search failed; null if it has not searched. */
   soughtAt: Millis | null = null;
@@ -60,6 +85,7 @@ export class PreemptorSet<M extends Preemptor<M>> {
   }
 }
 
+/** An ask, and the time from which it may search. */
 interface DueSearch<M> {
   readonly at: Millis;
   readonly ask: M;
@@ -71,24 +97,22 @@ interface Changes<M extends Preemptor<M>> {
   readonly reranked: Set<M["app"]>;
 }
 
-/**
- * The preemption queue: a partition's current and future preemptors.
- *
- * A failed search is repeated after a change, and after the retry interval. YuniKorn's preemptors
- * each count that interval from their own search. The others are reviewed together in a round,
- * which passes over those that cannot succeed, without rewriting their rows.
- */
+/** The present and future preemptors of a partition, by the time at which they may search. */
 export class PreemptionQueue<M extends Preemptor<M>> {
-  /** The last change since a failed search. */
+  /** When nodes or allocations last changed; 0 while no failed search waits for a change. */
   changedAt: Millis;
-  /** The last round; 0 while no preemptor waits for one. */
+  /** When the last round took place; 0 while no preemptor waits for one. */
   retriedAt: Millis;
-  /** As in `Partition`. */
+  /** When gangs that block each other may next search for victims; 0: at once. */
   deadlockSearchAt: Millis;
+  /** When degraded gangs next search their own surplus members; undefined: at once. */
   surplusSearch: SurplusSearch | undefined;
   /** Whether nodes or allocations changed since the last `recordChange`. */
   hasChanged = false;
-  /** Collected from `takeChanges` on, while `DuePreemptors` reads them. */
+  /**
+   * The changes for `DuePreemptors`, a sorted cache of the due sets. Null while no such cache reads
+   * them.
+   */
   changes: Changes<M> | null = null;
   /** The asks that wait for their victims, the oldest claim first. */
   readonly nominees = new OrderedList<M>(
@@ -103,8 +127,10 @@ export class PreemptionQueue<M extends Preemptor<M>> {
   private readonly awaitingRound = new OrderedList<PreemptorSet<M>>(bySearchTime);
 
   /**
-   * @param retryMs  the minimum interval between searches
-   * @param classes  is told which sets wait for a round
+   * Creates an empty queue, with the times that the partition's stored row has.
+   *
+   * @param retryMs  the minimum interval between two searches of a set
+   * @param classes  is told which sets wait for a round, and groups equal jobs among them
    */
   constructor(
     partition: Partition,
@@ -118,19 +144,26 @@ export class PreemptionQueue<M extends Preemptor<M>> {
     this.surplusSearch = partition.surplusSearch;
   }
 
-  /** Records the time of a change, if a preemptor is waiting for one. */
+  /**
+   * Turns `hasChanged` into the time of a change, so that failed searches become due again. Times
+   * that no preemptor needs any more are reset to 0.
+   */
   recordChange(now: Millis): void {
     if (this.awaitingRound.size === 0) this.retriedAt = 0;
     if (this.awaitingRetry.size + this.awaitingRound.size === 0) this.changedAt = 0;
     else if (this.hasChanged) this.changedAt = now;
     if (this.hasChanged) this.resumeDeadlockSearch(now);
+    // A change also brings the search among surplus members forward, to the end of its pause.
     const { surplusSearch: search } = this;
     if (this.hasChanged && search !== undefined && search.dueAt > search.pausedUntil)
       this.surplusSearch = Object.freeze({ ...search, dueAt: search.pausedUntil });
     this.hasChanged = false;
   }
 
-  /** A search for a deadlock reads all short gangs, so changes cause only one in each period. */
+  /**
+   * Brings the next search for a deadlock forward to the end of the present period. That search
+   * reads all gangs below their minimum, so changes cause only one in each period.
+   */
   resumeDeadlockSearch(now: Millis): void {
     const periodEnd = now - (now % deadlockPeriodMs) + deadlockPeriodMs;
     this.deadlockSearchAt = Math.min(this.deadlockSearchAt, periodEnd);
@@ -146,14 +179,18 @@ export class PreemptionQueue<M extends Preemptor<M>> {
       });
   }
 
-  /** When the next round is due; infinite if nothing has changed since the last. */
+  /**
+   * When the next round is due: one retry interval after the last round or the oldest failed
+   * search, whichever is later. Infinite if nothing has changed since then, or if no set waits for
+   * a round.
+   */
   get roundAt(): Millis {
     const soughtAt = this.awaitingRound.first?.soughtAt ?? Number.POSITIVE_INFINITY;
     const lastAt = Math.max(soughtAt, this.retriedAt);
     return lastAt <= this.changedAt ? this.retryAt(lastAt) : Number.POSITIVE_INFINITY;
   }
 
-  /** Whether a preemptor failed before this instant, and has seen a change since. */
+  /** Whether a preemptor's search failed before `now`, and the cluster has changed since. */
   mayRetry({ soughtAt }: M, now: Millis): boolean {
     return soughtAt !== null && soughtAt <= Math.min(this.changedAt, now - 1);
   }
@@ -201,7 +238,11 @@ export class PreemptionQueue<M extends Preemptor<M>> {
     else this.updateSet(ask.preemptorSet, set);
   }
 
-  /** The preemptors that may search now, without the first searches that were due by `after`. */
+  /**
+   * Lists the first ask of each set that may search now, except for the sets that wait for a round.
+   *
+   * @param after  leaves out the first searches that were already due at this time
+   */
   due(now: Millis, after: Millis = Number.NEGATIVE_INFINITY): readonly M[] {
     const due: M[] = [];
     for (const searches of [this.firstSearches(after), this.retries()]) {
@@ -228,7 +269,7 @@ export class PreemptionQueue<M extends Preemptor<M>> {
     return Boolean((fresh && this.isDue(fresh, now)) || (failed && this.isDue(failed, now)));
   }
 
-  /** The changes since they were last taken. */
+  /** Returns the changes since the last call, and starts to collect anew. */
   takeChanges(): Changes<M> {
     const none = (): Changes<M> => ({ sets: new Set(), reranked: new Set() });
     const changes = this.changes ?? none();
@@ -236,7 +277,7 @@ export class PreemptionQueue<M extends Preemptor<M>> {
     return changes;
   }
 
-  /** The time of the next search; infinite if there is none. */
+  /** The first time after `now` at which a search or a round is due; infinite if there is none. */
   nextAfter(now: Millis): Millis {
     let next = this.roundAt > now ? this.roundAt : Number.POSITIVE_INFINITY;
     if (this.fresh.size + this.awaitingRetry.size === 0) return next;
@@ -250,7 +291,7 @@ export class PreemptionQueue<M extends Preemptor<M>> {
     return next;
   }
 
-  /** Preemptors that have not searched yet, and may do so only after a time. */
+  /** Yields the sets that have not searched yet and become due after a time, the earliest first. */
   private *firstSearches(after: Millis): Generator<DueSearch<M>> {
     for (const { first, entitledAt } of this.fresh.from({
       entitledAt: after,
@@ -259,7 +300,10 @@ export class PreemptionQueue<M extends Preemptor<M>> {
       if (first !== undefined) yield { at: entitledAt, ask: first };
   }
 
-  /** The sets that have not searched yet, by the time at which they may; optionally from one on. */
+  /**
+   * The sets that have not searched yet, by the time at which they may. With `from`, the list
+   * starts at that set.
+   */
   listFresh(from?: PreemptorSet<M> | null): Iterable<PreemptorSet<M>> {
     return from ? this.fresh.from(from) : this.fresh;
   }
@@ -269,7 +313,10 @@ export class PreemptionQueue<M extends Preemptor<M>> {
     return this.awaitingRound;
   }
 
-  /** Preemptors that have seen a change since their failed search. */
+  /**
+   * Yields the sets in `awaitingRetry` that have seen a change since their search, the earliest
+   * first.
+   */
   private *retries(): Generator<DueSearch<M>> {
     for (const { first, soughtAt } of this.awaitingRetry) {
       if (first === undefined || soughtAt === null || soughtAt > this.changedAt) return;
@@ -277,11 +324,17 @@ export class PreemptionQueue<M extends Preemptor<M>> {
     }
   }
 
-  /** Not twice at one instant, or a call would never end. */
+  /**
+   * When a failed search may be repeated. That is at least 1 ms later, or a call would never end.
+   */
   private retryAt(soughtAt: Millis): Millis {
     return soughtAt + Math.max(1, this.retryMs);
   }
 
+  /**
+   * Applies a change to a set's asks or sort keys, and moves the set to the list where it then
+   * belongs. An empty set is in no list.
+   */
   private updateSet(preemptorSet: PreemptorSet<M>, change: () => void): void {
     this.changes?.sets.add(preemptorSet);
     if (preemptorSet.asks.size > 0) this.listOf(preemptorSet).remove(preemptorSet);
@@ -292,13 +345,14 @@ export class PreemptionQueue<M extends Preemptor<M>> {
     if (preemptorSet.asks.size > 0) this.listOf(preemptorSet).insert(preemptorSet);
   }
 
+  /** The list in which a set belongs, judging by its first ask. */
   private listOf({ first }: PreemptorSet<M>): OrderedList<PreemptorSet<M>> {
     if (first === undefined || first.soughtAt === null) return this.fresh;
     return this.rules.retriesInRounds(first) ? this.awaitingRound : this.awaitingRetry;
   }
 }
 
-/** The longest delay of a search for a deadlock that is due. */
+/** The period in which changes cause at most one search for a deadlock: five minutes. */
 export const deadlockPeriodMs = 300_000;
 
 const bySearchTime: Order<{ readonly soughtAt: Millis | null; readonly arrival: number }> = (

@@ -1,3 +1,12 @@
+// Failed searches for victims are retried together, in a *round*. A backlog often has many equal
+// jobs, and if the first finds no victims, the others would not either. This file groups them into
+// *preemptor classes*, so that a round retries only the first few of each. For example, 500 waiting
+// jobs of one leaf queue that each need 8 GPUs at the same priority form one class.
+//
+// The items of a class are *preemptor sets*: the equivalent pending asks of one application. A
+// set's *demand* is the list of asks that must start together with its first ask. Sets are
+// classified lazily: a change only marks the application, and the next reader sorts its sets again.
+
 import { must } from "../../base/fail.js";
 import { OrderedList } from "../../base/ordered-list.js";
 import type { ApplicationRank } from "../../policy/application-order.js";
@@ -9,6 +18,7 @@ import type { PreemptorSet } from "./preemption-queue.js";
 /** The first ask of a preemptor set, with the keys by which it was sorted into its class. */
 export interface Classified {
   readonly ask: MemberEntry;
+  /** The key of its class. If it is comparable to no other set, the ask itself is the key. */
   readonly key: string | MemberEntry;
   /** Null if it requires a node, or its search depends on the rest of its application. */
   readonly leaf: QueueEntry | null;
@@ -26,11 +36,12 @@ export type PreemptorClass = OrderedList<Classified>;
 export class PreemptorClasses {
   private readonly byKey = new Map<Classified["key"], PreemptorClass>();
   private readonly byLeaf = new Map<Classified["leaf"], Set<PreemptorClass>>();
-  /** Null: not classified yet. */
+  /** The sets of each application, with their entries in a class; null: not classified yet. */
   private readonly setsOf = new Map<
     ApplicationEntry,
     Map<PreemptorSet<MemberEntry>, Classified | null>
   >();
+  /** The applications whose sets must be classified again. */
   private readonly changed = new Set<ApplicationEntry>();
 
   /** Adds a set whose search has failed. */
@@ -53,7 +64,10 @@ export class PreemptorClasses {
     if (this.setsOf.has(app)) this.changed.add(app);
   }
 
-  /** The classes, in no particular order, without those whose `leaf` fails a test. */
+  /**
+   * Lists the classes of the leaves that pass a test, and all whose `leaf` is null, in no
+   * particular order.
+   */
   list(isWanted: (leaf: QueueEntry) => boolean): PreemptorClass[] {
     this.classifyChanged();
     return [...this.byLeaf].flatMap(([leaf, classes]) =>
@@ -61,7 +75,7 @@ export class PreemptorClasses {
     );
   }
 
-  /** The class of an ask, from its position on. */
+  /** Lists the class of an ask from its position on; nothing if it is comparable to no other. */
   from(ask: MemberEntry): Iterable<Classified> {
     const entry = classify(ask);
     if (entry.key === ask) return [];
@@ -69,6 +83,7 @@ export class PreemptorClasses {
     return this.byKey.get(entry.key)?.from(entry) ?? [];
   }
 
+  /** Moves the sets of all marked applications to the classes where they now belong. */
   private classifyChanged(): void {
     for (const app of this.changed) {
       const sets = must(this.setsOf.get(app), "a marked application has sets");
@@ -88,6 +103,7 @@ export class PreemptorClasses {
     this.changed.clear();
   }
 
+  /** Removes an entry from its class, and deletes the class if it is then empty. */
   private takeOut(entry: Classified | null): void {
     if (entry === null) return;
     const list = this.byKey.get(entry.key);
@@ -100,6 +116,7 @@ export class PreemptorClasses {
   }
 }
 
+/** Computes the class key and the sort keys of a set's first ask. */
 function classify(ask: MemberEntry): Classified {
   const rank = must(ask.app.rank ?? undefined, "a pending application has a rank");
   const demand = findComparableDemand(ask);
@@ -108,7 +125,10 @@ function classify(ask: MemberEntry): Classified {
   return { ask, leaf, rank, arrival: ask.shape.arrival, key: demand ? keyOf(demand) : ask };
 }
 
-/** Undefined if the search also depends on the rest of its application, as on running members. */
+/**
+ * The demand for which an ask would search. Undefined if the search also depends on the rest of its
+ * application, such as running members or capacity that is kept for it.
+ */
 function findComparableDemand(ask: MemberEntry): Demand | undefined {
   const { app, shape, claim } = ask;
   if (app.realCount + app.placeholderCount + app.nominatedCount > 0 || app.heldPlaces !== null)
@@ -119,6 +139,10 @@ function findComparableDemand(ask: MemberEntry): Demand | undefined {
   return findGangDemand(app) ?? (eligibility === "placement" ? demandOfAsk(ask) : undefined);
 }
 
+/**
+ * The key of a class: the leaf, the demand's rights to preempt, the application's state and limits,
+ * and what the demand needs of the nodes.
+ */
 function keyOf(demand: Demand): string {
   const { app, asks, priority, isGang, key } = demand;
   const lowest = asks.reduce((least, { shape }) => Math.min(least, shape.priority), priority);

@@ -17,8 +17,9 @@ export const preemptorRules: PreemptorRules<MemberEntry> = {
 };
 
 /**
- * When an ask may first search: after the preemption delay or `preemptionAgain`. A required-node
- * ask may once it has reserved its node. Source: C-187, C-191.
+ * When an ask may first search for victims: after its queue's preemption delay. With YuniKorn's
+ * search, one that has already preempted waits for `preemptionAgain` instead. An ask with a
+ * required node may search as soon as it has reserved that node.
  */
 export function entitledAt({ app, shape, claim, preemptedAt }: MemberEntry): Millis {
   if (shape.requiredNode !== null) return claim?.madeAt ?? 0;
@@ -28,8 +29,8 @@ export function entitledAt({ app, shape, claim, preemptedAt }: MemberEntry): Mil
 }
 
 /**
- * Whether an ask's policy and queue allow it to preempt. A required-node ask needs neither, and
- * preempts once per reservation. Source: C-154, C-191, C-196.
+ * Whether an ask's policy and queue allow it to preempt. An ask with a required node needs neither,
+ * and preempts once per reservation.
  */
 function mayPreempt({ app, shape, claim, preemptedAt }: MemberEntry): boolean {
   const { partition } = app;
@@ -49,7 +50,10 @@ function mayPreempt({ app, shape, claim, preemptedAt }: MemberEntry): boolean {
   );
 }
 
-/** The per-ask search does not count on releases in progress, so its preemptors are left out. */
+/**
+ * Whether an ask has preempted and is tracked until its victims stop. YuniKorn's search for an
+ * ordinary ask does not count on releases in progress, so its preemptors are left out.
+ */
 function isNominee({ claim, shape }: MemberEntry): boolean {
   return (
     claim?.kind === "nomination" || (claim?.kind === "preemption" && shape.requiredNode !== null)
@@ -76,7 +80,10 @@ function keyOf({ app, shape, size }: MemberEntry): string {
   return `${app.submission.sequence} ${size.key} ${shape.priority} ${kind}${group}${where}`;
 }
 
-/** Whether victims are chosen by units. A declared gang always does; this is the only test. */
+/**
+ * Whether the gang planner chooses the victims, instead of YuniKorn's search for one ask on one
+ * node. It always does for a declared gang.
+ */
 export function usesGangPreemption(subject: ApplicationEntry | PartitionEntry): boolean {
   if (!("submission" in subject)) return subject.choices.gangPreemption === true;
   return subject.submission.gang !== undefined || usesGangPreemption(subject.partition);
@@ -111,7 +118,7 @@ export function preemptsNewerAt(demand: Demand): Millis {
     : Number.POSITIVE_INFINITY;
 }
 
-/** From when a demand outside its guarantee may move other work. */
+/** From when a demand outside its guarantee may move running work to other nodes. */
 export function movesOthersAt({ app, createdAt }: Demand): Millis {
   return createdAt + app.partition.profile.timing.gangPatienceMs;
 }

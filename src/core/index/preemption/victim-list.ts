@@ -57,9 +57,11 @@ export class VictimList {
 }
 
 /**
- * Notes a change to an application.
+ * Records that an application's entries in its leaf's victim list are out of date. A list that has
+ * collected too many changes is dropped.
  *
- * @param kind  `order`: it may add victims or reorder them; `gang`: it does so if any are left
+ * @param kind  `order`: the change may add victims or reorder them; `gang`: it does so if any are
+ *   left
  */
 export function markVictimsChanged(app: ApplicationEntry, kind?: "order" | "gang"): void {
   const { queue } = app;

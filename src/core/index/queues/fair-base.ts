@@ -3,7 +3,11 @@ import type { PartitionEntry, QueueEntry } from "../entries.js";
 import { maxContinuousChildren } from "./usage-history.js";
 import { hasWeightedChildren, weightedShare } from "./weighted-share.js";
 
-/** Recomputes every queue's fair base. Root's is the cluster's capacity. Source: Q-100. */
+/**
+ * Recomputes every queue's fair base, against which its usage is measured where it has no
+ * guarantee. For each type, that is the nearest maximum at or above the queue, or else the
+ * cluster's capacity.
+ */
 export function refreshFairBase(partition: PartitionEntry): void {
   if (partition.isAddingNodes) return;
   const cluster = partition.total.map((amount) => (amount === 0 ? undefined : amount));
@@ -15,7 +19,9 @@ export function refreshQueueBase(queue: QueueEntry): void {
   spread(queue, withOwn(queue.parent?.fairMax ?? null, queue));
 }
 
-/** Recomputes a queue's share after its usage changed. Source: Q-26. */
+/**
+ * Recomputes the share by which a queue is ordered among its siblings, after its usage has changed.
+ */
 export function refreshShare(queue: QueueEntry): void {
   queue.share = queue.parent?.sharesByWeight
     ? weightedShare(queue)
@@ -36,6 +42,7 @@ export function refreshWeighting({ parent, settings }: QueueEntry): void {
   if (switchesOrder || excess === 0 || excess === 1) spread(parent, parent.fairMax);
 }
 
+/** Sets a queue's fair base, and recomputes the bases and shares of its subtree. */
 function spread(queue: QueueEntry, base: QuotaAmounts | null): void {
   queue.fairMax = base;
   queue.sharesByWeight = hasWeightedChildren(queue);

@@ -5,10 +5,16 @@ import type { QueueEntry } from "../entries.js";
 /** After this many half-lives without usage, a record is below a millionth and is dropped. */
 const retention = 20;
 
-/** Time changes the share of every child. With more children, it does so only once a minute. */
+/**
+ * The most children whose averages follow time continuously. Time changes the share of every child,
+ * so with more they are updated once a minute.
+ */
 export const maxContinuousChildren = 32;
 
-/** The past usage of the children of a queue that shares by weight. Source: B-35. */
+/**
+ * The past usage of the children of a queue that shares by weight, as moving averages with a
+ * half-life.
+ */
 export class UsageHistory {
   /** By path, least recently changed first. */
   private readonly records: Map<string, PastUsage>;

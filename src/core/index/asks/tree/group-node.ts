@@ -4,7 +4,10 @@ import type { MemberEntry } from "../../entries.js";
 import type { Demand } from "../demand.js";
 import { selectionOrder } from "../rank-order.js";
 
-/** A task group of a tree with its own members. The root stands for the gang, and has none. */
+/**
+ * A task group of a group tree, with its own members. The root stands for the gang, and has no
+ * members.
+ */
 export class GroupNode {
   readonly name: string;
   readonly minMember: number;
@@ -16,17 +19,21 @@ export class GroupNode {
   /** Whether it is useless below its minimum, and so is repaired and released whole. */
   readonly isWhole: boolean;
   readonly pending = new Set<MemberEntry>();
+  /** Its own members that are allocated and have not been asked to stop. */
   readonly running = new Set<MemberEntry>();
   pendingPlaceholders = 0;
   freePlaceholders = 0;
   succeeded = 0;
-  /** These two include its descendants. */
+  /** How many members are running, and how many are pending, in it and its descendants. */
   liveWithin = 0;
   pendingWithin = 0;
   degradedSince: Millis | null = null;
-  /** It has lost a member against its will since the tree was last reconciled. */
+  /** Whether it has lost a member against its will since the tree was last reconciled. */
   hasLost = false;
-  /** The asks within it depended on it when they were last indexed. */
+  /**
+   * Whether the asks within it depended on it when they were last indexed, and so need reindexing
+   * when it changes.
+   */
   affectsAsks = false;
   /** Caches that last until a member within it changes. */
   knownDemand: Demand | null = null;
@@ -47,6 +54,7 @@ export class GroupNode {
     parent?.children.push(this);
   }
 
+  /** How many of its children must be satisfied. Default: all. */
   get minGroups(): number {
     return this.declared.minGroups ?? this.children.length;
   }
@@ -61,7 +69,7 @@ export class GroupNode {
     return this.freePlaceholders > 0 ? this.pendingPlaceholders : this.pending.size;
   }
 
-  /** Those asks, in the order in which they are chosen. */
+  /** The asks that could add a member, in the order in which they are chosen. */
   get asks(): readonly MemberEntry[] {
     this.knownAsks ??= [...this.pending].sort(selectionOrder).slice(0, this.available);
     return this.knownAsks;

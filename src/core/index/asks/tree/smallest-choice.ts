@@ -1,3 +1,17 @@
+// A gang with nested or optional task groups can often start with several different sets of asks.
+// This file chooses a small one, without looking at the nodes. The part of the gang that must start
+// in one step is called the *subgang*. It is a group with its descendants. A group is *satisfied*
+// if it has `minMember` members of its own, `minGroups` satisfied children, and `minTotalMembers`
+// members in itself and its satisfied descendants.
+//
+// The choice is greedy. `choose` first takes every ask. `trim` then goes down the tree, and leaves
+// out each group that is not needed, the largest first, and after that single asks. So no ask of
+// the result can be spared, although a smaller choice may exist.
+//
+// For example, a gang needs one of two groups: `large` with 4 members of 8 GPUs, or `small` with 2
+// members of 1 GPU. `large` is left out first, because `small` satisfies the gang. `small` then has
+// to stay. If the choice does not fit the nodes, the caller chooses again with lower limits.
+
 import { type Amounts, addTo } from "../../../model/resources/amounts.js";
 import type { MemberEntry } from "../../entries.js";
 import type { GroupNode } from "./group-node.js";
@@ -7,7 +21,7 @@ import { Tallies } from "./tallies.js";
 /** How many asks each task group contributes to a start. */
 export type Choice = ReadonlyMap<GroupNode, number>;
 
-/** Chooses the asks that satisfy a subgang, without looking at the nodes. Source: B-51. */
+/** Chooses the asks that satisfy one subgang. */
 export class Chooser {
   /** The subgang and its descendants, parents first. */
   readonly nodes: readonly GroupNode[];
@@ -21,25 +35,28 @@ export class Chooser {
     this.nodes = subgang.listSubtree();
     const totals: Amounts = [];
     for (const { asks } of this.nodes) for (const { size } of asks) addTo(totals, size);
-    // An ask weighs its largest share of what all asks need. A nominated one has its capacity.
+    // An ask weighs its dominant share of what all asks need. One that has preempted (a nomination)
+    // weighs nothing, because capacity is already kept for it.
     const weightOf = ({ size, claim }: MemberEntry): number =>
       claim?.kind === "nomination"
         ? 0
         : Math.max(0, ...size.types.map((type, i) => (size.amounts[i] ?? 0) / (totals[type] || 1)));
     const weights = this.listLeast(weightOf, (node) => node.available);
     for (const node of this.nodes) {
+      // Two infinite weights give NaN, which counts as a tie.
       const heaviestFirst = (a: GroupNode, b: GroupNode): number =>
         Math.sign((weights.get(b) ?? 0) - (weights.get(a) ?? 0)) || 0;
+      // Among equals, the group that was declared last is left out first.
       this.largestFirst.set(node, [...node.children].reverse().sort(heaviestFirst));
     }
   }
 
   /**
    * Takes every ask within the limits, and then leaves out what is not needed, the largest first.
-   * No ask of the result can be spared.
    *
-   * @param limitOf  how many asks a group may contribute
-   * @param twinOf  an earlier sibling that must be chosen before a group can be
+   * @param limitOf  how many asks a group may contribute; by default, all that could add a member
+   * @param twinOf  an equal, earlier sibling of a group. Equal groups are interchangeable, so they
+   *   are only chosen in order, which spares the caller equivalent choices.
    * @returns undefined if no choice within the limits satisfies the subgang
    */
   choose(
@@ -50,6 +67,7 @@ export class Chooser {
     const fill = (node: GroupNode): void => {
       const twin = node === this.subgang ? undefined : twinOf?.(node);
       if (twin !== undefined && !draft.tallies.isSatisfied(twin)) return;
+      // A group without children gets no more asks than its twin.
       const most =
         twin === undefined || node.children.length > 0 ? node.available : draft.get(twin);
       draft.set(node, Math.min(node.available, most, limitOf(node)));
@@ -64,8 +82,8 @@ export class Chooser {
   }
 
   /**
-   * For each group, a lower bound on what the asks that satisfy it weigh; infinite if it cannot be
-   * satisfied within the limits.
+   * Computes, for each group, a lower bound on the total weight of the asks that would satisfy it.
+   * The bound is infinite if the limits leave it too few asks for `minMember` or `minGroups`.
    */
   listLeast(
     weightOf: (ask: MemberEntry) => number,
@@ -73,8 +91,10 @@ export class Chooser {
   ): ReadonlyMap<GroupNode, number> {
     const impossible = Number.POSITIVE_INFINITY;
     const least = new Map<GroupNode, number>();
+    // For each group with its descendants: the lightest ask, and the members that run or succeeded.
     const lightest = new Map<GroupNode, number>();
     const presentWithin = new Map<GroupNode, number>();
+    // Children come before their parents here.
     for (const node of [...this.nodes].reverse()) {
       const { children, missing, minGroups } = node;
       const own = node.asks.slice(0, limitOf(node)).map(weightOf);
@@ -88,8 +108,10 @@ export class Chooser {
         (sum, child) => sum + (presentWithin.get(child) ?? 0),
         node.running.size + node.succeeded,
       );
+      // One bound adds up the group's own missing members and its `minGroups` lightest children.
       const byParts =
         parts.length < missing + minGroups ? impossible : parts.reduce((a, b) => a + b, 0);
+      // The other fills `minTotalMembers` with copies of the lightest ask.
       const byTotal =
         count < node.minTotalMembers ? (node.minTotalMembers - count) * lightestAsk : 0;
       least.set(node, Math.max(byParts, byTotal));
@@ -99,6 +121,10 @@ export class Chooser {
     return least;
   }
 
+  /**
+   * Leaves out the children of a group that are not needed, trims the others in the same way, and
+   * then leaves out the group's own spare asks.
+   */
   private trim(draft: Draft, node: GroupNode): void {
     const kept: GroupNode[] = [];
     for (const child of this.largestFirst.get(node) ?? [])
@@ -108,12 +134,14 @@ export class Chooser {
   }
 }
 
+/** Orders numbers upwards. Unlike a subtraction, it also works for two infinite ones. */
 function byValue(a: number, b: number): number {
   return a < b ? -1 : Number(a > b);
 }
 
-/** A choice in the making, with the groups that it satisfies. */
+/** A choice that is being edited: how many asks each group contributes. */
 class Draft {
+  /** Which groups would be satisfied by the present members together with the chosen asks. */
   readonly tallies: Tallies;
   private readonly counts = new Map<GroupNode, number>();
 
@@ -133,7 +161,10 @@ class Draft {
     this.counts.set(node, count);
   }
 
-  /** Leaves out the asks of some groups, if their parent can do without them. */
+  /**
+   * Leaves out all asks of some groups, if `parent` and its ancestors stay satisfied. Otherwise it
+   * changes nothing, and returns false.
+   */
   tryWithout(nodes: readonly GroupNode[], parent: GroupNode): boolean {
     const before = nodes.map((node) => [node, this.get(node)] as const);
     for (const node of nodes) this.set(node, 0);
@@ -142,7 +173,10 @@ class Draft {
     return false;
   }
 
-  /** Leaves out the asks above a group's own minimum that no total needs. */
+  /**
+   * Lowers a group's own asks to the smallest number that keeps it and its ancestors satisfied.
+   * That exceeds what the group itself is missing only if a `minTotalMembers` needs more.
+   */
   dropSurplus(node: GroupNode): void {
     const most = this.get(node);
     for (let count = node.missing; count <= most; count++) {

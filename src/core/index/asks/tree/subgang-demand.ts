@@ -14,7 +14,8 @@ export function treeOf({ gangState }: ApplicationEntry): GroupTree {
 }
 
 /**
- * What a complete subgang tries first: the asks that have preempted, or else its smallest choice.
+ * The demand that a subgang with enough asks tries first: the asks that have preempted, if they
+ * satisfy it, or else its smallest choice.
  */
 export function demandOfSubgang(app: ApplicationEntry, subgang: GroupNode): Demand {
   if (subgang.knownDemand === null) {
@@ -38,6 +39,7 @@ export function demandOfPart(app: ApplicationEntry, subgang: GroupNode, choice: 
   return Object.assign(demandOfGang(app, asks), { subgang });
 }
 
+/** Adds the rest of the gang's `minResources` to a demand, if that is for the root of the tree. */
 function withRest(demand: Demand): Demand {
   const isRoot = demand.subgang?.parent === undefined;
   return (isRoot && demand.app.gangState?.withRemainder(demand)) || demand;
@@ -78,8 +80,8 @@ export function encodeChoice(demand: Demand): GroupChoice | undefined {
 }
 
 /**
- * The demand of a stored choice or, if that no longer satisfies its subgang, the first one.
- * Undefined if the subgang does not wait any more.
+ * The demand of a stored choice or, if that no longer satisfies its subgang, the subgang's first
+ * demand. Undefined if the subgang no longer waits, or lacks asks.
  */
 export function decodeChoice(app: ApplicationEntry, stored: GroupChoice): Demand | undefined {
   const { tree } = app.gangState ?? {};

@@ -2,6 +2,7 @@ import type { GroupNode } from "./group-node.js";
 
 /** What a group has towards each of its three minimums. */
 export interface Tally {
+  /** Its own members. */
   own: number;
   /** Its satisfied children. */
   groups: number;
@@ -10,8 +11,9 @@ export interface Tally {
 }
 
 /**
- * Which groups of a tree are satisfied by some count of members. A change costs one step per level.
- * A tally on top of another answers "what if" without touching it. Source: B-50.
+ * Tells which groups of a tree some count of members satisfies. A group needs `minMember` own
+ * members, `minGroups` satisfied children, and a total of `minTotalMembers`. A change costs one
+ * step per level. Tallies on top of a base answer "what if" without changing that base.
  */
 export class Tallies {
   private readonly byNode = new Map<GroupNode, Tally>();
@@ -37,6 +39,7 @@ export class Tallies {
 
   /** Adds members to a group, or takes them away. */
   add(group: GroupNode, count: number): void {
+    // These are the changes that each level passes to its parent. The loop ends when none is left.
     let own = count;
     let groups = 0;
     let total = count;

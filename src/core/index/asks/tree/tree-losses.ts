@@ -7,11 +7,11 @@ import { Tallies } from "./tallies.js";
 export interface TreeLoss {
   /** The group that goes with all its descendants; undefined: only the member goes. */
   readonly unit: GroupNode | undefined;
-  /** The minimum of the gang does not depend on it. */
+  /** Whether the gang's minimum can do without what is lost. */
   readonly isSurplus: boolean;
 }
 
-/** A tree without some of its live members, for a search for victims. Source: B-54. */
+/** A group tree as it would be without the victims that a search has chosen so far. */
 export class TreeLosses {
   private readonly tallies: Tallies;
   private readonly gone = new Set<MemberEntry>();
