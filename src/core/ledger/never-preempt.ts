@@ -24,10 +24,10 @@ export function countNeverPreempt(
   if (status !== "allocated" && status !== "replacing" && claim?.kind !== "nomination") return;
   for (const queue of queuesUp(app.queue)) {
     queue.neverPreempt ??= new Map();
-    const held = queue.neverPreempt.get(app) ?? [];
-    change(held, size);
-    if (isEmpty(held)) queue.neverPreempt.delete(app);
-    else queue.neverPreempt.set(app, held);
+    const used = queue.neverPreempt.get(app) ?? [];
+    change(used, size);
+    if (isEmpty(used)) queue.neverPreempt.delete(app);
+    else queue.neverPreempt.set(app, used);
   }
 }
 

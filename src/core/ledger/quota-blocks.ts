@@ -34,12 +34,12 @@ export const quotaBlocks: readonly QuotaBlock[] = [
   blockBySlots("queue places", isQueue, ["APP_CANNOTRUN_QUEUE", "APP_RUNNABLE_QUEUE"]),
   blockBySlots("quota places", isUserOrGroup, ["APP_CANNOTRUN_QUOTA", "APP_RUNNABLE_QUOTA"]),
   blockByHeadroom("quota", isUserOrGroup, {
-    held: () => "exceeds the available user quota",
-    free: () => "fits in the available user quota",
+    blocked: () => "exceeds the available user quota",
+    unblocked: () => "fits in the available user quota",
   }),
   blockByHeadroom("queue", isQueue, {
-    held: (path) => `does not fit in queue '${path}'`,
-    free: (path) => `has become schedulable in queue '${path}'`,
+    blocked: (path) => `does not fit in queue '${path}'`,
+    unblocked: (path) => `has become schedulable in queue '${path}'`,
   }),
 ];
 
@@ -47,14 +47,14 @@ export const quotaBlocks: readonly QuotaBlock[] = [
 function blockBySlots(
   name: string,
   concerns: ScopeFilter,
-  [held, free]: readonly [ApplicationEvent["detail"], ApplicationEvent["detail"]],
+  [blocked, unblocked]: readonly [ApplicationEvent["detail"], ApplicationEvent["detail"]],
 ): QuotaBlock {
   return {
     of: "application",
     name,
-    isBlocked: ({ app }) => app.scopes.some((one) => lacksSlot(app, one) && concerns(one)),
+    isBlocked: ({ app }) => app.scopes.some((scope) => lacksSlot(app, scope) && concerns(scope)),
     emit: (_, { app }, isBlocked) => {
-      const detail = isBlocked ? held : free;
+      const detail = isBlocked ? blocked : unblocked;
       const objectID = app.submission.id;
       app.partition.note?.({ kind: "application", change: "none", detail, objectID });
     },
@@ -65,7 +65,7 @@ function blockBySlots(
 function blockByHeadroom(
   name: string,
   concerns: ScopeFilter,
-  words: Readonly<Record<"held" | "free", (path: string) => string>>,
+  words: Readonly<Record<"blocked" | "unblocked", (path: string) => string>>,
 ): QuotaBlock {
   const scopesOf = ({ app, shape }: MemberEntry): QuotaScope[] =>
     app.scopes.filter(
@@ -83,7 +83,7 @@ function blockByHeadroom(
     },
     emit: (view, ask, isBlocked) => {
       const { app, shape } = ask;
-      const text = `Request '${shape.key}' ${words[isBlocked ? "held" : "free"](app.queue.path)}`;
+      const text = `Request '${shape.key}' ${words[isBlocked ? "blocked" : "unblocked"](app.queue.path)}`;
       if (!isBlocked) return emitRequestEvent(ask, text);
       const size = findUngatedGang(ask)?.total ?? ask.size;
       const available: Record<string, number> = Object.create(null);

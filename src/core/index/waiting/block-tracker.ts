@@ -75,11 +75,12 @@ export class BlockTracker {
       for (const queue of dirty.queues) leaves.add(queue);
       for (const { queue } of dirty.applications) leaves.add(queue);
       for (const queue of dirty.queues) scopes.add(queue);
-      for (const app of dirty.applications) for (const one of app.scopes) scopes.add(one);
+      for (const app of dirty.applications) for (const scope of app.scopes) scopes.add(scope);
     }
     for (const scope of scopes) {
       for (const [resource, scale] of this.scales.get(scope) ?? []) {
-        const [old, available] = [scale.level, headroomAt(scope, resource)];
+        const old = scale.level;
+        const available = headroomAt(scope, resource);
         scale.level = available;
         const asks = scale.between(Math.min(old, available), Math.max(old, available));
         for (const { app } of asks) leaves.add(app.queue);
@@ -96,7 +97,7 @@ export class BlockTracker {
     }
     const trackedAsks = [...asks].map(([kind, ask]): [string, TrackedAsk] => {
       const known = before.get(kind);
-      return [kind, known?.ask === ask ? known : { ask, marks: this.mark(ask) }];
+      return [kind, known?.ask === ask ? known : { ask, marks: this.addMarks(ask) }];
     });
     if (trackedAsks.length > 0) this.trackedAsks.set(leaf, new Map(trackedAsks));
     else this.trackedAsks.delete(leaf);
@@ -110,7 +111,8 @@ export class BlockTracker {
 
   /** The asks whose reporting period began within a time interval. */
   *findDue(after: Millis, now: Millis): Generator<MemberEntry> {
-    const [start, end] = [after % period, now % period];
+    const start = after % period;
+    const end = now % period;
     if (now - after >= period) yield* this.phases.between(-1, period);
     else if (start <= end) yield* this.phases.between(start, end);
     else {
@@ -120,7 +122,7 @@ export class BlockTracker {
   }
 
   /** Changes in the ask's own leaf are checked anyway. */
-  private mark(ask: MemberEntry): readonly Mark[] {
+  private addMarks(ask: MemberEntry): readonly Mark[] {
     const { app, shape } = ask;
     const size = findUngatedGang(ask)?.total ?? ask.size;
     const marks = [this.phases.add(ask, shape.createdAt % period)];
