@@ -59,7 +59,11 @@ export function leaveApplication(member: MemberEntry, type: TerminationType): vo
   emitApplicationEvent(member, "remove", type === "TIMEOUT" ? "REQUEST_TIMEOUT" : "REQUEST_CANCEL");
 }
 
-/** The first and the last such member change which windows the others must avoid. Source: K-12. */
+/**
+ * Counts a member that no window can evict in or out of its application. Before a window that may
+ * evict all its members, a job without a time limit counts with its predicted run time. So the
+ * first and the last such member change which nodes the application's asks may use.
+ */
 function countUnevictable({ app, shape }: MemberEntry, one: 1 | -1): void {
   if (shape.requiredNode === null && shape.preemptionPolicy.neverPreempt !== true) return;
   app.unevictableCount += one;

@@ -5,7 +5,11 @@ import { claiming, moveMember, pending } from "./bookkeeping.js";
 import { allocationsIn } from "./evictions.js";
 import type { View } from "./view.js";
 
-/** Holds capacity for an ask until it is placed or the claim ends. Source: S-47. */
+/**
+ * Keeps capacity for an ask until it is placed or the claim ends.
+ *
+ * @param releases  the victims or the placeholder whose release the ask waits for
+ */
 export function makeClaim(
   view: View,
   target: ClaimTarget<NodeEntry> & { readonly ask: MemberEntry },
@@ -19,20 +23,23 @@ export function makeClaim(
 }
 
 /**
- * Makes an ask plainly pending again and frees its held capacity. Requested releases still await
- * their confirmation. Source: G-47.
+ * Makes an ask plainly pending again, and frees the capacity that was kept for it. Requested
+ * releases still await their confirmation.
  */
 export function endClaim({ ask }: ClaimEntry): void {
   moveMember(ask, pending);
 }
 
-/** Ends an expired reservation. Other asks then have precedence for a while. Source: C-64. */
+/**
+ * Ends an expired reservation of a node. The ask may reserve again only after the reservation
+ * delay, so other asks go first meanwhile.
+ */
 export function giveUpClaim(view: View, claim: ClaimEntry): void {
   claim.ask.gaveUpAt = view.now;
   endClaim(claim);
 }
 
-/** Ends the reservations of asks that can no longer fit the node. Source: C-69. */
+/** Ends the reservations on a node of the asks that can no longer fit it. */
 export function endUselessClaims(node: NodeEntry): void {
   for (const { claim, size } of [...node.claims]) {
     if (claim !== null && !couldHold(node, size)) endClaim(claim);

@@ -29,10 +29,17 @@ export function evictableNow(
   return victims.filter((victim) => hasRunEnough(view, victim)).slice(0, left);
 }
 
+/** How many more victims a limit allows. A limit of 0 means that there is none. */
 function leftOf(bound: number, used: number): number {
   return bound === 0 ? Number.POSITIVE_INFINITY : Math.max(0, bound - used);
 }
 
+/**
+ * Whether victims stay within the eviction limits.
+ *
+ * @param before  how many victims this call has had already
+ * @param beforeAt  how many a leaf has had already in its present minute
+ */
 function isWithin(
   { profile }: View,
   victims: readonly MemberEntry[],
@@ -47,10 +54,7 @@ function isWithin(
   );
 }
 
-/**
- * Whether a member is allocated, preemptible, not terminating, and has no required node. Source:
- * C-220, C-224.
- */
+/** Whether a member is allocated, preemptible, not terminating, and has no required node. */
 export function mayBeEvicted({ status, released, shape }: MemberEntry): boolean {
   return (
     status === "allocated" &&
@@ -66,8 +70,8 @@ export function hasRunEnough(view: View, member: MemberEntry): boolean {
 }
 
 /**
- * When the minimum run time of a member ends. A gang that is evicted whole has one for all its
- * members and held places, or each replacement would protect it anew.
+ * When the minimum run time of a member ends; 0 if it has none. A gang that is evicted whole has
+ * one for all its members and held places, or each replacement would protect it anew.
  */
 export function protectedUntil({ app, placedAt, status }: MemberEntry): Millis {
   const runMs = minimumRunOf(app);
@@ -98,6 +102,7 @@ export function countEvictions(view: View, victims: readonly MemberEntry[]): voi
   }
 }
 
+/** How many victims count against a leaf's limit per minute at a time. */
 function countAt(leaf: QueueEntry, now: Millis): number {
   return now < evictionWindowEndOf(leaf) ? (leaf.evictions?.count ?? 0) : 0;
 }

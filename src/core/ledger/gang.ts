@@ -1,3 +1,7 @@
+// An application announces the total size of its placeholders (`announcedSize`), and its gang is
+// complete once it has asked for that much. These functions maintain `wholeGang`, the size that is
+// still expected: the announced size, less the asks that were withdrawn or did not arrive in time.
+
 import type { ApplicationEntry } from "../index/entries.js";
 import { type Amounts, type Size, type Sum, shift } from "../model/resources/amounts.js";
 import { noResources } from "../model/resources/resources.js";
@@ -11,7 +15,7 @@ export function countIn(view: View, app: ApplicationEntry): void {
   if (isLess) shrinkGang(view, app, wholeGang);
 }
 
-/** Shrinks a gang by a withdrawn placeholder ask. Source: L-13. */
+/** Shrinks a gang by a withdrawn placeholder ask, so that the gang does not wait for it. */
 export function countOut(view: View, app: ApplicationEntry, { types, amounts }: Size): void {
   if (app.life.timedOut || app.announcedSize.types.length === 0) return;
   const left = app.wholeGang.types.map((type, i) => {
@@ -21,7 +25,7 @@ export function countOut(view: View, app: ApplicationEntry, { types, amounts }: 
   shrinkGang(view, app, { types: app.wholeGang.types, amounts: left });
 }
 
-/** Stops waiting for missing asks: the gang is complete as it is. Source: L-13. */
+/** Stops waiting for missing asks: the gang is complete as it is. */
 export function countOutMissing(view: View, app: ApplicationEntry): void {
   shrinkGang(view, app, { types: [], amounts: [] });
 }
@@ -35,7 +39,9 @@ export function dropAnnouncedSize({ names }: View, app: ApplicationEntry): void 
   app.announcedSize = app.wholeGang;
 }
 
-/** Lowers a gang's complete size, but not below what was already requested. */
+/**
+ * Sets a gang's complete size, but not below what it has placed or asked for of its announced size.
+ */
 function shrinkGang(view: View, app: ApplicationEntry, { types, amounts }: Sum): void {
   const whole: Amounts = [];
   app.announcedSize.types.forEach((type, i) => {

@@ -19,7 +19,10 @@ export function emitNodeEvent(
   });
 }
 
-/** Emits the events of a new allocation, after any state change that it caused. Source: C-235. */
+/**
+ * Emits the events of a new allocation. Call it after any change of state that the allocation
+ * caused, so that events are in causal order.
+ */
 export function emitAllocationEvents(member: MemberEntry): void {
   if (member.app.partition.note === null) return;
   emitUsageEvents(member, "add");
@@ -35,8 +38,8 @@ const endings: Readonly<Record<TerminationType, ApplicationEvent["detail"]>> = {
 };
 
 /**
- * Emits the events of a release. Whether a replaced placeholder frees its node is known only once
- * the real member has one. Source: C-235.
+ * Emits the events of a release. For a replaced placeholder it leaves out the node event, because
+ * whether the node is freed is known only once the real member has one.
  */
 export function emitReleaseEvents(member: MemberEntry, type: TerminationType): void {
   const { app, node, releasedFor } = member;
@@ -48,9 +51,8 @@ export function emitReleaseEvents(member: MemberEntry, type: TerminationType): v
 }
 
 /**
- * Emits a request event.
- *
- * @param about  default: the ask itself
+ * Emits an event with a message about an ask. The event reports the resources of the third
+ * argument, by default the ask itself.
  */
 export function emitRequestEvent(
   { app, shape, size }: MemberEntry,
@@ -85,7 +87,7 @@ export function emitApplicationEvent(
 }
 
 /**
- * Emits the node events for a changed reservation or cross-node replacement. Source: C-62, C-78.
+ * Emits the node events for a changed reservation, or for a replacement on another node.
  *
  * @param ended  the ask's previous claim
  */
@@ -100,10 +102,12 @@ export function emitClaimEvents(ask: MemberEntry, ended: ClaimEntry | null): voi
   if (kept !== null) emitNodeEvent(ask, kept, "add", "NODE_RESERVATION");
 }
 
+/** The node that a replacement already uses, if that is not its placeholder's node. */
 function takenBy(claim: ClaimEntry | null): NodeEntry | null {
   return claim?.kind === "replacement" && claim.counted ? claim.node : null;
 }
 
+/** The node that a claim reserves or nominates; null for a replacement. */
 function reservedBy(claim: ClaimEntry | null): NodeEntry | null {
   return claim === null || claim.kind === "replacement" ? null : claim.node;
 }

@@ -5,7 +5,7 @@ import { queuesUp } from "../index/queues/find-up.js";
 import { type Amounts, amountIn, isEmpty, type Size } from "../model/resources/amounts.js";
 import { findNearestGuarantee } from "./entitlement/guarantees.js";
 
-/** Never-preemptible work would exceed the guarantee of a queue in one type. Source: B-16. */
+/** Says that never-preemptible work would exceed the guarantee of a queue in one resource type. */
 export interface GuaranteeShortage {
   readonly at: "quota";
   readonly scope: QueueEntry;
@@ -74,6 +74,7 @@ export function findReplacementShortage(ask: MemberEntry): GuaranteeShortage | u
   return findGuaranteeShortage(app, [ask, ...rest]);
 }
 
+/** How much of a resource type never-preemptible work uses in a queue and below it. */
 function neverPreemptUsage({ neverPreempt }: QueueEntry, type: number): number {
   let used = 0;
   for (const [app, marked] of neverPreempt ?? []) {
@@ -87,7 +88,10 @@ function neverPreemptUsage({ neverPreempt }: QueueEntry, type: number): number {
   return used;
 }
 
-/** One never-preemptible member protects all of such a gang, so all of it counts. */
+/**
+ * Whether an application is a gang whose members are evicted together. One never-preemptible member
+ * protects all of such a gang, so all of it counts against the guarantee.
+ */
 function isEvictedWhole({ gangState }: ApplicationEntry): boolean {
   return gangState?.hasVictimUnits === true;
 }

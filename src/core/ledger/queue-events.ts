@@ -74,7 +74,7 @@ function emitLimitEvent(
   else note?.({ kind, detail: "UG_GROUP_LIMIT", ...resource });
 }
 
-/** The first limit that lists a name applies. Source: Q-186. */
+/** The limit of each user or group. If several limits list a name, the first applies. */
 function limitsByName(limits: readonly Limit[], kind: "user" | "group"): Map<string, Limit> {
   const byName = new Map<string, Limit>();
   for (const limit of limits) {

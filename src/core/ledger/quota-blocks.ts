@@ -29,7 +29,7 @@ type ScopeFilter = (scope: QuotaScope) => boolean;
 const isQueue: ScopeFilter = ({ kind }) => kind === "queue";
 const isUserOrGroup: ScopeFilter = ({ kind }) => kind !== "queue";
 
-/** All kinds, in reporting order. */
+/** All kinds of block, in the order in which they are reported. */
 export const quotaBlocks: readonly QuotaBlock[] = [
   blockBySlots("queue places", isQueue, ["APP_CANNOTRUN_QUEUE", "APP_RUNNABLE_QUEUE"]),
   blockBySlots("quota places", isUserOrGroup, ["APP_CANNOTRUN_QUOTA", "APP_RUNNABLE_QUOTA"]),
@@ -43,7 +43,7 @@ export const quotaBlocks: readonly QuotaBlock[] = [
   }),
 ];
 
-/** No application slot is free. Source: C-23. */
+/** The block of an application for which one of the selected scopes has no free slot. */
 function blockBySlots(
   name: string,
   concerns: ScopeFilter,
@@ -61,7 +61,7 @@ function blockBySlots(
   };
 }
 
-/** The ask exceeds the headroom. Source: C-33, C-35. */
+/** The block of an ask, or its gang, that exceeds the headroom of one of the selected scopes. */
 function blockByHeadroom(
   name: string,
   concerns: ScopeFilter,

@@ -16,8 +16,8 @@ const rules: Readonly<
 };
 
 /**
- * Retains a record until it expires. Above the cap, the record that expires next is deleted.
- * Source: A-06, S-64.
+ * Retains the record of a finished or rejected application until it expires. Above the cap on such
+ * records, the one that expires next is deleted.
  *
  * @param sequence  breaks ties between equal times
  */

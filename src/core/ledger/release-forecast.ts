@@ -5,7 +5,10 @@ import { queuesUp } from "../index/queues/find-up.js";
 import { isAwaited } from "../index/reservations/expected-ends.js";
 import { type Amounts, addTo, isEmpty, takeFrom } from "../model/resources/amounts.js";
 
-/** The forecast of a partition. Only the nodes that changed since the last call are read again. */
+/**
+ * Returns what the releases in progress will free on a partition's nodes and in its quotas. The
+ * result is cached until a release becomes overdue, and only changed nodes are read again.
+ */
 export function releaseForecastOf(partition: PartitionEntry, now: Millis): ReleaseForecast {
   const { ends, nodeIndex } = partition;
   let forecast = partition.releaseForecast;
@@ -22,7 +25,7 @@ export function releaseForecastOf(partition: PartitionEntry, now: Millis): Relea
   return forecast;
 }
 
-/** Notes that a release on a node has begun or ended. The forecast ends with the last one. */
+/** Records that a release on a node has begun or ended. The forecast is dropped with the last. */
 export function updateReleaseForecast(partition: PartitionEntry, node: NodeEntry): void {
   partition.nodeIndex.touch(node);
   if (partition.ends.releasing.size > 0) return;
@@ -30,6 +33,7 @@ export function updateReleaseForecast(partition: PartitionEntry, node: NodeEntry
   partition.nodeIndex.changed = null;
 }
 
+/** Undoes `addNode`. */
 function removeNode({ nodes, byNode, freed }: ReleaseForecast, node: NodeEntry): void {
   const known = byNode.get(node);
   if (known === undefined) return;
@@ -42,6 +46,7 @@ function removeNode({ nodes, byNode, freed }: ReleaseForecast, node: NodeEntry):
   }
 }
 
+/** Adds to the forecast a copy of a node without its awaited releases, if it has any. */
 function addNode({ at, nodes, byNode, freed }: ReleaseForecast, node: NodeEntry): void {
   const releasing = [...node.members].filter((member) => isAwaited(member, at));
   if (releasing.length === 0) return;

@@ -35,6 +35,7 @@ export function reloadInPlace(view: View, next: SchedulerState): boolean {
   return true;
 }
 
+/** Whether a reload leaves a partition as it is, apart from new queues and the bounds of queues. */
 function canFollow(partition: PartitionEntry, before: Partition, after: Partition): boolean {
   const rulesOf = (row: Partition): unknown => [
     row.name,
@@ -60,6 +61,7 @@ function differsAtMostInBounds({ state, settings }: Queue, after: Queue | undefi
   return isSameData({ ...settings, ...bounds }, after.settings);
 }
 
+/** Applies the new queues and bounds of a reloaded row to the index, and requeues waiting asks. */
 function follow(names: TypeNames, partition: PartitionEntry, row: Partition): void {
   const { note, queues, reservations } = partition;
   // The events of a reload come from its rows.

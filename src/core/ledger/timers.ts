@@ -41,7 +41,7 @@ export function findDueTime(
   return partition.timers.get(timerKey(kind, subject))?.dueAt;
 }
 
-/** Many timers are armed and disarmed in one call, and then never written. */
+/** Marks a timer for the commit. Many are armed and disarmed in one call, and so never written. */
 function markTimerDirty(partition: PartitionEntry, key: string): void {
   partition.isDirty = true;
   partition.dirty.timers.add(key);

@@ -15,7 +15,10 @@ export interface LimitedNeed {
   readonly amount: number;
 }
 
-/** What the largest demands of a job need of its limits; undefined if any of those lacks that. */
+/**
+ * Lists what the largest demands of a job need of its user and group limits. Undefined if one of
+ * those limits has too little left.
+ */
 export function findNeedsWithinLimits(
   { app }: HolderCandidate,
   ranges: readonly DemandRange[],
@@ -32,7 +35,7 @@ export function findNeedsWithinLimits(
   return fit ? needs : undefined;
 }
 
-/** Has a job leave its group once a limit lacks one of its needs. */
+/** Makes a job leave its denied group as soon as a limit has less left than the job needs. */
 export function watchLimits(job: HolderCandidate, needs: readonly LimitedNeed[]): void {
   job.limitWatch ??= { waitEntries: [], enter: () => job.app.queue.deniedGroups?.leave(job) };
   for (const { usage, resource, amount } of needs) {
@@ -41,13 +44,13 @@ export function watchLimits(job: HolderCandidate, needs: readonly LimitedNeed[])
   }
 }
 
-/** After a change of usage: the jobs that a limit now binds leave their groups. */
+/** Takes the jobs that a limit now blocks out of their groups. Call it after a change of usage. */
 export function checkLimit(usage: UsageEntry): void {
   if (usage.watches === null) return;
   for (const [resource, jobs] of usage.watches) jobs.requeueUpTo(-spaceIn(usage, resource) - 1);
 }
 
-/** At most what any job has left of a limit. */
+/** A lower bound of what a limit has left for any job: its headroom, less what is set aside. */
 function spaceIn(usage: UsageEntry, resource: LimitedNeed["resource"]): number {
   const setAside = resource === "slot" ? usage.nominees?.size : usage.gangReserved[resource];
   return headroomAt(usage, resource) - (setAside ?? 0);

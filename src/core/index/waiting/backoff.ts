@@ -8,7 +8,7 @@ export interface BackoffSubject {
   readonly life: { pausedUntil: Millis | null };
 }
 
-/** Orders applications by the end of their backoff. Source: C-24, C-38. */
+/** Orders applications by the end of their backoff, and then by submission. */
 export const backoffOrder: Order<BackoffSubject> = inOrder(
   ascending(({ life }) => life.pausedUntil ?? 0),
   ascending(({ submission }) => submission.sequence),

@@ -1,3 +1,17 @@
+// The core can emit an event when a quota begins or ceases to block a pending ask, and a periodic
+// one while node filters refuse it. Checking every pending ask in every call would be too slow, so
+// `BlockTracker` finds the few that need a check. The caller checks them and emits the events.
+//
+// Equivalent asks of a leaf queue are represented by the first of them. Each tracked ask has a mark
+// on the scale of each quota that could block it, at the amount that it needs. When the headroom of
+// a quota moves, only the asks with a mark between the old and the new value can have changed. For
+// example, if it falls from 8 GPUs to 3, the asks for 4 to 8 GPUs are checked, but not those for
+// 16.
+//
+// A quota scope is the usage and limits of a queue, or of one user or group in a queue. Its
+// headroom is its maximum less its usage, in a resource type or in application slots
+// (`maxapplications`).
+
 import { ascending, inOrder } from "../../base/order.js";
 import { OrderedList } from "../../base/ordered-list.js";
 import type { Millis } from "../../base/time.js";
@@ -9,6 +23,7 @@ import { type BlockingResource, headroomAt, maximumAt } from "../queues/headroom
 interface Mark {
   readonly scale: Scale;
   readonly value: number;
+  /** The ask's sequence number, which orders equal values. */
   readonly arrival: number;
   readonly ask: MemberEntry;
 }
@@ -18,11 +33,11 @@ const byValue = inOrder<Pick<Mark, "value" | "arrival">>(
   ascending(({ arrival }) => arrival),
 );
 
-/** Asks by a number, such as how much they need. */
+/** Asks sorted by a number, such as how much they need of one resource. */
 class Scale {
   private readonly marks = new OrderedList<Mark, Pick<Mark, "value" | "arrival">>(byValue);
 
-  /** @param level the headroom at the last check */
+  /** @param level  for the scale of a quota, its headroom at the last check */
   constructor(public level = 0) {}
 
   add(ask: MemberEntry, value: number): Mark {
@@ -35,7 +50,7 @@ class Scale {
     this.marks.remove(mark);
   }
 
-  /** The asks above one value and at most another. */
+  /** Lists the asks whose value is above `low` and at most `high`. */
   *between(low: number, high: number): Generator<MemberEntry> {
     if (low >= high) return;
     for (const { value, ask } of this.marks.from({ value: low, arrival: Number.MAX_VALUE })) {
@@ -51,32 +66,35 @@ interface TrackedAsk {
   readonly marks: readonly Mark[];
 }
 
-/** The minimum interval between an ask's node filter events. */
+/** An ask gets at most one node filter event in each such period, counted from its creation. */
 export const period: Millis = 15_000;
 
-/**
- * Tracks blocked and unblocked asks across calls, for events. Only the first ask of each class is
- * tracked. A call rechecks only changed leaves, and asks whose need a shared scope's headroom has
- * crossed. Source: L-03.
- */
+/** Tracks pending asks from call to call, to find those for which an event may be due. */
 export class BlockTracker {
-  /** The blocks that were reported and have not ended. */
+  /** The keys of the blocks that were reported and have not ended. The caller maintains them. */
   readonly blocked = new Set<string>();
+  /** By leaf, the tracked ask for each key of equivalent asks. */
   private readonly trackedAsks = new Map<QueueEntry, ReadonlyMap<string, TrackedAsk>>();
+  /** By quota scope and resource, the tracked asks by how much they need. */
   private readonly scales = new WeakMap<QuotaScope, Map<BlockingResource, Scale>>();
-  /** Asks by the phase of their reporting period. */
+  /** The tracked asks by their creation time modulo `period`, which is when their periods begin. */
   private readonly phases = new Scale();
 
-  /** The leaves in which an ask may have become blocked or unblocked. */
+  /**
+   * Finds the leaves in which an ask may have become blocked or unblocked in this call, and records
+   * the present headrooms for the next. Call it before the commit, which clears the dirty entries.
+   */
   findChanged(partitions: readonly PartitionEntry[]): ReadonlySet<QueueEntry> {
     const leaves = new Set<QueueEntry>();
     const scopes = new Set<QuotaScope>();
+    // A queue needs a check if it has changed itself, or if one of its applications has.
     for (const { dirty } of partitions) {
       for (const queue of dirty.queues) leaves.add(queue);
       for (const { queue } of dirty.applications) leaves.add(queue);
       for (const queue of dirty.queues) scopes.add(queue);
       for (const app of dirty.applications) for (const scope of app.scopes) scopes.add(scope);
     }
+    // Another leaf needs one if the headroom of a shared quota has crossed the need of its ask.
     for (const scope of scopes) {
       for (const [resource, scale] of this.scales.get(scope) ?? []) {
         const old = scale.level;
@@ -89,7 +107,12 @@ export class BlockTracker {
     return leaves;
   }
 
-  /** Replaces a leaf's tracked asks and returns the previous ones. */
+  /**
+   * Replaces a leaf's tracked asks and returns the previous ones. An ask that stays keeps its
+   * marks.
+   *
+   * @param asks  the first ask for each key of equivalent asks
+   */
   replace(leaf: QueueEntry, asks: ReadonlyMap<string, MemberEntry>): readonly MemberEntry[] {
     const before = this.trackedAsks.get(leaf) ?? new Map<string, TrackedAsk>();
     for (const [kind, tracked] of before) {
@@ -109,29 +132,34 @@ export class BlockTracker {
     return [...this.trackedAsks.keys()].flatMap((leaf) => this.replace(leaf, new Map()));
   }
 
-  /** The asks whose reporting period began within a time interval. */
+  /** Lists the asks for which a new period began later than `after`, and no later than `now`. */
   *findDue(after: Millis, now: Millis): Generator<MemberEntry> {
     const start = after % period;
     const end = now % period;
+    // A lower bound is exclusive, so -1 includes the phase 0.
     if (now - after >= period) yield* this.phases.between(-1, period);
     else if (start <= end) yield* this.phases.between(start, end);
     else {
+      // The interval wraps around the end of the period.
       yield* this.phases.between(start, period);
       yield* this.phases.between(-1, end);
     }
   }
 
-  /** Changes in the ask's own leaf are checked anyway. */
+  /** Puts an ask on the scale of phases and on those of its quotas, and returns its marks. */
   private addMarks(ask: MemberEntry): readonly Mark[] {
     const { app, shape } = ask;
+    // An ask that starts together with its gang needs headroom for the whole gang.
     const size = findUngatedGang(ask)?.total ?? ask.size;
     const marks = [this.phases.add(ask, shape.createdAt % period)];
     for (const scope of app.scopes) {
+      // A change in the ask's own leaf causes a check anyway.
       if (scope === app.queue) continue;
       size.types.forEach((type, i) => {
         if (!Number.isFinite(maximumAt(scope, type))) return;
         marks.push(this.scaleAt(scope, type).add(ask, size.amounts[i] ?? 0));
       });
+      // An application that has not started, or holds no slot yet, may lack one.
       const mayNeedSlot = app.life.state === "Accepted" || !app.life.counted;
       const needsSlot = mayNeedSlot && !app.sharesSlot && scope.maxApplications > 0;
       if (needsSlot) marks.push(this.scaleAt(scope, "slot").add(ask, 1));
@@ -139,6 +167,7 @@ export class BlockTracker {
     return marks;
   }
 
+  /** The scale for one resource of a quota scope. A new one starts at the present headroom. */
   private scaleAt(scope: QuotaScope, resource: BlockingResource): Scale {
     const scales = this.scales.getOrInsertComputed(scope, () => new Map());
     return scales.getOrInsertComputed(resource, () => new Scale(headroomAt(scope, resource)));

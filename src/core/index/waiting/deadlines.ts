@@ -16,8 +16,8 @@ export interface DeadlineSubject<M extends DeadlineSubject<M>> extends DeadlineI
 }
 
 /**
- * A reservation deadline shared by pending asks. Most asks are placed before it, so removal only
- * decrements a count.
+ * A time at which some pending asks may begin to reserve a node, or at which their reservations
+ * expire. Most asks are placed before it, so removal only decrements a count.
  */
 export class ReservationDeadline<M extends DeadlineSubject<M>> {
   private asks: M[] = [];

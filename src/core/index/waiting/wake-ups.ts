@@ -6,7 +6,7 @@ export type WaitCondition =
   | "any-node-change"
   /**
    * Nodes or quotas must change: they are infeasible, their required node does not exist, or they
-   * are behind a blocked gang that may turn out to be infeasible. Source: L-16.
+   * are behind a blocked gang that may turn out to be infeasible.
    */
   | "cluster-change"
   /** A reservation blocks them. */
