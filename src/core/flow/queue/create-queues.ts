@@ -8,6 +8,17 @@ import type { QueueTemplate } from "../../model/queue/template.js";
 import { childPath, recoveryPath } from "../../model/queue/tree.js";
 import { type Refusal, refusal } from "../messages/refusal.js";
 
+/** The deepest existing queue on a path. Source: Q-101. */
+export function nearestQueue(partition: PartitionEntry, path: string): QueueEntry {
+  let nearest = partition.root;
+  for (const name of path.split(".").slice(1)) {
+    const child = partition.queues.get(childPath(nearest.path, name));
+    if (child === undefined) return nearest;
+    nearest = child;
+  }
+  return nearest;
+}
+
 /**
  * Creates the missing dynamic parents and leaf of a path. The recovery queue ignores templates and
  * caps, because running work must be accepted. Source: Q-101, Q-181, L-21.

@@ -42,7 +42,8 @@ export class Duplicates {
 /** Successes lower a gang's minimum, so a rerun under that minimum would start in part. */
 function isSameJob(app: ApplicationEntry, request: AddApplication): boolean {
   const { partition, submission, gangState } = app;
-  const [applicant, { gang, placeholderAsk = noResources }] = [applicantOf(request), request];
+  const { gang, placeholderAsk = noResources } = request;
+  const applicant = applicantOf(request);
   if (applicant.user !== submission.user || refuseBatchFields(partition, request)) return false;
   if (![applicant.queueName, decideLeaf(partition, applicant)].includes(submission.queue))
     return false;

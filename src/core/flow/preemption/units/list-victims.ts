@@ -44,7 +44,8 @@ export function victimsIn(partition: PartitionEntry, leaf: QueueEntry, now: Mill
 /** The victims of a list in the order that counts outside a priority fence. */
 export function sortBehindFence(list: VictimList): readonly ListedVictim[] {
   const { victims } = list;
-  const [first, last] = [victims[0], victims.at(-1)];
+  const first = victims[0];
+  const last = victims.at(-1);
   if (first?.priority === last?.priority && first?.penalty === last?.penalty) return victims;
   list.behindFence ??= [...victims].sort(costOrderBehindFence);
   return list.behindFence;

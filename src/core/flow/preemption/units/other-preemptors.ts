@@ -22,7 +22,7 @@ import { shareOfUnit, shareOfUnits, type VictimUnit } from "./victim-unit.js";
  * its own need saves them an eviction. Amounts are shares of the cluster, and include the demand.
  */
 export class OtherPreemptors {
-  private readonly reach = new Map<string, number>();
+  private readonly highestPriorities = new Map<string, number>();
 
   constructor(
     private readonly victims: VictimSet,
@@ -31,7 +31,7 @@ export class OtherPreemptors {
 
   /** How much they are entitled to take from the queue of a victim, read up to `enough`. */
   wantedFrom(victim: VictimUnit, enough: number): number {
-    return this.sum(victim, enough, () => true);
+    return this.sumShares(victim, enough, () => true);
   }
 
   /** How much would start on the nodes of some evicted units, once the demand has its nodes. */
@@ -58,13 +58,17 @@ export class OtherPreemptors {
     };
     const checkpoint = transaction.checkpoint();
     for (const { ask, node } of placements) transaction.allocate(ask, node);
-    const used = this.sum(largest, shareOfUnits(units), starts);
+    const used = this.sumShares(largest, shareOfUnits(units), starts);
     transaction.rollback(checkpoint);
     return used;
   }
 
   /** Charges each job that counts to its queues, so that a guarantee serves only once. */
-  private sum(victim: VictimUnit, enough: number, counts: (other: Demand) => boolean): number {
+  private sumShares(
+    victim: VictimUnit,
+    enough: number,
+    counts: (other: Demand) => boolean,
+  ): number {
     const { transaction, rules } = this.victims;
     const checkpoint = transaction.checkpoint();
     const admitted = new Set<ApplicationEntry>();
@@ -87,7 +91,7 @@ export class OtherPreemptors {
       return variant !== undefined;
     };
     // A moved victim needs as much elsewhere as it frees.
-    if (!rules.moves) this.offerEach(tryAdmit, () => sum >= enough * (1 - 1e-9));
+    if (!rules.moves) this.visitWaiting(tryAdmit, () => sum >= enough * (1 - 1e-9));
     transaction.rollback(checkpoint);
     return sum;
   }
@@ -96,7 +100,7 @@ export class OtherPreemptors {
    * Offers each demand once, those submitted just after ours first. Not all need be due: a sweep is
    * submitted over some seconds, and a round retries only the first jobs of a class and of a leaf.
    */
-  private offerEach(admits: (other: Demand) => boolean, isDone: () => boolean): void {
+  private visitWaiting(admits: (other: Demand) => boolean, isDone: () => boolean): void {
     const { app, asks, first } = baseOf(this.demand);
     const { preemptionQueue: queue, preemptorClasses } = app.partition;
     const dueBy = this.victims.view.now + app.queue.settings.preemptionDelay;
@@ -129,20 +133,22 @@ export class OtherPreemptors {
   private mayEvict(other: Demand, { app: { queue: from }, members }: VictimUnit): boolean {
     const { queue: leaf } = other.app;
     if (!mayPreemptOthers(other) || findStopped(leaf) !== undefined) return false;
-    const [own, priority] = [lowestPriorityOf(other), members[0]?.shape.priority ?? 0];
-    if (leaf === from) return leaf.settings.preemptsWithinQueue === true && own > priority;
+    const priority = lowestPriorityOf(other);
+    const victimPriority = members[0]?.shape.priority ?? 0;
+    if (leaf === from)
+      return leaf.settings.preemptsWithinQueue === true && priority > victimPriority;
     const { view, rules } = this.victims;
-    const hasClaim =
+    const isEntitled =
       isGuaranteedAgainst(other, from) ||
       (budgetRefilledAt(leaf) <= view.now &&
         rules.fairShares?.staysWithin(topOfBranch(leaf, from), other.total) === true);
-    if (!hasClaim) return false;
-    const key = `${own} ${leaf.path} ${from.path}`;
+    if (!isEntitled) return false;
+    const key = `${priority} ${leaf.path} ${from.path}`;
     const highest =
-      this.reach.get(key) ??
-      reachableLeaves(leaf, own, (queue) => contains(queue, from)).get(from) ??
+      this.highestPriorities.get(key) ??
+      reachableLeaves(leaf, priority, (queue) => contains(queue, from)).get(from) ??
       Number.NEGATIVE_INFINITY;
-    this.reach.set(key, highest);
-    return priority <= highest;
+    this.highestPriorities.set(key, highest);
+    return victimPriority <= highest;
   }
 }

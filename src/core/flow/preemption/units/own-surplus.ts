@@ -19,7 +19,8 @@ import type { VictimRules } from "./victim-rules.js";
  */
 export function surplusRules(demand: Demand, ignoresReleases: boolean): VictimRules {
   const { app, total } = demand;
-  const [places, former] = [new Set(placesFor(demand)), new Set(app.gangState?.formerMinimum)];
+  const places = new Set(placesFor(demand));
+  const former = new Set(app.gangState?.formerMinimum);
   const isKept = (member: MemberEntry): boolean =>
     member.shape.originator || places.has(member) || former.has(member.shape.key);
   return {

@@ -30,23 +30,27 @@ export function planPreemption(
   { nodesTried }: FailedAttempt,
 ): Eviction | NoEviction {
   return tentatively(ask.app.partition, (transaction) =>
-    planUnder(view, new GuaranteeRules(ask, transaction), nodesTried),
+    planWithinLimits(view, new GuaranteeRules(ask, transaction), nodesTried),
   );
 }
 
-function planUnder(view: View, rules: GuaranteeRules, nodesTried: boolean): Eviction | NoEviction {
+function planWithinLimits(
+  view: View,
+  rules: GuaranteeRules,
+  nodesTried: boolean,
+): Eviction | NoEviction {
   const { ask } = rules;
   if (!rules.mayCover) return "guarantee";
   const victimQueues = [...victimQueuesOf(ask)].filter(([leaf]) => rules.isOver(leaf));
   const candidates = new Candidates(view, ask, new Map(victimQueues));
-  const plan = planAmong(view, rules, candidates, nodesTried);
+  const plan = chooseVictims(view, rules, candidates, nodesTried);
   if (typeof plan === "string") return candidates.isAnyTooYoung ? "later" : plan;
   const when = whenEvictable(view, plan.victims);
   if (when === "now") return plan;
   return when === "later" ? "later" : "short";
 }
 
-function planAmong(
+function chooseVictims(
   view: View,
   rules: GuaranteeRules,
   candidates: Candidates,
@@ -56,7 +60,7 @@ function planAmong(
   const target =
     (nodesTried ? undefined : findFreeNode(view, ask)) ?? findNodeVictims(view, rules, candidates);
   if (target === undefined) return "no-help";
-  const victims = complete(rules, target, candidates);
+  const victims = completeVictims(rules, target, candidates);
   if (victims === undefined) return "short";
   return victims.length === 0 ? "no-help" : { ask, node: target.node, victims };
 }
@@ -71,7 +75,7 @@ function findFreeNode(view: View, ask: MemberEntry): NodeVictims | undefined {
  * Adds victims on any node until the ask's quotas fit, then drops unnecessary ones. Undefined if
  * all do not suffice or no guarantee covers the ask. Source: C-178, C-189.
  */
-function complete(
+function completeVictims(
   rules: GuaranteeRules,
   { node, victims, isHostAccepted }: NodeVictims,
   candidates: Candidates,
@@ -129,12 +133,12 @@ export function victimsForAsk(
 ): Eviction | NoVictims {
   if (!waitsOnlyForResources(ask)) return "not-ready";
   view.attemptsLeft -= 1;
-  const shortfall = isWithinLimits(ask) ? findShortfall(view, ask) : undefined;
+  const shortfall = isWithinUserLimits(ask) ? findShortfall(view, ask) : undefined;
   return shortfall === undefined ? "no-help" : planPreemption(view, ask, shortfall);
 }
 
 /** An ask that exceeds its user or group limit does not preempt. Source: C-33. */
-function isWithinLimits({ app, size }: MemberEntry): boolean {
+function isWithinUserLimits({ app, size }: MemberEntry): boolean {
   return app.scopes.every(
     (scope) =>
       scope.kind === "queue" ||

@@ -24,7 +24,7 @@ export function planForQuota(queue: QueueEntry): readonly QuotaPlan[] {
 /** The resources to free. An absent type is unconstrained; a type with 0 must not be freed. */
 export function excessOf(queue: QueueEntry): QuotaAmounts {
   return (queue.max ?? []).map((max, type) => {
-    const above = held(queue, type) - (max ?? Number.POSITIVE_INFINITY);
+    const above = usedIn(queue, type) - (max ?? Number.POSITIVE_INFINITY);
     if (above <= 0) return undefined;
     let excess = Math.min(above, spareIn(queue, type));
     for (let at = queue.parent; at !== null; at = at.parent) {
@@ -35,13 +35,13 @@ export function excessOf(queue: QueueEntry): QuotaAmounts {
 }
 
 /** A queue's usage without terminating victims. */
-function held({ allocated, preempting }: QueueEntry, type: number): number {
+function usedIn({ allocated, preempting }: QueueEntry, type: number): number {
   return (allocated[type] ?? 0) - (preempting[type] ?? 0);
 }
 
 /** A queue's usage above its guarantee. */
 function unguaranteed(queue: QueueEntry, type: number): number {
-  return Math.max(0, held(queue, type) - (queue.guaranteed?.[type] ?? 0));
+  return Math.max(0, usedIn(queue, type) - (queue.guaranteed?.[type] ?? 0));
 }
 
 /** The part of it that is also above its descendants' guarantees. */
