@@ -3,7 +3,7 @@ import type { PartitionEntry, QueueEntry } from "../../index/entries.js";
 import { hasTimer, setTimer } from "../../ledger/timers.js";
 import { isRemovable } from "./clean-queues.js";
 
-/** The interval between queue cleanups. Source: Q-103. */
+/** The interval between queue cleanups, in ms. */
 const period = 10_000;
 
 /** Schedules a cleanup at the next multiple of 10 s if a queue is removable. */

@@ -6,7 +6,7 @@ import { type Refusal, refusal } from "../messages/refusal.js";
 
 /**
  * Rejects new resource types beyond the cap. Types that an application, a node or the configuration
- * already names always pass. Source: L-21.
+ * already names always pass.
  */
 export function refuseTypes(
   view: View,
@@ -19,7 +19,7 @@ export function refuseTypes(
 }
 
 /**
- * Rejects new node resource types beyond the cap. Source: L-21.
+ * Rejects new node resource types beyond the cap.
  *
  * @param node  the node being updated, if it exists
  */

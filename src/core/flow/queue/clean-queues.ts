@@ -3,12 +3,12 @@ import type { PartitionEntry, QueueEntry } from "../../index/entries.js";
 import { saveBalance } from "../../ledger/entitlement/lost-work-budget.js";
 import { dropQueue } from "../../ledger/queues.js";
 
-/** Deletes removable queues, children first. Source: Q-103. */
+/** Deletes removable queues, children first. */
 export function cleanQueues(partition: PartitionEntry, now: Millis): void {
   clean(partition, partition.root, now);
 }
 
-/** True for a dynamic or draining queue that is empty. Source: Q-103. */
+/** True for a dynamic or draining queue that is empty. */
 export function isRemovable(queue: QueueEntry): boolean {
   const { settings, state, parent, children, applications } = queue;
   const passing = parent !== null && (!settings.managed || state === "Draining");

@@ -8,7 +8,7 @@ import type { QueueTemplate } from "../../model/queue/template.js";
 import { childPath, recoveryPath } from "../../model/queue/tree.js";
 import { type Refusal, refusal } from "../messages/refusal.js";
 
-/** The deepest existing queue on a path. Source: Q-101. */
+/** The deepest existing queue on a path. */
 export function nearestQueue(partition: PartitionEntry, path: string): QueueEntry {
   let nearest = partition.root;
   for (const name of path.split(".").slice(1)) {
@@ -21,7 +21,7 @@ export function nearestQueue(partition: PartitionEntry, path: string): QueueEntr
 
 /**
  * Creates the missing dynamic parents and leaf of a path. The recovery queue ignores templates and
- * caps, because running work must be accepted. Source: Q-101, Q-181, L-21.
+ * caps, because running work must be accepted.
  *
  * @param nearest  the deepest existing queue on the path
  * @param path  a path of valid queue names
@@ -43,7 +43,7 @@ export function createQueues(
   return addQueue(partition, dynamicLeaf(path, template));
 }
 
-/** Why no queue can be created below this one, or undefined. Source: Q-101, Q-183. */
+/** Why no queue can be created below this one, or undefined. */
 function refuseBelow(
   nearest: QueueEntry,
   path: string,
@@ -51,7 +51,7 @@ function refuseBelow(
 ): Refusal | undefined {
   const cannot = (why: string) => refusal("QUEUE_CREATE_FAILED", `${why}: cannot create ${path}`);
   if (nearest.settings.kind === "leaf") return cannot(`${nearest.path} is already a leaf`);
-  // Any draining ancestor prevents creation (Q-72, Q-107).
+  // Any draining ancestor prevents creation.
   const draining = findUp(nearest, ({ state }) => state === "Draining");
   if (draining !== undefined) return cannot(`${draining.path} is marked for deletion`);
   if (path !== recoveryPath && missing.includes(recoveryName)) {
@@ -60,7 +60,7 @@ function refuseBelow(
   return undefined;
 }
 
-/** Rejects new queues beyond the caps. Source: L-21. */
+/** Rejects new queues beyond the caps. */
 function refuseMore(
   { profile }: View,
   { dynamicQueues }: PartitionEntry,
@@ -81,7 +81,7 @@ function refuseMore(
   return refusal("TOO_MANY_QUEUES", `${why}: cannot create ${path}`);
 }
 
-/** The template in force below a queue: its own, or that of the nearest above. Source: Q-98. */
+/** The template in force below a queue: its own, or that of the nearest above. */
 export function templateAt(lowest: QueueEntry): QueueTemplate | null {
   return findUp(lowest, ({ settings }) => settings.template !== null)?.settings.template ?? null;
 }

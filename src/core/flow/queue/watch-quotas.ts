@@ -7,7 +7,7 @@ import { quotaTimer } from "../../model/timer/quota-timer.js";
 
 /**
  * After usage grew without a quota check, starts the quota preemption timer of each queue that now
- * exceeds its maximum. Source: Q-82, Q-119.
+ * exceeds its maximum.
  */
 export function watchQuotas(
   view: View,
@@ -25,7 +25,7 @@ export function watchQuotas(
   }
 }
 
-/** Whether a queue's usage exceeds its maximum in some type. */
+/** Whether a queue's usage, after subtracting `less`, exceeds its maximum in some type. */
 export function isAboveMax({ max, isCluster, allocated }: QueueEntry, less: Amounts = []): boolean {
   if (max === null || isCluster) return false;
   return max.some(

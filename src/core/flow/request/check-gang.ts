@@ -3,7 +3,7 @@ import { fitsQuota, lowerQuota, type Quota } from "../../model/resources/quota.j
 import { isZero, type Resources, renderResources } from "../../model/resources/resources.js";
 import { type Refusal, refusal } from "../messages/refusal.js";
 
-/** Why a leaf cannot take a gang, or undefined. Source: G-03 to G-05, Q-122. */
+/** Why a leaf cannot take a gang, or undefined. */
 export function checkGang(
   queue: QueueEntry,
   placeholderAsk: Resources,

@@ -17,7 +17,7 @@ import { removePartition } from "./remove-partition.js";
 
 /**
  * Reloads the configuration atomically. Commits earlier changes, updates the rows, and then the
- * index. Source: Q-105, Q-110.
+ * index.
  */
 export function configure(view: View, request: Configure): void {
   if ("refused" in request) return emitRejectedConfig(view, request.refused);

@@ -13,11 +13,14 @@ import { applicantOf } from "./admit.js";
 import { decideLeaf } from "./decide-leaf.js";
 import { keepGangSpec, refuseBatchFields } from "./gang-spec.js";
 
-/** The applications whose id one call has submitted again. Source: A-07. */
+/** The applications whose id one call has submitted again. */
 export class Duplicates {
   private readonly kinds = new Map<ApplicationEntry, "repetition" | "other job">();
 
-  /** Takes each request of the call before it is applied. True for the asks of another job. */
+  /**
+   * Call this for each request of the call before it is applied. Returns true for an ask or
+   * allocation that belongs to another job than the one that has the id, and so must be rejected.
+   */
   rejects(view: View, request: Request): boolean {
     const { kinds } = this;
     if (request.kind !== "addApplication" && kinds.size === 0) return false;
@@ -32,14 +35,18 @@ export class Duplicates {
     if (request.kind === "addApplication")
       kinds.set(app, isSameJob(app, request) ? "repetition" : "other job");
     else if (!kinds.has(app)) return false;
-    // A release or an update is meant for the job that has the id, and so may be the asks behind it.
+    // A release or an update is meant for the job that has the id, so later asks may be too.
     else if (request.kind !== "ask") kinds.set(app, "repetition");
     else if (!continuesJob(app, request)) kinds.set(app, "other job");
     return request.kind === "ask" && kinds.get(app) === "other job";
   }
 }
 
-/** Successes lower a gang's minimum, so a rerun under that minimum would start in part. */
+/**
+ * Whether a submission repeats the one of an existing application. It does not if members that
+ * succeeded have lowered the gang's minimum, because a rerun under that minimum would start in
+ * part.
+ */
 function isSameJob(app: ApplicationEntry, request: AddApplication): boolean {
   const { partition, submission, gangState } = app;
   const { gang, placeholderAsk = noResources } = request;
@@ -55,7 +62,9 @@ function isSameJob(app: ApplicationEntry, request: AddApplication): boolean {
   return gangState.isDeclaredTree ? gangState.isAsDeclared : gang.taskGroups.every(isKept);
 }
 
-/** Without `growsTogether`, which an update may have set. */
+/**
+ * A gang's declaration as comparable text, without `growsTogether`, which an update may have set.
+ */
 function textOf(gang: GangSpec | undefined): string | undefined {
   return JSON.stringify(gang && keepGangSpec({ ...gang, growsTogether: false }));
 }

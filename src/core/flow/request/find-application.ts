@@ -7,7 +7,7 @@ import { findPartition } from "../../model/partition/partition.js";
 /** The fields that identify a request's application. */
 export type ForApplication = Extract<Request, { applicationID: string }>;
 
-/** The application of a request; without it the request is listed as ignored. Source: S-53. */
+/** The application of a request; without it the request is listed as ignored. */
 export function findApplication(view: View, request: ForApplication): ApplicationEntry | undefined {
   const partition = findPartition(view, request.partitionName);
   const app = partition?.applications.get(request.applicationID);

@@ -35,7 +35,7 @@ export function refuseFlavors(
 
 /**
  * Moves the charges on a node to its new flavor. Preemptors were checked against the old one, so
- * they plan again. Source: K-01.
+ * they plan again.
  */
 export function followFlavor(view: View, { members, claims }: NodeEntry): void {
   for (const member of [...members, ...claims].sort(ascending(({ shape }) => shape.arrival))) {

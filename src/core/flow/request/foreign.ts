@@ -16,18 +16,18 @@ import { type Refusal, refusal } from "../messages/refusal.js";
 import { refuseAmounts } from "./check-amounts.js";
 import { openPartitionFor } from "./partition-for.js";
 
-/** Whether the tag `foreign` is present, with any value. Source: C-125. */
+/** Whether the tag `foreign` is present, with any value. */
 export function isForeign(tags: Tags | undefined): boolean {
   return tags !== undefined && findTag(tags, "foreign") !== undefined;
 }
 
-/** Rejects a foreign ask: only allocations can be foreign. Source: C-126. */
+/** Rejects a foreign ask: only allocations can be foreign. */
 export function refuseForeignAsk(view: View, request: AllocationAsk): void {
   const refused = refusal("INVALID_ASK", "trying to add a foreign request (non-allocation)");
   emitRejectedAllocation(view, request, refused);
 }
 
-/** Applies a foreign allocation. Only a rejection produces an effect. Source: C-126. */
+/** Applies a foreign allocation. Only a rejection produces an effect. */
 export function applyForeign(view: View, request: PlacedAllocation): void {
   const partition = openPartitionFor(view, request.partitionName);
   if ("code" in partition) return emitRejectedAllocation(view, request, partition);
@@ -48,7 +48,7 @@ export function refuseForeign(request: ExistingAllocation): Refusal | undefined 
   return refuseAmounts(request.resourcePerAlloc);
 }
 
-/** Adds, resizes or moves a foreign allocation. Source: C-127. */
+/** Adds, resizes or moves a foreign allocation. */
 export function registerForeign(
   view: View,
   partition: PartitionEntry,
@@ -62,7 +62,7 @@ export function registerForeign(
   return "changed";
 }
 
-/** Releases a foreign allocation, which has a key but no application. Source: C-128. */
+/** Releases a foreign allocation, which has a key but no application. */
 export function releaseForeign(view: View, request: ReleaseAllocation): void {
   const { partitionName, allocationKey = "" } = request;
   const partition = findPartition(view, partitionName);

@@ -5,7 +5,7 @@ import { nextSequence, type View } from "../../ledger/view.js";
 
 /**
  * Keeps the record of a rejected application, where the profile does. The newest of an id
- * replaces an older one. Source: A-06.
+ * replaces an older one.
  */
 export function keepRejected(
   view: View,

@@ -16,6 +16,7 @@ import {
   turnEndsAt,
 } from "./victim-cost.js";
 
+/** Once more ended victims than this lead a list, they are cut off. */
 const maxEndedVictims = 32;
 
 /** The allocations of a leaf, roughly the cheapest first. Some may have ended at this instant. */
@@ -51,7 +52,10 @@ export function sortBehindFence(list: VictimList): readonly ListedVictim[] {
   return list.behindFence;
 }
 
-/** Costs grow at different rates, but the old order is almost right and so sorts in linear time. */
+/**
+ * Lists the changed applications again, and prices and sorts all victims for a new time. Costs grow
+ * at different rates, but the old order is almost right, and so sorts in linear time.
+ */
 function update(list: VictimList, now: Millis): void {
   const { byApplication, changed } = list;
   const added: (readonly ListedVictim[])[] = [];
@@ -73,6 +77,7 @@ function update(list: VictimList, now: Millis): void {
   changed.clear();
 }
 
+/** The work that a listed victim would lose now. Its `share` is NaN if it is a held place. */
 function lostWorkOf({ member, share, since, isSurplus }: ListedVictim, now: Millis): number {
   if (!Number.isNaN(share)) return share * countedRunMs(since, now);
   const around = surplusAround(member);
@@ -83,11 +88,13 @@ function usesNodes({ realCount, placeholderCount, heldPlaces }: ApplicationEntry
   return realCount + placeholderCount > 0 || heldPlaces !== null;
 }
 
+/** The entries of an application's evictable allocations and held places. */
 function listApplication(app: ApplicationEntry, now: Millis): ListedVictim[] {
   const { members, gangState, heldPlaces } = app;
   if (!usesNodes(app)) return [];
   const own = [...members.values(), ...(heldPlaces?.keys() ?? [])].filter(mayBeReclaimed);
-  // Any member could go as surplus, but only as many as there are: the youngest are listed so.
+  // Any member could go as surplus, but only as many as exceed the minimum. The youngest are listed
+  // as the surplus ones.
   const surplus = !gangState?.hasSurplus
     ? undefined
     : gangState.tree
@@ -116,7 +123,8 @@ function listApplication(app: ApplicationEntry, now: Millis): ListedVictim[] {
       ordinal: node?.ordinal ?? -1,
       size,
       unitSize: surplus || gangState?.tree ? null : isWhole ? whole : size,
-      // The list is kept while the tasks of an originator end. A held place has no rate.
+      // An originator counts only its own share, because the list is kept while its tasks end. A
+      // held place loses no work per ms, which NaN marks.
       share:
         status === "held"
           ? Number.NaN

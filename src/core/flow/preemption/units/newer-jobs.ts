@@ -15,7 +15,8 @@ import type { Candidate } from "./victim-unit.js";
 
 /**
  * Adds `preemption.withinqueue: newer` to the rules of a demand: it may evict jobs of its leaf and
- * priority that were submitted after it. It spares a job that could answer in the same way.
+ * priority that were submitted after it. It spares a job of another leaf that could use the same
+ * rule to preempt back.
  */
 export function withNewerJobs(rules: VictimRules, demand: Demand, now: Millis): VictimRules {
   const { app } = demand;
@@ -34,8 +35,9 @@ export function withNewerJobs(rules: VictimRules, demand: Demand, now: Millis): 
 }
 
 /**
- * Among jobs of one instant, a requeued one has a later sequence number but an earlier key. Neither
- * job is newer then, or a victim could evict its own preemptor.
+ * Whether `app` was submitted after `other`. Among jobs of one instant, a requeued one has a later
+ * sequence number but an earlier sort key. Neither job is newer then, or a victim could evict its
+ * own preemptor.
  */
 function isNewer(app: ApplicationEntry, other: ApplicationEntry): boolean {
   const keyOf = ({ submission, life }: ApplicationEntry) => submission.sortKey ?? life.submittedAt;
@@ -44,7 +46,10 @@ function isNewer(app: ApplicationEntry, other: ApplicationEntry): boolean {
   return app.submission.sequence > other.submission.sequence && keyOf(app) >= keyOf(other);
 }
 
-/** Whether a unit would be within its guarantee without the jobs that it may evict in its leaf. */
+/**
+ * Whether a unit could preempt back after its eviction, because it would be within its guarantee
+ * without the jobs that it may evict in its own leaf.
+ */
 function couldAnswer({ app, size, cost }: Candidate, now: Millis): boolean {
   const guarantor = findNearestGuarantee({ app, total: size });
   if (guarantor === undefined || !app.queue.settings.preemptsNewer || cost.isSurplus) return false;

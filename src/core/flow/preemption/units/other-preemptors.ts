@@ -1,3 +1,15 @@
+// A large victim frees more than one small preemptor needs. That is wasteful, unless other waiting
+// jobs would use the rest and so need no victims of their own. This file estimates how much they
+// would use, so that the search for victims can compare lost work per capacity that is used.
+//
+// For example, eight jobs of 1 GPU wait, and all may preempt. The first considers evicting a gang
+// of 8 GPUs. Alone it would use 1 GPU, but together with the others it uses all 8.
+//
+// A demand is a gang's minimum or a single ask, and a unit is what is evicted together. A preemptor
+// set is the asks of one application that would find the same victims. All amounts are shares of
+// the cluster, from 0 to 1, and include the demand that is searching. Nothing is changed for good:
+// every step runs in the search's transaction, and is rolled back.
+
 import { descending } from "../../../base/order.js";
 import { type Demand, mayPreemptOthers } from "../../../index/asks/demand.js";
 import { baseOf, variantsOf } from "../../../index/asks/variants.js";
@@ -17,11 +29,9 @@ import { lowestPriorityOf } from "./victim-rules.js";
 import type { VictimSet } from "./victim-set.js";
 import { shareOfUnit, shareOfUnits, type VictimUnit } from "./victim-unit.js";
 
-/**
- * The waiting jobs that will look for victims right after a demand. What its victims free beyond
- * its own need saves them an eviction. Amounts are shares of the cluster, and include the demand.
- */
+/** The waiting jobs that will look for victims right after one demand. */
 export class OtherPreemptors {
+  /** A cache of the highest priority that may be evicted, by preemptor priority and both queues. */
   private readonly highestPriorities = new Map<string, number>();
 
   constructor(
@@ -29,21 +39,32 @@ export class OtherPreemptors {
     private readonly demand: Demand,
   ) {}
 
-  /** How much they are entitled to take from the queue of a victim, read up to `enough`. */
+  /**
+   * The share that the demand and the waiting jobs are entitled to take from a victim's queue,
+   * whether or not they fit on its nodes. Counting stops at `enough`.
+   */
   wantedFrom(victim: VictimUnit, enough: number): number {
     return this.sumShares(victim, enough, () => true);
   }
 
-  /** How much would start on the nodes of some evicted units, once the demand has its nodes. */
+  /**
+   * The share that would start if some units were evicted: the demand, and the waiting jobs that
+   * then fit on the nodes of those units.
+   *
+   * @param units  already evicted in the transaction
+   * @param placements  the planned nodes of the demand
+   */
   startingAfter(units: readonly VictimUnit[], placements: readonly Placement[]): number {
     const { view, transaction } = this.victims;
     const { partition } = transaction;
+    // The largest unit stands for all when it is asked whether a job may evict them.
     const [largest] = [...units].sort(descending(shareOfUnit));
     if (largest === undefined) return shareOf(this.demand.total, partition.total);
     const nodes = [
       ...new Set(units.flatMap(({ members }) => members.flatMap(({ node }) => node ?? []))),
     ];
     const packing = new Packing(view, transaction);
+    // Places each ask of another job on the first of those nodes that accepts it.
     const starts = (other: Demand): boolean => {
       if (findShortage(other.app, other.total) !== undefined) return false;
       const nodeOf = new Map<MemberEntry, NodeEntry>();
@@ -63,7 +84,11 @@ export class OtherPreemptors {
     return used;
   }
 
-  /** Charges each job that counts to its queues, so that a guarantee serves only once. */
+  /**
+   * Sums the shares of the demand and of the waiting jobs that may evict `victim` and pass
+   * `counts`, until `enough` is reached. Each job that counts is charged to its quotas meanwhile,
+   * so that two jobs cannot use the same part of a guarantee.
+   */
   private sumShares(
     victim: VictimUnit,
     enough: number,
@@ -77,6 +102,7 @@ export class OtherPreemptors {
       sum += shareOf(total, app.partition.total);
       for (const scope of app.scopes) {
         transaction.charge(scope.allocated, total, 1);
+        // A queue or user may also be limited in its number of running applications.
         if (needsSlot(app, scope) && !admitted.has(app))
           transaction.set(scope, "slotsTaken", scope.slotsTaken + 1);
       }
@@ -84,29 +110,35 @@ export class OtherPreemptors {
     };
     admit(this.demand);
     const tryAdmit = (other: Demand): boolean => {
+      // A demand has one variant for each kind of node that it accepts, and one of them is enough.
       const variant = variantsOf(other).find(
         (each) => this.mayEvict(each, victim) && transaction.attempt(() => counts(each)),
       );
       if (variant !== undefined) admit(variant);
       return variant !== undefined;
     };
-    // A moved victim needs as much elsewhere as it frees.
+    // A victim that is moved needs as much elsewhere as it frees, so it leaves nothing for other
+    // jobs. The factor allows for rounding errors in the sum.
     if (!rules.moves) this.visitWaiting(tryAdmit, () => sum >= enough * (1 - 1e-9));
     transaction.rollback(checkpoint);
     return sum;
   }
 
   /**
-   * Offers each demand once, those submitted just after ours first. Not all need be due: a sweep is
-   * submitted over some seconds, and a round retries only the first jobs of a class and of a leaf.
+   * Passes each waiting demand to `admits` once, until `isDone`. Those that were submitted just
+   * after the searching demand come first.
    */
   private visitWaiting(admits: (other: Demand) => boolean, isDone: () => boolean): void {
     const { app, asks, first } = baseOf(this.demand);
     const { preemptionQueue: queue, preemptorClasses } = app.partition;
+    // A job also counts if it may preempt only within one more preemption delay, because a batch of
+    // jobs is submitted over some seconds.
     const dueBy = this.victims.view.now + app.queue.settings.preemptionDelay;
     const seen = new Set(asks);
+    // Admits the demands of a set up to the first that fails, and returns whether any was admitted.
     const admitsAny = (set: PreemptorSet<MemberEntry> | null): boolean => {
       if (set === null || set.entitledAt > dueBy) return false;
+      // This gang has already preempted, and waits for its victims.
       if (set.app.nominatedCount > 0 && set.app.gangState !== null) return false;
       let isAny = false;
       for (const ask of set.asks) {
@@ -119,8 +151,11 @@ export class OtherPreemptors {
       }
       return isAny;
     };
+    // First come the sets that have not searched yet: those from ours on, and then all. Then come
+    // those whose search has failed: the ones that equal ours, and then all.
     const fresh = [queue.listFresh(first.preemptorSet), queue.listFresh()];
     for (const list of [...fresh, preemptorClasses.from(first), queue.listFailed()]) {
+      // A list is left after many misses in a row, so that a long backlog is not read to its end.
       let passed = 0;
       for (const each of list) {
         if (isDone()) return;
@@ -130,6 +165,10 @@ export class OtherPreemptors {
     }
   }
 
+  /**
+   * Whether another demand may evict a unit: by a higher priority in the same queue, or else by its
+   * guarantee or fair share, if the unit's priority is within its reach.
+   */
   private mayEvict(other: Demand, { app: { queue: from }, members }: VictimUnit): boolean {
     const { queue: leaf } = other.app;
     if (!mayPreemptOthers(other) || findStopped(leaf) !== undefined) return false;
@@ -138,6 +177,7 @@ export class OtherPreemptors {
     if (leaf === from)
       return leaf.settings.preemptsWithinQueue === true && priority > victimPriority;
     const { view, rules } = this.victims;
+    // A fair share counts only while the queue has budget left for the work that evictions waste.
     const isEntitled =
       isGuaranteedAgainst(other, from) ||
       (budgetRefilledAt(leaf) <= view.now &&

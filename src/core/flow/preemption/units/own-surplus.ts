@@ -13,7 +13,7 @@ import { blockingAnyVariant } from "../../reservation/backfill.js";
 import type { VictimRules } from "./victim-rules.js";
 
 /**
- * Offers a gang its own surplus members, whatever their priority, but not its driver. Source: B-58.
+ * Offers a gang its own surplus members, whatever their priority, but not its driver.
  *
  * @param ignoresReleases  whether it cannot wait for the releases that are in progress
  */
@@ -34,7 +34,10 @@ export function surplusRules(demand: Demand, ignoresReleases: boolean): VictimRu
   };
 }
 
-/** False if a quota or every node stays too full. It costs far less than a search for victims. */
+/**
+ * Whether a gang's missing members might fit in place of its own surplus members. False if a quota
+ * or every node would stay too full. This costs far less than a search for victims.
+ */
 export function mayFitInSurplus(demand: Demand): boolean {
   const { gangState: gang, partition, heldPlaces, scopes } = demand.app;
   if (gang === null || heldPlaces !== null || partition.ends.releasing.size > 0) return true;
@@ -50,6 +53,9 @@ export function mayFitInSurplus(demand: Demand): boolean {
   );
 }
 
+/**
+ * What a demand would still need without its gang's surplus members: in total, and on each node.
+ */
 function shortfallOf({ app, total, sizes }: Demand, gang: GangState): Shortfall {
   const restOf = ({ types, amounts }: Sum, members: readonly MemberEntry[]): Sum => {
     const groups = [...Map.groupBy(members, ({ shape }) => shape.taskGroupName)];

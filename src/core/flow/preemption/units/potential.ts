@@ -20,7 +20,10 @@ import type { VictimSet } from "./victim-set.js";
 // Upper bounds by counting: a quota, node or domain that would be too small even without all of its
 // candidates needs no search.
 
-/** False if a quota or limit would stay full: no other user's job frees a user's limit. */
+/**
+ * Whether evicting all candidates could free every quota and limit that a demand lacks. For
+ * example, no other user's job frees a user's limit.
+ */
 export function mayFreeQuotas(victims: VictimSet, { app, total }: Demand): boolean {
   const mayFree = (scope: QuotaScope, type: number): boolean => {
     let lacking = amountIn(total, type) - headroomAt(scope, type);

@@ -26,7 +26,7 @@ export function unitsForAsk(view: View, ask: MemberEntry): Nomination | NoVictim
   return outcome;
 }
 
-/** The victims for the first choice of groups that has any. Source: B-52. */
+/** The victims for the first choice of groups that has any. */
 function unitsForSubgang(view: View, first: Demand): Nomination | NoVictims {
   let best: Nomination | NoVictims | undefined;
   let isLater = false;
@@ -46,7 +46,11 @@ function unitsForSubgang(view: View, first: Demand): Nomination | NoVictims {
   return typeof best === "object" || !isLater ? (best ?? "no-help") : "later";
 }
 
-/** The asks of a preemptor set are equal, but the host may allow them different nodes. */
+/**
+ * The victim units for a preemptor set, which is the equal asks of one application. If the first
+ * ask finds none, asks with other node filters try too, because the host may allow them other
+ * nodes.
+ */
 export function unitsForSet(view: View, first: MemberEntry): Nomination | NoVictims {
   const outcome = unitsForAsk(view, first);
   const { preemptorSet } = first;

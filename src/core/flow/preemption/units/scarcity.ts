@@ -45,6 +45,7 @@ export class Scarcity {
     return wanted.length > 0 ? wanted : size.types;
   }
 
+  /** The types that the demand lacks on any node of these members. */
   private lackingUnder(members: readonly MemberEntry[]): readonly number[] {
     const only = members.length === 1 ? members[0]?.node : undefined;
     if (only) return this.lackingOn(only);
@@ -56,7 +57,10 @@ export class Scarcity {
     });
   }
 
-  /** Read on first use, which comes before any eviction from the node. */
+  /**
+   * The types that the demand lacks on a node. They are cached on first use, which comes before any
+   * eviction from the node.
+   */
   private lackingOn(node: NodeEntry): readonly number[] {
     const known = this.byNode.get(node);
     if (known !== undefined) return known;

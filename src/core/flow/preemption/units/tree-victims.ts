@@ -7,7 +7,7 @@ import type { GangLosses } from "./gang-losses.js";
 import { groupCostOf } from "./victim-cost.js";
 import type { VictimUnit } from "./victim-unit.js";
 
-/** The victim units of group trees, which depend on the victims chosen so far. Source: B-54. */
+/** The victim units of group trees, which depend on the victims chosen so far. */
 export class TreeVictims {
   private readonly groups = new Map<GroupNode, Omit<VictimUnit, "rule"> | null>();
 

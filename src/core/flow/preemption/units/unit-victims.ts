@@ -17,7 +17,7 @@ import type { VictimRules } from "./victim-rules.js";
 import { VictimSet } from "./victim-set.js";
 import { checkEvictionLimits } from "./victim-unit.js";
 
-/** The victim units that make space for an ask on its required node. Source: B-13, C-194. */
+/** The victim units that make space for an ask on its required node. */
 export function unitsForRequiredNode(
   view: View,
   ask: MemberEntry,
@@ -52,7 +52,6 @@ export function unitsForRequiredNode(
 
 /**
  * The victim units that bring a queue back to its maximum, as far as the eviction limits allow now.
- * Source: B-13, Q-118.
  */
 export function unitsForQuota(
   view: View,
@@ -87,7 +86,10 @@ export function unitsForQuota(
   });
 }
 
-/** Other required-node preemptors have set no quota aside, but will use some first. */
+/**
+ * Whether a quota is too small for a required-node ask, together with the other such asks that wait
+ * for their victims. Those have set no quota aside, but will use some first.
+ */
 function lacksHeadroom(ask: MemberEntry): boolean {
   const { scopes, partition } = ask.app;
   return scopes.some((scope) => {

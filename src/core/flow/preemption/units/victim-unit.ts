@@ -8,9 +8,7 @@ import type { Sum } from "../../../model/resources/amounts.js";
 import { shareOf } from "../../../policy/node-order/packing.js";
 import type { VictimCost } from "../../../policy/victim-order/unit-order.js";
 
-/**
- * What is evicted together: a task, a member that its gang can lose, or a whole gang. Source: B-13.
- */
+/** What is evicted together: a task, a member that its gang can lose, or a whole gang. */
 export interface VictimUnit {
   readonly app: ApplicationEntry;
   readonly members: readonly MemberEntry[];
@@ -38,9 +36,11 @@ export function shareOfUnits(units: readonly VictimUnit[]): number {
 }
 
 /**
- * Whether the eviction limits allow some units now. One larger than a limit may go alone.
+ * Whether the eviction limits allow some units "now", only "later", or never ("short"). A single
+ * unit that is larger than a limit may go if nothing else counts against that limit.
  *
- * @param arrival  members that started before this sequence number may go at that same instant
+ * @param arrival  members that were placed at this instant may go only if that was up to this
+ *   sequence number; default: none of them
  */
 export function checkEvictionLimits(
   view: View,

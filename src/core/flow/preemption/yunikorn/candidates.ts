@@ -86,7 +86,10 @@ export class Candidates {
     return false;
   }
 
-  /** Source: C-161. */
+  /**
+   * Whether a member is in a victim queue, has a priority within the ask's reach, is evictable, and
+   * holds a resource type that the ask requests.
+   */
   private mayEvict(member: MemberEntry): boolean {
     const { app, shape, size } = member;
     const highest = this.victimQueues.get(app.queue);

@@ -11,7 +11,7 @@ type Remaining = readonly (number | undefined)[];
 /**
  * YuniKorn's guarantee checks for one preemptor, on the usage that a transaction shows. If its leaf
  * has its own guarantee, those of its ancestors do not restrict victims; otherwise all descendants
- * share the ancestor's. Source: C-159, C-160.
+ * share the ancestor's.
  */
 export class GuaranteeRules {
   /** The preemptor's leaf and its ancestors. */
@@ -26,7 +26,7 @@ export class GuaranteeRules {
     if (awaitsVictims(ask.claim)) this.countReclaimed(ask.size, -1);
   }
 
-  /** Whether a guarantee on the ask's path could still cover it. Source: C-163. */
+  /** Whether a guarantee on the ask's path could still cover it. */
   get mayCover(): boolean {
     const {
       app: { queue },
@@ -35,7 +35,7 @@ export class GuaranteeRules {
     return queue.guaranteed === null ? this.remainingAt(queue) !== null : this.covers(size);
   }
 
-  /** Whether the ask's guarantees cover a size, in the types that they name. Source: C-189. */
+  /** Whether the ask's guarantees cover a size, in the types that they name. */
   covers({ types, amounts }: Size): boolean {
     const remaining = this.remainingAt(this.ask.app.queue);
     return (
@@ -44,14 +44,14 @@ export class GuaranteeRules {
     );
   }
 
-  /** Whether a victim's queue is above its guarantee. Source: C-162. */
+  /** Whether a victim's queue is above its guarantee. */
   mayEvict(victim: MemberEntry): boolean {
     const { queue, partition } = victim.app;
     if (!this.isOver(queue)) return false;
     return !partition.choices.keepsGuarantees || this.keepsGuaranteesWithout(victim);
   }
 
-  /** Evicts a victim and counts it for the ask's leaf, if the guarantees allow. Source: C-168. */
+  /** Evicts a victim and counts it for the ask's leaf, if the guarantees allow. */
   transfer(victim: MemberEntry): boolean {
     if (!this.mayEvict(victim)) return false;
     const checkpoint = this.transaction.checkpoint();
@@ -62,13 +62,13 @@ export class GuaranteeRules {
     return isCovered;
   }
 
-  /** Whether a leaf exceeds its guarantee in a type that the ask requests. Source: C-158. */
+  /** Whether a leaf exceeds its guarantee in a type that the ask requests. */
   isOver(leaf: QueueEntry): boolean {
     const remaining = this.remainingAt(leaf);
     return remaining === null || this.ask.size.types.some((type) => (remaining[type] ?? 0) < 0);
   }
 
-  /** Only the victim's queues outside the ask's path are checked. */
+  /** Whether a victim's queues outside the ask's path keep their guarantees without it. */
   private keepsGuaranteesWithout({ app, size }: MemberEntry): boolean {
     const fallsBelow = (queue: QueueEntry): boolean =>
       size.types.some((type, i) => {
@@ -86,7 +86,10 @@ export class GuaranteeRules {
     for (const { reclaiming } of this.path) this.transaction.charge(reclaiming, size, sign);
   }
 
-  /** Null if neither the queue nor an ancestor has a guarantee. */
+  /**
+   * The smallest remaining guarantee per type from a leaf up, which is negative where a queue
+   * exceeds it. Null if no queue that counts has a guarantee.
+   */
   private remainingAt(leaf: QueueEntry): Remaining | null {
     const { queue: own } = this.ask.app;
     const remaining: (number | undefined)[] = [];
@@ -101,7 +104,7 @@ export class GuaranteeRules {
     return remaining.length === 0 ? null : remaining;
   }
 
-  /** Pending preemptors count only in the ask's own queues. Source: C-188. */
+  /** A queue's usage without its victims. Waiting preemptors count only in the ask's own queues. */
   private usedAt(queue: QueueEntry, type: number): number {
     if (this.path.includes(queue)) return settledUsage(queue, type);
     return (queue.allocated[type] ?? 0) - (queue.preempting[type] ?? 0);

@@ -11,10 +11,7 @@ export function isHostConstrained(view: View, ask: MemberEntry): boolean {
   return view.host.preemptionPredicate !== undefined || nodeFilterOf(view, ask) !== anyNode;
 }
 
-/**
- * Adds the victims that the host needs to accept an ask; undefined if none suffice. Source: C-90,
- * C-176.
- */
+/** Adds the victims that the host needs to accept an ask; undefined if none suffice. */
 export function extendForHost(
   view: View,
   ask: MemberEntry,

@@ -10,10 +10,7 @@ import { type NodeVictims, neededVictims, relieves } from "./victims.js";
 /** The number of nodes compared, so that the cost per ask does not grow with the cluster. */
 const maxComparedNodes = 50;
 
-/**
- * The cheapest node to preempt on: by the victims' preemption cost, their number, then node id.
- * Source: C-165, C-172 to C-176.
- */
+/** The cheapest node to preempt on: by the victims' preemption cost, their number, then node id. */
 export function findNodeVictims(
   view: View,
   rules: GuaranteeRules,
@@ -40,7 +37,7 @@ export function findNodeVictims(
   return best;
 }
 
-/** The weight of preemption cost, which outweighs any number of victims. Source: C-173. */
+/** The weight of preemption cost, which outweighs any number of victims. */
 const costWeight = 2 ** 32;
 
 function costOf(victims: readonly MemberEntry[]): number {
@@ -57,7 +54,7 @@ function isOpenTo(ask: MemberEntry, node: NodeEntry): boolean {
 
 /**
  * Selects victims on a node, in order, until the ask fits. Skips those larger than the remaining
- * guarantee of the ask's queue. Source: C-168, C-169.
+ * guarantee of the ask's queue.
  */
 function clear(
   rules: GuaranteeRules,

@@ -1,3 +1,20 @@
+// Preemption in the manner of Apache YuniKorn: one ask evicts single allocations, so that it fits
+// on one node. The ask must stay within its queue's guarantee, and its victims come from queues
+// that use more than theirs. `victimsForAsk` is the entry, and the plan has three steps:
+//
+// 1. Choose a node, with the victims that must leave it.
+// 2. If a queue's maximum still blocks the ask, add victims on any node. The room below a maximum
+//    is called headroom.
+// 3. Drop each victim without which the ask would still fit.
+//
+// For example, an ask needs 4 GPUs. A node has 2 free, so step 1 evicts a task of 2 there. The
+// parent queue was at its maximum and now has headroom for only 2, so step 2 evicts 2 more on
+// another node.
+//
+// All evictions are tentative, in a transaction that is rolled back. A failure is a string.
+// "guarantee": no guarantee covers the ask. "no-help": no victim helps. "short": the candidates do
+// not suffice. "later": a minimum run time or a limit on the rate of evictions applies for now.
+
 import type { MemberEntry, QueueEntry } from "../../../index/entries.js";
 import { fitsOn } from "../../../index/nodes/capacity.js";
 import { headroomAt } from "../../../index/queues/headroom.js";
@@ -15,14 +32,15 @@ import { GuaranteeRules } from "./guarantee-rules.js";
 import { findNodeVictims } from "./node-victims.js";
 import { type NodeVictims, neededVictims, relieves } from "./victims.js";
 
-/** Whether an ask was blocked before or during node selection. */
+/** How the attempt to place an ask without preemption has failed. */
 export interface FailedAttempt {
+  /** True if no node took the ask. False if a quota blocked it before any node was tried. */
   readonly nodesTried: boolean;
 }
 
 /**
  * Plans a minimal set of victims that lets an ask fit a node, its quotas and its guarantees.
- * Changes nothing. Source: C-150, C-189.
+ * Changes nothing.
  */
 export function planPreemption(
   view: View,
@@ -34,6 +52,7 @@ export function planPreemption(
   );
 }
 
+/** Plans the victims, and checks them against the limits on the rate of evictions. */
 function planWithinLimits(
   view: View,
   rules: GuaranteeRules,
@@ -41,15 +60,18 @@ function planWithinLimits(
 ): Eviction | NoEviction {
   const { ask } = rules;
   if (!rules.mayCover) return "guarantee";
+  // Only the leaf queues above their guarantee have victims.
   const victimQueues = [...victimQueuesOf(ask)].filter(([leaf]) => rules.isOver(leaf));
   const candidates = new Candidates(view, ask, new Map(victimQueues));
   const plan = chooseVictims(view, rules, candidates, nodesTried);
   if (typeof plan === "string") return candidates.isAnyTooYoung ? "later" : plan;
   const when = whenEvictable(view, plan.victims);
   if (when === "now") return plan;
+  // "never" means that there are more victims than a limit allows at any time.
   return when === "later" ? "later" : "short";
 }
 
+/** Chooses the node and the victims, in the three steps described above. */
 function chooseVictims(
   view: View,
   rules: GuaranteeRules,
@@ -57,6 +79,7 @@ function chooseVictims(
   nodesTried: boolean,
 ): Eviction | NoEviction {
   const { ask } = rules;
+  // If only a quota has blocked the ask, a node may be free without any eviction.
   const target =
     (nodesTried ? undefined : findFreeNode(view, ask)) ?? findNodeVictims(view, rules, candidates);
   if (target === undefined) return "no-help";
@@ -65,15 +88,15 @@ function chooseVictims(
   return victims.length === 0 ? "no-help" : { ask, node: target.node, victims };
 }
 
-/** Finds a node for an ask that is blocked only by a quota. Source: C-167. */
+/** Finds the node that an ask would get if it had enough headroom; undefined if none is free. */
 function findFreeNode(view: View, ask: MemberEntry): NodeVictims | undefined {
   const node = pickNode(ask.app.partition.nodeIndex, ask, nodeFilterOf(view, ask));
   return node === undefined ? undefined : { node, victims: [], spare: [], isHostAccepted: true };
 }
 
 /**
- * Adds victims on any node until the ask's quotas fit, then drops unnecessary ones. Undefined if
- * all do not suffice or no guarantee covers the ask. Source: C-178, C-189.
+ * Steps 2 and 3: adds victims on any node until the ask's quotas fit, and then drops unnecessary
+ * ones. Undefined if all candidates do not suffice, or no guarantee covers the ask.
  */
 function completeVictims(
   rules: GuaranteeRules,
@@ -81,12 +104,14 @@ function completeVictims(
   candidates: Candidates,
 ): readonly MemberEntry[] | undefined {
   const { ask, transaction } = rules;
+  // Take the victims out of the usage of their nodes and queues.
   for (const victim of victims) transaction.countUsage(victim, -1);
   const others = findQuotaVictims(rules, victims, candidates);
   for (const other of others) transaction.countUsage(other, -1);
   const isEnough = (): boolean =>
     hasHeadroom(rules) && rules.covers(ask.size) && fitsOn(node, ask.size);
   if (!isEnough()) return undefined;
+  // The host's node filters have accepted the ask with exactly these victims gone, so all must go.
   if (isHostAccepted) return [...victims, ...neededVictims(transaction, others, isEnough)];
   return neededVictims(transaction, [...victims, ...others], isEnough);
 }
@@ -103,6 +128,7 @@ function findQuotaVictims(
   const victims: MemberEntry[] = [];
   for (const candidate of candidates.everywhere) {
     const helps = relieves(candidate, ask, (type) => leastHeadroom(rules.path, type));
+    // `transfer` evicts the candidate tentatively, if the guarantees of both queues allow that.
     if (!helps || chosen.includes(candidate) || !rules.transfer(candidate)) continue;
     victims.push(candidate);
     if (hasHeadroom(rules)) break;
@@ -111,10 +137,12 @@ function findQuotaVictims(
   return victims;
 }
 
+/** Whether the ask fits below the maximum of its leaf and of every ancestor. */
 function hasHeadroom({ ask: { size }, path }: GuaranteeRules): boolean {
   return size.types.every((type, i) => (size.amounts[i] ?? 0) <= leastHeadroom(path, type));
 }
 
+/** The smallest headroom of some queues in one resource type; infinite if none limits it. */
 function leastHeadroom(queues: readonly QueueEntry[], type: number): number {
   return queues.reduce(
     (least, queue) => Math.min(least, headroomAt(queue, type)),
@@ -122,22 +150,24 @@ function leastHeadroom(queues: readonly QueueEntry[], type: number): number {
   );
 }
 
-/** Tries to place an ask; undefined: it fits, or lacks something that no victim holds. */
+/** Tries to place an ask. Returns undefined if it fits, or lacks something that no victim holds. */
 export type FindShortfall = (view: View, ask: MemberEntry) => FailedAttempt | undefined;
 
-/** The victims for one ask on one node. */
+/** Finds the victims and the node for one ask, or returns why it cannot preempt. */
 export function victimsForAsk(
   view: View,
   ask: MemberEntry,
   findShortfall: FindShortfall,
 ): Eviction | NoVictims {
+  // An ask that still waits for its own gang or placeholders does not preempt.
   if (!waitsOnlyForResources(ask)) return "not-ready";
+  // The search counts against the work budget of this call of the scheduler.
   view.attemptsLeft -= 1;
   const shortfall = isWithinUserLimits(ask) ? findShortfall(view, ask) : undefined;
   return shortfall === undefined ? "no-help" : planPreemption(view, ask, shortfall);
 }
 
-/** An ask that exceeds its user or group limit does not preempt. Source: C-33. */
+/** Whether an ask fits the limits of its user and group. One that exceeds them does not preempt. */
 function isWithinUserLimits({ app, size }: MemberEntry): boolean {
   return app.scopes.every(
     (scope) =>

@@ -13,7 +13,7 @@ export interface QuotaPlan {
 
 /**
  * Plans quota preemption per leaf, sorted by path. Frees at most the queue's excess, and no
- * guaranteed resources. Source: Q-118, C-208.
+ * guaranteed resources.
  */
 export function planForQuota(queue: QueueEntry): readonly QuotaPlan[] {
   return [...partsBelow(queue, excessOf(queue))]
@@ -44,7 +44,7 @@ function unguaranteed(queue: QueueEntry, type: number): number {
   return Math.max(0, usedIn(queue, type) - (queue.guaranteed?.[type] ?? 0));
 }
 
-/** The part of it that is also above its descendants' guarantees. */
+/** The usage of a queue that is above both its own guarantee and those of its descendants. */
 function spareIn(queue: QueueEntry, type: number): number {
   const own = unguaranteed(queue, type);
   return queue.settings.kind === "leaf" ? own : Math.min(own, spareBelow(queue, type));
@@ -59,7 +59,7 @@ interface Part {
   readonly amount: QuotaAmounts;
 }
 
-/** Divides an amount among the queues below by what each can spare. Source: C-209. */
+/** Divides an amount among the queues below by what each can spare. */
 function* partsBelow(queue: QueueEntry, amount: QuotaAmounts): Iterable<Part> {
   if (queue.settings.kind === "leaf") yield { leaf: queue, amount };
   for (const child of queue.children) {
@@ -72,7 +72,9 @@ function* partsBelow(queue: QueueEntry, amount: QuotaAmounts): Iterable<Part> {
   }
 }
 
-/** Rounded down, and exact: amounts are large. */
+/**
+ * Computes `amount * share / total`, rounded down. The product may exceed 2^53, so it uses BigInt.
+ */
 function partOf(amount: number, share: number, total: number): number {
   return total === 0 ? 0 : Number((BigInt(amount) * BigInt(share)) / BigInt(total));
 }

@@ -6,10 +6,7 @@ import { type QuotaAmounts, sharesOf } from "../../../model/resources/share.js";
 import { victimClass } from "../../../policy/victim-order/victim-order.js";
 import { keyOrder } from "../../messages/release-messages.js";
 
-/**
- * Selects a leaf's victims in order, skipping those larger than the remaining amount to free.
- * Source: C-213.
- */
+/** Selects a leaf's victims in order, skipping those larger than the remaining amount to free. */
 export function pickVictims(leaf: QueueEntry, amount: QuotaAmounts): readonly MemberEntry[] {
   const left = [...amount];
   return candidatesIn(leaf, amount).filter(({ size: { types, amounts } }) => {
@@ -24,7 +21,7 @@ export function pickVictims(leaf: QueueEntry, amount: QuotaAmounts): readonly Me
   });
 }
 
-/** Source: C-211. */
+/** The evictable allocations of a leaf that hold a type to be freed, in the order of eviction. */
 function candidatesIn(leaf: QueueEntry, amount: QuotaAmounts): readonly MemberEntry[] {
   return [...leaf.applications]
     .flatMap(({ members }) => [...members.values()])
@@ -37,7 +34,11 @@ function candidatesIn(leaf: QueueEntry, amount: QuotaAmounts): readonly MemberEn
 
 const hour = 3_600_000;
 
-/** Source: C-212. */
+/**
+ * Ordinary allocations go first, then those without `allowPreemptSelf`, then originators. Ties go
+ * to the best match of resource types, the lowest priority, the latest hour, the smallest size and
+ * the key.
+ */
 function victimOrder({ max }: QueueEntry, amount: QuotaAmounts): Order<MemberEntry> {
   const isWanted = (type: number) => amount[type] !== undefined;
   return inOrder(

@@ -12,7 +12,7 @@ import { keyOrder } from "../../messages/release-messages.js";
 import { freeingOn } from "../freeing-capacity.js";
 import { neededVictims } from "./victims.js";
 
-/** The victims for a required-node ask, within the eviction limits. Source: C-191, C-195. */
+/** The victims for a required-node ask, within the eviction limits. */
 export function victimsForRequiredNode(
   view: View,
   ask: MemberEntry,
@@ -29,7 +29,6 @@ export function victimsForRequiredNode(
 
 /**
  * Plans a minimal set of victims for a required-node ask; empty if enough is already terminating.
- * Source: C-194.
  *
  * @param mayEvict  filters the candidates; default: all on the node
  * @returns undefined if all candidates do not suffice
@@ -53,14 +52,17 @@ export function planOnNode(
   });
 }
 
-/** The victim candidates, cheapest first. Source: C-192. */
+/** The victim candidates, cheapest first. */
 function candidatesOn(node: NodeEntry, ask: MemberEntry): readonly MemberEntry[] {
   return [...node.members]
     .filter((member) => mayBeEvicted(member) && member.shape.priority <= ask.shape.priority)
     .sort(victimOrder(node));
 }
 
-/** Source: C-193. */
+/**
+ * Ordinary allocations go first, then those without `allowPreemptSelf`, then originators. Ties go
+ * to the lowest priority, the newest, the smallest and the key.
+ */
 function victimOrder({ total }: NodeEntry): Order<MemberEntry> {
   const shares = ({ size }: MemberEntry) => {
     const amounts: Amounts = [];

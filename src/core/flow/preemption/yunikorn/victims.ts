@@ -5,9 +5,9 @@ import type { Transaction } from "../../../ledger/transaction.js";
 export interface NodeVictims {
   readonly node: NodeEntry;
   readonly victims: readonly MemberEntry[];
-  /** Further candidates, in case the host needs more. Source: C-170. */
+  /** Further candidates, in case the host needs more. */
   readonly spare: readonly MemberEntry[];
-  /** The host accepts the ask there without exactly these victims. */
+  /** Whether the host has accepted the ask on the node with exactly these victims gone. */
   readonly isHostAccepted: boolean;
 }
 
