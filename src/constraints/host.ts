@@ -12,7 +12,7 @@ import { type AffinityTerm, hasInterPodRules, type PodRules, readRules } from ".
 import { podsInTags } from "./tags.js";
 import { type NodeInfo, TopologyCounts } from "./topology-counts.js";
 
-const maxShared = 1000;
+const maxSharedConditions = 1000;
 
 /**
  * Host callbacks that enforce pod constraints, for `advance`, `obstacles` and `Scheduler`. They
@@ -23,9 +23,9 @@ const maxShared = 1000;
  */
 export function constraintsHost(book: Book = podsInTags()): ConditionsHost {
   const namespaces = new Namespaces(book);
-  const known = new WeakMap<Pod, PodRules>();
+  const rulesByPod = new WeakMap<Pod, PodRules>();
   const rulesOf = (pod: Pod): PodRules => {
-    return known.getOrInsertComputed(pod, () => readRules(pod, namespaces.labelsOf));
+    return rulesByPod.getOrInsertComputed(pod, () => readRules(pod, namespaces.labelsOf));
   };
   const byPartition = new Map<string, TopologyCounts>();
   return {
@@ -43,8 +43,8 @@ export function constraintsHost(book: Book = podsInTags()): ConditionsHost {
       if (hasPodRules) topology.trackPods();
       topology.update(sites);
       // Most pods do not depend on other pods.
-      const matters = hasPodRules || topology.pods.hasAntiAffinities || pod.hostPorts != null;
-      if (replaced !== null && matters) topology.leaveOut(replaced.member, replaced.site);
+      const dependsOnPods = hasPodRules || topology.pods.hasAntiAffinities || pod.hostPorts != null;
+      if (replaced !== null && dependsOnPods) topology.leaveOut(replaced.member, replaced.site);
       return conditionsOf(pod, rules, topology, book);
     },
   };
@@ -61,23 +61,24 @@ function conditionsOf(
   book: Book,
 ): Conditions | null {
   const { constraints, together, spread } = rules;
-  const banned = topology.pods.antiAffinitiesAgainst(pod);
-  const isAlone = banned.length === 0 && !hasInterPodRules(rules);
+  const termsAgainstPod = topology.pods.antiAffinitiesAgainst(pod);
+  const hasNoInterPodTerms = termsAgainstPod.length === 0 && !hasInterPodRules(rules);
   const ports = pod.hostPorts ?? [];
-  if (isAlone && topology.tainted + ports.length === 0 && !choosesNodes(constraints)) return null;
-  const ignoresMembers = isAlone && ports.length === 0;
+  if (hasNoInterPodTerms && topology.tainted + ports.length === 0 && !choosesNodes(constraints))
+    return null;
+  const ignoresMembers = hasNoInterPodTerms && ports.length === 0;
   const shared = ignoresMembers && topology.sharedConditions.get(rules.text);
   if (shared) return shared;
   let checks: readonly Check[] | undefined;
   const refuse = (node: NodeInfo) => {
     const reason = refuseNode(constraints, node) ?? refusePorts(ports, node.pods);
-    if (reason !== undefined || isAlone) return reason;
-    checks ??= checksOf(pod, rules, banned, topology);
+    if (reason !== undefined || hasNoInterPodTerms) return reason;
+    checks ??= checksOf(pod, rules, termsAgainstPod, topology);
     return firstAnswer(checks, (check) => check(node));
   };
-  const hasOnlyRules = banned.length + ports.length === 0;
+  const hasOnlyOwnRules = termsAgainstPod.length + ports.length === 0;
   const conditions: Conditions = {
-    key: keyOf(rules, banned, ports),
+    key: keyOf(rules, termsAgainstPod, ports),
     heeds: requeueHintOf([...together, ...spread], book),
     ignoresMembers,
     refuse: ({ id }) => {
@@ -88,9 +89,11 @@ function conditionsOf(
   };
   const cacheKey = `${topology.nodesVersion} ${rules.nodesText}`;
   const cacheable = new CacheableConditions(conditions, () =>
-    hasOnlyRules && together.length === 0 && !countsAnyPod(rules, topology) ? cacheKey : undefined,
+    hasOnlyOwnRules && together.length === 0 && !countsAnyPod(rules, topology)
+      ? cacheKey
+      : undefined,
   );
-  if (topology.sharedConditions.size >= maxShared) topology.sharedConditions.clear();
+  if (topology.sharedConditions.size >= maxSharedConditions) topology.sharedConditions.clear();
   if (ignoresMembers) topology.sharedConditions.set(rules.text, cacheable);
   return cacheable;
 }
@@ -98,10 +101,10 @@ function conditionsOf(
 /** The parts are JSON, which has no line breaks. Quoting them again for each member is slow. */
 function keyOf(
   rules: PodRules,
-  banned: readonly AffinityTerm[],
+  termsAgainstPod: readonly AffinityTerm[],
   ports: NonNullable<Pod["hostPorts"]>,
 ): string {
-  const key = banned.reduce((all, { text }) => `${all}\n${text}`, rules.text);
+  const key = termsAgainstPod.reduce((all, { text }) => `${all}\n${text}`, rules.text);
   return ports.length === 0 ? key : `${key}\nports ${JSON.stringify(ports)}`;
 }
 

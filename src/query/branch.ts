@@ -65,7 +65,8 @@ export class Branch {
   *settleInSteps(requests: readonly Request[], at: Millis): Generator<void, void> {
     const { maxRequests = Number.POSITIVE_INFINITY, ...budget } = this.budget;
     for (let pending = requests, isOver = false; !isOver;) {
-      const [first, later] = [pending.slice(0, maxRequests), pending.slice(maxRequests)];
+      const first = pending.slice(0, maxRequests);
+      const later = pending.slice(maxRequests);
       const input = { requests: first, ...(later.length > 0 ? { maxSteps: 0 } : budget) };
       const { state, response } = advance(this.state, input, at, this.host);
       this.state = state;

@@ -107,21 +107,21 @@ export function capacityNeeds(
     const needs = new Map<string, CapacityNeeds>();
     const [partition] = view.partitions;
     if (partition === undefined) return needs;
-    const admitted = Map.groupBy(
+    const demandsByApp = Map.groupBy(
       outstandingDemands(view, partition, isWithdrawn),
       ({ app }) => app,
     );
     for (const { applicationID, wantsNodes, virtualKeys, placedKeys } of questions) {
       const app = partition.applications.get(applicationID);
       if (app === undefined) continue;
-      const demands = wantsNodes ? selectDemands(admitted.get(app) ?? []) : [];
-      const taken = new Set(demands.flatMap(placesFor));
+      const demands = wantsNodes ? selectDemands(demandsByApp.get(app) ?? []) : [];
+      const takenPlaces = new Set(demands.flatMap(placesFor));
       needs.set(applicationID, {
         demands: demands.map((demand) => describeDemand(view, demand)),
         holdsPlaces: app.heldPlaces !== null,
         places: [...heldPlacesOf(app), ...findMembers(app, virtualKeys)]
           .filter((place) => place.node && isWithinQuota(place))
-          .map((place) => ({ ...describeMember(place), isTakenByDemand: taken.has(place) })),
+          .map((place) => ({ ...describeMember(place), isTakenByDemand: takenPlaces.has(place) })),
         placed: findMembers(app, placedKeys).map(describeMember),
       });
     }
@@ -156,8 +156,8 @@ export function slotsByNode(
  */
 function selectDemands(demands: readonly Demand[]): readonly Demand[] {
   const { live = 0, topologyKey } = demands[0]?.app.gangState ?? {};
-  const whole = demands.filter(({ isGang }) => isGang);
-  if (whole.length > 0) return whole.slice(0, live > 0 ? maxDemands : 1);
+  const gangDemands = demands.filter(({ isGang }) => isGang);
+  if (gangDemands.length > 0) return gangDemands.slice(0, live > 0 ? maxDemands : 1);
   return topologyKey ? demands.slice(0, maxDemands) : [];
 }
 

@@ -59,7 +59,7 @@ export function obstaclesIn(
 ): WaitingAsk[] {
   const askSets = [...leaf.applications].flatMap((app) => [...app.askSets.values()]);
   const common = findCommon(partition, leaf);
-  const held =
+  const atGate =
     common === undefined
       ? new GateIterator(view, leaf).findFailures(askSets.filter(isGated))
       : new Map();
@@ -67,7 +67,7 @@ export function obstaclesIn(
   const known = new Map<Searcher, NoEviction | undefined>();
   return askSets.flatMap((askSet) =>
     [...askSet.asks].flatMap((ask) => {
-      const obstacle = common ?? finder.find(askSet, ask, held.get(askSet.app));
+      const obstacle = common ?? finder.find(askSet, ask, atGate.get(askSet.app));
       if (obstacle === undefined) return [];
       return nameOf(ask, obstacle, explainsVictims ? whyNoVictims(view, ask, known) : undefined);
     }),

@@ -84,7 +84,9 @@ export function outstanding(
   host: HostCallbacks = {},
 ): Outstanding {
   return lookInto(state, host, (view) => {
-    const found = view.partitions.map((partition) => new Pass(view, partition, shapes).run());
+    const found = view.partitions.map((partition) =>
+      new OutstandingPass(view, partition, shapes).run(),
+    );
     return Object.freeze({
       asks: Object.freeze(found.flatMap(({ asks }) => asks)),
       nodes: Object.freeze(found.flatMap(({ nodes }) => nodes)),
@@ -112,7 +114,9 @@ export function asksOverQuota(
   isWithdrawn?: IsWithdrawn,
 ): readonly LeftOutAsk[] {
   return lookInto(state, host, (view) =>
-    view.partitions.flatMap((each) => new Pass(view, each, undefined, isWithdrawn).run().leftOut),
+    view.partitions.flatMap(
+      (each) => new OutstandingPass(view, each, undefined, isWithdrawn).run().leftOut,
+    ),
   ).filter(({ because }) => because.kind === "held");
 }
 
@@ -125,22 +129,22 @@ export function outstandingDemands(
   partition: PartitionEntry,
   isWithdrawn: IsWithdrawn,
 ): readonly Demand[] {
-  const pass = new Pass(view, partition, undefined, isWithdrawn);
+  const pass = new OutstandingPass(view, partition, undefined, isWithdrawn);
   pass.run();
   return pass.demands;
 }
 
 /** One pass over what is pending in a partition. */
-class Pass {
+class OutstandingPass {
   readonly demands: Demand[] = [];
   private readonly usage = new PlannedUsage();
   private readonly newNodes: NewNodes | undefined;
   private readonly asks: OutstandingAsk[] = [];
   private readonly leftOut: LeftOutAsk[] = [];
-  private readonly flavors = new Map<ApplicationEntry, string>();
+  private readonly plannedFlavors = new Map<ApplicationEntry, string>();
   private readonly verdicts = new Map<Unit, LeftOutReason | undefined>();
   /** The reservations whose holders the new nodes would start, so that they block nothing. */
-  private readonly served = new Set<ReservationEntry | undefined>();
+  private readonly servedReservations = new Set<ReservationEntry | undefined>();
 
   constructor(
     private readonly view: View,
@@ -156,19 +160,18 @@ class Pass {
     const leaves = [...queues.values()].filter(({ applications }) => applications.size > 0);
     const units = leaves.sort(byPath).flatMap((leaf) => {
       const because = whyStopped(this.partition, leaf);
-      return because === undefined
-        ? unitsOf(leaf, this.choose)
-        : unitsOf(leaf, this.choose).map(({ asks }): Unit => ({ asks, because }));
+      const inLeaf = unitsOf(leaf, this.chooseGroups);
+      return because === undefined ? inLeaf : inLeaf.map(({ asks }): Unit => ({ asks, because }));
     });
     // Holders take quota first, and the minimum of a gang takes it before the surplus of another.
-    const ofHolders = units.filter(({ asks }) => asks[0]?.app.reservation);
+    const holderUnits = units.filter(({ asks }) => asks[0]?.app.reservation);
     for (const { demand } of this.partition.reservations.all) {
-      const holder = ofHolders.find(({ asks }) => asks.includes(originalOf(demand.first)));
-      if (holder !== undefined) this.verdictOf(holder);
+      const holder = holderUnits.find(({ asks }) => asks.includes(originalOf(demand.first)));
+      if (holder !== undefined) this.evaluate(holder);
     }
-    const verdicts = units.map((unit) => (unit.minimum ? undefined : this.verdictOf(unit)));
+    const verdicts = units.map((unit) => (unit.minimum ? undefined : this.evaluate(unit)));
     units.forEach((unit, i) => {
-      this.list(unit.asks, unit.minimum ? this.verdictOf(unit) : verdicts[i]);
+      this.addToResult(unit.asks, unit.minimum ? this.evaluate(unit) : verdicts[i]);
     });
     const nodes = (this.newNodes?.count() ?? []).map((each) =>
       Object.freeze({ partitionName, ...each }),
@@ -178,7 +181,7 @@ class Pass {
   }
 
   /** The smallest choice that quotas allow and that new nodes can hold, taken alone. */
-  private readonly choose = (first: Demand): Demand => {
+  private readonly chooseGroups = (first: Demand): Demand => {
     const { view, newNodes } = this;
     const isNominated = first.asks.some(({ claim }) => claim?.kind === "nomination");
     if (isNominated || !hasAlternatives(first)) return first;
@@ -195,7 +198,7 @@ class Pass {
     return typeof found === "string" ? likeliest : found;
   };
 
-  private list(asks: readonly MemberEntry[], because: LeftOutReason | undefined): void {
+  private addToResult(asks: readonly MemberEntry[], because: LeftOutReason | undefined): void {
     for (const ask of asks) {
       const outstanding = describe(ask);
       if (because === undefined) this.asks.push(Object.freeze(outstanding));
@@ -203,14 +206,14 @@ class Pass {
     }
   }
 
-  private verdictOf(unit: Unit): LeftOutReason | undefined {
+  private evaluate(unit: Unit): LeftOutReason | undefined {
     const app = unit.asks[0]?.app;
     // Only holders and gangs are evaluated more than once.
     if (!app?.gangState && !app?.reservation) return unit.because ?? this.tryUnit(unit);
     return this.verdicts.getOrInsertComputed(unit, () => {
-      const ofMinimum = unit.minimum && this.verdictOf(unit.minimum);
-      if (ofMinimum?.kind === "nominated") return { kind: "own-application" };
-      return unit.because ?? ofMinimum ?? this.tryUnit(unit);
+      const minimumVerdict = unit.minimum && this.evaluate(unit.minimum);
+      if (minimumVerdict?.kind === "nominated") return { kind: "own-application" };
+      return unit.because ?? minimumVerdict ?? this.tryUnit(unit);
     });
   }
 
@@ -221,9 +224,9 @@ class Pass {
       chosen ?? (minimum === undefined ? demandFor(this.view, first) : demandOfAsk(first));
     let reason: LeftOutReason | undefined;
     for (const variant of this.variantsToTry(baseOf(demand))) {
-      const lack = this.tryVariant(variant);
-      if (lack === undefined) return undefined;
-      if (reason?.kind !== "held") reason = lack;
+      const variantReason = this.tryVariant(variant);
+      if (variantReason === undefined) return undefined;
+      if (reason?.kind !== "held") reason = variantReason;
     }
     return reason;
   }
@@ -231,12 +234,11 @@ class Pass {
   /** Surplus members join their minimum. Without shapes, new nodes are like those that exist. */
   private variantsToTry(demand: Demand): readonly Demand[] {
     const all = guaranteedFirst(demand);
-    const planned = this.flavors.get(demand.app);
-    const likely = all.filter((each) =>
-      planned
-        ? each.flavor === planned
-        : this.newNodes || each.flavor !== otherFlavor || hasNodes(each),
-    );
+    const planned = this.plannedFlavors.get(demand.app);
+    const likely = all.filter((each) => {
+      if (planned) return each.flavor === planned;
+      return this.newNodes || each.flavor !== otherFlavor || hasNodes(each);
+    });
     return likely.length > 0 ? likely : all;
   }
 
@@ -245,7 +247,7 @@ class Pass {
     if (flavor === noFlavor || this.isWithdrawn?.(demand.app.submission.id, flavor))
       return { kind: "no-shape" };
     const blocking = blockingReservations(this.view, demand).filter(
-      (entry) => !this.served.has(entry),
+      (entry) => !this.servedReservations.has(entry),
     );
     const full =
       this.usage.findFull(first.app, demand.total) ??
@@ -255,8 +257,8 @@ class Pass {
     if (this.newNodes?.place(demand, blocking) === false) return { kind: "no-shape" };
     this.demands.push(demand);
     this.usage.take(first.app, demand.total);
-    if (demand.isGang && flavor !== undefined) this.flavors.set(first.app, flavor);
-    this.served.add(findOwnReservation(demand));
+    if (demand.isGang && flavor !== undefined) this.plannedFlavors.set(first.app, flavor);
+    this.servedReservations.add(findOwnReservation(demand));
     return undefined;
   }
 }

@@ -23,18 +23,18 @@ export function queueStatuses(
   partitionName: string,
 ): ReadonlyMap<string, QueueStatus> {
   return lookInto(state, {}, (view) => {
-    const turns = new Map<string, QueueStatus>();
-    const note = (queue: QueueEntry): readonly string[] => {
+    const statuses = new Map<string, QueueStatus>();
+    const visit = (queue: QueueEntry): readonly string[] => {
       const own = [...queue.applications]
         .filter((app) => hasSlotByState(app) && !isRunningState(app.life.state))
         .map(({ submission }) => submission.id);
-      const allocatingAcceptedApps = [...own, ...queue.children.flatMap(note)].sort();
+      const allocatingAcceptedApps = [...own, ...queue.children.flatMap(visit)].sort();
       const currentPriority = queue.priority === noPriority ? null : queue.priority;
-      turns.set(queue.path, { currentPriority, allocatingAcceptedApps });
+      statuses.set(queue.path, { currentPriority, allocatingAcceptedApps });
       return allocatingAcceptedApps;
     };
     const root = findPartition(view, partitionName)?.root;
-    if (root !== undefined) note(root);
-    return turns;
+    if (root !== undefined) visit(root);
+    return statuses;
   });
 }

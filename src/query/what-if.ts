@@ -59,25 +59,25 @@ export function whatIf(
   const questions = readObjects("explain", proposal.explain);
   if (advanceBy != null && !(Number.isSafeInteger(advanceBy) && advanceBy >= 0))
     throw argumentError("whatIf", "advanceBy", "a non-negative integer (ms)", advanceBy);
-  const all = config === undefined ? requests : [configureTo(state, config), ...requests];
-  const run = <Answer>(sent: readonly Request[], read: (side: Side) => Answer): Answer => {
+  const change = config === undefined ? requests : [configureTo(state, config), ...requests];
+  const runSide = <Answer>(sent: readonly Request[], read: (side: Side) => Answer): Answer => {
     const journal = new Journal();
     if (advanceBy !== undefined)
       return read({ journal, end: simulate(state, sent, advanceBy, host, journal) });
     return tryCall(state, sent, host, (next) => {
-      journal.note(next.response, state.now);
+      journal.record(next.response, state.now);
       return read({ journal, end: next.state });
     });
   };
-  const { withIt, ...answers } = run(all, (side) => ({
-    withIt: side,
-    waiting: findWaits(side.end, requests, host),
+  const { withChange, ...answers } = runSide(change, (side) => ({
+    withChange: side,
+    waiting: listPendingAsks(side.end, requests, host),
     explanations: Object.freeze(questions.flatMap((one) => explain(side.end, one, host) ?? [])),
   }));
-  const without = run([], (side) => side);
-  const outcome = { ...withIt.journal.comparedWith(without.journal), ...answers };
+  const without = runSide([], (side) => side);
+  const outcome = { ...withChange.journal.comparedWith(without.journal), ...answers };
   return Object.freeze(
-    requests.some(reducesNodes) ? withBacklog(outcome, withIt, without, host) : outcome,
+    requests.some(reducesNodes) ? withBacklog(outcome, withChange, without, host) : outcome,
   );
 }
 
@@ -104,7 +104,7 @@ function simulate(
   journal: Journal,
 ): SchedulerState {
   const branch = new Branch(state, host, (response, { now }) => {
-    journal.note(response, now);
+    journal.record(response, now);
     return [];
   });
   branch.settle([...missingConfirmations(state), ...requests], state.now);
@@ -113,23 +113,26 @@ function simulate(
 }
 
 /** One pending ask for each application that the requests add asks to. */
-function findWaits(
+function listPendingAsks(
   state: SchedulerState,
   requests: readonly Request[],
   host: HostCallbacks,
 ): readonly WaitingAsk[] {
-  const asking = new Map<string, NamedApplication>();
+  const askingApps = new Map<string, NamedApplication>();
   for (const request of requests) {
     if (request.kind !== "ask") continue;
     const { applicationID, partitionName = defaultPartition } = request;
-    asking.set(JSON.stringify([partitionName, applicationID]), { partitionName, applicationID });
+    askingApps.set(JSON.stringify([partitionName, applicationID]), {
+      partitionName,
+      applicationID,
+    });
   }
   return lookInto(state, host, (view) =>
-    Object.freeze([...asking.values()].flatMap((app) => findWait(view, app) ?? [])),
+    Object.freeze([...askingApps.values()].flatMap((app) => findPendingAsk(view, app) ?? [])),
   );
 }
 
-function findWait(view: View, app: NamedApplication): WaitingAsk | undefined {
+function findPendingAsk(view: View, app: NamedApplication): WaitingAsk | undefined {
   const found = findAsk(view, app);
   const obstacle = found?.askSet && obstacleOf(view, found.askSet, found.ask);
   if (!found || !obstacle) return undefined;

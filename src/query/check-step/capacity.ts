@@ -23,11 +23,11 @@ function* nodesWithinCapacity(step: Step): Iterable<string> {
     const earlier = step.before.nodes.get(node.id);
     for (const type of typesOf(node.allocated)) {
       const total = amountOf(node.total, type) - amountOf(node.occupied, type);
-      const wasHeld = earlier === undefined ? 0 : amountOf(earlier.allocated, type);
-      const held = amountOf(node.allocated, type);
-      if (held <= total || held <= wasHeld) continue;
+      const wasUsed = earlier === undefined ? 0 : amountOf(earlier.allocated, type);
+      const used = amountOf(node.allocated, type);
+      if (used <= total || used <= wasUsed) continue;
       const cause = causeOnNode(step, node, type);
-      if (cause !== undefined) yield `I-08 ${node.id} ${type} ${held} of ${total}: ${cause}`;
+      if (cause !== undefined) yield `I-08 ${node.id} ${type} ${used} of ${total}: ${cause}`;
     }
   }
 }
@@ -65,9 +65,9 @@ function* usagesKeepTheirLimits(
     const { name, path } = usage;
     const limits = step.after.queues.get(path)?.settings.limits ?? [];
     const max = findLimit(limits, name)?.maxResources ?? noResources;
-    for (const type of exceededTypes(max, usage, { allocated: heldBefore(step, usage, nameOf) })) {
-      const its = placedBelow(step.after, path).filter(({ app }) => nameOf(app) === name);
-      const cause = causeAmong(step, its, type);
+    for (const type of exceededTypes(max, usage, { allocated: usedBefore(step, usage, nameOf) })) {
+      const charged = placedBelow(step.after, path).filter(({ app }) => nameOf(app) === name);
+      const cause = causeAmong(step, charged, type);
       const found = `${type} ${amountOf(usage.allocated, type)} of ${amountOf(max, type)}`;
       if (cause !== undefined) yield `Q-191 ${table} ${name} at ${path} ${found}: ${cause}`;
     }
@@ -75,15 +75,15 @@ function* usagesKeepTheirLimits(
 }
 
 /** The earlier usage of the applications now charged to a limit, which a reload may change. */
-function heldBefore(
+function usedBefore(
   { before, after }: Step,
   { name, path }: Pick<Usage, "name" | "path">,
   nameOf: (app: Application) => string | null,
 ): Resources {
-  const its = placedBelow(before, path).filter(
+  const charged = placedBelow(before, path).filter(
     ({ app }) => nameOf(after.applications.get(app.id) ?? app) === name,
   );
-  return sumOf(its.map(({ allocation }) => allocation.resources));
+  return sumOf(charged.map(({ allocation }) => allocation.resources));
 }
 
 /** The rules about capacities, quotas and limits. */
@@ -94,15 +94,19 @@ export const capacityRules: readonly StepRule[] = [
   groupsKeepTheirLimits,
 ];
 
-interface Holder {
+interface HasUsage {
   readonly allocated: Resources;
 }
 
 /** The resources whose usage has grown and exceeds the maximum. */
-function exceededTypes(max: Resources, after: Holder, before: Holder | undefined): ResourceType[] {
+function exceededTypes(
+  max: Resources,
+  after: HasUsage,
+  before: HasUsage | undefined,
+): ResourceType[] {
   return typesOf(max).filter((type) => {
-    const held = amountOf(after.allocated, type);
-    return held > amountOf(max, type) && held > amountOf(before?.allocated ?? noResources, type);
+    const used = amountOf(after.allocated, type);
+    return used > amountOf(max, type) && used > amountOf(before?.allocated ?? noResources, type);
   });
 }
 
@@ -112,8 +116,8 @@ interface Placed {
 }
 
 function causeOnNode(step: Step, node: Node, type: ResourceType): string | undefined {
-  const held = newHoldOn(step, node.id, type);
-  if (held !== undefined) return `capacity is held for ${held}`;
+  const askKey = findNewHoldOn(step, node.id, type);
+  if (askKey !== undefined) return `capacity is held for ${askKey}`;
   return causeAmong(
     step,
     placedIn(step.after).filter((one) => one.allocation.nodeID === node.id),
@@ -154,7 +158,7 @@ function wasSurelyScheduled(step: Step, { app, allocation }: Placed): boolean {
 }
 
 /** An ask awaiting replacement for which this step took capacity on the node. Source: G-36. */
-function newHoldOn({ before, after }: Step, nodeID: string, type: ResourceType) {
+function findNewHoldOn({ before, after }: Step, nodeID: string, type: ResourceType) {
   for (const app of after.applications.rows()) {
     for (const ask of app.asks.rows()) {
       if (heldOn(ask) !== nodeID || amountOf(ask.resources, type) === 0) continue;

@@ -57,9 +57,9 @@ function* noOtherShare(step: Step): Iterable<string> {
   for (const app of ended) {
     const label = `I-17 after the end of ${app.id}`;
     for (const id of nodesOf(app)) {
-      const held = step.after.nodes.get(id)?.allocated ?? {};
+      const used = step.after.nodes.get(id)?.allocated ?? {};
       const parts = sizes.get(id) ?? [];
-      if (step.after.nodes.has(id)) yield* unlessSame(`${label} ${id}`, held, parts);
+      if (step.after.nodes.has(id)) yield* unlessSame(`${label} ${id}`, used, parts);
     }
     yield* noUsage(step, app, `${label} user`, step.after.users, (one) => one.submission.user);
     yield* noUsage(step, app, `${label} group`, step.after.groups, (one) => one.group);
@@ -96,6 +96,6 @@ export const endRules: readonly StepRule[] = [
 
 function nodesOf(app: Application): Set<string> {
   const placedOn = [...app.allocations.rows()].map((allocation) => allocation.nodeID);
-  const held = [...app.asks.rows()].flatMap((ask) => heldOn(ask) ?? []);
-  return new Set([...placedOn, ...held]);
+  const awaitedOn = [...app.asks.rows()].flatMap((ask) => heldOn(ask) ?? []);
+  return new Set([...placedOn, ...awaitedOn]);
 }

@@ -29,11 +29,8 @@ export function attempt(view: View, ask: MemberEntry): Failure | undefined {
       : undefined;
   // The gate `quota` admits a gang as soon as one placeholder fits, but the job needs all of them.
   const isDecided = atGate !== undefined && (isFailure(atGate) || needsNodesAtOnce(demand));
-  const outcome = isDecided
-    ? atGate
-    : demand.isGang
-      ? tryDemand(view, demand)
-      : tryAsk(view, demand.first);
+  if (isDecided) return isFailure(atGate) ? atGate : undefined;
+  const outcome = demand.isGang ? tryDemand(view, demand) : tryAsk(view, demand.first);
   return isFailure(outcome) ? outcome : undefined;
 }
 

@@ -18,27 +18,28 @@ import { demandFor } from "../obstacles/describe-failure.js";
 import { runStartGateFor } from "../obstacles/find-obstacle.js";
 import { domainToGrow, isInDomain } from "../obstacles/topology.js";
 import { attempt, isWithGang } from "./attempt.js";
-import { heldBy } from "./find-consumers.js";
+import { usedBy } from "./find-consumers.js";
 import { firstOf } from "./first-of.js";
 
 /** How many candidates are tried per criterion, and how many are screened. */
-const [maxTries, maxScreened] = [5, 200];
+const maxTries = 5;
+const maxScreened = 200;
 
 /**
  * A small application without which an ask would fit. Only likely candidates are tried.
  *
- * @param holders  the other applications with allocations
+ * @param consumers  the other applications with allocations
  */
 export function findApplicationToStop(
   view: View,
   ask: MemberEntry,
-  holders: readonly ApplicationEntry[],
+  consumers: readonly ApplicationEntry[],
 ): ApplicationEntry | undefined {
   const failure = attempt(view, ask);
   if (failure === undefined) return undefined;
   const type = ask.app.partition.nodeIndex.scarcestOf(ask.size);
-  const smallest = inOrder<ApplicationEntry>(
-    ascending((other) => heldBy(other, type)),
+  const smallestFirst = inOrder<ApplicationEntry>(
+    ascending((other) => usedBy(other, type)),
     ascending(({ submission }) => submission.id),
   );
   const isEnough = (other: ApplicationEntry) =>
@@ -48,7 +49,7 @@ export function findApplicationToStop(
       // What a reservation holder takes of the freed capacity shows when the remedy is verified.
       return next === undefined || next.at === "reserved";
     });
-  return candidatesToStop(view, ask, failure, type, holders, smallest).find(isEnough);
+  return candidatesToStop(view, ask, failure, type, consumers, smallestFirst).find(isEnough);
 }
 
 function runsInDomain(
@@ -63,21 +64,21 @@ function candidatesToStop(
   ask: MemberEntry,
   failure: Failure,
   type: number,
-  holders: readonly ApplicationEntry[],
-  smallest: Order<ApplicationEntry>,
+  consumers: readonly ApplicationEntry[],
+  smallestFirst: Order<ApplicationEntry>,
 ): readonly ApplicationEntry[] {
   if (failure.at === "quota") {
-    return firstOf(holders, smallest, maxTries, (other) => holdsEnough(other, failure));
+    return firstOf(consumers, smallestFirst, maxTries, (other) => freesEnoughQuota(other, failure));
   }
   if (isWithGang(ask)) {
     // Small applications rarely free enough, so those in the closest domain and the largest follow.
-    const largest = firstOf(holders, (a, b) => smallest(b, a), maxTries).reverse();
+    const largest = firstOf(consumers, (a, b) => smallestFirst(b, a), maxTries).reverse();
     return [
       ...new Set([
-        ...firstOf(holders, smallest, maxTries),
+        ...firstOf(consumers, smallestFirst, maxTries),
         ...firstOf(
-          holders,
-          smallest,
+          consumers,
+          smallestFirst,
           maxTries,
           runsInDomain(domainToGrow(view, demandFor(view, ask))),
         ),
@@ -87,7 +88,12 @@ function candidatesToStop(
   }
   const need = ask.size.amounts[ask.size.types.indexOf(type)] ?? 0;
   const missing = need - mostFree(ask.app.partition, type);
-  const large = firstOf(holders, smallest, maxScreened, (other) => heldBy(other, type) >= missing);
+  const large = firstOf(
+    consumers,
+    smallestFirst,
+    maxScreened,
+    (other) => usedBy(other, type) >= missing,
+  );
   return large.filter((other) => freesNode(other, need, type)).slice(0, maxTries);
 }
 
@@ -103,7 +109,7 @@ export function findAhead(view: View, ask: MemberEntry): ApplicationEntry[] {
 }
 
 /** Whether stopping an application would cover a quota shortage. */
-function holdsEnough(other: ApplicationEntry, { scope, resource, need }: Shortage): boolean {
+function freesEnoughQuota(other: ApplicationEntry, { scope, resource, need }: Shortage): boolean {
   if (!other.scopes.includes(scope)) return false;
   if (resource === "slot") return occupiesSlotAt(other, scope);
   if (resource === "guarantee") return scope.neverPreempt?.has(other) === true;
@@ -111,7 +117,7 @@ function holdsEnough(other: ApplicationEntry, { scope, resource, need }: Shortag
   if (resource === "gang") return !isEmpty(other.gangReserved);
 
   return (
-    heldBy(other, resource) + (other.gangReserved[resource] ?? 0) >=
+    usedBy(other, resource) + (other.gangReserved[resource] ?? 0) >=
     need - headroomAt(scope, resource)
   );
 }

@@ -57,10 +57,10 @@ export function findConsumers(
   const scarce = { types: types.map(inFlavor), amounts };
   const isThere = (other: ApplicationEntry) =>
     other.scopes.includes(scope) &&
-    timesHeld(other, scarce) > 0 &&
+    usageAsMultiple(other, scarce) > 0 &&
     (!flavor || [...other.members.values()].some(({ node }) => node?.flavor === flavor));
   const mostFirst = inOrder<ApplicationEntry>(
-    descending((other) => timesHeld(other, scarce)),
+    descending((other) => usageAsMultiple(other, scarce)),
     ascending(({ submission }) => submission.id),
   );
   return Object.freeze(
@@ -78,7 +78,7 @@ export function otherConsumers(own: ApplicationEntry): readonly ApplicationEntry
 }
 
 /** How much an application holds of a type, placeholders included. */
-export function heldBy(
+export function usedBy(
   { allocated, allocatedPlaceholder }: ApplicationEntry,
   type: number,
 ): number {
@@ -100,10 +100,10 @@ function wantedOf(flavors: Flavors, size: Sum, obstacle: Obstacle | null): Sum {
 }
 
 /** An application's usage as a multiple of a request, in its dominant resource. */
-function timesHeld(other: ApplicationEntry, { types, amounts }: Sum): number {
+function usageAsMultiple(other: ApplicationEntry, { types, amounts }: Sum): number {
   let most = 0;
   types.forEach((type, i) => {
-    most = Math.max(most, heldBy(other, type) / (amounts[i] ?? 1));
+    most = Math.max(most, usedBy(other, type) / (amounts[i] ?? 1));
   });
   return most;
 }

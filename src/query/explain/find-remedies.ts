@@ -33,14 +33,14 @@ export function findRemedies(
     case "never":
     case "unknown-level":
     case "search-exhausted":
-      return checked(view, ask, enlarge);
+      return proposeAndVerify(view, ask, enlarge);
     case "stopped":
-      return [partial({ kind: "start-queue", path: obstacle.path })];
+      return [unverifiedRemedy({ kind: "start-queue", path: obstacle.path })];
     case "application-ending":
-      return [partial({ kind: "submit-again" })];
+      return [unverifiedRemedy({ kind: "submit-again" })];
     case "gang-incomplete":
       return [
-        partial({
+        unverifiedRemedy({
           kind: "submit-asks",
           missing: obstacle.missing,
           ...optional("members", obstacle.members),
@@ -48,49 +48,53 @@ export function findRemedies(
         }),
       ];
     case "placeholders-first":
-      return allOf(withdrawn([...ask.app.members.values()]));
+      return remedyOfAll(withdrawPlaceholders([...ask.app.members.values()]));
     case "confirmation": {
       const { taskGroupName } = obstacle;
       const members = [...ask.app.members.values()].filter(
         ({ shape }) => shape.taskGroupName === taskGroupName,
       );
       const leaving = members.filter(({ released, shape }) => released && shape.placeholder);
-      return allOf(confirmed(leaving), withdrawn(members));
+      return remedyOfAll(confirmReleases(leaving), withdrawPlaceholders(members));
     }
     case "room-kept": {
       const releases = demandFor(view, ask).asks.flatMap(({ claim }) => claim?.releases ?? []);
-      return [...allOf(confirmed(releases)), ...checked(view, ask, enlarge)];
+      return [...remedyOfAll(confirmReleases(releases)), ...proposeAndVerify(view, ask, enlarge)];
     }
     case "unknown-node": {
       const { nodeID } = obstacle;
-      return [partial({ kind: "provide-node", nodeID, shape: ask.size.resources })];
+      return [unverifiedRemedy({ kind: "provide-node", nodeID, shape: ask.size.resources })];
     }
     case "paused":
       return afterBackoff(view, ask, obstacle.until);
     case "window":
-      return [...afterWindow(view, ask, obstacle), ...checked(view, ask, enlarge)];
-    case "earlier-gang":
-      return stopping(
-        view,
-        ask,
-        findAhead(view, ask).map(({ submission }) => submission.id),
-      );
+      return [...afterWindow(view, ask, obstacle), ...proposeAndVerify(view, ask, enlarge)];
+    case "earlier-gang": {
+      const ahead = findAhead(view, ask).map(({ submission }) => submission.id);
+      return verifyStopping(view, ask, ahead);
+    }
     case "kept-for-gang":
     case "kept-for-others":
-      return [...checked(view, ask, enlarge), ...stopping(view, ask, [obstacle.applicationID])];
+      return [
+        ...proposeAndVerify(view, ask, enlarge),
+        ...verifyStopping(view, ask, [obstacle.applicationID]),
+      ];
     case "another-starts":
-      return [...waiting(ask.app), ...checked(view, ask, stopOne)];
+      return [...waitForStartingApps(ask.app), ...proposeAndVerify(view, ask, proposeOneStop)];
     default:
-      return [...checked(view, ask, enlarge), ...checked(view, ask, stopOne)];
+      return [
+        ...proposeAndVerify(view, ask, enlarge),
+        ...proposeAndVerify(view, ask, proposeOneStop),
+      ];
   }
 }
 
 /** A remedy that removes this obstacle, though another may follow. */
-function partial(...changes: readonly Change[]): Remedy {
+function unverifiedRemedy(...changes: readonly Change[]): Remedy {
   return remedyOf(changes, false);
 }
 
-function checked(view: ExplainView, ask: MemberEntry, propose: Propose): Remedy[] {
+function proposeAndVerify(view: ExplainView, ask: MemberEntry, propose: Propose): Remedy[] {
   const changes = propose(view, ask);
   if (changes === undefined || changes.length === 0) return [];
   return isUncontended(view, ask)
@@ -112,12 +116,12 @@ function afterWindow(
   ask: MemberEntry,
   { opensAt, reservation }: Extract<Obstacle, { kind: "window" }>,
 ): Remedy[] {
-  if (reservation !== undefined) return waitingUntil(reservation.startAt);
+  if (reservation !== undefined) return waitUntil(reservation.startAt);
   const fits = opensAt !== null && fitsBesideHolders(view, demandFor(view, ask), opensAt);
-  return fits ? waitingUntil(opensAt) : [];
+  return fits ? waitUntil(opensAt) : [];
 }
 
-function stopOne(view: View, ask: MemberEntry): Change[] | undefined {
+function proposeOneStop(view: View, ask: MemberEntry): Change[] | undefined {
   const other = findApplicationToStop(view, ask, otherConsumers(ask.app));
   return other && [stopApplication(other.submission.id)];
 }
@@ -127,7 +131,7 @@ function stopApplication(applicationID: string): Change {
 }
 
 /** Stopping the applications that hold a reservation or block the start gate. */
-function stopping(view: ExplainView, ask: MemberEntry, ids: readonly string[]): Remedy[] {
+function verifyStopping(view: ExplainView, ask: MemberEntry, ids: readonly string[]): Remedy[] {
   const others = ids.filter((id) => id !== ask.app.submission.id);
   return others.length === 0
     ? []
@@ -135,27 +139,29 @@ function stopping(view: ExplainView, ask: MemberEntry, ids: readonly string[]): 
 }
 
 /** A Starting application becomes Running at its timeout at the latest. Source: G-16. */
-function waiting({ queue, partition }: ApplicationEntry): Remedy[] {
+function waitForStartingApps({ queue, partition }: ApplicationEntry): Remedy[] {
   const starting = [...queue.applications].filter(({ life }) => life.state === "Starting");
   const due = starting.map(
     ({ submission }) => partition.timers.get(timerKey("state", submission.id))?.dueAt,
   );
   const until = Math.max(...due.map((dueAt) => dueAt ?? Number.POSITIVE_INFINITY));
-  return waitingUntil(until);
+  return waitUntil(until);
 }
 
-function waitingUntil(until: Millis | null): Remedy[] {
-  return until !== null && Number.isFinite(until) ? [partial({ kind: "wait", until })] : [];
+function waitUntil(until: Millis | null): Remedy[] {
+  return until !== null && Number.isFinite(until)
+    ? [unverifiedRemedy({ kind: "wait", until })]
+    : [];
 }
 
 /** One remedy with the changes that are defined, if any. */
-function allOf(...changes: readonly (Change | undefined)[]): Remedy[] {
+function remedyOfAll(...changes: readonly (Change | undefined)[]): Remedy[] {
   const needed = changes.filter((change) => change !== undefined);
-  return needed.length === 0 ? [] : [partial(...needed)];
+  return needed.length === 0 ? [] : [unverifiedRemedy(...needed)];
 }
 
 /** Withdraws the pending placeholders among some members. */
-function withdrawn(members: readonly MemberEntry[]): Change | undefined {
+function withdrawPlaceholders(members: readonly MemberEntry[]): Change | undefined {
   const pending = members.filter(({ status, shape }) => status === "pending" && shape.placeholder);
   if (pending.length === 0) return undefined;
   const allocationKeys = pending.map(({ shape }) => shape.key).sort();
@@ -163,7 +169,7 @@ function withdrawn(members: readonly MemberEntry[]): Change | undefined {
 }
 
 /** Confirms the pending releases of some allocations. */
-function confirmed(leaving: readonly MemberEntry[]): Change | undefined {
+function confirmReleases(leaving: readonly MemberEntry[]): Change | undefined {
   if (leaving.length === 0) return undefined;
   const releases = leaving.map(({ app, shape }) =>
     Object.freeze({ applicationID: app.submission.id, allocationKey: shape.key }),

@@ -37,7 +37,8 @@ function findUnfitReason(
     const fitsButForNominees = size.types.every(
       (type) => amountIn(size, type) <= freeOn(node, type) + (node.nominated?.[type] ?? 0),
     );
-    return !fitsButForNominees ? "full" : claim?.node === node ? undefined : "kept";
+    if (!fitsButForNominees) return "full";
+    return claim?.node === node ? undefined : "kept";
   }
   return isOpen(node) && blocking.every((entry) => entry.spareSlotsOn(node, size) > 0)
     ? undefined

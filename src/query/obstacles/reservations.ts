@@ -53,7 +53,7 @@ export function describeReservation(
     if (at === member.evictsAt && limitOf(member) !== member.app.submission.runTimeLimitMs)
       isFirm = false;
   }
-  const keepsLimit = (member: MemberEntry): boolean =>
+  const isWithinLimit = (member: MemberEntry): boolean =>
     !isLive(member) || member.placedAt + (limitOf(member) ?? 0) >= now;
   // The members of a gang below its minimum wait for the holder, not the other way round.
   const isPeer = (member: MemberEntry): boolean =>
@@ -61,7 +61,7 @@ export function describeReservation(
   const isKnown = startAt > now && !awaited.some(isPeer);
   return Object.freeze({
     startAt: isKnown ? startAt : null,
-    isFirm: isKnown && isFirm && awaited.every(keepsLimit),
+    isFirm: isKnown && isFirm && awaited.every(isWithinLimit),
     waitsFor: namesOf(awaited.filter(({ app }) => app !== entry.app).reverse()),
   });
 }
@@ -117,7 +117,7 @@ export function whyNoReservation(
   const suspension = findSuspension(view, demand);
   const endless = listEndless(view, demand, needsNodes).sort(ascending(({ order }) => order));
   // A small service, such as a DNS server, often runs on a node without being in the way.
-  const takesSlot = ({ node, size }: MemberEntry): boolean =>
+  const displacesMember = ({ node, size }: MemberEntry): boolean =>
     demand.bounds.some((bound) => {
       const total = (type: number): number => node?.total[type] ?? 0;
       return (
@@ -125,9 +125,9 @@ export function whyNoReservation(
         slotsIn(total, bound.size)
       );
     });
-  const services = (endless.some(takesSlot) ? endless.filter(takesSlot) : endless).filter(
-    ({ app }) => isService(app.submission),
-  );
+  const services = (
+    endless.some(displacesMember) ? endless.filter(displacesMember) : endless
+  ).filter(({ app }) => isService(app.submission));
   return {
     ...(endless.length > 0 && { longRunning: namesOf(endless) }),
     ...(services.length > 0 && { services: namesOf(services) }),

@@ -71,13 +71,13 @@ export function domainToGrow(
         ...cohort.anchors,
         ...partition.nodeIndex.everywhere.nodes,
       ]);
-  const model =
+  const exampleNode =
     nodes.find(({ attributes }) => levels.every((key) => attributes[key] !== undefined)) ??
     nodes[0];
   const labels = levels
     .flatMap((level) => keysDownTo(partition.topologyLevels, level))
     .flatMap((key) => {
-      const value = model?.attributes[key] ?? (levels.includes(key) ? "new" : undefined);
+      const value = exampleNode?.attributes[key] ?? (levels.includes(key) ? "new" : undefined);
       return value === undefined ? [] : [[key, value] as const];
     });
   return Object.freeze(Object.fromEntries(labels));
@@ -118,8 +118,8 @@ class DomainSearch {
         .sort((a, b) => b.fits - a.fits);
       return best && best.fits < asks.length ? { level, ...best, members: asks.length } : undefined;
     };
-    const whole = required === undefined ? undefined : closest(required, countIn);
-    if (whole !== undefined) return whole;
+    const closestForAll = required === undefined ? undefined : closest(required, countIn);
+    if (closestForAll !== undefined) return closestForAll;
     if (segment !== undefined && parts.every((part) => part.asks.length === segment.size)) {
       const keys = keysDownTo(this.partition.topologyLevels, segment.required);
       const inSegments = closest(segment.required, (domain) =>
@@ -147,13 +147,13 @@ class DomainSearch {
       let missing = 0;
       for (const { size, count } of bounds)
         missing = Math.max(missing, count - this.countSlots(size, domain));
-      for (const { first, asks: same, hasAffinity } of shapes) {
+      for (const { first, asks: alike, hasAffinity } of shapes) {
         const filter = nodeFilterOf(view, first);
         if (hasAffinity || filter === anyNode) continue;
         const accepted = domain.nodes.filter((node) => filter.refuse(node) === undefined);
         missing = Math.max(
           missing,
-          accepted.reduce((left, node) => left - slotsOn(node, first.size), same.length),
+          accepted.reduce((left, node) => left - slotsOn(node, first.size), alike.length),
         );
       }
       return asks.length - missing;

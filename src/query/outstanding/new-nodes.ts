@@ -63,11 +63,11 @@ export class NewNodes {
     const { view, transaction, minimums } = this;
     const { app, isGang } = demand;
     const { near, fixed } = findSharedDomain(demand, minimums.get(app) ?? []);
-    const wanted = domainToGrow(view, demand, near);
-    const domain = wanted && { ...wanted, ...fixed };
-    const confined = fixed ?? (near && domain);
+    const domainForNewNodes = domainToGrow(view, demand, near);
+    const domain = domainForNewNodes && { ...domainForNewNodes, ...fixed };
+    const confinedTo = fixed ?? (near && domain);
     const limitOn: NodeLimit = (node, size) =>
-      confined && !isInDomain(node, confined)
+      confinedTo && !isInDomain(node, confinedTo)
         ? 0
         : Math.min(...blocking.map((entry) => entry.spareSlotsOn(node, size)));
     const plan = (): readonly Placement[] | undefined => {
@@ -75,18 +75,18 @@ export class NewNodes {
         view,
         transaction,
         demand,
-        confined || blocking.length > 0 ? { limitOn } : {},
+        confinedTo || blocking.length > 0 ? { limitOn } : {},
       );
       return isPlan(outcome) ? outcome : undefined;
     };
     const growsWhole = domain !== undefined || demand.remainder !== undefined;
-    let placements =
-      growsWhole || demand.bounds.length > 1 || (isGang && hasHostFilter(view))
-        ? plan()
-        : undefined;
+    const needsPlanner = growsWhole || demand.bounds.length > 1 || (isGang && hasHostFilter(view));
+    let placements = needsPlanner ? plan() : undefined;
     if (placements === undefined && !growsWhole) return this.placeOneByOne(demand, limitOn);
-    if (placements === undefined && this.grow(demand, domain, () => plan() !== undefined))
-      placements = plan();
+    if (placements === undefined) {
+      const hasGrown = this.grow(demand, domain, () => plan() !== undefined);
+      if (hasGrown) placements = plan();
+    }
     if (placements === undefined) return false;
     for (const { ask, node } of placements) transaction.allocate(ask, node);
     for (const place of spreadRemainder(view, demand, placements))

@@ -46,13 +46,13 @@ export interface Unit {
 
 /** What is pending in a leaf, in the order in which it is tried. */
 export function unitsOf({ applications, order }: QueueEntry, choose: Choose): Unit[] {
-  const wanting: AskSet[][] = [];
+  const askSetsByApp: AskSet[][] = [];
   for (const { askSets } of applications) {
-    if (askSets.size > 0) wanting.push([...askSets.values()].sort(order));
+    if (askSets.size > 0) askSetsByApp.push([...askSets.values()].sort(order));
   }
-  wanting.sort(([a], [b]) => (a === undefined || b === undefined ? 0 : order(a, b)));
+  askSetsByApp.sort(([a], [b]) => (a === undefined || b === undefined ? 0 : order(a, b)));
   const units: Unit[] = [];
-  for (const askSets of wanting) {
+  for (const askSets of askSetsByApp) {
     if (askSets[0]?.app.gangState?.tree) listTreeUnits(askSets, units, choose);
     else listUnits(askSets, units);
   }
@@ -67,10 +67,10 @@ export type Choose = (first: Demand) => Demand;
  * pending.
  */
 function listTreeUnits(askSets: readonly AskSet[], units: Unit[], choose: Choose): void {
-  const own: Unit[] = [];
+  const appUnits: Unit[] = [];
   const listed = new Set<MemberEntry>();
   const add = (unit: Unit): Unit => {
-    own.push(unit);
+    appUnits.push(unit);
     for (const ask of unit.asks) listed.add(ask);
     return unit;
   };
@@ -99,9 +99,9 @@ function listTreeUnits(askSets: readonly AskSet[], units: Unit[], choose: Choose
   for (const first of askSets[0] ? listSubgangDemands(askSets[0].app) : []) addSubgang(first);
   for (const askSet of askSets) {
     const because = eligibilityOf(askSet) === "gang" ? ownApplication : findReason(askSet);
-    for (const ask of askSet.asks) if (!listed.has(ask)) own.push({ asks: [ask], because });
+    for (const ask of askSet.asks) if (!listed.has(ask)) appUnits.push({ asks: [ask], because });
   }
-  for (const unit of own.sort(byFirst)) units.push(unit);
+  for (const unit of appUnits.sort(byFirstAsk)) units.push(unit);
 }
 
 const ownApplication: LeftOutReason = { kind: "own-application" };
@@ -109,12 +109,12 @@ const ownApplication: LeftOutReason = { kind: "own-application" };
 function findDemandReason(demand: Demand): LeftOutReason | undefined {
   if (demand.asks.every(({ claim }) => claim?.kind === "nomination")) return { kind: "nominated" };
   const { requiredNode: nodeID } = demand.first.shape;
-  return nodeID === null ? findHeld(demand) : { kind: "required-node", nodeID };
+  return nodeID === null ? findQuotaReason(demand) : { kind: "required-node", nodeID };
 }
 
 /** Appends the units of one application to `units`. */
 function listUnits(askSets: readonly AskSet[], units: Unit[]): void {
-  const own: Unit[] = [];
+  const appUnits: Unit[] = [];
   const gang = askSets.filter((askSet) =>
     isBeforeGate(askSet.app) ? askSet.placeholder : eligibilityOf(askSet) === "gang",
   );
@@ -123,20 +123,20 @@ function listUnits(askSets: readonly AskSet[], units: Unit[]): void {
     const all = gang.flatMap((askSet) => [...askSet.asks]).sort(memberOrder);
     const needed = new Set(findGangDemand(first.app)?.asks ?? all);
     const minimum = { asks: all.filter((ask) => needed.has(ask)), because: findReason(first) };
-    own.push(minimum);
+    appUnits.push(minimum);
     for (const ask of all)
-      if (!needed.has(ask)) own.push({ asks: [ask], because: undefined, minimum });
+      if (!needed.has(ask)) appUnits.push({ asks: [ask], because: undefined, minimum });
   }
   for (const askSet of askSets) {
     if (first !== undefined && gang.includes(askSet)) continue;
     const because = findReason(askSet);
-    for (const ask of askSet.asks) own.push({ asks: [ask], because });
+    for (const ask of askSet.asks) appUnits.push({ asks: [ask], because });
   }
-  if (own.length > 1) own.sort(byFirst);
-  for (const unit of own) units.push(unit);
+  if (appUnits.length > 1) appUnits.sort(byFirstAsk);
+  for (const unit of appUnits) units.push(unit);
 }
 
-function byFirst({ asks: [a] }: Unit, { asks: [b] }: Unit): number {
+function byFirstAsk({ asks: [a] }: Unit, { asks: [b] }: Unit): number {
   return a === undefined || b === undefined ? 0 : memberOrder(a, b);
 }
 
@@ -153,10 +153,10 @@ function findReason(askSet: AskSet): LeftOutReason | undefined {
       : askSet.reservationStatus === "nominated";
   if (isNominated) return { kind: "nominated" };
   if (nodeID !== null) return { kind: "required-node", nodeID };
-  return findHeld(demandOf(askSet));
+  return findQuotaReason(demandOf(askSet));
 }
 
-function findHeld(demand: Demand): LeftOutReason | undefined {
+function findQuotaReason(demand: Demand): LeftOutReason | undefined {
   const shortages = variantsOf(demand).map(findDemandShortage);
   const [shortage] = shortages;
   if (shortages.some((each) => each === undefined || each.scope.isCluster)) return undefined;

@@ -55,7 +55,8 @@ function countGangs(view: View, leaf: QueueEntry, gangs: readonly AskSet[], coun
   const failures = new GateIterator(view, leaf).findFailures(gangs);
   const reasons = new Map<Failure, Reason>();
   for (const askSet of gangs) {
-    const [failure, { first }] = [failures.get(askSet.app), askSet.asks];
+    const failure = failures.get(askSet.app);
+    const { first } = askSet.asks;
     if (failure === undefined || first === undefined) continue;
     count(
       askSet,

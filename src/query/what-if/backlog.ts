@@ -52,9 +52,12 @@ export function withBacklog(
     ...pending.filter((ask) => later.has(keyOf(ask))),
   ];
   const jobs = new Set<string>();
-  const waiting = [...outcome.waiting, ...worse].filter(
-    (ask) => jobs.size < jobs.add(keyOf({ ...ask, allocationKey: "" })).size,
-  );
+  const waiting = [...outcome.waiting, ...worse].filter((ask) => {
+    const job = keyOf({ ...ask, allocationKey: "" });
+    const isFirstOfJob = !jobs.has(job);
+    jobs.add(job);
+    return isFirstOfJob;
+  });
   return { ...outcome, evicted, delayed: Object.freeze(delayed), waiting: Object.freeze(waiting) };
 }
 
@@ -84,11 +87,13 @@ function playOut(
     return runMs;
   };
   const forecast = new Forecast(end, host, {
-    ...{ questions: [], until, resolutionMs },
+    questions: [],
+    until,
+    resolutionMs,
     runTimeOf: (member, submission, ageMs) => runTimeOf(member, submission, ageMs) ?? assume(ageMs),
     onResponse(response, at) {
       const closed = response.releasedAllocations.filter((it) => it.preemption?.rule === "window");
-      journal.note({ ...response, releasedAllocations: closed }, at);
+      journal.record({ ...response, releasedAllocations: closed }, at);
     },
   });
   forecast.run();

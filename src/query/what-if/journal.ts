@@ -10,7 +10,7 @@ export class Journal {
   private readonly ignored: Ignored[] = [];
 
   /** Records a response. */
-  note(response: UpdateResponse, at: Millis): void {
+  record(response: UpdateResponse, at: Millis): void {
     for (const { partitionName, applicationID, allocationKey, nodeID } of response.newAllocations) {
       const member = Object.freeze({ partitionName, applicationID, allocationKey, nodeID, at });
       const key = keyOf(member);

@@ -12,10 +12,10 @@ export function fairShare(
 ): number {
   let largest = 0;
   for (let type = 0; type < allocated.length; type++) {
-    const held = allocated[type] ?? 0;
+    const used = allocated[type] ?? 0;
     const base = guaranteed?.[type] ?? fairMax?.[type];
-    if (held < 0 || base === undefined) continue;
-    const share = base <= 0 ? Number(held > 0) : held / base;
+    if (used < 0 || base === undefined) continue;
+    const share = base <= 0 ? Number(used > 0) : used / base;
     if (share > largest) largest = share;
   }
   return largest;
@@ -25,10 +25,10 @@ export function fairShare(
 export type QuotaAmounts = readonly (number | undefined)[];
 
 /** The shares of `total` that are really held, largest first; a raw amount where none is set. */
-export function sharesOf(held: Amounts, total: QuotaAmounts | null): number[] {
+export function sharesOf(used: Amounts, total: QuotaAmounts | null): number[] {
   const shares: number[] = [];
-  for (let type = 0; type < held.length; type++) {
-    const amount = held[type] ?? 0;
+  for (let type = 0; type < used.length; type++) {
+    const amount = used[type] ?? 0;
     if (amount === 0) continue;
     const base = total?.[type] ?? 0;
     const share = base === 0 ? amount : amount / base;
