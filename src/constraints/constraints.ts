@@ -3,9 +3,13 @@ export type Labels = Readonly<Record<string, string>>;
 
 /** Placement constraints, with the field names and semantics of a pod spec. */
 export interface Constraints {
+  /** The labels that a node must have. */
   readonly nodeSelector?: Labels | undefined;
+  /** The nodes and pods that the pod must, or prefers to, run on, near or away from. */
   readonly affinity?: Affinity | undefined;
+  /** The taints that do not keep the pod away from a node. */
   readonly tolerations?: readonly Toleration[] | undefined;
+  /** How evenly the pod and its peers are spread over zones or other domains. */
   readonly topologySpreadConstraints?: readonly TopologySpreadConstraint[] | undefined;
 }
 
@@ -27,10 +31,11 @@ export interface NodeSelector {
   readonly nodeSelectorTerms: readonly NodeSelectorTerm[];
 }
 
-/** Nodes that match all of this; without any expression it matches none. */
+/** Selects the nodes that meet all these requirements. A term without any matches no node. */
 export interface NodeSelectorTerm {
+  /** Requirements on the labels of a node. */
   readonly matchExpressions?: readonly Expression[] | undefined;
-  /** The only supported field is `metadata.name`. */
+  /** Requirements on the fields of a node. The only supported field is `metadata.name`. */
   readonly matchFields?: readonly Expression[] | undefined;
 }
 
@@ -43,7 +48,7 @@ export interface PreferredNode {
 /** A requirement on one label. */
 export interface Expression {
   readonly key: string;
-  /** In, NotIn, Exists, DoesNotExist; of nodes also Gt, Lt. Any other matches nothing. */
+  /** In, NotIn, Exists or DoesNotExist, and for nodes also Gt or Lt. Any other matches nothing. */
   readonly operator: string;
   readonly values?: readonly string[] | undefined;
 }
@@ -63,13 +68,18 @@ export interface PodAffinity {
 /** Selects pods on nodes with the same value of the label `topologyKey`. */
 export interface PodTerm {
   readonly topologyKey: string;
-  /** Absent: no pod matches. */
+  /** Selects the pods by their labels. Absent: no pod matches. */
   readonly labelSelector?: LabelSelector | undefined;
-  /** With neither of these two, only pods of its own namespace match. */
+  /**
+   * The namespaces of the pods. Without this and `namespaceSelector`, only the pod's own namespace
+   * counts.
+   */
   readonly namespaces?: readonly string[] | undefined;
+  /** Selects further namespaces by their labels. */
   readonly namespaceSelector?: LabelSelector | undefined;
-  /** Only pods with the pod's own values of these labels match, or only pods with other ones. */
+  /** Only pods that have the same values of these labels as the pod itself match. */
   readonly matchLabelKeys?: readonly string[] | undefined;
+  /** Only pods that do not have the same values of these labels as the pod itself match. */
   readonly mismatchLabelKeys?: readonly string[] | undefined;
 }
 
@@ -86,8 +96,9 @@ export interface TopologySpreadConstraint {
   readonly maxSkew: number;
   /** DoNotSchedule refuses; ScheduleAnyway is a preference. */
   readonly whenUnsatisfiable: string;
-  /** Absent: no pod matches. */
+  /** Selects the pods that are counted. Absent: no pod matches. */
   readonly labelSelector?: LabelSelector | undefined;
+  /** Only pods that have the same values of these labels as the pod itself are counted. */
   readonly matchLabelKeys?: readonly string[] | undefined;
   /** With fewer domains than this, the minimum is taken to be 0. */
   readonly minDomains?: number | undefined;
@@ -107,12 +118,12 @@ export interface Taint {
 
 /** Which taints a pod tolerates. */
 export interface Toleration {
-  /** Absent, with Exists: every key. */
+  /** The key of the tolerated taints. Absent, with the operator Exists: every key. */
   readonly key?: string | undefined;
   /** Equal (default), Exists, or Gt or Lt for a taint value above or below `value`. */
   readonly operator?: string | undefined;
   readonly value?: string | undefined;
-  /** Absent: every effect. */
+  /** The effect of the tolerated taints. Absent: every effect. */
   readonly effect?: string | undefined;
   /** Ignored: it concerns eviction, not placement. */
   readonly tolerationSeconds?: number | undefined;

@@ -2,10 +2,11 @@ import type { Pod } from "./book.js";
 
 /** A port that a pod opens on its node. */
 export interface HostPort {
+  /** The number of the port on the node. */
   readonly hostPort: number;
-  /** Default: TCP. */
+  /** The protocol of the port. Default: TCP. */
   readonly protocol?: string | undefined;
-  /** Default: all addresses of the node. */
+  /** The address on which the port is opened. Default: all addresses of the node. */
   readonly hostIP?: string | undefined;
 }
 

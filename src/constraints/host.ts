@@ -1,3 +1,17 @@
+// This file lets the scheduler core enforce Kubernetes placement constraints: node selectors,
+// taints, host ports, pod affinity and topology spread. The core knows none of these. It calls the
+// callback `conditionsOf` of its host (the program around it) once for each attempt to place an
+// ask, which is a request for one pod. The answer is the ask's `Conditions`: a node filter, a node
+// score, and keys that tell the core which answers it may reuse. Null means that any node will do.
+//
+// Each call looks the pod up in the `Book`, which is the caller's lister of pods and nodes. It then
+// brings `TopologyCounts`, a cache of the pods on each node, up to date, and builds the conditions.
+// Most pods do not depend on other pods. For example, 1,000 workers with the same node selector
+// share one `Conditions` object until a node is added, removed or relabelled.
+//
+// In a pod's compiled rules, `together` is its required pod affinity, `spread` its required
+// topology spread, and `preferences` its preferred pod terms.
+
 import type { Conditions } from "../core/contract/host.js";
 import type { Book, Pod } from "./book.js";
 import { CacheableConditions } from "./cacheable-conditions.js";
@@ -12,14 +26,15 @@ import { type AffinityTerm, hasInterPodRules, type PodRules, readRules } from ".
 import { podsInTags } from "./tags.js";
 import { type NodeInfo, TopologyCounts } from "./topology-counts.js";
 
+/** The cache of shared conditions is emptied when it has this many entries. */
 const maxSharedConditions = 1000;
 
 /**
- * Host callbacks that enforce pod constraints, for `advance`, `obstacles` and `Scheduler`. They
- * cache their counts, so create them once.
+ * Creates host callbacks that enforce pod constraints, for `advance`, `obstacles` and `Scheduler`.
+ * They cache their counts, so create them once.
  *
- * @param book  default: pods are read from the tags of `podTags`, and node attributes are the
- * labels
+ * @param book  the lister of pods and nodes. Default: pods are read from the tags that `podTags`
+ *   writes, and the attributes of a node are its labels
  */
 export function constraintsHost(book: Book = podsInTags()): ConditionsHost {
   const namespaces = new Namespaces(book);
@@ -29,6 +44,7 @@ export function constraintsHost(book: Book = podsInTags()): ConditionsHost {
   };
   const byPartition = new Map<string, TopologyCounts>();
   return {
+    // `sites` are the nodes of the partition, each with the members that the core has placed on it.
     conditionsOf: (ask, sites, replaced) => {
       const pod = book.podOf(ask);
       if (pod === null) return null;
@@ -40,9 +56,12 @@ export function constraintsHost(book: Book = podsInTags()): ConditionsHost {
       );
       const rules = rulesOf(pod);
       const hasPodRules = hasInterPodRules(rules);
+      // Changes to the labels of placed pods are tracked only once some pod depends on them.
       if (hasPodRules) topology.trackPods();
       topology.update(sites);
-      // Most pods do not depend on other pods.
+      // An ask that replaces a placeholder (a pod that keeps its capacity) must not conflict with
+      // that placeholder. Leaving it out costs a recount, so that is skipped if other pods do not
+      // matter.
       const dependsOnPods = hasPodRules || topology.pods.hasAntiAffinities || pod.hostPorts != null;
       if (replaced !== null && dependsOnPods) topology.leaveOut(replaced.member, replaced.site);
       return conditionsOf(pod, rules, topology, book);
@@ -50,10 +69,14 @@ export function constraintsHost(book: Book = podsInTags()): ConditionsHost {
   };
 }
 
+/** Conditions that refuse every node with the same reason. */
 function refuseAll(reason: string): Conditions {
   return { key: JSON.stringify(reason), refuse: () => reason };
 }
 
+/**
+ * Builds the node filter and score of a pod. Returns null if nothing restricts or ranks the nodes.
+ */
 function conditionsOf(
   pod: Pod,
   rules: PodRules,
@@ -61,14 +84,19 @@ function conditionsOf(
   book: Book,
 ): Conditions | null {
   const { constraints, together, spread } = rules;
+  // The required anti-affinity of a placed pod also keeps this pod away.
   const termsAgainstPod = topology.pods.antiAffinitiesAgainst(pod);
   const hasNoInterPodTerms = termsAgainstPod.length === 0 && !hasInterPodRules(rules);
   const ports = pod.hostPorts ?? [];
+  // `tainted` counts the nodes with a taint, which concern even a pod without constraints.
   if (hasNoInterPodTerms && topology.tainted + ports.length === 0 && !choosesNodes(constraints))
     return null;
+  // Conditions that read only labels and taints can be shared by all pods with equal rules.
   const ignoresMembers = hasNoInterPodTerms && ports.length === 0;
   const shared = ignoresMembers && topology.sharedConditions.get(rules.text);
   if (shared) return shared;
+  // The checks against other pods are costly, so they are built when the first node passes the
+  // rest.
   let checks: readonly Check[] | undefined;
   const refuse = (node: NodeInfo) => {
     const reason = refuseNode(constraints, node) ?? refusePorts(ports, node.pods);
@@ -87,6 +115,8 @@ function conditionsOf(
     },
     score: scoreBy(rules, topology),
   };
+  // The core may keep the filter's answers between calls under this key, but only while no placed
+  // pod can affect them. `nodesVersion` changes with the nodes, their labels and their taints.
   const cacheKey = `${topology.nodesVersion} ${rules.nodesText}`;
   const cacheable = new CacheableConditions(conditions, () =>
     hasOnlyOwnRules && together.length === 0 && !countsAnyPod(rules, topology)
@@ -98,7 +128,10 @@ function conditionsOf(
   return cacheable;
 }
 
-/** The parts are JSON, which has no line breaks. Quoting them again for each member is slow. */
+/**
+ * Builds the key that is equal for pods which every node treats alike. Its parts are JSON, which
+ * has no line breaks, so those can separate them. Quoting them again for each member is slow.
+ */
 function keyOf(
   rules: PodRules,
   termsAgainstPod: readonly AffinityTerm[],
@@ -108,7 +141,10 @@ function keyOf(
   return ports.length === 0 ? key : `${key}\nports ${JSON.stringify(ports)}`;
 }
 
-/** Undefined without preferences, so that the core can stop at the first feasible node. */
+/**
+ * Builds the score of a node from preferred affinities and `PreferNoSchedule` taints. Returns
+ * undefined if there are none, so that the core can stop at the first feasible node.
+ */
 function scoreBy(
   { constraints, preferences }: PodRules,
   topology: TopologyCounts,
@@ -125,11 +161,16 @@ function scoreBy(
   };
 }
 
+/** Whether a pod has a node selector or a node affinity. */
 function choosesNodes({ nodeSelector, affinity }: Constraints): boolean {
   return nodeSelector != null || affinity?.nodeAffinity != null;
 }
 
-/** Placing a matching pod can satisfy an affinity or reduce a skew. */
+/**
+ * Builds the test that tells the core to try a refused pod again after another member is placed.
+ * Placing a pod that matches a rule can satisfy an affinity or reduce a skew. Returns undefined
+ * without such rules, because no placement can then help.
+ */
 function requeueHintOf(
   rules: readonly Pick<AffinityTerm, "pods">[],
   book: Book,

@@ -18,6 +18,7 @@ export function addFewestNodes(
       addNode();
     }
   };
+  // Grow the count about fourfold until it is enough, and then bisect.
   let tooFew = 0;
   let enough: number | undefined;
   while (enough === undefined ? tooFew < max : enough - tooFew > 1) {

@@ -31,7 +31,8 @@ export function listAllocations(state: SchedulerState): readonly CurrentAllocati
 }
 
 /**
- * The allocation of one member, or undefined if it has none. It does not visit other allocations.
+ * Finds the allocation of one member, or returns undefined if it has none. It does not visit other
+ * allocations.
  *
  * @param member  an effect or a release can be passed as it is. With `arrival`, a later member that
  *   reuses the key is not found, so a late notification cannot release the wrong member.

@@ -9,7 +9,9 @@ import { lookInto } from "./look-into.js";
 import { demandFor } from "./obstacles/describe-failure.js";
 import { whyNoReservation } from "./obstacles/reservations.js";
 
-/** Each job's check takes a forecast over all nodes and allocations. One call visits about this many. */
+/**
+ * About how many nodes and allocations one call may visit. The check of one job visits them all.
+ */
 const visitsPerCall = 30_000;
 
 /**

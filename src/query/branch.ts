@@ -23,10 +23,7 @@ export interface CallBudget extends Pick<Input, "maxSteps" | "maxAttempts"> {
   readonly maxRequests?: number;
 }
 
-/**
- * Simulates on a copy of a state; the original keeps its index. Releases are confirmed at once.
- * Source: S-50.
- */
+/** Simulates on a copy of a state; the original keeps its index. Releases are confirmed at once. */
 export class Branch {
   state: SchedulerState;
   /** When the next timer is due; null: never. */
@@ -41,7 +38,9 @@ export class Branch {
     this.state = Object.freeze({ ...start });
   }
 
-  /** Indexes the copy with pauses. Otherwise the first call does it at once, whatever its budget. */
+  /**
+   * Indexes the copy with pauses. Otherwise the first call does it at once, whatever its budget.
+   */
   *indexInSteps(): Generator<void, void> {
     const index = yield* buildIndexInSteps(this.state);
     for (const partition of index.partitions) {
@@ -88,7 +87,7 @@ export class Branch {
   }
 }
 
-/** The confirmations for which a state waits. */
+/** Builds the requests that confirm all the releases which a state still waits for. */
 export function missingConfirmations({ partitions }: SchedulerState): ReleaseAllocation[] {
   return partitions.flatMap(({ name: partitionName, applications }) =>
     [...applications.rows()].flatMap(({ id: applicationID, allocations }) =>

@@ -7,7 +7,7 @@ export type Emit = (piece: string) => void;
 
 /**
  * The canonical JSON of a plain value: keys sorted by code unit, no whitespace, tables as objects,
- * undefined fields omitted. Source: X-01.
+ * undefined fields omitted.
  */
 export function canonicalJson(value: unknown): string {
   const pieces: string[] = [];

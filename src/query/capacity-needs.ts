@@ -1,9 +1,20 @@
-// Answers which capacity an autoscaler has to add or keep for each application, for a shim that
-// requests the nodes itself. An application needs new nodes for the demands that only the size of
-// the cluster keeps from starting, and it needs to keep the nodes on which it holds places.
+// This file tells a shim (the program around the scheduler core) which nodes to request from an
+// autoscaler, and which to keep. `capacityNeeds` answers for each application (job) with plain
+// data.
 //
-// For example, a gang of four lost a member and has another pending. Its `demands` have the pending
-// ask with the zone of the running members, and its `places` have the place of the lost member.
+// - An application needs new nodes for each demand that only the size of the cluster keeps from
+//   starting. A demand is a set of pending asks (requests for a pod) that are placed in one step:
+//   the minimum of a gang, or one ask.
+// - An application needs to keep the nodes of its held places. A held place is capacity that is
+//   kept, without a pod, for an expected member, such as the replacement of a failed one.
+//
+// For example, a gang of four must run in one zone. It has lost a member, and has another pending.
+// Its `demands` have the pending ask with the zone of the running members, and its `places` have
+// the place of the lost member.
+//
+// A flavor is a kind of node, such as a GPU model, with its own quotas. A domain is one zone, rack
+// or other unit of a topology level. A window is a time in which a node is closed or booked. A
+// group tree is a gang with nested task groups, some of which may be optional.
 
 import type { HostCallbacks } from "../core/contract/host.js";
 import { nodeFilterOf } from "../core/flow/member/node-filter.js";
@@ -24,7 +35,7 @@ import type { SchedulerState } from "../core/model/state.js";
 import { lookInto } from "./look-into.js";
 import { type IsWithdrawn, outstandingDemands } from "./outstanding.js";
 
-/** The groups or surplus members of one gang that are requested at a time. */
+/** The most demands of one application for which nodes are requested at a time. */
 const maxDemands = 100;
 
 /** What a shim wants to know about one application of the first partition. */
@@ -32,7 +43,10 @@ export interface CapacityQuestion {
   readonly applicationID: string;
   /** Whether to list the demands that need new nodes. */
   readonly wantsNodes: boolean;
-  /** The keys of its placeholders that have no process, and so count as held places. */
+  /**
+   * The keys of its placeholders (allocations that keep capacity for a future member) that have no
+   * pod. They are listed in `places`, like held places.
+   */
   readonly virtualKeys: readonly string[];
   /** The keys of the members to describe in `placed`. */
   readonly placedKeys: readonly string[];
@@ -40,12 +54,17 @@ export interface CapacityQuestion {
 
 /** The capacity that one application needs to get or to keep. */
 export interface CapacityNeeds {
-  /** What more nodes would start. */
+  /** The demands that more nodes would start. Empty unless the question has `wantsNodes`. */
   readonly demands: readonly NodeDemand[];
   /** Whether it has any held place, even one that `places` omits. */
   readonly holdsPlaces: boolean;
-  /** Its held places and virtual placeholders that have a node, and are within its quotas. */
+  /**
+   * Its held places and virtual placeholders that have a node, and are within its quotas.
+   * `isTakenByDemand` is true if one of `demands` may use the place, so that the shim can avoid
+   * requesting the same capacity twice.
+   */
   readonly places: readonly (SizedMember & { readonly isTakenByDemand: boolean })[];
+  /** The members that the question named in `placedKeys`. Unknown keys are skipped. */
   readonly placed: readonly SizedMember[];
 }
 
@@ -56,7 +75,7 @@ export interface SizedMember {
   /** Empty if it has no task group. */
   readonly taskGroupName: string;
   readonly resources: Resources;
-  /** The flavor whose quota it takes. */
+  /** The flavor whose quota it takes; undefined if it has none. */
   readonly flavor: string | undefined;
   /** The attributes of its node; empty if it has none. */
   readonly nodeAttributes: Node["attributes"];
@@ -64,14 +83,17 @@ export interface SizedMember {
 
 /** Pending asks that would start together if the cluster had more nodes. */
 export interface NodeDemand {
+  /** The full path of the application's queue. */
   readonly queue: string;
   /** The flavor whose quota has admitted the asks. */
   readonly flavor: string | undefined;
   /** In a group tree, the group that the asks satisfy; otherwise empty. */
   readonly subgang: string;
+  /** All the asks, divided by their topology requests. */
   readonly group: DomainGroup;
+  /** The first of the asks. */
   readonly first: SizedMember;
-  /** The part of the gang's `minResources` that has no asks yet. */
+  /** The part of the gang's `minResources` that has no asks yet; undefined if there is none. */
   readonly remainder: Resources | undefined;
   /** The attributes of each node that has windows and refuses the first ask. */
   readonly closedNodes: readonly Node["attributes"][];
@@ -79,22 +101,33 @@ export interface NodeDemand {
   readonly heldNodeIDs: readonly string[];
 }
 
-/** Asks with a common topology request: a gang, a task group or a segment. */
+/**
+ * Asks with a common topology request: those of a gang, of a task group, or of a segment, which is
+ * a fixed number of consecutive members that must share a domain.
+ */
 export interface DomainGroup {
-  /** An ask is the same object here, in `parts` and in its demand's `first`. */
+  /**
+   * The asks of the group. An ask is the same object here, in `parts` and in its demand's `first`,
+   * so it can be compared by identity.
+   */
   readonly asks: readonly SizedMember[];
   /** The topology levels on which their nodes must agree, outermost first. */
   readonly levels: readonly string[];
-  /** The attributes of a node in the domain that running members have fixed. */
+  /**
+   * The attributes of a node in the domain that running members have fixed; undefined if no member
+   * has fixed one.
+   */
   readonly anchor: Node["attributes"] | undefined;
   /** The groups that divide its asks among them; none for an innermost group. */
   readonly parts: readonly DomainGroup[];
 }
 
 /**
- * The capacity that each application in question needs, by its ID. An application that the core
- * does not know is omitted. Call it when `advance` has nothing `more` to do.
+ * Finds the capacity that each application in `questions` needs, by its ID. An application that the
+ * core does not know is omitted. Call it only after a response of `advance` in which `more` is
+ * false, because asks that the core has yet to try would be taken to need nodes.
  *
+ * @param isWithdrawn  tells for which applications the shim has stopped requesting nodes
  * @param host  the same callbacks as for `advance`
  */
 export function capacityNeeds(
@@ -107,6 +140,8 @@ export function capacityNeeds(
     const needs = new Map<string, CapacityNeeds>();
     const [partition] = view.partitions;
     if (partition === undefined) return needs;
+    // Applications share quotas, so the demands of all are evaluated together, whichever are asked
+    // about.
     const demandsByApp = Map.groupBy(
       outstandingDemands(view, partition, isWithdrawn),
       ({ app }) => app,
@@ -151,21 +186,30 @@ export function slotsByNode(
 }
 
 /**
- * Selects the demands of one application to request nodes for. A gang first gets the nodes for its
- * minimum, whose start fixes the domains. Single asks need a request only to stay in those.
+ * Selects those demands of one application for which the shim should request nodes.
+ *
+ * - A gang without a running member gets nodes only for its first demand, because that start fixes
+ *   the domains of the rest. A gang that runs gets nodes for up to `maxDemands` of its groups.
+ * - Single asks need a request only if their gang has a topology request, so that the new nodes are
+ *   in its domains.
  */
 function selectDemands(demands: readonly Demand[]): readonly Demand[] {
+  // `live` counts the running members. `topologyKey` is empty without a topology request.
   const { live = 0, topologyKey } = demands[0]?.app.gangState ?? {};
   const gangDemands = demands.filter(({ isGang }) => isGang);
   if (gangDemands.length > 0) return gangDemands.slice(0, live > 0 ? maxDemands : 1);
   return topologyKey ? demands.slice(0, maxDemands) : [];
 }
 
+/** Converts a demand from the core's index to plain data. */
 function describeDemand(view: View, demand: Demand): NodeDemand {
   const { partition, submission } = demand.app;
+  // Each ask is described once, so that all groups share the same object for it.
   const members = new Map<MemberEntry, SizedMember>();
   const describeAsk = (ask: MemberEntry) =>
     members.getOrInsertComputed(ask, () => describeMember(ask));
+  // A cohort is the planner's form of a `DomainGroup`. Its anchors are the nodes of its running
+  // members, which leave at most one domain of a required level allowed.
   const describeGroup = (cohort: Cohort): DomainGroup => ({
     asks: cohort.asks.map(describeAsk),
     levels: cohort.required ? keysDownTo(partition.topologyLevels, cohort.required) : [],
@@ -176,6 +220,7 @@ function describeDemand(view: View, demand: Demand): NodeDemand {
             ?.attributes,
     parts: cohort.parts.map(describeGroup),
   });
+  // `refuse` returns the reason why the ask cannot run on a node, or undefined if it can.
   const { refuse } = nodeFilterOf(view, demand.first);
   const asked = demand.asks.map(({ size }) => size.resources);
   return {
@@ -203,15 +248,19 @@ function describeMember({ app, shape, size, node }: MemberEntry): SizedMember {
   };
 }
 
+/** The asks and allocations of an application that have these keys. */
 function findMembers({ members }: ApplicationEntry, keys: readonly string[]): MemberEntry[] {
   return keys.flatMap((key) => members.get(key) ?? []);
 }
 
 /**
- * Whether the quotas of a place's application are kept. A member that arrived with its node has
- * passed no quota, and may still leave a held place.
+ * Whether the application of a place is within its queue, user and group quotas, in the resources
+ * of that place. A pod that was already bound when the core learned of it has passed no quota
+ * check, and may still leave a held place.
  */
 function isWithinQuota({ app, size }: MemberEntry): boolean {
+  // The recovery queue takes the applications that must be accepted although no placement rule
+  // gives them a queue. No nodes are kept for those.
   if (app.queue.path === recoveryPath) return false;
   const quotas = app.scopes.filter(({ max, isCluster }) => max !== null && !isCluster);
   return quotas.every((scope) => size.types.every((type) => headroomAt(scope, type) >= 0));

@@ -3,7 +3,10 @@ import type { Partition } from "../core/model/partition/partition.js";
 
 const known = new WeakMap<Partition, Partition>();
 
-/** `withFlavorCharges`, computed once for each row: callers often ask about every queue. */
+/**
+ * Returns a partition whose totals also show the usage per flavor, such as `gpu@fast`. The result
+ * is cached for each row, because callers often ask about every queue.
+ */
 export function chargedPartition(partition: Partition): Partition {
   if (partition.flavors === undefined) return partition;
   const charged = known.get(partition) ?? withFlavorCharges(partition);

@@ -19,18 +19,18 @@ const rules: readonly StepRule[] = [
 ];
 
 /**
- * Checks the invariants that span one call of `advance`. Returns one message per violation: the
- * id of the invariant, what is wrong, and then the partition unless it is `default`. Both states
- * should pass `checkInvariants`. Source: I-01 to I-26.
+ * Checks the invariants that span one call of `advance`. Returns one message per violation: the id
+ * of the invariant, what is wrong, and then the partition unless it is `default`. Both states
+ * should pass `checkInvariants`.
  *
  * It does not see the requests, so it accepts whatever a request could have caused:
- * - I-08, I-15, Q-191: a recovered allocation, a resize or a reduction may exceed a capacity, quota
- *   or limit. An allocation counts as scheduled only after the first placeholder replacement of the
- *   call. A total that grew without a new or larger allocation is always reported.
- * - I-14: a member that was resized and replaced a placeholder in one call may have any size.
- * - I-21: a key that was reused within the call may be released once more.
- * - I-22, I-24: an ask or application may vanish where the profile does not report withdrawals
- *   (`askReleases`, `releaseAllTakesAsks`) or removals (`tellsRemoval`).
+ * - A recovered allocation, a resize or a reduction may exceed a capacity, quota or limit. An
+ *   allocation counts as scheduled only after the first placeholder replacement of the call. A
+ *   total that grew without a new or larger allocation is always reported.
+ * - A member that was resized and replaced a placeholder in one call may have any size.
+ * - A key that was reused within the call may be released once more.
+ * - An ask or application may vanish where the profile does not report withdrawals (`askReleases`,
+ *   `releaseAllTakesAsks`) or removals (`tellsRemoval`).
  */
 export function checkStep(
   before: SchedulerState,

@@ -8,10 +8,11 @@ import { Forecast } from "./forecast.js";
 
 /** The start time of a job, given the assumed run times. */
 export interface StartEstimate {
-  /** The timestamp with the shortest run times; null: it never starts. */
+  /** The start, in ms, with the shortest run times; null if the job never starts. */
   readonly best: Millis | null;
+  /** The start, in ms, with the likely run times; null if the job never starts. */
   readonly likely: Millis | null;
-  /** The timestamp with the longest run times. */
+  /** The start, in ms, with the longest run times; null if the job never starts. */
   readonly worst: Millis | null;
   /** Other applications with neither a run time nor a limit. They are assumed never to end. */
   readonly endless: readonly string[];

@@ -11,7 +11,9 @@ import { findPlacesInWay } from "./obstacles/held-places.js";
 import { quote } from "./render-amount.js";
 import { expectedMembers } from "./render-explanation.js";
 
-/** A clause such as "quota is held for a replacement member of", and the application that ends it. */
+/**
+ * A clause such as "quota is held for a replacement member of", and the application that ends it.
+ */
 export type HeldNote = { readonly text: string; readonly applicationID: string };
 
 /** Describes a held place without which an ask would start. Equivalent asks share one search. */
@@ -32,7 +34,10 @@ export function heldPlaceFinder(view: View): (question: Question) => HeldNote | 
   };
 }
 
-/** Equal for demands of different applications that get the same answer. */
+/**
+ * Builds a key that is equal for demands of different applications that get the same answer.
+ * Returns undefined if the demand can share its answer with no other.
+ */
 function kindOf(view: View, demand: Demand): string | undefined {
   const { app, key, isGang, asks } = demand;
   const hasCapacity = app.heldPlaces !== null || app.nominatedCount > 0 || app.gangState?.live;

@@ -1,5 +1,5 @@
-// Answers why the asks of some leaves are pending. Unlike `obstacles`, it lets a shim work through a
-// large backlog a few leaves at a time, and repeats no search for victims.
+// Answers why the asks of some leaves are pending. Unlike `obstacles`, it lets a shim work through
+// a large backlog a few leaves at a time, and repeats no search for victims.
 
 import type { HostCallbacks } from "../core/contract/host.js";
 import type { SchedulerState } from "../core/model/state.js";
@@ -8,8 +8,8 @@ import { lookInto } from "./look-into.js";
 import { obstaclesIn, type WaitingAsk } from "./obstacles.js";
 
 /**
- * The pending reason of each ask in some leaves of the first partition. If a held place keeps an ask
- * from starting, `heldPlaceNote` describes it.
+ * The pending reason of each ask in some leaves of the first partition. If a held place keeps an
+ * ask from starting, `heldPlaceNote` describes it.
  *
  * @param paths  the full paths of the leaves; one that no longer exists is skipped
  * @param host  the same callbacks as for `advance`

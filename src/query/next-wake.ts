@@ -5,7 +5,7 @@ import { lookInto } from "./look-into.js";
 
 /**
  * When the host must next call `advance` even without requests, or null. Equals `wakeAt` of the
- * last response. Source: X-03.
+ * last response.
  */
 export function nextWake(state: SchedulerState): Millis | null {
   return lookInto(state, {}, nextDueAt);

@@ -7,8 +7,8 @@ import { lookInto } from "./look-into.js";
 import { obstacleOf } from "./obstacles/find-obstacle.js";
 
 /**
- * The pending reason of one ask or application; undefined: it is schedulable or not pending.
- * Source: L-01.
+ * Finds the pending reason of one ask or application. Returns undefined if it is schedulable, or
+ * not pending.
  */
 export function obstacleFor(
   state: SchedulerState,

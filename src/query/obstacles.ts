@@ -23,6 +23,7 @@ export interface WaitingAsk {
   readonly partitionName: string;
   readonly applicationID: string;
   readonly allocationKey: string;
+  /** The reason why the ask is pending. */
   readonly obstacle: Obstacle;
   /** Why preemption found no victims; absent unless a search has failed. */
   readonly noVictims?: NoEviction;
@@ -30,7 +31,7 @@ export interface WaitingAsk {
 
 /**
  * The pending reason of every ask, ordered by partition, application and key. Asks that `advance`
- * could schedule now are omitted. Source: L-01, L-02.
+ * could schedule now are omitted.
  *
  * @param host  the same callbacks as for `advance`
  */
@@ -50,7 +51,10 @@ const byName = inOrder<WaitingAsk>(
   ascending((ask) => ask.allocationKey),
 );
 
-/** The pending reasons in one leaf. `noVictims` costs a search, and can be left out. */
+/**
+ * Lists the pending reasons in one leaf. With `explainsVictims: false`, it leaves out `noVictims`,
+ * which costs a search for victims.
+ */
 export function obstaclesIn(
   view: View,
   partition: PartitionEntry,
@@ -77,7 +81,7 @@ export function obstaclesIn(
 /** Asks that find the same victims. */
 type Searcher = PreemptorSet<MemberEntry> | GroupNode | string;
 
-/** Repeats the failed victim search, once per set of equivalent preemptors. Source: C-94. */
+/** Repeats the failed victim search, once per set of equivalent preemptors. */
 function whyNoVictims(
   view: View,
   { preemptorSet }: MemberEntry,

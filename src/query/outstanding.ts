@@ -1,3 +1,20 @@
+// This file tells an autoscaler which pending asks (requests for a pod) more nodes would start, and
+// how many nodes they need. Such asks are called outstanding. The others are left out, with a
+// reason: for example, new nodes do not help an ask whose queue has used up its quota.
+//
+// `OutstandingPass` splits the pending asks into units, which start together: one ask, or the
+// minimum of a gang. It tries the units in turn, and each that passes takes quota from those after
+// it. For example, a queue has 8 GPUs of quota left, and three asks of 4 GPUs. The first two are
+// outstanding, and the third is left out as `held`, which here means blocked by a quota. If the
+// caller offers node types (shapes), each unit must also fit on the existing nodes or on new ones.
+//
+// - A demand is the core's form of asks that are placed in one step. It has one variant for each
+//   flavor (kind of node, with quotas of its own) that it accepts.
+// - Surplus members are those of a gang above its minimum.
+// - A holder is a waiting job with a reservation, which later jobs must not delay.
+// - An application slot is one of the `maxapplications` of a queue, user or group.
+// - A shim is the program around the core, and a leaf is a queue without children.
+
 import { ascending } from "../core/base/order.js";
 import type { HostCallbacks } from "../core/contract/host.js";
 import { searchChoices } from "../core/flow/planner/choose-groups.js";
@@ -36,11 +53,11 @@ import { NewNodes, type NodeShape } from "./outstanding/new-nodes.js";
 import { PlannedUsage } from "./outstanding/planned-usage.js";
 import { type LeftOutReason, type Unit, unitsOf } from "./outstanding/units.js";
 
-/** The demand that an autoscaler can act on. */
+/** The result of `outstanding`: the pending work that an autoscaler can act on. */
 export interface Outstanding {
   /** The asks that a larger cluster would run. */
   readonly asks: readonly OutstandingAsk[];
-  /** The nodes they need beyond the free capacity; empty if no shapes are offered. */
+  /** The nodes that those asks need beyond the free capacity; empty if no shapes are offered. */
   readonly nodes: readonly NewNodeCount[];
   /** All other pending asks. */
   readonly leftOut: readonly LeftOutAsk[];
@@ -51,6 +68,7 @@ export interface OutstandingAsk {
   readonly partitionName: string;
   readonly applicationID: string;
   readonly allocationKey: string;
+  /** The resources that the ask requests. */
   readonly resources: Resources;
 }
 
@@ -59,6 +77,7 @@ export interface NewNodeCount {
   readonly partitionName: string;
   /** The name of the shape. */
   readonly shape: string;
+  /** The number of nodes to add. */
   readonly count: number;
   /** The attributes that put them in the topology domain that a gang requires. */
   readonly domain?: Readonly<Record<string, string>>;
@@ -66,16 +85,17 @@ export interface NewNodeCount {
 
 /** A pending ask for which new nodes would do nothing. */
 export interface LeftOutAsk extends OutstandingAsk {
+  /** Why new nodes would not help. */
   readonly because: LeftOutReason;
 }
 
 /**
- * The asks that more nodes would start: those that together fit every quota and limit below root.
- * The minimum of a gang counts whole or not at all. Call it when `advance` has nothing `more` to
- * do. Ordered by partition, queue path, application and ask. Source: C-84, C-85, C-86, C-87, G-37,
- * Q-192, Q-208.
+ * Lists the asks that more nodes would start: those that together fit every quota and limit below
+ * root. The minimum of a gang counts whole or not at all. Call it after a response of `advance` in
+ * which `more` is false. The result is ordered by partition, queue path, application and ask.
  *
- * @param shapes  the available node types, preferred first; default: any
+ * @param shapes  the available node types, preferred first. Default: any ask is taken to fit a new
+ *   node, and no nodes are counted
  * @param host  the same callbacks as for `advance`
  */
 export function outstanding(
@@ -134,14 +154,19 @@ export function outstandingDemands(
   return pass.demands;
 }
 
-/** One pass over what is pending in a partition. */
+/** Decides for each pending ask of one partition whether it is outstanding. It runs only once. */
 class OutstandingPass {
+  /** The demands that have passed, each as the variant that took the quota. */
   readonly demands: Demand[] = [];
+  /** The quota and application slots that those demands would take. */
   private readonly usage = new PlannedUsage();
+  /** Their trial placements; undefined if no shapes are offered. */
   private readonly newNodes: NewNodes | undefined;
   private readonly asks: OutstandingAsk[] = [];
   private readonly leftOut: LeftOutAsk[] = [];
+  /** The flavor in which the minimum of each gang has passed. */
   private readonly plannedFlavors = new Map<ApplicationEntry, string>();
+  /** The remembered results of `evaluate`, so that no unit takes its quota twice. */
   private readonly verdicts = new Map<Unit, LeftOutReason | undefined>();
   /** The reservations whose holders the new nodes would start, so that they block nothing. */
   private readonly servedReservations = new Set<ReservationEntry | undefined>();
@@ -155,6 +180,7 @@ class OutstandingPass {
     this.newNodes = shapes === undefined ? undefined : new NewNodes(view, partition, shapes);
   }
 
+  /** Evaluates all units, and undoes the trial placements afterwards. */
   run(): Outstanding {
     const { name: partitionName, queues } = this.partition;
     const leaves = [...queues.values()].filter(({ applications }) => applications.size > 0);
@@ -163,13 +189,16 @@ class OutstandingPass {
       const inLeaf = unitsOf(leaf, this.chooseGroups);
       return because === undefined ? inLeaf : inLeaf.map(({ asks }): Unit => ({ asks, because }));
     });
-    // Holders take quota first, and the minimum of a gang takes it before the surplus of another.
+    // The order of evaluation decides which units get the quota. First come the holders.
     const holderUnits = units.filter(({ asks }) => asks[0]?.app.reservation);
     for (const { demand } of this.partition.reservations.all) {
       const holder = holderUnits.find(({ asks }) => asks.includes(originalOf(demand.first)));
       if (holder !== undefined) this.evaluate(holder);
     }
+    // Second come all units that are not surplus. Only a surplus unit has a `minimum`, which is the
+    // unit that must start before it.
     const verdicts = units.map((unit) => (unit.minimum ? undefined : this.evaluate(unit)));
+    // Last come the surplus units, while the result is written in the original order.
     units.forEach((unit, i) => {
       this.addToResult(unit.asks, unit.minimum ? this.evaluate(unit) : verdicts[i]);
     });
@@ -180,13 +209,19 @@ class OutstandingPass {
     return { asks: this.asks, nodes, leftOut: this.leftOut };
   }
 
-  /** The smallest choice that quotas allow and that new nodes can hold, taken alone. */
+  /**
+   * For a gang with optional groups, chooses the groups with which it would start: the likeliest
+   * choice or else another, provided that quotas allow it and new nodes can hold it, taken alone.
+   * Falls back to the likeliest choice. Any other demand is returned as it is.
+   */
   private readonly chooseGroups = (first: Demand): Demand => {
     const { view, newNodes } = this;
+    // A gang that has preempted for these groups keeps them.
     const isNominated = first.asks.some(({ claim }) => claim?.kind === "nomination");
     if (isNominated || !hasAlternatives(first)) return first;
     const succeeds = (demand: Demand): boolean => {
       if (needsFlavor(demand)) return variantsOf(demand).some(succeeds);
+      // New nodes can remove a shortage of the cluster, but not one of a queue, user or group.
       if (findDemandShortage(demand)?.scope.isCluster === false) return false;
       const isPlaced = newNodes?.place(demand, []) ?? true;
       newNodes?.rollback();
@@ -195,9 +230,11 @@ class OutstandingPass {
     const likeliest = likeliestChoice(view, first).demand;
     if (succeeds(likeliest)) return likeliest;
     const found = searchChoices(view, first, { budget: maxCostlyTrials, succeeds });
+    // A string means that the search has found nothing.
     return typeof found === "string" ? likeliest : found;
   };
 
+  /** Lists asks as outstanding if `because` is undefined, and otherwise as left out. */
   private addToResult(asks: readonly MemberEntry[], because: LeftOutReason | undefined): void {
     for (const ask of asks) {
       const outstanding = describe(ask);
@@ -206,49 +243,74 @@ class OutstandingPass {
     }
   }
 
+  /**
+   * Returns why a unit is left out, or undefined if it is outstanding. In that case it has now
+   * taken its quota and nodes. A surplus unit is left out if its minimum is.
+   */
   private evaluate(unit: Unit): LeftOutReason | undefined {
     const app = unit.asks[0]?.app;
-    // Only holders and gangs are evaluated more than once.
+    // Only the units of holders and gangs are evaluated more than once, so no other is remembered.
     if (!app?.gangState && !app?.reservation) return unit.because ?? this.tryUnit(unit);
     return this.verdicts.getOrInsertComputed(unit, () => {
       const minimumVerdict = unit.minimum && this.evaluate(unit.minimum);
+      // Preemption frees nodes only for the minimum. The surplus waits for that minimum to start.
       if (minimumVerdict?.kind === "nominated") return { kind: "own-application" };
       return unit.because ?? minimumVerdict ?? this.tryUnit(unit);
     });
   }
 
-  /** Takes quota and nodes for a unit after those before it, or returns what it lacks. */
+  /**
+   * Takes quota and nodes for a unit, in the first variant that passes, and returns undefined. If
+   * no variant passes, returns the reason.
+   */
   private tryUnit({ asks: [first], minimum, demand: chosen }: Unit): LeftOutReason | undefined {
     if (first === undefined) return undefined;
+    // A surplus member is tried alone. Any other ask is tried with the minimum of its gang, if any.
     const demand =
       chosen ?? (minimum === undefined ? demandFor(this.view, first) : demandOfAsk(first));
     let reason: LeftOutReason | undefined;
     for (const variant of this.variantsToTry(baseOf(demand))) {
       const variantReason = this.tryVariant(variant);
       if (variantReason === undefined) return undefined;
+      // If the variants fail for different reasons, the first blocking quota is reported.
       if (reason?.kind !== "held") reason = variantReason;
     }
     return reason;
   }
 
-  /** Surplus members join their minimum. Without shapes, new nodes are like those that exist. */
+  /**
+   * Lists the variants of a demand that are worth trying, those within a queue's guarantee first.
+   * If none is likely, it returns all.
+   */
   private variantsToTry(demand: Demand): readonly Demand[] {
     const all = guaranteedFirst(demand);
     const planned = this.plannedFlavors.get(demand.app);
     const likely = all.filter((each) => {
+      // Surplus members join their minimum in its flavor.
       if (planned) return each.flavor === planned;
+      // `otherFlavor` stands for nodes that match no configured flavor. Without shapes, new nodes
+      // are taken to be like those that exist, so it counts only if such nodes exist.
       return this.newNodes || each.flavor !== otherFlavor || hasNodes(each);
     });
     return likely.length > 0 ? likely : all;
   }
 
+  /**
+   * Checks one variant against the quotas, the reservations and the new nodes. If it passes,
+   * records what it takes and returns undefined. Otherwise returns the reason.
+   */
   private tryVariant(demand: Demand): LeftOutReason | undefined {
     const { first, flavor } = demand;
+    // No node can be added if the demand accepts no flavor, or the shim no longer requests this
+    // one.
     if (flavor === noFlavor || this.isWithdrawn?.(demand.app.submission.id, flavor))
       return { kind: "no-shape" };
     const blocking = blockingReservations(this.view, demand).filter(
       (entry) => !this.servedReservations.has(entry),
     );
+    // Find a queue, user or group that has too little quota left, has the rest reserved for a
+    // holder, or has no application slot. Slots count only with `isWithdrawn`, and `takeSlots`
+    // takes them if they are free.
     const full =
       this.usage.findFull(first.app, demand.total) ??
       findReservedHeadroom(demand, blocking)?.scope ??
@@ -265,7 +327,10 @@ class OutstandingPass {
 
 const byPath = ascending<QueueEntry>(({ path }) => path);
 
-/** Nodes do not help below a stopped queue or partition. Source: Q-72. */
+/**
+ * The reason `stopped` if the partition, the leaf or a queue above it is stopped, so that new nodes
+ * would not help. Otherwise undefined.
+ */
 function whyStopped({ state }: PartitionEntry, leaf: QueueEntry): LeftOutReason | undefined {
   if (state === "Stopped") return { kind: "stopped", path: "root" };
   const stopped = findStopped(leaf);

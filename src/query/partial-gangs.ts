@@ -1,6 +1,6 @@
 // Answers which pending gangs fit their quotas and have a member that fits a node. The core starts
-// a gang whole or not at all, so it never times such a gang out. A shim that follows YuniKorn, which
-// would have allocated that member's placeholder, uses the answer to run the timeout itself.
+// a gang whole or not at all, so it never times such a gang out. A shim that follows YuniKorn,
+// which would have allocated that member's placeholder, uses the answer to run the timeout itself.
 
 import { ascending, inOrder } from "../core/base/order.js";
 import type { HostCallbacks } from "../core/contract/host.js";
@@ -75,7 +75,10 @@ function findInView(view: View, { ids, admitted, ignoredGroup }: GangCandidates)
   });
 }
 
-/** The core times a gang with an allocated placeholder itself, and a preemptor starts soon. */
+/**
+ * Finds the demand of a gang that has no allocation and has not preempted. The core itself times
+ * out a gang with an allocated placeholder, and a preemptor starts soon.
+ */
 function findWaitingDemand({ applications }: PartitionEntry, id: string): Demand | undefined {
   const app = applications.get(id);
   if (app === undefined || app.realCount + app.placeholderCount + app.nominatedCount > 0)
@@ -88,13 +91,15 @@ function fitsQuotas(demand: Demand): boolean {
   return slotScopes.length + scopes.length === 0 && !findGuaranteeShortage(demand.app, demand.asks);
 }
 
+/** Allocates as many members of a gang as fit, one by one, and tells how many did. */
 function allocateMembers(
   view: View,
   demand: Demand,
   ignoredGroup: string,
   transaction: Transaction,
 ): Fit {
-  // Those of the gang, because its own reservation would block a single member.
+  // Take the reservations that block the whole gang, because the gang's own reservation would block
+  // a single member.
   const blocking = blockingReservations(view, demand);
   const failed = new Set<string>();
   let hasPlaced = false;

@@ -13,7 +13,7 @@ import { lookInto } from "./look-into.js";
 export interface QueueStatus {
   /** Null: nothing is pending. */
   readonly currentPriority: number | null;
-  /** Applications that hold an application slot but are not Running yet, sorted. Source: Q-93. */
+  /** Applications that hold an application slot but are not Running yet, sorted. */
   readonly allocatingAcceptedApps: readonly string[];
 }
 

@@ -19,7 +19,9 @@ import { likeliestVariant } from "./obstacles/flavors.js";
 import { describeHeld } from "./obstacles/held-places.js";
 import { describeWindows } from "./obstacles/windows.js";
 
-/** In order of precedence, for a job whose asks have several causes. */
+/**
+ * The causes of waiting that are counted, in order of precedence for a job whose asks have several.
+ */
 export const measuredCauses = [
   "quota",
   "quotaAndCluster",
@@ -67,7 +69,10 @@ export function findWaitCauses(
   });
 }
 
-/** As in pending reasons, a reservation is the cause only for work that would otherwise fit. */
+/**
+ * Finds why an ask set waits. As in pending reasons, a reservation is the cause only for work that
+ * would otherwise fit.
+ */
 function causeOf(view: View, askSet: AskSet): MeasuredCause {
   const { first } = askSet.asks;
   const eligibility = eligibilityOf(askSet);
@@ -108,7 +113,10 @@ function causeOfFailure(view: View, demand: Demand, failure: Failure): MeasuredC
   }
 }
 
-/** The cluster has enough free capacity, but it may be on nodes that the job must not use. */
+/**
+ * Finds the cause for a demand that no node takes although the cluster has enough free capacity.
+ * That capacity may be fragmented, or on nodes that the job must not use.
+ */
 function causeAtNodes(view: View, demand: Demand): MeasuredCause {
   if (describeWindows(view, demand) !== undefined) return "other";
   return lacksNodes(view, demand) ? "clusterFull" : "fragmentation";

@@ -1,3 +1,16 @@
+// `whatIf` is a dry run: it tells what a change, such as a new job, a drained node or a new quota,
+// would do to the cluster. It runs the scheduler twice on copies of the state, with the change and
+// without it, and reports the difference. What would happen anyway is therefore not blamed on the
+// change. Each run is a "side", and a `Journal` records its placements, evictions and rejections.
+//
+// A side is one call of `advance`, the core's function from a state and requests to the next state.
+// With `advanceBy`, it is a simulation of that length. If the change may take nodes away, both
+// sides are then forecast further, to find the waiting jobs that it delays.
+//
+// For example, a proposed job would preempt two members of another. The first side records those
+// evictions and the second does not, so the outcome lists them as `evicted`. An ask is a request
+// for resources on one node, like a pending pod, and its obstacle is its pending reason.
+
 import { type Draft, edit } from "../core/base/edit.js";
 import { argumentError } from "../core/base/fail.js";
 import type { Millis } from "../core/base/time.js";
@@ -19,22 +32,23 @@ import { Journal } from "./what-if/journal.js";
 import type { NamedMember, Outcome } from "./what-if/outcome.js";
 import { tryCall } from "./what-if/try-call.js";
 
-/** Changes the configuration in force. */
+/** A function that edits a mutable draft of the current configuration, in place. */
 export type ConfigRecipe = (draft: Draft<ConfigInForce>) => void;
 
 type NamedApplication = Omit<NamedMember, "allocationKey">;
 
 /** A change to evaluate. */
 export interface Proposal {
-  /** Applied after `config`. */
+  /** The requests to try, as for `advance`. They are applied after `config`. Default: none. */
   readonly requests?: readonly Request[];
-  /** A new configuration, or an edit of the current one. */
+  /** A new configuration, or an edit of the current one. Default: no change. */
   readonly config?: SchedulerConfig | ConfigRecipe;
   /**
-   * How long to simulate, with timers and immediate confirmations. Default: one call of `advance`.
+   * How long to simulate, in ms. Timers fire, and every release is confirmed at once. Default: only
+   * one call of `advance` is made.
    */
   readonly advanceBy?: Millis;
-  /** The asks or applications to explain in the resulting state. */
+  /** The asks or applications to explain in the resulting state. Default: none. */
   readonly explain?: readonly Question[];
 }
 
@@ -51,7 +65,7 @@ export function whatIf(
 ): Outcome {
   if (!Array.isArray(state?.partitions))
     throw argumentError("whatIf", "state", "a scheduler state", state);
-  // A bare list of requests would otherwise be dropped silently.
+  // `0 in proposal` detects a bare list of requests, which would otherwise be dropped silently.
   if (typeof proposal !== "object" || proposal === null || 0 in proposal)
     throw argumentError("whatIf", "proposal", "an object such as { requests: [...] }", proposal);
   const { config, advanceBy } = proposal;
@@ -60,6 +74,8 @@ export function whatIf(
   if (advanceBy != null && !(Number.isSafeInteger(advanceBy) && advanceBy >= 0))
     throw argumentError("whatIf", "advanceBy", "a non-negative integer (ms)", advanceBy);
   const change = config === undefined ? requests : [configureTo(state, config), ...requests];
+  // Runs one side with the requests `sent`, and passes its result to `read`. It takes a callback
+  // because `tryCall` lends the state's index to the result only for that time.
   const runSide = <Answer>(sent: readonly Request[], read: (side: Side) => Answer): Answer => {
     const journal = new Journal();
     if (advanceBy !== undefined)
@@ -69,6 +85,7 @@ export function whatIf(
       return read({ journal, end: next.state });
     });
   };
+  // The side with the change also tells which of the new asks stay pending, and why.
   const { withChange, ...answers } = runSide(change, (side) => ({
     withChange: side,
     waiting: listPendingAsks(side.end, requests, host),
@@ -81,7 +98,10 @@ export function whatIf(
   );
 }
 
-/** Checks a list argument. Like `advance`, it accepts any iterable. */
+/**
+ * Checks that an argument is a list of objects, and copies it. Like `advance`, it accepts any
+ * iterable.
+ */
 function readObjects<Item>(name: string, list: readonly Item[] = []): Item[] {
   if (typeof list === "string" || typeof list?.[Symbol.iterator] !== "function")
     throw argumentError("whatIf", name, "an array", list);
@@ -91,11 +111,16 @@ function readObjects<Item>(name: string, list: readonly Item[] = []): Item[] {
   });
 }
 
+/** Builds the request that loads a new configuration, or the edited current one. */
 function configureTo(state: SchedulerState, config: SchedulerConfig | ConfigRecipe): Request {
   const next = typeof config === "function" ? edit(configInForce(state), config) : config;
   return { kind: "configure", config: next };
 }
 
+/**
+ * Applies requests to a copy of the state, lets `advanceBy` ms pass, and returns the final state.
+ * Every response is recorded in `journal`.
+ */
 function simulate(
   state: SchedulerState,
   requests: readonly Request[],
@@ -105,14 +130,19 @@ function simulate(
 ): SchedulerState {
   const branch = new Branch(state, host, (response, { now }) => {
     journal.record(response, now);
+    // No follow-up requests: the branch itself confirms the releases that the core asks for.
     return [];
   });
+  // Releases that were already in progress are confirmed first.
   branch.settle([...missingConfirmations(state), ...requests], state.now);
   branch.passUntil(state.now + advanceBy);
   return branch.state;
 }
 
-/** One pending ask for each application that the requests add asks to. */
+/**
+ * Lists one pending ask, with its reason, for each application that the requests add asks to.
+ * Applications that are not blocked are left out.
+ */
 function listPendingAsks(
   state: SchedulerState,
   requests: readonly Request[],
@@ -132,8 +162,10 @@ function listPendingAsks(
   );
 }
 
+/** The first pending ask of an application with its reason; undefined if none is blocked. */
 function findPendingAsk(view: View, app: NamedApplication): WaitingAsk | undefined {
   const found = findAsk(view, app);
+  // An ask without an ask set is already replacing a placeholder, so it counts as not blocked.
   const obstacle = found?.askSet && obstacleOf(view, found.askSet, found.ask);
   if (!found || !obstacle) return undefined;
   const { key: allocationKey } = found.ask.shape;

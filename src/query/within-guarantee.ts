@@ -14,7 +14,9 @@ import type { Resources } from "../core/model/resources/resources.js";
 import type { SchedulerState } from "../core/model/state.js";
 import { lookInto } from "./look-into.js";
 
-/** The waiting applications of all partitions that fit the guarantee of their leaf or an ancestor. */
+/**
+ * The waiting applications of all partitions that fit the guarantee of their leaf or an ancestor.
+ */
 export function listWaitingWithinGuarantee(state: SchedulerState): Submission[] {
   return lookInto(state, {}, ({ partitions }) =>
     partitions
@@ -56,8 +58,8 @@ export function findLeavesWithinGuarantee(
 }
 
 /**
- * Whether a pending job of a leaf fits the nearest guarantee. One job stands for its ask class, so a
- * long backlog is cheap.
+ * Whether a pending job of a leaf fits the nearest guarantee. One job stands for its ask class, so
+ * a long backlog is cheap.
  */
 function hasPendingFit(leaf: QueueEntry): boolean {
   if (leaf.pendingCount === 0) return false;
@@ -70,7 +72,9 @@ function hasPendingFit(leaf: QueueEntry): boolean {
   return apps.some((app) => app !== undefined && waitsWithinGuarantee(app, nearest));
 }
 
-/** Whether one of the demands fits the nearest guarantee of a leaf, in some flavor that it accepts. */
+/**
+ * Whether one of the demands fits the nearest guarantee of a leaf, in some flavor that it accepts.
+ */
 function hasUnsubmittedFit(
   leaf: QueueEntry,
   demands: Iterable<UnsubmittedDemand> | undefined,
@@ -113,7 +117,10 @@ function waitsWithinGuarantee(app: ApplicationEntry, upTo = app.partition.root):
   );
 }
 
-/** While its victims stop, a preemptor already counts as usage of its queue. */
+/**
+ * Whether some variant of a demand fits the unused guarantee of `upTo` or of a queue below it.
+ * While its victims stop, a preemptor already counts as usage of its queue, so it adds nothing.
+ */
 function fitsGuarantee(demand: Demand, upTo: QueueEntry): boolean {
   return variantsOf(demand).some((variant) => {
     const { types } = variant.total;

@@ -1,7 +1,10 @@
 import type { Ask } from "../../core/model/application/ask.js";
 import { allocationEffects, releasesIn, type Step, type StepRule, survivorsOf } from "./step.js";
 
-/** I-22: an ask ends in one way only, and in classic it never just vanishes. */
+/**
+ * Checks that an ask ends in one way only, and does not vanish without an effect in a profile that
+ * reports withdrawals.
+ */
 function* asksEndOnce(step: Step): Iterable<string> {
   for (const { before, after } of survivorsOf(step)) {
     for (const ask of before.asks.rows()) {

@@ -1,3 +1,16 @@
+// These checks find a bug in which the scheduler exceeds the capacity of a node, the maximum of a
+// queue, or the limit of a user or group. Each takes a step, which is a partition before and after
+// one call of `advance` with the response, and yields one message per violation. A message starts
+// with the id of the broken invariant.
+//
+// An excess alone proves nothing, because requests may cause one: a pod that was already running is
+// reported, a pod is resized, or a quota is lowered. The checks do not see the requests. So they
+// report an excess only if the usage has also grown, and `causeAmong` finds evidence that no
+// request explains it.
+//
+// For example, a node with 8 GPUs goes from 6 to 10 in use. That is a violation if the scheduler is
+// known to have placed the latest allocation there, or if no allocation is new or larger.
+
 import type { Allocation } from "../../core/model/application/allocation.js";
 import type { Application } from "../../core/model/application/application.js";
 import { heldOn } from "../../core/model/application/ask.js";
@@ -17,11 +30,12 @@ import {
 } from "../../core/model/resources/resources.js";
 import { allocationEffects, type Step, type StepRule, schedulingSurelyFrom } from "./step.js";
 
-/** I-08: scheduling does not overcommit a node. */
+/** Checks that scheduling does not overcommit a node. */
 function* nodesWithinCapacity(step: Step): Iterable<string> {
   for (const node of step.after.nodes.rows()) {
     const earlier = step.before.nodes.get(node.id);
     for (const type of typesOf(node.allocated)) {
+      // `occupied` is what the pods of other schedulers use.
       const total = amountOf(node.total, type) - amountOf(node.occupied, type);
       const wasUsed = earlier === undefined ? 0 : amountOf(earlier.allocated, type);
       const used = amountOf(node.allocated, type);
@@ -32,7 +46,7 @@ function* nodesWithinCapacity(step: Step): Iterable<string> {
   }
 }
 
-/** I-15: scheduling does not exceed a queue's maximum. */
+/** Checks that scheduling does not exceed a queue's maximum. */
 function* queuesWithinMaximum(step: Step): Iterable<string> {
   for (const queue of step.after.queues.rows()) {
     const earlier = step.before.queues.get(queue.path);
@@ -45,16 +59,22 @@ function* queuesWithinMaximum(step: Step): Iterable<string> {
   }
 }
 
-/** Q-191: scheduling does not exceed a user limit. */
+/** Checks that scheduling does not exceed a user limit. */
 function* usersKeepTheirLimits(step: Step): Iterable<string> {
   yield* usagesKeepTheirLimits(step, "users", findUserLimit, (app) => app.submission.user);
 }
 
-/** Q-191: scheduling does not exceed a group limit. */
+/** Checks that scheduling does not exceed a group limit. */
 function* groupsKeepTheirLimits(step: Step): Iterable<string> {
   yield* usagesKeepTheirLimits(step, "groups", findGroupLimit, (app) => app.group);
 }
 
+/**
+ * Checks each usage row of a table, which is what one user or group uses in one queue, against its
+ * limit in that queue.
+ *
+ * @param nameOf  the user or group to which an application is charged; null: none
+ */
 function* usagesKeepTheirLimits(
   step: Step,
   table: "users" | "groups",
@@ -74,7 +94,11 @@ function* usagesKeepTheirLimits(
   }
 }
 
-/** The earlier usage of the applications now charged to a limit, which a reload may change. */
+/**
+ * Sums what the applications that are now charged to a user or group used before the step. The
+ * earlier usage row would not do, because a reload of the configuration may charge an application
+ * to another group.
+ */
 function usedBefore(
   { before, after }: Step,
   { name, path }: Pick<Usage, "name" | "path">,
@@ -94,6 +118,7 @@ export const capacityRules: readonly StepRule[] = [
   groupsKeepTheirLimits,
 ];
 
+/** A queue, or the usage row of a user or group. */
 interface HasUsage {
   readonly allocated: Resources;
 }
@@ -110,11 +135,13 @@ function exceededTypes(
   });
 }
 
+/** An allocation with its application. */
 interface Placed {
   readonly app: Application;
   readonly allocation: Allocation;
 }
 
+/** Finds evidence that the scheduler has overcommitted a node; undefined if there is none. */
 function causeOnNode(step: Step, node: Node, type: ResourceType): string | undefined {
   const askKey = findNewHoldOn(step, node.id, type);
   if (askKey !== undefined) return `capacity is held for ${askKey}`;
@@ -125,19 +152,27 @@ function causeOnNode(step: Step, node: Node, type: ResourceType): string | undef
   );
 }
 
+/** Finds evidence that the scheduler has exceeded a queue's maximum; undefined if there is none. */
 function causeInQueue(step: Step, queue: Queue, type: ResourceType): string | undefined {
   return causeAmong(step, placedBelow(step.after, queue.path), type);
 }
 
 /**
- * Evidence that requests alone did not cause an excess: no allocation is new or larger, or the
- * latest was scheduled, and no request follows scheduling.
+ * Finds evidence that requests alone did not cause an excess, and returns it as text for the
+ * message. Returns undefined if a request may be the cause. There are two kinds of evidence:
+ *
+ * - No allocation is new or larger, so the total has grown for no reason.
+ * - The latest of the new or larger allocations is new, and was placed by the scheduler. Scheduling
+ *   runs after all requests of a call, so it has seen their effects and should not have placed it.
+ *
+ * @param members  the allocations that count for the exceeded total, after the step
  */
 function causeAmong(
   step: Step,
   members: readonly Placed[],
   type: ResourceType,
 ): string | undefined {
+  // `order` numbers the allocations as they are made. Unlike a key, it is never reused.
   const earlier = new Map(
     placedIn(step.before).map(({ allocation }) => [allocation.order, allocation] as const),
   );
@@ -152,12 +187,20 @@ function causeAmong(
   return isNew && wasSurelyScheduled(step, last) ? `${last.allocation.key} was placed` : undefined;
 }
 
+/**
+ * Whether an allocation was announced in the part of the response's effects that can only come from
+ * scheduling. An earlier one may come from a request that reported a running pod.
+ */
 function wasSurelyScheduled(step: Step, { app, allocation }: Placed): boolean {
   const from = schedulingSurelyFrom(step);
   return allocationEffects(step, app.id, allocation.key).some((at) => at >= from);
 }
 
-/** An ask awaiting replacement for which this step took capacity on the node. Source: G-36. */
+/**
+ * Finds an ask for which this step began to keep some of a resource on the node, and returns its
+ * key. An ask that replaces a placeholder on another node keeps capacity on its new node until the
+ * placeholder has stopped. That counts as usage, although it is no allocation yet.
+ */
 function findNewHoldOn({ before, after }: Step, nodeID: string, type: ResourceType) {
   for (const app of after.applications.rows()) {
     for (const ask of app.asks.rows()) {
@@ -169,6 +212,7 @@ function findNewHoldOn({ before, after }: Step, nodeID: string, type: ResourceTy
   return undefined;
 }
 
+/** The allocations in a queue and its descendants. */
 function placedBelow(partition: Partition, path: string): Placed[] {
   return placedIn(partition).filter(({ app }) => isBelow(app.submission.queue, path));
 }

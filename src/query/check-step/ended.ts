@@ -11,7 +11,7 @@ import { type Usage, usageKey } from "../../core/model/queue/usage.js";
 import type { Resources } from "../../core/model/resources/resources.js";
 import { endedIn, type Step, type StepRule, survivorsOf } from "./step.js";
 
-/** I-17: an application reported as ended is gone, or awaits confirmations. */
+/** Checks that an application reported as ended is gone, or awaits confirmations. */
 function* endedAreRemoved(step: Step): Iterable<string> {
   for (const { after } of survivorsOf(step)) {
     for (const effect of step.response.effects) {
@@ -24,7 +24,7 @@ function* endedAreRemoved(step: Step): Iterable<string> {
   }
 }
 
-/** I-17: an ended application has no timer except that of its record. */
+/** Checks that an ended application has no timer except that of its record. */
 function* noTimerLeft(step: Step): Iterable<string> {
   for (const { id, submission } of endedIn(step)) {
     for (const { kind, subject, sequence } of step.after.timers.rows()) {
@@ -35,7 +35,7 @@ function* noTimerLeft(step: Step): Iterable<string> {
   }
 }
 
-/** I-17: an ended application counts in no queue. */
+/** Checks that an ended application counts in no queue. */
 function* noQueueShare(step: Step): Iterable<string> {
   for (const app of endedIn(step)) {
     for (const path of pathToRoot(app.submission.queue)) {
@@ -50,7 +50,7 @@ function* noQueueShare(step: Step): Iterable<string> {
 
 const noSizes: ReadonlyMap<string, readonly Resources[]> = new Map();
 
-/** I-17: an ended application counts on no node and for no user or group. Source: Q-205. */
+/** Checks that an ended application counts on no node and for no user or group. */
 function* noOtherShare(step: Step): Iterable<string> {
   const ended = [...endedIn(step)];
   const sizes = ended.length === 0 ? noSizes : sizesByNode(step.after);

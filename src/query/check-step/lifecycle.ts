@@ -4,7 +4,7 @@ import { type ApplicationState, isTerminal } from "../../core/model/profile/life
 import { profileTable } from "../../core/model/profile/profiles.js";
 import { isSameSubmission, type Step, type StepRule } from "./step.js";
 
-/** I-24: an application follows the state transitions of the profile. */
+/** Checks that an application follows the state transitions of the profile. */
 function* statesAreAPath(step: Step): Iterable<string> {
   const messages = messagesById(step);
   const ids = new Set([
@@ -92,7 +92,10 @@ function existedBefore({ before }: Step, app: Application): boolean {
   return isSameSubmission(app, before.applications.get(app.id));
 }
 
-/** The end was reported, or this profile does not report removals (G-73). */
+/**
+ * Whether an application may be gone without a further message: it did not exist, its end was
+ * reported, or the profile does not report removals.
+ */
 function maySilentlyEnd({ profile }: Step, life: ReportedState | undefined): boolean {
   return life === undefined || life.announced !== null || !profile.choices.tellsRemoval;
 }

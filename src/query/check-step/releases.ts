@@ -9,7 +9,7 @@ import {
   survivorsOf,
 } from "./step.js";
 
-/** I-12: what is released stays released, for the same reason, until it is gone. */
+/** Checks that what is released stays released, for the same reason, until it is gone. */
 function* staysReleased(step: Step): Iterable<string> {
   for (const { before, after } of survivorsOf(step)) {
     for (const { key, order, released } of before.allocations.rows()) {
@@ -20,7 +20,7 @@ function* staysReleased(step: Step): Iterable<string> {
   }
 }
 
-/** I-21: the release of an allocation is requested once. Source: G-49a. */
+/** Checks that the release of an allocation is requested once. */
 function* releasedOnce(step: Step): Iterable<string> {
   for (const reported of byMember(startedReleases(step)).values()) {
     const [first] = reported;
@@ -33,7 +33,7 @@ function* releasedOnce(step: Step): Iterable<string> {
   }
 }
 
-/** I-21: a release that awaits confirmation was sent to the shim. */
+/** Checks that a release that awaits confirmation was sent to the shim. */
 function* releasesAreSent(step: Step): Iterable<string> {
   const reported = byMember(startedReleases(step));
   for (const app of step.after.applications.rows()) {
@@ -52,7 +52,7 @@ function* releasesAreSent(step: Step): Iterable<string> {
   }
 }
 
-/** I-21: an allocation whose release was sent awaits confirmation, or is gone. */
+/** Checks that an allocation whose release was sent awaits confirmation, or is gone. */
 function* sentAreReleased(step: Step): Iterable<string> {
   const reported = byMember(startedReleases(step));
   for (const { before, after } of survivorsOf(step)) {
@@ -65,7 +65,7 @@ function* sentAreReleased(step: Step): Iterable<string> {
   }
 }
 
-/** B-16: an allocation marked `neverPreempt` is not a victim of another ask or of a quota. */
+/** Checks that an allocation marked `neverPreempt` is not a victim of another ask or of a quota. */
 function* neverPreemptIsKept(step: Step): Iterable<string> {
   for (const { applicationID, allocationKey, preemption } of startedReleases(step)) {
     if (preemption === undefined || preemption.rule === "degraded-gang") continue;

@@ -3,7 +3,7 @@ import type { TaskGroup } from "../../core/model/application/task-group.js";
 import { amountOf, isSame, typesOf } from "../../core/model/resources/resources.js";
 import { type Step, type StepRule, type Survivor, survivorsOf } from "./step.js";
 
-/** I-13: the counters of a task group only grow. */
+/** Checks that the counters of a task group only grow. */
 function* countersOnlyGrow(step: Step): Iterable<string> {
   for (const { before, after } of survivorsOf(step)) {
     for (const group of before.taskGroups.rows()) {
@@ -14,7 +14,7 @@ function* countersOnlyGrow(step: Step): Iterable<string> {
   }
 }
 
-/** I-14: a replaced placeholder is gone, and was no smaller than its member. */
+/** Checks that a replaced placeholder is gone, and was no smaller than its member. */
 function* replacementsDoNotGrow(step: Step): Iterable<string> {
   for (const survivor of survivorsOf(step)) {
     const { before, after } = survivor;
@@ -38,7 +38,10 @@ function isBehind(later: TaskGroup, earlier: TaskGroup): boolean {
   );
 }
 
-/** Confirmations precede scheduling, so a completed replacement began in an earlier call. */
+/**
+ * Returns what is wrong with a completed replacement, or undefined. Confirmations precede
+ * scheduling, so the replacement must have begun in an earlier call.
+ */
 function checkReplacement({ before, after }: Survivor, taken: Allocation): string | undefined {
   const ask = before.asks.get(taken.key);
   const placeholder = before.allocations.get(ask?.claim?.releases[0]?.allocationKey ?? "");

@@ -82,7 +82,7 @@ export function allocationEffects(step: Step, applicationID: string, key: string
 
 /**
  * The index from which all effects come from scheduling: that of the first placeholder replacement,
- * because only scheduling starts one and it runs last. Source: G-95, G-96.
+ * because only scheduling starts one and it runs last.
  */
 export function schedulingSurelyFrom({ response }: Step): number {
   const first = response.effects.findIndex(

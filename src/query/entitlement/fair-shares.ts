@@ -7,12 +7,13 @@ import type { SchedulerState } from "../../core/model/state.js";
 import { fillLevel } from "../../core/policy/queue-order/fill-level.js";
 import { lookInto } from "../look-into.js";
 
-/** The fair share of a queue whose siblings share by weight. Source: B-34, B-35. */
+/** The fair share of a queue whose siblings share by weight. */
 export interface FairShare {
+  /** The weight of the queue among its siblings. */
   readonly weight: number;
   /**
-   * Its guarantee plus its weighted part of the rest, capped by its demand and maximum. Each
-   * resource type is divided separately, and past usage is not counted.
+   * The queue's guarantee plus its weighted part of the rest, capped by its demand and maximum.
+   * Each resource type is divided separately, and past usage is not counted.
    */
   readonly resources: Resources;
   /**
@@ -56,6 +57,10 @@ export function listFairShares(
   return shares;
 }
 
+/**
+ * Divides the capacity of one type among the children of a queue. Each first gets the part of its
+ * guarantee that it needs, scaled down if those exceed the capacity. The rest goes by weight.
+ */
 function divideByWeight({ children }: QueueEntry, type: number, capacity: number): number[] {
   const demands = children.map((child) => {
     const demand = cappedDemand(child);
@@ -71,7 +76,10 @@ function divideByWeight({ children }: QueueEntry, type: number, capacity: number
   );
 }
 
-/** Without weights, a queue can count on its guarantee or on what its siblings leave. */
+/**
+ * Finds how much of one type each child of a queue without weights can count on: its guarantee, or
+ * what its siblings leave if that is more.
+ */
 function divideByUsage(
   { children, allocated }: QueueEntry,
   type: number,

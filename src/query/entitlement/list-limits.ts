@@ -10,20 +10,26 @@ import { pathToRoot } from "../../core/model/queue/tree.js";
 import { type Usage, usageKey } from "../../core/model/queue/usage.js";
 import { noResources, type Resources } from "../../core/model/resources/resources.js";
 
-/** A limit, and how much of it is used. */
+/** The limit of a user or group in one queue, and how much of it is used. */
 export interface LimitStanding {
+  /** The user or group, and the queue that sets the limit. */
   readonly at: AccountName;
-  /** Null: no ceiling. A type that is absent is unlimited. */
+  /**
+   * The most resources that may be allocated; null if there is no maximum. An absent type is
+   * unlimited.
+   */
   readonly max: Resources | null;
+  /** The resources that the user or group has in that queue and below it. */
   readonly allocated: Resources;
-  /** 0: no ceiling. */
+  /** The most applications that may run at once; 0 means unlimited. */
   readonly maxApplications: number;
+  /** The applications that count against `maxApplications` now. */
   readonly applications: number;
 }
 
 /**
- * What a user may have in a queue and above, and the one group that would be charged for a new
- * application, the lowest queue first. Source: Q-186, Q-196.
+ * Lists the limits of a user in a queue and above it, and those of the one group that would be
+ * charged for a new application. The lowest queue comes first.
  */
 export function listLimits(
   { queues, users, groups: charged }: Partition,

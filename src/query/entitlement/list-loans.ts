@@ -9,16 +9,17 @@ import {
   typesOf,
 } from "../../core/model/resources/resources.js";
 
-/** How far the use of a queue is from what it is guaranteed. */
+/** How much less or more than its guarantee a queue uses. */
 export interface Loan {
+  /** The full path of the queue. */
   readonly path: string;
-  /** What it is guaranteed and does not use: others may have it meanwhile. */
+  /** The unused part of the queue's guarantee, which other queues may use meanwhile. */
   readonly lends: Resources;
-  /** What it uses above that, of types that any of its siblings is guaranteed. */
+  /** What the queue uses above its guarantee, in the types that it or a sibling is guaranteed. */
   readonly borrows: Resources;
 }
 
-/** Who of a queue and its siblings lends, and who borrows, by path. */
+/** Lists those of a queue and its siblings that lend or borrow, by path. */
 export function listLoans({ queues }: Partition, { settings }: Queue): readonly Loan[] {
   const siblings = [...queues.rows()].filter((one) => one.settings.parent === settings.parent);
   const types = new Set(siblings.flatMap((one) => typesOf(guaranteedOf(one))));

@@ -58,7 +58,10 @@ export function applyChanges(
   return now === state.now ? next : advance(next, { maxSteps }, now, host).state;
 }
 
-/** Edits the row, because a reload cannot reach dynamic queues. Reservations are planned again. */
+/**
+ * Raises a quota by editing its queue's row, because a reload cannot reach dynamic queues. It marks
+ * the reservations as stale, so that they are planned again.
+ */
 function raiseQuota(partition: Partition, change: Raise): Partition {
   const queue = must(partition.queues.get(change.at.path), "a quota scope has its queue");
   const settings = { ...queue.settings, ...raised(queue.settings, change) };

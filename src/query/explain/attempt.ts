@@ -34,7 +34,7 @@ export function attempt(view: View, ask: MemberEntry): Failure | undefined {
   return isFailure(outcome) ? outcome : undefined;
 }
 
-/** Only the host or a full node can block a placeholder replacement. */
+/** The failure of a placeholder replacement, which only a node filter or a full node can block. */
 const refused: Failure = { at: "host", requeueHint: neverRequeue };
 
 /** Whether an ask waits for the start of its gang. */

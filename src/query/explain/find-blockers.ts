@@ -1,3 +1,17 @@
+// This file finds the applications whose end would unblock a pending ask (a request for a pod), for
+// the remedy "stop that job". `findApplicationToStop` looks among running applications, and
+// `findAhead` among the waiting gangs of the ask's queue.
+//
+// To try every running application would be too slow. So `candidatesToStop` picks a few by cheap
+// tests, and each is then ended in a transaction that is rolled back, to see whether the ask fits.
+// Small applications come first, because stopping them loses the least.
+//
+// For example, an ask needs 4 GPUs, and no node has more than 1 free. Only applications that use at
+// least 3 GPUs are candidates, and only if their end would leave 4 free on one node.
+//
+// A resource type is a number here. A scope is a queue, user or group with its quota, and its
+// headroom is the unused part. A domain is one rack, zone or other unit of a topology level.
+
 import { ascending, inOrder, type Order } from "../../core/base/order.js";
 import type { Failure } from "../../core/flow/cycle/failure.js";
 import type {
@@ -21,12 +35,14 @@ import { attempt, isWithGang } from "./attempt.js";
 import { usedBy } from "./find-consumers.js";
 import { firstOf } from "./first-of.js";
 
-/** How many candidates are tried per criterion, and how many are screened. */
+/** The most candidates that are tried for each criterion. */
 const maxTries = 5;
+/** The most applications whose nodes are examined to find candidates for a single ask. */
 const maxScreened = 200;
 
 /**
- * A small application without which an ask would fit. Only likely candidates are tried.
+ * Finds a small application without which an ask would fit. Returns undefined if the ask fits
+ * already, or none of the likely candidates is enough.
  *
  * @param consumers  the other applications with allocations
  */
@@ -37,6 +53,7 @@ export function findApplicationToStop(
 ): ApplicationEntry | undefined {
   const failure = attempt(view, ask);
   if (failure === undefined) return undefined;
+  // Applications are compared by the resource of the ask that the nodes lack most.
   const type = ask.app.partition.nodeIndex.scarcestOf(ask.size);
   const smallestFirst = inOrder<ApplicationEntry>(
     ascending((other) => usedBy(other, type)),
@@ -46,12 +63,14 @@ export function findApplicationToStop(
     tentatively(ask.app.partition, (transaction) => {
       transaction.endApplication(other);
       const next = attempt(view, ask);
-      // What a reservation holder takes of the freed capacity shows when the remedy is verified.
+      // The ask may then be blocked only by another job's reservation. That counts as enough here:
+      // the caller's simulation shows whether that job takes the freed capacity.
       return next === undefined || next.at === "reserved";
     });
   return candidatesToStop(view, ask, failure, type, consumers, smallestFirst).find(isEnough);
 }
 
+/** Returns a test for whether an application has a member on a node with these labels. */
 function runsInDomain(
   domain: Readonly<Record<string, string>> = {},
 ): (app: ApplicationEntry) => boolean {
@@ -59,6 +78,12 @@ function runsInDomain(
     [...members.values()].some(({ node }) => node !== null && isInDomain(node, domain));
 }
 
+/**
+ * Picks the few applications that are worth a trial, in the order in which to try them. The choice
+ * depends on whether a quota blocks the ask, or else a gang or a single ask lacks nodes.
+ *
+ * @param type  the scarcest resource of the ask
+ */
 function candidatesToStop(
   view: View,
   ask: MemberEntry,
@@ -71,7 +96,8 @@ function candidatesToStop(
     return firstOf(consumers, smallestFirst, maxTries, (other) => freesEnoughQuota(other, failure));
   }
   if (isWithGang(ask)) {
-    // Small applications rarely free enough, so those in the closest domain and the largest follow.
+    // Small applications rarely free enough for a gang. So after the smallest come those in the
+    // domain that is closest to holding the gang, and then the largest.
     const largest = firstOf(consumers, (a, b) => smallestFirst(b, a), maxTries).reverse();
     return [
       ...new Set([
@@ -86,6 +112,7 @@ function candidatesToStop(
       ]),
     ];
   }
+  // A single ask needs one node. An application must use at least what the emptiest node lacks.
   const need = ask.size.amounts[ask.size.types.indexOf(type)] ?? 0;
   const missing = need - mostFree(ask.app.partition, type);
   const large = firstOf(
@@ -97,7 +124,11 @@ function candidatesToStop(
   return large.filter((other) => freesNode(other, need, type)).slice(0, maxTries);
 }
 
-/** The gangs that block an ask at the start gate; empty if there are too many. Source: S-23. */
+/**
+ * Finds the waiting gangs that block an ask at the start gate of its queue, where a gang must wait
+ * behind an earlier one that needs the same resources. Each one found is treated as removed, to
+ * reveal the next. Returns none if there are `maxTries` or more, which is no useful advice.
+ */
 export function findAhead(view: View, ask: MemberEntry): ApplicationEntry[] {
   const ahead = new Set<ApplicationEntry>();
   while (ahead.size < maxTries) {
@@ -108,29 +139,35 @@ export function findAhead(view: View, ask: MemberEntry): ApplicationEntry[] {
   return [];
 }
 
-/** Whether stopping an application would cover a quota shortage. */
+/** Whether stopping an application would cover a shortage in a scope. */
 function freesEnoughQuota(other: ApplicationEntry, { scope, resource, need }: Shortage): boolean {
   if (!other.scopes.includes(scope)) return false;
+  // The scope already runs its maximum number of applications.
   if (resource === "slot") return occupiesSlotAt(other, scope);
+  // Work that may never be preempted has used up the queue's guarantee.
   if (resource === "guarantee") return scope.neverPreempt?.has(other) === true;
+  // The queue starts one application at a time.
   if (resource === "start") return other.life.state === "Starting";
+  // The queue starts one gang at a time. `gangReserved` is what a started gang has yet to place.
   if (resource === "gang") return !isEmpty(other.gangReserved);
 
+  // The scope lacks an amount of a resource.
   return (
     usedBy(other, resource) + (other.gangReserved[resource] ?? 0) >=
     need - headroomAt(scope, resource)
   );
 }
 
-/** The largest free amount of a resource on any available node. */
+/** The largest free amount of a resource on any node that is schedulable and not reserved. */
 function mostFree({ nodes }: PartitionEntry, type: number): number {
   let most = 0;
   for (const node of nodes.values()) if (isOpen(node)) most = Math.max(most, freeOn(node, type));
   return most;
 }
 
-/** Whether a node would have as much of a type as is needed without an application. */
+/** Whether the end of an application would leave `need` of a resource free on one usable node. */
 function freesNode({ members }: ApplicationEntry, need: number, type: number): boolean {
+  // What each node would have free without the members that have been visited so far.
   const free = new Map<NodeEntry, number>();
   for (const { node, size } of members.values()) {
     if (node === null || !isOpen(node)) continue;

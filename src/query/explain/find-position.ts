@@ -16,7 +16,7 @@ import { firstOf } from "./first-of.js";
 const maxNamed = 10;
 
 /**
- * The position of an ask in its leaf and at each level above. Source: C-16, C-17.
+ * The position of an ask in its leaf and at each level above.
  *
  * @param isFree  it has no obstacle, so it may be next
  */
@@ -44,7 +44,7 @@ export function findPosition(view: View, ask: MemberEntry, isFree: boolean): Tur
   });
 }
 
-/** The repairs and reservation holders of any queue that precede a demand. Source: B-05, B-23. */
+/** The repairs and reservation holders of any queue that precede a demand. */
 function findPrivileged(demand: Demand): ReadonlyMap<ApplicationEntry, TurnKey> {
   const found = new Map<ApplicationEntry, TurnKey>();
   for (const app of isRepair(demand) ? [] : gangsUnderRepair(demand.app.partition)) {
@@ -99,7 +99,7 @@ function queuesBefore(leaf: QueueEntry): Rival[] {
   return rivals;
 }
 
-/** The tie-breaker between queues. Source: Q-141. */
+/** Tells which tie-breaker orders two queues: their pending resources, or else their names. */
 function demandOrName(first: QueueEntry, other: QueueEntry): TurnKey {
   return pendingOrder(first, other) === 0 ? "name" : "demand";
 }

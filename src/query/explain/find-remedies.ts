@@ -1,3 +1,20 @@
+// This file suggests what a user could do about a pending ask (a request for a pod). `findRemedies`
+// chooses by the obstacle, which is the ask's pending reason. A remedy is a list of changes, and
+// comes about in one of two ways:
+//
+// - Some obstacles name their own cure: a stopped queue must be started. Such a remedy is not
+//   verified, because another obstacle may follow.
+// - A lack of capacity or quota needs a search. `enlarge` proposes the smallest increase of quotas
+//   and nodes, and `proposeOneStop` proposes a running application to stop. Work ahead might take
+//   what is gained, so `verifyRemedy` simulates the proposal, and marks it `isEnough` if the ask
+//   starts.
+//
+// For example, an ask for 8 GPUs on a full cluster may get two remedies: add one node with 8 GPUs,
+// or stop a job that fills a node.
+//
+// A placeholder is an allocation that keeps capacity for a future member of a gang. A release is
+// pending until the program around the core confirms that the pod has stopped.
+
 import { optional } from "../../core/base/optional.js";
 import { ascending, inOrder } from "../../core/base/order.js";
 import type { Millis } from "../../core/base/time.js";
@@ -21,8 +38,8 @@ import {
 } from "./verify-remedy.js";
 
 /**
- * The smallest changes that remove an obstacle: more capacity or quota, or less other work.
- * Source: L-02.
+ * Finds alternative remedies for an obstacle, each with the smallest changes that remove it. The
+ * result is empty if none is found.
  */
 export function findRemedies(
   view: ExplainView,
@@ -30,6 +47,7 @@ export function findRemedies(
   obstacle: Obstacle,
 ): readonly Remedy[] {
   switch (obstacle.kind) {
+    // The ask does not fit even an idle cluster, or the planner gave up, so no stop is proposed.
     case "never":
     case "unknown-level":
     case "search-exhausted":
@@ -47,8 +65,10 @@ export function findRemedies(
           ...optional("groups", obstacle.groups),
         }),
       ];
+    // The ask waits until the pending placeholders of its application are placed.
     case "placeholders-first":
       return remedyOfAll(withdrawPlaceholders([...ask.app.members.values()]));
+    // The ask waits for the placeholders of its task group, which are stopping or still pending.
     case "confirmation": {
       const { taskGroupName } = obstacle;
       const members = [...ask.app.members.values()].filter(
@@ -57,6 +77,7 @@ export function findRemedies(
       const leaving = members.filter(({ released, shape }) => released && shape.placeholder);
       return remedyOfAll(confirmReleases(leaving), withdrawPlaceholders(members));
     }
+    // A node is reserved for the ask, but allocations there have to end first.
     case "room-kept": {
       const releases = demandFor(view, ask).asks.flatMap(({ claim }) => claim?.releases ?? []);
       return [...remedyOfAll(confirmReleases(releases)), ...proposeAndVerify(view, ask, enlarge)];
@@ -73,14 +94,17 @@ export function findRemedies(
       const ahead = findAhead(view, ask).map(({ submission }) => submission.id);
       return verifyStopping(view, ask, ahead);
     }
+    // The quota or the nodes that the ask needs are reserved for another application.
     case "kept-for-gang":
     case "kept-for-others":
       return [
         ...proposeAndVerify(view, ask, enlarge),
         ...verifyStopping(view, ask, [obstacle.applicationID]),
       ];
+    // The queue starts one application at a time.
     case "another-starts":
       return [...waitForStartingApps(ask.app), ...proposeAndVerify(view, ask, proposeOneStop)];
+    // The remaining obstacles are a lack of quota or of suitable nodes.
     default:
       return [
         ...proposeAndVerify(view, ask, enlarge),
@@ -89,11 +113,15 @@ export function findRemedies(
   }
 }
 
-/** A remedy that removes this obstacle, though another may follow. */
+/** A remedy that removes the present obstacle. It is not `isEnough`, because another may follow. */
 function unverifiedRemedy(...changes: readonly Change[]): Remedy {
   return remedyOf(changes, false);
 }
 
+/**
+ * Makes a remedy of the changes that `propose` returns, or none if it has no proposal. The
+ * simulation is skipped if no other work could take the new capacity.
+ */
 function proposeAndVerify(view: ExplainView, ask: MemberEntry, propose: Propose): Remedy[] {
   const changes = propose(view, ask);
   if (changes === undefined || changes.length === 0) return [];
@@ -102,7 +130,10 @@ function proposeAndVerify(view: ExplainView, ask: MemberEntry, propose: Propose)
     : verifyRemedy(view, ask, changes, propose);
 }
 
-/** Backoff began because no node had capacity, so time alone may not help. Source: C-38. */
+/**
+ * The remedy for an application that is not tried again before `until`: wait, and add whatever it
+ * would still lack. The backoff began because no node had capacity, so time alone may not help.
+ */
 function afterBackoff(view: ExplainView, ask: MemberEntry, until: Millis): Remedy[] {
   const changes = enlarge(view, ask);
   return changes === undefined
@@ -110,7 +141,11 @@ function afterBackoff(view: ExplainView, ask: MemberEntry, until: Millis): Remed
     : verifyRemedy(view, ask, [...changes, { kind: "wait", until }], enlarge);
 }
 
-/** Holders ahead may take the nodes when they open, so a reserved start takes precedence. */
+/**
+ * Proposes to wait for the end of a window, which is a time in which the ask's nodes are closed.
+ * Jobs with reservations may take the nodes when they open. So a job with its own reservation waits
+ * for its reserved start, and any other gets this remedy only if it fits beside those jobs.
+ */
 function afterWindow(
   view: View,
   ask: MemberEntry,
@@ -121,6 +156,7 @@ function afterWindow(
   return fits ? waitUntil(opensAt) : [];
 }
 
+/** Proposes to stop one application without which the ask fits; undefined if none is found. */
 function proposeOneStop(view: View, ask: MemberEntry): Change[] | undefined {
   const other = findApplicationToStop(view, ask, otherConsumers(ask.app));
   return other && [stopApplication(other.submission.id)];
@@ -130,7 +166,10 @@ function stopApplication(applicationID: string): Change {
   return { kind: "end-application", applicationID };
 }
 
-/** Stopping the applications that hold a reservation or block the start gate. */
+/**
+ * Makes a remedy of stopping the given applications, which have a reservation or wait ahead of the
+ * ask. The ask's own application is never among them, and the proposal is not extended.
+ */
 function verifyStopping(view: ExplainView, ask: MemberEntry, ids: readonly string[]): Remedy[] {
   const others = ids.filter((id) => id !== ask.app.submission.id);
   return others.length === 0
@@ -138,7 +177,10 @@ function verifyStopping(view: ExplainView, ask: MemberEntry, ids: readonly strin
     : verifyRemedy(view, ask, others.map(stopApplication), () => undefined);
 }
 
-/** A Starting application becomes Running at its timeout at the latest. Source: G-16. */
+/**
+ * Proposes to wait until no application of the queue is Starting. Each becomes Running at the
+ * latest when its state timer fires. If one has no such timer, there is no remedy.
+ */
 function waitForStartingApps({ queue, partition }: ApplicationEntry): Remedy[] {
   const starting = [...queue.applications].filter(({ life }) => life.state === "Starting");
   const due = starting.map(
@@ -148,19 +190,22 @@ function waitForStartingApps({ queue, partition }: ApplicationEntry): Remedy[] {
   return waitUntil(until);
 }
 
+/** The remedy of waiting until a time; none if that time is null or infinite. */
 function waitUntil(until: Millis | null): Remedy[] {
   return until !== null && Number.isFinite(until)
     ? [unverifiedRemedy({ kind: "wait", until })]
     : [];
 }
 
-/** One remedy with the changes that are defined, if any. */
+/** One unverified remedy with all the changes that are defined; none if no change is. */
 function remedyOfAll(...changes: readonly (Change | undefined)[]): Remedy[] {
   const needed = changes.filter((change) => change !== undefined);
   return needed.length === 0 ? [] : [unverifiedRemedy(...needed)];
 }
 
-/** Withdraws the pending placeholders among some members. */
+/**
+ * The change that withdraws the pending placeholders among members; undefined if there are none.
+ */
 function withdrawPlaceholders(members: readonly MemberEntry[]): Change | undefined {
   const pending = members.filter(({ status, shape }) => status === "pending" && shape.placeholder);
   if (pending.length === 0) return undefined;
@@ -168,7 +213,7 @@ function withdrawPlaceholders(members: readonly MemberEntry[]): Change | undefin
   return { kind: "withdraw-asks", allocationKeys: Object.freeze(allocationKeys) };
 }
 
-/** Confirms the pending releases of some allocations. */
+/** The change that confirms the pending releases of allocations; undefined if there are none. */
 function confirmReleases(leaving: readonly MemberEntry[]): Change | undefined {
   if (leaving.length === 0) return undefined;
   const releases = leaving.map(({ app, shape }) =>

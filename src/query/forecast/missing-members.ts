@@ -6,7 +6,7 @@ import { awaitsReplacement } from "../../core/model/application/ask.js";
 
 /**
  * The asks a shim would send once a gang's placeholders are placed: one for each that has no
- * replacement yet. Source: S-36.
+ * replacement yet.
  */
 export function missingMembers(
   partitionName: string,

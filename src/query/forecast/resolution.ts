@@ -6,7 +6,9 @@ import type { RunTimeOf } from "./learned-run-times.js";
 const maxExactJobs = 50;
 const resolutionsMs = [3_600_000, 1_800_000, 600_000, 60_000];
 
-/** The longest step of a forecast: with a long backlog, an eighth of its median run time at most. */
+/**
+ * The longest step of a forecast: with a long backlog, an eighth of its median run time at most.
+ */
 export function resolutionFor({ partitions }: SchedulerState, runTimeOf: RunTimeOf): Millis {
   const runTimes = partitions.flatMap(({ name: partitionName, applications }) =>
     [...applications.rows()].flatMap(({ id: applicationID, asks, submission }) => {

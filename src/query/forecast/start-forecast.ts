@@ -10,16 +10,17 @@ export type StartForecast = {
   | {
       /** The likely time of the start, in ms. */
       readonly likelyAt: Millis;
-      /** Most jobs start between these two times. Neither is a bound. */
+      /** Most jobs start between these two times, in ms. Neither is a bound. */
       readonly range: readonly [fromAt: Millis, toAt: Millis];
     }
   | {
+      /** Null if there is no forecast. `reason` then says why. */
       readonly likelyAt: null;
       /**
-       * - `unknown-run-times`: it waits for work that has neither a limit nor a history to judge by.
-       * - `never`: it does not start even after all other work has ended.
-       * - `timeout`: its asks are dropped before it starts.
-       * - `not-reached`: the forecast has not got that far within its budget.
+       * - `unknown-run-times`: it waits for work that has neither a limit nor a history to judge
+       *   by. - `never`: it does not start even after all other work has ended. - `timeout`: its
+       *   asks are dropped before it starts. - `not-reached`: the forecast has not got that far
+       *   within its budget.
        */
       readonly reason: "unknown-run-times" | "never" | "timeout" | "not-reached";
     }

@@ -9,9 +9,9 @@ import { countSurplus } from "../obstacles/find-obstacle.js";
 export interface Target {
   readonly partitionName: string;
   readonly applicationID: string;
-  /** Those that are not placed yet. */
+  /** The keys of the asks that are not placed yet. */
   readonly missing: Set<string>;
-  /** One of them is enough. */
+  /** Whether the placement of any one of those asks is enough. */
   readonly needsAny: boolean;
   /** The job already runs with its minimum. */
   readonly isSurplus: boolean;

@@ -35,7 +35,7 @@ export function askIn({ asks, flavor }: Demand, ask: MemberEntry): MemberEntry {
   return asks.find((each) => originalOf(each) === ask) ?? standIn(ask, flavor);
 }
 
-/** The pending reason of the likeliest variant, with those of all that have nodes. Source: K-08. */
+/** The pending reason of the likeliest variant, with those of all that have nodes. */
 export function describeFlavors(
   likeliest: Demand,
   describe: (variant: Demand) => Obstacle,

@@ -16,10 +16,10 @@ interface Lack {
   readonly total: number;
 }
 
-/** Thousands of asks may share one reason. */
+/** The reason of each incomplete group, cached per view, because thousands of asks may share it. */
 const known = new WeakMap<View, Map<GroupNode, Obstacle>>();
 
-/** The pending reason of the asks of a task group that a tree cannot start yet. Source: B-51. */
+/** The pending reason of the asks of a task group that a tree cannot start yet. */
 export function describeIncomplete(view: View, tree: GroupTree, name: string | null): Obstacle {
   const subgang = tree.findSubgang(name) ?? tree.root;
   const incomplete = tree.findIncomplete(subgang, name) ?? subgang;

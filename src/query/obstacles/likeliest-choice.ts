@@ -17,7 +17,10 @@ import type { View } from "../../core/ledger/view.js";
 /** The one choice of groups by which queries describe a subgang. */
 export interface LikeliestChoice {
   readonly demand: Demand;
-  /** It is only the smallest, and another may be feasible. */
+  /**
+   * Set if the search gave up. `demand` is then only the smallest choice, and another may be
+   * feasible.
+   */
   readonly isExhausted: boolean;
 }
 

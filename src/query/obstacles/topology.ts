@@ -1,3 +1,18 @@
+// This file explains why a gang with a topology request is pending, and where new nodes would help.
+// A level is a node attribute, such as `rack`, and a domain is the nodes with one value of it. A
+// gang may require that all its members, or those of a task group, are in one domain of a level.
+//
+// `DomainSearch` counts how many members fit in each domain, and reports the best one if none holds
+// them all. For example, a gang of 8 requires one rack, and the racks have space for 5, 6 and 3.
+// The pending reason is that at best the second rack fits 6 of 8, and that rack is the one to grow.
+//
+// - A demand is the pending asks (requests for pods) of the gang that are placed in one step.
+// - A cohort is the asks with a common topology request. The cohort of the whole demand has those
+//   of task groups as its `parts`. Its `anchors` are the nodes of running members, which fix its
+//   domain.
+// - A segment is a fixed number of consecutive members that must share a domain.
+// - A slot is the space for one member of a given size.
+
 import { anyNode, hasHostFilter, nodeFilterOf } from "../../core/flow/member/node-filter.js";
 import { allowedDomains, type Cohort, cohortOf } from "../../core/flow/planner/cohort.js";
 import { Packing } from "../../core/flow/planner/packing.js";
@@ -13,13 +28,20 @@ import type { Obstacle } from "../../core/model/obstacle.js";
 interface ClosestDomain {
   readonly level: string;
   readonly domain: Domain;
+  /** How many members fit in the domain at most. */
   readonly fits: number;
+  /** How many members have to fit. */
   readonly members: number;
+  /** Set if the level is required of each segment. `domain` is then the one around the segments. */
   readonly segmentSize?: number;
 }
 
-/** The pending reason of a demand that requires a level which no node has. Source: B-40. */
+/**
+ * Returns the reason `unknown-level` if a demand requires a level that no node has as an attribute,
+ * and otherwise undefined.
+ */
 export function findUnknownLevel(demand: Demand): Obstacle | undefined {
+  // The key is empty for a gang without a topology request.
   if (!demand.app.gangState?.topologyKey) return undefined;
   const { nodes } = demand.app.partition.nodeIndex.everywhere;
   const level = requiredLevels(cohortOf(demand)).find((key) =>
@@ -29,9 +51,10 @@ export function findUnknownLevel(demand: Demand): Obstacle | undefined {
 }
 
 /**
- * The pending reason of a demand that no required domain holds. Source: B-41.
+ * Returns the reason `no-domain` if counting proves that no required domain holds a demand, and
+ * otherwise undefined.
  *
- * @param isIdle  counts as if the nodes were empty
+ * @param isIdle  count as if the nodes were empty, and no running member had fixed a domain
  */
 export function describeDomains(
   view: View,
@@ -50,8 +73,8 @@ export function describeDomains(
 }
 
 /**
- * The attributes that put new nodes in the domain where a demand lacks least; undefined: it
- * requires no level. The value for a domain that does not exist yet is "new".
+ * Returns the attributes that put new nodes in the domain where a demand lacks least, or undefined
+ * if it requires no level. The value for a domain that does not exist yet is "new".
  *
  * @param near  a node whose domain to use instead
  */
@@ -65,6 +88,8 @@ export function domainToGrow(
   const cohort = cohortOf(demand);
   const levels = requiredLevels(cohort);
   if (levels.length === 0) return undefined;
+  // Copy the attributes from `near`, or else from the closest domain. If counting finds no
+  // shortage, prefer the nodes of running members to any other.
   const nodes = near
     ? [near]
     : (new DomainSearch(view, partition, false).find(cohort)?.domain.nodes ?? [
@@ -74,6 +99,7 @@ export function domainToGrow(
   const exampleNode =
     nodes.find(({ attributes }) => levels.every((key) => attributes[key] !== undefined)) ??
     nodes[0];
+  // A domain is identified by its level and the levels above it, such as a rack and its block.
   const labels = levels
     .flatMap((level) => keysDownTo(partition.topologyLevels, level))
     .flatMap((key) => {
@@ -91,13 +117,17 @@ export function isInDomain(
   return Object.entries(domain).every(([key, value]) => attributes[key] === value);
 }
 
+/** The distinct levels that a cohort or any of its parts requires. */
 function requiredLevels({ required, parts }: Cohort): string[] {
   return [
     ...new Set([...(required === undefined ? [] : [required]), ...parts.flatMap(requiredLevels)]),
   ];
 }
 
-/** Finds the first topology requirement that counting alone proves unsatisfiable. */
+/**
+ * Finds the first topology requirement that counting alone proves unsatisfiable. With `isIdle`, it
+ * counts as if the nodes were empty.
+ */
 class DomainSearch {
   constructor(
     private readonly view: View,
@@ -105,10 +135,15 @@ class DomainSearch {
     private readonly isIdle: boolean,
   ) {}
 
+  /**
+   * Checks the cohort's own required level, and then its segments or else each of its parts.
+   * Returns the closest domain for the first requirement that fails, or undefined if none does.
+   */
   find(cohort: Cohort): ClosestDomain | undefined {
     const { required, segment, asks, parts } = cohort;
     const domains = allowedDomains(this.partition, cohort, this.partition.nodeIndex.everywhere);
     const countIn = this.counterFor(cohort);
+    // Returns the domain in which most members fit, or undefined if one domain holds them all.
     const closest = (
       level: string,
       fitsIn: (domain: Domain) => number,
@@ -120,6 +155,8 @@ class DomainSearch {
     };
     const closestForAll = required === undefined ? undefined : closest(required, countIn);
     if (closestForAll !== undefined) return closestForAll;
+    // If all segments are full-sized, only whole ones count: with segments of 4, a rack with 7
+    // slots holds 4 members.
     if (segment !== undefined && parts.every((part) => part.asks.length === segment.size)) {
       const keys = keysDownTo(this.partition.topologyLevels, segment.required);
       const inSegments = closest(segment.required, (domain) =>
@@ -136,19 +173,26 @@ class DomainSearch {
     return undefined;
   }
 
-  /** Counts how many members of a cohort fit in a domain at most. */
+  /**
+   * Returns a function that counts how many members of a cohort fit in a domain at most. It checks
+   * several necessary conditions, and subtracts the largest shortfall from the number of members.
+   */
   private counterFor({ asks, bounds }: Cohort): (domain: Domain) => number {
     const { view, partition, isIdle } = this;
+    // A shape is a set of asks with the same size and node filters, such as selectors and taints.
     const shapes =
       isIdle || !hasHostFilter(view)
         ? []
         : new Packing(view, new Transaction(partition)).shapesOf(asks);
     return (domain) => {
       let missing = 0;
+      // Each bound says that `count` members need at least `size`.
       for (const { size, count } of bounds)
         missing = Math.max(missing, count - this.countSlots(size, domain));
       for (const { first, asks: alike, hasAffinity } of shapes) {
         const filter = nodeFilterOf(view, first);
+        // With pod affinity, a node that refuses now may accept later, so its refusal proves
+        // nothing.
         if (hasAffinity || filter === anyNode) continue;
         const accepted = domain.nodes.filter((node) => filter.refuse(node) === undefined);
         missing = Math.max(
@@ -160,10 +204,12 @@ class DomainSearch {
     };
   }
 
+  /** Counts how many members of one size fit in a domain. */
   private countSlots(size: KeyedSum, domain: Domain): number {
     if (!this.isIdle) return this.partition.nodeIndex.countSlots(size, domain);
     let slots = 0;
     for (const { schedulable, total, occupied } of domain.nodes) {
+      // Even an idle node keeps the pods of other schedulers (`occupied`).
       if (schedulable) slots += slotsIn((type) => (total[type] ?? 0) - (occupied[type] ?? 0), size);
     }
     return slots;

@@ -1,3 +1,20 @@
+// `NewNodes` works out how many nodes an autoscaler has to add. It places one demand after another
+// in a transaction, first in free capacity and then on imaginary new nodes. The caller reads
+// `count`, and undoes everything with `rollback`. For example, three asks of 4 GPUs meet a cluster
+// with 4 free, and the only node type (shape) has 8. The first ask takes the free GPUs, the second
+// adds a node, and the third joins it.
+//
+// Most demands are placed ask by ask (`placeOneByOne`). A gang that needs one topology domain, or
+// has a remainder, is planned as a whole: `grow` adds the fewest nodes with which the planner
+// succeeds.
+//
+// - An ask is a request for one pod. A demand is the asks that start together: the minimum of a
+//   gang, or one ask. Surplus members are those of a gang above its minimum.
+// - A remainder is the part of a gang's `minResources` that has no asks yet, but needs capacity
+//   too.
+// - A domain is one rack, zone or the like, and is written as the node attributes that identify it.
+// - In a gang with nested task groups (a tree), a subgang is a group that starts as one demand.
+
 import { optional } from "../../core/base/optional.js";
 import { hasHostFilter, nodeFilterOf } from "../../core/flow/member/node-filter.js";
 import { pickNode } from "../../core/flow/member/pick-node.js";
@@ -24,26 +41,34 @@ import { domainToGrow, isInDomain } from "../obstacles/topology.js";
 
 /** A node type that an autoscaler can add. */
 export interface NodeShape {
+  /** The name by which the result of `outstanding` refers to this type. */
   readonly name: string;
+  /** The capacity of one node. */
   readonly resources: Resources;
-  /** Its labels; default: none. */
+  /** The labels of such a node. Default: none. */
   readonly attributes?: Readonly<Record<string, string>>;
 }
 
+/** An imaginary node: the name of its shape, and the domain that it has to be in, if any. */
 interface AddedNode {
   readonly shape: string;
   readonly domain?: Readonly<Record<string, string>>;
 }
 
-/** How many members of a size a node may take. */
+/** Returns how many members of a size a node may take. */
 type NodeLimit = NonNullable<PlanOptions["limitOn"]>;
 
 /** Places asks tentatively, in free capacity first and then on new nodes, until `rollback`. */
 export class NewNodes {
   private readonly transaction: Transaction;
   private readonly added: AddedNode[] = [];
-  /** The planned minimum of each gang with a topology request, for its surplus to join. */
+  /**
+   * The placements so far of each gang that requires a domain. Its later demands must join them.
+   */
   private readonly minimums = new Map<ApplicationEntry, readonly Placement[]>();
+  /**
+   * The offered shapes, preferred first, each with its capacity in the form that the index uses.
+   */
   private readonly shapes: readonly { readonly shape: NodeShape; readonly total: Amounts }[];
 
   constructor(
@@ -58,14 +83,22 @@ export class NewNodes {
     this.transaction = new Transaction(partition);
   }
 
-  /** Places a whole demand or nothing of it, without delaying the holders of `inWay`. */
+  /**
+   * Places a whole demand, and adds nodes where it needs them. Returns false, with nothing changed,
+   * if no shape helps.
+   *
+   * @param blocking  the reservations of other jobs, whose capacity the demand must leave alone
+   */
   place(demand: Demand, blocking: readonly ReservationEntry[]): boolean {
     const { view, transaction, minimums } = this;
     const { app, isGang } = demand;
+    // Choose the domain for new nodes. If earlier placements of the gang have fixed a domain, the
+    // demand is also confined to it on existing nodes.
     const { near, fixed } = findSharedDomain(demand, minimums.get(app) ?? []);
     const domainForNewNodes = domainToGrow(view, demand, near);
     const domain = domainForNewNodes && { ...domainForNewNodes, ...fixed };
     const confinedTo = fixed ?? (near && domain);
+    // Without any blocking reservation, the minimum is Infinity, which means no limit.
     const limitOn: NodeLimit = (node, size) =>
       confinedTo && !isInDomain(node, confinedTo)
         ? 0
@@ -79,7 +112,10 @@ export class NewNodes {
       );
       return isPlan(outcome) ? outcome : undefined;
     };
+    // Placing ask by ask can neither keep a domain nor make space for a remainder.
     const growsWhole = domain !== undefined || demand.remainder !== undefined;
+    // It may also miss a packing on the existing nodes, if members differ in size (several bounds)
+    // or have node filters. So the planner tries those demands before any node is added.
     const needsPlanner = growsWhole || demand.bounds.length > 1 || (isGang && hasHostFilter(view));
     let placements = needsPlanner ? plan() : undefined;
     if (placements === undefined && !growsWhole) return this.placeOneByOne(demand, limitOn);
@@ -88,6 +124,7 @@ export class NewNodes {
       if (hasGrown) placements = plan();
     }
     if (placements === undefined) return false;
+    // Take the capacity, also that of the remainder, so that later demands cannot use it.
     for (const { ask, node } of placements) transaction.allocate(ask, node);
     for (const place of spreadRemainder(view, demand, placements))
       transaction.allocate(expectedAsk(place), place.node);
@@ -103,15 +140,18 @@ export class NewNodes {
     );
   }
 
-  /** Restores the index. */
+  /** Undoes all placements, and removes the imaginary nodes from the partition. */
   rollback(): void {
     this.transaction.rollback();
     this.minimums.clear();
   }
 
   /**
-   * Adds nodes of the first shape that helps. Of shapes that differ only in their attributes, such
-   * as one per rack, it takes the one that needs the fewest.
+   * Adds the fewest nodes with which `fits` holds, of the first shape that helps. Of shapes that
+   * differ only in their attributes, such as one per rack, it takes the one that needs the fewest.
+   * Returns false if no shape helps.
+   *
+   * @param closest  the domain for the new nodes, except where a shape has its own value of a label
    */
   private grow(demand: Demand, closest: AddedNode["domain"], fits: () => boolean): boolean {
     const checkpoint = this.transaction.checkpoint();
@@ -132,10 +172,15 @@ export class NewNodes {
       if (count !== undefined) best = { shape, count, add };
       this.transaction.rollback(checkpoint);
     }
+    // Each trial was rolled back, so the nodes of the best one are added again.
     for (let i = 0; best !== undefined && i < best.count; i++) best.add();
     return best !== undefined;
   }
 
+  /**
+   * Places each ask in turn, on an existing or a new node. If one finds none, it undoes all and
+   * returns false.
+   */
   private placeOneByOne({ asks }: Demand, limitOn: NodeLimit): boolean {
     const checkpoint = this.transaction.checkpoint();
     const isPlaced = asks.every((ask) => {
@@ -147,6 +192,11 @@ export class NewNodes {
     return isPlaced;
   }
 
+  /**
+   * Finds a node for an ask among those that exist or were added. Otherwise it adds one of the
+   * first shape that is large enough and passes the ask's filters. Returns undefined if no shape
+   * does.
+   */
   private findNode(ask: MemberEntry, limitOn: NodeLimit): NodeEntry | undefined {
     const filter = nodeFilterOf(this.view, ask);
     const refuse = (node: NodeEntry): string | undefined =>
@@ -163,6 +213,7 @@ export class NewNodes {
     return undefined;
   }
 
+  /** Adds an empty node of a shape. A rollback also removes it from `added`. */
   private addNode(
     { name, resources, attributes }: NodeShape,
     domain?: AddedNode["domain"],
@@ -174,8 +225,12 @@ export class NewNodes {
 }
 
 /**
- * What earlier plans for a gang mean for more of its asks: a node of the same task group or, for a
- * further group of a tree, the required domains that its ancestors have got.
+ * Finds what the earlier placements of a gang require of a further demand. The result is empty if
+ * they require nothing.
+ *
+ * - `near` is the node of a placed member of the same task group, whose domain the demand joins.
+ * - `fixed`, for a nested group of a tree, is the attributes of the domains that its ancestors
+ *   require and have already got.
  */
 function findSharedDomain(
   { app, first, subgang }: Demand,
@@ -187,8 +242,10 @@ function findSharedDomain(
   }
   const { tree } = app.gangState ?? {};
   const labels = subgang.parent.listPath().flatMap((group) => {
+    // The root of the tree has its topology request in the gang's declaration.
     const level = (group.parent ? group.declared : app.submission.gang)?.topology?.required;
     if (level === undefined) return [];
+    // Any placed member below this ancestor shows which domain the ancestor has got.
     const { attributes = {} } =
       planned.find(({ ask }) => tree?.find(ask.shape.taskGroupName)?.listPath().includes(group))
         ?.node ?? {};
@@ -199,10 +256,17 @@ function findSharedDomain(
   return labels.length === 0 ? {} : { fixed: Object.fromEntries(labels) };
 }
 
-/** A remainder can be stated in one line, so the work that it causes needs a limit. */
+/**
+ * The most nodes that are tried for a remainder. A job can declare a huge `minResources` at no
+ * cost, so the work that it causes needs a limit.
+ */
 const maxRemainderNodes = 10_000;
 
-/** One node per ask. The members that a remainder stands for fill at least half of each node. */
+/**
+ * The most nodes of one capacity that a demand can need: one per ask, plus twice as many as its
+ * remainder would fill. Twice is enough, because the members that a remainder stands for fill at
+ * least half of each node.
+ */
 function maxNodesFor({ asks, remainder }: Demand, capacity: Amounts): number {
   if (remainder === undefined) return asks.length;
   const counts = remainder.types.map((type) =>

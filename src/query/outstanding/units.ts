@@ -1,3 +1,19 @@
+// This file splits the pending asks (requests for pods) of a queue into units, for the query that
+// tells an autoscaler what more nodes would start. A unit is the asks that start together, so it
+// needs nodes for all of them or none. For example, a gang with a minimum of 4 and 6 pending asks
+// gives three units: one of four asks, and two of one surplus ask each, which depend on the first.
+//
+// Each unit also gets the reason, if there is one, why new nodes would not help it even if it were
+// alone. `listUnits` handles ordinary applications and gangs. `listTreeUnits` handles a group tree,
+// which is a gang with nested task groups, some of which may be optional.
+//
+// - An ask set is the equivalent asks of one application. Its eligibility says whether they are
+//   placed alone (`placement`, or `paused` in a backoff), with their `gang`, or wait for something
+//   else.
+// - A demand is the core's form of asks that are placed in one step.
+// - A subgang is a group of a tree that starts as one demand, with enough of its children.
+// - A nomination is a node that is kept for an ask that has preempted, while its victims stop.
+
 import { optional } from "../../core/base/optional.js";
 import { memberOrder } from "../../core/index/asks/ask-set.js";
 import type { Demand } from "../../core/index/asks/demand.js";
@@ -38,18 +54,19 @@ export interface Unit {
   readonly asks: readonly MemberEntry[];
   /** For a surplus member of a gang that has not started: the unit that has to start first. */
   readonly minimum?: Unit;
-  /** For a part of a group tree: the choice of groups that these asks are. */
+  /** For a subgang of a group tree: its demand, with the groups that were chosen for it. */
   readonly demand?: Demand;
-  /** Undefined: taken alone, it lacks only nodes. */
+  /** Why new nodes would not help the unit; undefined if, taken alone, it lacks only nodes. */
   readonly because: LeftOutReason | undefined;
 }
 
-/** What is pending in a leaf, in the order in which it is tried. */
+/** Lists the units of a leaf queue, application by application, in scheduling order. */
 export function unitsOf({ applications, order }: QueueEntry, choose: Choose): Unit[] {
   const askSetsByApp: AskSet[][] = [];
   for (const { askSets } of applications) {
     if (askSets.size > 0) askSetsByApp.push([...askSets.values()].sort(order));
   }
+  // An application has the position of its first ask set.
   askSetsByApp.sort(([a], [b]) => (a === undefined || b === undefined ? 0 : order(a, b)));
   const units: Unit[] = [];
   for (const askSets of askSetsByApp) {
@@ -59,12 +76,12 @@ export function unitsOf({ applications, order }: QueueEntry, choose: Choose): Un
   return units;
 }
 
-/** Picks the groups with which a subgang would start. */
+/** Picks the groups with which a subgang would start, given the demand of its default choice. */
 export type Choose = (first: Demand) => Demand;
 
 /**
- * Adds the units of a group tree: each subgang, and then the groups and members that it leaves
- * pending.
+ * Appends the units of one group tree to `units`: each subgang, and then the groups and members
+ * that its start would leave pending.
  */
 function listTreeUnits(askSets: readonly AskSet[], units: Unit[], choose: Choose): void {
   const appUnits: Unit[] = [];
@@ -74,6 +91,7 @@ function listTreeUnits(askSets: readonly AskSet[], units: Unit[], choose: Choose
     for (const ask of unit.asks) listed.add(ask);
     return unit;
   };
+  // Adds the unit of a subgang, and the units that can follow it. `minimum` has to start before it.
   const addSubgang = (first: Demand, minimum?: Unit): void => {
     const demand = choose(first);
     const unit = add({
@@ -83,13 +101,18 @@ function listTreeUnits(askSets: readonly AskSet[], units: Unit[], choose: Choose
       ...optional("minimum", minimum),
     });
     const { app, subgang } = demand;
+    // `present` counts the members that run or have succeeded, and `possible` also the pending
+    // ones. `started` has the chosen groups and their ancestors.
     const { present, possible } = treeOf(app);
     const started = new Set([...choiceOf(demand).keys()].flatMap((group) => group.listPath()));
     const addRest = (group: GroupNode): void => {
+      // A group that neither runs nor was chosen is a further subgang, if it has enough asks to
+      // start.
       if (!started.has(group) && !present.isSatisfied(group)) {
         if (possible.isSatisfied(group)) addSubgang(demandOfSubgang(app, group), unit);
         return;
       }
+      // In a group that runs or was chosen, each remaining ask is a surplus member.
       for (const ask of group.asks)
         if (!listed.has(ask)) add({ asks: [ask], because: undefined, minimum: unit });
       for (const child of group.children) addRest(child);
@@ -97,6 +120,8 @@ function listTreeUnits(askSets: readonly AskSet[], units: Unit[], choose: Choose
     if (subgang !== undefined) addRest(subgang);
   };
   for (const first of askSets[0] ? listSubgangDemands(askSets[0].app) : []) addSubgang(first);
+  // The asks that are still not listed are units of their own. One that needs a gang has no
+  // complete group, so it waits for its application.
   for (const askSet of askSets) {
     const because = eligibilityOf(askSet) === "gang" ? ownApplication : findReason(askSet);
     for (const ask of askSet.asks) if (!listed.has(ask)) appUnits.push({ asks: [ask], because });
@@ -106,21 +131,28 @@ function listTreeUnits(askSets: readonly AskSet[], units: Unit[], choose: Choose
 
 const ownApplication: LeftOutReason = { kind: "own-application" };
 
+/** Finds why new nodes would not help the demand of a subgang; undefined if they would. */
 function findDemandReason(demand: Demand): LeftOutReason | undefined {
   if (demand.asks.every(({ claim }) => claim?.kind === "nomination")) return { kind: "nominated" };
   const { requiredNode: nodeID } = demand.first.shape;
   return nodeID === null ? findQuotaReason(demand) : { kind: "required-node", nodeID };
 }
 
-/** Appends the units of one application to `units`. */
+/**
+ * Appends the units of one application that is no group tree to `units`: the minimum of its gang,
+ * if that waits, and one unit for each other ask.
+ */
 function listUnits(askSets: readonly AskSet[], units: Unit[]): void {
   const appUnits: Unit[] = [];
+  // Find the asks that start as a gang. Until a gang with placeholders (asks that keep capacity for
+  // its future members) has passed the start gate, those are its placeholders.
   const gang = askSets.filter((askSet) =>
     isBeforeGate(askSet.app) ? askSet.placeholder : eligibilityOf(askSet) === "gang",
   );
   const [first] = gang;
   if (first !== undefined) {
     const all = gang.flatMap((askSet) => [...askSet.asks]).sort(memberOrder);
+    // A gang that is still incomplete has no demand, and all its asks count as its minimum.
     const needed = new Set(findGangDemand(first.app)?.asks ?? all);
     const minimum = { asks: all.filter((ask) => needed.has(ask)), because: findReason(first) };
     appUnits.push(minimum);
@@ -136,11 +168,12 @@ function listUnits(askSets: readonly AskSet[], units: Unit[]): void {
   for (const unit of appUnits) units.push(unit);
 }
 
+/** Orders units by their first asks. */
 function byFirstAsk({ asks: [a] }: Unit, { asks: [b] }: Unit): number {
   return a === undefined || b === undefined ? 0 : memberOrder(a, b);
 }
 
-/** A reason that new nodes would not remove. */
+/** Finds why new nodes would not help the asks of an ask set; undefined if they would. */
 function findReason(askSet: AskSet): LeftOutReason | undefined {
   const { requiredNode: nodeID } = askSet;
   const eligibility = eligibilityOf(askSet);
@@ -156,6 +189,11 @@ function findReason(askSet: AskSet): LeftOutReason | undefined {
   return findQuotaReason(demandOf(askSet));
 }
 
+/**
+ * Returns the reason `held` if a quota of a queue, user or group blocks a demand in each of its
+ * variants, of which it has one per acceptable kind of node. Returns undefined if some variant
+ * lacks nothing, or only the capacity of the cluster.
+ */
 function findQuotaReason(demand: Demand): LeftOutReason | undefined {
   const shortages = variantsOf(demand).map(findDemandShortage);
   const [shortage] = shortages;

@@ -69,8 +69,9 @@ function lastEvictionAt({ partitions, now }: SchedulerState): Millis {
 }
 
 /**
- * Runs a side past `until` and its last start. Work whose run time is unknown ends after a day, so
- * that the jobs behind it are reached. `assumedFrom`: the first such end.
+ * Simulates a side past `until` and its last start, and returns the asks that can never start. Work
+ * whose run time is unknown is given `defaultRunTimeMs`, so that the jobs behind it are reached.
+ * `assumedFrom` is the first such end, or Infinity.
  */
 function playOut(
   { journal, end }: Side,

@@ -12,35 +12,45 @@ import type { NodeID } from "../../core/model/node/node.js";
 import type { Explanation } from "../explain/explanation.js";
 import type { WaitingAsk } from "../obstacles.js";
 
-/** One member, as a shim names it. */
+/** Identifies one ask or allocation, by its partition, application and key. */
 export interface NamedMember extends MemberName {
   readonly partitionName: string;
 }
 
 /** A member that is placed only with the change, or earlier. */
 export interface PlacedMember extends NamedMember {
+  /** The node on which the member is placed with the change. */
   readonly nodeID: NodeID;
+  /** When the member is placed with the change, in ms. */
   readonly at: Millis;
 }
 
 /** A member that the change delays. */
 export interface DelayedMember extends NamedMember {
-  /** Null: not within the simulated time, or the forecast. */
+  /**
+   * When the member is placed with the change, in ms; null if it is not placed within the simulated
+   * time or the forecast.
+   */
   readonly at: Millis | null;
+  /** When the member is placed without the change, in ms. */
   readonly otherwiseAt: Millis;
 }
 
 /** The effects of a change, compared with no change. */
 export interface Outcome {
-  /** In the order in which they are placed. */
+  /** The members that are placed only with the change, or earlier, in the order of placement. */
   readonly placed: readonly PlacedMember[];
-  /** If the change removes, drains or updates a node, this is forecast from learned run times. */
+  /**
+   * The members that are placed later with the change, or not at all. If the change removes, drains
+   * or updates a node, this is forecast from learned run times.
+   */
   readonly delayed: readonly DelayedMember[];
   /**
    * Allocations lost to preemption, a timeout, or the removal of their node or application.
    * Replaced placeholders are not listed. The evictions of a later window are forecast.
    */
   readonly evicted: readonly Release[];
+  /** The configurations, nodes, applications and asks that the core rejects. */
   readonly refused: readonly (
     | RejectedConfig
     | RejectedNode

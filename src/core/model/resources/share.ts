@@ -3,7 +3,7 @@ import type { Amounts } from "./amounts.js";
 
 /**
  * A queue's dominant share. Each type is measured against `guaranteed`, or else `fairMax`, and is
- * ignored if neither names it. Source: Q-26.
+ * ignored if neither names it.
  */
 export function fairShare(
   allocated: Amounts,
@@ -24,7 +24,10 @@ export function fairShare(
 /** Maximums or guarantees by interned type. A hole or undefined means unset. */
 export type QuotaAmounts = readonly (number | undefined)[];
 
-/** The shares of `total` that are really held, largest first; a raw amount where none is set. */
+/**
+ * The share of `total` that is used of each type, largest first. Unused types are left out, and a
+ * type without a total counts with its raw amount.
+ */
 export function sharesOf(used: Amounts, total: QuotaAmounts | null): number[] {
   const shares: number[] = [];
   for (let type = 0; type < used.length; type++) {
@@ -41,8 +44,8 @@ export function sharesOf(used: Amounts, total: QuotaAmounts | null): number[] {
 }
 
 /**
- * Compares two lists of shares, largest first; negative when `a` uses less. A share that one
- * side lacks is 0. Source: Q-24, Q-25.
+ * Compares two lists of shares, largest first; negative when `a` uses less. A share that one side
+ * lacks is 0.
  */
 export function compareShares(a: readonly number[], b: readonly number[]): number {
   for (let i = 0; i < Math.max(a.length, b.length); i++) {

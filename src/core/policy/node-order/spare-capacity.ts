@@ -3,7 +3,7 @@ import type { ScoredNode } from "./index.js";
 
 /**
  * The fraction of a node's free capacity that an ask would leave, summed over types. The ask
- * reserves the node with the smallest value. Source: C-55, Q-215.
+ * reserves the node with the smallest value.
  */
 export function spareCapacity(
   { total, allocated, occupied }: ScoredNode,

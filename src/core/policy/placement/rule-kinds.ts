@@ -7,7 +7,9 @@ export interface Submitter {
   readonly groups: readonly string[];
   /** The queue named at submission; empty where none was. */
   readonly queueName: string;
-  /** It has the tag `ganger/confined`. */
+  /**
+   * Whether the submission has the tag `ganger/confined`, which restricts the queues it may name.
+   */
   readonly isConfined?: boolean;
   /** The value of a tag, whose name ignores case; undefined where it is absent. */
   readonly findTag: (name: string) => string | undefined;
@@ -15,7 +17,7 @@ export interface Submitter {
 
 /** A relative queue path whose names are not validated yet. */
 export interface Descent {
-  /** The starting point: root, or the parent rule's result. Source: Q-161, Q-162. */
+  /** The starting point: root, or the parent rule's result. */
   readonly from: "root" | "parent";
   readonly names: readonly string[];
 }
@@ -27,7 +29,7 @@ export interface RuleKind {
   readonly read: (value: string) => Descent;
 }
 
-/** Each kind of rule by its name. Source: Q-165 to Q-169. */
+/** Each kind of rule by its name. */
 export const ruleKinds: Readonly<Record<PlacementRule["name"], RuleKind>> = {
   provided: { findValue: (_, { queueName }) => unlessEmpty(queueName), read: readPathOrName },
   user: { findValue: (_, { user }) => user, read: readName },
@@ -39,12 +41,12 @@ function unlessEmpty(value: string | undefined): string | undefined {
   return value === "" ? undefined : value;
 }
 
-/** Reads a value as a single queue name, escaping dots. Source: Q-160. */
+/** Reads a value as a single queue name, escaping dots. */
 function readName(value: string): Descent {
   return { from: "parent", names: [value.replaceAll(".", "_dot_")] };
 }
 
-/** Reads a dot-separated path, which is absolute if it starts with root. Source: Q-168. */
+/** Reads a dot-separated path, which is absolute if it starts with root. */
 function readPath(value: string): Descent {
   const names = value.split(".");
   return names[0] === rootPath
@@ -52,10 +54,7 @@ function readPath(value: string): Descent {
     : { from: "parent", names };
 }
 
-/**
- * Reads a path if the value starts with `root.` (case-sensitive), otherwise a single name. Source:
- * Q-161.
- */
+/** Reads a path if the value starts with `root.` (case-sensitive), otherwise a single name. */
 function readPathOrName(value: string): Descent {
   return value.startsWith(`${rootPath}.`) ? readPath(value) : readName(value);
 }

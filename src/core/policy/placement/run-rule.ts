@@ -7,7 +7,7 @@ import { ruleKinds, type Submitter } from "./rule-kinds.js";
 /** The kind of the queue at a lower-case path; undefined if it does not exist. */
 export type KindOf = (path: string) => "leaf" | "parent" | undefined;
 
-/** A rule's result: a lower-case path, no match, or an error. Source: Q-151. */
+/** A rule's result: a lower-case path, no match, or an error. */
 export type RuleAnswer =
   | { readonly kind: "path"; readonly path: string }
   // `missing` is the queue that the rule names but may not create.
@@ -19,7 +19,7 @@ const root: RuleAnswer = { kind: "path", path: rootPath };
 
 /**
  * Evaluates a placement rule: parses its value into queue names and appends them to root or to the
- * parent rule's result. Source: Q-158 to Q-169.
+ * parent rule's result.
  */
 export function runRule(rule: PlacementRule, submitter: Submitter, kindOf: KindOf): RuleAnswer {
   const { findValue, read } = ruleKinds[rule.name];
@@ -47,7 +47,7 @@ export function runRule(rule: PlacementRule, submitter: Submitter, kindOf: KindO
   return { kind: "path", path };
 }
 
-/** The parent rule's result, or root if there is none. Source: Q-162. */
+/** The parent rule's result, or root if there is none. */
 function runParent(rule: PlacementRule | null, submitter: Submitter, kindOf: KindOf): RuleAnswer {
   if (rule === null) return root;
   const answer = runRule(rule, submitter, kindOf);
@@ -55,12 +55,15 @@ function runParent(rule: PlacementRule | null, submitter: Submitter, kindOf: Kin
   return error(`parent rule returned a leaf queue: ${answer.path}`);
 }
 
-/** A filter guards its own rule only. Source: Q-164. */
+/**
+ * Whether the submitter passes the rule's filter. The filter of a parent rule is checked when that
+ * rule runs.
+ */
 function isFor({ filter }: PlacementRule, { user, groups }: Submitter): boolean {
   return filter === null || passesFilter(filter, user, groups);
 }
 
-/** True for the recovery queue and all below it, where no rule may lead. Source: Q-182. */
+/** True for the recovery queue and all below it, where no rule may lead. */
 function isRecovery(path: string): boolean {
   return path === recoveryPath || path.startsWith(`${recoveryPath}.`);
 }

@@ -5,7 +5,7 @@ import type { Amounts } from "../../model/resources/amounts.js";
 /** The sort keys of a queue among its siblings, except its name. */
 export interface QueueStanding {
   readonly priority: number;
-  /** Its usage relative to its fair base. Source: Q-26. */
+  /** Its largest usage of any resource, relative to its guarantee or else its maximum. */
   readonly share: number;
   /** When its oldest waiting application was submitted; 0 where age breaks no ties. */
   readonly waitingSince: Millis;
@@ -18,7 +18,7 @@ const priorityFirst: Order<QueueStanding> = (a, b) =>
 const priorityLast: Order<QueueStanding> = (a, b) =>
   compare(a.share, b.share) || b.priority - a.priority || a.waitingSince - b.waitingSince;
 
-/** The keys of a parent's order that come before pending resources. Source: Q-139, Q-140. */
+/** The keys of a parent's order that come before pending resources. */
 export function queueOrder(parent: { readonly prioritySort: boolean }): Order<QueueStanding> {
   return parent.prioritySort ? priorityFirst : priorityLast;
 }
@@ -37,7 +37,7 @@ export const pendingOrder: Order<QueueStanding> = (a, b) => {
   return 0;
 };
 
-/** True when `a` is nowhere below `b` and somewhere above. Source: Q-14. */
+/** True when `a` is nowhere below `b` and somewhere above. */
 export function wantsMore(a: Amounts, b: Amounts): boolean {
   let above = false;
   for (let type = 0; type < Math.max(a.length, b.length); type++) {

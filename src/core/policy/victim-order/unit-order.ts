@@ -1,12 +1,16 @@
 import type { Order } from "../../base/order.js";
 
-/** What it costs to evict a victim unit, or several. Lower is cheaper. Source: B-13. */
+/**
+ * What it costs to evict one or more victim units, each of which is a set of members that are
+ * evicted together. Lower is cheaper.
+ */
 export interface VictimCost {
   /** Reasons to be chosen last, as a sum of `penalties`. */
   readonly penalty: number;
   readonly priority: number;
   /** How far its queue is above its guarantee, as a share of the cluster per unit of weight. */
   readonly excess: number;
+  /** Whether the victims are above the minimum of their gang, which makes them cheaper. */
   readonly isSurplus: boolean;
   /** Its share of the cluster times the time for which it has run. */
   readonly lostWork: number;
@@ -14,7 +18,7 @@ export interface VictimCost {
   readonly order: number;
 }
 
-/** Each outweighs all those after it. */
+/** The reasons to spare a victim, as bits. Each outweighs all those after it together. */
 export const penalties = Object.freeze({
   violatesBudget: 32,
   originator: 16,

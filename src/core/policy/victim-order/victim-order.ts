@@ -3,16 +3,13 @@ import type { MemberShape } from "../../model/application/ask.js";
 
 /**
  * The preemption cost when reclaiming a guarantee. An originator costs more than an ordinary
- * member, and one without `allowPreemptSelf` more still. Source: C-166.
+ * member, and one without `allowPreemptSelf` more still.
  */
 export function preemptionCostOf({ originator, preemptionPolicy }: MemberShape): number {
   return Number(originator) + 2 * Number(!preemptionPolicy.allowPreemptSelf);
 }
 
-/**
- * The victim order when reclaiming a guarantee: cheapest, then newest. Inlined for speed. Source:
- * C-166, C-178.
- */
+/** The victim order when reclaiming a guarantee: cheapest, then newest. Inlined for speed. */
 export const byPreemptionCost: Order<MemberShape> = (a, b) =>
   preemptionCostOf(a) - preemptionCostOf(b) ||
   b.createdAt - a.createdAt ||
@@ -20,10 +17,7 @@ export const byPreemptionCost: Order<MemberShape> = (a, b) =>
   compare(a.applicationID, b.applicationID) ||
   a.arrival - b.arrival;
 
-/**
- * The preemption cost for required-node and quota preemption, where an originator costs most.
- * Source: C-193, Q-118.
- */
+/** The preemption cost for required-node and quota preemption, where an originator costs most. */
 export function victimClass({ originator, preemptionPolicy }: MemberShape): number {
   if (originator) return 2;
   return preemptionPolicy.allowPreemptSelf ? 0 : 1;
