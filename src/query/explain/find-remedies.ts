@@ -192,9 +192,8 @@ function waitForStartingApps({ queue, partition }: ApplicationEntry): Remedy[] {
 
 /** The remedy of waiting until a time; none if that time is null or infinite. */
 function waitUntil(until: Millis | null): Remedy[] {
-  return until !== null && Number.isFinite(until)
-    ? [unverifiedRemedy({ kind: "wait", until })]
-    : [];
+  if (until === null || !Number.isFinite(until)) return [];
+  return [unverifiedRemedy({ kind: "wait", until })];
 }
 
 /** One unverified remedy with all the changes that are defined; none if no change is. */

@@ -54,9 +54,9 @@ export function withBacklog(
   const jobs = new Set<string>();
   const waiting = [...outcome.waiting, ...worse].filter((ask) => {
     const job = keyOf({ ...ask, allocationKey: "" });
-    const isFirstOfJob = !jobs.has(job);
+    if (jobs.has(job)) return false;
     jobs.add(job);
-    return isFirstOfJob;
+    return true;
   });
   return { ...outcome, evicted, delayed: Object.freeze(delayed), waiting: Object.freeze(waiting) };
 }
