@@ -96,7 +96,8 @@ export class Flavors {
 
   /** A sum with its charges in some flavors. */
   charge(sum: Sum, flavors: readonly string[]): KeyedSum {
-    const [types, amounts] = [[...sum.types], [...sum.amounts]];
+    const types = [...sum.types];
+    const amounts = [...sum.amounts];
     for (const flavor of flavors) {
       for (const type of sum.types) {
         const charge = this.findCharge(type, flavor);
@@ -143,7 +144,8 @@ export class Flavors {
     capacity: Resources,
     attributes: Readonly<Record<string, string>>,
   ): { flavor: string; total: Amounts } {
-    const [flavor, total] = [flavorOfNode(this.settings, attributes), newAmounts()];
+    const flavor = flavorOfNode(this.settings, attributes);
+    const total = newAmounts();
     addTo(total, this.sizeIn(this.types.sizeOf(capacity), flavor));
     return { flavor, total };
   }

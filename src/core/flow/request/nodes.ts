@@ -41,17 +41,17 @@ export function applyNode(view: View, request: NodeRequest): void {
   if (action === "CREATE" || action === "CREATE_DRAIN") return createNode(view, request);
   const partition = findPartition(view, request.partitionName);
   if (partition === undefined) return ignore(view, request, "UNKNOWN_PARTITION");
-  const known = partition.nodes.get(request.nodeID);
-  if (known === undefined) return ignore(view, request, "UNKNOWN_NODE");
+  const node = partition.nodes.get(request.nodeID);
+  if (node === undefined) return ignore(view, request, "UNKNOWN_NODE");
   switch (action) {
     case "UPDATE":
-      return updateNode(view, partition, known, request);
+      return updateNode(view, partition, node, request);
     case "DRAIN_NODE":
     case "DRAIN_TO_SCHEDULABLE":
-      return setSchedulable(view, partition, known, request);
+      return setSchedulable(view, partition, node, request);
     case "DECOMISSION":
     case "DECOMMISSION":
-      return decommission(view, partition, known);
+      return decommission(view, partition, node);
     default:
       throw argumentError(
         "advance",
@@ -78,17 +78,17 @@ export function acceptNode(view: View, partition: PartitionEntry, request: NodeR
   const attributes = keepTags(request.attributes);
   const foreign = emptyTable<Resources>();
   const schedulable = action === "CREATE";
-  const fresh = newNode(view.names, partition.flavors, {
+  const node = newNode(view.names, partition.flavors, {
     id: nodeID,
     attributes,
     total,
     foreign,
     schedulable,
   });
-  addNode(view, partition, fresh);
-  if (request.windows?.length) setWindows(view, partition, fresh, request.windows);
+  addNode(view, partition, node);
+  if (request.windows?.length) setWindows(view, partition, node, request.windows);
   emitAcceptedNode(view, request);
-  recoverAll(view, partition, fresh, existingAllocations);
+  recoverAll(view, partition, node, existingAllocations);
 }
 
 function refuseNode(
@@ -118,34 +118,34 @@ function negativeCapacity(total: Resources): Refusal {
 function updateNode(
   view: View,
   partition: PartitionEntry,
-  known: NodeEntry,
+  node: NodeEntry,
   request: NodeRequest,
 ): void {
-  const reason = (why: Refusal): string => reasonFor(`node ${known.id}`, why);
+  const reason = (why: Refusal): string => reasonFor(`node ${node.id}`, why);
   const refused = refuseWindows(partition, request);
   if (refused !== undefined) return ignore(view, request, "INVALID_WINDOW", reason(refused));
-  const { schedulableResource: total = known.capacity, windows } = request;
+  const { schedulableResource: total = node.capacity, windows } = request;
   const hasNewWindows =
-    windows !== undefined && !isSameData(keepWindows(windows, view.now), known.windows);
-  const isResized = !isSame(known.capacity, total);
+    windows !== undefined && !isSameData(keepWindows(windows, view.now), node.windows);
+  const isResized = !isSame(node.capacity, total);
   const attributes = partition.choices.updatesAttributes
-    ? findNewAttributes(known, request)
+    ? findNewAttributes(node, request)
     : undefined;
   if (!isResized && !hasNewWindows && attributes === undefined)
     return ignore(view, request, "NO_CHANGE");
   if (hasNegative(total))
     return ignore(view, request, "NEGATIVE_RESOURCES", reason(negativeCapacity(total)));
   if (!areExact(total)) return ignore(view, request, "QUANTITY_OVERFLOW", reason(inexact(total)));
-  if (refuseNodeTypes(view, partition, total, known) !== undefined) {
+  if (refuseNodeTypes(view, partition, total, node) !== undefined) {
     return ignore(view, request, "TOO_MANY_RESOURCE_TYPES");
   }
-  const { flavor } = known;
-  if (attributes !== undefined) relabelNode(partition, known, attributes);
-  if (known.flavor !== flavor) followFlavor(view, known);
-  if (hasNewWindows) applyWindows(view, partition, known, windows);
+  const { flavor } = node;
+  if (attributes !== undefined) relabelNode(partition, node, attributes);
+  if (node.flavor !== flavor) followFlavor(view, node);
+  if (hasNewWindows) applyWindows(view, partition, node, windows);
   if (!isResized) return;
-  resizeNode(view, partition, known, copyOf(total));
-  endUselessClaims(known);
+  resizeNode(view, partition, node, copyOf(total));
+  endUselessClaims(node);
 }
 
 function findNewAttributes(
@@ -163,11 +163,11 @@ function findNewAttributes(
 function setSchedulable(
   view: View,
   partition: PartitionEntry,
-  known: NodeEntry,
+  node: NodeEntry,
   request: NodeRequest,
 ): void {
   const schedulable = request.action === "DRAIN_TO_SCHEDULABLE";
-  if (known.schedulable === schedulable) return ignore(view, request, "NO_CHANGE");
-  setNodeSchedulable(partition, known, { schedulable });
-  if (!schedulable) endPlacesAndNominations(view, known.members);
+  if (node.schedulable === schedulable) return ignore(view, request, "NO_CHANGE");
+  setNodeSchedulable(partition, node, { schedulable });
+  if (!schedulable) endPlacesAndNominations(view, node.members);
 }

@@ -49,7 +49,7 @@ function emitChangedQueueEvents(
 /** An application's usage moves with it to its new group. Source: Q-201. */
 function emitRechargeEvents({ note }: PartitionEntry, old: string | null, app: Application): void {
   if (old === app.group) return;
-  const held = plus(app.allocated, app.allocatedPlaceholder);
+  const used = plus(app.allocated, app.allocatedPlaceholder);
   const moves = [
     { group: old, link: "remove", use: "remove" },
     { group: app.group, link: "set", use: "add" },
@@ -58,9 +58,9 @@ function emitRechargeEvents({ note }: PartitionEntry, old: string | null, app: A
     if (objectID === null) continue;
     const named = { kind: "group", objectID } as const;
     note?.({ ...named, change: link, detail: "UG_APP_LINK", referenceID: app.id });
-    if (isZero(held)) continue;
+    if (isZero(used)) continue;
     for (const referenceID of pathToRoot(app.submission.queue)) {
-      note?.({ ...named, change: use, detail: "UG_GROUP_RESOURCE", referenceID, resources: held });
+      note?.({ ...named, change: use, detail: "UG_GROUP_RESOURCE", referenceID, resources: used });
     }
   }
 }

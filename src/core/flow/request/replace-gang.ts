@@ -96,8 +96,8 @@ function carryOver(view: View, app: ApplicationEntry, old: GangState, before: Su
     if (group !== undefined) group.hasLost = hasLost;
   }
   trackDegradation(view, app);
-  const held = Map.groupBy(heldPlacesOf(app, "replacement"), ({ shape }) => shape.taskGroupName);
-  for (const [name, places] of held) {
+  const byGroup = Map.groupBy(heldPlacesOf(app, "replacement"), ({ shape }) => shape.taskGroupName);
+  for (const [name, places] of byGroup) {
     // Members within `minResources` have raised the old minimum, and will raise the new one.
     const declared = before.gang?.taskGroups.find((each) => each.name === name)?.minMember;
     if (gang.minimumOf(name) < Math.min(old.minimumOf(name), declared ?? Number.POSITIVE_INFINITY))
@@ -126,10 +126,10 @@ function keepFormerMinimum(app: ApplicationEntry, former: readonly string[]): vo
 function endInvalidClaims(app: ApplicationEntry, isRegrouped: boolean): void {
   const { gangState: gang, members } = app;
   if (gang === null) return;
-  for (const { claim, shape } of gang.needsAllOrNothing || gang.scopes || gang.tree
-    ? members.values()
-    : [])
-    if (claim !== null && closesNode(claim) && shape.requiredNode === null) endClaim(claim);
+  if (gang.needsAllOrNothing || gang.scopes || gang.tree) {
+    for (const { claim, shape } of members.values())
+      if (claim !== null && closesNode(claim) && shape.requiredNode === null) endClaim(claim);
+  }
   if (app.nominatedCount === 0) return;
   if (isRegrouped && gang.scopes !== undefined) return endNominations(members.values());
   // Those of a tree are checked after every change.

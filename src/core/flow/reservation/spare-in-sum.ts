@@ -35,10 +35,10 @@ export function findShortNodes(
   // The cluster's headroom includes the other nodes, where the holder only uses what it has reserved.
   const others = nodes
     .filter((node) => !usable.has(node))
-    .map((node) => ({ free: holder.freeAt(node), held: holder.nodes.get(node) ?? emptySum }));
+    .map((node) => ({ free: holder.freeAt(node), reserved: holder.nodes.get(node) ?? emptySum }));
   const amounts = taken.types.map((type) =>
     others.reduce(
-      (sum, { free, held }) => sum + Math.max(0, free(type) - amountIn(held, type)),
+      (sum, { free, reserved }) => sum + Math.max(0, free(type) - amountIn(reserved, type)),
       amountIn(taken, type),
     ),
   );
