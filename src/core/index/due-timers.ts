@@ -5,7 +5,7 @@ import { firingOrder, type Timer, type TimerKind } from "../model/timer/timer.js
 export class DueTimers {
   private readonly byKind = new Map<TimerKind, OrderedList<Timer>>();
 
-  /** The one that fires next; undefined: none is armed. */
+  /** The timer that fires next; undefined if none is armed. */
   get first(): Timer | undefined {
     let first: Timer | undefined;
     for (const { first: next } of this.byKind.values()) {
@@ -14,12 +14,12 @@ export class DueTimers {
     return first;
   }
 
-  /** The one of a kind that fires next. */
+  /** The timer of one kind that fires next; undefined if none is armed. */
   firstOf(kind: TimerKind): Timer | undefined {
     return this.byKind.get(kind)?.first;
   }
 
-  /** Adds one that has been armed. */
+  /** Adds a timer that has been armed. */
   insert(timer: Timer): void {
     this.byKind.getOrInsertComputed(timer.kind, () => new OrderedList(firingOrder)).insert(timer);
   }

@@ -1,3 +1,15 @@
+// A flavor is a kind of node, such as a GPU model, for which queues can have quotas of their own.
+// This file turns flavors into resource types, so that quotas, placement and preemption need no
+// notion of flavors.
+//
+// If `gpu` is configured as a flavor resource and `fast` is a flavor, then `gpu@fast` is a further
+// resource type, called a charge. A `fast` node with 8 GPUs also has 8 of it, and a member (an ask
+// or an allocation) of 2 GPUs also uses 2 of it from the moment it has such a node. Stored usage
+// and outgoing messages never show a charge, and fair shares are measured in the resource itself.
+//
+// Resource types are numbered by `TypeNames`. `Amounts` is an array by type number, a `Sum` lists
+// types and their amounts side by side, and a `Size` is the `Sum` of one member with a key.
+
 import {
   type FlavorSettings,
   flavorNamesOf,
@@ -25,28 +37,26 @@ import type { QuotaAmounts } from "../model/resources/share.js";
 import { keyedSum } from "./asks/demand.js";
 import type { KeyedSum } from "./nodes/node-pool.js";
 
-// In the index, `gpu@fast` is a resource type like any other, called a charge. A `fast` node with 8
-// GPUs also has 8 of it, and a member of 2 GPUs also uses 2 of it from the moment it has a node. So
-// quotas, the planner and the search for victims need no notion of flavors. Rows and effects never
-// show a charge, and shares are measured in the resource itself. Source: K-01, K-07.
-
-/** Stands for the flavor of a demand that accepts none. No node has it. */
+/** Stands for the flavor of asks that accept none. No node has it, so they fit nowhere. */
 export const noFlavor = "(none)";
 
 const noTypes: readonly number[] = [];
 
 /** The flavors of a partition, and the sizes and quotas with their charges. */
 export class Flavors {
-  /** In order of preference. */
+  /** The names of the flavors, in order of preference. */
   readonly names: readonly string[];
+  /** The partition has no flavors. */
   readonly isEmpty: boolean;
   /** The capacity of the cluster with its charges, which is root's maximum. */
   readonly capacity: Amounts = newAmounts();
-  /** The resource of each charge. */
+  /** Maps the type of each charge to that of its resource: `gpu@fast` to `gpu`. */
   readonly resources = new Map<number, number>();
-  /** By resource, one for each flavor and then one for `noFlavor`. */
+  /** Maps each flavor resource to its charges: one for each of `names`, then one for `noFlavor`. */
   private readonly charges = new Map<number, readonly number[]>();
+  /** The type of each charge by its name, which `TypeNames` does not look up. */
   private readonly byName = new Map<ResourceType, number>();
+  /** The cache of `sizeIn`: by the requested size, and then by the flavor or list of flavors. */
   private readonly sizes = new WeakMap<Size, Map<string, Size>>();
 
   constructor(
@@ -66,7 +76,7 @@ export class Flavors {
     }
   }
 
-  /** The number of a type that may be a charge. */
+  /** Returns the number of a resource type, which may be a charge such as `gpu@fast`. */
   numberOf(name: ResourceType): number {
     return this.byName.get(name) ?? this.types.numberOf(name);
   }
@@ -76,25 +86,28 @@ export class Flavors {
     return this.resources.get(type) ?? type;
   }
 
+  /** Whether a type is a charge such as `gpu@fast`, and not a real resource. */
   isCharge(type: number): boolean {
     return !this.isEmpty && this.resources.has(type);
   }
 
+  /** Lists the charges of a resource in all flavors; empty unless it is a flavor resource. */
   chargesOf(resource: number): readonly number[] {
     return this.charges.get(resource) ?? noTypes;
   }
 
-  /** Undefined unless the type is a flavor resource. An unknown flavor counts as `noFlavor`. */
+  /** Returns the charge of a resource in a flavor; undefined unless it is a flavor resource. */
   findCharge(resource: number, flavor: string): number | undefined {
+    // An unknown flavor has the index -1, which selects the last charge, that of `noFlavor`.
     return this.chargesOf(resource).at(this.names.indexOf(flavor));
   }
 
-  /** Whether a sum has a flavor resource. */
+  /** Whether a sum includes a flavor resource. */
   appliesTo({ types }: Sum): boolean {
     return !this.isEmpty && types.some((type) => this.charges.has(type));
   }
 
-  /** A sum with its charges in some flavors. */
+  /** Returns a sum with its charges in some flavors: `gpu: 2` becomes `gpu: 2, gpu@fast: 2`. */
   charge(sum: Sum, flavors: readonly string[]): KeyedSum {
     const types = [...sum.types];
     const amounts = [...sum.amounts];
@@ -110,11 +123,15 @@ export class Flavors {
   }
 
   /**
-   * The size of a member in a flavor. Without one, its key names the flavors that it accepts, so
-   * that asks with different lists are in different classes.
+   * Returns the size of a member with its charges in a flavor. The result is cached.
+   *
+   * @param flavor  undefined while none is chosen. The size then has no charges, but its key names
+   *   the accepted flavors, so that asks with different lists are not taken to be equal
+   * @param accepted  the flavors that the member accepts; absent: all
    */
   sizeIn(size: Size, flavor: string | undefined, accepted?: readonly string[]): Size {
     if (!this.appliesTo(size)) return size;
+    // The size may already have the charges of another flavor, so start from the plain request.
     const requested = requestedOf(size);
     const choice = flavor ?? `[${accepted ?? ""}]`;
     const sizes = this.sizes.get(requested) ?? new Map<string, Size>();
@@ -124,6 +141,7 @@ export class Flavors {
       flavor === undefined
         ? { ...requested, key: requested.key + choice }
         : this.charge(requested, [flavor]);
+    // Until a flavor is chosen, `wanted` has the charges of every flavor that the member accepts.
     const wanted =
       flavor === undefined ? this.charge(requested, accepted ?? this.names) : undefined;
     const sized = {
@@ -139,7 +157,7 @@ export class Flavors {
     return sized;
   }
 
-  /** The flavor of a node, and its capacity with the charges. */
+  /** Returns the flavor that a node's attributes give it, and its capacity with the charges. */
   describeNode(
     capacity: Resources,
     attributes: Readonly<Record<string, string>>,
@@ -150,7 +168,10 @@ export class Flavors {
     return { flavor, total };
   }
 
-  /** Converts a quota to interned types. */
+  /**
+   * Converts a quota to an array by type number, in which a type that the quota does not name is
+   * undefined. Null, for no quota, stays null.
+   */
   quotaOf(quota: Quota | null): (number | undefined)[] | null {
     if (quota === null) return null;
     const amounts: (number | undefined)[] = [];
@@ -158,7 +179,11 @@ export class Flavors {
     return amounts;
   }
 
-  /** A guarantee that names one flavor guarantees 0 of the others. Source: K-03. */
+  /**
+   * Converts a queue's guarantee. One that names a flavor of a resource guarantees 0 of its other
+   * flavors. For example, 4 of `gpu@fast` and 2 of `gpu@slow` leave a third flavor with 0, and sum
+   * to 6 of `gpu`.
+   */
   guaranteeOf(quota: Quota | null): Guarantee {
     const guaranteed = this.quotaOf(quota);
     let summedGuarantee = guaranteed;
@@ -174,6 +199,7 @@ export class Flavors {
     return { guaranteed, summedGuarantee };
   }
 
+  /** Copies an array by type number, with `none` in place of the amount of each charge. */
   withoutCharges<Amount>(amounts: readonly Amount[], none: Amount): Amount[] {
     return amounts.map((amount, type) => (this.isCharge(type) ? none : amount));
   }
@@ -181,12 +207,16 @@ export class Flavors {
 
 /** The guarantee of a queue. */
 export interface Guarantee {
+  /** The guaranteed amounts by type number, with charges; null: the queue has no guarantee. */
   guaranteed: QuotaAmounts | null;
-  /** The guarantee with the flavors of each resource added up, for shares. Source: K-07. */
+  /**
+   * The guarantee with the flavors of each resource added up, against which fair shares are
+   * measured. It is the same object as `guaranteed` if that names no flavor.
+   */
   summedGuarantee: QuotaAmounts | null;
 }
 
-/** Whether a resource is guaranteed flavor by flavor. */
+/** Whether a resource is guaranteed flavor by flavor, as `gpu@fast`, and not as a whole. */
 export function isGuaranteedByFlavor(
   { guaranteed, summedGuarantee }: Guarantee,
   resource: number,

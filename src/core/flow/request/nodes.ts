@@ -1,3 +1,13 @@
+// Applies the requests in which the shim, the program around the scheduler, creates, updates,
+// drains or removes a node. Every request is checked before anything changes.
+//
+// Only a creation is answered, with an acceptance or a rejection. Any other request that is
+// invalid, or changes nothing, is listed as ignored in the response. A `refuse…` function returns
+// the reason for a rejection, or undefined if it finds none.
+//
+// A partition is a separate set of nodes with its own queues. A window is a time in which a node is
+// closed, for example for maintenance. A flavor is a kind of node, which its attributes determine.
+
 import { argumentError } from "../../base/fail.js";
 import { emptyTable } from "../../base/table.js";
 import type { NodeRequest } from "../../contract/input.js";
@@ -35,7 +45,7 @@ import { partitionFor, stopped } from "./partition-for.js";
 import { recoverAll, refuseAll } from "./recovery.js";
 import { applyWindows, endPlacesAndNominations, refuseWindows } from "./windows.js";
 
-/** Applies a node request. Only a creation is answered. Source: C-104. */
+/** Applies one node request, according to its action. */
 export function applyNode(view: View, request: NodeRequest): void {
   const { action } = request;
   if (action === "CREATE" || action === "CREATE_DRAIN") return createNode(view, request);
@@ -49,6 +59,7 @@ export function applyNode(view: View, request: NodeRequest): void {
     case "DRAIN_NODE":
     case "DRAIN_TO_SCHEDULABLE":
       return setSchedulable(view, partition, node, request);
+    // The first spelling is YuniKorn's.
     case "DECOMISSION":
     case "DECOMMISSION":
       return decommission(view, partition, node);
@@ -62,7 +73,10 @@ export function applyNode(view: View, request: NodeRequest): void {
   }
 }
 
-/** Registers a node and its existing allocations, all or nothing. Source: G-85, C-106. */
+/**
+ * Registers a node with the allocations that already run on it. If the node or any of these is
+ * invalid, the whole request is rejected.
+ */
 function createNode(view: View, request: NodeRequest): void {
   const partition = partitionFor(view, request.partitionName);
   if ("code" in partition) return emitRejectedNode(view, request, partition);
@@ -71,12 +85,14 @@ function createNode(view: View, request: NodeRequest): void {
   acceptNode(view, partition, request);
 }
 
-/** Adds a new node and its existing allocations without any check. */
+/** Adds a new node and its existing allocations without any check, and answers the shim. */
 export function acceptNode(view: View, partition: PartitionEntry, request: NodeRequest): void {
   const { nodeID, action, existingAllocations = [] } = request;
   const total = copyOf(request.schedulableResource ?? noResources);
   const attributes = keepTags(request.attributes);
+  // Allocations of other schedulers are among the existing ones, which are added last.
   const foreign = emptyTable<Resources>();
+  // With CREATE_DRAIN, the node starts drained.
   const schedulable = action === "CREATE";
   const node = newNode(view.names, partition.flavors, {
     id: nodeID,
@@ -91,6 +107,7 @@ export function acceptNode(view: View, partition: PartitionEntry, request: NodeR
   recoverAll(view, partition, node, existingAllocations);
 }
 
+/** Returns the first reason for which a new node is rejected; undefined if it is valid. */
 function refuseNode(
   view: View,
   partition: PartitionEntry,
@@ -114,7 +131,10 @@ function negativeCapacity(total: Resources): Refusal {
   return refusal("NEGATIVE_RESOURCES", `the capacity is negative: ${describeNegative(total)}`);
 }
 
-/** Changes capacity, attributes and windows; allocations stay. Source: C-69, C-111, C-112. */
+/**
+ * Changes a node's capacity, attributes and windows. What the request leaves out stays as it is.
+ * The capacity may fall below what is in use, and nothing is evicted for that.
+ */
 function updateNode(
   view: View,
   partition: PartitionEntry,
@@ -128,6 +148,7 @@ function updateNode(
   const hasNewWindows =
     windows !== undefined && !isSameData(keepWindows(windows, view.now), node.windows);
   const isResized = !isSame(node.capacity, total);
+  // Profiles that follow YuniKorn ignore the attributes of an update.
   const attributes = partition.choices.updatesAttributes
     ? findNewAttributes(node, request)
     : undefined;
@@ -139,15 +160,19 @@ function updateNode(
   if (refuseNodeTypes(view, partition, total, node) !== undefined) {
     return ignore(view, request, "TOO_MANY_RESOURCE_TYPES");
   }
+  // The request is valid. New attributes may change the flavor, and with it the quotas to which the
+  // node's allocations are charged.
   const { flavor } = node;
   if (attributes !== undefined) relabelNode(partition, node, attributes);
   if (node.flavor !== flavor) followFlavor(view, node);
   if (hasNewWindows) applyWindows(view, partition, node, windows);
   if (!isResized) return;
   resizeNode(view, partition, node, copyOf(total));
+  // Asks that have reserved this node give it up if it has become too small for them.
   endUselessClaims(node);
 }
 
+/** Returns the attributes of a request; undefined if it has none, or the node has the same ones. */
 function findNewAttributes(
   { attributes: old }: NodeEntry,
   request: NodeRequest,
@@ -160,6 +185,7 @@ function findNewAttributes(
   return isEqual ? undefined : attributes;
 }
 
+/** Drains a node, or makes it schedulable again. Running allocations stay on a drained node. */
 function setSchedulable(
   view: View,
   partition: PartitionEntry,
@@ -169,5 +195,7 @@ function setSchedulable(
   const schedulable = request.action === "DRAIN_TO_SCHEDULABLE";
   if (node.schedulable === schedulable) return ignore(view, request, "NO_CHANGE");
   setNodeSchedulable(partition, node, { schedulable });
+  // Nothing can start here any more, so the capacity that is set aside for expected members and for
+  // preemptors is given up.
   if (!schedulable) endPlacesAndNominations(view, node.members);
 }

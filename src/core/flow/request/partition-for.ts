@@ -10,13 +10,13 @@ export function partitionFor(view: View, name: string | undefined): PartitionEnt
   return refusal("PARTITION_UNKNOWN", `failed to find partition ${name ?? "default"}`);
 }
 
-/** A new member's partition, or a rejection if it is unknown or stopped. Source: C-132. */
+/** A new member's partition, or a rejection if it is unknown or stopped. */
 export function openPartitionFor(view: View, name: string | undefined): PartitionEntry | Refusal {
   const partition = partitionFor(view, name);
   return "state" in partition && partition.state === "Stopped" ? stopped(partition) : partition;
 }
 
-/** The rejection for an inactive partition. Source: Q-73. */
+/** The rejection for a partition that is not active, and so takes no new nodes or applications. */
 export function stopped(partition: PartitionEntry): Refusal {
   return refusal("PARTITION_STOPPED", `partition ${partition.name} is stopped`);
 }

@@ -6,7 +6,8 @@ import { isForeign, refuseForeign, registerForeign } from "./foreign.js";
 import { refuseExisting, registerExisting } from "./members.js";
 
 /**
- * The first rejection among a node's existing allocations. It rejects the node too. Source: G-85.
+ * Returns the first rejection among a new node's existing allocations, which rejects the node too;
+ * undefined if all are valid.
  */
 export function refuseAll(partition: PartitionEntry, request: NodeRequest): Refusal | undefined {
   for (const existing of request.existingAllocations ?? []) {

@@ -28,7 +28,10 @@ export function emitReloadEvents(view: View, before: readonly Partition[]): void
 
 const bySubmission = ascending<Application>((app) => app.submission.sequence);
 
-/** Children are removed before their parents and added after them. */
+/**
+ * Emits the events for the queues that a reload has removed, added or changed. Children are removed
+ * before their parents and added after them.
+ */
 function emitChangedQueueEvents(
   partition: PartitionEntry,
   old: Partition | undefined,
@@ -46,7 +49,10 @@ function emitChangedQueueEvents(
   }
 }
 
-/** An application's usage moves with it to its new group. Source: Q-201. */
+/**
+ * Emits the events for an application that a reload has moved from the user group `old` to another.
+ * All its usage moves with it.
+ */
 function emitRechargeEvents({ note }: PartitionEntry, old: string | null, app: Application): void {
   if (old === app.group) return;
   const used = plus(app.allocated, app.allocatedPlaceholder);

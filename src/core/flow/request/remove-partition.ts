@@ -7,7 +7,7 @@ import { endApplication, statesToFailure } from "./end-application.js";
 
 /**
  * Ends every application of a partition that is not configured any more, in the order of their
- * submission, and then all else that is there. Source: Q-105.
+ * submission, and then all else that is there.
  */
 export function removePartition(view: View, partition: PartitionEntry): void {
   const applications = [...partition.applications.values()];

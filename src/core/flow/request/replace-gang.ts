@@ -1,3 +1,20 @@
+// Swaps the gang declaration of an application that may already be running. A declaration lists
+// task groups, the sets of members with one role, and the minimum of each. `GangState` counts the
+// members against those minimums. Instead of editing it, `replaceGang` builds a new one:
+//
+// 1. It takes the members out of the indexes, swaps the state, and puts them back.
+// 2. It carries over what the old state knew about lost members.
+// 3. It ends the claims that no longer suit the gang. A claim ties a pending ask to a node that it
+//    has reserved, to a placeholder that it replaces, or to a node on which it has preempted (a
+//    nomination).
+//
+// For example, a gang with a minimum of 4 runs 3 members, and has a held place: capacity that is
+// kept for the replacement of the fourth. If the minimum is lowered to 3, that place is freed.
+//
+// A gang is degraded while losses keep it below its minimum, and may be released whole after a
+// grace period. It is growing if it is below a raised minimum instead. Members above the minimum
+// are surplus. A gang whose task groups are nested is a tree.
+
 import { closesNode } from "../../index/asks/claim-target.js";
 import { findGangDemand } from "../../index/asks/eligibility.js";
 import type { GangState } from "../../index/asks/gang-state.js";
@@ -21,10 +38,13 @@ import { countEnd } from "../member/remove-member.js";
 import { GangLosses } from "../preemption/units/gang-losses.js";
 import { countPlaceholder } from "./add-member.js";
 
-/** The members that change their task group, each with its new one. */
+/** The members that change their task group, each with its new one; null: no task group. */
 export type Moves = ReadonlyMap<MemberEntry, string | null>;
 
-/** Gives an application a valid new declaration. The cost is linear in its members. */
+/**
+ * Gives an application a new submission, whose gang declaration has been checked already. Its
+ * allocations stay. The cost is linear in its members.
+ */
 export function replaceGang(
   view: View,
   app: ApplicationEntry,
@@ -32,12 +52,15 @@ export function replaceGang(
   moves: Moves,
 ): void {
   const { gangState: old, partition, submission: before } = app;
-  // A gang of placeholders that gets no declaration stays what it is.
+  // An application without a declaration before and after, such as a gang that consists only of
+  // placeholders, keeps its gang state.
   const staysUndeclared = (app.submission.gang ?? submission.gang) === undefined;
   const isRegrouped =
     moves.size > 0 || topologyTextOf(app.submission.gang) !== topologyTextOf(submission.gang);
+  // A gang that is still growing from an earlier update keeps the minimum from before that one.
   const needed = old?.formerMinimum ?? listNeeded(app);
   endSplitReplacements(moves);
+  // The declaration is withdrawn, so the application no longer waits or degrades as a gang.
   if (submission.gang === undefined && !staysUndeclared) {
     cancelGangWait(app);
     endDegradation(app);
@@ -46,6 +69,7 @@ export function replaceGang(
     app.submission = submission;
     for (const [member, name] of moves) moveToGroup(member, name);
     if (staysUndeclared) return;
+    // The declaration replaces the announced size of the placeholders, and the wait for their asks.
     dropAnnouncedSize(view, app);
     clearTimer(partition, "asks", submission.id);
     app.gangState = newGangState(view.names, app);
@@ -53,17 +77,22 @@ export function replaceGang(
   if (old !== null && !staysUndeclared) carryOver(view, app, old, before);
   keepFormerMinimum(app, needed);
   endInvalidClaims(app, isRegrouped);
-  // What is known about the demands of a tree is filed under its application.
+  // `emptyCluster` caches what would fit the empty cluster. For a tree it does so by application,
+  // so the answers about the old declaration must go.
   if (app.gangState?.tree !== undefined) partition.emptyCluster = null;
   app.gangState?.markChanged();
-  // The new declaration may turn its members into victims.
+  // The new declaration may turn its members into victims, so failed searches for victims run
+  // again.
   retryUnitSearches(partition);
   retryUnitSearches(app);
   markVictimsChanged(app, "order");
   markApplicationDirty(app);
 }
 
-/** An ask can only replace a placeholder of its own task group. */
+/**
+ * Cancels the placeholder replacements in which the moves put the ask and its placeholder into
+ * different task groups. An ask can only replace a placeholder of its own task group.
+ */
 function endSplitReplacements(moves: Moves): void {
   const groupOf = (member: MemberEntry): string | null | undefined =>
     moves.has(member) ? moves.get(member) : member.shape.taskGroupName;
@@ -74,20 +103,28 @@ function endSplitReplacements(moves: Moves): void {
   }
 }
 
+/**
+ * Moves a member to another task group. A placeholder leaves the counters of its old group as if it
+ * had timed out, and is added to those of the new one.
+ */
 function moveToGroup(member: MemberEntry, taskGroupName: string | null): void {
   const { app, shape } = member;
   if (shape.placeholder) countEnd(member, "timedOut");
   setShape(member, { ...shape, taskGroupName });
+  // This drops the cached key of its node filter.
   member.conditions = "";
   if (shape.placeholder) countPlaceholder(app, member);
 }
 
-/** Keeps what the old gang has lost, and frees the places that a lower minimum no longer needs. */
+/**
+ * Copies the record of losses from the old gang state to the new one, and frees the held places
+ * that a lower minimum no longer needs.
+ */
 function carryOver(view: View, app: ApplicationEntry, old: GangState, before: Submission): void {
   const { gangState: gang } = app;
   if (gang === null) return;
   gang.lostTo = old.lostTo;
-  // The wait for new members uses up no grace period.
+  // A gang that only waited for added members, and has lost none, has used no grace period.
   gang.degradedSince = before.gang?.growsTogether && old.lostTo === null ? null : old.degradedSince;
   gang.startedAt = old.startedAt;
   gang.tree?.restore({ degradedGroups: old.tree?.status.degradedGroups ?? [] });
@@ -98,9 +135,12 @@ function carryOver(view: View, app: ApplicationEntry, old: GangState, before: Su
   trackDegradation(view, app);
   const byGroup = Map.groupBy(heldPlacesOf(app, "replacement"), ({ shape }) => shape.taskGroupName);
   for (const [name, places] of byGroup) {
-    // Members within `minResources` have raised the old minimum, and will raise the new one.
+    // Members that joined within `minResources` have raised the old minimum above the declared one,
+    // and will raise the new one too. So the new minimum must be below both to count as lowered.
     const declared = before.gang?.taskGroups.find((each) => each.name === name)?.minMember;
     if (gang.minimumOf(name) < Math.min(old.minimumOf(name), declared ?? Number.POSITIVE_INFINITY))
+      // The group keeps one place for each member that it still lacks, which is its negative
+      // surplus.
       releaseHeldPlaces(view, places.slice(Math.max(0, -gang.surplusOf(name))));
   }
 }
@@ -113,26 +153,38 @@ function listNeeded({ gangState: gang, members }: ApplicationEntry): readonly st
   return Object.freeze(needed.map(({ shape }) => shape.key).sort());
 }
 
-/** An update may raise one minimum and lower another. Growth spares what it has made surplus. */
+/**
+ * Records which members a growing gang needed before the update. To grow, a gang may evict its own
+ * surplus, but must spare the members that only this update has made surplus, by raising one
+ * minimum and lowering another. Nothing is recorded if there can be no such members.
+ */
 function keepFormerMinimum(app: ApplicationEntry, former: readonly string[]): void {
   if (!app.gangState?.isGrowing) return;
   const needed = new Set(listNeeded(app));
-  // Under a total, the new members themselves may make others surplus.
+  // Under a `minTotalMembers`, the new members themselves may make running ones surplus.
   const staysNeeded = !app.gangState.tree?.hasTotals && former.every((key) => needed.has(key));
   app.gangState.formerMinimum = staysNeeded ? undefined : former;
 }
 
-/** A gang cannot use a node that one ask has reserved, nor nodes planned for other domains. */
+/**
+ * Ends the claims of a gang's asks that its new declaration makes useless.
+ *
+ * @param isRegrouped  members have changed their task group, or the topology request has changed
+ */
 function endInvalidClaims(app: ApplicationEntry, isRegrouped: boolean): void {
   const { gangState: gang, members } = app;
   if (gang === null) return;
+  // Asks that start together, or under a topology request (`scopes`), cannot use a node that one of
+  // them has reserved alone. An ask that can only run on that node keeps it.
   if (gang.needsAllOrNothing || gang.scopes || gang.tree) {
     for (const { claim, shape } of members.values())
       if (claim !== null && closesNode(claim) && shape.requiredNode === null) endClaim(claim);
   }
   if (app.nominatedCount === 0) return;
+  // The nominated nodes were planned for other topology domains.
   if (isRegrouped && gang.scopes !== undefined) return endNominations(members.values());
-  // Those of a tree are checked after every change.
+  // Only the asks that the gang now needs to start keep their nominations. Those of a tree are
+  // checked elsewhere, after every change.
   const demand = gang.tree === undefined ? findGangDemand(app) : undefined;
   if (demand === undefined) return;
   const needed = new Set(demand.asks);

@@ -24,7 +24,7 @@ export function refuseWindows(
 
 /**
  * Sets the windows of a node, or follows the start or end of one. Held places and nominations that
- * could no longer be taken end, as on a drained node. Source: K-11.
+ * could no longer be taken end, as on a drained node.
  */
 export function applyWindows(
   view: View,

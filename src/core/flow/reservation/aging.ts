@@ -14,17 +14,20 @@ import { findPostponement } from "../../ledger/reservations.js";
 import type { View } from "../../ledger/view.js";
 import { agingMs, longestAgingPauseMs } from "../../model/profile/reservation-times.js";
 
-/** When a demand has waited long enough to age. Source: B-28. */
+/** When a demand has waited long enough to age. */
 export function agedAt({ app, createdAt }: Pick<Demand, "app" | "createdAt">): Millis {
   return Math.max(createdAt, unservedSince(app)) + agingMs(app.partition.profile.timing);
 }
 
-/** Whether a demand has reserved out of turn. */
+/** Whether a demand has aged, and has been given a reservation out of queue order for that. */
 export function hasAged(demand: Demand): boolean {
   return findPostponement(demand)?.isAged === true;
 }
 
-/** In the future during a pause. An aged job that never ends causes the longest. */
+/**
+ * The time from which the jobs of an application's leaf age. It is in the future while aging pauses
+ * after the start of an aged job. While that job runs, the longest pause is assumed.
+ */
 function unservedSince({ queue: { served }, partition }: ApplicationEntry): Millis {
   if (served?.agedApplication === undefined) return served?.at ?? Number.NEGATIVE_INFINITY;
   return served.at + longestAgingPauseMs(partition.profile.timing);
@@ -47,7 +50,10 @@ const byServedAt = inOrder<QueueEntry>(
   ascending(({ path }) => path),
 );
 
-/** Before a start: a leaf is served when its first job starts, or an aged one. */
+/**
+ * Call this before a demand starts. It records that the leaf was served, if the demand has aged, or
+ * is the leaf's first job and leaves other asks waiting.
+ */
 export function recordServed({ now }: View, demand: Demand): void {
   const { queue, submission } = demand.app;
   if (unservedSince(demand.app) > now) return;

@@ -15,7 +15,7 @@ import { maxWindowForecasts } from "./tuning.js";
 // cannot start before a window from 4:00 to 6:00. Between two ends of windows, nodes only close. So
 // a forecast on the nodes that are open at one time is a lower bound until the next end. If its own
 // nodes are still open at its start, it is the answer. Otherwise the search goes on from that start
-// or from the next end that may help, whichever comes first. Source: K-13.
+// or from the next end that may help, whichever comes first.
 
 /** The earliest start on nodes that stay open for the whole run-time limit of a demand. */
 export function forecastAroundWindows(

@@ -31,6 +31,7 @@ export function planPassing(
   return isPlan(plan) ? plan : undefined;
 }
 
+/** Whether a preemptor within its guarantee may start although that delays a holder. */
 function mayPass(view: View, transaction: Transaction, demand: Demand, holder: Demand): boolean {
   const { queue } = holder.app;
   const isLower = comparePriority(demand, holder) < 0;
@@ -42,7 +43,8 @@ function mayPass(view: View, transaction: Transaction, demand: Demand, holder: D
 }
 
 /**
- * A holder that waits only for its own leaf keeps its place, or small jobs there would starve it.
+ * Whether a holder would fit if the other work of its own leaf ended. Such a holder is not passed,
+ * or small jobs of that leaf would starve it.
  */
 function fitsWithoutLeaf(view: View, transaction: Transaction, holder: Demand): boolean {
   const { queue, scopes, reservation } = holder.app;

@@ -17,7 +17,10 @@ import { during, noSpan } from "../member/open-nodes.js";
 import { findOpening } from "./around-windows.js";
 import { type Forecast, forecastNodes, forecastQuota, outside } from "./forecast.js";
 
-/** By how much a demand stretches predictions. A lapse does not reset that. Source: B-31. */
+/**
+ * The factor by which a demand stretches the predicted run times of other jobs, at first 1. It
+ * outlasts a lapse of the demand's reservation.
+ */
 export function safetyFactorOf(demand: Demand): number {
   return findPostponement(demand)?.safetyFactor ?? 1;
 }

@@ -32,7 +32,8 @@ export function findShortNodes(
   const asks = placements.filter(({ node }) => usable.has(node)).map(({ ask }) => ask);
   if (asks.length === 0) return undefined;
   const taken = withOthers(totalOf(asks));
-  // The cluster's headroom includes the other nodes, where the holder only uses what it has reserved.
+  // The cluster's headroom includes the other nodes, where the holder only uses what it has
+  // reserved.
   const others = nodes
     .filter((node) => !usable.has(node))
     .map((node) => ({ free: holder.freeAt(node), reserved: holder.nodes.get(node) ?? emptySum }));
