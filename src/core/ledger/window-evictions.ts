@@ -59,7 +59,8 @@ function forecastApplication(app: ApplicationEntry, now: Millis): void {
     .map((member) => ({ member, at: closesAt(member, now) }))
     .filter(({ at }) => Number.isFinite(at))
     .sort((a, b) => a.at - b.at || a.member.order - b.member.order);
-  ends.exposed[exposed.length > 0 ? "add" : "delete"](app);
+  if (exposed.length > 0) ends.exposed.add(app);
+  else ends.exposed.delete(app);
   // Losses do not add up over time, because a gang may regain its surplus between two windows.
   for (const [at, together] of Map.groupBy(exposed, ({ at }) => at)) {
     const losses = new UnitLosses(app);

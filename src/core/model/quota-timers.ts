@@ -21,9 +21,9 @@ export function quotaTimersUnder(before: Partition, after: Rules, now: Millis): 
   for (const queue of before.queues.rows()) {
     const settings = after.queues.get(queue.path)?.settings;
     const key = timerKey("quota", queue.path);
-    const old = nodeFilterOf(before, queue.settings);
+    const old = enforcementOf(before, queue.settings);
     const known = isAbove(queue, old) ? before.timers.get(key)?.dueAt : undefined;
-    const next = settings && nodeFilterOf(after, settings);
+    const next = settings && enforcementOf(after, settings);
     const dueFrom = next && isAbove(queue, next) ? dueFromUnder(old, next, known, now) : undefined;
     if (dueFrom === undefined) edit.delete(key);
     else edit.set(key, quotaTimer(queue.path, dueFrom, now));
@@ -31,28 +31,28 @@ export function quotaTimersUnder(before: Partition, after: Rules, now: Millis): 
   return edit.done();
 }
 
-interface NodeFilter {
+interface Enforcement {
   readonly max: Quota | null;
   /** How long the queue may exceed its maximum; 0: indefinitely. */
   readonly delay: Millis;
 }
 
-function nodeFilterOf(
+function enforcementOf(
   { preemption }: Rules,
   { max, quotaPreemptionDelay }: QueueSettings,
-): NodeFilter {
+): Enforcement {
   return { max, delay: preemption.quotaEnabled ? quotaPreemptionDelay : 0 };
 }
 
 /** A timer is needed only while this is true. Source: C-216. */
-function isAbove({ allocated }: Queue, { max, delay }: NodeFilter): boolean {
+function isAbove({ allocated }: Queue, { max, delay }: Enforcement): boolean {
   return delay > 0 && max !== null && !fitsQuota(max, allocated);
 }
 
 /** The earliest time for quota preemption; undefined: never. Source: Q-115. */
 function dueFromUnder(
-  old: NodeFilter,
-  next: NodeFilter,
+  old: Enforcement,
+  next: Enforcement,
   known: Millis | undefined,
   now: Millis,
 ): Millis | undefined {

@@ -18,13 +18,13 @@ export const amounts: readonly Rule[] = [nothingIsNegative, everyPartIsExact];
 function* brokenIn(
   rule: string,
   amounts: Iterable<[string, Resources]>,
-  isBroken: (held: Resources) => boolean,
+  isBroken: (resources: Resources) => boolean,
 ): Iterable<string> {
   const good = new Set<Resources>();
-  for (const [name, held] of amounts) {
-    if (good.has(held)) continue;
-    if (isBroken(held)) yield `${rule} ${name} ${renderResources(held)}`;
-    else good.add(held);
+  for (const [name, resources] of amounts) {
+    if (good.has(resources)) continue;
+    if (isBroken(resources)) yield `${rule} ${name} ${renderResources(resources)}`;
+    else good.add(resources);
   }
 }
 

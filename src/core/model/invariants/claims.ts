@@ -8,13 +8,13 @@ import { amountOf, typesOf } from "../resources/resources.js";
 import type { Checked, Rule } from "./rule.js";
 
 /** I-11, C-257: every release that an ask awaits refers back to that ask. */
-function* releasesMatch(partition: Checked): Iterable<string> {
+function* awaitedReleasesReferBack(partition: Checked): Iterable<string> {
   for (const { app, ask, claim } of claimsIn(partition, partition.active)) {
     const own = { applicationID: app.id, allocationKey: ask.key };
     for (const name of claim.releases) {
-      const maker = find(partition, name);
-      if (isSame(maker?.makesRoomFor, own)) continue;
-      const flaw = maker === undefined ? "is not allocated" : "makes room for another";
+      const released = findAllocation(partition, name);
+      if (isSameMember(released?.makesRoomFor, own)) continue;
+      const flaw = released === undefined ? "is not allocated" : "makes room for another";
       yield `I-11 ${app.id} ${ask.key} waits for ${name.allocationKey}, which ${flaw}`;
     }
   }
@@ -27,7 +27,7 @@ function* releasesHaveClaimant(partition: Checked): Iterable<string> {
       if (name === null) continue;
       const ask = partition.applications.get(name.applicationID)?.asks.get(name.allocationKey);
       const own = { applicationID: app.id, allocationKey: key };
-      if (ask?.claim?.releases.some((release) => isSame(release, own))) continue;
+      if (ask?.claim?.releases.some((release) => isSameMember(release, own))) continue;
       yield `I-11 ${app.id} ${key} makes room for ${name.allocationKey}, which does not wait`;
     }
   }
@@ -35,12 +35,13 @@ function* releasesHaveClaimant(partition: Checked): Iterable<string> {
 
 /** I-11, G-36: a replacement has one placeholder and the node that the profile prescribes. */
 function* replacementsMatch(partition: Checked, profile: Profile): Iterable<string> {
-  const early = profile.choices.takeoverNode === "before-release";
+  const choosesNodeEarly = profile.choices.takeoverNode === "before-release";
   for (const { app, ask, claim } of claimsIn(partition, partition.active)) {
     if (claim.kind !== "takeover") continue;
     for (const flaw of flawsOfReplacement(app, ask, claim))
       yield `I-11 ${app.id} ${ask.key} ${flaw}`;
-    if (early ? isBoundRightly(app, claim) : claim.nodeID === null && !claim.counted) continue;
+    const isNodeOpen = claim.nodeID === null && !claim.counted;
+    if (choosesNodeEarly ? hasValidTargetNode(app, claim) : isNodeOpen) continue;
     yield `I-11 ${app.id} ${ask.key} is bound for ${claim.nodeID}, counted: ${claim.counted}`;
   }
 }
@@ -58,17 +59,17 @@ function* reservationsMatch(partition: Checked): Iterable<string> {
     if (claim.nominated) continue;
     const other = reservedOn.get(nodeID);
     reservedOn.set(nodeID, ask);
-    if (other === undefined || (isBound(other) && isBound(ask))) continue;
+    if (other === undefined || (requiresNode(other) && requiresNode(ask))) continue;
     yield `C-256 ${nodeID} is kept for ${other.key} and ${ask.key}`;
   }
 }
 
-function isBound({ shape }: Ask): boolean {
+function requiresNode({ shape }: Ask): boolean {
   return shape.requiredNode !== null;
 }
 
 /** I-12: a released allocation awaits one valid confirmation. */
-function* releasesMakeSense(partition: Checked): Iterable<string> {
+function* releaseTypesAreValid(partition: Checked): Iterable<string> {
   for (const app of partition.active) {
     for (const allocation of app.allocations.rows()) {
       const flaw = flawOfRelease(allocation);
@@ -88,11 +89,11 @@ function* askOrAllocation(partition: Checked): Iterable<string> {
 
 /** The invariants of reservations, replacements and requested releases. */
 export const claims: readonly Rule[] = [
-  releasesMatch,
+  awaitedReleasesReferBack,
   releasesHaveClaimant,
   replacementsMatch,
   reservationsMatch,
-  releasesMakeSense,
+  releaseTypesAreValid,
   askOrAllocation,
 ];
 
@@ -106,11 +107,11 @@ export function* claimsIn(
   }
 }
 
-function find(partition: Partition, name: MemberName): Allocation | undefined {
+function findAllocation(partition: Partition, name: MemberName): Allocation | undefined {
   return partition.applications.get(name.applicationID)?.allocations.get(name.allocationKey);
 }
 
-function isSame(name: MemberName | null | undefined, other: MemberName): boolean {
+function isSameMember(name: MemberName | null | undefined, other: MemberName): boolean {
   return name?.applicationID === other.applicationID && name.allocationKey === other.allocationKey;
 }
 
@@ -137,7 +138,7 @@ function isLarger(ask: Ask, placeholder: Allocation): boolean {
   );
 }
 
-function isBoundRightly(app: Application, { nodeID, counted, releases }: Claim): boolean {
+function hasValidTargetNode(app: Application, { nodeID, counted, releases }: Claim): boolean {
   const placeholder = app.allocations.get(releases[0]?.allocationKey ?? "");
   if (placeholder === undefined) return true;
   return nodeID !== null && counted === (nodeID !== placeholder.nodeID);
@@ -149,8 +150,8 @@ function flawOfRelease({ released, makesRoomFor, shape }: Allocation): string | 
   if ((released === "STOPPED_BY_RM" && !isStopping) || released === "UNKNOWN_TERMINATION_TYPE") {
     return `waits for a confirmation of ${released}`;
   }
-  const isAsked = released === "PLACEHOLDER_REPLACED" || released === "PREEMPTED_BY_SCHEDULER";
-  if (makesRoomFor !== null && !isAsked) {
+  const isForAsk = released === "PLACEHOLDER_REPLACED" || released === "PREEMPTED_BY_SCHEDULER";
+  if (makesRoomFor !== null && !isForAsk) {
     return `makes room for ${makesRoomFor.allocationKey} and is released as ${released}`;
   }
   const isReplaced = released === "PLACEHOLDER_REPLACED";

@@ -63,6 +63,6 @@ function endsAs({ state, announced }: Application, profile: Profile): boolean {
   return Object.values(profileTable(profile).moves[state] ?? {}).includes(announced);
 }
 
-function* unlessZero(label: string, held: Resources): Iterable<string> {
-  if (!isZero(held)) yield `${label} ${renderResources(held)}`;
+function* unlessZero(label: string, resources: Resources): Iterable<string> {
+  if (!isZero(resources)) yield `${label} ${renderResources(resources)}`;
 }

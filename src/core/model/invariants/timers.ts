@@ -34,8 +34,8 @@ function* emptyQueuesAreCleanedUp(partition: Checked): Iterable<string> {
   for (const { submission } of partition.all) occupied.add(submission.queue);
   for (const { settings } of partition.queues.rows()) occupied.add(settings.parent ?? rootPath);
   for (const { path, settings, state } of partition.queues.rows()) {
-    const passing = !settings.managed || state === "Draining";
-    if (passing && !occupied.has(path) && !partition.timers.has(cleanup)) {
+    const isDeletedIfEmpty = !settings.managed || state === "Draining";
+    if (isDeletedIfEmpty && !occupied.has(path) && !partition.timers.has(cleanup)) {
       yield `Q-103 ${path} has nobody to clean it up`;
     }
   }
@@ -61,17 +61,17 @@ function hasSubject(partition: Partition, timer: Timer): boolean {
     return (!app.started || hasMinimum(app)) && app.impatientSince === null;
   if (timer.kind === "claim")
     return holdersIn(partition).some(({ applicationID }) => applicationID === app.id);
-  return timer.kind !== "state" || passes(app);
+  return timer.kind !== "state" || isInTimedState(app);
 }
 
-function passes({ state }: Application): boolean {
+function isInTimedState({ state }: Application): boolean {
   return state === "Starting" || state === "Waiting" || state === "Completing";
 }
 
 /** An idle one whose 30 s are over waits for the last placeholder instead. Source: G-64. */
 function needsStateTimer(app: Application): boolean {
   if (app.state === "Starting") return true;
-  return passes(app) && app.announced === null && isZero(app.allocatedPlaceholder);
+  return isInTimedState(app) && app.announced === null && isZero(app.allocatedPlaceholder);
 }
 
 function* unlessTimer(

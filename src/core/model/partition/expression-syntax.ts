@@ -21,16 +21,16 @@ export type Piece =
     };
 
 /** Limits on pattern length, repetition counts and group nesting. */
-const longest = 2000;
-const mostRepeats = 1000;
-const deepest = 250;
+const maxLength = 2000;
+const maxRepeats = 1000;
+const maxDepth = 250;
 
 /** A syntax error. Caught within this file. */
 class Malformed extends Error {}
 
 /** Parses a pattern; undefined if it is invalid or uses lookaround or backreferences. */
 export function parseExpression(text: string): Piece | undefined {
-  if (text.length > longest) return undefined;
+  if (text.length > maxLength) return undefined;
   try {
     return new Reader(text).readAll();
   } catch (error) {
@@ -42,8 +42,8 @@ export function parseExpression(text: string): Piece | undefined {
 class Reader {
   private at = 0;
   private depth = 0;
-  private anyCase = false;
-  private dotTakesLines = false;
+  private ignoresCase = false;
+  private dotMatchesNewline = false;
   private readonly characters: readonly string[];
 
   constructor(text: string) {
@@ -57,8 +57,7 @@ class Reader {
   }
 
   private readEither(): Piece {
-    const left = this.readSequence();
-    let piece = left;
+    let piece = this.readSequence();
     while (this.skip("|")) piece = { kind: "either", pieces: [piece, this.readSequence()] };
     return piece;
   }
@@ -91,8 +90,9 @@ class Reader {
     if (all === undefined || (comma === "" && last !== "")) return undefined;
     this.at += all.length;
     const least = Number(first);
-    const most = comma === "" ? least : last === "" ? null : Number(last);
-    if (Math.max(least, most ?? 0) > mostRepeats || (most !== null && most < least)) {
+    let most: number | null = least;
+    if (comma !== "") most = last === "" ? null : Number(last);
+    if (Math.max(least, most ?? 0) > maxRepeats || (most !== null && most < least)) {
       throw new Malformed("invalid repetition count");
     }
     return { least, most };
@@ -106,7 +106,7 @@ class Reader {
       case "[":
         return this.readClass();
       case ".":
-        return this.dotTakesLines ? take(() => true) : take((other) => other !== "\n");
+        return this.dotMatchesNewline ? take(() => true) : take((other) => other !== "\n");
       case "^":
         return { kind: "at", test: (before) => before === undefined };
       case "$":
@@ -132,22 +132,22 @@ class Reader {
 
   private readGroup(): Piece {
     this.depth += 1;
-    if (this.depth > deepest) throw new Malformed("nested too deeply");
-    const { anyCase, dotTakesLines } = this;
-    if (this.skip("?") && this.readOptions()) {
+    if (this.depth > maxDepth) throw new Malformed("nested too deeply");
+    const { ignoresCase, dotMatchesNewline } = this;
+    if (this.skip("?") && this.readGroupPrefix()) {
       this.depth -= 1;
       return { kind: "sequence", pieces: [] };
     }
     const piece = this.readEither();
     if (!this.skip(")")) throw new Malformed("unclosed group");
-    this.anyCase = anyCase;
-    this.dotTakesLines = dotTakesLines;
+    this.ignoresCase = ignoresCase;
+    this.dotMatchesNewline = dotMatchesNewline;
     this.depth -= 1;
     return piece;
   }
 
   /** Reads the flags after `(?`. Returns true if they apply to the rest of the enclosing group. */
-  private readOptions(): boolean {
+  private readGroupPrefix(): boolean {
     const rest = this.characters.slice(this.at, this.at + 80).join("");
     const named = /^P?<[A-Za-z_][A-Za-z0-9_]*>/.exec(rest);
     if (named !== null) {
@@ -157,23 +157,23 @@ class Reader {
     const [all, on = "", off = "", end] = /^([is]*)(?:-([is]+))?([:)])/.exec(rest) ?? [];
     if (all === undefined) throw new Malformed("unsupported group");
     this.at += all.length;
-    this.anyCase = (this.anyCase || on.includes("i")) && !off.includes("i");
-    this.dotTakesLines = (this.dotTakesLines || on.includes("s")) && !off.includes("s");
+    this.ignoresCase = (this.ignoresCase || on.includes("i")) && !off.includes("i");
+    this.dotMatchesNewline = (this.dotMatchesNewline || on.includes("s")) && !off.includes("s");
     return end === ")";
   }
 
   private readClass(): Piece {
-    const isNot = this.skip("^");
+    const isNegated = this.skip("^");
     const tests: ClassTest[] = [];
     for (let isFirst = true; isFirst || this.peek() !== "]"; isFirst = false) {
       tests.push(this.readClassItem());
     }
     this.next();
-    const { anyCase } = this;
-    const isOne: ClassTest = (character) => tests.some((test) => test(character));
+    const { ignoresCase } = this;
+    const isListed: ClassTest = (character) => tests.some((test) => test(character));
     return take((character) => {
-      const found = anyCase ? casesOf(character).some(isOne) : isOne(character);
-      return found !== isNot;
+      const found = ignoresCase ? casesOf(character).some(isListed) : isListed(character);
+      return found !== isNegated;
     });
   }
 
@@ -203,20 +203,24 @@ class Reader {
 
   private readClassCharacter(): string {
     const character = this.next();
-    return character === "\\" ? this.escaped() : character;
+    return character === "\\" ? this.readEscapedCharacter() : character;
   }
 
   private readEscape(): Piece {
     const next = this.peek() ?? "";
     const test = escapedClass(next);
     const edge = escapedEdge(next);
-    if (test === undefined && edge === undefined) return this.literal(this.escaped());
+    if (test !== undefined) {
+      this.next();
+      return take(test);
+    }
+    if (edge === undefined) return this.literal(this.readEscapedCharacter());
     this.next();
-    return test === undefined ? { kind: "at", test: edge ?? (() => false) } : take(test);
+    return { kind: "at", test: edge };
   }
 
   /** Reads an escaped literal. Letters and digits are invalid here. */
-  private escaped(): string {
+  private readEscapedCharacter(): string {
     const character = this.next();
     const control = { t: "\t", n: "\n", r: "\r", f: "\f", v: "\v" }[character];
     if (control !== undefined) return control;
@@ -225,7 +229,7 @@ class Reader {
   }
 
   private literal(character: string): Piece {
-    const cases = this.anyCase ? casesOf(character) : [character];
+    const cases = this.ignoresCase ? casesOf(character) : [character];
     return take((other) => cases.includes(other));
   }
 
