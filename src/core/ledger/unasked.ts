@@ -6,8 +6,8 @@ import { addTo, emptySum, type Sum } from "../model/resources/amounts.js";
 
 /**
  * Updates what a waiting gang adds to the demand of its queues beyond its asks: the rest of its
- * `minResources`. A fair share is capped by demand, so a driver could otherwise reclaim only its own
- * size. Like real asks, the rest counts in the flavors that the gang accepts. Source: B-34.
+ * `minResources`. A fair share is capped by demand, so a driver could otherwise reclaim only its
+ * own size. Like real asks, the rest counts in the flavors that the gang accepts.
  */
 export function countUnasked(app: ApplicationEntry): void {
   const unasked = unaskedOf(app);

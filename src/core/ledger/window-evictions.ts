@@ -1,7 +1,7 @@
-// A window with `evict` ends the work that it excludes, so reservations treat its start as that
-// work's limit. Otherwise a gang would wait for a job of 50 h that is evicted after 4, and backfill
-// would fill its other nodes until then. The times follow from the members and the windows, and are
-// not stored. Source: K-13, K-14.
+// A window is a time in which a node is closed. One with `evict` ends the work that it excludes, so
+// reservations treat its start as that work's limit. Otherwise a gang would wait for a job of 50 h
+// that is evicted after 4, and backfill would fill its other nodes until then. The times follow
+// from the members and the windows, and are not stored.
 
 import type { Millis } from "../base/time.js";
 import { isLive } from "../index/asks/member-status.js";
@@ -11,7 +11,10 @@ import { excludes } from "../index/nodes/windows.js";
 import { defaultRunTimeMs } from "../model/profile/reservation-times.js";
 import { mayBeEvicted } from "./evictions.js";
 
-/** The units that an application loses at one time. Each loss leaves less surplus for the next. */
+/**
+ * Tracks the members that an application loses at one time, to tell what each further loss takes
+ * with it. Each loss leaves fewer members above the gang's minimum for the next.
+ */
 export class UnitLosses {
   private readonly tree: TreeLosses | undefined;
   private readonly lost = new Map<string | null, number>();
@@ -20,7 +23,7 @@ export class UnitLosses {
     this.tree = gangState?.tree && new TreeLosses(gangState.tree);
   }
 
-  /** A member, or the gang or group that cannot run without it. */
+  /** Lists what is evicted with a member: only itself, or the gang or group that needs it. */
   unitAround(member: MemberEntry): MemberEntry[] {
     const { gangState: gang, members } = member.app;
     const { taskGroupName: name } = member.shape;
@@ -34,6 +37,7 @@ export class UnitLosses {
     return isWhole ? [...members.values()].filter(isLive) : [member];
   }
 
+  /** Counts a member as lost. */
   add(member: MemberEntry): void {
     const { taskGroupName: name } = member.shape;
     this.lost.set(name, (this.lost.get(name) ?? 0) + 1);
@@ -52,6 +56,7 @@ export function forecastEvictions({ ends }: PartitionEntry, now: Millis): void {
   for (const app of apps) if (!app.isRemoved) forecastApplication(app, now);
 }
 
+/** Sets `evictsAt` of each member to when a window evicts it, alone or with its gang or group. */
 function forecastApplication(app: ApplicationEntry, now: Millis): void {
   const { ends, nodeIndex, reservations } = app.partition;
   const times = new Map<MemberEntry, Millis | undefined>();
@@ -66,6 +71,7 @@ function forecastApplication(app: ApplicationEntry, now: Millis): void {
     const losses = new UnitLosses(app);
     for (const { member } of together) {
       const unit = times.has(member) ? [] : losses.unitAround(member);
+      // A unit with a member that may not be evicted is spared whole.
       const evictsAt = unit.every(mayBeEvicted) ? at : undefined;
       for (const each of unit.filter((each) => times.get(each) === undefined)) {
         times.set(each, evictsAt);
@@ -86,8 +92,9 @@ function forecastApplication(app: ApplicationEntry, now: Millis): void {
 }
 
 /**
- * When a window evicts a member from its own node; infinite: none is expected to. Work without a
- * limit will probably end before a distant window, so only one within 24 hours counts.
+ * Returns when a window evicts a member from its own node; Infinity: none is expected to. Work
+ * without a limit will probably end before a distant window, so only one within the default run
+ * time (24 hours) counts.
  */
 function closesAt(member: MemberEntry, now: Millis): Millis {
   const { app, node, placedAt } = member;

@@ -8,7 +8,7 @@ import type { Resources } from "./resources/resources.js";
 
 /**
  * A partition with types such as `gpu@fast` in its capacity, and in the usage of its queues, users
- * and groups. Rows do not store them, so this reads every node and allocation. Source: K-01.
+ * and groups. Rows do not store them, so this reads every node and allocation.
  */
 export function withFlavorCharges(partition: Partition): Partition {
   if (partition.flavors === undefined) return partition;

@@ -9,7 +9,7 @@ const validName = /^[a-z0-9]([a-z0-9._-]*[a-z0-9])?$/i;
 /** Each flavor adds a resource type to every total, and a trial to every start. */
 const maxFlavors = 64;
 
-/** Why the flavors of a partition, or the quotas that name them, are invalid. Source: K-03. */
+/** Why the flavors of a partition, or the quotas that name them, are invalid. */
 export function findFlavorError(partition: PartitionConfig): string | undefined {
   const { flavors = [], flavorResources = [] } = partition;
   if (flavors.length + flavorResources.length === 0) return undefined;

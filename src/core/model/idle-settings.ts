@@ -1,4 +1,6 @@
-// Valid queue settings that the profile or the nodes leave without effect.
+// Warnings about queue settings that are valid, but that the profile or the nodes leave without
+// effect.
+
 import type { QueueConfig, SchedulerConfig } from "./config.js";
 import type { Choices } from "./profile/profile.js";
 import { batchSettingsOf } from "./queue/properties.js";

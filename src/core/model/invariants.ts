@@ -25,10 +25,9 @@ const rules: readonly Rule[] = [
 ];
 
 /**
- * Recomputes every total and checks all invariants. Returns one entry per violation: the id of
- * the invariant, what is wrong, and then the partition unless it is `default`. Slow:
- * meant for tests and diagnostics. `checkStep` covers the rules about transitions.
- * Source: I-01 to I-27.
+ * Recomputes every total and checks all invariants. Returns one entry per violation: the id of the
+ * invariant, what is wrong, and then the partition unless it is `default`. Slow: meant for tests
+ * and diagnostics. `checkStep` covers the rules about transitions.
  */
 export function checkInvariants(state: SchedulerState): readonly string[] {
   const found = [...numbersAreUnique(state)];

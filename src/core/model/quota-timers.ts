@@ -13,8 +13,8 @@ import { type Timer, timerKey } from "./timer/timer.js";
 type Rules = Pick<Partition, "queues" | "preemption">;
 
 /**
- * The quota preemption timers after a reload. A timer starts when a maximum falls below usage,
- * moves with the delay, and is cancelled when usage fits.
+ * Returns the timers of a partition after a reload, with those of quota preemption updated. Such a
+ * timer starts when a maximum falls below usage, moves with the delay, and ends when usage fits.
  */
 export function quotaTimersUnder(before: Partition, after: Rules, now: Millis): Table<Timer> {
   const edit = before.timers.edit();
@@ -31,6 +31,7 @@ export function quotaTimersUnder(before: Partition, after: Rules, now: Millis): 
   return edit.done();
 }
 
+/** A queue's maximum, and when preemption enforces it. */
 interface Enforcement {
   readonly max: Quota | null;
   /** How long the queue may exceed its maximum; 0: indefinitely. */
@@ -44,12 +45,16 @@ function enforcementOf(
   return { max, delay: preemption.quotaEnabled ? quotaPreemptionDelay : 0 };
 }
 
-/** A timer is needed only while this is true. Source: C-216. */
+/** Whether a queue exceeds a maximum that is enforced. Only then does it need a timer. */
 function isAbove({ allocated }: Queue, { max, delay }: Enforcement): boolean {
   return delay > 0 && max !== null && !fitsQuota(max, allocated);
 }
 
-/** The earliest time for quota preemption; undefined: never. Source: Q-115. */
+/**
+ * Returns the earliest time for quota preemption in a queue that exceeds its maximum; undefined:
+ * never. A timer that runs, due at `known`, only moves by the change of the delay. A new one starts
+ * if the maximum was lowered, or if it is unchanged and was not enforced before.
+ */
 function dueFromUnder(
   old: Enforcement,
   next: Enforcement,
@@ -62,7 +67,7 @@ function dueFromUnder(
   return starts ? now + next.delay : undefined;
 }
 
-/** Whether any type has a lower maximum than before, or is newly limited. Source: Q-116. */
+/** Whether any type has a lower maximum than before, or is newly limited. */
 function isLowered(old: Quota | null, next: Quota | null): boolean {
   const max = next?.max ?? {};
   return typesOf(max).some(

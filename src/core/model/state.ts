@@ -4,14 +4,15 @@ import type { Profile } from "./profile/profile.js";
 
 /** The complete, immutable state of a scheduler. `advance` returns the next one. */
 export interface SchedulerState {
-  /** The time of the last `advance`. */
+  /** The time of the last `advance`, in ms. */
   readonly now: Millis;
   /** The last sequence number issued. @hidden */
   readonly sequence: number;
+  /** The scheduling options, delays and limits that are in force. */
   readonly profile: Profile;
   /** The checksum of the current configuration; null if none was given. */
   readonly checksum: string | null;
-  /** Ascending by name. */
+  /** The partitions with their queues, nodes and applications, in ascending order of name. */
   readonly partitions: readonly Partition[];
 }
 

@@ -11,7 +11,7 @@ export interface Uninherited {
   readonly leaf: "configured" | "dynamic";
 }
 
-/** Finds the properties that do not reach the leaves of a partition. Source. */
+/** Finds the properties that do not reach the leaves of a partition. */
 export function findUninherited({ root, placementRules = [] }: PartitionConfig): Uninherited[] {
   const found: Uninherited[] = [];
   const visit = (

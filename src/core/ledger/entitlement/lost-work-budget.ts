@@ -36,7 +36,7 @@ const largestSharedOverdraft = 1 / 10;
 /** Long jobs are assumed to save their work hourly. */
 const mostLostMs = 3_600_000;
 
-/** From when the jobs of a leaf may make optional evictions; 0: there was no need to wait. */
+/** Returns from when the jobs of a leaf may make optional evictions; 0: they need not wait. */
 export function budgetRefilledAt(leaf: QueueEntry): Millis {
   let at = 0;
   for (let queue: QueueEntry | null = leaf; queue !== null; queue = queue.parent)
@@ -44,7 +44,9 @@ export function budgetRefilledAt(leaf: QueueEntry): Millis {
   return at;
 }
 
-/** When the budget of one queue stops being overdrawn; 0: it never was. */
+/**
+ * Returns when the budget of one queue stops being overdrawn; 0: its last charge left it in credit.
+ */
 export function overdrawnUntil(queue: QueueEntry): Millis {
   if (queue.lostWork === undefined) return 0;
   const { at, clusterMs } = queue.lostWork;
@@ -52,7 +54,7 @@ export function overdrawnUntil(queue: QueueEntry): Millis {
   return waitMs > 0 ? Math.min(at + waitMs, Number.MAX_SAFE_INTEGER) : 0;
 }
 
-/** From when the work of an allocation is lost if it is evicted. Source: K-33. */
+/** Returns from when an eviction loses an allocation's work: its start, or a later checkpoint. */
 export function unsavedSince({ placedAt, app }: MemberEntry): Millis {
   return Math.max(placedAt, app.submission.checkpointAt ?? 0);
 }
@@ -91,7 +93,10 @@ export function chargeLostWork(
   }
 }
 
-/** Saves the balance of a dynamic queue that is deleted, or each pause would refill its budget. */
+/**
+ * Saves on root the balance of a dynamic queue that is being deleted. Otherwise the queue would get
+ * a full budget each time that it is emptied and created again.
+ */
 export function saveBalance(partition: PartitionEntry, queue: QueueEntry, now: Millis): void {
   const { path, settings, lostWork } = queue;
   if (settings.managed || lostWork === undefined) return;

@@ -4,7 +4,10 @@ import { contains } from "../../index/queues/find-up.js";
 import { couldReclaimFrom } from "./fair-share.js";
 import { hasBetterGuarantee, isGuaranteedAgainst } from "./guarantees.js";
 
-/** Compares priorities where two leaves branch, after the offsets and fences on the way. */
+/**
+ * Compares the priorities of two demands where their leaves branch, after the offsets and fences on
+ * the way up. Positive: `a` is higher.
+ */
 export function comparePriority(a: Demand, b: Demand): number {
   return priorityLead(a.priority, a.app.queue, b.priority, b.app.queue);
 }
@@ -20,7 +23,10 @@ export function compareHighestPriority(
   return priorityLead(leaf.priorities.highest, leaf, priority, queue);
 }
 
-/** The difference of two `priorityAgainst`, in one walk: the longer path is never the ancestor. */
+/**
+ * Returns by how much the priority `own` of `queue` exceeds the priority `rival` of `other` where
+ * the two branch. Each step moves the queue with the longer path up, as it cannot be the ancestor.
+ */
 function priorityLead(own: number, queue: QueueEntry, rival: number, other: QueueEntry): number {
   if (queue === other) return own - rival;
   return queue.path.length < other.path.length
@@ -28,6 +34,7 @@ function priorityLead(own: number, queue: QueueEntry, rival: number, other: Queu
     : priorityLead(priorityAbove(own, queue), queue.parent ?? other, rival, other);
 }
 
+/** Returns a priority as the queue's parent sees it: with the offset added, or only the offset. */
 function priorityAbove(priority: number, { settings }: QueueEntry): number {
   return settings.priorityOffset + (settings.priorityPolicy === "fence" ? 0 : priority);
 }

@@ -3,7 +3,9 @@ import type { NodeID } from "../node/node.js";
 
 /** One ask or allocation of a partition: keys are unique only within an application. */
 export interface MemberName {
+  /** The application of the member. */
   readonly applicationID: string;
+  /** The key of the member within that application. */
   readonly allocationKey: string;
 }
 
@@ -18,11 +20,12 @@ export interface Claim {
   readonly kind: ClaimKind;
   /** The target node; null if it is chosen on confirmation. */
   readonly nodeID: NodeID | null;
-  /** Whether the node's usage already includes the ask. Source: G-36. */
+  /** Whether the node's usage already includes the ask. */
   readonly counted: boolean;
   /** The unconfirmed releases. */
   readonly releases: readonly MemberName[];
+  /** When the claim was made, in ms. */
   readonly madeAt: Millis;
-  /** It holds only the size of its ask, and the node stays open to other work. Source: B-12. */
+  /** It holds only the size of its ask, and the node stays open to other work. */
   readonly nominated?: true;
 }

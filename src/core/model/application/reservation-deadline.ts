@@ -10,13 +10,12 @@ export interface DeadlineInput extends Pick<Ask, "gaveUpAt"> {
 
 /**
  * When a pending ask becomes eligible for a reservation, or its reservation expires. Null: never.
- * Source: C-54, C-64.
  */
 export function nextReservationDeadline(
   { shape, claim, gaveUpAt }: DeadlineInput,
   { choices, timing }: Profile,
 ): Millis | null {
-  // Left over from a profile that reserved whole nodes.
+  // A reservation that is left over from a profile that reserved whole nodes expires at once.
   if (claim?.kind === "reservation" && !choices.reservesNodes && shape.requiredNode === null)
     return claim.madeAt;
   if (claim !== null) return claim.madeAt + timing.reservationWaitTimeout + 1;

@@ -6,7 +6,7 @@ export function sharesSlot({ sharesApplicationSlot, tags }: Submission): boolean
   return sharesApplicationSlot === true || tags[sharedSlotTag] === "true";
 }
 
-/** Whether an application occupies a slot of its user and of its group. Source: Q-189. */
+/** Whether an application occupies a slot of its user and of its group. */
 export function occupiesUserSlot({ counted, submission }: Application): boolean {
   return counted && !sharesSlot(submission);
 }

@@ -17,17 +17,14 @@ export function findTag(tags: Tags, name: string): string | undefined {
   return key === undefined ? undefined : tags[key];
 }
 
-/**
- * Converts a tag in epoch seconds to ms; undefined if absent or invalid. Negative becomes 0.
- * Source: G-84.
- */
+/** Converts a tag in epoch seconds to ms; undefined if absent or invalid. Negative becomes 0. */
 export function secondsTag(tags: Tags, name: string): Millis | undefined {
   const text = findTag(tags, name);
   if (text === undefined || !/^[+-]?[0-9]{1,12}$/.test(text)) return undefined;
   return Math.max(0, Number(text)) * 1000;
 }
 
-/** Whether an application must be accepted, because it is already running. Source: Q-125. */
+/** Whether an application must be accepted, because it is already running. */
 export function isForced(tags: Tags): boolean {
   const value = findTag(tags, "application.create.force") ?? "";
   return ["1", "t", "T", "TRUE", "true", "True"].includes(value);

@@ -1,9 +1,6 @@
 import type { Resources } from "../resources/resources.js";
 
-/**
- * The placeholder counters of a task group, created with its first placeholder. Source: G-90.
- * @hidden
- */
+/** The placeholder counters of a task group, created with its first placeholder. @hidden */
 export interface TaskGroup {
   readonly name: string;
   /** The size of the first placeholder. */

@@ -1,11 +1,11 @@
 import type { GangSpec, GangTaskGroup, TopologyRequest } from "./gang.js";
 
-/** The task groups that one topology request covers. Source: B-40. */
+/** The task groups that one topology request covers. */
 export interface TopologyScope {
   /** Includes the preferred level and the segments that it inherits. */
   readonly request: TopologyRequest;
   readonly parent: TopologyScope | undefined;
-  /** Those that no inner scope covers, in the declared order. Its segments span them. */
+  /** The task groups that no inner scope covers, in the declared order. Segments span them. */
   readonly groups: GangTaskGroup[];
   readonly children: TopologyScope[];
 }
@@ -42,12 +42,15 @@ export function topologyScopesOf({ taskGroups, topology }: GangSpec): TopologySc
   return { root, byGroup };
 }
 
-/** Equal for declarations that constrain their members alike. */
+/** Returns a text that is equal for two gangs if their topology and task groups are equal. */
 export function topologyTextOf(gang: GangSpec | undefined): string {
   return JSON.stringify([gang?.topology, gang?.taskGroups]);
 }
 
-/** What the parts of a scope inherit. Its required level confines them as a whole. */
+/**
+ * Returns the request that the parts of a scope inherit: all but the required level, which confines
+ * them as a whole.
+ */
 export function inheritedFrom({ request }: TopologyScope): TopologyRequest {
   const { required: _, ...inherited } = request;
   return inherited;

@@ -1,12 +1,12 @@
 import { areExact, hasNegative, type Resources, renderResources } from "../resources/resources.js";
 import type { Checked, Rule } from "./rule.js";
 
-/** I-26: nothing that is stored is below zero. */
+/** Checks that nothing that is stored is below zero. */
 function* nothingIsNegative(partition: Checked): Iterable<string> {
   yield* brokenIn("I-26", everything(partition), hasNegative);
 }
 
-/** Q-06: every summed quantity is a safe integer. */
+/** Checks that every summed quantity is a safe integer. */
 function* everyPartIsExact(partition: Checked): Iterable<string> {
   yield* brokenIn("Q-06", parts(partition), (amounts) => !areExact(amounts));
 }
@@ -14,7 +14,10 @@ function* everyPartIsExact(partition: Checked): Iterable<string> {
 /** The rules about amounts. */
 export const amounts: readonly Rule[] = [nothingIsNegative, everyPartIsExact];
 
-/** Equal resources usually share one object, which is checked only once. */
+/**
+ * Yields a violation of `rule` for each named amount that is broken. Equal resources usually share
+ * one object, which is checked only once.
+ */
 function* brokenIn(
   rule: string,
   amounts: Iterable<[string, Resources]>,

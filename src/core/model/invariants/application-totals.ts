@@ -4,7 +4,7 @@ import type { TaskGroup } from "../application/task-group.js";
 import { noResources } from "../resources/resources.js";
 import { type Checked, type Rule, unlessEqual, unlessSame } from "./rule.js";
 
-/** I-01: an application's allocated total is that of its real allocations. */
+/** Checks that an application's allocated total is that of its real allocations. */
 function* allocatedIsSum(partition: Checked): Iterable<string> {
   for (const app of partition.all) {
     if (app.allocations.size === 0 && app.allocated === noResources) continue;
@@ -12,7 +12,7 @@ function* allocatedIsSum(partition: Checked): Iterable<string> {
   }
 }
 
-/** I-02: an application's placeholder total is that of its placed placeholders. */
+/** Checks that an application's placeholder total is that of its placed placeholders. */
 function* allocatedPlaceholderIsSum(partition: Checked): Iterable<string> {
   for (const app of partition.all) {
     if (app.allocations.size === 0 && app.allocatedPlaceholder === noResources) continue;
@@ -21,7 +21,7 @@ function* allocatedPlaceholderIsSum(partition: Checked): Iterable<string> {
   }
 }
 
-/** I-03: an application's pending total sums its asks, except those awaiting replacement. */
+/** Checks that an application's pending total sums its asks, except those awaiting replacement. */
 function* pendingIsSum(partition: Checked): Iterable<string> {
   for (const app of partition.all) {
     const pending = [...app.asks.rows()].filter((ask) => !awaitsReplacement(ask));
@@ -29,7 +29,7 @@ function* pendingIsSum(partition: Checked): Iterable<string> {
   }
 }
 
-/** I-13: every placeholder of a task group is accounted for. */
+/** Checks that every placeholder of a task group is accounted for. */
 function* groupsAddUp(partition: Checked): Iterable<string> {
   for (const app of partition.all) {
     const living = livingPlaceholders(app);

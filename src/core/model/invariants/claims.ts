@@ -1,3 +1,20 @@
+// Checks that the claims of asks agree with the allocations that they wait for. Tests and
+// diagnostics run these checks on a whole partition. Each yields one message per violation, which
+// begins with the id of the invariant in docs/internals/rules.
+//
+// An *ask* is like a pending pod, and an *allocation* like a bound one. A *claim* is capacity that
+// is kept for an ask, for one of three reasons (its `kind`):
+// - `reservation`: the ask has reserved a node, and waits for it to become free;
+// - `preemption`: the ask waits for its victims to stop;
+// - `takeover`: the ask replaces a *placeholder*, an allocation that only held capacity for it.
+//
+// The core only requests a release, and the allocation stays until the program around the core
+// confirms it. Meanwhile the two sides point at each other: if ask A has evicted V, then the
+// `claim.releases` of A lists V, and the `makesRoomFor` of V names A.
+//
+// `partition.active` lists the applications that hold any capacity; the others have nothing to
+// check.
+
 import type { Allocation } from "../application/allocation.js";
 import type { Application } from "../application/application.js";
 import type { Ask } from "../application/ask.js";
@@ -7,7 +24,7 @@ import type { Profile } from "../profile/profile.js";
 import { amountOf, typesOf } from "../resources/resources.js";
 import type { Checked, Rule } from "./rule.js";
 
-/** I-11, C-257: every release that an ask awaits refers back to that ask. */
+/** Checks that every allocation whose release an ask awaits exists, and names that ask. */
 function* awaitedReleasesReferBack(partition: Checked): Iterable<string> {
   for (const { app, ask, claim } of claimsIn(partition, partition.active)) {
     const own = { applicationID: app.id, allocationKey: ask.key };
@@ -20,7 +37,7 @@ function* awaitedReleasesReferBack(partition: Checked): Iterable<string> {
   }
 }
 
-/** I-11, C-257: an allocation released for an ask is awaited by it. */
+/** Checks the other direction: the ask that an allocation makes room for awaits its release. */
 function* releasesHaveClaimant(partition: Checked): Iterable<string> {
   for (const app of partition.active) {
     for (const { key, makesRoomFor: name } of app.allocations.rows()) {
@@ -33,29 +50,38 @@ function* releasesHaveClaimant(partition: Checked): Iterable<string> {
   }
 }
 
-/** I-11, G-36: a replacement has one placeholder and the node that the profile prescribes. */
+/**
+ * Checks that an ask which replaces a placeholder has exactly one suitable placeholder, and the
+ * target node that the scheduling profile prescribes.
+ */
 function* replacementsMatch(partition: Checked, profile: Profile): Iterable<string> {
   const choosesNodeEarly = profile.choices.takeoverNode === "before-release";
   for (const { app, ask, claim } of claimsIn(partition, partition.active)) {
     if (claim.kind !== "takeover") continue;
     for (const flaw of flawsOfReplacement(app, ask, claim))
       yield `I-11 ${app.id} ${ask.key} ${flaw}`;
+    // A profile that chooses the node only when the release is confirmed has none until then.
     const isNodeOpen = claim.nodeID === null && !claim.counted;
     if (choosesNodeEarly ? hasValidTargetNode(app, claim) : isNodeOpen) continue;
     yield `I-11 ${app.id} ${ask.key} is bound for ${claim.nodeID}, counted: ${claim.counted}`;
   }
 }
 
-/** C-256: a reserved node exists and has one holder, except for required-node asks. */
+/**
+ * Checks that each claim for a reservation or a preemption names a node, and that no whole node is
+ * kept for two asks. Only asks that can run on no other node may share one.
+ */
 function* reservationsMatch(partition: Checked): Iterable<string> {
   const reservedOn = new Map<string, Ask>();
   for (const { app, ask, claim } of claimsIn(partition, partition.active)) {
     if (claim.kind === "takeover") continue;
     const { nodeID } = claim;
+    // `counted` means that the node's usage includes the ask, which only a replacement may cause.
     if (nodeID === null || claim.counted) {
       yield `C-256 ${app.id} ${ask.key} keeps no room`;
       continue;
     }
+    // A nominated claim keeps only the size of its ask, so a node may have several.
     if (claim.nominated) continue;
     const other = reservedOn.get(nodeID);
     reservedOn.set(nodeID, ask);
@@ -64,11 +90,12 @@ function* reservationsMatch(partition: Checked): Iterable<string> {
   }
 }
 
+/** Whether an ask can run on only one named node, like a pod of a DaemonSet. */
 function requiresNode({ shape }: Ask): boolean {
   return shape.requiredNode !== null;
 }
 
-/** I-12: a released allocation awaits one valid confirmation. */
+/** Checks that each allocation whose release was requested has a valid type of release. */
 function* releaseTypesAreValid(partition: Checked): Iterable<string> {
   for (const app of partition.active) {
     for (const allocation of app.allocations.rows()) {
@@ -78,7 +105,7 @@ function* releaseTypesAreValid(partition: Checked): Iterable<string> {
   }
 }
 
-/** I-22: a key is an ask or an allocation, never both. */
+/** Checks that no key of an application names both an ask and an allocation. */
 function* askOrAllocation(partition: Checked): Iterable<string> {
   for (const app of partition.active) {
     for (const key of app.asks.keys()) {
@@ -97,7 +124,7 @@ export const claims: readonly Rule[] = [
   askOrAllocation,
 ];
 
-/** Every claim of a partition, with its ask. */
+/** Yields each claim of `apps` with its ask; by default, of all applications of the partition. */
 export function* claimsIn(
   partition: Partition,
   apps: Iterable<Application> = partition.applications.rows(),
@@ -115,6 +142,10 @@ function isSameMember(name: MemberName | null | undefined, other: MemberName): b
   return name?.applicationID === other.applicationID && name.allocationKey === other.allocationKey;
 }
 
+/**
+ * Lists what is wrong with a replacement. A real ask must wait for exactly one placeholder, which
+ * is of its own task group, is being released, and is at least as large as the ask.
+ */
 function flawsOfReplacement(app: Application, ask: Ask, { releases }: Claim): string[] {
   const [name, ...others] = releases;
   const key = name?.allocationKey;
@@ -132,24 +163,36 @@ function flawsOfReplacement(app: Application, ask: Ask, { releases }: Claim): st
   return flaws.filter(([found]) => found).map(([, flaw]) => flaw);
 }
 
+/** Whether an ask needs more of any resource than a placeholder holds. */
 function isLarger(ask: Ask, placeholder: Allocation): boolean {
   return typesOf(ask.resources).some(
     (type) => amountOf(ask.resources, type) > amountOf(placeholder.resources, type),
   );
 }
 
+/**
+ * Whether a replacement has a target node, and is counted in that node's usage exactly if it is not
+ * the placeholder's node. On its own node, the placeholder still holds the capacity.
+ */
 function hasValidTargetNode(app: Application, { nodeID, counted, releases }: Claim): boolean {
   const placeholder = app.allocations.get(releases[0]?.allocationKey ?? "");
+  // `flawsOfReplacement` reports a missing placeholder.
   if (placeholder === undefined) return true;
   return nodeID !== null && counted === (nodeID !== placeholder.nodeID);
 }
 
-/** The termination type must match the reason for the release. */
+/**
+ * Returns why the type of an allocation's pending release is wrong, or undefined. `released` is
+ * null if no release is pending.
+ */
 function flawOfRelease({ released, makesRoomFor, shape }: Allocation): string | undefined {
+  // The core never requests `STOPPED_BY_RM`. That type is valid only for an allocation that was
+  // reported to the core as already stopping.
   const isStopping = shape.stopsAt !== undefined;
   if ((released === "STOPPED_BY_RM" && !isStopping) || released === "UNKNOWN_TERMINATION_TYPE") {
     return `waits for a confirmation of ${released}`;
   }
+  // Only a replacement or a preemption makes room for a particular ask.
   const isForAsk = released === "PLACEHOLDER_REPLACED" || released === "PREEMPTED_BY_SCHEDULER";
   if (makesRoomFor !== null && !isForAsk) {
     return `makes room for ${makesRoomFor.allocationKey} and is released as ${released}`;

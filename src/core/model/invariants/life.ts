@@ -6,7 +6,9 @@ import { profileTable } from "../profile/profiles.js";
 import { isZero, type Resources, renderResources } from "../resources/resources.js";
 import type { Checked, Rule } from "./rule.js";
 
-/** I-18: a partition without applications holds nothing and waits for nothing but expiries. */
+/**
+ * Checks that a partition without applications holds nothing and waits for nothing but expiries.
+ */
 function* emptyHoldsNothing(partition: Partition): Iterable<string> {
   if (partition.applications.size > 0) return;
   for (const queue of partition.queues.rows()) {
@@ -24,7 +26,7 @@ function* emptyHoldsNothing(partition: Partition): Iterable<string> {
   }
 }
 
-/** I-19: an application that waits for its completion has nothing but placeholders. */
+/** Checks that an application that waits for its completion has nothing but placeholders. */
 function* idleIsIdle(partition: Checked): Iterable<string> {
   for (const app of partition.all) {
     if (!isIdleState(app.state)) continue;
@@ -34,7 +36,7 @@ function* idleIsIdle(partition: Checked): Iterable<string> {
   }
 }
 
-/** I-20: an application that ended is no longer among the applications. */
+/** Checks that an application that ended is no longer among the applications. */
 function* endedHaveLeft(partition: Checked): Iterable<string> {
   for (const app of partition.all) {
     if (isTerminal(app.state)) yield `I-20 ${app.id} is ${app.state} and still there`;
@@ -44,7 +46,7 @@ function* endedHaveLeft(partition: Checked): Iterable<string> {
   }
 }
 
-/** I-24: a state belongs to the profile, and only an end can be announced ahead. Source: A-05. */
+/** Checks that a state belongs to the profile, and only an end can be announced ahead. */
 function* statesAreKnown(partition: Checked, profile: Profile): Iterable<string> {
   const { moves } = profileTable(profile);
   for (const app of partition.all) {

@@ -4,7 +4,7 @@ import type { Partition } from "../partition/partition.js";
 import type { Resources } from "../resources/resources.js";
 import { type Checked, type Rule, unlessEqual, unlessSame } from "./rule.js";
 
-/** I-06: a node's usage is its allocations plus the capacity held for replacements. */
+/** Checks that a node's usage is its allocations plus the capacity held for replacements. */
 function* allocatedIsSum(partition: Checked): Iterable<string> {
   const parts = sizesByNode(partition, partition.active);
   for (const node of partition.nodes.rows()) {
@@ -12,7 +12,7 @@ function* allocatedIsSum(partition: Checked): Iterable<string> {
   }
 }
 
-/** C-127: `occupied` is the sum of a node's foreign allocations, each on only one node. */
+/** Checks that `occupied` is the sum of a node's foreign allocations, each on only one node. */
 function* occupiedIsSum(partition: Partition): Iterable<string> {
   const places = new Map<string, string>();
   for (const { id, occupied, foreign } of partition.nodes.rows()) {
@@ -25,7 +25,7 @@ function* occupiedIsSum(partition: Partition): Iterable<string> {
   }
 }
 
-/** I-09: the partition counts everything placed, and the placeholders among it. */
+/** Checks that the partition counts everything placed, and the placeholders among it. */
 function* allocationsAreCounted(partition: Checked): Iterable<string> {
   const all = partition.active.flatMap((app) => [...app.allocations.rows()]);
   const placeholders = all.filter((allocation) => allocation.shape.placeholder);
@@ -33,7 +33,7 @@ function* allocationsAreCounted(partition: Checked): Iterable<string> {
   yield* unlessEqual("I-09 placeholder count", partition.placeholderCount, placeholders.length);
 }
 
-/** I-10: every allocation and held capacity is on an existing node. */
+/** Checks that every allocation and held capacity is on an existing node. */
 function* nothingIsOrphaned(partition: Checked): Iterable<string> {
   for (const app of partition.active) {
     for (const { nodeID, quotaOnly } of app.held ?? [])
@@ -50,7 +50,7 @@ function* nothingIsOrphaned(partition: Checked): Iterable<string> {
   }
 }
 
-/** Q-70: a partition's capacity is the sum over its nodes. */
+/** Checks that a partition's capacity is the sum over its nodes. */
 function* totalIsSum(partition: Partition): Iterable<string> {
   const capacities = [...partition.nodes.rows()].map((node) => node.total);
   yield* unlessSame(`Q-70 partition ${partition.name} total`, partition.total, capacities);

@@ -1,6 +1,6 @@
 import type { SchedulerState } from "../state.js";
 
-/** I-27: sequence numbers are unique and were already issued. */
+/** Checks that sequence numbers are unique and were already issued. */
 export function* numbersAreUnique({ partitions, sequence }: SchedulerState): Iterable<string> {
   const seen = new Set<number>();
   for (const [name, number] of numbersIn(partitions)) {

@@ -7,13 +7,13 @@ import { sumOf } from "../resources/amounts.js";
 import type { Resources } from "../resources/resources.js";
 import { type Checked, placedSizes, type Rule, unlessEqual, unlessSame } from "./rule.js";
 
-/** I-04: a queue's pending total is the sum over its subtree. */
+/** Checks that a queue's pending total is the sum over its subtree. */
 const pendingIsSum = sumRule("I-04", "pending", pendingSizes);
 
-/** I-05: a queue's allocated total is the sum over its subtree. */
+/** Checks that a queue's allocated total is the sum over its subtree. */
 const allocatedIsSum = sumRule("I-05", "allocated", placedSizes);
 
-/** C-225: a queue's preempting total is the sum of the victims in its subtree. */
+/** Checks that a queue's preempting total is the sum of the victims in its subtree. */
 const preemptingIsSum = sumRule("C-225", "preempting", (app) =>
   [...app.allocations.rows()]
     .filter(({ released }) => released === "PREEMPTED_BY_SCHEDULER")
@@ -48,7 +48,7 @@ function collectBelow<Part>(
   return below;
 }
 
-/** I-05: every application lives in a leaf that exists. */
+/** Checks that every application lives in a leaf that exists. */
 function* everyApplicationHasALeaf(partition: Checked): Iterable<string> {
   for (const app of partition.all) {
     const leaf = partition.queues.get(app.submission.queue);
@@ -57,7 +57,7 @@ function* everyApplicationHasALeaf(partition: Checked): Iterable<string> {
   }
 }
 
-/** root is a parent, and every other queue has one. */
+/** Checks that root is a parent, and every other queue has one. */
 function* everyQueueHasAParent({ queues }: Partition): Iterable<string> {
   if (!queues.has(rootPath)) yield "Q-69 there is no root";
   for (const { path, settings } of queues.rows()) {
@@ -66,14 +66,16 @@ function* everyQueueHasAParent({ queues }: Partition): Iterable<string> {
   }
 }
 
-/** I-07: node usage equals root's usage plus the capacity held for cross-node replacements. */
+/**
+ * Checks that node usage equals root's usage plus the capacity held for cross-node replacements.
+ */
 function* nodesMatchRoot(partition: Checked): Iterable<string> {
   const inTree = [...heldBelow(partition, rootPath), ...heldElsewhere(partition)];
   const onNodes = sumOf([...partition.nodes.rows()].map((node) => node.allocated));
   yield* unlessSame("I-07 on all nodes", onNodes, inTree);
 }
 
-/** I-25: a queue counts the running applications below it. */
+/** Checks that a queue counts the running applications below it. */
 function* runningIsCounted(partition: Checked): Iterable<string> {
   const apps = partition.all.filter(({ state }) => isRunningState(state));
   const running = collectBelow(apps, (app) => [app]);
@@ -94,7 +96,7 @@ export const queueTotals: readonly Rule[] = [
   runningIsCounted,
 ];
 
-/** The capacity held for cross-node replacements (I-06). */
+/** Lists the sizes of the asks that are counted on another node than their placeholder's. */
 function heldElsewhere(partition: Checked): Resources[] {
   return partition.active
     .flatMap((app) => [...app.asks.rows()])

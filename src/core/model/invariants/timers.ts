@@ -6,7 +6,7 @@ import { type Timer, type TimerKind, timerKey } from "../timer/timer.js";
 import { hasMinimum, holdersIn } from "./gangs.js";
 import type { Checked, Rule } from "./rule.js";
 
-/** A-03: a timer is stored under its own key, and its subject exists. */
+/** Checks that a timer is stored under its own key, and its subject exists. */
 function* timersHaveSubjects(partition: Partition): Iterable<string> {
   for (const [key, timer] of partition.timers.entries()) {
     const name = `A-03 timer ${timer.kind} of ${timer.subject}`;
@@ -15,7 +15,7 @@ function* timersHaveSubjects(partition: Partition): Iterable<string> {
   }
 }
 
-/** A-03: every transient state and every record has a timer. */
+/** Checks that every transient state and every record has a timer. */
 function* timersAreThere(partition: Checked): Iterable<string> {
   for (const app of partition.all) {
     if (app.held !== undefined) yield* unlessTimer(partition, "hold", app.id);
@@ -27,7 +27,7 @@ function* timersAreThere(partition: Checked): Iterable<string> {
   for (const { key } of partition.rejected.rows()) yield* unlessTimer(partition, "rejection", key);
 }
 
-/** Q-103: a cleanup is scheduled whenever a queue can be deleted. */
+/** Checks that a cleanup is scheduled whenever a queue can be deleted. */
 function* emptyQueuesAreCleanedUp(partition: Checked): Iterable<string> {
   const cleanup = timerKey("cleanup", "");
   const occupied = new Set<string>([rootPath]);
@@ -68,7 +68,10 @@ function isInTimedState({ state }: Application): boolean {
   return state === "Starting" || state === "Waiting" || state === "Completing";
 }
 
-/** An idle one whose 30 s are over waits for the last placeholder instead. Source: G-64. */
+/**
+ * Whether an application must have a state timer. An idle one with placeholders need not: once its
+ * delay is over, it waits for their release instead.
+ */
 function needsStateTimer(app: Application): boolean {
   if (app.state === "Starting") return true;
   return isInTimedState(app) && app.announced === null && isZero(app.allocatedPlaceholder);

@@ -6,17 +6,17 @@ import { type Usage, usageKey } from "../queue/usage.js";
 import { isZero } from "../resources/resources.js";
 import { type Checked, placedSizes, type Rule, unlessEqual, unlessSame } from "./rule.js";
 
-/** I-16: a user's usage and application count at each queue are sums over its subtree. */
+/** Checks that a user's usage and application count at each queue are sums over its subtree. */
 function* userUsageIsSum(partition: Checked): Iterable<string> {
   yield* usageIsSum(partition, "user", partition.users, (app) => app.submission.user);
 }
 
-/** I-16: the same for the applications charged to a group. */
+/** Checks the usage and application count of each group against the applications charged to it. */
 function* groupUsageIsSum(partition: Checked): Iterable<string> {
   yield* usageIsSum(partition, "group", partition.groups, (app) => app.group);
 }
 
-/** Q-189, Q-205: an application with allocations is counted, and an empty one is not. */
+/** Checks that an application with allocations is counted, and an empty one is not. */
 function* holdersAreCounted(partition: Checked): Iterable<string> {
   for (const { id, counted, asks, allocations } of partition.all) {
     if (allocations.size > 0 && !counted) yield `Q-189 ${id} has allocations and does not count`;
@@ -24,7 +24,7 @@ function* holdersAreCounted(partition: Checked): Iterable<string> {
   }
 }
 
-/** Q-195: a New application has no charged group. */
+/** Checks that a New application has no charged group. */
 function* groupsAreOpenInNew(partition: Checked): Iterable<string> {
   for (const { id, state, group } of partition.all) {
     if (state === "New" && group !== null) yield `Q-195 ${id} is New and charged to ${group}`;

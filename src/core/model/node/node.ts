@@ -7,14 +7,18 @@ export type NodeID = string;
 
 /** A machine that can hold allocations. Belongs to exactly one partition. */
 export interface Node {
+  /** The name of the node; unique in its partition. */
   readonly id: NodeID;
   /** Labels such as host name, rack and instance type. Updatable with `updatesAttributes`. */
   readonly attributes: Readonly<Record<string, string>>;
   /** Capacity, as the shim reported it. */
   readonly total: Resources;
-  /** Invariant I-06: the sum over all that was placed here, and over the asks held here. */
+  /**
+   * The sum of its allocations, and of the asks that will replace a placeholder of another node
+   * here.
+   */
   readonly allocated: Resources;
-  /** The allocations of other schedulers, by key. Source: C-125. @hidden */
+  /** The allocations of other schedulers, by key. @hidden */
   readonly foreign: Table<Resources>;
   /** The sum of the foreign allocations. @hidden */
   readonly occupied: Resources;
@@ -24,7 +28,7 @@ export interface Node {
   readonly windows?: readonly NodeWindow[];
 }
 
-/** A node's free capacity; negative if it is overcommitted. Source: C-101. */
+/** A node's free capacity; negative if it is overcommitted. */
 export function availableOn(node: Node): Resources {
   return minus(minus(node.total, node.allocated), node.occupied);
 }

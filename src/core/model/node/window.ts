@@ -4,10 +4,11 @@ import type { Millis } from "../../base/time.js";
 
 /** A time in which a node is closed: for maintenance, because it expires, or for a booking. */
 export interface NodeWindow {
+  /** When the node closes, in epoch ms. */
   readonly startAt: Millis;
-  /** The node is open again at this time. Absent: never. */
+  /** When the node is open again, in epoch ms. Absent: never. */
   readonly endAt?: Millis;
-  /** Full paths. Work in or below these queues may still use the node. */
+  /** The full paths of the queues in or below which work may still use the node. Default: none. */
   readonly queues?: readonly string[];
   /** Whether work that is excluded, and still runs at `startAt`, is preempted. Default: false. */
   readonly evict?: boolean;
@@ -64,7 +65,7 @@ export function keepWindows(
   return kept.length > 0 ? Object.freeze(kept) : undefined;
 }
 
-/** Infinite for a window without an end. */
+/** Returns when a window ends; Infinity if it never does. */
 export function endOfWindow({ endAt }: NodeWindow): Millis {
   return endAt ?? Number.POSITIVE_INFINITY;
 }

@@ -37,7 +37,10 @@ export function defaultNodeSort({ packsAccelerators }: NodeSortChoices): NodeSor
   return packsAccelerators ? packing : spreading;
 }
 
-/** Compares by value, so the answer is the same after a snapshot or `configInForce`. */
+/**
+ * Whether a node sort equals the default. It compares by value, so the answer is the same after a
+ * snapshot or `configInForce`.
+ */
 export function isDefaultNodeSort(
   { policy, weights }: NodeSort,
   choices: NodeSortChoices,

@@ -1,3 +1,16 @@
+// Parses a regular expression into a syntax tree, which `expression.ts` compiles and matches. The
+// filters of placement rules use such expressions to select users and groups. JavaScript's own
+// `RegExp` backtracks and can take exponential time, so the core has a matcher that takes linear
+// time. As in RE2, lookaround and backreferences are not supported.
+//
+// `Reader` is a recursive descent parser, with one method for each rule of this grammar:
+// - either: one or more sequences, separated by `|`;
+// - sequence: any number of atoms, each with an optional repetition (`*`, `+`, `?` or `{2,5}`);
+// - atom: a group `(…)`, a class `[…]`, an escape such as `\d`, one of `.^$`, or a literal.
+//
+// For example, `^ab+` becomes a sequence of three pieces: `at` the start of the text, `take` an
+// "a", and `repeat` at least once the piece that takes a "b".
+
 import { escapedClass, escapedEdge, namedClass, within } from "./expression-classes.js";
 
 /** Whether a character belongs to a class. */
@@ -5,13 +18,21 @@ export type ClassTest = (character: string) => boolean;
 
 /** A node of a regular expression's syntax tree. */
 export type Piece =
+  /** Consumes one character that passes the test. */
   | { readonly kind: "take"; readonly test: ClassTest }
+  /**
+   * Consumes nothing, but tests the characters on both sides of a position, as `^` does. Undefined
+   * stands for the start or the end of the text.
+   */
   | {
       readonly kind: "at";
       readonly test: (before: string | undefined, after: string | undefined) => boolean;
     }
+  /** Matches the pieces one after the other. Without pieces, it matches the empty text. */
   | { readonly kind: "sequence"; readonly pieces: readonly Piece[] }
+  /** Matches one of two alternatives. */
   | { readonly kind: "either"; readonly pieces: readonly [Piece, Piece] }
+  /** Matches a piece from `least` to `most` times. */
   | {
       readonly kind: "repeat";
       readonly piece: Piece;
@@ -20,9 +41,11 @@ export type Piece =
       readonly most: number | null;
     };
 
-/** Limits on pattern length, repetition counts and group nesting. */
+/** The length of the longest pattern that is accepted. */
 const maxLength = 2000;
+/** The largest number in a repetition such as `{2,5}`. */
 const maxRepeats = 1000;
+/** How deeply groups may be nested. This bounds the recursion of the parser. */
 const maxDepth = 250;
 
 /** A syntax error. Caught within this file. */
@@ -39,29 +62,39 @@ export function parseExpression(text: string): Piece | undefined {
   }
 }
 
+/** Parses one pattern. Each `read…` method consumes its part, or throws `Malformed`. */
 class Reader {
+  /** The index of the next character to read. */
   private at = 0;
+  /** How many groups are open. */
   private depth = 0;
+  /** Whether the flag `i` is in force. */
   private ignoresCase = false;
+  /** Whether the flag `s` is in force. */
   private dotMatchesNewline = false;
+  /** The pattern, split into code points. */
   private readonly characters: readonly string[];
 
   constructor(text: string) {
     this.characters = [...text];
   }
 
+  /** Reads the whole pattern. */
   readAll(): Piece {
     const piece = this.readEither();
+    // Only a `)` without a group makes `readEither` stop before the end.
     if (this.at < this.characters.length) throw new Malformed("unexpected )");
     return piece;
   }
 
+  /** Reads alternatives that are separated by `|`, up to a `)` or the end of the pattern. */
   private readEither(): Piece {
     let piece = this.readSequence();
     while (this.skip("|")) piece = { kind: "either", pieces: [piece, this.readSequence()] };
     return piece;
   }
 
+  /** Reads one alternative, which may be empty. */
   private readSequence(): Piece {
     const pieces: Piece[] = [];
     for (let next = this.peek(); next !== undefined; next = this.peek()) {
@@ -71,20 +104,27 @@ class Reader {
     return { kind: "sequence", pieces };
   }
 
+  /** Reads the repetition that follows `piece`. Returns the piece unchanged if there is none. */
   private readRepeat(piece: Piece): Piece {
     const bounds = this.readBounds();
     if (bounds === undefined) return piece;
     this.skip("?"); // A lazy one matches the same texts.
+    // As in RE2, a repetition cannot be repeated without a group: `a**` and `a+{2}` are invalid.
     if (/^[*+?]$/.test(this.peek() ?? "") || this.readBounds() !== undefined) {
       throw new Malformed("nested repetition");
     }
     return { kind: "repeat", piece, ...bounds };
   }
 
+  /**
+   * Reads `*`, `+`, `?`, `{n}`, `{n,}` or `{n,m}`. A `most` of null is unbounded. Returns
+   * undefined, and consumes nothing, if none of them comes next.
+   */
   private readBounds(): { least: number; most: number | null } | undefined {
     if (this.skip("*")) return { least: 0, most: null };
     if (this.skip("+")) return { least: 1, most: null };
     if (this.skip("?")) return { least: 0, most: 1 };
+    // Only the next 30 characters are copied, which is ample for a count of at most `maxRepeats`.
     const [all, first, comma, last] =
       /^\{([0-9]+)(,?)([0-9]*)\}/.exec(this.characters.slice(this.at, this.at + 30).join("")) ?? [];
     if (all === undefined || (comma === "" && last !== "")) return undefined;
@@ -98,6 +138,7 @@ class Reader {
     return { least, most };
   }
 
+  /** Reads the smallest part that can be repeated: a character, class, group, anchor or escape. */
   private readAtom(): Piece {
     const character = this.next();
     switch (character) {
@@ -123,17 +164,22 @@ class Reader {
     }
   }
 
-  /** A brace is a literal unless it forms a repetition count. */
+  /**
+   * Throws if the `{` that was just read begins a repetition, because nothing precedes it that
+   * could be repeated. Any other `{` is a literal.
+   */
   private refuseBounds(): void {
     this.at -= 1;
     if (this.readBounds() !== undefined) throw new Malformed("nothing to repeat");
     this.at += 1;
   }
 
+  /** Reads a group after its `(`. Flags that are set inside it end with it. */
   private readGroup(): Piece {
     this.depth += 1;
     if (this.depth > maxDepth) throw new Malformed("nested too deeply");
     const { ignoresCase, dotMatchesNewline } = this;
+    // A bare `(?i)` has no content, and its flags stay in force for the enclosing group.
     if (this.skip("?") && this.readGroupPrefix()) {
       this.depth -= 1;
       return { kind: "sequence", pieces: [] };
@@ -146,8 +192,14 @@ class Reader {
     return piece;
   }
 
-  /** Reads the flags after `(?`. Returns true if they apply to the rest of the enclosing group. */
+  /**
+   * Reads what follows `(?`: a name as in `(?P<name>…)`, or flags as in `(?i-s:…)` and `(?i)`,
+   * which it applies. A name is ignored, because nothing is captured.
+   *
+   * @returns true for the form `(?i)`, whose `)` has then been consumed
+   */
   private readGroupPrefix(): boolean {
+    // A prefix of more than 80 characters is not supported.
     const rest = this.characters.slice(this.at, this.at + 80).join("");
     const named = /^P?<[A-Za-z_][A-Za-z0-9_]*>/.exec(rest);
     if (named !== null) {
@@ -162,9 +214,11 @@ class Reader {
     return end === ")";
   }
 
+  /** Reads a class such as `[^a-z_]`, after its `[`. */
   private readClass(): Piece {
     const isNegated = this.skip("^");
     const tests: ClassTest[] = [];
+    // A `]` in the first position is a literal, and does not close the class.
     for (let isFirst = true; isFirst || this.peek() !== "]"; isFirst = false) {
       tests.push(this.readClassItem());
     }
@@ -177,7 +231,9 @@ class Reader {
     });
   }
 
+  /** Reads one item of a class: `[:alpha:]`, `[:^alpha:]`, `\d`, a range, or one character. */
   private readClassItem(): ClassTest {
+    // The longest named class, `[:^xdigit:]`, fits in 12 characters.
     const named = /^\[:(\^?)([a-z]+):\]/.exec(
       this.characters.slice(this.at, this.at + 12).join(""),
     );
@@ -194,6 +250,7 @@ class Reader {
       return escaped;
     }
     const first = this.readClassCharacter();
+    // A `-` directly before the closing `]` is a literal, and makes no range.
     if (this.peek() !== "-" || this.characters[this.at + 1] === "]") return within(first, first);
     this.next();
     const last = this.readClassCharacter();
@@ -201,11 +258,13 @@ class Reader {
     return within(first, last);
   }
 
+  /** Reads one literal character of a class, which may be escaped. */
   private readClassCharacter(): string {
     const character = this.next();
     return character === "\\" ? this.readEscapedCharacter() : character;
   }
 
+  /** Reads what follows a backslash: a class such as `\d`, an anchor such as `\b`, or a literal. */
   private readEscape(): Piece {
     const next = this.peek() ?? "";
     const test = escapedClass(next);
@@ -219,7 +278,11 @@ class Reader {
     return { kind: "at", test: edge };
   }
 
-  /** Reads an escaped literal. Letters and digits are invalid here. */
+  /**
+   * Reads the literal after a backslash: a control character such as `
+   * `, or an ASCII character that stands for itself. Other letters and digits are invalid, which
+   * rules out backreferences.
+   */
   private readEscapedCharacter(): string {
     const character = this.next();
     const control = { t: "\t", n: "\n", r: "\r", f: "\f", v: "\v" }[character];
@@ -228,15 +291,18 @@ class Reader {
     return character;
   }
 
+  /** Returns the piece that matches one character; under the flag `i`, in either case. */
   private literal(character: string): Piece {
     const cases = this.ignoresCase ? casesOf(character) : [character];
     return take((other) => cases.includes(other));
   }
 
+  /** Returns the next character without consuming it; undefined at the end of the pattern. */
   private peek(): string | undefined {
     return this.characters[this.at];
   }
 
+  /** Consumes the next character and returns it. Throws at the end of the pattern. */
   private next(): string {
     const character = this.characters[this.at];
     if (character === undefined) throw new Malformed("unexpected end");
@@ -244,6 +310,7 @@ class Reader {
     return character;
   }
 
+  /** Consumes the next character if it is the given one, and returns whether it was. */
   private skip(character: string): boolean {
     if (this.peek() !== character) return false;
     this.at += 1;
@@ -255,6 +322,7 @@ function take(test: ClassTest): Piece {
   return { kind: "take", test };
 }
 
+/** Lists a character as it is, in lower case and in upper case. */
 function casesOf(character: string): string[] {
   return [character, character.toLowerCase(), character.toUpperCase()];
 }

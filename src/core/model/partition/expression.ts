@@ -1,6 +1,6 @@
 import { type ClassTest, type Piece, parseExpression } from "./expression-syntax.js";
 
-/** A regular expression that is matched in time linear in the text. Source: Q-175. */
+/** A regular expression that is matched in time linear in the text. */
 export interface Expression {
   readonly program: readonly Instruction[];
 }

@@ -8,6 +8,7 @@ import {
 
 /** A set of nodes with a quota of its own, such as those of one GPU model. */
 export interface Flavor {
+  /** The name by which asks and quotas refer to the flavor: `fast` in `gpu@fast`. */
   readonly name: string;
   /** A node matches if it has all of these attributes. */
   readonly nodeLabels: Readonly<Record<string, string>>;
@@ -17,7 +18,7 @@ export interface Flavor {
 export interface FlavorSettings {
   /** The resources that are also charged per flavor: `gpu` on a `fast` node as `gpu@fast`. */
   readonly flavorResources?: readonly ResourceType[];
-  /** In order of preference. */
+  /** The kinds of node, in order of preference. A node belongs to the first that it matches. */
   readonly flavors?: readonly Flavor[];
 }
 
@@ -29,7 +30,7 @@ export function flavorNamesOf({ flavors = [] }: FlavorSettings): string[] {
   return flavors.length === 0 ? [] : [...flavors.map(({ name }) => name), otherFlavor];
 }
 
-/** The first flavor whose labels a node has. Source: K-01. */
+/** The first flavor whose labels a node has. */
 export function flavorOfNode(
   { flavors }: FlavorSettings,
   attributes: Readonly<Record<string, string>>,

@@ -32,69 +32,76 @@ export function findPartition<One extends { readonly name: string }>(
 
 /** How nodes are ordered for an ask. */
 export interface NodeSort {
+  /** `fair` tries the emptiest node first, and `binpacking` the fullest. */
   readonly policy: "fair" | "binpacking";
-  /** A type that is not named has no weight. Source: Q-210. */
+  /** How much each resource type counts in how full a node is. An absent type does not count. */
   readonly weights: Readonly<Record<ResourceType, number>>;
 }
 
-/** The kinds of preemption that a partition allows. Source: Q-36. */
+/** The kinds of preemption that a partition allows. */
 export interface PreemptionSwitches {
+  /** Whether waiting jobs may preempt running work. True if `preemption` is not configured. */
   readonly enabled: boolean;
+  /**
+   * Whether a queue that stays above its maximum for its `quota.preemption.delay` loses work.
+   * Default: false.
+   */
   readonly quotaEnabled: boolean;
 }
 
 /** An independent set of nodes, queues and applications. */
 export interface Partition extends FlavorSettings {
+  /** The name by which requests address the partition; usually `default`. */
   readonly name: string;
-  /** @hidden */
+  /** Only an Active partition takes new nodes and applications. @hidden */
   readonly state: QueueState;
-  /** @hidden */
+  /** How nodes are ordered for an ask. @hidden */
   readonly nodeSort: NodeSort;
-  /** Tried in order. Never empty. @hidden */
+  /** The rules that choose an application's queue, tried in order. Never empty. @hidden */
   readonly placementRules: readonly PlacementRule[];
-  /** @hidden */
+  /** Which kinds of preemption are on. @hidden */
   readonly preemption: PreemptionSwitches;
   /** Node attribute keys that form the topology, widest first. @hidden */
   readonly topologyLevels?: readonly string[];
   /** The capacity of all nodes, including draining ones. This is root's maximum. @hidden */
   readonly total: Resources;
-  /** Invariant I-09: the number of allocations, and of placeholders among them. @hidden */
+  /** The number of allocations, including placeholders. @hidden */
   readonly allocationCount: number;
-  /** @hidden */
+  /** The number of allocations that are placeholders. @hidden */
   readonly placeholderCount: number;
-  /**
-   * The last change of nodes or allocations since a search for victims failed. Source: C-154.
-   * @hidden
-   */
+  /** The last change of nodes or allocations since a search for victims failed. @hidden */
   readonly changedAt: Millis;
   /**
    * The last round in which failed searches for victims were reviewed. Absent: none yet.
    * @hidden
    */
   readonly retriedAt?: Millis;
-  /** @internal When short gangs may next search for victims. Absent: at once. Source: B-09. */
+  /**
+   * @internal When gangs that are short of members may next search for victims in other such gangs.
+   * Absent: at once.
+   */
   readonly deadlockSearchAt?: Millis;
-  /** @internal Absent: degraded gangs may search their own surplus at once. Source: B-58. */
+  /** @internal Absent: degraded gangs may search their own surplus at once. */
   readonly surplusSearch?: SurplusSearch;
   /** The oldest of `reservations` that a gang holds; null: there is none. @hidden */
   readonly gangClaim: GangClaim | null;
-  /** Oldest first. Absent: none. @hidden */
+  /** The capacity that is reserved for waiting jobs, oldest first. Absent: none. @hidden */
   readonly reservations?: readonly Reservation[];
+  /** All queues, by their full paths. */
   readonly queues: Table<Queue>;
+  /** The registered nodes, by id. */
   readonly nodes: Table<Node>;
+  /** The applications that have not ended, by id. */
   readonly applications: Table<Application>;
-  /** @hidden */
+  /** The records of applications that have ended, until they expire. @hidden */
   readonly finished: Table<FinishedApplication>;
-  /** @hidden */
+  /** The records of rejected applications, until they expire. @hidden */
   readonly rejected: Table<FinishedApplication>;
-  /**
-   * By user and queue, then by charged group and queue: the keys are those of `usageKey`.
-   * @hidden
-   */
+  /** The usage of each user in each queue, by `usageKey`. @hidden */
   readonly users: Table<Usage>;
-  /** @hidden */
+  /** The usage of each charged group in each queue, by `usageKey`. @hidden */
   readonly groups: Table<Usage>;
-  /** @hidden */
+  /** The timers that have not fired yet, by `timerKey`. @hidden */
   readonly timers: Table<Timer>;
   /** Recent run times by user, for predictions. Absent: none. @hidden */
   readonly runTimes?: Table<RunHistory>;
@@ -102,6 +109,7 @@ export interface Partition extends FlavorSettings {
 
 /** When degraded gangs next search their own surplus members for victims. */
 export interface SurplusSearch {
+  /** When the next search is due, in ms. */
   readonly dueAt: Millis;
   /** A change to the cluster brings `dueAt` forward to this time. */
   readonly pausedUntil: Millis;

@@ -2,20 +2,17 @@ import { isGroupName, isUserName, isYuniKornUserName } from "../queue/names.js";
 import { compileExpression, matches } from "./expression.js";
 import type { PlacementFilter } from "./placement-rule.js";
 
-/** True where a filter's only entry is run as a regular expression. Source: Q-173. */
+/** True where a filter's only entry is run as a regular expression. */
 export function isExpression(entry: string): boolean {
   return /[$^*+?()[{}|]/.test(entry);
 }
 
-/**
- * Whether an entry is valid as a filter's only entry: a name or a regular expression. Source:
- * Q-176.
- */
+/** Whether an entry is valid as a filter's only entry: a name or a regular expression. */
 export function canStandAlone(entry: string, isName: (entry: string) => boolean): boolean {
   return isExpression(entry) ? compileExpression(entry) !== undefined : isName(entry);
 }
 
-/** True when the filter lets an application of this user pass. Source: Q-170 to Q-173. */
+/** True when the filter lets an application of this user pass. */
 export function passesFilter(
   filter: PlacementFilter,
   user: string,
@@ -24,7 +21,8 @@ export function passesFilter(
   const isForAll = filter.users.length === 0 && filter.groups.length === 0;
   const meant =
     isForAll ||
-    // As an expression, `builder[bot]` would not match itself. For `host$`, see Q-174.
+    // A name such as `builder[bot]` is also compared literally, because as an expression it would
+    // not match itself. A name that YuniKorn accepts, such as `host$`, remains an expression.
     (!isYuniKornUserName(user) && isUserName(user) && filter.users.includes(user)) ||
     isListed(filter.users, isUserName, [user]) ||
     isListed(filter.groups, isGroupName, groups);

@@ -1,7 +1,7 @@
 import { modern } from "./modern.js";
 import type { ProfileTable } from "./profile.js";
 
-/** The lifecycle of `modern`, with a gang as one unit for its whole life. Source: B-01. */
+/** The lifecycle of `modern`, with a gang as one unit for its whole life. */
 export const batch: ProfileTable = {
   ...modern,
   choices: {

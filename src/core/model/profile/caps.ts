@@ -1,24 +1,37 @@
 /**
  * Limits on what users can create and on retained records. A request beyond a cap is rejected; for
- * records, the oldest is dropped. Override them in `createState`. Source: L-21, S-64.
+ * records, the oldest is dropped. Override them in `createState`.
  */
 export interface Caps {
   /**
-   * Resource types per partition, for applications and nodes separately. Types that a node or the
-   * configuration names can always be requested. `TOO_MANY_RESOURCE_TYPES`.
+   * The most resource types per partition, for applications and nodes separately. Types that a node
+   * or the configuration names can always be requested. A request beyond it is rejected with
+   * `TOO_MANY_RESOURCE_TYPES`. Default: 256.
    */
   readonly resourceTypes: number;
-  /** The depth of a dynamic queue, including root. `QUEUE_TOO_DEEP`. */
+  /**
+   * The greatest depth of a dynamic queue, in levels including root. A submission beyond it is
+   * rejected with `QUEUE_TOO_DEEP`. Default: 20.
+   */
   readonly queueLevels: number;
-  /** Queues that one submission may make. `TOO_MANY_NEW_QUEUES`. */
+  /**
+   * The most queues that one submission may create. A submission beyond it is rejected with
+   * `TOO_MANY_NEW_QUEUES`. Default: 10.
+   */
   readonly newQueues: number;
-  /** Dynamic queues per partition. `TOO_MANY_QUEUES`. */
+  /**
+   * The most dynamic queues per partition. A submission beyond it is rejected with
+   * `TOO_MANY_QUEUES`. Default: 10,000.
+   */
   readonly dynamicQueues: number;
-  /** Task groups of one application. `TOO_MANY_TASK_GROUPS`. */
+  /**
+   * The most task groups of one application. A request beyond it is rejected with
+   * `TOO_MANY_TASK_GROUPS`. Default: 100.
+   */
   readonly taskGroups: number;
-  /** Records of applications that ended, in a partition; 0: none are kept. */
+  /** How many records of ended applications a partition keeps; 0: none. Default: 10,000. */
   readonly finishedRecords: number;
-  /** Records of applications that were rejected, in a partition; 0: none are kept. */
+  /** How many records of rejected applications a partition keeps; 0: none. Default: 10,000. */
   readonly rejectedRecords: number;
 }
 

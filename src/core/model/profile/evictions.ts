@@ -1,12 +1,15 @@
 import type { Millis } from "../../base/time.js";
 
-/** Limits on preemption. Override them in `createState`. Source: C-150. */
+/** Limits on preemption. Override them in `createState`. */
 export interface Evictions {
-  /** Victims per call; 0: unlimited. */
+  /** The most victims in one call of `advance`. Default: 0, which is unlimited. */
   readonly perCall: number;
-  /** Victims per leaf queue and minute; 0: unlimited. */
+  /** The most victims that one leaf queue loses per minute. Default: 0, which is unlimited. */
   readonly perQueueAndMinute: number;
-  /** How long an allocation runs before it can be preempted. */
+  /**
+   * How long an allocation runs before it can be preempted, in ms. The queue property
+   * `preemption.minruntime` replaces it. Default: 0.
+   */
   readonly minimumRunMs: Millis;
 }
 

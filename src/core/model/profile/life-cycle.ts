@@ -1,4 +1,7 @@
-/** The application states of all profiles. Source: A-01. */
+/**
+ * The state of an application. Only the profile `classic` has Starting, Waiting and Killed, and
+ * only the other two have Completing, Resuming, Failing and Failed.
+ */
 export type ApplicationState =
   | "New"
   | "Accepted"
@@ -54,7 +57,7 @@ export function isTerminal(state: ApplicationState): boolean {
   return state === "Completed" || state === "Killed" || state === "Failed" || state === "Rejected";
 }
 
-/** True for the states that a queue counts as running. Source: I-25. */
+/** True for the states that a queue counts as running. */
 export function isRunningState(state: ApplicationState): boolean {
   return state === "Starting" || state === "Running";
 }

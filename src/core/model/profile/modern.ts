@@ -1,7 +1,7 @@
 import type { LifeCycle } from "./life-cycle.js";
 import type { ProfileTable } from "./profile.js";
 
-/** The state transitions of the modern profile. Source: A-01. */
+/** The state transitions of the modern profile. */
 const moves = {
   New: { run: "Accepted", resume: "Resuming", fail: "Failing" },
   Accepted: { run: "Running", complete: "Completing", resume: "Resuming", fail: "Failing" },

@@ -1,29 +1,52 @@
 import type { Millis } from "../../base/time.js";
 
-/** The delays and timeouts of the core, in ms. Override them in `createState`. Source: A-03. */
+/** The delays and timeouts of the core, in ms. Override them in `createState`. */
 export interface Timing {
-  /** The default placeholder timeout. */
+  /**
+   * How long the placeholders of a gang may wait to be replaced, in ms from when the first is
+   * placed, unless the application sets its own timeout. Default: 15 minutes.
+   */
   readonly placeholderTimeout: Millis;
-  /** Classic: how long an application with one real allocation stays Starting. */
+  /**
+   * In the profile `classic`: how long an application with one real allocation stays Starting
+   * before it becomes Running, in ms. Default: 5 minutes.
+   */
   readonly starting: Millis;
-  /** How long an idle application stays Waiting or Completing. */
+  /**
+   * How long an application with nothing to run stays Waiting or Completing before it completes, in
+   * ms. Default: 30 seconds.
+   */
   readonly waiting: Millis;
-  /** How long an unschedulable ask waits before it reserves a node. */
+  /**
+   * In `classic` and `modern`: how old an ask that fits nowhere must be to reserve a node, in ms.
+   * Default: 2 seconds.
+   */
   readonly reservationDelay: Millis;
-  /** The maximum lifetime of a node reservation or nomination. */
+  /**
+   * The longest that a node stays reserved for an ask, or nominated for a preemptor, in ms. Keep it
+   * above the time that victims take to stop. Default: 2 hours.
+   */
   readonly reservationWaitTimeout: Millis;
-  /** The minimum interval between failed searches for victims. */
+  /** The least time between failed searches for victims, in ms. Default: 15 seconds. */
   readonly preemptionRetry: Millis;
-  /** How long after a preemption a still pending ask may preempt again; 0: never. */
+  /**
+   * How long after a preemption an ask that is still pending may preempt again, in ms. Default: 0,
+   * which means never. In `batch`, and for declared gangs, asks search again even at 0.
+   */
   readonly preemptionAgain: Millis;
   /**
-   * The starvation threshold: how long a complete gang waits before it gets a reservation. Source:
-   * L-15.
+   * The starvation threshold: how long a blocked gang waits before it gets a reservation, in ms. In
+   * `batch` it applies to any job that waits behind work without run-time limits, or for an
+   * application slot. Default: 10 minutes.
    */
   readonly gangPatienceMs: Millis;
-  /** How long a reservation initially waits for work without a run-time limit; 0: the default. */
+  /**
+   * The run time that is assumed of work without a run-time limit, and so how long a new
+   * reservation waits for such work, in ms. The other durations of reservations, such as those of
+   * suspension and aging, are multiples of it. Default: 24 hours; 0 also means the default.
+   */
   readonly gangClaimTimeoutMs: Millis;
-  /** How long the record of a finished application is kept. */
+  /** How long the record of a finished application is kept, in ms. Default: 3 days. */
   readonly expiry: Millis;
 }
 

@@ -3,8 +3,11 @@ import { isGroupName, isUserName } from "./names.js";
 
 /** A parsed access control list. */
 export interface Acl {
+  /** Whether it is the wildcard `*`, which allows all users. */
   readonly everybody: boolean;
+  /** The users that it allows. */
   readonly users: readonly string[];
+  /** The groups whose users it allows. */
   readonly groups: readonly string[];
 }
 
@@ -17,7 +20,7 @@ export const noAcl: Acl = Object.freeze({
 
 /**
  * Parses `users[ groups]`, both comma-separated. Ignores invalid names. Undefined if there are more
- * than two fields. Source: Q-130, Q-131.
+ * than two fields.
  */
 export function parseAcl(text: string): Acl | undefined {
   // Most queues have none.
@@ -31,13 +34,13 @@ export function parseAcl(text: string): Acl | undefined {
   });
 }
 
-/** Whether the ACL allows a user with these groups. Source: Q-129. */
+/** Whether the ACL allows a user with these groups. */
 export function allows(acl: Acl, user: string, groups: readonly string[]): boolean {
   if (acl.everybody || acl.users.includes(user)) return true;
   return groups.some((group) => acl.groups.includes(group));
 }
 
-/** The non-empty entries that parsing ignores. Source: Q-130. */
+/** The non-empty entries that parsing ignores. */
 export function invalidNamesIn(text: string): readonly string[] {
   if (isWildcard(text)) return [];
   const [users = "", groups = ""] = text.split(" ");
@@ -53,7 +56,7 @@ function odd(field: string, isName: (item: string) => boolean): string[] {
   return field.split(",").filter((item) => !isBlank(item) && !isName(item));
 }
 
-/** Unlike `trim`, this does not treat a byte order mark as white space. */
+/** Whether a text is `*` with white space. Unlike with `trim`, a byte order mark is not that. */
 function isWildcard(text: string): boolean {
   return /^\p{White_Space}*\*\p{White_Space}*$/u.test(text);
 }

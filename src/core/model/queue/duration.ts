@@ -20,7 +20,7 @@ const longestText = 100;
 /** The syntax of every duration that a user types, as a regular expression. */
 export const durationPattern: string = `^(?:0|\\+?(?:${part})+)$`;
 
-/** Reads a duration such as `1h30m` or `1.5d`, in ms and not rounded; undefined if it is invalid. */
+/** Reads a duration such as `1h30m` or `1.5d`, in ms and not rounded; undefined if invalid. */
 export function readDuration(text: string): number | undefined {
   if (text.length > longestText || !new RegExp(durationPattern).test(text)) return undefined;
   let total = 0;
@@ -40,7 +40,6 @@ export function parseLongDuration(text: string): Millis | undefined {
 
 /**
  * Parses a delay in ms; undefined if invalid. As in YuniKorn, a delay is positive and has no days.
- * Source: Q-42.
  */
 export function parseDelay(text: string): Millis | undefined {
   return text.includes("d") ? undefined : parseLongDuration(text) || undefined;

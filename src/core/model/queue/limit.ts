@@ -6,36 +6,36 @@ export const wildcard = "*";
 
 /**
  * Limits the usage and running applications of each listed user, and of each listed group as a
- * whole, in a queue's subtree. Source: Q-184, Q-185.
+ * whole, in a queue's subtree.
  */
 export interface Limit {
   /** A free description. */
   readonly description: string;
+  /** The users that it limits, each separately. `*` is each user that the queue does not name. */
   readonly users: readonly string[];
+  /** The groups that it limits, each as a whole. All other groups share the limit of `*`. */
   readonly groups: readonly string[];
-  /** Null: unlimited. An absent type is unlimited, and 0 forbids it. */
+  /** The most that each may use; null: unlimited. An absent type is unlimited, and 0 forbids it. */
   readonly maxResources: Resources | null;
-  /** 0: unlimited. */
+  /** The most applications that each may run at once; 0: unlimited. */
   readonly maxApplications: number;
 }
 
 /** Finds the limit of one queue that applies to a name. */
 export type FindLimit = (limits: readonly Limit[], name: string) => Limit | undefined;
 
-/** The limit that names a user, or else the wildcard's. Source: Q-186. */
+/** The limit that names a user, or else the wildcard's. */
 export const findUserLimit: FindLimit = (limits, user) =>
   limits.find(({ users }) => users.includes(user)) ??
   limits.find(({ users }) => users.includes(wildcard));
 
-/**
- * The limit that names a group. The wildcard is an ordinary group name here. Source: Q-185, Q-197.
- */
+/** The limit that names a group. The wildcard is an ordinary group name here. */
 export const findGroupLimit: FindLimit = (limits, group) =>
   limits.find(({ groups }) => groups.includes(group));
 
 /**
  * The group to charge: from the leaf up, the first listed group of the user, or the wildcard. Null
- * if none matches. Source: Q-195 to Q-197.
+ * if none matches.
  *
  * @param levels  the limits of each queue, from the leaf up to root
  * @param groups  the user's groups, in any order
@@ -54,7 +54,7 @@ export function chargedGroup(
   return null;
 }
 
-/** A frozen copy of limits. Source: Q-193. */
+/** A frozen copy of limits. */
 export function keepLimits(limits: readonly Limit[]): readonly Limit[] {
   return Object.freeze(limits.map(keepLimit));
 }

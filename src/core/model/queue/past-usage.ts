@@ -3,11 +3,12 @@ import type { Millis } from "../../base/time.js";
 /**
  * The usage of one child queue beyond its guarantee, as a fraction of the parent's capacity.
  * Without `fairshare.halflife` it is the deviation from the fair share, and may be negative. The
- * record changes only when that usage does, so calls in between add no rounding. Source: B-35.
+ * record changes only when that usage does, so calls in between add no rounding.
  */
 export interface PastUsage {
   /** The child, which may be a dynamic queue that has been removed since. */
   readonly path: string;
+  /** When its usage last changed, in ms. */
   readonly changedAt: Millis;
   /** The exponential moving average at `changedAt`. */
   readonly average: number;

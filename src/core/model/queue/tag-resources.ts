@@ -6,9 +6,9 @@ const stringOrNumber = /"[^"\\]*(?:\\.[^"\\]*)*"|-?[0-9][0-9.eE+-]*/g;
 const int64 = /^-?(?:0|[1-9][0-9]{0,18})$/;
 
 /**
- * Reads `{"resources":{"memory":{"value":10}}}`, amounts in base units without a suffix, as
- * numbers or as text. Undefined for any other form, and where an amount is no exact integer.
- * Go omits a zero, so `{}` is the amount 0. Source: Q-23.
+ * Reads `{"resources":{"memory":{"value":10}}}`, amounts in base units without a suffix, as numbers
+ * or as text. Undefined for any other form, and where an amount is no exact integer. Go omits a
+ * zero, so `{}` is the amount 0.
  */
 export function parseTagResources(text: string | undefined): SparseResources | undefined {
   if (text === undefined) return undefined;

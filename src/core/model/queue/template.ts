@@ -1,13 +1,13 @@
 import type { Resources } from "../resources/resources.js";
 
-/** The settings of a dynamic leaf. Source: Q-97, Q-99. */
+/** The settings of a dynamic leaf. */
 export interface QueueTemplate {
-  /** 0: unlimited. */
+  /** The most applications that may run in each leaf. Default: 0, which is unlimited. */
   readonly maxApplications: number;
-  /** Properties as configured, by name. */
+  /** The queue properties of each leaf, by name, such as `preemption.delay`. Default: none. */
   readonly properties: Readonly<Record<string, string>>;
-  /** Null: not set. */
+  /** The guarantee of each leaf. Default: null, which is none. */
   readonly guaranteed: Resources | null;
-  /** Null: not set. */
+  /** The quota of each leaf. Default: null, which is unlimited. */
   readonly max: Resources | null;
 }

@@ -4,7 +4,7 @@ import type { Queue, QueueSettings } from "./queue.js";
 /** The path of the top queue. */
 export const rootPath = "root";
 
-/** The path of the recovery queue. Source: Q-181. */
+/** The path of the recovery queue, which takes running work that no placement rule accepts. */
 export const recoveryPath = childPath(rootPath, recoveryName);
 
 /** The path of a child. */

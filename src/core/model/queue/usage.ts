@@ -2,16 +2,17 @@ import type { Resources } from "../resources/resources.js";
 
 /**
  * A user's or group's usage in a queue's subtree. There is no record without usage or counted
- * applications. Source: I-16. Source: Q-187, Q-203.
+ * applications.
  * @hidden
  */
 export interface Usage {
+  /** The user or group. */
   readonly name: string;
   /** The queue. The record at root is about the whole partition. */
   readonly path: string;
   /** The sum over everything placed, placeholders included. */
   readonly allocated: Resources;
-  /** The number of applications that count towards its limit. Source: Q-189. */
+  /** The number of applications that count towards its limit. */
   readonly applications: number;
 }
 
