@@ -2,13 +2,13 @@ import { areExact, hasNegative, type Resources, renderResources } from "../resou
 import type { Checked, Rule } from "./rule.js";
 
 /** Checks that nothing that is stored is below zero. */
-function* nothingIsNegative(partition: Checked): Iterable<string> {
-  yield* brokenIn("I-26", everything(partition), hasNegative);
+function nothingIsNegative(partition: Checked): Iterable<string> {
+  return brokenIn("I-26", everything(partition), hasNegative);
 }
 
 /** Checks that every summed quantity is a safe integer. */
-function* everyPartIsExact(partition: Checked): Iterable<string> {
-  yield* brokenIn("Q-06", parts(partition), (amounts) => !areExact(amounts));
+function everyPartIsExact(partition: Checked): Iterable<string> {
+  return brokenIn("Q-06", parts(partition), (amounts) => !areExact(amounts));
 }
 
 /** The rules about amounts. */

@@ -8,7 +8,8 @@ import { type Checked, type Rule, unlessEqual, unlessSame } from "./rule.js";
 function* allocatedIsSum(partition: Checked): Iterable<string> {
   for (const app of partition.all) {
     if (app.allocations.size === 0 && app.allocated === noResources) continue;
-    yield* unlessSame(`I-01 ${app.id} allocated`, app.allocated, placed(app, false));
+    const label = `I-01 ${app.id} allocated`;
+    yield* unlessSame(label, app.allocated, placed(app, false));
   }
 }
 
@@ -25,7 +26,8 @@ function* allocatedPlaceholderIsSum(partition: Checked): Iterable<string> {
 function* pendingIsSum(partition: Checked): Iterable<string> {
   for (const app of partition.all) {
     const pending = [...app.asks.rows()].filter((ask) => !awaitsReplacement(ask));
-    yield* unlessSame(`I-03 ${app.id} pending`, app.pending, pending.map(sizeOf));
+    const label = `I-03 ${app.id} pending`;
+    yield* unlessSame(label, app.pending, pending.map(sizeOf));
   }
 }
 
@@ -39,7 +41,8 @@ function* groupsAddUp(partition: Checked): Iterable<string> {
     }
     for (const group of app.taskGroups.rows()) {
       const known = group.replaced + group.timedOut + (living.get(group.name) ?? 0);
-      yield* unlessEqual(`I-13 ${app.id} ${group.name} count`, group.count, known);
+      const label = `I-13 ${app.id} ${group.name} count`;
+      yield* unlessEqual(label, group.count, known);
       yield* badCounters(app, group);
     }
   }

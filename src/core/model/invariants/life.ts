@@ -12,12 +12,14 @@ import type { Checked, Rule } from "./rule.js";
 function* emptyHoldsNothing(partition: Partition): Iterable<string> {
   if (partition.applications.size > 0) return;
   for (const queue of partition.queues.rows()) {
-    yield* unlessZero(`I-18 ${queue.path} allocated`, queue.allocated);
-    yield* unlessZero(`I-18 ${queue.path} pending`, queue.pending);
-    if (queue.running !== 0) yield `I-18 ${queue.path} running ${queue.running}`;
+    const label = `I-18 ${queue.path}`;
+    yield* unlessZero(`${label} allocated`, queue.allocated);
+    yield* unlessZero(`${label} pending`, queue.pending);
+    if (queue.running !== 0) yield `${label} running ${queue.running}`;
   }
   for (const node of partition.nodes.rows()) {
-    yield* unlessZero(`I-18 ${node.id} allocated`, node.allocated);
+    const label = `I-18 ${node.id} allocated`;
+    yield* unlessZero(label, node.allocated);
   }
   const counts = partition.allocationCount + partition.placeholderCount;
   if (counts !== 0) yield `I-18 allocation and placeholder count together ${counts}`;
@@ -30,9 +32,10 @@ function* emptyHoldsNothing(partition: Partition): Iterable<string> {
 function* idleIsIdle(partition: Checked): Iterable<string> {
   for (const app of partition.all) {
     if (!isIdleState(app.state)) continue;
-    yield* unlessZero(`I-19 ${app.id} ${app.state} pending`, app.pending);
-    yield* unlessZero(`I-19 ${app.id} ${app.state} allocated`, app.allocated);
-    if (app.asks.size > 0) yield `I-19 ${app.id} ${app.state} has ${app.asks.size} asks`;
+    const label = `I-19 ${app.id} ${app.state}`;
+    yield* unlessZero(`${label} pending`, app.pending);
+    yield* unlessZero(`${label} allocated`, app.allocated);
+    if (app.asks.size > 0) yield `${label} has ${app.asks.size} asks`;
   }
 }
 

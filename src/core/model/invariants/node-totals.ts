@@ -8,7 +8,8 @@ import { type Checked, type Rule, unlessEqual, unlessSame } from "./rule.js";
 function* allocatedIsSum(partition: Checked): Iterable<string> {
   const parts = sizesByNode(partition, partition.active);
   for (const node of partition.nodes.rows()) {
-    yield* unlessSame(`I-06 ${node.id} allocated`, node.allocated, parts.get(node.id) ?? []);
+    const label = `I-06 ${node.id} allocated`;
+    yield* unlessSame(label, node.allocated, parts.get(node.id) ?? []);
   }
 }
 
@@ -16,7 +17,8 @@ function* allocatedIsSum(partition: Checked): Iterable<string> {
 function* occupiedIsSum(partition: Partition): Iterable<string> {
   const places = new Map<string, string>();
   for (const { id, occupied, foreign } of partition.nodes.rows()) {
-    yield* unlessSame(`C-127 ${id} occupied`, occupied, foreign.rows());
+    const label = `C-127 ${id} occupied`;
+    yield* unlessSame(label, occupied, foreign.rows());
     for (const key of foreign.keys()) {
       const other = places.get(key);
       if (other !== undefined) yield `C-127 foreign ${key} on ${other} and ${id}`;
@@ -29,8 +31,9 @@ function* occupiedIsSum(partition: Partition): Iterable<string> {
 function* allocationsAreCounted(partition: Checked): Iterable<string> {
   const all = partition.active.flatMap((app) => [...app.allocations.rows()]);
   const placeholders = all.filter((allocation) => allocation.shape.placeholder);
-  yield* unlessEqual("I-09 allocation count", partition.allocationCount, all.length);
-  yield* unlessEqual("I-09 placeholder count", partition.placeholderCount, placeholders.length);
+  const id = "I-09";
+  yield* unlessEqual(`${id} allocation count`, partition.allocationCount, all.length);
+  yield* unlessEqual(`${id} placeholder count`, partition.placeholderCount, placeholders.length);
 }
 
 /** Checks that every allocation and held capacity is on an existing node. */
@@ -51,9 +54,9 @@ function* nothingIsOrphaned(partition: Checked): Iterable<string> {
 }
 
 /** Checks that a partition's capacity is the sum over its nodes. */
-function* totalIsSum(partition: Partition): Iterable<string> {
+function totalIsSum(partition: Partition): Iterable<string> {
   const capacities = [...partition.nodes.rows()].map((node) => node.total);
-  yield* unlessSame(`Q-70 partition ${partition.name} total`, partition.total, capacities);
+  return unlessSame(`Q-70 partition ${partition.name} total`, partition.total, capacities);
 }
 
 /** The rules about nodes and the partition. */

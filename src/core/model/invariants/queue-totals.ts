@@ -69,10 +69,10 @@ function* everyQueueHasAParent({ queues }: Partition): Iterable<string> {
 /**
  * Checks that node usage equals root's usage plus the capacity held for cross-node replacements.
  */
-function* nodesMatchRoot(partition: Checked): Iterable<string> {
+function nodesMatchRoot(partition: Checked): Iterable<string> {
   const inTree = [...heldBelow(partition, rootPath), ...heldElsewhere(partition)];
   const onNodes = sumOf([...partition.nodes.rows()].map((node) => node.allocated));
-  yield* unlessSame("I-07 on all nodes", onNodes, inTree);
+  return unlessSame("I-07 on all nodes", onNodes, inTree);
 }
 
 /** Checks that a queue counts the running applications below it. */
@@ -81,7 +81,8 @@ function* runningIsCounted(partition: Checked): Iterable<string> {
   const running = collectBelow(apps, (app) => [app]);
   for (const queue of partition.queues.rows()) {
     const below = running.get(queue.path) ?? [];
-    yield* unlessEqual(`I-25 ${queue.path} running`, queue.running, below.length);
+    const label = `I-25 ${queue.path} running`;
+    yield* unlessEqual(label, queue.running, below.length);
   }
 }
 
