@@ -160,7 +160,7 @@ describe("a usage error gives one line on stderr and exit code 2", () => {
     [
       "no UTF-8",
       ["simulate", file("u.yaml", Buffer.from([0x61, 0xff]))],
-      "line 1 is not UTF-8 text",
+      "line 1: this value is not UTF-8 text",
     ],
     ["a job that never fits", ["simulate", wide], "line 2: job-1 requests 4000 members of gpu=1"],
   ])("%s", (_, args, message) => {

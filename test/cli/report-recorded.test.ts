@@ -45,14 +45,6 @@ function cleanedStore(): string {
 }
 
 describe("ganger report", () => {
-  test("writes a page without Map.getOrInsert, which older browsers lack", () => {
-    const out = join(folder.path, "old-browsers.html");
-    ganger("report", cleanedStore(), "--out", out);
-    const scripts = readFileSync(out, "utf8");
-    expect(scripts).toContain("addEventListener");
-    expect(scripts).not.toContain("getOrInsert");
-  });
-
   test("of a trace has the causes that the simulation gave, also with node selectors", () => {
     const scenario = folder.file(
       "models.yaml",

@@ -21,6 +21,14 @@ test.each(["validate queues.yaml", "simulate LOG", "explain"])("%s loads few fil
   expect(result.filter(({ url }) => url.startsWith("file:")).length).toBeLessThan(250);
 });
 
+test("a report's page does without Map.getOrInsert, which older browsers lack", () => {
+  const out = join(folder.path, "report.html");
+  spawnSync(process.execPath, [main, "simulate", "knavigator", "--report", out]);
+  const page = readFileSync(out, "utf8");
+  expect(page.includes("addEventListener")).toBe(true);
+  expect(page.includes("getOrInsert")).toBe(false);
+});
+
 test("a stack trace of a merged command leads to the source file and function", () => {
   folder.file("fail.cjs", "process.stdout.write = () => { throw new Error('planted'); };");
   const args = ["-r", join(folder.path, "fail.cjs"), main, "validate", "queues.yaml"];

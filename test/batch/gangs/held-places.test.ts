@@ -197,7 +197,9 @@ describe("B-54 the preemption of a, beside the place of b", () => {
     ["leaves it in a second group", tree(whole, whole), "x", "a@n1 (b@n2)"],
   ])("%s", (_, job, group, layout) => {
     const failed = [runs("a@n1"), runs("b@n2", 8, group), fails("b")];
-    const played = play({ ...two, job }, failed, closes("n1", 1, true), 2);
+    // A booking preempts, whereas any other window would count as the loss of a node.
+    const booking = closes("n1", 1, true, { queues: ["root.other"] });
+    const played = play({ ...two, job }, failed, booking, 2);
     expect(played.layout).toBe(layout);
     expect(played.application.gang?.lostTo).not.toBe("grace-period");
   });

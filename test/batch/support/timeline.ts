@@ -30,8 +30,8 @@ export const ends = (keys, terminationType = "STOPPED_BY_RM", more = {}) =>
 export const fails = (keys, type?) => ends(keys, type, { replacementExpected: true });
 export const drain = (nodeID) => ({ kind: "node", action: "DRAIN_NODE", nodeID });
 export const update = (nodeID, fields) => ({ kind: "node", action: "UPDATE", nodeID, ...fields });
-export const closes = (nodeID, seconds, evict = false) =>
-  update(nodeID, { windows: [{ startAt: seconds * 1000, evict }] });
+export const closes = (nodeID, seconds, evict = false, more = {}) =>
+  update(nodeID, { windows: [{ startAt: seconds * 1000, evict, ...more }] });
 export const declared = (minMember, more?) => ({
   gang: { taskGroups: [{ name: "w", minMember }], ...more },
 });
