@@ -66,25 +66,27 @@ export class Journal {
     // Earlier versions recorded no changes, and a custom store may drop them.
     const changes = calls.flatMap((call) => call.changes ?? []);
     const hasChanges = changes.length === calls.length;
-    const delivered = Math.max(0, calls.length - untold);
-    const sound =
+    const deliveredCount = Math.max(0, calls.length - untold);
+    const soundCount =
       hasChanges && calls.length >= longRecovery
-        ? countSoundCalls(start, calls.slice(0, delivered))
+        ? countSoundCalls(start, calls.slice(0, deliveredCount))
         : 0;
-    const patched = applyChanges(start, changes.slice(0, sound), start);
-    const [base, skipped] = patched === undefined ? [start, 0] : [patched, sound];
+    const patched = applyChanges(start, changes.slice(0, soundCount), start);
+    const base = patched ?? start;
+    const patchedCount = patched === undefined ? 0 : soundCount;
     // The recorded changes apply to the state as it was stored. Only the core gets an upgraded one.
     const replayer = new Replayer(upgradeState(base), callbacks);
     const undelivered: UpdateResponse[] = [];
     for (const [index, call] of calls.entries()) {
-      if (index < skipped) continue;
+      if (index < patchedCount) continue;
       const response = this.replay(replayer, call);
-      if (index >= delivered) undelivered.push(collect({ ...response, effects: call.effects }));
+      if (index >= deliveredCount)
+        undelivered.push(collect({ ...response, effects: call.effects }));
     }
-    const exact = hasChanges
-      ? applyChanges(base, changes.slice(skipped), replayer.state)
+    const recorded = hasChanges
+      ? applyChanges(base, changes.slice(patchedCount), replayer.state)
       : undefined;
-    this.stored = exact ?? replayer.state;
+    this.stored = recorded ?? replayer.state;
     const state = changeProfile(upgradeState(this.stored), settings);
     checkSettings(state);
     this.callsSinceSnapshot = calls.length;
@@ -92,7 +94,7 @@ export class Journal {
     this.needsSnapshot =
       pieces === null ||
       calls.length >= longRecovery ||
-      exact === undefined ||
+      recorded === undefined ||
       state !== replayer.state ||
       replayer.difference !== null;
     // A snapshot replaces the calls before it, so it has to wait until they are delivered.

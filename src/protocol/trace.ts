@@ -56,15 +56,15 @@ export function decodeTrace(text: string): DecodedTrace {
   const [first, ...rest] = numberedLines(text);
   if (first === undefined) return { ok: false, issues: [headerless] };
   const header = decodeHeader(first.json);
-  if ("issues" in header) return { ok: false, issues: placed(header.issues, first.line) };
+  if ("issues" in header) return { ok: false, issues: withLineNumber(header.issues, first.line) };
 
   const issues: TraceIssue[] = [];
   const lines: TraceLine[] = [];
   for (const { line, json } of rest) {
-    const last = lines.at(-1)?.at ?? 0;
-    const outcome = decodeLine(json, last);
+    const previousAt = lines.at(-1)?.at ?? 0;
+    const outcome = decodeLine(json, previousAt);
     if ("value" in outcome) lines.push(outcome.value);
-    else issues.push(...placed(outcome.issues, line));
+    else issues.push(...withLineNumber(outcome.issues, line));
     if (issues.length >= atMost.issues) break;
   }
   return issues.length === 0 ? { ok: true, header: header.value, lines } : { ok: false, issues };
@@ -82,7 +82,7 @@ function numberedLines(text: string): { line: number; json: string }[] {
   return lines.filter(({ json }) => json.trim() !== "");
 }
 
-function placed(issues: readonly Issue[], line: number): TraceIssue[] {
+function withLineNumber(issues: readonly Issue[], line: number): TraceIssue[] {
   return issues.slice(0, atMost.issues).map((issue) => ({ ...issue, line }));
 }
 
@@ -90,20 +90,20 @@ const effectsLine = strict({ at: int53, effects: z.array(z.unknown()).readonly()
 const inputLine = z.looseObject({ at: int53, requests: z.array(z.unknown()) });
 
 function decodeHeader(json: string): Outcome<TraceHeader> {
-  return decode(json, (value) => {
+  return decodeJson(json, (value) => {
     const parsed = traceHeader.safeParse(value);
     return parsed.success ? { value: parsed.data } : { issues: issuesOf(parsed.error, "") };
   });
 }
 
-function decodeLine(json: string, last: Millis): Outcome<TraceLine> {
-  const outcome = decode<TraceLine>(json, (value) =>
+function decodeLine(json: string, previousAt: Millis): Outcome<TraceLine> {
+  const outcome = decodeJson<TraceLine>(json, (value) =>
     typeof value === "object" && value !== null && "effects" in value
       ? decodeEffects(value)
       : decodeRequestLine(value),
   );
-  if ("issues" in outcome || outcome.value.at >= last) return outcome;
-  return { issues: [{ code: "BAD_VALUE", path: "at", message: `earlier than ${last}` }] };
+  if ("issues" in outcome || outcome.value.at >= previousAt) return outcome;
+  return { issues: [{ code: "BAD_VALUE", path: "at", message: `earlier than ${previousAt}` }] };
 }
 
 function decodeEffects(value: unknown): Outcome<RecordedEffects> {
@@ -123,7 +123,7 @@ function lineOf(at: Millis, input: Input): RecordedInput {
   return Object.freeze({ at, requests: [], ...input });
 }
 
-function decode<Value>(json: string, read: (value: unknown) => Outcome<Value>): Outcome<Value> {
+function decodeJson<Value>(json: string, read: (value: unknown) => Outcome<Value>): Outcome<Value> {
   let value: unknown;
   try {
     value = JSON.parse(json);

@@ -38,11 +38,11 @@ function checkQueue(queue: QueueDraft, parent: Level | null, report: Report): Bo
   checkTemplate(queue, path, report);
   const level: Level = { path, place: queue.place, guaranteed, max, parent };
 
-  for (const check of ownChecks(level, queue)) apply(check, level, report); // 1. and 2.
-  const claims = queue.queues.map((child) => checkQueue(child, level, report)); // 3.
-  const claimed = sumOf(claims);
-  for (const check of claimChecks(level, claimed)) apply(check, level, report); // 4. and 5.
-  return effectiveGuarantee(level, claimed); // 6.
+  for (const check of ownChecks(level, queue)) runCheck(check, level, report); // 1. and 2.
+  const ofChildren = queue.queues.map((child) => checkQueue(child, level, report)); // 3.
+  const childrenSum = sumOf(ofChildren);
+  for (const check of childrenChecks(level, childrenSum)) runCheck(check, level, report); // 4. and 5.
+  return effectiveGuarantee(level, childrenSum); // 6.
 }
 
 /** Checks syntax only: a template may exceed the quotas above it. Source: Q-54. */
@@ -70,7 +70,7 @@ function ownChecks({ guaranteed, max, parent }: Level, queue: QueueDraft): Check
   ];
 }
 
-function claimChecks(level: Level, claimed: Bounds): Check[] {
+function childrenChecks(level: Level, childrenSum: Bounds): Check[] {
   // A guarantee that names one flavor guarantees 0 of the others. Source: K-03.
   const flavored = flavorSums(level.guaranteed);
   return [
@@ -79,19 +79,19 @@ function claimChecks(level: Level, claimed: Bounds): Check[] {
       ceiling: (type) =>
         level.guaranteed.get(type) ??
         (flavored.has(withoutFlavor(type)) && type.includes("@") ? 0n : undefined),
-      wanted: claimed,
+      wanted: childrenSum,
       message: "guaranteed resource of parent is smaller than sum of guaranteed",
     },
     {
       code: "CFG_GUAR_SUM_MAX",
       ceiling: (type) => maximumOf(level, type),
-      wanted: withFlavorSums(claimed),
+      wanted: withFlavorSums(childrenSum),
       message: "max resource is smaller than sum of guaranteed resources",
     },
   ];
 }
 
-function apply(check: Check, level: Level, report: Report): void {
+function runCheck(check: Check, level: Level, report: Report): void {
   const { code, ceiling, wanted, draft, message } = check;
   const type = firstAbove(ceiling, wanted);
   if (type === undefined) return;
@@ -125,16 +125,16 @@ function withFlavorSums(bounds: Bounds): Bounds {
   return new Map([...flavorSums(bounds), ...bounds]);
 }
 
-function sumOf(claims: readonly Bounds[]): Bounds {
+function sumOf(all: readonly Bounds[]): Bounds {
   const sum = new Map<ResourceType, bigint>();
-  for (const claim of claims) {
-    for (const [type, amount] of claim) sum.set(type, (sum.get(type) ?? 0n) + amount);
+  for (const bounds of all) {
+    for (const [type, amount] of bounds) sum.set(type, (sum.get(type) ?? 0n) + amount);
   }
   return sum;
 }
 
 /** Per resource type, the queue's own guarantee, or else the sum of its children's. */
-function effectiveGuarantee({ guaranteed }: Level, claimed: Bounds): Bounds {
-  const guarantees = [...guaranteed.values()].some((amount) => amount > 0n);
-  return guarantees ? new Map([...claimed, ...guaranteed]) : claimed;
+function effectiveGuarantee({ guaranteed }: Level, childrenSum: Bounds): Bounds {
+  const hasGuarantee = [...guaranteed.values()].some((amount) => amount > 0n);
+  return hasGuarantee ? new Map([...childrenSum, ...guaranteed]) : childrenSum;
 }

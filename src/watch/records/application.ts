@@ -84,11 +84,11 @@ export function listApplications(
 ): readonly ApplicationRecord[] {
   const partition = findPartition(state, partitionName);
   if (partition === undefined) return [];
-  const meant = [...partition.applications.rows()].filter(
+  const selected = [...partition.applications.rows()].filter(
     ({ id, submission: { queue } }) =>
       id === (applicationID ?? id) && queue === (queuePath?.toLowerCase() ?? queue),
   );
-  return applicationRecords(state, partition, meant.map(({ id }) => id).sort(compare), context);
+  return applicationRecords(state, partition, selected.map(({ id }) => id).sort(compare), context);
 }
 
 /** The records of the active applications among some IDs. */
@@ -98,11 +98,11 @@ export function applicationRecords(
   ids: readonly string[],
   { callbacks = {}, history }: Beside,
 ): readonly ApplicationRecord[] {
-  const meant = ids.flatMap((id) => partition.applications.get(id) ?? []);
-  if (meant.length === 0) return [];
+  const selected = ids.flatMap((id) => partition.applications.get(id) ?? []);
+  if (selected.length === 0) return [];
   const attemptOf = tryAsks(state, partition.name, callbacks);
   const provisional = Map.groupBy(provisionalNodes(partition), (each) => each.applicationID);
-  return meant.map((app) => ({
+  return selected.map((app) => ({
     ...applicationRecord(partition.name, app, provisional.get(app.id) ?? [], attemptOf),
     ...omitEmpty({ ...history?.find(partition.name, app.id) }),
   }));

@@ -70,12 +70,12 @@ export function queueTree(state: SchedulerState, partitionName?: string): QueueR
   const row = findPartition(state, partitionName);
   if (row === undefined) return undefined;
   const partition = chargedPartition(row);
-  const turns = queueStatuses(state, partition.name);
-  const below = Map.groupBy(partition.queues.rows(), ({ settings }) => settings.parent);
+  const statuses = queueStatuses(state, partition.name);
+  const childrenOf = Map.groupBy(partition.queues.rows(), ({ settings }) => settings.parent);
   const describe = (queue: Queue): QueueRecord => {
-    const children = (below.get(queue.path) ?? []).sort(ascending(({ path }) => path));
-    const turn = must(turns.get(queue.path), "each queue has a status");
-    return queueRecord(partition, queue, turn, children.map(describe));
+    const children = (childrenOf.get(queue.path) ?? []).sort(ascending(({ path }) => path));
+    const status = must(statuses.get(queue.path), "each queue has a status");
+    return queueRecord(partition, queue, status, children.map(describe));
   };
   return describe(must(partition.queues.get(rootPath), "a partition has a root"));
 }
@@ -88,7 +88,7 @@ export function ownMax({ total }: Partition, { settings }: Queue): Resources | n
 function queueRecord(
   partition: Partition,
   queue: Queue,
-  turn: QueueStatus,
+  status: QueueStatus,
   children: readonly QueueRecord[],
 ): QueueRecord {
   const { path, settings, allocated } = queue;
@@ -115,7 +115,7 @@ function queueRecord(
       absUsedCapacity: usedPercent(maxResource, allocated),
       maxRunningApps: settings.maxApplications,
       runningApps: queue.running,
-      ...turn,
+      ...status,
     }),
     ...preemptionAndPriority(queue),
   };

@@ -41,10 +41,10 @@ function pagedByID(
 }
 
 function single(kind: string, find: (context: RouteContext) => unknown): Route {
-  return (context) => ({ record: found(kind, context.name, find(context)) });
+  return (context) => ({ record: getOr404(kind, context.name, find(context)) });
 }
 
-function found<Value>(kind: string, name: string, value: Value | undefined): Value {
+function getOr404<Value>(kind: string, name: string, value: Value | undefined): Value {
   if (value === undefined) throw new RequestError(404, `There is no ${kind} "${name}".`);
   return value;
 }
@@ -54,7 +54,7 @@ const applications = ({ source, partition }: RouteContext, ids: readonly string[
 
 const nodes = ({ partition }: RouteContext, ids: readonly string[]) => nodeRecords(partition, ids);
 
-function ended(...states: readonly string[]): Route {
+function endedApplications(...states: readonly string[]): Route {
   return paged(({ source: { state, history }, partition }) =>
     listEndedApplications(state, partition.name, history).filter(
       ({ applicationState }) => states.length === 0 || states.includes(applicationState),
@@ -69,7 +69,7 @@ function findQueue(queue: QueueRecord | undefined, path: string): QueueRecord | 
 }
 
 function idsInQueue({ partition, name }: RouteContext): readonly string[] {
-  const { path } = found("queue", name, partition.queues.get(name.toLowerCase()));
+  const { path } = getOr404("queue", name, partition.queues.get(name.toLowerCase()));
   return [...partition.applications.rows()].flatMap(({ id, submission }) =>
     submission.queue === path ? id : [],
   );
@@ -87,9 +87,9 @@ const routes: ReadonlyMap<string, Route> = new Map(
       ({ partition }) => partition.applications.keys(),
       applications,
     ),
-    "applications/completed": ended("Completed", "Failed", "Killed"),
-    "applications/rejected": ended("Rejected"),
-    "applications/ended": ended(),
+    "applications/completed": endedApplications("Completed", "Failed", "Killed"),
+    "applications/rejected": endedApplications("Rejected"),
+    "applications/ended": endedApplications(),
     "application/*": single("application", (context) => applications(context, [context.name])[0]),
     nodes: pagedByID(({ partition }) => partition.nodes.keys(), nodes),
     "node/*": single("node", (context) => nodes(context, [context.name])[0]),
@@ -109,7 +109,7 @@ const routes: ReadonlyMap<string, Route> = new Map(
 
 /** The partition of a request. Throws a `RequestError`. */
 export function partitionNamed({ state }: StatusSource, name: string): Partition {
-  return found("partition", name, findPartition(state, name));
+  return getOr404("partition", name, findPartition(state, name));
 }
 
 /**
@@ -124,8 +124,9 @@ export function answerRest(
 ): RestAnswer {
   const [first, partitionName = "", kind = "", name = "", ...rest] = path;
   if (first === "partitions" && path.length === 1) return { record: listPartitions(source.state) };
-  const keys = [path.slice(2), [kind, "*", ...rest]].map((segments) => segments.join("/"));
-  const route = first === "partition" && (routes.get(keys[0] ?? "") ?? routes.get(keys[1] ?? ""));
+  const literal = path.slice(2).join("/");
+  const pattern = [kind, "*", ...rest].join("/");
+  const route = first === "partition" && (routes.get(literal) ?? routes.get(pattern));
   if (!route) {
     const below = [...routes.keys()].join(", ");
     const known = `/ws/v1/partitions, and below /ws/v1/partition/default: ${below}`;

@@ -51,7 +51,8 @@ const maxQueuedRequests = 32;
 /**
  * The share of the thread that answers may take, and how much of it may be saved up for a burst.
  */
-const [timeShare, burstMs] = [0.1, 300];
+const timeShare = 0.1;
+const burstMs = 300;
 
 const commonHeaders = {
   "Cache-Control": "no-store",
@@ -82,8 +83,10 @@ export function statusHandler(
   const { hosts = [], history, findOutage, nameOf, listUnsubmitted } = options;
   const preemptions: PreemptionRecord[] = [];
   scheduler.on("releasedAllocations", ({ releases }) => {
-    for (const each of recordPreemptions(scheduler.state, releases, nameOf))
-      if (preemptions.unshift(each) > maxPreemptions) preemptions.pop();
+    for (const each of recordPreemptions(scheduler.state, releases, nameOf)) {
+      preemptions.unshift(each);
+      if (preemptions.length > maxPreemptions) preemptions.pop();
+    }
   });
   const forecaster = forecasterOf(scheduler, {
     state: () => scheduler.state,
@@ -112,8 +115,8 @@ export function statusHandler(
     if (!isAllowedHost(host, hosts)) return send(failure(421, "This host name is not allowed."));
     if (method !== "GET" && method !== "HEAD")
       return send({ ...failure(405, "The status is read-only."), headers: { Allow: "GET, HEAD" } });
-    if (!throttle.add(() => send(answer(url))))
-      send(failure(429, "Too many requests are waiting."));
+    const isQueued = throttle.add(() => send(answer(url)));
+    if (!isQueued) send(failure(429, "Too many requests are waiting."));
   };
 }
 
@@ -153,24 +156,25 @@ function failure(status: number, message: string): Answer {
 /** Runs tasks one by one, and pauses when they exceed their share of the time. */
 class Throttle {
   private readonly tasks: (() => void)[] = [];
-  private idleAt = Number.NEGATIVE_INFINITY;
+  private resumeAt = Number.NEGATIVE_INFINITY;
 
   /** False: too many are waiting. */
   add(task: () => void): boolean {
     if (this.tasks.length >= maxQueuedRequests) return false;
-    if (this.tasks.push(task) === 1) this.schedule();
+    this.tasks.push(task);
+    if (this.tasks.length === 1) this.schedule();
     return true;
   }
 
   private schedule(): void {
-    systemClock.after(Math.max(0, this.idleAt - performance.now()), () => {
+    systemClock.after(Math.max(0, this.resumeAt - performance.now()), () => {
       const begunAt = performance.now();
       try {
         this.tasks[0]?.();
       } finally {
         this.tasks.shift();
-        const from = Math.max(this.idleAt, begunAt - burstMs / timeShare);
-        this.idleAt = from + (performance.now() - begunAt) / timeShare;
+        const from = Math.max(this.resumeAt, begunAt - burstMs / timeShare);
+        this.resumeAt = from + (performance.now() - begunAt) / timeShare;
         if (this.tasks.length > 0) this.schedule();
       }
     });
