@@ -6,7 +6,9 @@ import { findProcess, readSystemFile, stopOrphans } from "../pool/agent/process-
 import type { AgentProcess, Heartbeat, Registration } from "../pool/remote/messages.js";
 import type { Database } from "./database.js";
 
-/** Undefined outside Linux. */
+/**
+ * Identifies this process, so that a later agent can tell if it is dead. Undefined outside Linux.
+ */
 export function describeProcess(): AgentProcess | undefined {
   const own = findProcess(process.pid);
   const boot = readSystemFile("/proc/sys/kernel/random/boot_id");

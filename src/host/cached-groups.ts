@@ -1,16 +1,16 @@
 import type { Millis } from "../core/base/time.js";
 import { type Clock, systemClock } from "./clock.js";
 
-/** Names of groups; undefined: there is no such user. */
+/** The names of a user's groups; undefined if there is no such user. */
 export type UserGroups = readonly string[] | undefined;
 
-/** The lifetimes and the size of the cache. */
+/** The options of `cachedGroups`: the lifetimes of entries, and the size of the cache. */
 export interface GroupCache {
-  /** Default: the system clock. */
+  /** The clock by which entries expire. Default: the system clock. */
   readonly clock?: Clock;
-  /** How long a user's groups are cached. Default: 300 s. */
+  /** How long a user's groups are cached, in ms. Default: 300,000 (5 minutes). */
   readonly knownMs?: number;
-  /** How long an unknown user is cached. Default: 30 s. */
+  /** How long it is cached that a user is unknown, in ms. Default: 30,000. */
   readonly unknownMs?: number;
   /** The maximum number of entries; the oldest lookup is evicted first. Default: 10,000. */
   readonly most?: number;
@@ -23,7 +23,7 @@ interface Answer {
 
 /**
  * Caches a lookup of a user's groups. Concurrent calls for one user share one lookup. Errors reach
- * all of its callers and are not cached. Source: Q-126.
+ * all of its callers and are not cached.
  *
  * @param lookUp  needs its own timeout
  */

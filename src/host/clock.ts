@@ -2,7 +2,7 @@ import type { Millis } from "../core/base/time.js";
 
 /** A source of time and timers. */
 export interface Clock {
-  /** Milliseconds since the epoch. It may be set back. */
+  /** Returns the time in milliseconds since the epoch. It may be set back. */
   readonly now: () => Millis;
   /**
    * Calls `run` once after `ms`, and returns a function that cancels the call. Without it, the host

@@ -27,7 +27,7 @@ export interface CreateSchedulerOptions
    * Default: those in the store, or one queue, `root.default`, that takes every job.
    */
   readonly queues?: string | QueuesFile;
-  /** Default `batch`. */
+  /** The named set of scheduling options. Default `batch`. */
   readonly profile?: ProfileName;
 }
 
@@ -61,6 +61,7 @@ export function createScheduler(options: CreateSchedulerOptions = {}): Scheduler
   scheduler.on("response", ({ effects }) => {
     // The asks of a rejected application would each repeat its rejection.
     const reported = new Set<string>();
+    // Only rejections have a `reason`.
     for (const effect of effects) {
       if (!("reason" in effect) || reported.has(subjectOf(effect))) continue;
       reported.add(subjectOf(effect));

@@ -6,7 +6,10 @@ import type { Partition } from "../core/model/partition/partition.js";
 import { partitionsUnder } from "../core/model/reconfigure.js";
 import type { SchedulerState } from "../core/model/state.js";
 
-/** Up to 0.8, names such as `1001` were dropped from ACLs. */
+/**
+ * Counts the user names in the ACLs of all queues that are not draining. A stored state with fewer
+ * than its file needs a reload: releases up to 0.8 dropped names such as `1001`.
+ */
 export function countAclUsers({ partitions }: SchedulerState): number {
   return partitions
     .flatMap(({ queues }) => [...queues.rows()])

@@ -1,3 +1,21 @@
+// The journal lets a scheduler survive a crash. A *call* is one step of the scheduler: it takes
+// requests, and returns a new state and a response with *effects*, such as a new allocation. The
+// journal writes each call to a *store* before listeners get its response (it is then *delivered*).
+// From time to time it writes the whole state as a *snapshot*, which replaces the calls before it.
+//
+// The scheduler calls `recover` once, `append` for each call, `markDelivered` whenever it has
+// nothing left to do, and `close` at the end.
+//
+// `recover` reads the snapshot, and has two ways to apply the calls after it:
+// - Each call is stored with its *changes*, a diff of the state. Applying them is fast, and also
+//   restores decisions that have no effect, such as reservations. The final state comes from them.
+// - A *replay* runs the call's requests again, and keeps to its recorded effects. It detects
+//   damage, rebuilds the responses to deliver again, and gives the state if there are no usable
+//   changes.
+//
+// For example, of 500 stored calls whose last one was not delivered, 499 are applied by their
+// changes alone, and the last is also replayed. Of 50 calls, all are replayed.
+
 import { must } from "../core/base/fail.js";
 import { changeProfile, type ProfileSettings } from "../core/change-profile.js";
 import { collect } from "../core/contract/collect.js";
@@ -16,27 +34,34 @@ import { StoreFault } from "./store-fault.js";
 
 /** What a scheduler resumes from. */
 export interface Recovered {
+  /** The state after the last stored call, with the settings of this start. */
   readonly state: SchedulerState;
   /** The last responses, which listeners may not have received. */
   readonly undelivered: readonly UpdateResponse[];
+  /** The host's own key-value data, which it has stored together with calls. */
   readonly notes: ReadonlyMap<string, string>;
 }
 
 /**
- * From this many calls on, recovery applies their changes without scheduling, and ends with a
- * snapshot. Fewer are replayed, which shows whether an upgrade calls for one: a host that never
- * calls `stop` would otherwise add a snapshot at each start.
+ * From this many calls on, recovery skips the replay where it can, and ends with a snapshot. Fewer
+ * calls are all replayed, which shows whether this version decides as the recording one did. If so,
+ * no snapshot is needed; a host that never calls `stop` would otherwise add one at each start.
  */
 const longRecovery = 100;
 
 /** The write-ahead log of one scheduler: persists its calls in a store and takes snapshots. */
 export class Journal {
   private callsSinceSnapshot = 0;
+  /** Whether listeners have received the responses of all stored calls. */
   private isDelivered = true;
   /** The writes of an asynchronous store that `takePending` has not handed out. */
   private pending: Promise<unknown> | undefined;
+  /** Whether an asynchronous write has failed. `close` then writes no snapshot. */
   private hasFailed = false;
-  /** The store has no snapshot, or one from which this version would not replay exactly. */
+  /**
+   * True if the store has no snapshot, or one from which this version would not replay exactly or
+   * quickly. One is then written as soon as all calls are delivered.
+   */
   private needsSnapshot = false;
   /** The state that the store holds, which the changes of the next call refer to. */
   private stored: SchedulerState | undefined;
@@ -61,12 +86,15 @@ export class Journal {
         "a store's `load` must be synchronous: read the contents when opening it",
       );
     }
+    // `untold` is the number of calls at the end that may not have been delivered.
     const { snapshot: pieces, calls, untold, notes } = kept;
     const start = pieces === null ? initial : this.restore(pieces);
     // Earlier versions recorded no changes, and a custom store may drop them.
     const changes = calls.flatMap((call) => call.changes ?? []);
     const hasChanges = changes.length === calls.length;
     const deliveredCount = Math.max(0, calls.length - untold);
+    // Step 1: in a long journal, skip the replay of the first calls, as far as they are delivered
+    // and show no sign of damage. If their changes cannot be applied, no call is skipped.
     const soundCount =
       hasChanges && calls.length >= longRecovery
         ? countSoundCalls(start, calls.slice(0, deliveredCount))
@@ -74,7 +102,8 @@ export class Journal {
     const patched = applyChanges(start, changes.slice(0, soundCount), start);
     const base = patched ?? start;
     const patchedCount = patched === undefined ? 0 : soundCount;
-    // The recorded changes apply to the state as it was stored. Only the core gets an upgraded one.
+    // Step 2: replay the other calls. The replay needs a state in this version's form, whereas the
+    // recorded changes apply to `base` as it was stored.
     const replayer = new Replayer(upgradeState(base), callbacks);
     const undelivered: UpdateResponse[] = [];
     for (const [index, call] of calls.entries()) {
@@ -83,6 +112,8 @@ export class Journal {
       if (index >= deliveredCount)
         undelivered.push(collect({ ...response, effects: call.effects }));
     }
+    // Step 3: take the final state from the recorded changes, or else from the replay. If the two
+    // agree, `applyChanges` returns the very object `replayer.state`.
     const recorded = hasChanges
       ? applyChanges(base, changes.slice(patchedCount), replayer.state)
       : undefined;
@@ -91,6 +122,8 @@ export class Journal {
     checkSettings(state);
     this.callsSinceSnapshot = calls.length;
     this.isDelivered = undelivered.length === 0;
+    // Step 4: a snapshot is needed unless a short replay has given exactly the final state. New
+    // settings and an upgrade of old rows make `state` another object too.
     this.needsSnapshot =
       pieces === null ||
       calls.length >= longRecovery ||
@@ -120,7 +153,10 @@ export class Journal {
     }
   }
 
-  /** Ends with a snapshot, so that the next start has nothing to replay. */
+  /**
+   * Closes the store. First it writes a snapshot if it can, so that the next start has nothing to
+   * replay. Undelivered calls rule that out, because a snapshot would replace them.
+   */
   close(state: SchedulerState): void {
     try {
       if (this.isDelivered && !this.hasFailed && this.callsSinceSnapshot > 0)
@@ -131,13 +167,20 @@ export class Journal {
     }
   }
 
-  /** The writes in progress, which the caller must await before it makes another. */
+  /**
+   * Hands out the writes in progress, which the caller must await before it makes another.
+   * Undefined if there are none, as always with a synchronous store.
+   */
   takePending(): Promise<unknown> | undefined {
     const { pending } = this;
     this.pending = undefined;
     return pending;
   }
 
+  /**
+   * Runs an operation of the store at once, or after the pending writes if there are any. If it
+   * returns a promise, that becomes `pending`.
+   */
   private write(operation: () => unknown): void {
     const result = this.pending === undefined ? operation() : this.pending.then(operation);
     if (!isPromiseLike(result)) return;
@@ -147,6 +190,7 @@ export class Journal {
     });
   }
 
+  /** Reads a snapshot, without upgrading its rows. Throws a `StoreFault` with its first error. */
   private restore(pieces: Iterable<string>): SchedulerState {
     const restored = restoreAsStored(pieces);
     if (restored.ok) return restored.state;
@@ -155,6 +199,7 @@ export class Journal {
     throw this.damaged(`snapshot${where}: ${issue?.message}`);
   }
 
+  /** Replays one call, and returns its response. Throws a `StoreFault` if the call is damaged. */
   private replay(replayer: Replayer, call: Call): UpdateResponse {
     let response: UpdateResponse;
     try {

@@ -1,6 +1,9 @@
 import type { Millis } from "../core/base/time.js";
 
-/** Up to this setback it is better to pause, because timestamps then stay those of the clock. */
+/**
+ * If the clock is set back by up to this much, logical time stands still until the clock has caught
+ * up. That keeps timestamps equal to those of the clock.
+ */
 const maxPauseMs = 15 * 60_000;
 
 /**

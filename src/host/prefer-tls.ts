@@ -11,10 +11,10 @@ const unverified = { rejectUnauthorized: false };
 const tlsRefusal = /^28000|support SSL|SSL routines|login rejected|no authentication method/;
 
 /**
- * Returns a class of PostgreSQL clients that connect as with libpq's default, `sslmode=prefer`: with
- * TLS if the server admits it, and otherwise in clear text. The package `pg` has no such mode. Each
- * connection decides anew, because the server may have been restarted with other settings.
- * A mode that the URL, `PGSSLMODE` or `pg.defaults` states is left to `pg`.
+ * Returns a class of PostgreSQL clients that connect as with libpq's default, `sslmode=prefer`:
+ * with TLS if the server admits it, and otherwise in clear text. The package `pg` has no such mode.
+ * Each connection decides anew, because the server may have been restarted with other settings. A
+ * mode that the URL, `PGSSLMODE` or `pg.defaults` states is left to `pg`.
  */
 export function preferTls(library: Pick<typeof pg, "Client" | "defaults">): typeof pg.Client {
   if (process.env["PGSSLMODE"] || library.defaults.ssl) return library.Client;

@@ -16,7 +16,8 @@ export function storableCall(requests: readonly Request[], { state, response }: 
     if (problem === undefined) continue;
     throw new TypeError(`submit: request ${index} (${request.kind}) cannot be stored: ${problem}`);
   }
-  // `asApplied` relies on this.
+  // A release that named another attempt is not stored, so that `asApplied` can replay all stored
+  // releases by their key alone.
   const applied = [...requests];
   for (const { request, code } of response.ignored)
     if (code === "ALREADY_RELEASED") applied.splice(applied.lastIndexOf(request), 1);

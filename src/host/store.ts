@@ -5,9 +5,11 @@ import type { Effect } from "../core/contract/response.js";
 
 /** One call of the scheduler: its requests and effects. It survives `JSON.stringify`. */
 export interface Call {
+  /** The time of the call, in ms. */
   readonly at: Millis;
-  /** Without the releases that were ignored because they named another attempt. */
+  /** The call's requests, without releases that were ignored because they named another attempt. */
   readonly requests: readonly Request[];
+  /** The decisions that the call reported, in order. */
   readonly effects: readonly Effect[];
   /**
    * How the call changed the state, as opaque text. It restores decisions that emit no effect, such
@@ -42,7 +44,9 @@ export interface Store {
   readonly displayName?: string;
   /** Aborted if the store can take no more writes, as when its lock is lost. A pool then fails. */
   readonly signal?: AbortSignal;
-  /** Synchronous: an asynchronous store reads its contents when it is opened. */
+  /**
+   * Returns the contents. It must be synchronous: an asynchronous store reads them when it opens.
+   */
   readonly load: () => Kept;
   /** Persists a call with its notes. All earlier calls have been delivered. */
   readonly append: (call: Call, notes: Notes) => void;

@@ -22,7 +22,7 @@ const frame = strict({
 /**
  * Validates an untrusted value and returns it as a frozen input for `advance`. Quantities may be
  * numbers, bigints or decimal strings. Never throws. Values that the core rejects with a code or
- * replaces by a default are passed through. Source: Q-06, A-11.
+ * replaces by a default are passed through.
  */
 export function decodeInput(value: unknown): DecodedInput {
   try {

@@ -1,18 +1,23 @@
 import type { SchedulerEvent } from "../core/contract/event.js";
 import type { Resources } from "../core/model/resources/resources.js";
 
-/** An event in Apache YuniKorn's format, with numeric enums. Source: C-230. */
+/** An event in Apache YuniKorn's format, with numeric enums. */
 export interface EventRecord {
-  /** 1 request, 2 application, 3 node, 4 queue, 5 user or group. */
+  /** The kind of object: 1 request, 2 application, 3 node, 4 queue, 5 user or group. */
   readonly type: number;
+  /** The id of the object that the event is about. */
   readonly objectID: string;
+  /** The id of a second object that is involved, such as an allocation; may be empty. */
   readonly referenceID: string;
+  /** The event's text, cut to 1,024 characters. */
   readonly message: string;
-  /** Nanoseconds since the epoch of the caller's clock. */
+  /** When it happened, in nanoseconds since the epoch of the caller's clock. */
   readonly timestampNano: bigint;
-  /** 0 none, 1 set, 2 add, 3 remove. */
+  /** The kind of change: 0 none, 1 set, 2 add, 3 remove. */
   readonly eventChangeType: number;
+  /** YuniKorn's number for the detail of the change, such as 206 for `APP_RUNNING`. */
   readonly eventChangeDetail: number;
+  /** The resources that the event concerns. */
   readonly resource: Resources;
 }
 
@@ -76,7 +81,7 @@ const details = {
   UG_GROUP_RESOURCE: 604,
 } as const satisfies Record<SchedulerEvent["detail"], number>;
 
-/** Converts an event to YuniKorn's format, which has no partition. Source: C-230. */
+/** Converts an event to YuniKorn's format, which has no partition. */
 export function encodeEvent(event: SchedulerEvent): EventRecord {
   return {
     type: types[event.kind],

@@ -9,10 +9,11 @@ import type { TraceHeader } from "./trace-header.js";
 
 /** A repeating cycle of queues that preempt each other. */
 export interface Oscillation {
-  /** Each queue preempted the next, and the last preempted the first. */
+  /** The paths of the queues. Each preempted the next, and the last preempted the first. */
   readonly queues: readonly string[];
-  /** The times of the first and last preemption. */
+  /** The time of the first preemption, in ms. */
   readonly since: Millis;
+  /** The time of the last preemption, in ms. */
   readonly until: Millis;
 }
 
@@ -34,7 +35,7 @@ interface Journey {
 
 /**
  * Replays a trace and finds queues that repeatedly preempt each other in a cycle; undefined if
- * there are none. Source: C-150.
+ * there are none.
  *
  * @param rounds  how many repetitions count as an oscillation
  */

@@ -16,9 +16,13 @@ export type IssueCode = (typeof issueCodes)[number];
 
 /** An input validation error. */
 export interface Issue {
+  /** The kind of error, such as `BAD_TYPE`. */
   readonly code: IssueCode;
-  /** For example `requests.3.schedulableResource.gpu`. Empty: the whole value. */
+  /**
+   * Where the error is, such as `requests.3.schedulableResource.gpu`; empty for the whole value.
+   */
   readonly path: string;
+  /** What is wrong, in words. */
   readonly message: string;
 }
 

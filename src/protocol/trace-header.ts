@@ -13,9 +13,11 @@ import { schedulerConfig } from "./trace-config.js";
 export interface TraceHeader {
   /** The version of the format. */
   readonly format: 1;
+  /** The partitions and queues at the start. */
   readonly config: SchedulerConfig;
   /** The checksum of the configuration's text, by which an unchanged reload is recognized. */
   readonly checksum?: string | null;
+  /** The named set of scheduling options that the scheduler ran with. */
   readonly profile: ProfileName;
   /** Overrides of profile options. */
   readonly choices?: Partial<Choices>;

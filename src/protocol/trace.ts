@@ -1,3 +1,15 @@
+// A *trace* is a recording of a scheduler, from which its run can be replayed. This file writes and
+// reads its format, JSON Lines. The first line is a *header* with the scheduler's start options.
+// Each later line belongs to one *call* (one step of the scheduler), and holds either the call's
+// requests or its *effects*, the decisions that it made. For example:
+//
+// {"config":{...},"format":1,"profile":"batch"}
+// {"at":0,"requests":[{"action":"CREATE","kind":"node","nodeID":"n1",...}]}
+// {"at":0,"effects":[{"kind":"acceptedNode","nodeID":"n1",...}]}
+//
+// A trace may come from anywhere, so `decodeTrace` validates the header and then each line. It
+// returns errors as data, called *issues*, each with its line number.
+
 import * as z from "zod";
 import type { Millis } from "../core/base/time.js";
 import type { Input, Request } from "../core/contract/input.js";
@@ -12,25 +24,33 @@ import { type TraceHeader, traceHeader } from "./trace-header.js";
 
 /** The requests of one call. */
 interface RecordedInput {
+  /** The time of the call, in ms. */
   readonly at: Millis;
+  /** The requests, in the order in which they were applied. */
   readonly requests: readonly Request[];
-  /** The budgets of that call, where they were given. */
+  /**
+   * The call's limit on scheduling steps, if it had one. A replay needs it to stop at the same
+   * point.
+   */
   readonly maxSteps?: number;
+  /** The call's limit on scheduling attempts, if it had one. */
   readonly maxAttempts?: number;
 }
 
 /** The effects of one call. They are validated only when a replay applies them. */
 interface RecordedEffects {
+  /** The time of the call, in ms. */
   readonly at: Millis;
+  /** The effects, as they were parsed from JSON. */
   readonly effects: readonly unknown[];
 }
 
-/** One line of a trace after its header. */
+/** One line of a trace after its header: the requests of a call, or its effects. */
 export type TraceLine = RecordedInput | RecordedEffects;
 
 /** A validation error in a trace. */
 export interface TraceIssue extends Issue {
-  /** Counted from 1. */
+  /** The line of the error, counted from 1. */
   readonly line: number;
 }
 
@@ -39,19 +59,24 @@ export type DecodedTrace =
   | { readonly ok: true; readonly header: TraceHeader; readonly lines: readonly TraceLine[] }
   | { readonly ok: false; readonly issues: readonly TraceIssue[] };
 
+/** A decoded value, or the errors that prevent it. They have no line number yet. */
 type Outcome<Value> = { readonly value: Value } | { readonly issues: readonly Issue[] };
 
-/** The first line of a trace, line feed included; equal headers give equal bytes. */
+/** Writes the first line of a trace, line feed included. Equal headers give equal bytes. */
 export function encodeHeader(header: TraceHeader): string {
   return `${canonicalJson(header)}\n`;
 }
 
-/** A line of a trace, line feed included; equal lines give equal bytes. */
+/** Writes a line of requests or effects, line feed included. Equal lines give equal bytes. */
 export function encodeLine(line: TraceLine): string {
   return `${canonicalJson(line)}\n`;
 }
 
-/** Reads a whole trace. Blank lines are skipped; time may not run backwards. Never throws. */
+/**
+ * Reads a whole trace, and never throws. Blank lines are skipped, and time may not run backwards.
+ * An invalid header ends the reading. After an invalid later line it continues, until it has found
+ * 100 errors.
+ */
 export function decodeTrace(text: string): DecodedTrace {
   const [first, ...rest] = numberedLines(text);
   if (first === undefined) return { ok: false, issues: [headerless] };
@@ -70,6 +95,7 @@ export function decodeTrace(text: string): DecodedTrace {
   return issues.length === 0 ? { ok: true, header: header.value, lines } : { ok: false, issues };
 }
 
+/** The error for a text that has only blank lines. */
 const headerless: TraceIssue = {
   code: "BAD_VALUE",
   path: "",
@@ -77,16 +103,22 @@ const headerless: TraceIssue = {
   line: 1,
 };
 
+/** Splits a text into its lines that are not blank, each with its number in the whole text. */
 function numberedLines(text: string): { line: number; json: string }[] {
   const lines = text.split("\n").map((json, index) => ({ line: index + 1, json }));
   return lines.filter(({ json }) => json.trim() !== "");
 }
 
+/** Adds the line number to the errors of one line, and drops those beyond the limit. */
 function withLineNumber(issues: readonly Issue[], line: number): TraceIssue[] {
   return issues.slice(0, atMost.issues).map((issue) => ({ ...issue, line }));
 }
 
+/** The schema of a line of effects. `strict` refuses other fields; `int53` is a safe integer. */
 const effectsLine = strict({ at: int53, effects: z.array(z.unknown()).readonly() });
+/**
+ * The outline of a line of requests. It lets other fields pass, because `decodeInput` checks them.
+ */
 const inputLine = z.looseObject({ at: int53, requests: z.array(z.unknown()) });
 
 function decodeHeader(json: string): Outcome<TraceHeader> {
@@ -96,6 +128,12 @@ function decodeHeader(json: string): Outcome<TraceHeader> {
   });
 }
 
+/**
+ * Decodes a line after the header. It holds effects if it has the field `effects`, and otherwise
+ * requests.
+ *
+ * @param previousAt  the time of the last valid line, before which this one must not lie
+ */
 function decodeLine(json: string, previousAt: Millis): Outcome<TraceLine> {
   const outcome = decodeJson<TraceLine>(json, (value) =>
     typeof value === "object" && value !== null && "effects" in value
@@ -111,6 +149,7 @@ function decodeEffects(value: unknown): Outcome<RecordedEffects> {
   return parsed.success ? { value: parsed.data } : { issues: issuesOf(parsed.error, "") };
 }
 
+/** Validates the time of a line, and the rest as the input of a call, with each of its requests. */
 function decodeRequestLine(value: unknown): Outcome<RecordedInput> {
   const framed = inputLine.safeParse(value);
   if (!framed.success) return { issues: issuesOf(framed.error, "") };
@@ -119,10 +158,17 @@ function decodeRequestLine(value: unknown): Outcome<RecordedInput> {
   return decoded.ok ? { value: lineOf(at, decoded.input) } : { issues: decoded.issues };
 }
 
+/**
+ * Joins a time and an input. The empty list only serves the type, in which `requests` is optional.
+ */
 function lineOf(at: Millis, input: Input): RecordedInput {
   return Object.freeze({ at, requests: [], ...input });
 }
 
+/**
+ * Parses one line, and passes its value to `read`. It first refuses a value that is too deep or too
+ * large, because validation is recursive.
+ */
 function decodeJson<Value>(json: string, read: (value: unknown) => Outcome<Value>): Outcome<Value> {
   let value: unknown;
   try {

@@ -11,10 +11,11 @@ export type Pod = Pick<
 
 /** A started pod and its status. */
 export interface StartedPod extends Pod {
-  /** More than one start is a bug in the shim. */
+  /** How often the pod was started. More than once is a bug in the shim. */
   readonly starts: number;
   /** Whether it was asked to stop while running. */
   readonly wasStopped: boolean;
+  /** Whether it has terminated. */
   readonly hasEnded: boolean;
 }
 
@@ -22,6 +23,7 @@ export interface StartedPod extends Pod {
 export interface Pods {
   /** All pods ever started, including terminated ones, by arrival number. */
   readonly started: ReadonlyMap<number, StartedPod>;
+  /** Starts a pod on its node. */
   readonly start: (pod: Pod) => void;
   /** Asks a pod to stop, which takes time. Has no effect if it is not running. */
   readonly stop: (pod: Pick<Pod, "arrival">) => void;
@@ -33,11 +35,11 @@ export interface Pods {
 export interface PodManners {
   /** The random seed. Default 1. */
   readonly seed?: number;
-  /** Ms until a pod stops, and until a termination is reported. Default 0. */
+  /** The range of ms until a pod stops, and again until that is reported. Default 0. */
   readonly delay?: Span;
   /** The percentage of terminations that are reported twice. Default 0. */
   readonly toldTwice?: number;
-  /** Ms until a pod exits by itself. Absent: it runs until it is stopped. */
+  /** The range of ms until a pod exits by itself. Default: it runs until it is stopped. */
   readonly runsFor?: Span;
 }
 

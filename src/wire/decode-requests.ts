@@ -19,7 +19,7 @@ const unknownCaller: Issue = {
 
 /** The resource managers whose messages are accepted. */
 export interface Callers {
-  /** The registered ids. Default: any id. */
+  /** The ids of the registered resource managers. Default: any id is accepted. */
   readonly rmIDs?: readonly string[];
 }
 

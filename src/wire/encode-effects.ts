@@ -12,7 +12,7 @@ interface Group {
 
 /**
  * Encodes effects as the responses that a YuniKorn shim reads, in sending order. Configuration
- * results have no message. Source: A-12, S-36.
+ * results have no message.
  */
 export function encodeEffects(effects: readonly Effect[]): readonly ResponseEnvelope[] {
   return groupsOf(rejectionsLast(effects)).map((group) =>

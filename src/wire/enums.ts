@@ -1,6 +1,6 @@
 import type { NodeAction, ReleaseAllocation } from "../core/contract/input.js";
 
-/** Termination types, by enum number. Source: S-50. */
+/** Termination types, by enum number. */
 export const terminationTypes = [
   "UNKNOWN_TERMINATION_TYPE",
   "STOPPED_BY_RM",
@@ -10,7 +10,7 @@ export const terminationTypes = [
   "SCHEDULING_FAILED_ON_RM",
 ] as const satisfies readonly ReleaseAllocation["terminationType"][];
 
-/** Node actions, by enum number. The first is a no-op. Source: C-104. */
+/** Node actions, by enum number. The first is a no-op. */
 export const nodeActions = [
   "UNKNOWN_ACTION_FROM_RM",
   "CREATE",
@@ -21,5 +21,5 @@ export const nodeActions = [
   "CREATE_DRAIN",
 ] as const satisfies readonly (NodeAction | "UNKNOWN_ACTION_FROM_RM")[];
 
-/** The attribute of a node that names its partition. Source: C-102. */
+/** The attribute of a node that names its partition. */
 export const nodePartition = "si/node-partition";

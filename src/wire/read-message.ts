@@ -5,8 +5,9 @@ import type { RequestEnvelope } from "./request-messages.js";
 
 /** An incoming message, and the call that it belongs to. */
 export interface Received {
+  /** The call of YuniKorn's interface that carried it: `application`, `allocation` or `node`. */
   readonly call: RequestEnvelope["call"];
-  /** As `JSON.parse` gives it; numbers of 64 bits may be bigints. */
+  /** The message, as `JSON.parse` gives it. Numbers of 64 bits may be bigints. */
   readonly message: unknown;
 }
 

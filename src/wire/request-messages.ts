@@ -8,51 +8,89 @@ export type Int64 = string;
 
 /** Amounts by type, in whole base units. */
 export interface Resource {
+  /** The amount of each resource type, such as `{ memory: { value: "1024" } }`. */
   readonly resources: Readonly<Record<string, { readonly value: Int64 }>>;
 }
 
 /** Submits an application. */
 export interface AddApplicationRequest {
+  /** The id that later messages use for the application. */
   readonly applicationID: string;
+  /** The queue that it asks for. The placement rules decide. */
   readonly queueName?: string;
+  /** Its partition. Default: `default`. */
   readonly partitionName?: string;
+  /** The user that submits it, and that user's groups. */
   readonly ugi: { readonly user: string; readonly groups?: readonly string[] };
+  /** Free key-value data, which placement rules can read. */
   readonly tags?: Readonly<Record<string, string>>;
+  /** The placeholder timeout, in ms. */
   readonly executionTimeoutMilliSeconds?: Int64;
+  /** The total resources of a gang's placeholders. */
   readonly placeholderAsk?: Resource;
+  /**
+   * Whether an incomplete gang fails at its timeout (`Hard`) or goes on without a gang (`Soft`).
+   */
   readonly gangSchedulingStyle?: string;
-  /** This field and the next four are extensions that YuniKorn does not have. */
+  /** How long it may wait for its first allocation, in ms. An extension that YuniKorn lacks. */
   readonly startDeadlineMilliSeconds?: Int64;
+  /** The task groups that must start together. An extension that YuniKorn lacks. */
   readonly gang?: GangSpec;
+  /** How long it runs at most, in ms. An extension that YuniKorn lacks. */
   readonly runTimeLimitMs?: number;
+  /**
+   * Replaces the submission time in the queue's order, lowest first. An extension that YuniKorn
+   * lacks.
+   */
   readonly sortKey?: number;
+  /** When it was first submitted, in ms. An extension that YuniKorn lacks. */
   readonly submittedAt?: number;
+  /**
+   * Whether `maxapplications` ignores it, because another application stands for its job. An
+   * extension that YuniKorn lacks.
+   */
   readonly sharesApplicationSlot?: boolean;
 }
 
 /** Removes an application. */
 export interface RemoveApplicationRequest {
+  /** The application to remove. */
   readonly applicationID: string;
+  /** Its partition. Default: `default`. */
   readonly partitionName?: string;
 }
 
 /** An allocation, or an ask if it has no node. Sent in both directions. */
 export interface Allocation {
+  /** The key of the ask or allocation within its application. */
   readonly allocationKey: string;
+  /** The id of its application. */
   readonly applicationID: string;
+  /** Its partition. Default: `default`. */
   readonly partitionName?: string;
+  /** The node on which it is placed; absent or empty for an ask. */
   readonly nodeID?: string;
+  /** The resources that it needs on its node. */
   readonly resourcePerAlloc: Resource;
+  /** Its priority; a larger one is higher. */
   readonly priority?: number;
+  /** The task group of the gang that it belongs to. */
   readonly taskGroupName?: string;
-  /** This field and the next three are extensions that YuniKorn does not have. */
+  /** Its position in its task group. An extension that YuniKorn lacks. */
   readonly rank?: number;
+  /** How long it may take to stop, in ms. An extension that YuniKorn lacks. */
   readonly terminationGracePeriodMs?: number;
+  /** If it is stopping, when its grace period ends, in ms. An extension that YuniKorn lacks. */
   readonly stopsAt?: number;
+  /** When it was placed, in ms. An extension that YuniKorn lacks. */
   readonly placedAt?: number;
+  /** Whether it only holds capacity for a future member. */
   readonly placeholder?: boolean;
+  /** Whether it is the application's driver, which is preempted last. */
   readonly originator?: boolean;
+  /** Whether it may be preempted, and whether it may preempt. */
   readonly preemptionPolicy?: PreemptionPolicy;
+  /** Free key-value data. */
   readonly allocationTags?: Readonly<Record<string, string>>;
 }
 
@@ -63,22 +101,31 @@ interface ShimRelease extends Omit<AllocationRelease, "terminationType"> {
 
 /** Requests or confirms a release. Sent in both directions. */
 export interface AllocationRelease {
+  /** The id of the allocation's application. */
   readonly applicationID: string;
+  /** Its partition. Default: `default`. */
   readonly partitionName?: string;
+  /** The allocation to release; without a key, all of the application. */
   readonly allocationKey?: string;
+  /** Why it is released. A confirmation repeats the type of the request. */
   readonly terminationType: TerminationType;
-  /** An extension that YuniKorn does not have. */
+  /** Whether the member has finished its work. An extension that YuniKorn lacks. */
   readonly succeeded?: boolean;
-  /** Also an extension. */
+  /** Whether another member will take its place. An extension that YuniKorn lacks. */
   readonly replacementExpected?: boolean;
+  /** The reason, in words. */
   readonly message?: string;
 }
 
 /** An action on a node. */
 export interface NodeInfo {
+  /** The node that the action concerns. */
   readonly nodeID: string;
+  /** What happens to the node. A removal has YuniKorn's spelling, `DECOMISSION`. */
   readonly action: Exclude<NodeAction, "DECOMMISSION">;
+  /** The node's labels. `si/node-partition` names its partition. */
   readonly attributes?: Readonly<Record<string, string>>;
+  /** The node's capacity. */
   readonly schedulableResource?: Resource;
 }
 

@@ -3,17 +3,23 @@ import type { Allocation, AllocationRelease, Int64 } from "./request-messages.js
 
 /** An application changed its state. */
 export interface UpdatedApplication {
+  /** The id of the application. */
   readonly applicationID: string;
+  /** The state that it has entered. */
   readonly state: ApplicationState;
-  /** In nanoseconds since the epoch. */
+  /** When it did so, in nanoseconds since the epoch. */
   readonly stateTransitionTimestamp: Int64;
+  /** The cause of the change. */
   readonly message: string;
 }
 
 /** An ask or an allocation was rejected. */
 export interface RejectedAllocation {
+  /** The key of the ask or allocation. */
   readonly allocationKey: string;
+  /** The id of its application. */
   readonly applicationID: string;
+  /** Why it was rejected, in words. */
   readonly reason: string;
 }
 

@@ -3,7 +3,7 @@ import { clip } from "../issue.js";
 import type { QueueDraft, TextDraft } from "./draft.js";
 import type { Report } from "./issue.js";
 
-/** Reports malformed ACLs. Source. */
+/** Reports malformed ACLs. */
 export function checkAcls({ adminAcl, submitAcl }: QueueDraft, report: Report): void {
   for (const { text, place } of [adminAcl, submitAcl]) {
     if (parseAcl(text) !== undefined) continue;

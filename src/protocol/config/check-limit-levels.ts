@@ -25,7 +25,7 @@ interface Walk<Value> {
 
 /**
  * Reports limits that exceed an ancestor's limit for the same name or the wildcard. Checks
- * resources in the whole tree first, then application counts. Source: Q-63, Q-64.
+ * resources in the whole tree first, then application counts.
  */
 export function checkLimitLevels(root: QueueDraft, report: Report): void {
   if (!hasLimits(root)) return;

@@ -7,7 +7,7 @@ import type { LimitDraft, PartitionDraft, QueueDraft, TextDraft } from "./draft.
 import type { Report } from "./issue.js";
 import { isSameLimits } from "./same-limits.js";
 
-/** Reports partition limits that differ from those of the root queue. Source: Q-59. */
+/** Reports partition limits that differ from those of the root queue. */
 export function checkRootLimits(partition: PartitionDraft, root: QueueDraft, report: Report): void {
   if (partition.limits.length === 0 || isSameLimits(partition.limits, root.limits)) return;
   const message = "limits of the partition are not equivalent to those of its root queue";
@@ -36,7 +36,7 @@ const group: Kind = {
   twice: "CFG_LIMIT_DUP_GROUP",
 };
 
-/** Validates the limits of one queue, in a fixed order (Q-62). Source: Q-60 to Q-62. */
+/** Validates the user and group limits of one queue: for each, its names and then its amounts. */
 export function checkLimits(queue: QueueDraft, isRoot: boolean, report: Report): void {
   if (queue.limits.length === 0) return;
   const max = isRoot ? noBounds : (queue.max?.bounds ?? noBounds);

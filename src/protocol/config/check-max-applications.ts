@@ -2,7 +2,7 @@ import { clip } from "../issue.js";
 import type { QueueDraft } from "./draft.js";
 import type { Report } from "./issue.js";
 
-/** Reports children whose `maxapplications` exceeds their parent's. Source: Q-58. */
+/** Reports children whose `maxapplications` exceeds their parent's. */
 export function checkMaxApplications(queue: QueueDraft, report: Report): void {
   const most = queue.maxApplications;
   for (const child of queue.queues) {

@@ -14,7 +14,10 @@ import { checkNodeSort } from "./node-sort.js";
 import { noProperties } from "./properties.js";
 import { visitAll } from "./warnings/visit.js";
 
-/** Validates all partitions, reporting errors in a fixed order. */
+/**
+ * Validates all partitions. The order of the checks is fixed, because a rejected reload reports
+ * only the first error.
+ */
 export function checkPartitions(partitions: readonly PartitionDraft[], report: Report): void {
   const taken = new Set<string>();
   const entries = singleEntries();

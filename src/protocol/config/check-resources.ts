@@ -1,3 +1,20 @@
+// This file checks that the quotas of a queue file are consistent. A queue may have a *maximum*,
+// which it cannot exceed, and a *guarantee*, which it can count on. Both are `Bounds`: amounts by
+// resource type. `checkQueue` walks the tree, and reports each breach of these four rules:
+//
+// 1. A queue's guarantee does not exceed its own maximum.
+// 2. Its maximum does not exceed that of any ancestor.
+// 3. The sum of its children's guarantees does not exceed its own guarantee.
+// 4. Nor does that sum exceed its maximum, or that of any ancestor.
+//
+// A type that the larger side omits is not compared. A queue that guarantees nothing of a type
+// passes its children's sum upwards. For example, if `a.b.x` and `a.b.y` each guarantee 3 GPUs and
+// `a.b` states none, a guarantee of 5 on `a` breaks rule 3.
+//
+// A *flavor* is a kind of node, and `gpu@fast` is the part of `gpu` on nodes of the flavor `fast`.
+// A *draft* is a part of the file that is parsed but not validated, and a `Place` is a position in
+// it.
+
 import type { ConfigCode } from "../../core/model/config-fault.js";
 import type { ResourceType } from "../../core/model/resources/resources.js";
 import { withoutFlavor } from "../../query/render-amount.js";
@@ -15,9 +32,10 @@ interface Level {
   readonly parent: Level | null;
 }
 
-/** One check: no quantity of `wanted` may exceed the maximum. */
+/** One comparison: no amount of `wanted` may exceed the ceiling of its type. */
 interface Check {
   readonly code: ConfigCode;
+  /** The largest amount allowed for a type; undefined if there is no limit. */
   readonly ceiling: (type: ResourceType) => bigint | undefined;
   readonly wanted: Bounds;
   /** The source of `wanted`, for the error position; undefined if it is a sum. */
@@ -25,14 +43,15 @@ interface Check {
   readonly message: string;
 }
 
-/** Validates the guarantees and maximums of a queue tree. Source: Q-54 to Q-56. */
+/** Validates the guarantees and maximums of a queue tree. */
 export function checkResources(root: QueueDraft, report: Report): void {
   checkQueue(root, null, report);
 }
 
-/** Runs the numbered checks of Q-55. Returns the guarantee that the parent must cover. */
+/** Checks a queue and its descendants. Returns the guarantee that its parent has to cover. */
 function checkQueue(queue: QueueDraft, parent: Level | null, report: Report): Bounds {
   const path = parent === null ? queue.name : `${parent.path}.${queue.name.toLowerCase()}`;
+  // `boundsOf` reports malformed quantities, and returns the valid ones.
   const guaranteed = boundsOf(queue.guaranteed, path, report);
   const max = boundsOf(queue.max, path, report);
   checkTemplate(queue, path, report);
@@ -45,12 +64,16 @@ function checkQueue(queue: QueueDraft, parent: Level | null, report: Report): Bo
   return effectiveGuarantee(level, childrenSum); // 6.
 }
 
-/** Checks syntax only: a template may exceed the quotas above it. Source: Q-54. */
+/**
+ * Reports malformed quantities in a queue's template for children that are created at run time.
+ * Unlike a queue, a template may exceed the quotas above it.
+ */
 function checkTemplate({ template }: QueueDraft, path: string, report: Report): void {
   boundsOf(template?.guaranteed, path, report);
   boundsOf(template?.max, path, report);
 }
 
+/** The checks of a queue's own quotas: rules 1 and 2 at the top of this file. */
 function ownChecks({ guaranteed, max, parent }: Level, queue: QueueDraft): Check[] {
   return [
     {
@@ -70,8 +93,10 @@ function ownChecks({ guaranteed, max, parent }: Level, queue: QueueDraft): Check
   ];
 }
 
+/** The checks of the sum of the children's guarantees: rules 3 and 4 at the top of this file. */
 function childrenChecks(level: Level, childrenSum: Bounds): Check[] {
-  // A guarantee that names one flavor guarantees 0 of the others. Source: K-03.
+  // A guarantee that names one flavor of a resource guarantees 0 of its other flavors. So a parent
+  // with only `gpu@fast` cannot have a child that is guaranteed `gpu@slow`.
   const flavored = flavorSums(level.guaranteed);
   return [
     {
@@ -91,6 +116,10 @@ function childrenChecks(level: Level, childrenSum: Bounds): Check[] {
   ];
 }
 
+/**
+ * Reports the first resource type, by name, that fails a check. The error points at that amount in
+ * the file, or at the queue if the amount is a sum.
+ */
 function runCheck(check: Check, level: Level, report: Report): void {
   const { code, ceiling, wanted, draft, message } = check;
   const type = firstAbove(ceiling, wanted);
@@ -114,17 +143,21 @@ function maximumOf(level: Level | null, type: ResourceType): bigint | undefined 
   return lowest;
 }
 
-/** By resource, the sum over its flavors. */
+/** Adds up the flavors of each resource: 2 `gpu@fast` and 3 `gpu@slow` give 5 `gpu`. */
 function flavorSums(bounds: Bounds): Bounds {
   const flavored = [...bounds].filter(([type, amount]) => type.includes("@") && amount > 0n);
   return sumOf(flavored.map(([type, amount]) => new Map([[withoutFlavor(type), amount]])));
 }
 
-/** A maximum of `gpu` has to cover the guarantees of all its flavors together. */
+/**
+ * Adds the sum over its flavors for each resource that has no amount of its own. A maximum of `gpu`
+ * has to cover the guarantees of all its flavors together.
+ */
 function withFlavorSums(bounds: Bounds): Bounds {
   return new Map([...flavorSums(bounds), ...bounds]);
 }
 
+/** Adds up amounts by resource type. */
 function sumOf(all: readonly Bounds[]): Bounds {
   const sum = new Map<ResourceType, bigint>();
   for (const bounds of all) {
@@ -135,6 +168,7 @@ function sumOf(all: readonly Bounds[]): Bounds {
 
 /** Per resource type, the queue's own guarantee, or else the sum of its children's. */
 function effectiveGuarantee({ guaranteed }: Level, childrenSum: Bounds): Bounds {
+  // A guarantee of only zeros counts as unset.
   const hasGuarantee = [...guaranteed.values()].some((amount) => amount > 0n);
   return hasGuarantee ? new Map([...childrenSum, ...guaranteed]) : childrenSum;
 }

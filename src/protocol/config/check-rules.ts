@@ -27,7 +27,7 @@ export function singleEntries(): SingleEntries {
   };
 }
 
-/** Validates each placement rule in isolation, parent rules first. Source: Q-176, Q-177. */
+/** Validates each placement rule in isolation, parent rules first. */
 export function checkRules(
   rules: readonly RuleDraft[],
   entries: SingleEntries,
@@ -43,7 +43,7 @@ function checkRule(rule: RuleDraft, entries: SingleEntries, report: Report): voi
   checkValue(rule, report);
 }
 
-/** Source: Q-159. */
+/** Reports a rule name that is malformed or unknown, or that of the built-in rule `recovery`. */
 function checkName({ text, place }: TextDraft, report: Report): void {
   const shown = `"${clip(text)}"`;
   if (!/^[_a-zA-Z][a-zA-Z0-9_]*$/.test(text)) {
@@ -64,7 +64,7 @@ function checkFilter(filter: FilterDraft, entries: SingleEntries, report: Report
   checkEntries("CFG_FILTER_GROUPS", groups, entries.ofGroups, report);
 }
 
-/** Longer lists are not checked. */
+/** Reports the only entry of a filter list if it is invalid. Longer lists are not checked. */
 function checkEntries(
   code: ConfigCode,
   entries: readonly TextDraft[],
@@ -76,7 +76,10 @@ function checkEntries(
   report(code, only.place, `"${clip(only.text)}" is not a proper list or regexp`);
 }
 
-/** Source: Q-167 to Q-169, Q-182. */
+/**
+ * Validates a rule's `value`. A tag rule needs one. A fixed rule needs a valid queue path, which
+ * may begin at root only if the rule has no parent rule.
+ */
 function checkValue({ name, value, parent, place }: RuleDraft, report: Report): void {
   const kind = kindOf(name.text);
   if (kind === "tag" && value.text === "") {

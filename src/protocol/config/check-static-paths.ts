@@ -5,7 +5,7 @@ import type { QueueDraft, RuleDraft } from "./draft.js";
 import type { Report } from "./issue.js";
 import { isQualified, kindOf } from "./rules.js";
 
-/** The part of a rule's queue path that is known at validation time. Source: Q-178. */
+/** The part of a rule's queue path that is known at validation time. */
 interface StaticPath {
   /** The queue names below root, each with the rule that supplies it. */
   readonly steps: readonly Step[];
@@ -18,9 +18,7 @@ interface Step {
   readonly rule: RuleDraft;
 }
 
-/**
- * Checks the static paths of placement rules against the configured queues. Source: Q-178 to Q-180.
- */
+/** Checks the static paths of placement rules against the configured queues. */
 export function checkStaticPaths(
   rules: readonly RuleDraft[],
   root: QueueDraft,
@@ -39,14 +37,16 @@ export function checkStaticPaths(
   }
 }
 
-/** From the outermost parent inwards. */
+/** Lists a rule and its parent rules, from the outermost parent inwards. */
 function chainOf(rule: RuleDraft): readonly RuleDraft[] {
   const chain: RuleDraft[] = [];
   for (let at: RuleDraft | undefined = rule; at !== undefined; at = at.parent) chain.push(at);
   return chain.reverse();
 }
 
-/** Undefined if no part is fixed or a rule is invalid. */
+/**
+ * The path that a chain's leading fixed rules give; undefined if it has none, or one is invalid.
+ */
 function staticPathOf(chain: readonly RuleDraft[]): StaticPath | undefined {
   const steps: Step[] = [];
   let fixed = 0;
@@ -94,7 +94,7 @@ function problemOf(
   return { code: "CFG_RULE_NOT_LEAF", message };
 }
 
-/** Source: Q-180. */
+/** Whether a queue is a parent: it is marked as one, or has children. */
 function isParent(queue: QueueDraft): boolean {
   return queue.parent || queue.queues.length > 0;
 }

@@ -19,7 +19,7 @@ export function configureRequest(source: string | object): Configure {
   return Object.freeze({ kind: "configure", config, checksum });
 }
 
-/** Converts the first error. Source: Q-65. */
+/** Converts the first error. */
 function faultOf([first]: readonly ConfigIssue[]) {
   const { code = "CFG_YAML", path = "", message = "", line, column } = first ?? {};
   const where = line === undefined ? "" : ` (line ${line}, column ${column})`;

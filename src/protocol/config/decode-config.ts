@@ -19,12 +19,12 @@ import { excessOf, type Tree } from "./tree.js";
 import { findWarnings } from "./warnings/find-warnings.js";
 import { readYaml } from "./yaml.js";
 
-/** A configuration, or all its errors in a fixed order. */
+/** A configuration, or all its errors in a fixed order. */
 export type DecodedConfig =
   | {
       readonly ok: true;
       readonly config: SchedulerConfig;
-      /** The SHA-256 of the text; null if the source was an object. Source: Q-35. */
+      /** The SHA-256 of the text; null if the source was an object. */
       readonly checksum: string | null;
       /** Probable mistakes that do not invalidate the file, in file order. */
       readonly warnings: readonly ConfigWarning[];

@@ -12,7 +12,7 @@ const source = {
   ],
 };
 
-/** The default configuration: one dynamic queue per namespace, open to all users. Source: Q-33. */
+/** The default configuration: one dynamic queue per namespace, open to all users. */
 export function defaultConfig(): SchedulerConfig {
   const decoded = decodeConfig(source);
   invariant(decoded.ok, "the default configuration is good");

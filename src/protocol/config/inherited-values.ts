@@ -7,7 +7,7 @@ export class InheritedValues<Value> {
   /** The undo log, newest last. */
   private readonly before: (readonly [string, Value | undefined])[] = [];
 
-  /** The value for a name, falling back to the wildcard. Source: Q-63. */
+  /** The value for a name, falling back to the wildcard. */
   find(name: string): Value | undefined {
     return this.values.get(name) ?? this.values.get(wildcard);
   }

@@ -30,23 +30,26 @@ export type ConfigWarningCode =
   | "WARN_FILTER_EXPRESSION"
   /** A filter entry that never matches, or a filter that excludes all users. */
   | "WARN_FILTER_NOBODY"
-  /** No partitions: a reload would stop every application. */
+  /** The file has no partitions, so a reload with it is rejected. */
   | "WARN_NO_PARTITIONS"
   /** No ACL in a partition allows submissions. */
   | "WARN_NOBODY_SUBMITS"
-  /** A child template on a leaf queue is never used. */
+  /** A setting of another scheduler that the imported queues lack. */
   | "WARN_NOT_IMPORTED"
+  /** A child template on a leaf queue is never used. */
   | "WARN_TEMPLATE_ON_LEAF";
 
 /** A line and column, both counted from 1. */
 export interface Position {
+  /** The line, counted from 1. */
   readonly line: number;
+  /** The column, counted from 1. */
   readonly column: number;
 }
 
 /** A location in a configuration. Has no line or column if the source was an object. */
 export interface Place extends Partial<Position> {
-  /** For example `partitions.0.queues.1.resources.max.memory`. Empty: the whole file. */
+  /** The keys that lead there, such as `partitions.0.queues.1.name`; empty for the whole file. */
   readonly path: string;
 }
 
@@ -55,12 +58,15 @@ export const startOfText: Place = Object.freeze({ path: "", line: 1, column: 1 }
 
 /** A configuration error. */
 export interface ConfigIssue extends Place, ConfigFault {
+  /** The keys that lead to the error; empty for the whole file. */
   readonly path: string;
 }
 
 /** A probable mistake that does not invalidate the file. */
 export interface ConfigWarning extends Place {
+  /** The kind of mistake, such as `WARN_UNIT`. */
   readonly code: ConfigWarningCode;
+  /** What is probably wrong, in words. */
   readonly message: string;
 }
 

@@ -1,16 +1,33 @@
+// This file describes queues.yaml, the scheduler's queue configuration in Apache YuniKorn's format,
+// as a JSON Schema. Editors use it for completion, tooltips and simple checks. The scheduler does
+// not: `decodeConfig` validates a file with code of its own.
+//
+// The schema is written with Zod, from the scalars up to the whole file, and `queuesSchema`
+// converts it. `.describe` gives a key its tooltip, and `.meta({ id })` makes a schema a named
+// definition that other parts refer to. Most values may be null, because YAML reads a key without a
+// value as null.
+//
+// A file has *partitions*, separate sets of nodes. Each has a tree of *queues*, in whose leaves
+// jobs run, and *placement rules*, which choose a job's queue.
+
 import * as z from "zod";
 import type { keys } from "./keys.js";
 
-/** Requires exactly one schema for each key of a mapping. */
+/**
+ * Requires exactly one schema for each key of a kind of mapping. `keys` is the list that
+ * `decodeConfig` uses too, so the compiler notices a key that is missing here.
+ */
 type FieldsOf<Kind extends keyof typeof keys> = Readonly<
   Record<(typeof keys)[Kind][number], z.ZodType>
 >;
 
+/** A value that is read as text. Any scalar will do, so that `name: 2024` needs no quotes. */
 const text = z.union([z.string(), z.number(), z.boolean(), z.null()]).meta({ id: "text" });
 const queueName = z
   .union([z.string().regex(/^[a-zA-Z0-9_:#/@-]{1,64}$/), z.number(), z.boolean()])
   .describe("Letters, digits and _:#/@-, up to 64 of them; letter case does not matter.");
 
+/** A boolean, also in the spellings of YAML 1.1, such as `yes` and `off`. */
 const flag = z
   .union([
     z.boolean(),
@@ -30,16 +47,20 @@ const quantity = z
   .meta({ id: "quantity" })
   .describe("An integer with a suffix such as k, M, G, Ki, Mi, Gi.");
 
+/** An amount of `vcore` (CPU), the only resource that may have the suffix `m`. */
 const cores = z
   .union([z.int().min(0), z.string().regex(/^\s*[0-9]+\s*(?:[mkMGTPE]|[KMGTPE]i)?\s*$/)])
   .meta({ id: "cores", description: "Whole cores, or thousandths with the suffix m." });
 
+/** Amounts by resource type, such as `{ vcore: 500m, memory: 4Gi }`. */
 const amounts = z
   .union([
     z
       .object({ vcore: cores.optional() })
       .catchall(quantity)
       .meta({
+        // `vcore@fast`, the cores of one flavor, is counted like `vcore`. Zod cannot say that, so
+        // this is plain JSON Schema.
         patternProperties: {
           "^vcore@": { $ref: "#/definitions/cores" },
           "^(?!vcore(@|$))": { $ref: "#/definitions/quantity" },
@@ -50,6 +71,7 @@ const amounts = z
   .meta({ id: "amounts" })
   .describe("By type. In a max, an absent type is unlimited, and 0 forbids its type.");
 
+/** The settings of a queue. The known names have tooltips, and any other name is allowed. */
 const properties = z.union([
   z
     .object({
@@ -86,22 +108,25 @@ const properties = z.union([
   z.null(),
 ]);
 
-/** An object with these keys and no others, or null. */
+/** The schema of an object with these keys and no others, or null. `id` names its definition. */
 function mapping<Kind extends keyof typeof keys>(id: Kind, fields: FieldsOf<Kind>) {
   return z.union([z.strictObject(fields), z.null()]).meta({ id });
 }
 
+/** A queue's quotas: what it can count on, and what it cannot exceed. */
 const resources = mapping("resources", {
   guaranteed: amounts.optional(),
   max: amounts.optional(),
 } satisfies FieldsOf<"resources">);
 
+/** The settings for the child queues that placement rules create at run time. */
 const template = mapping("template", {
   maxapplications: count.optional(),
   properties: properties.optional(),
   resources: resources.optional(),
 } satisfies FieldsOf<"template">);
 
+/** A quota for some users or groups within a queue. */
 const limit = mapping("limit", {
   limit: text.optional().describe("A free description."),
   users: texts.optional(),
@@ -112,7 +137,9 @@ const limit = mapping("limit", {
 
 const limits = z.union([z.array(limit), z.null()]);
 
+/** The users and groups to which a placement rule applies (`allow`) or does not (`deny`). */
 const filter = mapping("filter", {
+  // Empty, `allow` or `deny`, in any letter case. A pattern in JSON Schema has no `i` flag.
   type: z
     .union([z.string().regex(/^(?:|[aA][lL][lL][oO][wW]|[dD][eE][nN][yY])$/), z.null()])
     .optional(),
@@ -120,9 +147,11 @@ const filter = mapping("filter", {
   groups: texts.optional(),
 } satisfies FieldsOf<"filter">);
 
+/** `provided`, `user`, `fixed` or `tag`, in any letter case. */
 const ruleName =
   /^(?:[pP][rR][oO][vV][iI][dD][eE][dD]|[uU][sS][eE][rR]|[fF][iI][xX][eE][dD]|[tT][aA][gG])$/;
 
+/** A placement rule. It is lazy, because its `parent` is a rule too. */
 const rule: z.ZodType = z.lazy(() => ruleFields).meta({ id: "rule" });
 const ruleFields = z.strictObject({
   name: z.string().regex(ruleName).describe("provided, user, fixed or tag."),
@@ -132,6 +161,7 @@ const ruleFields = z.strictObject({
   value: text.optional().describe("The queue of a fixed rule, the name of a tag."),
 } satisfies FieldsOf<"rule">);
 
+/** A queue. It is lazy, because it contains its child queues. */
 const queue: z.ZodType = z.lazy(() => queueFields).meta({ id: "queue" });
 const queueFields = z.strictObject({
   name: queueName,
@@ -146,6 +176,7 @@ const queueFields = z.strictObject({
   limits: limits.optional(),
 } satisfies FieldsOf<"queue">);
 
+/** A kind of node, such as a GPU model, that can have quotas of its own. */
 const flavor = z.strictObject({
   name: text.describe("Letters, digits and . _ -; quotas name it as in gpu@fast."),
   nodelabels: z.record(z.string(), text).nullish().describe("A node must have all of them."),
@@ -174,6 +205,7 @@ const partition = z
   } satisfies FieldsOf<"partition">)
   .meta({ id: "partition" });
 
+/** The whole file. An empty one is null. */
 const file = z.union([
   z.strictObject({
     partitions: z.union([z.array(partition), z.null()]).optional(),

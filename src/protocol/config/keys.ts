@@ -1,4 +1,4 @@
-/** The keys of each kind of mapping. Source. */
+/** The keys of each kind of mapping. */
 export const keys = {
   file: ["partitions", "checksum"],
   partition: [

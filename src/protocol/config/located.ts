@@ -15,7 +15,7 @@ export function locate(tree: Tree, path: string): Located {
   return { tree, place: { path, ...tree.at } };
 }
 
-/** The fields of a mapping by key; null has none. Reports unknown keys. Source: Q-32. */
+/** The fields of a mapping by key; null has none. Reports unknown keys. */
 export function fieldsOf(
   located: Located,
   keys: readonly string[],

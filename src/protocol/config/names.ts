@@ -4,12 +4,12 @@ import { clip } from "../issue.js";
 import type { PartitionDraft, QueueDraft } from "./draft.js";
 import type { Report } from "./issue.js";
 
-/** The normalized name of a partition. Source: Q-51. */
+/** The normalized name of a partition. */
 export function partitionName({ name }: PartitionDraft): string {
   return name === "" || name.toLowerCase() === "default" ? "default" : name;
 }
 
-/** Reports duplicate partition names, ignoring case. Source: Q-51. */
+/** Reports duplicate partition names, ignoring case. */
 export function checkPartitionName(
   partition: PartitionDraft,
   taken: Set<string>,
@@ -24,7 +24,7 @@ export function checkPartitionName(
 
 /**
  * The root queue: the only top-level queue if it is named root, otherwise an implicit parent of all
- * top-level queues. It receives the partition's limits. Source: Q-48, Q-59.
+ * top-level queues. It receives the partition's limits.
  */
 export function rootOf(partition: PartitionDraft, queues: readonly QueueDraft[]): QueueDraft {
   const [only, second] = queues;
@@ -48,14 +48,14 @@ export function rootOf(partition: PartitionDraft, queues: readonly QueueDraft[])
   };
 }
 
-/** Reports quotas on the root queue, whose maximum is the cluster's capacity. Source: Q-50. */
+/** Reports quotas on the root queue, whose maximum is the cluster's capacity. */
 export function checkRoot({ guaranteed, max }: QueueDraft, report: Report): void {
   const bounds = guaranteed ?? max;
   if (bounds === undefined) return;
   report("CFG_ROOT_RESOURCES", bounds.place, "root queue must not have resource limits");
 }
 
-/** Validates the names of a queue's children. Source. */
+/** Validates the names of a queue's children. */
 export function checkChildNames(queue: QueueDraft, level: number, report: Report): void {
   const taken = new Set<string>();
   for (const { name, place } of queue.queues) {

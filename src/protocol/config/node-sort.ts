@@ -3,7 +3,7 @@ import { clip } from "../issue.js";
 import type { NodeSortDraft } from "./draft.js";
 import type { Report } from "./issue.js";
 
-/** Reports an unknown policy, negative weights, and weights whose sum overflows. Source: Q-66. */
+/** Reports an unknown policy, negative weights, and weights whose sum overflows. */
 export function checkNodeSort(draft: NodeSortDraft | undefined, report: Report): void {
   if (draft === undefined) return;
   if (policyOf(draft.policy) === undefined) {
@@ -17,7 +17,7 @@ export function checkNodeSort(draft: NodeSortDraft | undefined, report: Report):
   report("CFG_WEIGHT", draft.place, "the resource weights add up to more than a number can hold");
 }
 
-/** How nodes are ordered; without weights, vcore and memory weigh the same. Source: Q-210. */
+/** How nodes are ordered; without weights, vcore and memory weigh the same. */
 export function nodeSortOf(draft: NodeSortDraft): NodeSort {
   const weights: Record<string, number> = Object.create(null);
   for (const { type, weight } of draft.weights) weights[type] = weight;

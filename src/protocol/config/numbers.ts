@@ -1,4 +1,4 @@
-/** Parses an unquoted scalar as a finite number; undefined if it is not one. Source: Q-34. */
+/** Parses an unquoted scalar as a finite number; undefined if it is not one. */
 export function numberOf(text: string): number | undefined {
   if (!/^[-+.0-9]/.test(text) || text.length > longest) return undefined;
   const number = integerOf(text.replaceAll("_", "")) ?? doubleOf(text);

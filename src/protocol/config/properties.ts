@@ -6,7 +6,7 @@ import { largest } from "./tree.js";
 /** The properties that the root queue inherits. */
 export const noProperties: Properties = Object.freeze(Object.create(null));
 
-/** Merges a queue's own properties over the inherited ones. Source: Q-43. */
+/** Merges a queue's own properties over the inherited ones. */
 export function effectiveOf(own: PropertiesDraft, inherited: Properties): Properties {
   if (own.size === 0) return inherited;
   const effective: Record<string, string> = Object.assign(Object.create(null), inherited);
@@ -19,9 +19,7 @@ export function inheritedFrom(effective: Properties): Properties {
   return effective === noProperties ? noProperties : passedOn(effective);
 }
 
-/**
- * A template's properties, without empty names or values. Templates inherit nothing. Source: Q-97.
- */
+/** A template's properties, without empty names or values. Templates inherit nothing. */
 export function templateProperties(own: PropertiesDraft): Properties {
   const properties: Record<string, string> = Object.create(null);
   for (const [name, { text }] of own) if (name !== "" && text !== "") properties[name] = text;

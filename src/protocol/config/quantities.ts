@@ -10,9 +10,7 @@ export type ParsedQuantity =
   | { readonly ok: true; readonly quantity: Quantity }
   | { readonly ok: false; readonly code: QuantityCode; readonly message: string };
 
-/**
- * Parses an integer with an optional suffix into base units. Never rounds. Source: Q-02 to Q-05.
- */
+/** Parses an integer with an optional suffix into base units. Never rounds. */
 export function parseQuantity(type: ResourceType, text: string): ParsedQuantity {
   const match = pattern.exec(text);
   if (match === null) return refused("QTY_SYNTAX", "invalid quantity");

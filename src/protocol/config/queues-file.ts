@@ -1,6 +1,8 @@
 /** A queues.yaml as an object, with the same keys and units: `vcore: 4` is four cores. */
 export interface QueuesFile {
+  /** The partitions, each with its queues. Most files have one, named `default`. */
   readonly partitions: readonly PartitionEntry[];
+  /** Accepted for compatibility with YuniKorn's files, and ignored. */
   readonly checksum?: string;
 }
 

@@ -2,13 +2,13 @@ import type { PlacementFilter, PlacementRule } from "../../core/model/partition/
 import { rootPath } from "../../core/model/queue/tree.js";
 import type { FilterDraft, RuleDraft } from "./draft.js";
 
-/** The kind of a placement rule, ignoring case. Source: Q-159. */
+/** The kind of a placement rule, ignoring case. */
 export function kindOf(name: string): PlacementRule["name"] | undefined {
   const lower = name.toLowerCase();
   return kinds.find((kind) => kind === lower);
 }
 
-/** Whether a fixed rule's value is a full path from root. Source: Q-169. */
+/** Whether a fixed rule's value is a full path from root. */
 export function isQualified(value: string): boolean {
   const lower = value.toLowerCase();
   return lower === rootPath || lower.startsWith(`${rootPath}.`);

@@ -1,6 +1,6 @@
 import type { AmountsDraft, LimitDraft, TextDraft } from "./draft.js";
 
-/** Whether two lists of limits are equal, including descriptions and order. Source: Q-59. */
+/** Whether two lists of limits are equal, including descriptions and order. */
 export function isSameLimits(a: readonly LimitDraft[], b: readonly LimitDraft[]): boolean {
   return a === b || isSameList(a, b, isSameLimit);
 }
@@ -15,7 +15,7 @@ function isSameLimit(a: LimitDraft, b: LimitDraft): boolean {
   );
 }
 
-/** Keys have no order. */
+/** Whether two sets of amounts are written the same, in any order. */
 function isSameAmounts(a: AmountsDraft | undefined, b: AmountsDraft | undefined): boolean {
   const [left = [], right = []] = [a?.amounts, b?.amounts];
   const texts = new Map(right.map(({ type, text }) => [type, text]));

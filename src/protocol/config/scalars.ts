@@ -7,7 +7,7 @@ import { isNull } from "./tree.js";
 
 /**
  * Reads any scalar as a string; null and absent give "". The length is limited so that a trace
- * containing it can be read back. Source: Q-34.
+ * containing it can be read back.
  */
 export function textOf(
   located: Located | undefined,
@@ -31,14 +31,14 @@ export function placedTextOf(
   return { text: textOf(located, report), place: located?.place ?? around };
 }
 
-/** Reads a list of strings. Null gives an empty list, and null items are dropped. Source: Q-34. */
+/** Reads a list of strings. Null gives an empty list, and null items are dropped. */
 export function textsOf(located: Located | undefined, report: Report): readonly TextDraft[] {
   if (!isGiven(located)) return [];
   const items = itemsOf(located, report).filter(isGiven);
   return items.map((item) => placedTextOf(item, item.place, report));
 }
 
-/** A boolean; undefined where it is null or absent. Source: Q-34. */
+/** A boolean; undefined where it is null or absent. */
 export function booleanOf(located: Located | undefined, report: Report): boolean | undefined {
   if (!isGiven(located)) return undefined;
   if (located.tree.kind === "scalar") {
@@ -50,7 +50,7 @@ export function booleanOf(located: Located | undefined, report: Report): boolean
   return undefined;
 }
 
-/** A finite double; null is 0. Source: Q-34. */
+/** Reads a finite number, which must not be quoted. Null gives 0. */
 export function doubleOf({ tree, place }: Located, report: Report): number {
   if (isNull(tree)) return 0;
   const double = tree.kind === "scalar" && !tree.quoted ? numberOf(tree.text) : undefined;
@@ -59,7 +59,7 @@ export function doubleOf({ tree, place }: Located, report: Report): number {
   return 0;
 }
 
-/** Reads a non-negative integer; null and absent give 0. Source: Q-34. */
+/** Reads a non-negative integer, which must not be quoted. Null and absent give 0. */
 export function countOf(located: Located | undefined, report: Report): number {
   if (!isGiven(located)) return 0;
   const { tree, place } = located;

@@ -6,7 +6,7 @@ import { booleanOf, countOf, placedTextOf, textOf } from "./scalars.js";
 import { amountsOf } from "./shape-amounts.js";
 import { limitsOf } from "./shape-limits.js";
 
-/** The queues as written; undefined where the key is absent or null. Source: Q-37. */
+/** The queues as written; undefined where the key is absent or null. */
 export function queuesOf(located: Located | undefined, report: Report): QueueDraft[] | undefined {
   if (!isGiven(located)) return undefined;
   return itemsOf(located, report).map((queue) => queueOf(queue, report));
@@ -30,7 +30,7 @@ function queueOf(located: Located, report: Report): QueueDraft {
   };
 }
 
-/** Source: Q-38. */
+/** Reads a child template, which has only an application limit, properties and resources. */
 function templateOf(located: Located, report: Report): TemplateDraft {
   const fields = fieldsOf(located, keys.template, report);
   return {

@@ -4,7 +4,7 @@ import { keys } from "./keys.js";
 import { fieldsOf, isGiven, itemsOf, type Located } from "./located.js";
 import { booleanOf, placedTextOf, textsOf } from "./scalars.js";
 
-/** The placement rules as written; none where the key is absent or null. Source: Q-39. */
+/** The placement rules as written; none where the key is absent or null. */
 export function rulesOf(located: Located | undefined, report: Report): readonly RuleDraft[] {
   if (!isGiven(located)) return [];
   return itemsOf(located, report).map((rule) => ruleOf(rule, report));

@@ -10,7 +10,7 @@ import { limitsOf } from "./shape-limits.js";
 import { queuesOf } from "./shape-queues.js";
 import { rulesOf } from "./shape-rules.js";
 
-/** Reads the partitions. A value of the wrong type is reported and ignored. Source: Q-32. */
+/** Reads the partitions. A value of the wrong type is reported and ignored. */
 export function partitionsOf(file: Located, report: Report): PartitionDraft[] {
   const fields = fieldsOf(file, keys.file, report);
   textOf(fields.get("checksum"), report);
@@ -74,7 +74,7 @@ function nodeSortOf(located: Located, report: Report): NodeSortDraft {
   };
 }
 
-/** Source: Q-36. */
+/** Reads the preemption switches. By default, preemption is on and quota preemption is off. */
 function preemptionOf(located: Located, report: Report): PreemptionDraft {
   const fields = fieldsOf(located, keys.preemption, report);
   return {

@@ -25,7 +25,7 @@ const words: readonly (readonly [RegExp, string])[] = [
 
 /**
  * Parses the first YAML document. Stops at the first syntax error, reports it and returns
- * undefined. Source: Q-31, L-25.
+ * undefined.
  */
 export function readYaml(text: string, report: Report): Tree | undefined {
   return readFirst(text, endOfFirst(text), report);
@@ -65,7 +65,7 @@ function readFirst(text: string, end: number, report: Report): Tree | undefined 
   }
 }
 
-/** The end offset of the first document. Source: Q-31. */
+/** The end offset of the first document. */
 function endOfFirst(text: string): number {
   let hasBegun = false;
   let from = 0;

@@ -42,7 +42,7 @@ const placed = {
   placedAt: int53.optional(),
 } satisfies Fields<ExistingAllocation>;
 
-/** Decodes an ask. Source: A-08. */
+/** Decodes an ask. */
 export const ask = strict({
   ...member,
   kind: z.literal("ask"),
@@ -52,10 +52,10 @@ export const ask = strict({
   tags: tags.optional(),
 } satisfies Fields<AllocationAsk>) satisfies z.ZodType<AllocationAsk, unknown>;
 
-/** Decodes an allocation that comes with its node. Source: C-130. */
+/** Decodes an allocation that comes with its node. */
 export const existingAllocation = strict(placed) satisfies z.ZodType<ExistingAllocation, unknown>;
 
-/** Decodes an allocation that was made outside or recovered. Source: C-130. */
+/** Decodes an allocation that was made outside or recovered. */
 export const allocation = strict({
   ...placed,
   kind: z.literal("allocation"),

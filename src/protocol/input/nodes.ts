@@ -25,7 +25,7 @@ const window = strict({
   evict: z.boolean().optional(),
 } satisfies Fields<NodeWindow>);
 
-/** Decodes a node request. Source: C-104. */
+/** Decodes a node request. */
 export const node = strict({
   kind: z.literal("node"),
   nodeID: givenID,

@@ -5,10 +5,7 @@ import { entriesOf } from "./records.js";
 import { report } from "./report.js";
 import { integerOf } from "./scalars.js";
 
-/**
- * Resources. Zero and negative quantities pass, because the core validates them. Source: A-11,
- * Q-06.
- */
+/** Decodes amounts by type. Zero and negative ones pass, because the core validates them. */
 export const resources = resourcesFrom(Number.MIN_SAFE_INTEGER);
 
 /** Also passes quantities above 2^53 - 1, rounded, so that the core rejects them with a code. */

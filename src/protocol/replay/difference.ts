@@ -36,7 +36,10 @@ export function isObject(value: unknown): value is Readonly<Record<string, unkno
   return typeof value === "object" && value !== null;
 }
 
-/** The detour through JSON turns numbers that have no canonical text into null. */
+/**
+ * An effect as canonical JSON; null if there is none. The detour through `JSON.stringify` turns
+ * numbers that have no canonical text into null.
+ */
 function render(effect: unknown): string | null {
   return effect === undefined ? null : canonicalJson(JSON.parse(JSON.stringify(effect)));
 }

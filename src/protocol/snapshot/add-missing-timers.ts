@@ -3,7 +3,9 @@ import type { Partition } from "../../core/model/partition/partition.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import { type Timer, timerKey } from "../../core/model/timer/timer.js";
 
-/** Up to 0.11.0, no timer bounded the wait for lost placeholders. It starts at the snapshot's time. */
+/**
+ * Up to 0.11.0, no timer bounded the wait for lost placeholders. It starts at the snapshot's time.
+ */
 export function addMissingTimers(
   partition: Partition,
   { now, profile }: Pick<SchedulerState, "now" | "profile">,

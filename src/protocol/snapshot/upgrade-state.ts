@@ -1,5 +1,5 @@
-// Releases up to 0.14 did not store two facts that scheduling now needs: the safety factor of a
-// job that holds a reservation, and which bounds of a dynamic leaf come from tags. This file derives
+// Releases up to 0.14 did not store two facts that scheduling now needs: the safety factor of a job
+// that holds a reservation, and which bounds of a dynamic leaf come from tags. This file derives
 // them once, when a state is read, so that the scheduling rules know only today's rows.
 //
 // A snapshot does not name its release, and a later release may have carried old rows along. Each
@@ -23,8 +23,8 @@ export function upgradeState(state: SchedulerState): SchedulerState {
 }
 
 /**
- * Gives each job that has `guessingSince` but no `safetyFactor` the factor that it had reached. Up to
- * 0.14, it took the next one after each half of `gangClaimTimeoutMs`, by default every 12 hours.
+ * Gives each job that has `guessingSince` but no `safetyFactor` the factor that it had reached. Up
+ * to 0.14, it took the next one after each half of `gangClaimTimeoutMs`, by default every 12 hours.
  */
 function addSafetyFactors(partition: Partition, { now, profile }: SchedulerState): Partition {
   let { applications } = partition;
@@ -42,8 +42,8 @@ function addSafetyFactors(partition: Partition, { now, profile }: SchedulerState
 
 /**
  * Marks the bounds in which a dynamic leaf differs from its template as `tagged`, if one of its
- * applications has a tag for that bound. Otherwise they come from an older template, and the next reload
- * replaces them. Since 0.15, a leaf without `tagged` has exactly the bounds of its template.
+ * applications has a tag for that bound. Otherwise they come from an older template, and the next
+ * reload replaces them. Since 0.15, a leaf without `tagged` has exactly the bounds of its template.
  */
 function addTaggedBounds(partition: Partition): Partition {
   let { queues } = partition;

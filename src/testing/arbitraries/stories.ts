@@ -8,7 +8,9 @@ import { applications, gangs, type Submission } from "./submissions.js";
 
 /** A generated scenario: a configuration and timed requests. */
 export interface Story {
+  /** The queues to start the scheduler with. */
   readonly config: SchedulerConfig;
+  /** The requests to submit, each list with its time in ms, in order. */
   readonly calls: readonly { readonly at: Millis; readonly requests: readonly Request[] }[];
 }
 

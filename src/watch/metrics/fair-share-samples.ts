@@ -33,7 +33,7 @@ interface WeightedQueue {
   readonly share: FairShare;
 }
 
-/** Three metrics of a scrape read these. */
+/** Caches the weighted queues of a state, because three metrics of one scrape read them. */
 const weightedQueues = new WeakMap<SchedulerState, WeightedQueue[]>();
 
 function listWeightedQueues(state: SchedulerState): WeightedQueue[] {

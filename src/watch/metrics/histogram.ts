@@ -6,7 +6,7 @@ export class Histogram {
   private sum = 0;
   private count = 0;
 
-  /** @param bounds  ascending */
+  /** @param bounds  the upper bounds of the buckets, ascending; `+Inf` is added */
   constructor(private readonly bounds: readonly number[]) {
     this.counts = bounds.map(() => 0);
   }

@@ -1,6 +1,8 @@
 /** One value of a metric, with its labels. */
 export interface Sample {
+  /** The label values, by label name. */
   readonly labels: Readonly<Record<string, string>>;
+  /** The present value of this series. */
   readonly value: number;
   /** Which part of a histogram it is; absent elsewhere. */
   readonly part?: "_bucket" | "_sum" | "_count";
@@ -8,10 +10,15 @@ export interface Sample {
 
 /** A Prometheus metric that is read on demand. */
 export interface Metric {
+  /** The name under which Prometheus stores the metric. */
   readonly name: string;
+  /** The description in the `# HELP` line. */
   readonly help: string;
+  /** The Prometheus type of the metric. */
   readonly type: "counter" | "gauge" | "histogram";
+  /** The names of the labels that its samples have. */
   readonly labels: readonly string[];
+  /** Returns the present value of each series. */
   readonly read: () => readonly Sample[];
 }
 

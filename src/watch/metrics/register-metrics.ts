@@ -2,8 +2,11 @@ import type { Metric } from "./metric.js";
 
 /** The part of the caller's `@prometheus-io/client` module that is used. */
 export interface PromClient {
+  /** The module's class of counters. */
   readonly Counter: MetricClass;
+  /** The module's class of gauges. */
   readonly Gauge: MetricClass;
+  /** The module's class of histograms. */
   readonly Histogram: MetricClass;
   /** The default registry. */
   readonly register: MetricRegistry;
@@ -11,7 +14,9 @@ export interface PromClient {
 
 /** The part of a Prometheus registry that is used. */
 export interface MetricRegistry {
+  /** Returns the metric with this name; undefined if there is none. */
   getSingleMetric(name: string): unknown;
+  /** Adds a metric to the registry. */
   registerMetric(metric: object): void;
 }
 

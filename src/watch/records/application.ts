@@ -1,3 +1,14 @@
+// This file turns the scheduler's applications (jobs) into the JSON records of Apache YuniKorn's
+// REST API, whose field names they keep. As there, times are in nanoseconds unless a field says
+// otherwise, and fields that are empty, 0 or false are omitted. `listApplications` covers active
+// applications, and `listEndedApplications` the finished and rejected ones that the state retains.
+//
+// An *ask* is a request for resources on one node, like a pending pod. An *allocation* is an ask
+// that has a node, and a *member* is either. A *gang* is a set of members that must start together,
+// and its members of one role form a *task group*. A *placeholder* holds capacity until a real
+// member of its task group replaces it. A *reservation* keeps nodes for a waiting ask or gang, and
+// a *partition* is a separate set of nodes with its own queues.
+
 import { ascending, compare, inOrder } from "../../core/base/order.js";
 import type { HostCallbacks } from "../../core/contract/host.js";
 import type { Application, FinishedApplication } from "../../core/model/application/application.js";
@@ -14,68 +25,90 @@ import { type AllocationRecord, type AskRecord, allocationRecord, askRecord } fr
 import { nanosOf, omitEmpty } from "./omit-empty.js";
 import { provisionalNodes, type Reservation, reservationsOf } from "./reservations.js";
 
-/** An application. A finished one has no asks or allocations. */
+/**
+ * An application, as in YuniKorn's REST API. Fields that are empty, 0 or false are omitted. A
+ * finished application has no asks or allocations.
+ */
 export interface ApplicationRecord {
+  /** The id under which the application was submitted. */
   readonly applicationID: string;
+  /** The name of its partition. */
   readonly partition: string;
+  /** The full path of its queue. */
   readonly queueName: string;
+  /** Its state in the lifecycle, such as `Running`. */
   readonly applicationState: ApplicationState;
+  /** The user that submitted it. */
   readonly user?: string;
+  /** The groups of that user, as submitted. Absent once it has ended. */
   readonly groups?: readonly string[];
+  /** When it was submitted, in nanoseconds. */
   readonly submissionTime?: number;
+  /** When it ended or was rejected, in nanoseconds. */
   readonly finishedTime?: number;
+  /** Why it was rejected. */
   readonly rejectedMessage?: string;
-  /** Held by its real members, without placeholders. */
+  /** The sum of its allocations, without placeholders. */
   readonly usedResource?: Resources;
+  /** The sum of its pending asks. */
   readonly pendingResource?: Resources;
-  /** In order of arrival. */
+  /** Its asks, in order of arrival. */
   readonly requests?: readonly AskRecord[];
-  /** With placeholders, in the order in which they were placed. */
+  /** Its allocations, placeholders included, in the order in which they were placed. */
   readonly allocations?: readonly AllocationRecord[];
+  /** The placeholder counters of its task groups, by name. */
   readonly placeholderData?: readonly TaskGroupRecord[];
+  /** Whether a node is reserved for it. */
   readonly hasReserved?: boolean;
-  /** `<node>|<ask>` */
+  /** The nodes reserved for it: `<node>|<ask>`, or only the node for a whole gang. */
   readonly reservations?: readonly string[];
   /** The highest priority among its pending asks. */
   readonly maxRequestPriority?: number;
-  /** The end of its backoff. */
+  /** When its backoff ends, in nanoseconds. Until then, its asks are not tried. */
   readonly backoffDeadline?: number;
-  /** Its latest states, the oldest first. This and what follows needs an `ApplicationHistory`. */
+  /** Its latest 100 states, the oldest first. Needs an `ApplicationHistory`. */
   readonly stateLog?: readonly LoggedState[];
-  /** When it was Running for the first time, in **milliseconds**. */
+  /** When it was first Running, in **milliseconds**. Needs an `ApplicationHistory`. */
   readonly startTime?: number;
-  /** The resource time of its released allocations. */
+  /** The resource-seconds of its released allocations. Needs an `ApplicationHistory`. */
   readonly resourceHistory?: ResourceHistory;
 }
 
 /** The placeholder counters of a task group. */
 export interface TaskGroupRecord {
+  /** The name that the group's asks state. */
   readonly taskGroupName: string;
+  /** How many placeholders were ever asked for. */
   readonly count?: number;
+  /** The size of the first placeholder. */
   readonly minResource?: Resources;
+  /** How many placeholders a real member has replaced. */
   readonly replaced?: number;
+  /** How many placeholders were removed in any other way, as by a timeout. */
   readonly timedout?: number;
 }
 
 /** Selects applications. An absent field matches all. */
 export interface ApplicationFilter {
-  /** Absent or empty: `default`. */
+  /** The partition to list. If it is absent or empty, that is `default`. */
   readonly partitionName?: string;
-  /** A leaf. */
+  /** The full path of the applications' own queue, in any letter case. A parent matches none. */
   readonly queuePath?: string;
+  /** The id of one application. */
   readonly applicationID?: string;
 }
 
 /** Context for application records that is not part of the state. */
 export interface Beside {
-  /** The host's callbacks, as they are passed to `advance`. */
+  /** The node filters that the scheduler uses, which pending reasons depend on. Default: none. */
   readonly callbacks?: HostCallbacks;
+  /** Adds `stateLog`, `startTime` and `resourceHistory` to the records. Default: none. */
   readonly history?: ApplicationHistory;
 }
 
 /**
- * Lists active applications by id; empty for an unknown partition. Evaluates every pending ask, so
- * it costs as much as `obstacles`.
+ * Lists the active applications, sorted by id; empty for an unknown partition. It finds out why
+ * each pending ask of the state waits, so it costs as much as the query `obstacles`.
  */
 export function listApplications(
   state: SchedulerState,
@@ -84,6 +117,7 @@ export function listApplications(
 ): readonly ApplicationRecord[] {
   const partition = findPartition(state, partitionName);
   if (partition === undefined) return [];
+  // An absent filter is replaced by the application's own value, and so always matches.
   const selected = [...partition.applications.rows()].filter(
     ({ id, submission: { queue } }) =>
       id === (applicationID ?? id) && queue === (queuePath?.toLowerCase() ?? queue),
@@ -91,7 +125,7 @@ export function listApplications(
   return applicationRecords(state, partition, selected.map(({ id }) => id).sort(compare), context);
 }
 
-/** The records of the active applications among some IDs. */
+/** Returns the records of the applications with these ids. Skips ids that are not active. */
 export function applicationRecords(
   state: SchedulerState,
   partition: Partition,
@@ -99,8 +133,10 @@ export function applicationRecords(
   { callbacks = {}, history }: Beside,
 ): readonly ApplicationRecord[] {
   const selected = ids.flatMap((id) => partition.applications.get(id) ?? []);
+  // The next line tries every pending ask, which is too costly for an empty result.
   if (selected.length === 0) return [];
   const attemptOf = tryAsks(state, partition.name, callbacks);
+  // The nodes of a reservation are provisional: the job starts wherever it fits first.
   const provisional = Map.groupBy(provisionalNodes(partition), (each) => each.applicationID);
   return selected.map((app) => ({
     ...applicationRecord(partition.name, app, provisional.get(app.id) ?? [], attemptOf),
@@ -108,7 +144,10 @@ export function applicationRecords(
   }));
 }
 
-/** Lists the retained finished and rejected applications, by id and time. */
+/**
+ * Lists the finished and rejected applications that the state retains, sorted by id and then by the
+ * time of their end. Empty for an unknown partition.
+ */
 export function listEndedApplications(
   state: SchedulerState,
   partitionName?: string,
@@ -123,12 +162,19 @@ export function listEndedApplications(
   }));
 }
 
+/** The order of ended applications. An id can be used again, and the record's key is unique. */
 const byIdAndTime = inOrder<FinishedApplication>(
   ascending(({ id }) => id),
   ascending(({ finishedAt }) => finishedAt),
   ascending(({ key }) => key),
 );
 
+/**
+ * Builds the record of an active application, without its history.
+ *
+ * @param provisional  the nodes that the partition's reservations plan for it
+ * @param attemptOf  tells why an ask is still pending
+ */
 function applicationRecord(
   partition: string,
   app: Application,
@@ -139,9 +185,11 @@ function applicationRecord(
   const asks = [...app.asks.rows()].sort(ascending(({ shape }) => shape.arrival));
   const allocations = [...app.allocations.rows()].sort(ascending(({ order }) => order));
   const groups = [...app.taskGroups.rows()].sort(ascending(({ name }) => name));
+  // An ask that is about to replace a placeholder is no longer pending.
   const priorities = asks
     .filter((ask) => !awaitsReplacement(ask))
     .map(({ shape }) => shape.priority);
+  // Some reserved nodes are stored with an ask, and the provisional ones with the partition.
   const reservations = [...reservationsOf(id, asks), ...provisional].map(({ node, ask }) =>
     ask === null ? node : `${node}|${ask}`,
   );
@@ -176,6 +224,7 @@ function taskGroupRecord(group: TaskGroup): TaskGroupRecord {
   };
 }
 
+/** Builds the record of a finished or rejected application, without its history. */
 function endedRecord(partition: string, ended: FinishedApplication): ApplicationRecord {
   const { id, queue, state, user, submittedAt, finishedAt, message } = ended;
   return {

@@ -5,15 +5,17 @@ import type { SchedulerState } from "../../core/model/state.js";
 import { obstacles, type WaitingAsk } from "../../query/obstacles.js";
 import { nanosOf } from "./omit-empty.js";
 
-/** Why an ask was not placed: a YuniKorn message or the host's reason. Source: C-94. */
+/** One reason why an ask is not placed, in the form of YuniKorn's allocation log. */
 export interface LoggedObstacle {
+  /** One of YuniKorn's messages, or the reason that a node filter gave. */
   readonly message: string;
+  /** The time of the state in which the ask was tried, in nanoseconds. */
   readonly lastOccurrence: number;
-  /** Always 1: it was tried once, for this record. */
+  /** Always 1, because the ask was tried once, for this record. */
   readonly count: number;
 }
 
-/** The result of a scheduling attempt. Source: C-241. */
+/** The result of a scheduling attempt. */
 export interface Attempt {
   readonly schedulingAttempted: boolean;
   readonly allocationLog: readonly LoggedObstacle[];
@@ -72,7 +74,7 @@ function messagesOf(obstacle: Obstacle): readonly string[] {
   }
 }
 
-/** Whether the attempt reached the queue headroom check or node selection. Source: C-241. */
+/** Whether the attempt reached the queue headroom check or node selection. */
 function isTried(obstacle: Obstacle): boolean {
   switch (obstacle.kind) {
     case "account-full":

@@ -14,24 +14,35 @@ import { type QueueRecord, queueTree } from "./queue.js";
 
 /** All records of a state, for inspection. Use `snapshot` to persist a state. */
 export interface StateDump {
+  /** The time of the state, in nanoseconds. */
   readonly timestamp: number;
+  /** A summary of each partition. */
   readonly partitions: readonly PartitionRecord[];
+  /** For each partition, its active applications and then the ended ones that are retained. */
   readonly applications: readonly ApplicationRecord[];
+  /** The nodes of each partition. */
   readonly nodes: readonly NodesOfPartition[];
+  /** The root queue of each partition, with its descendants. */
   readonly queues: readonly QueueRecord[];
+  /** The queue configuration that is in force. */
   readonly config: ConfigInForce;
+  /** The placement rules of each partition. */
   readonly placementRules: readonly RulesOfPartition[];
 }
 
 /** The nodes of one partition. */
 export interface NodesOfPartition {
+  /** The name of the partition. */
   readonly partition: string;
+  /** Its nodes, sorted by id. */
   readonly nodes: readonly NodeRecord[];
 }
 
 /** The placement rules of one partition, in order. */
 export interface RulesOfPartition {
+  /** The name of the partition. */
   readonly partition: string;
+  /** The rules that choose an application's queue, in the order in which they are tried. */
   readonly rules: readonly PlacementRule[];
 }
 

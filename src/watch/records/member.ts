@@ -6,17 +6,25 @@ import { nanosOf, omitEmpty } from "./omit-empty.js";
 
 /** The fields common to asks and allocations. */
 export interface MemberRecord {
+  /** The key of the ask or allocation within its application. */
   readonly allocationKey: string;
+  /** The id of its application. */
   readonly applicationId: string;
+  /** The tags that it was submitted with. */
   readonly allocationTags?: Readonly<Record<string, string>>;
-  /** The creation time; for a member that replaced a placeholder, the placeholder's. */
+  /** When it was created, in nanoseconds. If it replaced a placeholder, when that was created. */
   readonly requestTime?: number;
+  /** The resources that it needs on its node. */
   readonly resource?: Resources;
-  /** An integer as a string. */
+  /** Its priority, an integer as a string. A larger one is higher. */
   readonly priority: string;
+  /** The only node on which it can run. */
   readonly requiredNodeId?: string;
+  /** Whether it only holds capacity for a future member. */
   readonly placeholder?: boolean;
+  /** The task group that it belongs to. */
   readonly taskGroupName?: string;
+  /** Whether it is the application's driver, which is preempted last. */
   readonly originator?: boolean;
 }
 
@@ -24,7 +32,7 @@ export interface MemberRecord {
 export interface AskRecord extends MemberRecord {
   /** Its current pending reasons. */
   readonly allocationLog?: readonly LoggedObstacle[];
-  /** Whether it passed the application, user and queue order checks. Source: C-241. */
+  /** Whether it passed the application, user and queue order checks. */
   readonly schedulingAttempted?: boolean;
   /** Whether victims were preempted for it. */
   readonly triggeredPreemption?: boolean;
@@ -32,10 +40,13 @@ export interface AskRecord extends MemberRecord {
 
 /** A member that is placed. */
 export interface AllocationRecord extends MemberRecord {
+  /** The node on which it is placed. */
   readonly nodeId: string;
+  /** When it was placed, in nanoseconds. */
   readonly allocationTime?: number;
-  /** From `requestTime` to `allocationTime`. */
+  /** The time from `requestTime` to `allocationTime`, in nanoseconds. */
   readonly allocationDelay?: number;
+  /** Whether it has replaced a placeholder. */
   readonly placeholderUsed?: boolean;
   /** Whether it is being preempted. */
   readonly preempted?: boolean;
@@ -43,8 +54,11 @@ export interface AllocationRecord extends MemberRecord {
 
 /** An allocation placed by another scheduler. */
 export interface ForeignRecord {
+  /** The key under which it was reported. */
   readonly allocationKey: string;
+  /** The node on which it runs. */
   readonly nodeId: string;
+  /** The resources that it occupies there. */
   readonly resource?: Resources;
 }
 

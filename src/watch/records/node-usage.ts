@@ -6,6 +6,7 @@ import { omitEmpty } from "./omit-empty.js";
 
 /** Node utilization for one resource type. */
 export interface NodeUsageRecord {
+  /** The resource type, such as `vcore`. */
   readonly type: ResourceType;
   /** Ten buckets: up to 10 %, up to 20 %, and so on. */
   readonly utilization: readonly NodeUsageBucket[];
@@ -13,10 +14,11 @@ export interface NodeUsageRecord {
 
 /** The nodes in one utilization range. */
 export interface NodeUsageBucket {
-  /** `0-10%`, `10-20%` ... */
+  /** The range, from `0-10%` to `90-100%`. It includes its upper end. */
   readonly bucketName: string;
+  /** The number of nodes in the range; absent if there are none. */
   readonly numOfNodes?: number;
-  /** Ascending. */
+  /** The ids of those nodes, ascending. */
   readonly nodeNames?: readonly NodeID[];
 }
 

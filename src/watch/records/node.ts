@@ -12,27 +12,35 @@ import { listReservations, type Reservation } from "./reservations.js";
 
 /** A node and its allocations. */
 export interface NodeRecord {
+  /** The id under which the node was registered. */
   readonly nodeID: string;
+  /** The attribute `si/hostname` or `si.io/hostname`. */
   readonly hostName?: string;
+  /** The attribute `si/rackname` or `si.io/rackname`. */
   readonly rackName?: string;
+  /** The node's labels. */
   readonly attributes?: Readonly<Record<string, string>>;
+  /** The node's total resources. */
   readonly capacity?: Resources;
+  /** The resources that this scheduler has allocated on it. */
   readonly allocated?: Resources;
-  /** Held by other schedulers. */
+  /** The resources that allocations of other schedulers use. */
   readonly occupied?: Resources;
   /** Free capacity; negative if the node is overcommitted. */
   readonly available?: Resources;
   /** The allocated percentage of its capacity, by resource type. */
   readonly utilized?: Resources;
-  /** In the order in which they were placed. */
+  /** Its allocations, in the order in which they were placed. */
   readonly allocations?: readonly AllocationRecord[];
+  /** The allocations of other schedulers, sorted by key. */
   readonly foreignAllocations?: readonly ForeignRecord[];
+  /** False while the node is draining, and takes no new allocations. */
   readonly schedulable: boolean;
-  /** When it is closed, in ms. */
+  /** The periods in which the node is closed or booked. Their times are in ms. */
   readonly windows?: readonly NodeWindow[];
   /** Whether the node has a reservation. */
   readonly isReserved: boolean;
-  /** `<application>|<ask>`, or only the application for a gang reservation. */
+  /** What it is reserved for: `<application>|<ask>`, or only the application for a whole gang. */
   readonly reservations?: readonly string[];
 }
 

@@ -10,27 +10,36 @@ import { omitEmpty } from "./omit-empty.js";
 
 /** A summary of a partition. */
 export interface PartitionRecord {
+  /** The partition's name, such as `default`. */
   readonly name: string;
+  /** Whether the partition is active, draining or stopped. */
   readonly state: QueueState;
+  /** The total and the allocated resources of its nodes. */
   readonly capacity: CapacityRecord;
+  /** The configured order in which nodes are tried, and the weight of each resource in it. */
   readonly nodeSortingPolicy: {
     readonly type: NodeSort["policy"];
     readonly resourceWeights: NodeSort["weights"];
   };
+  /** Whether asks may preempt in this partition. */
   readonly preemptionEnabled?: boolean;
+  /** Whether work is preempted in a queue that exceeds a lowered maximum. */
   readonly quotaPreemptionEnabled?: boolean;
+  /** The number of nodes, draining ones included. */
   readonly totalNodes?: number;
-  /** Counts by state, including retained finished applications, and the `total`. */
+  /** The number of applications in each state, retained ended ones included, and their `total`. */
   readonly applications: Readonly<Record<string, number>>;
-  /** Includes placeholders. */
+  /** The number of allocations, placeholders included. */
   readonly totalContainers?: number;
 }
 
 /** The total and allocated capacity of all nodes. */
 export interface CapacityRecord {
+  /** The sum of the resources of all nodes. */
   readonly capacity?: Resources;
+  /** The sum of all allocations. */
   readonly usedCapacity?: Resources;
-  /** In percent. */
+  /** The allocated percentage of the capacity, by resource type. */
   readonly utilization?: Resources;
 }
 

@@ -1,3 +1,13 @@
+// This file turns a partition's queues into the JSON records of Apache YuniKorn's REST API, whose
+// field names they keep. As there, fields that are empty, 0 or false are omitted. `queueTree`
+// builds the records from `root` downwards, each with its children nested in it.
+//
+// A *partition* is a separate set of nodes with its own tree of queues. Applications (jobs) run in
+// *leaves*, the queues without children, and count towards the totals of all ancestors too. A
+// *dynamic* queue is not in the configuration: it is created for an application, with the settings
+// of its parent's *template*. A queue's *headroom* is its maximum less its usage. For example, if
+// `root.lab` uses 6 of at most 8 GPUs, neither it nor any queue below it has a headroom above 2.
+
 import { must } from "../../core/base/fail.js";
 import { ascending } from "../../core/base/order.js";
 import { findPartition, type Partition } from "../../core/model/partition/partition.js";
@@ -14,54 +24,80 @@ import { type QueueStatus, queueStatuses } from "../../query/queue-status.js";
 import { usedPercent } from "../../query/sparse/percent.js";
 import { omitEmpty } from "./omit-empty.js";
 
-/** A queue and its descendants. */
+/**
+ * A queue and its descendants, as in YuniKorn's REST API. Fields that are empty, 0 or false are
+ * omitted.
+ */
 export interface QueueRecord {
-  /** The full path. */
+  /** The queue's full path, such as `root.lab`. */
   readonly queuename: string;
+  /** The name of its partition. */
   readonly partition: string;
+  /** Whether the queue is active, draining or stopped. */
   readonly status: QueueState;
+  /** The resources that applications in or below it are waiting for. */
   readonly pendingResource?: Resources;
   /** Its own maximum; for root, the cluster's capacity. */
   readonly maxResource?: Resources;
+  /** The resources that it can count on. Other queues may use them while they are idle. */
   readonly guaranteedResource?: Resources;
+  /** The resources that applications in or below it have on nodes. */
   readonly allocatedResource?: Resources;
+  /** The part of those resources whose tasks are preempted and have not stopped yet. */
   readonly preemptingResource?: Resources;
-  /** The smallest headroom from this queue up to root. */
+  /** How much more it can use: the smallest headroom from this queue up to root. */
   readonly headroom?: Resources;
+  /** Whether it holds applications, and no queues. */
   readonly isLeaf?: boolean;
   /** True for a configured queue, absent for a dynamic one. */
   readonly isManaged?: boolean;
+  /** The settings that have no field of their own here, as `properties` of queues.yaml. */
   readonly properties?: Readonly<Record<string, string>>;
+  /** The path of its parent; absent for root. */
   readonly parent?: string;
-  /** The template for dynamic leaves. */
+  /** The settings for dynamic leaves that are created below it. */
   readonly template?: QueueTemplateRecord;
-  /** By name. */
+  /** The records of its children, sorted by name. */
   readonly children?: readonly QueueRecord[];
+  /** The full paths of its children, in the same order. */
   readonly childNames?: readonly string[];
   /** The allocated percentage of `maxResource`, by resource type. */
   readonly absUsedCapacity?: Resources;
+  /** How many applications may run in or below it; absent if there is no limit. */
   readonly maxRunningApps?: number;
+  /** How many applications run in or below it. */
   readonly runningApps?: number;
   /** The priority used to order it among siblings. Absent if 0 or nothing is pending. */
   readonly currentPriority?: number;
-  /** Applications that have allocations but are not Running yet. */
+  /** The ids of the applications that count towards `maxRunningApps` but are not Running yet. */
   readonly allocatingAcceptedApps?: readonly string[];
+  /** The order of its applications, such as `fifo` or `fair`. */
   readonly sortingPolicy: string;
+  /** Whether priorities come before that order. */
   readonly prioritySorting?: boolean;
+  /** Whether its tasks can be preempted. */
   readonly preemptionEnabled?: boolean;
+  /** Whether its applications may preempt only work in or below this queue. */
   readonly isPreemptionFence?: boolean;
-  /** Such as `30000ms`. */
+  /** How long a task waits before it preempts, such as `30000ms`. */
   readonly preemptionDelay?: string;
+  /** How long it may exceed a lowered maximum before it is preempted; absent: without limit. */
   readonly quotaPreemptionDelay?: string;
+  /** Whether the priorities of its applications count only within this queue. */
   readonly isPriorityFence?: boolean;
+  /** What is added to its priority when it is compared with its siblings. */
   readonly priorityOffset?: number;
 }
 
 /** The initial settings of dynamic leaves. */
 export interface QueueTemplateRecord {
+  /** How many applications may run in each leaf; absent if there is no limit. */
   readonly maxApplications?: number;
+  /** The `properties` of each leaf, as in queues.yaml. */
   readonly properties?: Readonly<Record<string, string>>;
+  /** The maximum of each leaf. */
   readonly maxResource?: Resources;
+  /** The guarantee of each leaf. */
   readonly guaranteedResource?: Resources;
 }
 
@@ -69,6 +105,7 @@ export interface QueueTemplateRecord {
 export function queueTree(state: SchedulerState, partitionName?: string): QueueRecord | undefined {
   const row = findPartition(state, partitionName);
   if (row === undefined) return undefined;
+  // If the partition has flavors (kinds of nodes), this adds the usage of each, as in `gpu@fast`.
   const partition = chargedPartition(row);
   const statuses = queueStatuses(state, partition.name);
   const childrenOf = Map.groupBy(partition.queues.rows(), ({ settings }) => settings.parent);
@@ -80,11 +117,16 @@ export function queueTree(state: SchedulerState, partitionName?: string): QueueR
   return describe(must(partition.queues.get(rootPath), "a partition has a root"));
 }
 
-/** A queue's own maximum; for root, the cluster's capacity. */
+/** A queue's own maximum, or null if it has none. For root, the cluster's capacity. */
 export function ownMax({ total }: Partition, { settings }: Queue): Resources | null {
   return settings.parent === null ? total : (settings.max?.max ?? null);
 }
 
+/**
+ * Builds the record of one queue from the finished records of its children.
+ *
+ * @param status  the fields `currentPriority` and `allocatingAcceptedApps`
+ */
 function queueRecord(
   partition: Partition,
   queue: Queue,
@@ -121,6 +163,7 @@ function queueRecord(
   };
 }
 
+/** The fields of a record that show the queue's settings for preemption and priority. */
 function preemptionAndPriority({ settings }: Queue): Partial<QueueRecord> {
   const { preemptionPolicy, preemptionDelay, quotaPreemptionDelay } = settings;
   return omitEmpty({
@@ -128,6 +171,7 @@ function preemptionAndPriority({ settings }: Queue): Partial<QueueRecord> {
     preemptionEnabled: preemptionPolicy !== "disabled",
     isPreemptionFence: preemptionPolicy === "fence",
     preemptionDelay: `${preemptionDelay}ms`,
+    // A delay of 0 means that the queue is never preempted for exceeding its maximum.
     quotaPreemptionDelay: quotaPreemptionDelay === 0 ? null : `${quotaPreemptionDelay}ms`,
     isPriorityFence: settings.priorityPolicy === "fence",
     priorityOffset: settings.priorityOffset,

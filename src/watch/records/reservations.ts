@@ -18,7 +18,7 @@ export function reservationsOf(applicationID: string, asks: Iterable<Ask>): read
   });
 }
 
-/** The provisional nodes of the gangs and asks that hold a reservation. Source: B-22. */
+/** The provisional nodes of the gangs and asks that hold a reservation. */
 export function provisionalNodes({ reservations, gangClaim }: Partition): readonly Reservation[] {
   const rows = reservations ?? (gangClaim === null ? [] : [{ ...gangClaim, allocationKey: null }]);
   return rows.flatMap(({ applicationID, allocationKey: ask, nodes }) =>

@@ -11,27 +11,37 @@ import { omitEmpty } from "./omit-empty.js";
 
 /** A user's usage per queue. */
 export interface UserRecord {
+  /** The name under which the user submits. */
   readonly userName: string;
   /** Which group each of its applications is charged to, by application. */
   readonly groups?: Readonly<Record<string, string>>;
+  /** The user's usage at root, with that in the queues below it. */
   readonly queues: UsageRecord;
 }
 
 /** A group's usage per queue. */
 export interface GroupRecord {
+  /** The name of the group that applications are charged to. */
   readonly groupName: string;
+  /** The ids of the applications that are charged to the group. */
   readonly applications?: readonly string[];
+  /** The group's usage at root, with that in the queues below it. */
   readonly queues: UsageRecord;
 }
 
 /** The usage and limits of a user or group in a queue and its descendants. */
 export interface UsageRecord {
+  /** The full path of the queue. */
   readonly queuePath: string;
+  /** The sum of the user's or group's allocations in and below the queue. */
   readonly resourceUsage?: Resources;
   /** The applications that count towards the limit. */
   readonly runningApplications?: readonly string[];
+  /** The limit on those resources in this queue; absent if there is none. */
   readonly maxResources?: Resources;
+  /** The limit on running applications in this queue; absent if there is none. */
   readonly maxApplications?: number;
+  /** The same for each child queue in which the user or group has usage. */
   readonly children?: readonly UsageRecord[];
 }
 
@@ -56,6 +66,7 @@ export function listGroups(state: SchedulerState, partitionName?: string): reado
   });
 }
 
+/** A user or a group, with its applications and its usage from root downwards. */
 interface Holder {
   readonly name: string;
   readonly apps: readonly Application[];

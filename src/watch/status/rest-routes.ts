@@ -1,3 +1,13 @@
+// This file answers the read-only paths of Apache YuniKorn's REST API, below `/ws/v1/`. The table
+// `routes` maps each path to a function that returns one JSON record, or one page of a list. The
+// helpers above the table build those functions, and `answerRest` at the end picks one.
+//
+// Nearly all paths begin with `partition/NAME/`. A *partition* is a separate set of nodes with its
+// own queues, and an *application* is a job. For example, `partition/default/node/n1` matches the
+// route `node/*`, with the name `n1`. The query parameters `offset` and `limit` select the page of
+// a list. An unknown path or name throws a `RequestError`, which the caller turns into an HTTP
+// status.
+
 import { compare } from "../../core/base/order.js";
 import { findPartition, type Partition } from "../../core/model/partition/partition.js";
 import { isBelow } from "../../core/model/queue/tree.js";
@@ -13,23 +23,30 @@ import { pageOfWaitingJobs, type StatusSource, selectPreemptions } from "./statu
 /** One record, or a page of a list. */
 export type RestAnswer = { readonly record: unknown } | { readonly page: Page<unknown> };
 
+/** What a route knows about its request. */
 interface RouteContext {
+  /** The scheduler's state, and all else that answers are computed from. */
   readonly source: StatusSource;
   readonly partition: Partition;
   readonly query: URLSearchParams;
-  /** The path segment in place of `*`. */
+  /** The path segment in place of `*`. Routes without a `*` ignore it. */
   readonly name: string;
 }
 
 type Route = (context: RouteContext) => RestAnswer;
 
+/** The length of a page, unless the request has a `limit`. */
 const recordsPerPage = 100;
 
+/** Makes a route that computes a whole list, and returns the requested page of it. */
 function paged(list: (context: RouteContext) => readonly unknown[]): Route {
   return (context) => ({ page: pageOf(list(context), context.query, recordsPerPage) });
 }
 
-/** Only the records of the page are computed. */
+/**
+ * Makes a route that sorts and pages ids, and computes records only for the ids of that page. It
+ * serves the lists whose records are costly.
+ */
 function pagedByID(
   listIDs: (context: RouteContext) => Iterable<string>,
   recordsOf: (context: RouteContext, ids: readonly string[]) => readonly unknown[],
@@ -40,20 +57,29 @@ function pagedByID(
   };
 }
 
+/**
+ * Makes a route that returns one record, or throws a 404 error if `find` returns undefined.
+ *
+ * @param kind  what the error calls the record, such as "node"
+ */
 function single(kind: string, find: (context: RouteContext) => unknown): Route {
   return (context) => ({ record: getOr404(kind, context.name, find(context)) });
 }
 
+/** Returns a value that was looked up by name, or throws a 404 error if it is undefined. */
 function getOr404<Value>(kind: string, name: string, value: Value | undefined): Value {
   if (value === undefined) throw new RequestError(404, `There is no ${kind} "${name}".`);
   return value;
 }
 
+/** The records of the active applications with these ids. Unknown ids are skipped. */
 const applications = ({ source, partition }: RouteContext, ids: readonly string[]) =>
   applicationRecords(source.state, partition, ids, source);
 
+/** The records of the nodes with these ids. Unknown ids are skipped. */
 const nodes = ({ partition }: RouteContext, ids: readonly string[]) => nodeRecords(partition, ids);
 
+/** Makes a route that lists the ended applications in these states, or all if none is given. */
 function endedApplications(...states: readonly string[]): Route {
   return paged(({ source: { state, history }, partition }) =>
     listEndedApplications(state, partition.name, history).filter(
@@ -62,12 +88,17 @@ function endedApplications(...states: readonly string[]): Route {
   );
 }
 
+/** Descends from a queue's record to the one with this full path; undefined if there is none. */
 function findQueue(queue: QueueRecord | undefined, path: string): QueueRecord | undefined {
   if (queue === undefined || queue.queuename === path) return queue;
   const child = queue.children?.find(({ queuename }) => isBelow(path, queuename));
   return findQueue(child, path);
 }
 
+/**
+ * Lists the ids of the active applications directly in the queue that the request names. Paths of
+ * queues are stored in lower case.
+ */
 function idsInQueue({ partition, name }: RouteContext): readonly string[] {
   const { path } = getOr404("queue", name, partition.queues.get(name.toLowerCase()));
   return [...partition.applications.rows()].flatMap(({ id, submission }) =>
@@ -75,7 +106,10 @@ function idsInQueue({ partition, name }: RouteContext): readonly string[] {
   );
 }
 
-/** The paths below `/ws/v1/partition/NAME/`. The last two are ganger's own. */
+/**
+ * The paths below `/ws/v1/partition/NAME/`, where `*` stands for one segment. `waiting` and
+ * `preemptions` are ganger's own, and do not exist in YuniKorn.
+ */
 const routes: ReadonlyMap<string, Route> = new Map(
   Object.entries({
     queues: ({ source, partition }) => ({ record: queueTree(source.state, partition.name) }),
@@ -107,7 +141,7 @@ const routes: ReadonlyMap<string, Route> = new Map(
   } satisfies Record<string, Route>),
 );
 
-/** The partition of a request. Throws a `RequestError`. */
+/** Returns the partition with this name, or throws a `RequestError` with the status 404. */
 export function partitionNamed({ state }: StatusSource, name: string): Partition {
   return getOr404("partition", name, findPartition(state, name));
 }
@@ -124,6 +158,8 @@ export function answerRest(
 ): RestAnswer {
   const [first, partitionName = "", kind = "", name = "", ...rest] = path;
   if (first === "partitions" && path.length === 1) return { record: listPartitions(source.state) };
+  // After the partition's name, try the path as it is (`usage/users`), and then with `*` for its
+  // second segment (`queue/*/applications`).
   const literal = path.slice(2).join("/");
   const pattern = [kind, "*", ...rest].join("/");
   const route = first === "partition" && (routes.get(literal) ?? routes.get(pattern));

@@ -1,3 +1,14 @@
+// This file is the HTTP handler for a scheduler's read-only status: an HTML page at `/`, and JSON
+// records below `/ws/v1/`, as in Apache YuniKorn's REST API.
+//
+// `statusHandler` first checks a request's `Host` header and its method. It then queues the request
+// in a `Throttle`, because answers are computed on the scheduler's own thread, and must not keep it
+// from scheduling. When the request's turn comes, `answerSafely` answers it from the state of that
+// moment.
+//
+// The throttle gives answers a tenth of the time. After a quiet period, 300 ms of answers run
+// without a pause. From then on, an answer that takes 50 ms is followed by a pause of 450 ms.
+
 import { optional } from "../../core/base/optional.js";
 import type { HostCallbacks } from "../../core/contract/host.js";
 import { systemClock } from "../../host/clock.js";
@@ -16,12 +27,16 @@ import type { HostDetails } from "./waiting-jobs.js";
 export interface StatusOptions extends HostDetails {
   /**
    * Further names that the `Host` header may have, without a port. `localhost` and IP addresses are
-   * always accepted. Other names are refused, because a web page could point its own at this port.
+   * always accepted. Any other name is refused, because a web page could resolve its own domain to
+   * this address, and read the status (DNS rebinding). Default: none.
    */
   readonly hosts?: readonly string[];
-  /** Adds state logs and resource times to the application records. */
+  /** Adds state logs and resource times to the application records. Default: none. */
   readonly history?: ApplicationHistory;
-  /** Why no request can be answered now, such as on a standby; undefined if it can. */
+  /**
+   * Returns why no request can be answered now, such as on a standby, or undefined if all is well.
+   * The text is sent with the status 503. Default: always available.
+   */
   readonly findOutage?: () => string | undefined;
 }
 
@@ -38,22 +53,26 @@ export type StatusHandler = (
   },
 ) => void;
 
+/** An HTTP response that has not been sent yet. */
 interface Answer {
   readonly status: number;
+  /** The media type, without a charset. */
   readonly type: string;
   readonly body: string;
   readonly headers?: Readonly<Record<string, string>>;
 }
 
+/** How many of the latest preemptions are kept for the page and the REST API. */
 const maxPreemptions = 1000;
+/** While this many requests wait in the throttle, another gets the status 429. */
 const maxQueuedRequests = 32;
 
-/**
- * The share of the thread that answers may take, and how much of it may be saved up for a burst.
- */
+/** The share of the thread's time that answers may take. */
 const timeShare = 0.1;
+/** How much unused time for answers may be saved up, and then be spent without a pause. */
 const burstMs = 300;
 
+/** The headers of every response. The page shows names that users chose, so scripts are banned. */
 const commonHeaders = {
   "Cache-Control": "no-store",
   "Content-Security-Policy":
@@ -81,6 +100,7 @@ export function statusHandler(
   options: StatusOptions = {},
 ): StatusHandler {
   const { hosts = [], history, findOutage, nameOf, listUnsubmitted } = options;
+  // The state keeps no past preemptions, so they are collected here, the latest first.
   const preemptions: PreemptionRecord[] = [];
   scheduler.on("releasedAllocations", ({ releases }) => {
     for (const each of recordPreemptions(scheduler.state, releases, nameOf)) {
@@ -88,6 +108,7 @@ export function statusHandler(
       if (preemptions.length > maxPreemptions) preemptions.pop();
     }
   });
+  // The forecaster estimates when waiting jobs will start.
   const forecaster = forecasterOf(scheduler, {
     state: () => scheduler.state,
     now: () => presentTimeOf(scheduler),
@@ -97,6 +118,7 @@ export function statusHandler(
     const outage = findOutage?.();
     if (outage !== undefined) return failure(503, outage);
     const { state, callbacks = {} } = scheduler;
+    // The state's own time is that of its last change, which may be hours ago.
     const now = presentTimeOf(scheduler);
     const details = {
       ...optional("history", history),
@@ -120,6 +142,7 @@ export function statusHandler(
   };
 }
 
+/** Whether a `Host` header names localhost, an IPv4 or IPv6 address, or one of `hosts`. */
 function isAllowedHost(header: string, hosts: readonly string[]): boolean {
   const name = header.toLowerCase().replace(/:[0-9]+$/, "");
   return (
@@ -128,6 +151,7 @@ function isAllowedHost(header: string, hosts: readonly string[]): boolean {
   );
 }
 
+/** Computes the response for a URL. It never throws: an error becomes a response too. */
 function answerSafely(source: StatusSource, url: string): Answer {
   try {
     const [path = "", ...search] = url.split("?");
@@ -135,37 +159,47 @@ function answerSafely(source: StatusSource, url: string): Answer {
     if (path === "/")
       return { status: 200, type: "text/html", body: renderStatusPage(source, query) };
     if (!path.startsWith("/ws/v1/")) return failure(404, "There are / and /ws/v1/partitions.");
+    // Drop a final slash, and the three segments of the prefix: "", "ws" and "v1".
     const segments = path.replace(/\/$/, "").split("/").slice(3).map(decodeURIComponent);
     const answer = answerRest(source, segments, query);
     const type = "application/json";
     if ("record" in answer) return { status: 200, type, body: JSON.stringify(answer.record) };
+    // The body of a list is a plain array, so headers give the total and the link to the next page.
     const { items, offset, limit, total } = answer.page;
     const next = offset + limit < total && linkTo(query, "offset", offset + limit);
     const headers = { "X-Total-Count": `${total}`, ...(next && { Link: `<${next}>; rel="next"` }) };
     return { status: 200, type, body: JSON.stringify(items), headers };
   } catch (fault) {
     if (fault instanceof RequestError) return failure(fault.status, fault.message);
+    // `decodeURIComponent` throws a URIError for a malformed escape, which is the client's mistake.
     return failure(fault instanceof URIError ? 400 : 500, `${fault}`);
   }
 }
 
+/** An error response in plain text. */
 function failure(status: number, message: string): Answer {
   return { status, type: "text/plain", body: `${message}\n` };
 }
 
 /** Runs tasks one by one, and pauses when they exceed their share of the time. */
 class Throttle {
+  /** The waiting tasks, oldest first. A task stays in the list while it runs. */
   private readonly tasks: (() => void)[] = [];
+  /**
+   * When the next task may start, by `performance.now`. It is in the past while time is saved up.
+   */
   private resumeAt = Number.NEGATIVE_INFINITY;
 
-  /** False: too many are waiting. */
+  /** Queues a task. Returns false, and drops the task, if too many are waiting. */
   add(task: () => void): boolean {
     if (this.tasks.length >= maxQueuedRequests) return false;
     this.tasks.push(task);
+    // If there is an earlier task, its end schedules the next one.
     if (this.tasks.length === 1) this.schedule();
     return true;
   }
 
+  /** Sets a timer that runs the oldest task at `resumeAt`, and then schedules the next. */
   private schedule(): void {
     systemClock.after(Math.max(0, this.resumeAt - performance.now()), () => {
       const begunAt = performance.now();
@@ -173,6 +207,7 @@ class Throttle {
         this.tasks[0]?.();
       } finally {
         this.tasks.shift();
+        // Each ms of work moves `resumeAt` by 10 ms, counted from at most 3 seconds ago.
         const from = Math.max(this.resumeAt, begunAt - burstMs / timeShare);
         this.resumeAt = from + (performance.now() - begunAt) / timeShare;
         if (this.tasks.length > 0) this.schedule();

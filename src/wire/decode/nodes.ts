@@ -13,7 +13,7 @@ const nodeInfo = message({
   schedulableResource: resource.optional(),
 });
 
-/** Reads a NodeRequest. Nodes without a known action are skipped. Source: C-103. */
+/** Reads a NodeRequest. Nodes without a known action are skipped. */
 export const nodeRequest = message({
   nodes: listOf(nodeInfo.nullable()),
   rmID: anyID.default(""),
@@ -27,7 +27,7 @@ export const nodeRequest = message({
   }),
 }));
 
-/** The wire names the partition of a node among its attributes. Source: C-102. */
+/** The wire names the partition of a node among its attributes. */
 function placeOf(attributes: Attributes): Pick<NodeRequest, "partitionName" | "attributes"> {
   const { [nodePartition]: partitionName, ...others } = attributes;
   if (partitionName === undefined) return { attributes };

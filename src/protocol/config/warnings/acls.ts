@@ -4,7 +4,7 @@ import type { TextDraft } from "../draft.js";
 import type { Warn } from "../issue.js";
 import type { Visit } from "./visit.js";
 
-/** Warns of ignored ACL entries, and of names next to a wildcard. Source: Q-130. */
+/** Warns of ignored ACL entries, and of names next to a wildcard. */
 export function warnOfAcls({ queue, adminAcl, submitAcl }: Visit, warn: Warn): void {
   warnOfAcl(queue.adminAcl, adminAcl, warn);
   warnOfAcl(queue.submitAcl, submitAcl, warn);

@@ -3,7 +3,7 @@ import type { AmountsDraft } from "../draft.js";
 import type { Warn } from "../issue.js";
 import { type Visit, validBounds } from "./visit.js";
 
-/** Warns of a guarantee that counts as unset, and of a maximum that blocks all work. Source: Q-57. */
+/** Warns of a guarantee that counts as unset, and of a maximum that blocks all work. */
 export function warnOfDropped({ queue }: Visit, warn: Warn): void {
   const { template } = queue;
   warnOfGuarantee(queue.guaranteed, warn);
@@ -18,7 +18,7 @@ function warnOfGuarantee(draft: AmountsDraft | undefined, warn: Warn): void {
   warn("WARN_RESOURCES_DROPPED", draft.place, "no quantity is above 0, so this counts as unset");
 }
 
-/** Practically every ask needs these resources. */
+/** Warns of a maximum of 0 memory or 0 vcore, which practically every ask needs. */
 function warnOfZeros(draft: AmountsDraft | undefined, warn: Warn): void {
   if (draft === undefined) return;
   const bounds = validBounds(draft);

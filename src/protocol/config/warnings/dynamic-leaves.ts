@@ -3,7 +3,7 @@ import { findUninherited } from "../../../core/model/uninherited.js";
 import type { Place, Warn } from "../issue.js";
 import { above, type Visit } from "./visit.js";
 
-/** Warns once of each written property that dynamic leaves do not inherit. Source: Q-99. */
+/** Warns once of each written property that dynamic leaves do not inherit. */
 export function warnOfDynamicLeaves(
   partition: PartitionConfig,
   visits: ReadonlyMap<string, Visit>,

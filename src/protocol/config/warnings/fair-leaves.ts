@@ -4,10 +4,7 @@ import { above, type Visit } from "./visit.js";
 
 const policy = "application.sort.policy";
 
-/**
- * Warns of configured and dynamic leaves whose sort policy rejects gangs. Source:
- * Q-122.
- */
+/** Warns of configured and dynamic leaves whose sort policy, `fair`, rejects gangs. */
 export function warnOfFairLeaves(visit: Visit, warn: Warn): void {
   const { queue, isLeaf, path } = visit;
   if (isLeaf && inForce(visit)?.text === "fair") {

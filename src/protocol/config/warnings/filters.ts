@@ -4,7 +4,7 @@ import { clip } from "../../issue.js";
 import type { FilterDraft, RuleDraft, TextDraft } from "../draft.js";
 import type { Warn } from "../issue.js";
 
-/** Warns of filters that probably match other users than intended. Source: Q-171, Q-173, Q-174. */
+/** Warns of filters that probably match other users than intended. */
 export function warnOfFilters({ filter, parent }: RuleDraft, warn: Warn): void {
   if (parent !== undefined) warnOfFilters(parent, warn);
   if (filter === undefined) return;
@@ -13,7 +13,11 @@ export function warnOfFilters({ filter, parent }: RuleDraft, warn: Warn): void {
   warnOfNobody(filter, warn);
 }
 
-/** Most expressions are valid user names too. An OIDC subject such as `auth0|123` is rarely one. */
+/**
+ * Whether the only entry of a user filter was probably meant as a name. Most regular expressions
+ * are valid user names too, so this accepts only YuniKorn's narrower pattern, and OIDC subjects
+ * such as `auth0|123`.
+ */
 function looksLikeUser(text: string): boolean {
   return isYuniKornUserName(text) || /^[a-z][\w-]*\|\d[\w-]*$/.test(text);
 }

@@ -4,9 +4,7 @@ import type { LimitDraft } from "../draft.js";
 import type { Warn } from "../issue.js";
 import { above, type Visit, validBounds } from "./visit.js";
 
-/**
- * Warns of limits that cannot be reached because an ancestor's quota is lower. Source: Q-62, Q-220.
- */
+/** Warns of limits that cannot be reached because an ancestor's quota is lower. */
 export function warnOfLimits(visit: Visit, warn: Warn): void {
   for (const limit of visit.queue.limits) {
     warnOfResources(limit, visit, warn);

@@ -6,7 +6,7 @@ import type { Visit } from "./visit.js";
 export class Submitters {
   private areNamed = false;
 
-  /** Records the ACLs of one queue. Source: Q-127. */
+  /** Records the ACLs of one queue. */
   look({ submitAcl, adminAcl }: Visit): void {
     for (const { everybody, users, groups } of [submitAcl, adminAcl]) {
       this.areNamed ||= everybody || users.length + groups.length > 0;

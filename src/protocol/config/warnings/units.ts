@@ -8,7 +8,7 @@ const mebibyte = 2 ** 20;
 /** More cores than a queue is likely to be given, in thousandths. */
 const manyCores = 100_000_000;
 
-/** Warns of amounts that were probably meant in another unit, or for another type. Source: Q-04. */
+/** Warns of amounts that were probably meant in another unit, or for another type. */
 export function warnOfUnits({ queue }: Visit, warn: Warn, { flavors }: PartitionDraft): void {
   const { template, limits } = queue;
   const drafts = [queue.guaranteed, queue.max, template?.guaranteed, template?.max];

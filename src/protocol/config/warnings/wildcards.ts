@@ -4,7 +4,7 @@ import type { LimitDraft, TextDraft } from "../draft.js";
 import type { Warn } from "../issue.js";
 import { above, type Visit } from "./visit.js";
 
-/** Warns of wildcards that override other entries. Source. */
+/** Warns of wildcards that override other entries. */
 export function warnOfWildcards(visit: Visit, warn: Warn): void {
   warnOfOpenQueue(visit, warn);
   warnOfGroups(visit, warn);
@@ -36,7 +36,7 @@ function warnOfGroups(visit: Visit, warn: Warn): void {
   }
 }
 
-/** A user wildcard also limits users that an ancestor names explicitly. Source. */
+/** A user wildcard also limits users that an ancestor names explicitly. */
 function warnOfUsers(visit: Visit, warn: Warn): void {
   const all = findName(visit.queue.limits, "users", (name) => name === wildcard);
   if (all === undefined) return;
