@@ -128,7 +128,8 @@ export class SegmentWriter {
     const names = (await readdir(directory)).filter(
       (name) => name !== this.name && timeInName(name) !== undefined,
     );
-    let [kept, isOver] = [0, false];
+    let kept = 0;
+    let isOver = false;
     for (const name of names.sort().reverse()) {
       const path = join(directory, name);
       const { size } = await stat(path).catch(() => ({ size: 0 }));

@@ -61,14 +61,14 @@ export class AgentMembers {
 
   start({ member, at, port }: Start, checkpointed: () => void): void {
     const { key } = member;
-    if (!this.decide(key)) return;
+    if (!this.markDecided(key)) return;
     if (at <= this.forgottenAt) this.end(key, at, { error: "its start arrived too late" });
     else
       void this.execute(member, port, checkpointed).then((outcome) => this.end(key, at, outcome));
   }
 
   stop(key: string, cause: StopCause): void {
-    if (this.decide(key)) this.end(key, -Infinity, { error: "stopped before it was started" });
+    if (this.markDecided(key)) this.end(key, -Infinity, { error: "stopped before it was started" });
     else this.running.get(key)?.abort(abortReasonOf(cause));
   }
 
@@ -87,7 +87,7 @@ export class AgentMembers {
   }
 
   /** True only the first time. */
-  private decide(key: string): boolean {
+  private markDecided(key: string): boolean {
     const known = this.get(key);
     const isFirst = !known.isDecided;
     known.isDecided = true;

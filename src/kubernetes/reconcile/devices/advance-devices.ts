@@ -32,14 +32,14 @@ export function advanceDevices(
   const unplanned = placed.filter(([pod]) => !plans.has(pod));
   if (unplanned.length > 0 && !planDevices(book, unplanned)) return "failed";
   if (book.isOffline) return "ready";
-  const own = placed.flatMap(([pod]) => {
+  const progresses = placed.flatMap(([pod]) => {
     const plan = plans.get(pod);
     return plan ? [new PodProgress(book, pod, plan)] : [];
   });
-  const states = own.map((each) => each.check());
+  const states = progresses.map((each) => each.check());
   if (states.includes("failed")) return "failed";
   if (states.every((state) => state === "ready")) return "ready";
-  if (!states.includes("blocked")) requestWrites(book, own);
+  if (!states.includes("blocked")) requestWrites(book, progresses);
   return "waiting";
 }
 
@@ -67,7 +67,9 @@ function requestWrites(book: ClusterBook, pods: readonly PodProgress[]): void {
       if (isWritten(book, pod, planned)) continue;
       const { key, allocation, extended } = planned;
       const consumers = consumersByKey.getOrInsert(key, []);
-      if (consumers.push({ name, uid }) > 1) continue;
+      consumers.push({ name, uid });
+      // The write for an earlier pod has this same list, so it covers this pod too.
+      if (consumers.length > 1) continue;
       book.actions.push({
         kind: "reserveDevices",
         pod: pod.facts,
@@ -95,9 +97,9 @@ class PodProgress {
     plan.delay = undefined;
     let progress: Progress = "ready";
     for (const claim of plan.claims) {
-      const own = this.checkClaim(claim);
-      if (own === "failed") return own;
-      if (progress !== "blocked" && own !== "ready") progress = own;
+      const ofClaim = this.checkClaim(claim);
+      if (ofClaim === "failed") return ofClaim;
+      if (progress !== "blocked" && ofClaim !== "ready") progress = ofClaim;
     }
     return progress;
   }
@@ -107,19 +109,19 @@ class PodProgress {
     const hold = book.devices.holds.find(claim.key);
     if (!hold || !hasSameDevices(hold.allocation, claim.allocation)) return "failed";
     const isDone = isWritten(book, pod, claim);
-    const room = isDone || !plan.isSent ? this.checkRoom(claim, hold) : "ready";
-    if (room !== "ready") return room;
+    const availability = isDone || !plan.isSent ? this.checkAvailability(claim, hold) : "ready";
+    if (availability !== "ready") return availability;
     if (isDone) return this.checkConditions(claim);
     if (book.now < plan.binding.placedAt + timeoutMs) return "waiting";
     return this.giveUp(`${claim.subject} was not written in time`);
   }
 
   /** Another scheduler may have allocated the same devices. */
-  private checkRoom({ key, subject, allocation }: PlannedClaim, own: Hold): Progress {
+  private checkAvailability({ key, subject, allocation }: PlannedClaim, own: Hold): Progress {
     const { book, plan } = this;
     const stock = book.devices.inventory.stockOn(plan.binding.nodeName).devices;
     const ending = new Set<Hold>();
-    const fits = (counts: (hold: Hold) => boolean): boolean =>
+    const fitsBeside = (counts: (hold: Hold) => boolean): boolean =>
       allocation.devices.results.every((result) => {
         const id = deviceID(result);
         const device = stock.find((each) => each.id === id);
@@ -129,12 +131,13 @@ class PodProgress {
         const share = shareIn(result);
         return result.adminAccess || hasRoom(device, share, (d) => sharesOf(book, d, isOther));
       });
-    if (fits(() => true)) return "ready";
+    if (fitsBeside(() => true)) return "ready";
     const stays = (hold: Hold): boolean => {
       if (book.devices.isEnding(hold, book.now)) ending.add(hold);
       return !ending.has(hold);
     };
-    if (!fits(stays)) return this.giveUp(`the devices for ${subject} are no longer available`);
+    if (!fitsBeside(stays))
+      return this.giveUp(`the devices for ${subject} are no longer available`);
     for (const { endsBy = book.now } of ending) this.wakeAt(endsBy);
     plan.delay = `waiting for other claims to release the devices for ${subject}`;
     return "blocked";

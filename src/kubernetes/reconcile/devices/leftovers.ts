@@ -49,7 +49,7 @@ export function dropEndedPlans(book: ClusterBook): void {
  * or as leftovers. This follows from the objects alone, so it also holds for a write that arrives
  * after its pod has lost its place, and for a new leader.
  */
-export function noteLeavingConsumers(book: ClusterBook, key: string): void {
+export function markLeavingConsumers(book: ClusterBook, key: string): void {
   const { devices, pods, isOffline, now } = book;
   const hold = devices.holds.find(key);
   if (hold?.state !== "observed") return;
@@ -122,8 +122,8 @@ function findUnplacedUsers(book: ClusterBook, key: string, claim: DeviceClaim): 
     const owner = book.pods.get(claim.ownerUID ?? "");
     if (!owner?.application || planners.get(key).has(owner)) return [];
     const { nodeName, devices } = owner.facts;
-    const isOther = nodeName !== null && devices?.extendedClaimName !== claim.name;
-    return isOther || isUnplaced(owner) ? [owner] : [];
+    const usesOtherClaim = nodeName !== null && devices?.extendedClaimName !== claim.name;
+    return usesOtherClaim || isUnplaced(owner) ? [owner] : [];
   }
   const unplaced = (pods: Iterable<Pod>): Pod[] => [...pods].filter(isUnplaced);
   if (claim.reservedFor.length > 0)

@@ -82,10 +82,11 @@ class NeedsBuilder {
     };
     for (const request of claim.spec.requests) {
       if (allocation === undefined) charge(this.countUnallocated(request));
-      for (const spec of allocation ? request : []) {
-        const results = allocation?.devices.results.filter((each) => each.request === spec.name);
-        charge(inventory.classes.chargeFor(spec, results?.length ?? 0));
-      }
+      else
+        for (const spec of request) {
+          const results = allocation.devices.results.filter((each) => each.request === spec.name);
+          charge(inventory.classes.chargeFor(spec, results.length));
+        }
     }
   }
 
@@ -103,11 +104,13 @@ class NeedsBuilder {
   build(extended: PodNeeds["extended"]): PodNeeds {
     const { claimsByPod, claims, releases } = this.book.devices;
     const { uid, devices } = this.pod.facts;
-    for (const key of extended.length > 0 ? claimsByPod.get(uid) : []) {
-      if (releases.has(key) || claims.get(key)?.isTerminating)
-        this.refuse("the devices of an earlier attempt are being released");
-      this.keyParts.push(key, claims.get(key)?.allocation?.nodeSelector);
-    }
+    // An earlier attempt to bind the pod may have left a claim for its extended resources.
+    if (extended.length > 0)
+      for (const key of claimsByPod.get(uid)) {
+        if (releases.has(key) || claims.get(key)?.isTerminating)
+          this.refuse("the devices of an earlier attempt are being released");
+        this.keyParts.push(key, claims.get(key)?.allocation?.nodeSelector);
+      }
     const plain = extended.length > 0 ? [extended, devices?.extended] : [];
     return {
       claims: this.claims,

@@ -6,7 +6,7 @@ import { isCostly } from "../../devices/allocate.js";
 import { quote } from "../../objects/parsing/quote.js";
 import {
   dropEndedPlans,
-  noteLeavingConsumers,
+  markLeavingConsumers,
   reviewLeftovers,
   unplaceOvertaken,
 } from "./leftovers.js";
@@ -19,10 +19,10 @@ export function reconcileDevices(book: ClusterBook): void {
   reconcileInventory(book);
   if (changed.workers) reviewLeaders(book);
   for (const pod of changed.pods) indexPod(book, pod);
-  noteUnexpectedRemovals(book);
+  reactToUnexpectedRemovals(book);
   for (const key of changed.claims) unplaceOvertaken(book, key);
   dropEndedPlans(book);
-  for (const key of changed.claims) noteLeavingConsumers(book, key);
+  for (const key of changed.claims) markLeavingConsumers(book, key);
   for (const key of changed.claims) {
     const claim = claims.get(key);
     if (claim?.allocation) reportDuplicates(book, key);
@@ -84,10 +84,10 @@ function reconcileInventory(book: ClusterBook): void {
   }
   changed.mayFit ||= refreshed !== undefined;
   changed.workers ||= affectsClaims;
-  for (const pod of affectsClaims ? book.pods.values() : [])
-    if (pod.facts.devices) changed.pods.add(pod);
+  if (!affectsClaims) return;
+  for (const pod of book.pods.values()) if (pod.facts.devices) changed.pods.add(pod);
   // Whether a placeholder gets a pod depends on the resources that devices serve.
-  for (const app of affectsClaims ? book.applications.values() : [])
+  for (const app of book.applications.values())
     if (app.submission?.placeholders && !app.hasStarted) book.dirty.applications.add(app);
 }
 
@@ -106,7 +106,8 @@ function indexPod(book: ClusterBook, pod: Pod): void {
   const { devices } = book;
   const { needs, users, changed, claimsByPod } = devices;
   const { uid, hasEnded } = pod.facts;
-  const [before, after] = [needs.get(pod)?.keys ?? [], hasEnded ? [] : claimKeysOf(pod)];
+  const before = needs.get(pod)?.keys ?? [];
+  const after = hasEnded ? [] : claimKeysOf(pod);
   for (const key of before) users.delete(key, pod);
   for (const key of after) users.add(key, pod);
   for (const key of [...before, ...after, ...claimsByPod.get(uid)]) changed.claims.add(key);
@@ -119,14 +120,15 @@ function indexPod(book: ClusterBook, pod: Pod): void {
 }
 
 /** The release of a bound pod wakes the asks that wait for its devices. Nothing else does. */
-function noteUnexpectedRemovals({ devices: { changed }, pods }: ClusterBook): void {
+function reactToUnexpectedRemovals({ devices: { changed }, pods }: ClusterBook): void {
   for (const uid of changed.consumers) changed.mayFit ||= !pods.get(uid)?.facts.nodeName;
   changed.consumers.clear();
 }
 
 function recount(book: ClusterBook, pod: Pod, shared: SharedClaims): void {
   const { facts, application } = pod;
-  const [old, needs] = [book.devices.needs.get(pod), findNeeds(book, pod, shared)];
+  const old = book.devices.needs.get(pod);
+  const needs = findNeeds(book, pod, shared);
   if (old === undefined && needs === undefined) return;
   if (needs === undefined) book.devices.needs.delete(pod);
   else book.devices.needs.set(pod, needs);
@@ -160,7 +162,8 @@ function reportDuplicates(book: ClusterBook, key: string): void {
     const advice = "only one scheduler may allocate a device";
     const reason = `device ${quote(id)} is allocated to both ${claims}; ${advice}`;
     book.actions.push({ kind: "report", about: "node", reason });
-    [own.isReported, hold.isReported] = [true, true];
+    own.isReported = true;
+    hold.isReported = true;
     return;
   }
 }

@@ -1,5 +1,5 @@
 import type { Millis } from "../../../core/base/time.js";
-import { amountOf, type Resources } from "../../../core/model/resources/resources.js";
+import { amountOf, type Resources, resourcesOf } from "../../../core/model/resources/resources.js";
 import type { ClusterBook } from "../../cache/cluster-book.js";
 import type { Application } from "../../cache/entries.js";
 import { maxMembers } from "../../objects/declarations/gang.js";
@@ -62,4 +62,12 @@ export function absentLimitOf(book: ClusterBook, namespace: string, wanted = max
   for (const { facts } of book.nodes.values())
     if (facts) pods += amountOf(facts.allocatable, "pods");
   return Math.min(maxMembers, Math.max(minLimit, pods));
+}
+
+/** The size of each of `count` equal pods that request `total` together, rounded up. */
+export function shareOf(total: Resources, count: number): Resources {
+  const each = Object.entries(total).map(
+    ([type, amount]) => [type, Math.ceil(amount / count)] as const,
+  );
+  return resourcesOf(new Map([...each, ["pods", 1]]));
 }

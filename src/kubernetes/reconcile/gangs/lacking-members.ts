@@ -10,11 +10,10 @@ import type { PodFacts } from "../../objects/pods/read-pod.js";
 import { findMinimum, type GroupNode, podsWithin } from "../trees/group-node.js";
 import { findTree, type GroupTree } from "../trees/group-tree.js";
 import { findRoot } from "../trees/tree-root.js";
-import { absentLimitOf, admitAbsentMembers } from "./absent-members.js";
+import { absentLimitOf, admitAbsentMembers, shareOf } from "./absent-members.js";
 import { withClaimsOf } from "./claimed-devices.js";
 import { findLastGang } from "./find-gang.js";
 import { selectAmong } from "./minimum.js";
-import { shareOf } from "./share-of.js";
 
 /** The members of a gang, by whether capacity is set aside for them. */
 interface Members {
@@ -31,7 +30,7 @@ export function findLackingMembers(book: ClusterBook, app: Application): readonl
   const members = membersOf(book, app);
   const gaps = findGaps(book, app, members);
   const excess = admitAbsentMembers(book, app, gaps[0]?.namespace ?? "", gaps.length);
-  return excess ? [] : byJob(book, members, gaps);
+  return excess ? [] : assignToJobs(book, members, gaps);
 }
 
 /**
@@ -45,13 +44,11 @@ export function findGaps(
 ): readonly PodFacts[] {
   const gang = findLastGang(book, app);
   if (gang === null) return [];
-  const tree = typeof gang === "string" ? undefined : findTree(book, app);
-  const gaps =
-    typeof gang === "string"
-      ? gapsOfWorkload(book, app, members)
-      : tree
-        ? gapsOfTree(book, tree, members)
-        : gapsOfGang(book, app, gang, members);
+  // A string says why the declaration cannot be used, for example because the PodGroup is missing.
+  if (typeof gang === "string")
+    return gapsOfWorkload(book, app, members).slice(app.placeholders.size);
+  const tree = findTree(book, app);
+  const gaps = tree ? gapsOfTree(book, tree, members) : gapsOfGang(book, app, gang, members);
   return gaps.slice(app.placeholders.size);
 }
 
@@ -180,7 +177,7 @@ function workerAmong(
 }
 
 /** A Job says which pods it lacks. What its JobSet lacks beyond that is in an unknown Job. */
-function byJob(
+function assignToJobs(
   { jobs }: ClusterBook,
   { covered, pending }: Members,
   gaps: readonly PodFacts[],

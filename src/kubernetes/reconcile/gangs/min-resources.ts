@@ -46,8 +46,8 @@ export function planRemainder(
   const stated = known.hasSuccesses ? noResources : admitMinResources(book, app);
   const hasRemainder = !isZero(excessOf(stated, known.total));
   const isRecovered = known.hasStarted && app.submission === null && !app.isGroupedLate;
-  const held = known.hasSuccesses && known.later ? unfinishedResourcesOf(book, app) : stated;
-  const hold = isRecovered ? findLostHold(book, app, gang, held, known) : undefined;
+  const needed = known.hasSuccesses && known.later ? unfinishedResourcesOf(book, app) : stated;
+  const hold = isRecovered ? findLostHold(book, app, gang, needed, known) : undefined;
   if (!hasRemainder && hold === undefined) return {};
   const leader = findFirst(app, (pod) => pod.isLeader === true) ?? firstOf(app);
   const rest = hold?.resources ?? excessOf(stated, known.total);

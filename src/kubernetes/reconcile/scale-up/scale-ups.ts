@@ -26,7 +26,7 @@ const maxBuffersPerNamespace = 200;
 const maxBackoffSteps = 4;
 const maxFailedDomains = 8;
 /** A gang that is incomplete this long after its deadline gets a new one, and has not timed out. */
-const takeoverMs = 60_000;
+const unsubmittedGraceMs = 60_000;
 
 /** Decides which capacity an autoscaler is asked for, and for how long. It has no I/O. */
 export class ScaleUps {
@@ -115,7 +115,8 @@ export class ScaleUps {
   }
 
   private fallBack({ id }: Application, reason: string): readonly Buffer[] {
-    for (const map of [this.attempts, this.causes]) map.delete(id);
+    this.attempts.delete(id);
+    this.causes.delete(id);
     this.fallbacks.set(id, toOneLine(`its gang gets no CapacityBuffer, because ${reason}`));
     return [];
   }
@@ -125,7 +126,7 @@ export class ScaleUps {
     const app = applications.get(id);
     if (!canScaleUp || app === undefined) return true;
     const { withdrawAt = Infinity } = this.attempts.get(id) ?? {};
-    if (app.state !== "open" && this.now >= withdrawAt + takeoverMs) return true;
+    if (app.state !== "open" && this.now >= withdrawAt + unsubmittedGraceMs) return true;
     const allocated = partition?.applications.get(id)?.allocations.size ?? 0;
     const isPending = findFirst(app, ({ nodeName }) => nodeName === null) !== undefined;
     return !isPending || allocated !== this.attempts.get(id)?.allocated;
@@ -147,15 +148,15 @@ export class ScaleUps {
     const requested = attempt?.withdrawAt === undefined ? [] : demands;
     // The pods of a requested demand already stand for the places that it will take.
     const kept = places.filter(({ isTakenByDemand }) => !isTakenByDemand || requested.length === 0);
-    const held = [...podsOfHeldPlaces(book, kept), ...podsOfBindings(book, placed)];
-    if (attempt === undefined) return toBuffers(app.id, held, book.settings);
+    const keepers = [...podsOfHeldPlaces(book, kept), ...podsOfBindings(book, placed)];
+    if (attempt === undefined) return toBuffers(app.id, keepers, book.settings);
     const all = requested.flatMap((each) => new DomainChoice(this.shim, each, attempt).listPods());
     const pods = this.idleNodes.restrict(all, attempt, this.now);
     const cause = causeOf(attempt);
     if (cause !== undefined) this.causes.set(app.id, cause);
     // The next plan sees its demand again.
     if (this.now >= (attempt.retryAt ?? Infinity)) attempt.retryAt = undefined;
-    const buffers = toBuffers(app.id, [...pods, ...held], book.settings);
+    const buffers = toBuffers(app.id, [...pods, ...keepers], book.settings);
     if (buffers.length === 0) buffers.push(...emptyBufferOf(app, book.settings));
     return buffers.map((each) => ({ ...each, attempt }));
   }
@@ -200,7 +201,8 @@ export class ScaleUps {
     if (tried.length === 0 && flavor !== undefined) attempt.failedFlavors.push(flavor);
     // Gangs that have split the last nodes of a pool between them must not return together.
     const jitter = (hashOf(`${application} ${attempt.failures}`) >>> 0) / 2 ** 33;
-    const steps = Math.min(++attempt.failures, maxBackoffSteps) + jitter;
+    attempt.failures += 1;
+    const steps = Math.min(attempt.failures, maxBackoffSteps) + jitter;
     const retryAt = this.now + Math.floor((steps * this.timeoutMs) / 2);
     Object.assign(attempt, { retryAt, withdrawAt: undefined, domains: {} });
     this.shim.book.onDecision?.({

@@ -36,10 +36,10 @@ export function requiring(pod: VirtualPod, terms: readonly NodeSelectorTerm[] = 
   const { nodeAffinity } = pod.constraints?.affinity ?? {};
   const own = nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
   const nodeSelectorTerms = (own?.nodeSelectorTerms ?? [{}])
-    .flatMap((a) =>
-      terms.map((b) => ({
-        ...a,
-        matchExpressions: [...(a.matchExpressions ?? []), ...(b.matchExpressions ?? [])],
+    .flatMap((ownTerm) =>
+      terms.map((term) => ({
+        ...ownTerm,
+        matchExpressions: [...(ownTerm.matchExpressions ?? []), ...(term.matchExpressions ?? [])],
       })),
     )
     .slice(0, maxTerms);
