@@ -35,6 +35,7 @@ export function encodeAmounts(resources: Resources): Record<string, number> {
   );
 }
 
+/** Converts a number to base units: cores become thousandths. NaN if it has a finer fraction. */
 function inUnits(type: string, written: number): Quantity {
   if (type !== "vcore") return written;
   // 0.29 cores are 290 thousandths, and 0.29 * 1000 is a little less.

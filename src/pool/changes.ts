@@ -20,7 +20,12 @@ export class Changes {
     private readonly listener: ChangeListener,
   ) {}
 
-  /** Resolves once the change is persisted, and rejects if the scheduler rejects a part of it. */
+  /**
+   * Applies a change after all earlier ones. Resolves once it is persisted, and rejects if the
+   * scheduler rejects a part of it.
+   *
+   * @param fill  adds the change's requests to the outbox
+   */
   add(fill: () => void): Promise<void> {
     const applied = this.last.then(async () => {
       // During a response, the controllers do not know all the new allocations yet.
@@ -37,7 +42,8 @@ export class Changes {
   /**
    * Submits a change at once. Returns a promise only if the store is asynchronous.
    *
-   * @param onRejectedQueues  receives the reason instead, so that they do not fail the change
+   * @param onRejectedQueues  receives the reason why queues were rejected, which then does not fail
+   *   the change
    */
   apply(fill: () => void, onRejectedQueues?: (reason: string) => void): Promise<void> | undefined {
     const { outbox, listener } = this;

@@ -12,7 +12,7 @@ import { addApplication, ask, remove } from "./job/job-requests.js";
 interface Move {
   readonly job: JobController;
   readonly leaf: string;
-  /** Of its pending asks. */
+  /** The keys of its pending asks. */
   readonly keys: readonly string[];
   readonly requests: readonly Request[];
 }
@@ -21,7 +21,8 @@ interface Move {
  * Moves the jobs that wait in a removed queue to one that takes them, because they would start
  * outside the limits of the new tree. They keep their order. Other jobs stay, and finish there.
  *
- * @param jobs  keeps only those that may wait in a removed queue later, so each searches once
+ * @param jobs  the jobs to check. Only those that may still come to wait in a removed queue are
+ *   left in the set, so that each job searches once
  * @param state  must include everything that the jobs have sent
  */
 export function leaveDrainingQueues(jobs: Set<JobController>, state: SchedulerState): void {
@@ -48,7 +49,9 @@ export function leaveDrainingQueues(jobs: Set<JobController>, state: SchedulerSt
   }
 }
 
-/** The leaf for a job in a removed queue. Undefined if it stays, as while capacity is held for it. */
+/**
+ * The leaf for a job in a removed queue. Undefined if it stays, as while capacity is held for it.
+ */
 export function findNewQueue(job: JobController): ReturnType<JobController["findQueue"]> {
   const { application: app } = job;
   if (!app || app.held || !isInRemovedQueue(job)) return undefined;

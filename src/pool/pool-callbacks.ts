@@ -11,8 +11,8 @@ import { type DeviceMark, marksOf, wholeMachine } from "./machines/withheld-devi
 const maxDevices = 256;
 
 /**
- * Makes the scheduler honor selectors, `avoidTag` and `sweepTag`, and assign devices. The assignment is part of
- * the allocation, so it is persisted with it and freed with it.
+ * Makes the scheduler honor selectors, `avoidTag` and `sweepTag`, and assign devices. The
+ * assignment is part of the allocation, so it is persisted with it and freed with it.
  *
  * @param deviceTypes  the resources whose units are numbered
  */
@@ -46,6 +46,7 @@ export function poolCallbacks(
   };
 }
 
+/** Whether a sweep is among those that a mark bars, which are given as prefixes of their names. */
 function isBarred(sweep: string, barred: DeviceMark["barred"] = []): boolean {
   return barred.some((prefix) => sweep.startsWith(prefix));
 }
@@ -69,7 +70,11 @@ function refuseSweep(sweep: string, needed: Resources, site: Site): string | und
   return undefined;
 }
 
-/** The free devices with the lowest indexes. Suspect ones come last, and the capacity leaves out the withheld. */
+/**
+ * Chooses a member's devices: the free ones with the lowest indexes. Suspect ones come last.
+ * Withheld ones come after those, and are not reached, because the machine's capacity leaves them
+ * out.
+ */
 function chooseDevices(
   types: readonly string[],
   needed: Resources,

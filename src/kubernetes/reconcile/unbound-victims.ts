@@ -13,7 +13,7 @@ export function requeueUnboundVictim(book: ClusterBook, pod: Pod, release: Relea
   const { nodeName, isPlaceholder } = pod.facts;
   if (terminationType !== "PREEMPTED_BY_SCHEDULER" || nodeName !== null || isPlaceholder)
     return false;
-  // It has given up its node already, and the core has yet to receive that.
+  // The pod has given up its node already, and the core has yet to receive that.
   if (pod.inCore.as === "nothing") return true;
   if (!book.bindings.has(pod)) return false;
   book.answers.push({ kind: "releaseAllocation", applicationID, allocationKey, terminationType });

@@ -12,6 +12,7 @@ import type { WaitingPod } from "../reconcile/reports/waiting-pods.js";
 
 /** The first line of a segment. */
 export interface SegmentHeader {
+  /** The version of the format. */
   readonly recording: 1;
   /** The time of its snapshot. */
   readonly at: Millis;

@@ -1,3 +1,16 @@
+// Writes one *segment* of a recording of the scheduler. A segment is a gzip file of lines in two
+// parts: its *start*, which is a snapshot of the scheduler's state, and the *calls* that follow.
+// Each segment can be read alone, so the oldest are deleted to keep the folder within `maxBytes`.
+//
+// The scheduler must never wait for the disk. `add` therefore only keeps a line in memory, and
+// `flush` appends a task to a chain of promises, which compresses and writes the lines in order.
+// Each write is a complete gzip member, so a crash loses only the last one. After any error, the
+// writer sets `fault` and does nothing more. Its owner starts another segment then, or once this
+// one `isFull`.
+//
+// In this file, a `length` counts characters before compression, and `bytes` count the size on
+// disk.
+
 import { randomBytes } from "node:crypto";
 import { appendFile, constants, mkdir, readdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
@@ -6,43 +19,60 @@ import { gzip } from "node:zlib";
 import type { Millis } from "../../core/base/time.js";
 import { segmentName, timeInName } from "./format.js";
 
-/** Where a recording is written. */
+/** Where a recording of the scheduler is written, and how large it may become. */
 export interface RecordSettings {
-  /** It is created if necessary. Several replicas may share it. */
+  /** The folder of the recording. It is created if necessary. Several replicas may share it. */
   readonly directory: string;
-  /** The oldest segments are deleted to stay within this size. */
+  /**
+   * The most bytes that the recording takes on disk. Its oldest files are deleted to stay within
+   * it.
+   */
   readonly maxBytes: number;
 }
 
-/** How much text is compressed at once. Producing it must not hold up the scheduler. */
+/** How many characters are compressed at once. Producing them must not hold up the scheduler. */
 const chunkLength = 2 ** 19;
-/** A disk that falls further behind than this ends the segment. */
+/** If more characters than this wait for the disk, the segment fails. */
 const maxBacklog = 2 ** 26;
-/** A reader holds a whole segment in memory, and replays it up to the time of a query. */
+/**
+ * A segment is full at this many characters of calls, unless its snapshot is very large. A reader
+ * holds a whole segment in memory, and replays it up to the time of a query.
+ */
 const minCallsLength = 2 ** 25;
+/** A full folder has about so many segments, so that deleting the oldest loses little. */
 const segmentsPerFolder = 8;
 
 /** One file of a recording. Writes never throw and never wait; the first failure ends it. */
 export class SegmentWriter {
-  /** Why nothing more is written. */
+  /** The error after which nothing more is written; undefined while the segment works. */
   fault: string | undefined;
   private readonly name: string;
+  /** The lines that were added since the last flush. */
   private readonly backlog: string[] = [];
+  /** The length of all lines that are not written yet, including those of flushes in progress. */
   private backlogLength = 0;
-  /** The uncompressed lengths of the two parts, and the compressed sizes. */
+  /** How much of each of the two parts has been written. */
   private readonly start = { length: 0, bytes: 0 };
   private readonly calls = { length: 0, bytes: 0 };
+  /** The end of the chain of writes. It never rejects. */
   private writing: Promise<void>;
-  /** The size of the other segments. */
+  /** The size of the other segments in the folder, as of the last `prune`. */
   private otherBytes = 0;
 
-  /** @param start  its first lines, which are produced while they are written */
+  /**
+   * Begins to write a segment.
+   *
+   * @param at  the time of its snapshot, which becomes part of its name
+   * @param start  its first lines, which are produced while they are written
+   * @param after  the last write of the previous segment, which this one waits for
+   */
   constructor(
     private readonly settings: RecordSettings,
     at: Millis,
     start: Iterable<string>,
     after: Promise<void> | undefined,
   ) {
+    // Several replicas may share the folder, so the name has a random part.
     this.name = segmentName(at, randomBytes(4).toString("hex"));
     this.writing = after ?? Promise.resolve();
     this.enqueue(async () => {
@@ -56,7 +86,11 @@ export class SegmentWriter {
     });
   }
 
-  /** Whether the next segment should begin. Snapshots take at most a third of the space. */
+  /**
+   * Whether the next segment should begin, because the calls are too long for a reader, or too
+   * large on disk. Both limits grow to twice the snapshot, so that snapshots take at most a third
+   * of the space. But the calls get at most half of the space that the snapshot leaves.
+   */
   get isFull(): boolean {
     const { start, calls, settings } = this;
     const limit = Math.max(settings.maxBytes / segmentsPerFolder, 2 * start.bytes);
@@ -74,7 +108,7 @@ export class SegmentWriter {
     if (this.backlogLength > maxBacklog) this.fault = "the disk is too slow";
   }
 
-  /** Resolves once the lines so far are written, or the segment has failed. */
+  /** Starts to write the added lines. Resolves once they are written, or the segment has failed. */
   flush(): Promise<void> {
     const lines = this.backlog.splice(0);
     if (lines.length > 0)
@@ -89,6 +123,9 @@ export class SegmentWriter {
     return join(this.settings.directory, this.name);
   }
 
+  /**
+   * Runs a write after all earlier ones, unless the segment has failed. An error becomes its fault.
+   */
   private enqueue(write: () => Promise<void>): void {
     this.writing = this.writing
       .then(() => (this.fault === undefined ? write() : undefined))
@@ -97,6 +134,7 @@ export class SegmentWriter {
       });
   }
 
+  /** Writes lines in chunks, and adds their size to `part`. */
   private async writeAll(lines: Iterable<string>, part: typeof this.start): Promise<void> {
     let chunk = "";
     for (const line of lines) {
@@ -108,6 +146,9 @@ export class SegmentWriter {
     if (chunk !== "") await this.write(chunk, part);
   }
 
+  /**
+   * Compresses a chunk and appends it to the file, after deleting older segments if it needs space.
+   */
   private async write(text: string, part: typeof this.start): Promise<void> {
     const data = await promisify(gzip)(text, { level: 1 });
     const size = this.start.bytes + this.calls.bytes + data.length;
@@ -115,14 +156,18 @@ export class SegmentWriter {
     if (size > maxBytes)
       throw new Error(`a segment needs more than the limit of ${maxBytes} bytes`);
     if (size + this.otherBytes > maxBytes) await this.prune(size);
-    // If the file has been moved away, a new one without a snapshot would be unreadable.
+    // Only the first write may create the file. If it has been moved away since, a new one would
+    // lack the snapshot, and be unreadable.
     const flag = this.start.bytes === 0 ? "a" : constants.O_WRONLY | constants.O_APPEND;
     await appendFile(this.path, data, { mode: 0o640, flag });
     part.length += text.length;
     part.bytes += data.length;
   }
 
-  /** Deletes the oldest segments until this one fits. Other files are left alone. */
+  /**
+   * Deletes the oldest segments until the rest fit beside `ownBytes` of this one. Other files are
+   * left alone.
+   */
   private async prune(ownBytes: number): Promise<void> {
     const { directory, maxBytes } = this.settings;
     const names = (await readdir(directory)).filter(
@@ -130,8 +175,10 @@ export class SegmentWriter {
     );
     let kept = 0;
     let isOver = false;
+    // Go from the newest to the oldest. Once one does not fit, all older ones are deleted too.
     for (const name of names.sort().reverse()) {
       const path = join(directory, name);
+      // Another replica may just have deleted the file.
       const { size } = await stat(path).catch(() => ({ size: 0 }));
       isOver ||= ownBytes + kept + size > maxBytes;
       if (isOver) await rm(path, { force: true });

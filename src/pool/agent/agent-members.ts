@@ -1,3 +1,16 @@
+// Runs the members of a job pool on one machine. An *agent* is the process that does so for a pool
+// elsewhere, and an *attempt* is one try of one member, with a key of its own. Messages between the
+// two may be lost, repeated or reordered, and the pool may fail over to another process. Yet an
+// attempt must never run twice.
+//
+// So the first `start` or `stop` for a key *decides* it. A later `start` does nothing, and a `stop`
+// that comes first ends the attempt without running it. `wait` may come at any time, and returns
+// the same outcome to every caller.
+//
+// Ended attempts cannot be remembered for ever. When one is forgotten, the time of its start order
+// is kept in `forgottenAt`. An unknown start that is no newer than that could be a repetition, so
+// it fails instead of running.
+
 import type { Millis } from "../../core/base/time.js";
 import { renderError } from "../../host/render-error.js";
 import { abortReasonOf, type StopCause } from "../job/member.js";
@@ -10,15 +23,24 @@ import { Ports } from "./ports.js";
 
 /** Where members run. */
 export interface MemberHost {
+  /** Runs a member, and settles when it has ended. */
   readonly run: (member: AgentMember<unknown>) => unknown;
-  /** Tags their processes, for `stopOrphans`. */
+  /**
+   * A tag for the members' processes, by which `stopOrphans` finds those that an agent has left.
+   */
   readonly owner: string;
+  /** The agent's permission to run members, which ends if its heartbeats stop reaching the pool. */
   readonly lease?: Lease;
+  /** Checks a member's GPUs before the pool can give them to the next. */
   readonly gpus: GpuWatch;
+  /** Opens the destinations of a member's output. */
   readonly openLogs: (member: SentMember) => readonly LogWriter[];
 }
 
-/** What `runProcess` needs of its agent, by the member's signal, which survives a copy of the member. */
+/**
+ * What `runProcess` needs of the agent that runs a member. The key is the member's signal, because
+ * the user's code may pass on a copy of the member, which still has the same signal.
+ */
 export const runContexts = new WeakMap<
   AbortSignal,
   Pick<MemberHost, "owner" | "lease"> & {
@@ -30,26 +52,37 @@ export const runContexts = new WeakMap<
 /** An attempt that a request has named. Its `start`, `stop` and `wait` come in any order. */
 interface Known {
   readonly outcome: PromiseWithResolvers<Outcome>;
-  /** It was started, or stopped before that. */
+  /** Whether it was started, or stopped before that. */
   isDecided: boolean;
 }
 
-/** Ended attempts are remembered until they exceed both limits. */
+/**
+ * An ended attempt is forgotten once it is both older than ten minutes and not among the last
+ * 10,000.
+ */
 const minRemembered = 10_000;
 const minRememberedMs = 10 * 60_000;
 
 /** The attempts of one agent session. Each runs at most once, however often it is requested. */
 export class AgentMembers {
+  /** By key: every attempt that a request has named, until it is forgotten. */
   private readonly known = new Map<string, Known>();
   private readonly running = new Map<string, AbortController>();
+  /**
+   * The ended attempts, oldest first. `requestedAt` is the scheduler's time of the start order, and
+   * `endedAt` is by this machine's monotonic clock.
+   */
   private readonly ended = new Map<string, { requestedAt: Millis; endedAt: Millis }>();
-  /** A start from this time or earlier may be that of a forgotten attempt, from a former leader. */
+  /** The latest `requestedAt` among the forgotten attempts. */
   private forgottenAt = -Infinity;
   private readonly ports = new Ports();
 
   constructor(private readonly host: MemberHost) {}
 
-  /** The `MASTER_PORT` of this attempt's job, for the machine of rank 0. */
+  /**
+   * Reserves the `MASTER_PORT` for this attempt's job, on the machine of rank 0. The port is
+   * released when the attempt ends, so one that has already ended gets none.
+   */
   async reservePort(key: string): Promise<number | undefined> {
     return this.ended.has(key) ? undefined : this.ports.reserve(key);
   }
@@ -59,6 +92,11 @@ export class AgentMembers {
     return this.get(key).outcome.promise;
   }
 
+  /**
+   * Runs an attempt, unless it has already been started or stopped.
+   *
+   * @param checkpointed  called each time the member reports that it has saved its work
+   */
   start({ member, at, port }: Start, checkpointed: () => void): void {
     const { key } = member;
     if (!this.markDecided(key)) return;
@@ -67,7 +105,9 @@ export class AgentMembers {
       void this.execute(member, port, checkpointed).then((outcome) => this.end(key, at, outcome));
   }
 
+  /** Aborts an attempt's signal. If it has not started yet, it ends now and will never start. */
   stop(key: string, cause: StopCause): void {
+    // No start order has been seen, so forgetting this attempt must not move `forgottenAt`.
     if (this.markDecided(key)) this.end(key, -Infinity, { error: "stopped before it was started" });
     else this.running.get(key)?.abort(abortReasonOf(cause));
   }
@@ -79,6 +119,7 @@ export class AgentMembers {
     await Promise.all(keys.map((key) => this.wait(key)));
   }
 
+  /** The entry of an attempt, which the first request that names it creates. */
   private get(key: string): Known {
     return this.known.getOrInsertComputed(key, () => ({
       outcome: Promise.withResolvers(),
@@ -86,7 +127,7 @@ export class AgentMembers {
     }));
   }
 
-  /** True only the first time. */
+  /** Marks an attempt as started or stopped. Returns true only the first time. */
   private markDecided(key: string): boolean {
     const known = this.get(key);
     const isFirst = !known.isDecided;
@@ -94,6 +135,9 @@ export class AgentMembers {
     return isFirst;
   }
 
+  /**
+   * Runs a member with its signal and its logs, and turns its result or its error into an outcome.
+   */
   private async execute(
     member: SentMember,
     port: number | undefined,
@@ -112,6 +156,7 @@ export class AgentMembers {
     const warnings: string[] = [];
     runContexts.set(signal, {
       ...this.host,
+      // If the order has no port, this machine can choose one only if the whole job runs here.
       port: async () => port ?? (isAllHere ? this.reservePort(member.key) : undefined),
       warn: (warning) => warnings.push(warning),
     });
@@ -120,6 +165,7 @@ export class AgentMembers {
       const value = await this.host.gpus.during(member, () =>
         this.host.run({ ...member, peers, signal, checkpointed, log }),
       );
+      // A result that cannot be sent is dropped, but the member has still succeeded.
       const { result, error } = encodeResult(value, maxResultLength);
       return { result, dropped: error, warning: warnings[0] };
     } catch (error) {
@@ -134,6 +180,7 @@ export class AgentMembers {
     }
   }
 
+  /** Gives an attempt's outcome to all that wait for it, and forgets the oldest ended attempts. */
   private end(key: string, requestedAt: Millis, outcome: Outcome): void {
     const now = monotonicNow();
     this.running.delete(key);
@@ -149,7 +196,10 @@ export class AgentMembers {
   }
 }
 
-/** Returns or throws what a pool expects of its `start`. */
+/**
+ * Turns an agent's outcome into what a pool expects of its `start`: returns the member's result,
+ * wrapped with its warning if it has one, or throws its error.
+ */
 export function decodeOutcome<Result>({
   result,
   dropped,

@@ -1,3 +1,19 @@
+// Gets the devices of placed pods ready, so that the pods can be bound. With dynamic resource
+// allocation, the scheduling core only counts devices. Once it has placed a pod, the shim
+//
+// 1. chooses particular devices, which gives the pod a *plan* (`plan-devices.ts`);
+// 2. writes the allocation, and the pod as a consumer, into each ResourceClaim (`requestWrites`);
+// 3. waits until the watch shows those writes (`checkClaim`);
+// 4. waits until the driver has set the devices' binding conditions (`checkConditions`).
+//
+// Nothing here blocks. `advanceDevices` is called again and again for the same pods, and works out
+// each time how far they are from the book, the shim's cache of the cluster. Steps 3 and 4 each
+// time out after ten minutes. The pod then gives up its node and avoids it for a while.
+//
+// A *hold* is the shim's record that a claim has certain devices. It is `assumed` from step 1 on,
+// and `observed` once the claim shows it. A hold is *ending* if all its consumers are about to be
+// removed, so that its devices will soon be free.
+
 import type { Millis } from "../../../core/base/time.js";
 import type { ClusterBook } from "../../cache/cluster-book.js";
 import { isWritten } from "../../cache/devices/claim-writes.js";
@@ -11,10 +27,17 @@ import { quote } from "../../objects/parsing/quote.js";
 import { avoidNode } from "../faults/denials.js";
 import { type Placed, planDevices } from "./plan-devices.js";
 
-/** `blocked`: another claim has yet to give up a device, so nothing may be written. */
+/**
+ * How far a pod or a claim is.
+ *
+ * - `ready`: the pod can be bound.
+ * - `waiting`: a write or a binding condition is outstanding.
+ * - `blocked`: another claim has yet to give up a device, so nothing may be written.
+ * - `failed`: the pod must give up its node.
+ */
 type Progress = "ready" | "waiting" | "blocked" | "failed";
 
-/** As long as kube-scheduler waits for binding conditions. */
+/** How long to wait for a write or a condition: as long as kube-scheduler waits for conditions. */
 const timeoutMs = 600_000;
 
 /**
@@ -31,6 +54,7 @@ export function advanceDevices(
   const placed = [...batch].filter(([pod]) => needs.has(pod) || plans.has(pod));
   const unplanned = placed.filter(([pod]) => !plans.has(pod));
   if (unplanned.length > 0 && !planDevices(book, unplanned)) return "failed";
+  // In a dry run, no API server would confirm the writes.
   if (book.isOffline) return "ready";
   const progresses = placed.flatMap(([pod]) => {
     const plan = plans.get(pod);
@@ -39,6 +63,7 @@ export function advanceDevices(
   const states = progresses.map((each) => each.check());
   if (states.includes("failed")) return "failed";
   if (states.every((state) => state === "ready")) return "ready";
+  // The claims of a gang are written together, so one blocked pod holds back all the writes.
   if (!states.includes("blocked")) requestWrites(book, progresses);
   return "waiting";
 }
@@ -56,7 +81,10 @@ export function nextWriteDeadline({ bindings, devices, now }: ClusterBook): Mill
   return next;
 }
 
-/** One write for each claim, however many of the pods share it. */
+/**
+ * Queues the claim writes of the pods that have not requested theirs yet. A claim gets one write,
+ * however many of the pods share it.
+ */
 function requestWrites(book: ClusterBook, pods: readonly PodProgress[]): void {
   const consumersByKey = new Map<string, { name: string; uid: string }[]>();
   for (const { pod, plan } of pods) {
@@ -84,6 +112,7 @@ function requestWrites(book: ClusterBook, pods: readonly PodProgress[]): void {
   }
 }
 
+/** Works out how far the claims of one placed pod are. */
 class PodProgress {
   constructor(
     private readonly book: ClusterBook,
@@ -91,6 +120,10 @@ class PodProgress {
     readonly plan: PodPlan,
   ) {}
 
+  /**
+   * Returns the worst progress among the pod's claims, in the order failed, blocked, waiting,
+   * ready. Sets `plan.delay` to the pod's pending reason, unless it only waits for a write.
+   */
   check(): Progress {
     const { book, pod, plan } = this;
     if (book.devices.needs.get(pod)?.problem !== undefined) return "failed";
@@ -104,11 +137,14 @@ class PodProgress {
     return progress;
   }
 
+  /** Returns the progress of one claim of the pod's plan. */
   private checkClaim(claim: PlannedClaim): Progress {
     const { book, pod, plan } = this;
     const hold = book.devices.holds.find(claim.key);
+    // The claim has lost its devices, or has got other ones than were planned.
     if (!hold || !hasSameDevices(hold.allocation, claim.allocation)) return "failed";
     const isDone = isWritten(book, pod, claim);
+    // The devices are checked before the write is requested and after it shows, but not in between.
     const availability = isDone || !plan.isSent ? this.checkAvailability(claim, hold) : "ready";
     if (availability !== "ready") return availability;
     if (isDone) return this.checkConditions(claim);
@@ -116,11 +152,17 @@ class PodProgress {
     return this.giveUp(`${claim.subject} was not written in time`);
   }
 
-  /** Another scheduler may have allocated the same devices. */
+  /**
+   * Checks that a claim's devices are not taken by other claims, which another scheduler may have
+   * allocated. If only ending holds are in the way, the claim is `blocked` until they end.
+   *
+   * @param own  the claim's own hold
+   */
   private checkAvailability({ key, subject, allocation }: PlannedClaim, own: Hold): Progress {
     const { book, plan } = this;
     const stock = book.devices.inventory.stockOn(plan.binding.nodeName).devices;
     const ending = new Set<Hold>();
+    // Whether each device is available if only the holds that pass `counts` use devices.
     const fitsBeside = (counts: (hold: Hold) => boolean): boolean =>
       allocation.devices.results.every((result) => {
         const id = deviceID(result);
@@ -132,6 +174,7 @@ class PodProgress {
         return result.adminAccess || hasRoom(device, share, (d) => sharesOf(book, d, isOther));
       });
     if (fitsBeside(() => true)) return "ready";
+    // This test also collects the ending holds that are in the way.
     const stays = (hold: Hold): boolean => {
       if (book.devices.isEnding(hold, book.now)) ending.add(hold);
       return !ending.has(hold);
@@ -143,6 +186,10 @@ class PodProgress {
     return "blocked";
   }
 
+  /**
+   * Checks the binding conditions of a written claim, by which a driver reports that a device is
+   * ready or has failed.
+   */
   private checkConditions({ key, subject, allocation }: PlannedClaim): Progress {
     const { book, plan } = this;
     const statuses = book.devices.claims.get(key)?.devices ?? [];
@@ -169,10 +216,12 @@ class PodProgress {
     return "waiting";
   }
 
+  /** Has the pod's application reconciled at a given time, even if nothing changes. */
   private wakeAt(at: number): void {
     if (this.pod.application !== null) this.book.timers.add(this.pod.application, at);
   }
 
+  /** Keeps the pod off its node for a while, with `reason` as its pending reason. */
   private giveUp(reason: string): Progress {
     avoidNode(this.book, this.pod, this.plan.binding.nodeName, reason);
     return "failed";

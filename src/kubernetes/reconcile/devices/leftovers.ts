@@ -1,6 +1,20 @@
-// A claim can be written for a pod that is then not bound: its gang has given up, or the leader has
-// died. The controller frees only the claims of pods that are gone, so the shim undoes such writes.
-// After a change of leader it first lets the pod try to use them.
+// Undoes the writes to ResourceClaims that no pod will use. A claim can be written for a pod that
+// is then not bound: its gang has given up its nodes, or the scheduler's leader has died.
+// Kubernetes's claim controller frees only the claims of pods that are gone, so such a *leftover*
+// would keep its devices for as long as the pod is pending.
+//
+// Every allocated claim that changes is put into `leftovers` with a due time, five seconds later,
+// so that after a change of leader its pod can first be placed there again. `reviewLeftovers` then
+// drops the entry if the claim is in use, or else asks the API server to release the claim, and
+// tracks that in `releases`. `reconcile-devices.ts` calls the exported functions in this file's
+// order.
+//
+// The book is the shim's cache of the cluster, and claims are keyed by `namespace/name`. A pod is
+// *placed* once the scheduling core has chosen its node. Its *plan* lists the devices that were
+// chosen for it, until it is bound; a claim's `planners` are the pods whose plans include it. A
+// *hold* records that a claim has certain devices: `assumed` for a plan, `observed` once the claim
+// shows it, or `abandoned` if the plan has ended but its write may still arrive. An *extended*
+// claim is one that ganger creates for a plain request such as `nvidia.com/gpu: 1`.
 
 import type { ClusterBook } from "../../cache/cluster-book.js";
 import { hasSameDevices } from "../../cache/devices/holds.js";
@@ -12,7 +26,10 @@ import { unplace } from "../faults/denials.js";
 /** How long the devices of an abandoned plan are kept back in case its write is under way. */
 const writeInFlightMs = 5000;
 
-/** Unplaces the pods for whose claim other devices were written, such as by an earlier attempt. */
+/**
+ * Takes back the placement of each pod whose plan has other devices for a claim than the claim now
+ * shows, for example because the write of an earlier attempt has arrived.
+ */
 export function unplaceOvertaken(book: ClusterBook, key: string): void {
   const { holds, planners, plans } = book.devices;
   const hold = holds.find(key);
@@ -23,7 +40,10 @@ export function unplaceOvertaken(book: ClusterBook, key: string): void {
   }
 }
 
-/** Forgets the plans of the pods that are bound, gone or no longer placed. */
+/**
+ * Forgets the plans of the pods that are bound, gone or no longer placed, with the holds that only
+ * those plans needed. Also forgets the abandoned holds whose time is up.
+ */
 export function dropEndedPlans(book: ClusterBook): void {
   const { plans, planners, holds, changed, leftovers } = book.devices;
   for (const [pod, { claims, isSent }] of plans) {
@@ -34,7 +54,9 @@ export function dropEndedPlans(book: ClusterBook): void {
       planners.delete(key, pod);
       changed.claims.add(key);
       const hold = holds.find(key);
+      // The claim was written for a placement that has been given up, so it is released at once.
       if (hold?.state === "observed" && isSent && isUnplaced(pod)) leftovers.set(key, book.now);
+      // An assumed hold goes with the last plan that includes its claim.
       if (hold?.state !== "assumed" || planners.get(key).size > 0) continue;
       holds.remove(hold);
       if (isSent) holds.add({ ...hold, state: "abandoned", endsBy: book.now + writeInFlightMs });
@@ -45,9 +67,10 @@ export function dropEndedPlans(book: ClusterBook): void {
 }
 
 /**
- * Notes which consumers of a claim will be removed from it without an eviction: by the controller,
- * or as leftovers. This follows from the objects alone, so it also holds for a write that arrives
- * after its pod has lost its place, and for a new leader.
+ * Records which consumers of a claim will be removed from it without an eviction: by the
+ * controller, or as leftovers. Pending pods can then count on its devices. This follows from the
+ * objects alone, so it also holds for a write that arrives after its pod has lost its node, and for
+ * a new leader.
  */
 export function markLeavingConsumers(book: ClusterBook, key: string): void {
   const { devices, pods, isOffline, now } = book;
@@ -56,7 +79,7 @@ export function markLeavingConsumers(book: ClusterBook, key: string): void {
   for (const { apiGroup, resource, uid } of devices.claims.get(key)?.reservedFor ?? []) {
     if (apiGroup || resource !== "pods") continue;
     const pod = pods.get(uid);
-    // An export need not have the pods of every namespace.
+    // A dry run reads exported objects, which need not include the pods of every namespace.
     if (pod === undefined && isOffline) continue;
     if (pod && !isDone(pod) && !isUnplaced(pod)) hold.leaving?.delete(uid);
     else if (!hold.leaving?.has(uid)) {
@@ -71,7 +94,10 @@ function isDone({ facts }: Pod): boolean {
   return facts.hasEnded || (facts.isLeaving && facts.nodeName === null);
 }
 
-/** Releases the claims that have been left over for long enough, and notes finished releases. */
+/**
+ * Forgets the releases that the watch has confirmed, and releases the leftover claims that are due,
+ * or whose devices another claim needs before that.
+ */
 export function reviewLeftovers(book: ClusterBook): void {
   const { claims, leftovers, releases, changed } = book.devices;
   for (const [key, uids] of releases) {
@@ -84,19 +110,26 @@ export function reviewLeftovers(book: ClusterBook): void {
     const claim = claims.get(key);
     const pods = claim && !releases.has(key) ? findUnplacedUsers(book, key, claim) : [];
     const [first] = pods;
+    // The claim is gone or is being released, or no pod keeps it without a use for it.
     if (claim === undefined || !first?.application) leftovers.delete(key);
     else if (book.now < dueAt && !isNeeded(book, key)) book.timers.add(first.application, dueAt);
+    // A claim that is allocated but reserved for no pod is cleared only if its pod finds no node.
     else if (claim.isExtended || claim.reservedFor.length > 0 || isBlocked(book, first))
       release(book, claim, first, pods);
   }
 }
 
-/** Whether another claim has got a device of this one, or waits for it. */
+/** Whether another claim has got one of this claim's devices, or waits for it. */
 function isNeeded({ devices: { holds } }: ClusterBook, key: string): boolean {
   const hold = holds.find(key);
   return hold !== undefined && !holds.rivalsOf(hold).next().done;
 }
 
+/**
+ * Queues the write that removes `pods` from a claim, and lets pending pods count on its devices.
+ *
+ * @param first  the first of `pods`, for which the write is made
+ */
 function release(book: ClusterBook, claim: DeviceClaim, first: Pod, pods: readonly Pod[]): void {
   const { devices } = book;
   const key = `${claim.namespace}/${claim.name}`;
@@ -110,12 +143,16 @@ function release(book: ClusterBook, claim: DeviceClaim, first: Pod, pods: readon
   book.actions.push({ kind: "releaseDevices", pod: first.facts, claim, consumers });
 }
 
+/**
+ * Whether a claim shows the release of these consumers: they are removed, and it is deallocated
+ * unless it has other consumers. An extended claim is released only when it is gone.
+ */
 function isReleased(claim: DeviceClaim, uids: readonly string[]): boolean {
   if (claim.isExtended || claim.reservedFor.some(({ uid }) => uids.includes(uid))) return false;
   return claim.allocation === undefined || claim.reservedFor.length > 0;
 }
 
-/** The pods of this scheduler for which a claim was written, and that have no use for it. */
+/** Lists the pods of this scheduler for which a claim was written, and that have no use for it. */
 function findUnplacedUsers(book: ClusterBook, key: string, claim: DeviceClaim): readonly Pod[] {
   const { users, planners } = book.devices;
   if (claim.isExtended) {
@@ -128,10 +165,14 @@ function findUnplacedUsers(book: ClusterBook, key: string, claim: DeviceClaim): 
   const unplaced = (pods: Iterable<Pod>): Pod[] => [...pods].filter(isUnplaced);
   if (claim.reservedFor.length > 0)
     return unplaced(claim.reservedFor.flatMap(({ uid }) => book.pods.get(uid) ?? []));
+  // Without consumers, the allocation still ties the pods that name the claim to certain nodes.
   const isPinned = claim.allocation?.nodeSelector !== undefined && planners.get(key).size === 0;
   return isPinned ? unplaced(users.get(key)) : [];
 }
 
+/**
+ * Whether a pod of this scheduler is pending, has no node in the core, and is not being deleted.
+ */
 function isUnplaced({ application, facts, inCore, releaseType }: Pod): boolean {
   const isPending = facts.nodeName === null && !facts.hasEnded && !facts.isLeaving;
   return application !== null && isPending && inCore.as !== "allocation" && releaseType === null;

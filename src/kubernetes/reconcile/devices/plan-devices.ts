@@ -47,7 +47,11 @@ function planOnNode(book: ClusterBook, nodeName: string, placed: readonly Placed
   return true;
 }
 
-/** Leaves preemptors their devices, unless the core has placed these pods in their stead. */
+/**
+ * Chooses the devices of pods on one node, or returns why there are none. It first tries to leave
+ * the node's nominated preemptors their devices. If that fails, the core has placed these pods in
+ * their stead, so it chooses without regard to them.
+ */
 function chooseDevices(book: ClusterBook, pods: readonly Pod[], node: NodeFacts): Attempt | string {
   const isEnding = (hold: Hold): boolean => book.devices.isEnding(hold, book.now);
   const held = heldOnNode(book, node.name);
@@ -61,7 +65,10 @@ function chooseDevices(book: ClusterBook, pods: readonly Pod[], node: NodeFacts)
   return new DevicePlan(book).choose(pods, node, isEnding, held);
 }
 
-/** The node filter does not know the queue of an application in the call that submits it. */
+/**
+ * Whether a pod may not have its devices at all, or not in its queue. This is checked again after
+ * the placement, because the node filter does not know the queue in the call that submits a job.
+ */
 function isRefused(book: ClusterBook, pod: Pod): boolean {
   const needs = book.devices.needs.get(pod);
   return needs !== undefined && (needs.problem ?? findQueueRefusal(book, pod, needs)) !== undefined;

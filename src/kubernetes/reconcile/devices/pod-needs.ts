@@ -1,3 +1,15 @@
+// Works out what a pod needs of dynamically allocated devices, from the book, the shim's cache of
+// the cluster. The scheduling core knows only amounts of resources, so each device is *charged*: it
+// is added to the pod's requests under the resource names of its DeviceClass. For example, a pod
+// with 4 cores and a claim for two devices of a class that serves `nvidia.com/gpu` is counted as 4
+// cores and 2 `nvidia.com/gpu`.
+//
+// A pod gets devices through the ResourceClaims that it names, or through *extended* resources:
+// plain requests that a DeviceClass serves. `findNeeds` feeds both to a `NeedsBuilder`. Besides the
+// amounts, the result has the claims from which particular devices are later chosen, the first
+// problem that keeps the pod from being scheduled, and a key that is equal for pods that can use
+// the same nodes.
+
 import {
   amountOf,
   noResources,
@@ -17,15 +29,17 @@ import { quote } from "../../objects/parsing/quote.js";
 import type { ClaimReference } from "../../objects/pods/pod-devices.js";
 import type { SharedClaims } from "./shared-claims.js";
 
+/** Lets the many pods with equal amounts share one object. */
 const sharedResources = interner<Resources>();
 
-/** The keys of the claims that a pod names. */
+/** The keys, as `namespace/name`, of the claims that a pod names, without duplicates. */
 export function claimKeysOf({ facts: { namespace, devices } }: Pod): readonly string[] {
   return [...new Set(devices?.claims?.flatMap(({ name }) => (name ? `${namespace}/${name}` : [])))];
 }
 
 /** Resolves the claims and extended resource requests of a pod; undefined if it needs no device. */
 export function findNeeds(book: ClusterBook, pod: Pod, shared: SharedClaims): PodNeeds | undefined {
+  // `resources` may already include the devices of an earlier call, which must not count twice.
   const { devices, resources, resourcesWithoutDevices: own = resources } = pod.facts;
   const { classes } = book.devices.inventory;
   const extended = typesOf(own).flatMap((type) => {
@@ -40,12 +54,18 @@ export function findNeeds(book: ClusterBook, pod: Pod, shared: SharedClaims): Po
   return needs.build(extended);
 }
 
+/** Collects the needs of one pod: add each claim and extended resource, and then call `build`. */
 class NeedsBuilder {
   private readonly claims: ClaimNeed[] = [];
+  /** By resource name: the pod's own requests plus the devices that are charged so far. */
   private readonly counts: Map<string, number>;
+  /** The resources of which the pod may get more than is counted. */
   private readonly uncertain = new Set<string>();
+  /** Everything about the pod's devices that limits its choice of nodes. It becomes the key. */
   private readonly keyParts: unknown[] = [];
+  /** The part of `counts` that comes from claims made from a template for this pod alone. */
   private generated = noResources;
+  /** The first reason found why the pod cannot be scheduled. */
   private problem: string | undefined;
 
   constructor(
@@ -57,22 +77,31 @@ class NeedsBuilder {
     this.counts = new Map(Object.entries(own));
   }
 
+  /**
+   * Adds a claim that the pod names, and charges its devices, unless another pod that shares the
+   * claim is charged for them.
+   */
   addClaim({ alias, name, isGenerated }: ClaimReference): void {
     const { claims, inventory, holds, users } = this.book.devices;
+    // A generated name differs for each pod, so its alias lets equal pods have equal keys.
     const subject = `ResourceClaim ${quote(isGenerated ? alias : (name ?? alias))}`;
     if (name === null) return this.refuse(`${subject} has not been created from its template yet`);
     const key = `${this.pod.facts.namespace}/${name}`;
     const claim = claims.get(key);
     if (claim === undefined) return this.refuse(`ResourceClaim ${quote(name)} does not exist`);
+    // A pod may name one claim under several aliases.
     if (this.claims.some((each) => each.key === key)) return;
     const fault = this.findFault(key, claim, isGenerated);
     if (fault !== undefined) this.refuse(`ResourceClaim ${quote(name)} ${fault}`);
     const allocation = holds.find(key)?.allocation;
+    // A string says why the claim's requests cannot be used. That matters only until it has
+    // devices.
     const found = inventory.classes.compile(claim.spec);
     if (typeof found === "string" && !allocation) this.refuse(`${subject}: ${found}`);
     const compiled = typeof found === "string" ? { id: 0, requests: [], longSearches: 0 } : found;
     this.claims.push({ key, subject, spec: claim.spec, compiled, isGenerated });
     this.keyParts.push(subject, compiled.id);
+    // An allocated or shared claim restricts the pod in a way that equal requests do not.
     if (allocation || users.get(key).size > 1)
       this.keyParts.push(key, allocation?.nodeSelector, this.shared.findHolderID(key));
     if (!this.shared.isCharged(key, this.pod)) return;
@@ -80,6 +109,7 @@ class NeedsBuilder {
       this.add(amounts);
       if (isGenerated) this.generated = plus(this.generated, amounts);
     };
+    // A request is a list of alternatives. Once the claim is allocated, its actual devices count.
     for (const request of claim.spec.requests) {
       if (allocation === undefined) charge(this.countUnallocated(request));
       else
@@ -90,7 +120,11 @@ class NeedsBuilder {
     }
   }
 
-  /** A request by the name of a class is charged like a claim for that class. */
+  /**
+   * Adds an extended resource. One such as `nvidia.com/gpu` is already counted among the pod's
+   * requests. One that only names a class (`deviceclass.resource.kubernetes.io/...`) is replaced by
+   * the resources that a claim for that class is charged as.
+   */
   addExtended(type: string, className: string): void {
     if (!type.startsWith(classResourcePrefix)) return;
     const names = this.book.devices.inventory.classes.chargesOf(className);
@@ -101,6 +135,7 @@ class NeedsBuilder {
     this.add(resourcesOf(names.map((name) => [name, amount])));
   }
 
+  /** Returns the needs, given the pod's extended resources with the class that serves each. */
   build(extended: PodNeeds["extended"]): PodNeeds {
     const { claimsByPod, claims, releases } = this.book.devices;
     const { uid, devices } = this.pod.facts;
@@ -124,6 +159,7 @@ class NeedsBuilder {
     };
   }
 
+  /** Why the pod cannot use an existing claim, as the end of a sentence; undefined if it can. */
   private findFault(key: string, claim: DeviceClaim, isGenerated: boolean): string | undefined {
     if (claim.isTerminating) return "is being deleted";
     if (isGenerated && claim.ownerUID !== this.pod.facts.uid) return "was made for another pod";
@@ -131,7 +167,10 @@ class NeedsBuilder {
     return this.shared.hasPlace(key, this.pod) ? undefined : "is shared by too many pods";
   }
 
-  /** Counts the least that a request takes, and notes of what it may take more. */
+  /**
+   * Returns the least that any alternative of a request takes, and records the resources of which
+   * the request may take more.
+   */
   private countUnallocated(alternatives: readonly AlternativeSpec[]): Resources {
     const { classes } = this.book.devices.inventory;
     const least = classes.leastFor(alternatives);
@@ -146,6 +185,7 @@ class NeedsBuilder {
       this.counts.set(type, (this.counts.get(type) ?? 0) + amount);
   }
 
+  /** Records a reason why the pod cannot be scheduled. Only the first is kept. */
   private refuse(problem: string): void {
     this.problem ??= problem;
   }

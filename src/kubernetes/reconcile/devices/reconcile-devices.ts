@@ -1,3 +1,17 @@
+// Applies the changes of DeviceClasses, ResourceSlices, ResourceClaims and their pods to the book,
+// the shim's cache of the cluster. The scheduling core only counts devices, so each node's devices
+// are added to its allocatable resources, and each pod's to its requests. For example, a node that
+// publishes eight GPUs gets 8 of their resource, and a pod that claims two requests 2.
+//
+// The watch collects what has changed in `book.devices.changed`. `reconcileDevices` works that off
+// before the nodes and pods are sent to the core. It sends nothing itself, but marks a node or pod
+// as *dirty* (compare it with what the core has) or *stale* (send or plan it again in any case).
+//
+// An *ask* is a pending pod as the core has it. A pod's *needs* are its resolved claims and their
+// counts, and its *plan* is the devices chosen for it between its placement and its binding. A
+// *hold* records the devices that one claim has. A *leftover* is a claim that was written for a pod
+// which was then not bound (`leftovers.ts`).
+
 import { isSame } from "../../../core/model/resources/resources.js";
 import { type ClusterBook, markDirty, markStale } from "../../cache/cluster-book.js";
 import { leaderWorkerSetOf } from "../../cache/devices/worker-claims.js";
@@ -16,10 +30,13 @@ import { SharedClaims } from "./shared-claims.js";
 /** Adds the counts of devices to the nodes and pods that have changed, and undoes stale writes. */
 export function reconcileDevices(book: ClusterBook): void {
   const { changed, needs, users, claims, leftovers } = book.devices;
+  // 1. Update the nodes' devices, and the index of which pods name which claims.
   reconcileInventory(book);
   if (changed.workers) reviewLeaders(book);
   for (const pod of changed.pods) indexPod(book, pod);
   reactToUnexpectedRemovals(book);
+  // 2. Compare the changed claims with the plans, and release the leftovers. Any allocated claim
+  // may be one, so each gets a time at which that is checked.
   for (const key of changed.claims) unplaceOvertaken(book, key);
   dropEndedPlans(book);
   for (const key of changed.claims) markLeavingConsumers(book, key);
@@ -30,6 +47,7 @@ export function reconcileDevices(book: ClusterBook): void {
       leftovers.set(key, book.now + leftoverGraceMs);
   }
   reviewLeftovers(book);
+  // 3. Count the devices of each changed pod, and of each pod whose claim has changed.
   for (const key of changed.claims) for (const pod of users.get(key)) changed.pods.add(pod);
   for (const uid of changed.owners) {
     const owner = book.pods.get(uid);
@@ -37,6 +55,8 @@ export function reconcileDevices(book: ClusterBook): void {
   }
   const shared = new SharedClaims(book);
   for (const pod of changed.pods) if (!pod.facts.hasEnded) recount(book, pod, shared);
+  // 4. Let pending pods try again if devices may have become free without the core seeing a
+  // release.
   renewSearchBudgets(book);
   if (changed.mayFit) {
     const asks = [...needs.keys()].filter(({ inCore }) => inCore.as === "ask");
@@ -51,9 +71,13 @@ export function reconcileDevices(book: ClusterBook): void {
 /** How long a pod has to be placed where an earlier write has allocated its claim. */
 const leftoverGraceMs = 5000;
 
+/** How often the claims that have used up their budget of long searches get a new one. */
 const searchBudgetPeriodMs = 60_000;
 
-/** Lets the pods whose searches were cut short try again, so that they are not pending for ever. */
+/**
+ * Once a minute, lets the pods whose searches for devices were cut short search in full again, so
+ * that they are not pending for ever.
+ */
 function renewSearchBudgets(book: ClusterBook): void {
   const { devices, now } = book;
   if (now < devices.searchBudgetsDueAt) return;
@@ -68,8 +92,13 @@ function renewSearchBudgets(book: ClusterBook): void {
   }
 }
 
+/**
+ * Adds the present counts of devices to the changed nodes. If the change also affects how claims
+ * are resolved, it marks every pod with devices for a recount.
+ */
 function reconcileInventory(book: ClusterBook): void {
   const { inventory, changed } = book.devices;
+  // The result is undefined if nothing has changed.
   const refreshed = inventory.refresh();
   if (refreshed === undefined && inventory.isEmpty) return;
   const { nodes = [], affectsClaims = false } = refreshed ?? {};
@@ -91,7 +120,10 @@ function reconcileInventory(book: ClusterBook): void {
     if (app.submission?.placeholders && !app.hasStarted) book.dirty.applications.add(app);
 }
 
-/** Has the gangs of pending leaders planned again, with the present claims of their workers. */
+/**
+ * Has each gang planned again that has not started and contains the leader pod of a
+ * LeaderWorkerSet, because the claims of its future workers may have changed.
+ */
 function reviewLeaders({ applications, devices, dirty }: ClusterBook): void {
   devices.changed.workers = false;
   for (const app of applications.values()) {
@@ -102,6 +134,10 @@ function reviewLeaders({ applications, devices, dirty }: ClusterBook): void {
   }
 }
 
+/**
+ * Updates the index of the claims that a pod names, and marks those claims as changed. For a pod
+ * that has ended, it records that Kubernetes is about to remove it from its claims.
+ */
 function indexPod(book: ClusterBook, pod: Pod): void {
   const { devices } = book;
   const { needs, users, changed, claimsByPod } = devices;
@@ -114,17 +150,21 @@ function indexPod(book: ClusterBook, pod: Pod): void {
   if (!hasEnded) return;
   needs.delete(pod);
   changed.consumers.delete(uid);
-  // A relabelled pod goes on as another entry.
+  // A relabelled pod has not really ended: it goes on as another entry with the same UID.
   if (book.pods.get(uid)?.facts.hasEnded === false) return;
   for (const key of claimsByPod.get(uid)) devices.expectRemoval(key, [uid], book.now);
 }
 
-/** The release of a bound pod wakes the asks that wait for its devices. Nothing else does. */
+/**
+ * Lets pending pods try again if a pod that is unbound or unknown was removed from a claim. A bound
+ * pod needs none of this, because its release in the core wakes the asks that wait for its devices.
+ */
 function reactToUnexpectedRemovals({ devices: { changed }, pods }: ClusterBook): void {
   for (const uid of changed.consumers) changed.mayFit ||= !pods.get(uid)?.facts.nodeName;
   changed.consumers.clear();
 }
 
+/** Resolves a pod's needs again, and puts the counts of its devices into `facts.resources`. */
 function recount(book: ClusterBook, pod: Pod, shared: SharedClaims): void {
   const { facts, application } = pod;
   const old = book.devices.needs.get(pod);
@@ -139,11 +179,17 @@ function recount(book: ClusterBook, pod: Pod, shared: SharedClaims): void {
     pod.facts = { ...facts, resources, resourcesWithoutDevices: own };
   const isResized = !isSame(old?.resources ?? own, resources);
   if (isResized) markDirty(book, pod);
+  // A gang's plan includes the sizes of its pods.
   if (isResized && application?.isGang && old !== undefined) application.isStale = true;
   const isChanged = old?.key !== needs?.key || old?.problem !== needs?.problem;
+  // The pod's feasible nodes may have changed. That does not matter once it has been placed.
   if (isChanged && !book.devices.plans.has(pod)) markStale(book, [pod]);
 }
 
+/**
+ * Remembers the devices of a bound pod, which are kept for its replacement if it is lost. The watch
+ * may show its claims as freed before it shows the pod's end.
+ */
 function rememberHolds({ devices }: ClusterBook, pod: Pod): void {
   const keys = [...devices.claimsByPod.get(pod.facts.uid)];
   const holds = keys.flatMap((key) => devices.holds.find(key) ?? []);
@@ -151,7 +197,10 @@ function rememberHolds({ devices }: ClusterBook, pod: Pod): void {
   if (holds.length > 0) devices.lastHolds.set(pod, [...earlier, ...holds]);
 }
 
-/** The API server accepts one device in two claims, which two schedulers can cause. */
+/**
+ * Logs, once, that a claim has a device in common with another claim. The API server accepts that,
+ * and two schedulers can cause it.
+ */
 function reportDuplicates(book: ClusterBook, key: string): void {
   const { devices, now } = book;
   const own = devices.holds.find(key);

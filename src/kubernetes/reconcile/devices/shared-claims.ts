@@ -2,12 +2,14 @@ import { compare } from "../../../core/base/order.js";
 import type { ClusterBook } from "../../cache/cluster-book.js";
 import type { Application, Pod } from "../../cache/entries.js";
 
-/** The limit of the API. */
+/** The most consumers that the API allows in a claim's `reservedFor`. */
 const maxConsumers = 256;
 
+/** How one claim is divided among the pods that name it. */
 interface Sharing {
   /** The oldest pod that is placed. */
   readonly holder: Pod | undefined;
+  /** The pods whose requests include the claim's devices. */
   readonly charged: ReadonlySet<Pod>;
   /** The pods that the claim can be reserved for. */
   readonly admitted: ReadonlySet<Pod>;
@@ -19,11 +21,15 @@ export class SharedClaims {
 
   constructor(private readonly book: ClusterBook) {}
 
-  /** Until one of its pods is placed, each that could be the first is charged; of a gang, one. */
+  /**
+   * Whether a claim's devices count among a pod's requests. Only the oldest placed pod is charged.
+   * Until one is placed, each pod that could be the first is charged, but only one of each gang.
+   */
   isCharged(key: string, pod: Pod): boolean {
     return this.find(key)?.charged.has(pod) ?? true;
   }
 
+  /** Whether a claim can be reserved for a pod without exceeding the limit on its consumers. */
   hasPlace(key: string, pod: Pod): boolean {
     return this.find(key)?.admitted.has(pod) ?? true;
   }
@@ -33,6 +39,7 @@ export class SharedClaims {
     return this.find(key)?.holder?.application?.id;
   }
 
+  /** Returns undefined for a claim that is neither shared nor full, which needs no decision. */
   private find(key: string): Sharing | undefined {
     const { users, claims } = this.book.devices;
     if (users.get(key).size < 2 && !claims.get(key)?.reservedFor[maxConsumers - 1])

@@ -6,7 +6,10 @@ import { DevicePlan } from "../../filters/devices/device-plan.js";
 import { heldOnNode } from "../../filters/devices/held-devices.js";
 import type { NodeFacts } from "../../objects/read-node.js";
 
-/** Undefined if each node that the pod selects has its devices. */
+/**
+ * Finds the most telling reason why the nodes that a pod selects cannot give it its devices.
+ * Returns undefined if each of them can.
+ */
 export function findShortage(book: ClusterBook, pod: Pod): Shortage | undefined {
   const counts = new Map<string, number>();
   let isPartial = false;
@@ -71,7 +74,10 @@ function findRefusal(book: ClusterBook, pods: readonly Pod[], node: NodeFacts): 
 
 type Count = readonly [reason: string, nodes: number];
 
-/** An error comes first, because the user must correct it. */
+/**
+ * Picks the reason to show: a selector error, because the user must correct it, or else the reason
+ * of the most nodes.
+ */
 function mostTelling(counts: Iterable<Count>): Count | undefined {
   const weightOf = ([reason, count]: Count): number => {
     if (reason.includes(": selector error: ")) return Number.MAX_SAFE_INTEGER;
@@ -80,7 +86,10 @@ function mostTelling(counts: Iterable<Count>): Count | undefined {
   return [...counts].sort((a, b) => weightOf(b) - weightOf(a))[0];
 }
 
-/** Most clusters have nodes without any such device, and they explain the least. */
+/**
+ * Whether a reason only says that no device matches. Most clusters have nodes without any such
+ * device, so this reason explains the least.
+ */
 export function isNoMatch(reason: string): boolean {
   return reason.split("; ").every((part) => part.endsWith("no device matches"));
 }

@@ -9,7 +9,10 @@ import { listRefusals } from "../../filters/refused-nodes.js";
 import type { PodFacts } from "../../objects/pods/read-pod.js";
 import { defaultBackoffLimit, retriesOfIndex } from "../../objects/read-job.js";
 
-/** Who would gain, at one instant. An outage stops thousands of pods, so like pods share the work. */
+/**
+ * Finds which waiting pods an eviction would help, at one instant. An outage stops thousands of
+ * pods, so pods of the same size and constraints share their answers.
+ */
 export class EvictionGains {
   private readonly waiting = new MultiMap<string, Pod>();
   private readonly freeNodes = new Map<string, readonly Node[]>();
@@ -59,13 +62,18 @@ function suits(node: Node | undefined, pod: PodFacts, beside: readonly Pod[]): b
   );
 }
 
-/** The retries that the job of some pods would have left after their eviction. Negative: it may end. */
+/**
+ * The retries that the job of some pods would have left after their eviction. Negative: it may end.
+ */
 export function retriesAfterEvicting(book: ClusterBook, pods: readonly Pod[]): number {
   const left = pods.map(({ facts }) => retriesAfter(book, facts, pods.length));
   return left.reduce((least, each) => Math.min(least, each), Infinity);
 }
 
-/** Nothing replaces a bare pod or a driver, and the retries of an operator are unknown. */
+/**
+ * The retries that a pod's job has left after `evicted` pods are evicted. Nothing replaces a bare
+ * pod or a driver, and the retries of an operator are unknown, so these count as having none.
+ */
 function retriesAfter({ jobs }: ClusterBook, pod: PodFacts, evicted: number): number {
   if (pod.isOriginator) return -evicted;
   if (jobKeyOf(pod) === "")

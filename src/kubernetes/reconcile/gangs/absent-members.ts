@@ -12,7 +12,9 @@ import type { Wait } from "./wait.js";
 /** The limit in a small or empty cluster, whose autoscaler may add nodes for placeholder pods. */
 const minLimit = 2000;
 
-/** Other gangs of the namespace may have started by then, or nodes may have joined. */
+/**
+ * How often a limit is checked again. Other gangs may have started by then, or nodes have joined.
+ */
 const retryMs = 30_000;
 
 /** Counts a gang against the limit of its namespace, or says why its absent members exceed it. */

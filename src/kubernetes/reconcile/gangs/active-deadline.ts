@@ -1,5 +1,5 @@
-// Reservations count on a gang to end when the kubelets enforce its pods' `activeDeadlineSeconds`. So
-// that end is no fault to repair: nothing is held, and the next attempt queues like a new job.
+// Reservations count on a gang to end when the kubelets enforce its pods' `activeDeadlineSeconds`.
+// So that end is no fault to repair: nothing is held, and the next attempt queues like a new job.
 
 import type { Millis } from "../../../core/base/time.js";
 import type { ClusterBook } from "../../cache/cluster-book.js";

@@ -3,7 +3,7 @@ import type { Gang, NestedGroup } from "../../objects/declarations/gang.js";
 import { findByName } from "../../objects/parsing/find-by-name.js";
 import type { PodFacts } from "../../objects/pods/read-pod.js";
 
-/** Holds the pods outside all declared task groups, such as a driver. */
+/** The task group of the pods outside all declared task groups, such as a driver. */
 export const ungrouped = "(ungrouped)";
 
 type Member = Pick<PodFacts, "taskGroupName" | "role" | "podSet" | "isLeader" | "rank">;

@@ -9,7 +9,10 @@ import { groupApplicationID } from "../../objects/declarations/pod-group-spec.js
 import { reportTimeout } from "../reports/decisions.js";
 import { ungrouped } from "./core-group.js";
 
-/** A check tries to place every pending gang, which is too costly for each change of a pod. */
+/**
+ * The least time between two checks. A check tries to place every pending gang, which is too costly
+ * for each change of a pod.
+ */
 const checkIntervalMs = 1000;
 
 const reason = "its gang did not fit on the nodes within its placeholder timeout";
@@ -22,7 +25,7 @@ const reason = "its gang did not fit on the nodes within its placeholder timeout
 export class GateTimeouts {
   /** When `check` must be called even if nothing changes; null: never. */
   wakeAt: Millis | null = null;
-  /** By application ID, which another application may reuse. */
+  /** The running timeouts, by application ID, which another application may reuse. */
   private running = new Map<string, { readonly app: Application; readonly dueAt: Millis }>();
   private checkedAt = Number.NEGATIVE_INFINITY;
 
@@ -84,8 +87,8 @@ function isPending({ submission, hasStarted, members }: Application): boolean {
 }
 
 /**
- * Only YuniKorn task groups and plain Kubernetes PodGroups time out: other schedulers let a gang
- * wait, and single pods would lose their topology request.
+ * Whether a gang can time out. Only YuniKorn task groups and plain Kubernetes PodGroups do: other
+ * schedulers let a gang wait, and single pods would lose their topology request.
  */
 function hasTimeout(app: Application | undefined): boolean {
   const declaration = app?.submission?.plan?.declaration;
@@ -97,7 +100,10 @@ function hasTimeout(app: Application | undefined): boolean {
   return !isKueue && first.podGroupFormat === undefined && !app.submission?.plan?.isTree;
 }
 
-/** A Hard gang fails, unless only its driver lacks a node. Any other continues as single pods. */
+/**
+ * Fires a timeout. A Hard gang fails, unless only its driver lacks a node. Any other continues as
+ * single pods.
+ */
 function timeOut(book: ClusterBook, app: Application, fit: Fit): void {
   const fails = app.submission?.plan?.gang.style === "Hard" && fit !== "all";
   app.hasTimedOut = !fails;

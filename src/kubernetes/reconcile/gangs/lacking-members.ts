@@ -1,3 +1,21 @@
+// Works out which members a started gang lacks, from the objects in the book, the shim's cache of
+// the cluster. The shim keeps a lost member's capacity for its replacement (a *held place*). But it
+// does not see every loss: after a failover of the scheduler, for example, the pod is simply gone.
+//
+// A member is *covered* if capacity is set aside for it: it has a node, or its place is held. A
+// *gap* is a member of the gang's minimum that is not covered. Each gap is given as the facts of a
+// pod that is probably like it, so that its size and constraints are known: the pending pod itself
+// if there is one, or else a peer. For example, a gang with a minimum of 4 has two bound pods and a
+// pending one. Its two gaps are the pending pod and a copy of a peer.
+//
+// `findGaps` takes the minimum from a plain gang (`gapsOfGang`), from a tree of groups
+// (`gapsOfTree`) or, without a usable PodGroup, from the workload (`gapsOfWorkload`).
+// `findLackingMembers` then keeps the gaps that a controller may fill, and assigns them to Jobs.
+//
+// A namespace may have only so many members without pods, because one small PodGroup can declare
+// 100,000. Above that limit, which `admitAbsentMembers` checks, no gaps are returned. A *leader* in
+// this file is a gang's head or launcher pod.
+
 import { sumOf } from "../../../core/model/resources/amounts.js";
 import { excessOf, isZero } from "../../../core/model/resources/resources.js";
 import { type ClusterBook, jobKeyOf } from "../../cache/cluster-book.js";
@@ -19,12 +37,13 @@ import { selectAmong } from "./minimum.js";
 interface Members {
   /** Placed, terminating, or lost with their place held. */
   readonly covered: readonly PodFacts[];
+  /** The pods that wait for a node, and could be scheduled. */
   readonly pending: readonly PodFacts[];
 }
 
 /**
- * The members that the minimum of a gang lacks, and for which neither a pod's capacity nor a held
- * place is set aside. Each is given as a pod that is probably like it.
+ * Lists the gaps of a gang, each as a pod of the Job that will probably fill it. Gaps that no Job
+ * will fill are left out.
  */
 export function findLackingMembers(book: ClusterBook, app: Application): readonly PodFacts[] {
   const members = membersOf(book, app);
@@ -34,8 +53,8 @@ export function findLackingMembers(book: ClusterBook, app: Application): readonl
 }
 
 /**
- * The members that a gang's minimum lacks, including those that no Job will create, as after its
- * `parallelism` was lowered.
+ * Lists all the gaps of a gang, including those that no Job will fill, as after its `parallelism`
+ * was lowered. Each existing placeholder pod holds capacity for one member, and so closes one gap.
  */
 export function findGaps(
   book: ClusterBook,
@@ -52,21 +71,28 @@ export function findGaps(
   return gaps.slice(app.placeholders.size);
 }
 
+/** Divides the members of an application into the covered and the pending ones. */
 function membersOf(book: ClusterBook, app: Application): Members {
+  // `expected` lists the former pods whose places are held. One without `lostAt` was only moved.
   const covered = [...(app.expected?.values() ?? [])].flatMap(({ facts, lostAt }) =>
     lostAt === undefined ? [] : facts,
   );
   const pending: PodFacts[] = [];
   for (const pod of app.members) {
+    // A pod whose node is gone or unreachable holds no capacity that its gang could use.
     if (isStranded(book, pod)) continue;
     if (pod.facts.nodeName !== null || pod.inCore.as === "allocation") covered.push(pod.facts);
     else if (isSchedulable(book, pod)) pending.push(pod.facts);
   }
-  // A new leader takes the place of its predecessor.
+  // A pending leader pod will take the capacity of its covered predecessor, so it is no gap.
   const hasLeader = covered.some(({ isLeader }) => isLeader);
   return { covered, pending: pending.filter(({ isLeader }) => !(isLeader && hasLeader)) };
 }
 
+/**
+ * The gaps of a gang without subgroups: the pending pods of its minimum, and then a pod for each
+ * member that a task group or role is short of.
+ */
 function gapsOfGang(
   book: ClusterBook,
   app: Application,
@@ -82,6 +108,7 @@ function gapsOfGang(
     const siblings = all.filter(
       (pod) => pod.taskGroupName === group.name && (role === undefined || pod.role === role.name),
     );
+    // Without a pod of the same task group and role, the group's declared size is the better guess.
     const isSized = siblings.length === 0 && !isZero(group.minResource);
     const like = missing > 0 ? workerAmong(book, [...siblings, ...all], pods, count) : undefined;
     const size = isSized && { resources: { ...group.minResource, pods: 1 } };
@@ -91,7 +118,10 @@ function gapsOfGang(
   return [...pods.filter((pod) => isPending.has(pod)), ...missing];
 }
 
-/** In the groups that the tree needs, or that have begun. None above the namespace's limit. */
+/**
+ * The gaps of a tree of groups: those in the groups that the tree needs, or that already have a
+ * pod. There are none if the covered and succeeded pods make up a minimum.
+ */
 function gapsOfTree(
   book: ClusterBook,
   { root, successes }: GroupTree,
@@ -103,11 +133,14 @@ function gapsOfTree(
   if (typeof findMinimum(root, isCovered) !== "string") return [];
   const exists = (pod: PodFacts): boolean => covered.has(pod) || pending.has(pod);
   const [first] = [...members.covered, ...members.pending];
-  // Under another UID it is in no group, and so in no group's topology domain.
+  // This pod stands for the members of a group without pods. Under another UID it is in no group,
+  // and so in no group's topology domain.
   const anyPod = first && { ...first, uid: `${first.uid}/other` };
-  // Each of many subgroups may declare the largest minimum.
+  // Each of many subgroups may declare the largest minimum, so the limit is checked while listing.
   const limit = absentLimitOf(book, first?.namespace ?? "") + pending.size;
   let listed = 0;
+  // Lists what `pods` lack to have `count` covered ones: the pending pods first, and then copies of
+  // a peer. `known` of those gaps have already been counted against the limit.
   const fill = (pods: readonly PodFacts[], count: number, known = 0): readonly PodFacts[] => {
     const lacking = count - pods.filter(isCovered).length;
     listed += Math.max(0, lacking - known);
@@ -124,13 +157,17 @@ function gapsOfTree(
       (child) => minGroups >= children.length || podsWithin(child).some(exists),
     );
     const gaps = [...fill(pods, minMember), ...needed.flatMap(gapsIn)];
+    // A minimum for the whole subtree may require more than the minimums of its groups.
     return [...gaps, ...fill(podsWithin(group), minTotalMembers, gaps.length).slice(gaps.length)];
   };
   const gaps = gapsIn(root);
   return listed > limit ? [] : gaps;
 }
 
-/** Without the PodGroup, the size is that of the LeaderWorkerSet's group, or of the Jobs. */
+/**
+ * The gaps of a gang without a usable PodGroup. Its size is then that of the LeaderWorkerSet's
+ * group, or the sum of its Jobs.
+ */
 function gapsOfWorkload(
   book: ClusterBook,
   app: Application,
@@ -138,7 +175,8 @@ function gapsOfWorkload(
 ): readonly PodFacts[] {
   const done = [...book.succeeded.get(app.id)].map(({ facts }) => facts);
   const all = [...covered, ...pending];
-  // Pending pods show a Job, but may be the successors of those that are counted.
+  // A pending pod shows that its Job exists, but not its size: it may replace a pod that is
+  // counted.
   const counts = Map.groupBy([...covered, ...done], jobKeyOf);
   const jobs = [...new Set([...all, ...done].map(jobKeyOf))];
   const known = jobs.flatMap((key) => book.jobs.get(key)?.size ?? []);
@@ -156,9 +194,11 @@ function gapsOfWorkload(
 }
 
 /**
- * The first worker among some pods. With only a leader, a guess from it and from `minResources`.
+ * Returns the first pod that is no leader, as a model for missing members. If there is only a
+ * leader, it guesses a worker from that and from the PodGroup's `minResources`.
  *
- * @param count  of the members that are missing beside those that are `present`
+ * @param present  the pods whose requests are subtracted from `minResources`
+ * @param count  how many missing members share the rest
  */
 function workerAmong(
   book: ClusterBook,
@@ -176,7 +216,11 @@ function workerAmong(
   return { ...like, labels, constraints, resources, isLeader: undefined };
 }
 
-/** A Job says which pods it lacks. What its JobSet lacks beyond that is in an unknown Job. */
+/**
+ * Replaces gaps by pods of the Jobs that will fill them. A Job of known size says how many pods it
+ * lacks, and those come first. What its JobSet lacks beyond that is in an unknown Job. Any other
+ * gap stays only if the size of its Job is unknown, or it has none.
+ */
 function assignToJobs(
   { jobs }: ClusterBook,
   { covered, pending }: Members,
@@ -184,6 +228,8 @@ function assignToJobs(
 ): readonly PodFacts[] {
   if (gaps.length === 0) return gaps;
   const sizeOfJob = (pod: PodFacts): number | undefined => {
+    // If the Job cannot be read, the Jobs of a JobSet with `exclusive-topology` are taken to be
+    // equal.
     const jobCount = pod.isExclusive ? Number(pod.labels[operatorKeys.jobSetJobs]) : 0;
     const share = jobCount > 0 ? Math.ceil((covered.length + gaps.length) / jobCount) : undefined;
     return jobs.get(jobKeyOf(pod))?.size ?? share;
@@ -202,7 +248,10 @@ function assignToJobs(
 /** The controller of a member whose Job has no pods or is gone. No Job can have this name. */
 export const unknownJob = "Job/(unknown)";
 
-/** The pod affinities of an exclusive JobSet hold only for one Job. */
+/**
+ * Makes a pod a member of an unknown Job of its JobSet. With `exclusive-topology`, its pod
+ * affinities and its Job's key hold only for its own Job, so they are dropped.
+ */
 function inUnknownJob(pod: PodFacts): PodFacts {
   if (!pod.isExclusive) return { ...pod, controller: unknownJob };
   const { [operatorKeys.jobSetJobKey]: _, ...labels } = pod.labels;
@@ -210,6 +259,7 @@ function inUnknownJob(pod: PodFacts): PodFacts {
   return { ...pod, controller: unknownJob, labels, constraints: { ...pod.constraints, affinity } };
 }
 
+/** Repeats a pod `count` times. The list is empty without a pod, or for a negative count. */
 function times(count: number, pod: PodFacts | undefined): readonly PodFacts[] {
   return pod === undefined ? [] : Array(Math.max(0, count)).fill(pod);
 }

@@ -60,7 +60,11 @@ export function planRemainder(
   };
 }
 
-/** Without `pods`, the core holds a remainder in sum, which costs the same at any size. */
+/**
+ * The `minResources` to send to the core. If their `pods` would exceed the namespace's limit on
+ * absent members, that count is dropped. The core then holds the rest in sum, which costs the same
+ * at any size.
+ */
 function admitMinResources(book: ClusterBook, app: Application): Resources {
   const stated = minResourcesOf(book, app);
   const { pods: _, ...inSum } = stated;

@@ -9,7 +9,7 @@ import type { WaitingPod } from "./waiting-pods.js";
 const maxExactPosition = 20;
 const maxPodsPerJob = 8;
 
-/** The core does not know when these waits end. */
+/** The pending reasons that get no start time, because the core does not know when they end. */
 const unforeseeable: readonly WaitingPod["kind"][] = [
   "scale-up",
   "volume",
@@ -54,7 +54,7 @@ export function withPositions(
   });
 }
 
-/** "21 to 50", "51 to 100", "101 to 200" and so on. */
+/** Renders the range that contains a position: "21 to 50", "51 to 100", "101 to 200" and so on. */
 function rangeOf(position: number): string {
   const unit = 10 ** (String(position - 1).length - 1);
   const bounds = [1, 2, 5, 10].map((factor) => factor * unit);

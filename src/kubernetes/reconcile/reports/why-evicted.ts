@@ -7,7 +7,10 @@ import { fieldKeys } from "../../objects/parsing/field-keys.js";
 const withoutRetries =
   "; this fails its Job, which has backoffLimit: 0; to run it again without using a retry, raise that limit or add a podFailurePolicy that ignores DisruptionTarget";
 
-/** The message for an evicted pod: the preemptor if it is of the same namespace, the queue and the rule. */
+/**
+ * The message for an evicted pod: the preemptor if it is of the same namespace, the queue and the
+ * rule.
+ */
 export function whyEvicted(book: ClusterBook, { facts }: Pod, release: Release): string {
   const { message, preemption } = release;
   if (preemption === undefined) return message;
@@ -24,8 +27,8 @@ export function whyEvicted(book: ClusterBook, { facts }: Pod, release: Release):
 }
 
 /**
- * An eviction that is not the pod's fault is hidden from its Job, unless that asks to count evictions:
- * it must not run twice, or its JobSet restarts on a failure.
+ * An eviction that is not the pod's fault is hidden from its Job, unless that asks to count
+ * evictions: it must not run twice, or its JobSet restarts on a failure.
  *
  * @returns whether it is hidden, and the end of the message if the Job can still suffer
  */
@@ -51,7 +54,8 @@ export function disruptionAdvice({ application }: Pod, { preemption }: Release):
   const { gang, hasWholeJob } = application?.submission?.plan ?? {};
   if (!preemption || gang?.style !== "Hard" || gang.disruption || hasWholeJob) return "";
   if (preemption.rule === "own-surplus") return "";
-  // The annotation would evict a Spark driver for releasing an idle executor. A placeholder has no role.
+  // The annotation would evict a Spark driver for releasing an idle executor. A placeholder has no
+  // role.
   for (const { facts } of application?.members ?? [])
     if (fieldKeys.sparkRole in facts.labels) return "";
   return '; if the other pods of its gang fail without it, annotate them with "ganger/disruption: gang"';

@@ -80,7 +80,10 @@ export class DomainChoice {
       : parts.flatMap((part, i) => this.podsOf(part, `${path}/${i}`, inner));
   }
 
-  /** The domain with the most free slots. One that is full may not grow, so only one is tried. */
+  /**
+   * Chooses the domain with the most free slots for a pod; undefined if no node suits it. A domain
+   * that is full may be unable to grow, so such domains count only until the first timeout.
+   */
   private findDomain(
     { constraints, resources }: VirtualPod,
     keys: readonly string[],
@@ -101,7 +104,7 @@ export class DomainChoice {
   }
 }
 
-/** Undefined unless the labels have all the keys. */
+/** The values that labels have for some keys; undefined unless they have all of them. */
 function domainOf(labels: Texts, keys: readonly string[]): Texts | undefined {
   if (!keys.every((key) => Object.hasOwn(labels, key))) return undefined;
   return Object.fromEntries(keys.map((key) => [key, labels[key] ?? ""]));

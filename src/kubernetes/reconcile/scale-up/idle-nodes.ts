@@ -7,7 +7,7 @@ import type { Attempt } from "../../objects/read-buffer.js";
 import type { NodeFacts } from "../../objects/read-node.js";
 import { hostTerms, requiring, type VirtualPod } from "./virtual-pods.js";
 
-/** Annotations are limited in size. */
+/** The most nodes that an attempt records, because annotations are limited in size. */
 const maxRecordedNodes = 500;
 
 /**

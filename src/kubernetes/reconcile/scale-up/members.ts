@@ -24,7 +24,7 @@ const nodeTypeKeys = [
   "karpenter.sh/nodepool",
 ];
 
-/** For a remainder that does not state its number of pods. */
+/** The most pods into which a remainder is divided, unless it states its number of pods. */
 const maxPieces = 500;
 
 /** The pod for one ask of a demand. The first ask also brings those of the remainder. */
@@ -64,7 +64,10 @@ function termsOfNodes(members: readonly SizedMember[]): readonly NodeSelectorTer
   return hostTerms("In", nodes);
 }
 
-/** A virtual pod has no volumes, so it gets their node affinity. Empty if the pod is unknown. */
+/**
+ * The virtual pod for a member, as a list that is empty if the member's pod is unknown. A virtual
+ * pod has no volumes, so it gets their node affinity.
+ */
 function podOf(book: ClusterBook, member: SizedMember): VirtualPod[] {
   const like = podFinder(book)(member);
   if (like === null) return [];

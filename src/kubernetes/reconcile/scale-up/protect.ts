@@ -14,7 +14,7 @@ export function protectionOf({ settings }: ClusterBook, pod: Pod): Texts | undef
   return isNeeded ? protection : undefined;
 }
 
-/** A gang whose placeholder pods get the same annotations. */
+/** A copy of a gang whose placeholder pods get the annotations against scale-down. */
 export function withProtectedPlaceholders({ settings }: ClusterBook, gang: Gang): Gang {
   if (settings.autoscaling === undefined) return gang;
   const taskGroups = gang.taskGroups.map((group) =>
@@ -25,7 +25,10 @@ export function withProtectedPlaceholders({ settings }: ClusterBook, gang: Gang)
   return { ...gang, taskGroups };
 }
 
-/** A gang that states no disruption mode can lose a member only if it has more than its minimum. */
+/**
+ * Whether a pod's gang cannot do without it. A gang that states no disruption mode can lose a
+ * member only if it has more than its minimum.
+ */
 function isIndispensable(plan: GangPlan, { facts, application }: Pod): boolean {
   const { gang, declaration, groupOf, isTree } = plan;
   const name = groupOf(facts);

@@ -1,3 +1,22 @@
+// Asks a node autoscaler for the nodes of whole gangs. It does so with *buffers*: CapacityBuffers,
+// which describe *virtual pods* that the autoscaler adds nodes for although they do not exist.
+// `plan` returns the buffers that should exist now, and its caller writes them. They cover:
+//
+// - each *demand*: pending members that would start together if the cluster had more nodes;
+// - capacity that is in use without a bound pod, so that its nodes are not removed as empty. That
+//   is the *held places*, which are kept for expected members, and pods that wait for their
+//   bindings.
+//
+// The nodes may never all arrive, and those that do would idle. So an application (a job) with a
+// demand has an *attempt*, which alternates between two phases. While `withdrawAt` is set, its
+// nodes are requested. If the gang has not started by then, the request is withdrawn, and `retryAt`
+// is set for a backoff. The next request avoids the topology domains that have failed, or the
+// *flavor* (the kind of node). For example, with a timeout of 15 minutes, the backoffs last 7.5,
+// 15, 22.5 and then always 30 minutes, plus some jitter.
+//
+// Each buffer carries its attempt in an annotation, so that the scheduler's next leader continues
+// it.
+
 import { addCount } from "../../../constraints/placed-pods.js";
 import { hashOf } from "../../../core/base/hash.js";
 import type { Millis } from "../../../core/base/time.js";
@@ -20,26 +39,35 @@ import { IdleNodes } from "./idle-nodes.js";
 import { podsOfBindings, podsOfHeldPlaces } from "./members.js";
 import { type Buffer, toBuffers } from "./virtual-pods.js";
 
-/** Beyond this, the gangs of a namespace are left to their Unschedulable pods. */
+/** The most buffers in one namespace. Further gangs are left to their Unschedulable pods. */
 const maxBuffersPerNamespace = 200;
 /** The backoff grows by half a timeout with each failure, up to so many. */
 const maxBackoffSteps = 4;
+/** How many of the latest domains that have timed out an attempt avoids. */
 const maxFailedDomains = 8;
-/** A gang that is incomplete this long after its deadline gets a new one, and has not timed out. */
+/**
+ * If a gang is not submitted this long after its request's deadline, its attempt is dropped without
+ * counting as a timeout. It gets a new one once it is submitted.
+ */
 const unsubmittedGraceMs = 60_000;
 
 /** Decides which capacity an autoscaler is asked for, and for how long. It has no I/O. */
 export class ScaleUps {
-  /** By application ID. */
+  /** The attempts, by application ID. */
   readonly attempts = new Map<string, Attempt>();
   /** By application ID: until when it gets no buffers, because one was refused, and why. */
   readonly refusals = new Map<string, { readonly until: Millis; readonly reason: string }>();
+  /**
+   * By application ID: the pending reason that its attempt gives its pods, as of the latest plan.
+   */
   private readonly causes = new Map<string, Cause>();
   /** By application ID: why its request cannot have buffers. */
   private readonly fallbacks = new Map<string, string>();
   private readonly idleNodes: IdleNodes;
+  /** The time of the latest plan. */
   private now: Millis = 0;
 
+  /** @param timeoutMs  how long a request lasts before it is withdrawn */
   constructor(
     private readonly shim: Shim,
     private readonly timeoutMs: Millis,
@@ -60,9 +88,10 @@ export class ScaleUps {
   };
 
   /**
-   * The buffers that should exist now; undefined without their API. The shim must not be busy.
+   * Advances all attempts, and returns the buffers that should exist now; undefined if the cluster
+   * has no API for them. The shim must not be busy.
    *
-   * @param waiting  computed with `isWithdrawn`
+   * @param waiting  the pending pods, whose reasons were computed with `isWithdrawn`
    */
   plan(waiting: readonly WaitingPod[], now: Millis): readonly Buffer[] | undefined {
     const { book, state, host } = this.shim;
@@ -74,11 +103,12 @@ export class ScaleUps {
     if (!book.canScaleUp) return undefined;
     this.idleNodes.update(book);
     const placed = Map.groupBy([...book.bindings.keys()], ({ application }) => application);
-    // Unlike a pod, a buffer can avoid the nodes that a window closes.
+    // A window is a time in which nodes are closed. Unlike a pod, a buffer can avoid such nodes.
     const lacking = waiting.filter(({ kind, wantsNode }) => wantsNode || kind === "window");
     const wanting = new Set(lacking.map(({ uid }) => book.pods.get(uid)?.application));
     if (state.partitions.length === 0) return [];
     const apps = [...book.applications.values()];
+    // Ask the scheduling core for the demands and the held places of each application.
     const questions = apps.map(
       (app): CapacityQuestion => ({
         applicationID: app.id,
@@ -102,18 +132,24 @@ export class ScaleUps {
     });
   }
 
-  /** The pods of a gang with a buffer are not Unschedulable, or they would get nodes twice. */
+  /**
+   * Rewrites pending reasons according to the latest plan. The pods of a gang with an attempt lose
+   * `wantsNode`: as Unschedulable pods, they would get nodes twice. The pods of a gang that can
+   * have no buffer say why.
+   */
   explain(waiting: readonly WaitingPod[]): readonly WaitingPod[] {
     return waiting.map((each) => {
       const pod = this.shim.book.pods.get(each.uid);
       const cause = pod?.inCore.as === "ask" && this.causes.get(pod.facts.applicationID);
       const note = pod && each.wantsNode && this.fallbacks.get(pod.facts.applicationID);
       if (!cause) return note ? { ...each, sentence: `${each.sentence}; ${note}` } : each;
+      // "Never" is true only of the present nodes, so that sentence is dropped.
       const detail = each.kind === "never" ? "" : `; ${each.sentence}`;
       return { ...each, ...cause, sentence: cause.sentence + detail };
     });
   }
 
+  /** Leaves an application to its Unschedulable pods: ends its attempt, and returns no buffers. */
   private fallBack({ id }: Application, reason: string): readonly Buffer[] {
     this.attempts.delete(id);
     this.causes.delete(id);
@@ -121,6 +157,10 @@ export class ScaleUps {
     return [];
   }
 
+  /**
+   * Whether an attempt has ended: its application is gone, was not submitted in time, has no
+   * pending pod, or has another number of allocated members than when the attempt began.
+   */
   private isOver(id: string): boolean {
     const { applications, partition, canScaleUp } = this.shim.book;
     const app = applications.get(id);
@@ -132,6 +172,11 @@ export class ScaleUps {
     return !isPending || allocated !== this.attempts.get(id)?.allocated;
   }
 
+  /**
+   * Advances the attempt of one application, and returns its buffers.
+   *
+   * @param isBinding  whether it has pods that are placed but not bound yet
+   */
   private buffersOf(
     app: Application,
     needs: CapacityNeeds | undefined,
@@ -148,28 +193,37 @@ export class ScaleUps {
     const requested = attempt?.withdrawAt === undefined ? [] : demands;
     // The pods of a requested demand already stand for the places that it will take.
     const kept = places.filter(({ isTakenByDemand }) => !isTakenByDemand || requested.length === 0);
+    // These virtual pods keep existing nodes, and do not time out.
     const keepers = [...podsOfHeldPlaces(book, kept), ...podsOfBindings(book, placed)];
     if (attempt === undefined) return toBuffers(app.id, keepers, book.settings);
     const all = requested.flatMap((each) => new DomainChoice(this.shim, each, attempt).listPods());
+    // Requests must not keep an empty node for long, so they avoid those that have idled.
     const pods = this.idleNodes.restrict(all, attempt, this.now);
     const cause = causeOf(attempt);
     if (cause !== undefined) this.causes.set(app.id, cause);
-    // The next plan sees its demand again.
+    // The backoff is over, so the next plan sees the application's demand again.
     if (this.now >= (attempt.retryAt ?? Infinity)) attempt.retryAt = undefined;
     const buffers = toBuffers(app.id, [...pods, ...keepers], book.settings);
     if (buffers.length === 0) buffers.push(...emptyBufferOf(app, book.settings));
     return buffers.map((each) => ({ ...each, attempt }));
   }
 
+  /**
+   * Begins, times out or ends the attempt of an application, and returns it if it still has one.
+   *
+   * @param demand  its first demand; undefined if more nodes would not help it now
+   */
   private updateAttempt(
     { id, state }: Application,
     demand: NodeDemand | undefined,
   ): Attempt | undefined {
     const known = this.attempts.get(id);
-    // A new leader submits a gang with missing members only after `gatherMs`.
+    // Nothing changes during a backoff, or while the application is not submitted. A new leader
+    // submits a gang with missing members only after a short wait for them.
     if (known?.retryAt !== undefined || state !== "open") return known;
     if (demand === undefined) {
-      // Once every flavor has failed, the next plan begins with the first again.
+      // An attempt that has timed out before is kept, with its count of failures. Once every flavor
+      // has failed, the next plan begins with the first again.
       const retryAt = known?.failedFlavors.length ? this.now : undefined;
       if (known?.failures)
         Object.assign(known, { retryAt, withdrawAt: undefined, failedFlavors: [] });
@@ -191,7 +245,10 @@ export class ScaleUps {
     return attempt;
   }
 
-  /** The next attempt avoids the domains of this one or, if none was left, its flavor. */
+  /**
+   * Withdraws a request and begins its backoff. The next request avoids the topology domains of
+   * this one or, if it had none left to try, its flavor.
+   */
   private timeOut(attempt: Attempt, { first, queue, flavor }: NodeDemand): void {
     const application = first.applicationID;
     const reason = `its nodes${renderDomains(attempt)} did not all arrive in time`;
@@ -199,7 +256,8 @@ export class ScaleUps {
     attempt.failedDomains =
       tried.length === 0 ? [] : [...attempt.failedDomains, ...tried].slice(-maxFailedDomains);
     if (tried.length === 0 && flavor !== undefined) attempt.failedFlavors.push(flavor);
-    // Gangs that have split the last nodes of a pool between them must not return together.
+    // Gangs that have split the last nodes of a pool between them must not return together. So the
+    // backoff gets up to half a step more, by a hash that is the same under every leader.
     const jitter = (hashOf(`${application} ${attempt.failures}`) >>> 0) / 2 ** 33;
     attempt.failures += 1;
     const steps = Math.min(attempt.failures, maxBackoffSteps) + jitter;
@@ -215,17 +273,18 @@ export class ScaleUps {
   }
 }
 
-/** A virtual pod cannot have a ResourceClaim. */
+/** Whether a pod gets devices through ResourceClaims, which a virtual pod cannot have. */
 function usesClaims({ devices, resourcesWithoutDevices }: Pod["facts"]): boolean {
   return Boolean(devices?.claims ?? resourcesWithoutDevices);
 }
 
-/** It only carries the attempt while nothing is requested. */
+/** A buffer without replicas, which only carries the attempt while nothing is requested. */
 function emptyBufferOf(app: Application, settings: PauseSettings): readonly Buffer[] {
   const pod = { namespace: firstOf(app).namespace, labels: {}, constraints: null, resources: {} };
   return toBuffers(app.id, [pod], settings).map((buffer) => ({ ...buffer, replicas: 0 }));
 }
 
+/** The pending reason for the phase of an attempt; undefined between two phases. */
 function causeOf(attempt: Attempt): Cause | undefined {
   const { withdrawAt, retryAt } = attempt;
   if (retryAt !== undefined) {
@@ -241,6 +300,7 @@ function causeOf(attempt: Attempt): Cause | undefined {
   return { kind: "scale-up", sentence, wantsNode: false };
 }
 
+/** Renders the domains that an attempt has chosen, as in " in zone=a"; empty if it has none. */
 function renderDomains({ domains }: Attempt): string {
   const labels = Object.values(domains).flatMap((each) => Object.entries(each));
   return labels.length === 0

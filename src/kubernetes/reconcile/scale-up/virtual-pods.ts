@@ -1,3 +1,15 @@
+// Builds the pods with which ganger asks a node autoscaler for capacity. A *virtual pod* is never
+// created. It is the template of a CapacityBuffer, for whose replicas the autoscaler adds or keeps
+// nodes. It starts as a copy of a real pod's size and constraints.
+//
+// The first functions each return a copy of a virtual pod that may use fewer nodes. They rest on
+// the form of a required node affinity: a node must match one of its *terms*, and all the
+// expressions of that term. So requiring "zone a or zone b" of a pod that needs "A100 or H100"
+// gives four terms, one for each pair.
+//
+// `toBuffers` then merges equal pods. Eight equal workers and a launcher become two buffers, with 8
+// replicas and 1.
+
 import type { NodeAffinity, NodeSelectorTerm } from "../../../constraints/constraints.js";
 import type { Constraints, Pod } from "../../../constraints/index.js";
 import { addCount } from "../../../constraints/placed-pods.js";
@@ -16,18 +28,24 @@ export interface VirtualPod extends Pod {
 /** Equal virtual pods of one application: a CapacityBuffer and its PodTemplate. */
 export interface Buffer {
   readonly applicationID: string;
+  /** The `namespace` of its pods, in which it is created. */
   readonly namespace: string;
   /** Changes with the template, and is the same under every leader. */
   readonly name: string;
+  /** The pod template, which describes a pause pod. */
   readonly template: object;
   readonly replicas: number;
+  /** The progress of the application's request, which the buffer stores for the next leader. */
   readonly attempt?: Attempt;
 }
 
 /** The label that names a node. */
 export const hostnameKey = "kubernetes.io/hostname";
 
-/** Alternatives multiply. Dropping some only narrows the choice of nodes. */
+/**
+ * The most terms of a node affinity, since each `requiring` multiplies them. Dropping some only
+ * narrows the choice of nodes.
+ */
 const maxTerms = 16;
 
 /** A pod whose node must also match one of these terms, if there are any. */
@@ -35,6 +53,7 @@ export function requiring(pod: VirtualPod, terms: readonly NodeSelectorTerm[] = 
   if (terms.length === 0) return pod;
   const { nodeAffinity } = pod.constraints?.affinity ?? {};
   const own = nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
+  // Pair each of the pod's own terms with each new one. Without any, one empty term stands in.
   const nodeSelectorTerms = (own?.nodeSelectorTerms ?? [{}])
     .flatMap((ownTerm) =>
       terms.map((term) => ({
@@ -55,7 +74,12 @@ export function withAffinity(pod: VirtualPod, part: NodeAffinity): VirtualPod {
   return { ...pod, constraints: { ...pod.constraints, affinity: { ...affinity, nodeAffinity } } };
 }
 
-/** A pod whose node must also meet what its peers require of the labels that they all share. */
+/**
+ * A pod whose node must also meet what its peers require of certain labels. When this pod alone is
+ * requested first, its node then lies in a topology domain, such as a zone, that the peers can use.
+ *
+ * @param isShared  whether all the peers' nodes will have the same value for a label key
+ */
 export function requiringLike(
   pod: VirtualPod,
   peers: readonly VirtualPod[],
@@ -65,8 +89,10 @@ export function requiringLike(
     const terms = requiredTermsOf(constraints ?? {}).map((term) => ({
       matchExpressions: term.filter(({ key }) => isShared(key)),
     }));
+    // A term without such labels is met in any domain, so that pod does not restrict the choice.
     return terms.every(({ matchExpressions }) => matchExpressions.length > 0) ? terms : [];
   };
+  // Each distinct requirement is added once, and the pod's own not again.
   const distinct = new Map(peers.map(termsOf).map((terms) => [JSON.stringify(terms), terms]));
   distinct.delete(JSON.stringify(termsOf(pod)));
   return [...distinct.values()].reduce(requiring, pod);
@@ -95,18 +121,24 @@ export function termOf(
   return { matchExpressions: [{ key, operator, values }] };
 }
 
-/** The term that names the nodes with these labels; none without nodes. */
+/**
+ * A term that selects (`In`) or excludes (`NotIn`) nodes by their hostnames, as a list that is
+ * empty without nodes.
+ *
+ * @param nodes  the labels of each node
+ */
 export function hostTerms(operator: "In" | "NotIn", nodes: readonly Texts[]): NodeSelectorTerm[] {
   const hosts = new Set(nodes.flatMap((labels) => labels[hostnameKey] ?? []));
   return hosts.size === 0 ? [] : [termOf(hostnameKey, operator, [...hosts].sort())];
 }
 
-/** One buffer for each kind of pod. */
+/** Merges virtual pods with the same namespace and template into one buffer each. */
 export function toBuffers(
   applicationID: string,
   pods: readonly VirtualPod[],
   settings: PauseSettings,
 ): Buffer[] {
+  // The JSON text of a namespace and a template is the key under which equal pods are counted.
   const counts = new Map<string, number>();
   for (const pod of pods)
     addCount(
@@ -122,7 +154,10 @@ export function toBuffers(
   });
 }
 
-/** The API server has merged these into a pod's selectors, and refuses a template with both. */
+/**
+ * A replacer for `JSON.stringify` that drops `matchLabelKeys` and `mismatchLabelKeys`. The API
+ * server has merged these into a real pod's selectors, and refuses a template with both.
+ */
 function withoutLabelKeys(key: string, value: unknown): unknown {
   return key === "matchLabelKeys" || key === "mismatchLabelKeys" ? undefined : value;
 }
@@ -134,7 +169,10 @@ function templateOf(pod: VirtualPod, settings: PauseSettings): object {
   };
 }
 
-/** Other labels, such as an index, would give each member a buffer of its own. */
+/**
+ * Keeps only the labels that the pod's own affinity and spread rules mention. Other labels, such as
+ * an index, would give each member a buffer of its own.
+ */
 function selectedLabels(
   labels: Texts,
   { affinity, topologySpreadConstraints }: Constraints,

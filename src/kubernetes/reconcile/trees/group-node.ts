@@ -6,14 +6,17 @@ import type { PodFacts } from "../../objects/pods/read-pod.js";
 export interface GroupNode {
   /** Unique in its tree. */
   readonly name: string;
-  /** How a pending reason names it, and its children. */
+  /** How a pending reason names this group. */
   readonly subject: string;
+  /** How a pending reason names its children. */
   readonly unit: "groups" | "subgroups";
   /** Its own pods, including succeeded ones, and their minimum. */
   readonly pods: readonly PodFacts[];
   readonly minMember: number;
+  /** Its child groups, of which `minGroups` must have their own minimum. */
   readonly children: readonly GroupNode[];
   readonly minGroups: number;
+  /** The fewest pods in this group and its descendants together; 0: no such minimum. */
   readonly minTotalMembers: number;
   readonly topology?: TopologyRequest | undefined;
   /** It is preempted and repaired as a unit, even if its gang is not. */

@@ -1,3 +1,19 @@
+// Builds one tree of groups from the three ways in which a gang can be nested:
+//
+// - a CompositePodGroup, whose children are PodGroups or further composites (`buildTree`);
+// - a PodGroup of KAI, which lists its subgroups (`listedTreeOf`);
+// - a PodGroup of Volcano, whose *policies* divide its pods into subgroups by their labels
+//   (`policyNodesOf`), and whose *tasks* have minimums of their own.
+//
+// Each `GroupNode` has three minimums: `minMember` of its own pods, `minGroups` of its children,
+// and `minTotalMembers` of all the pods below it. For example, a CompositePodGroup that needs 2 of
+// its 3 PodGroups, each with a minimum of 4 pods, becomes a root with `minGroups: 2` and three
+// leaves with `minMember: 4`. Nodes that no object declares have names in parentheses, such as
+// `(root)`.
+//
+// The tree is built anew on each call from the book, the shim's cache of the cluster. An
+// application is one job there, and a whole tree is one application.
+
 import { ascending, inOrder } from "../../../core/base/order.js";
 import { type ClusterBook, groupKeyOf } from "../../cache/cluster-book.js";
 import type { Application } from "../../cache/entries.js";
@@ -13,26 +29,35 @@ import { findRoot, hasChildren } from "./tree-root.js";
 
 /** The groups of one application. */
 export interface GroupTree {
+  /** The outermost group. */
   readonly root: GroupNode;
   /** The objects that declare it, the outermost first. */
   readonly groups: readonly PodGroupFacts[];
   /** The pods of the present run that have succeeded. They count towards every minimum. */
   readonly successes: ReadonlySet<PodFacts>;
+  /** The parts of the declaration that are ignored, in sentences. */
   readonly warnings: readonly string[];
 }
 
-/** The tree of an application whose PodGroup has subgroups or a gang as its parent. */
+/**
+ * Builds the tree of an application from its groups and pods. Returns undefined unless its
+ * outermost group is a CompositePodGroup or has subgroups.
+ */
 export function findTree(book: ClusterBook, app: Application): GroupTree | undefined {
   const members = [...app.members].map(({ facts }) => facts);
   const top = members[0] && findRoot(book, members[0]);
   if (top === undefined || !hasChildren(top)) return undefined;
   const succeeded = [...book.succeeded.get(app.id)].map(({ facts }) => facts);
-  // A subgroup that only its pods define must outlive them while their places are held.
+  // These are lost pods whose capacity is held for their replacements. A subgroup that only its
+  // pods define must outlive them for that time.
   const expected = [...(app.expected?.values() ?? [])].map(({ facts }) => facts);
   const pods = [...members, ...succeeded, ...expected];
   const current = members.filter(({ isLeaving }) => !isLeaving);
   const tree = buildTree(book, top, pods);
+  // A PodGroup can be reused, so only the succeeded pods of the present run count.
   const existing = successesOfRun(book, succeeded, current, smallestSizeOf(tree.root));
+  // A Job's status also counts successes whose pods are deleted. Each becomes a copy of a like pod,
+  // up to the number that the tree could need, and the tree is built again with them.
   const collected = findCollectedSuccesses(book, app, current).flatMap(([like, count]) =>
     Array.from({ length: Math.min(count, largestSizeOf(tree.root)) }, (_, i) => ({
       ...like,
@@ -44,11 +69,13 @@ export function findTree(book: ClusterBook, app: Application): GroupTree | undef
   return { ...whole, successes: new Set([...existing, ...collected]) };
 }
 
+/** How many pods a group needs to give all its descendants their minimums. */
 function largestSizeOf({ minMember, children, minTotalMembers }: GroupNode): number {
   const size = children.reduce((sum, child) => sum + largestSizeOf(child), minMember);
   return Math.max(size, minTotalMembers);
 }
 
+/** Builds the tree below the group `top`, and puts each pod into its group. */
 function buildTree(
   book: ClusterBook,
   top: PodGroupFacts,
@@ -62,10 +89,12 @@ function buildTree(
     const key = groupKey(namespace, name, format);
     groups.push(group);
     if (subgroups !== undefined) return subgroupTreeOf(group, subgroups, pods, warnings);
-    // A group with the basic policy counts for its parent once one member runs.
+    // A group with the basic policy declares no gang. It counts for its parent once one member
+    // runs.
     const minimum = gang?.taskGroups[0]?.minMember ?? 1;
     const settings = { topology: gang?.topology, isWhole: gang?.disruption === "gang" };
     if (format !== "composite") return { ...leafOf(name, byGroup.get(key), minimum), ...settings };
+    // Groups below the greatest supported depth are left out.
     const children = [...(depth < maxGroupDepth ? book.childGroups.get(key) : [])]
       .flatMap((child) => book.podGroups.get(child) ?? [])
       .map((child) => nodeOf(child, depth + 1));
@@ -78,6 +107,8 @@ function buildTree(
 /**
  * The tree of a PodGroup of KAI or Volcano. Its root needs all its children: the listed subgroups
  * together, each policy, and the pods outside any subgroup.
+ *
+ * @param warnings  receives a sentence for each setting that is ignored
  */
 function subgroupTreeOf(
   { name, gang }: PodGroupFacts,
@@ -88,6 +119,8 @@ function subgroupTreeOf(
   const bySubgroup = Map.groupBy(pods, ({ subgroup }) => subgroup);
   const own = bySubgroup.get(undefined) ?? [];
   const tasks = gang?.taskGroups[0]?.roles ?? [];
+  // A task whose pods are in subgroups cannot be a node of its own, as a pod is in only one. Its
+  // minimum goes to a policy that has exactly its pods, or else is ignored.
   const dividedTasks = new Set(pods.flatMap(({ subgroup, role }) => (subgroup ? [role] : [])));
   let policies = policyNodesOf(subgroups, bySubgroup);
   for (const task of tasks.filter((task) => dividedTasks.has(task.name))) {
@@ -106,6 +139,8 @@ function subgroupTreeOf(
   }
   if (subgroups.listed.length > 0) warnings.push(...warnOfUnknownSubgroups(own));
   const wholeTasks = tasks.filter((task) => !dividedTasks.has(task.name));
+  // The pods outside any subgroup are keyed by the name of their task. Without one, the key is true
+  // for a leader pod, which the gang needs, and false for any other.
   const byTask = Map.groupBy(own, ({ role, isLeader }) =>
     wholeTasks.some((task) => task.name === role) ? role : isLeader === true,
   );
@@ -126,8 +161,13 @@ function subgroupTreeOf(
   };
 }
 
+/** Pods by the name of their subgroup; under undefined, those that are in none. */
 type PodsBySubgroup = ReadonlyMap<string | undefined, readonly PodFacts[]>;
 
+/**
+ * The subtree of the subgroups that a PodGroup of KAI lists. A parent needs all its children,
+ * unless it states `minSubgroups`.
+ */
 function listedTreeOf(
   groupName: string,
   { listed, minSubgroups }: Subgroups,
@@ -149,6 +189,7 @@ function listedTreeOf(
   };
 }
 
+/** One node for each policy of a Volcano PodGroup, with a leaf for each subgroup that has pods. */
 function policyNodesOf(subgroups: Subgroups, bySubgroup: PodsBySubgroup): GroupNode[] {
   const derived = [...bySubgroup].flatMap(([name, pods]) => (name ? [{ name, pods }] : []));
   const byPolicy = Map.groupBy(derived, ({ pods }) => findPolicy(subgroups, pods[0]?.labels ?? {}));
@@ -163,6 +204,7 @@ function policyNodesOf(subgroups: Subgroups, bySubgroup: PodsBySubgroup): GroupN
   });
 }
 
+/** Warnings on up to three unlisted subgroups that pods name. KAI's pods name theirs in `role`. */
 function warnOfUnknownSubgroups(pods: readonly PodFacts[]): readonly string[] {
   return [...new Set(pods.flatMap(({ role }) => role ?? []))]
     .sort()
@@ -170,6 +212,11 @@ function warnOfUnknownSubgroups(pods: readonly PodFacts[]): readonly string[] {
     .map((name) => `a pod names the subgroup ${quote(name)}, which is not in spec.subGroups.`);
 }
 
+/**
+ * A group without children.
+ *
+ * @param label  its name in pending reasons
+ */
 function leafOf(
   name: string,
   pods: readonly PodFacts[] | undefined,
@@ -181,13 +228,13 @@ function leafOf(
   return { name, subject, unit: "subgroups", pods: pods ?? [], minMember, ...noChildren };
 }
 
-/** `worker-2` comes before `worker-10`. */
+/** Orders siblings by name, shorter names first, so that `worker-2` comes before `worker-10`. */
 const nameOrder = inOrder<GroupNode>(
   ascending(({ name }) => name.length),
   ascending(({ name }) => name),
 );
 
-/** A group without pods of its own. */
+/** A group without pods of its own, which needs `minGroups` of its children. */
 export function parentOf(
   name: string,
   children: readonly GroupNode[],
@@ -196,6 +243,7 @@ export function parentOf(
   return { ...leafOf(name, [], 0), children: [...children].sort(nameOrder), minGroups };
 }
 
+/** The fewest pods that can make up a group's minimum, which is met by its smallest children. */
 function smallestSizeOf({ minMember, children, minGroups, minTotalMembers }: GroupNode): number {
   const sizes = children.map(smallestSizeOf).sort((a, b) => a - b);
   const size = sizes.slice(0, minGroups).reduce((sum, each) => sum + each, minMember);

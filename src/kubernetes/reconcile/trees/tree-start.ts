@@ -15,7 +15,7 @@ export function hasBoundMinimum(book: ClusterBook, app: Application): boolean {
   return tree === undefined || hasMinimum(book, tree, (pod) => isBound(book, pod));
 }
 
-/** Whether they would do so together with its pending pods. */
+/** Whether the bound, succeeded and pending pods of a tree together make up its minimum. */
 export function hasPossibleMinimum(book: ClusterBook, app: Application): boolean {
   const tree = findTree(book, app);
   const counts = (pod: Pod): boolean => isBound(book, pod) || isSchedulable(book, pod);
