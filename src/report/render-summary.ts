@@ -25,7 +25,7 @@ export function renderSummary(summary: Summary): string {
     ...flavorTable(summary),
     "",
     ...(note === undefined ? [] : [...wrap(note), ""]),
-    ...wholeRun(summary),
+    ...closingLines(summary),
   ];
   return `${lines.map(escapeControls).join("\n")}\n`;
 }
@@ -33,7 +33,7 @@ export function renderSummary(summary: Summary): string {
 /** Renders the wall time and placement rate as one line. */
 export function renderCost(cost: RunCost): string {
   const seconds = (cost.wallMs / 1000).toFixed(2);
-  const rate = group(cost.placementsPerSecond);
+  const rate = integer(cost.placementsPerSecond);
   return `timing        ${seconds} s wall time, ${rate} placements/s\n`;
 }
 
@@ -52,7 +52,7 @@ function heading(summary: Summary): string[] {
   const { profile, startGate, seed, nodes, capacity, resource } = summary;
   return [
     summary.workload,
-    `${nodes} ${nodes === 1 ? "node" : "nodes"} with ${group(capacity)} ${resource}, ` +
+    `${nodes} ${nodes === 1 ? "node" : "nodes"} with ${integer(capacity)} ${resource}, ` +
       `profile ${profile}, start gate ${startGate}${seed === null ? "" : `, seed ${seed}`}`,
   ];
 }
@@ -77,17 +77,18 @@ function queueTable(summary: Summary): string[] {
 
 function queueRow(figures: QueueSummary): string[] {
   const { queue, displayName = queue, applications, gangs, wait, hours } = figures;
-  return [displayName, group(applications), group(gangs), ...waitCells(wait), group(hours)];
+  return [displayName, integer(applications), integer(gangs), ...waitCells(wait), integer(hours)];
 }
 
 /** If only some jobs are calibrated, their simulated waits get a row of their own. */
 function recordedRows({ calibration, applications }: QueueSummary, isTotal: boolean): string[][] {
-  const rows = (waits: WaitPair | undefined, which: string): string[][] =>
-    (["recorded", "simulated"] as const).flatMap((side) =>
-      waits === undefined || (side === "simulated" && waits.jobs === applications)
-        ? []
-        : [[`  ${side}${which}`, group(waits.jobs), "", ...waitCells(waits[side])]],
-    );
+  const rows = (waits: WaitPair | undefined, suffix: string): string[][] => {
+    if (waits === undefined) return [];
+    const sides: ("recorded" | "simulated")[] = ["recorded"];
+    if (waits.jobs !== applications) sides.push("simulated");
+    const jobs = integer(waits.jobs);
+    return sides.map((side) => [`  ${side}${suffix}`, jobs, "", ...waitCells(waits[side])]);
+  };
   const early = isTotal ? calibration?.beforeWindow : undefined;
   return [...rows(judgedOf(calibration), ""), ...rows(early, " before the window")];
 }
@@ -100,25 +101,25 @@ function spanCell(ms: Millis | undefined): string {
   return ms === undefined ? "-" : renderSpan(ms);
 }
 
-function wholeRun(summary: Summary): string[] {
+function closingLines(summary: Summary): string[] {
   const { utilisation, gangs } = summary;
   return [
-    `applications  ${group(summary.done)} done, ${group(summary.rejected)} rejected, ` +
-      `${group(summary.unfinished)} unfinished`,
-    ...why("rejected", summary.firstRejected),
+    `applications  ${integer(summary.done)} done, ${integer(summary.rejected)} rejected, ` +
+      `${integer(summary.unfinished)} unfinished`,
+    ...firstJobLine("rejected", summary.firstRejected),
     ...atOtherQueues(summary.rejections.slice(1)),
-    ...why("unfinished", summary.firstUnfinished),
+    ...firstJobLine("unfinished", summary.firstUnfinished),
     `makespan      ${renderSpan(utilisation.makespan)}`,
     `utilisation   ${renderUtilisation(utilisation)}`,
     ...(utilisation.window?.partitions ?? []).map(
       ({ name, resource, busy }) =>
         `              partition ${name}: ${percent(busy)} of its ${resource}`,
     ),
-    `gangs         ${group(gangs.timedOut)} timed out, ` +
-      `${group(gangs.submittedAgain)} submitted again, ${group(gangs.partlyPlaced)} partly placed`,
+    `gangs         ${integer(gangs.timedOut)} timed out, ` +
+      `${integer(gangs.submittedAgain)} submitted again, ${integer(gangs.partlyPlaced)} partly placed`,
     ...(summary.lost.members === 0 ? [] : [lostLine(summary)]),
-    `scheduler     ${group(summary.placements)} placements, ${group(summary.requests)} requests ` +
-      `in ${group(summary.calls)} calls`,
+    `scheduler     ${integer(summary.placements)} placements, ${integer(summary.requests)} requests ` +
+      `in ${integer(summary.calls)} calls`,
   ];
 }
 
@@ -157,7 +158,7 @@ function costTable({ queues, total, resource }: Summary): string[] {
     each.displayName ?? each.queue,
     spanCell(each.delay?.mean),
     spanCell(each.delay?.max),
-    group(each.evictions ?? 0),
+    integer(each.evictions ?? 0),
     (each.lostHours ?? 0).toFixed(1),
     spanCell(each.guaranteeWait?.totalMs),
   ]);
@@ -165,17 +166,17 @@ function costTable({ queues, total, resource }: Summary): string[] {
 }
 
 function flavorTable(summary: Summary): string[] {
-  const [titles, ...rows] = flavorRows(summary, group);
+  const [titles, ...rows] = flavorRows(summary, integer);
   const columns = titles?.map((title, i): Column => ({ title, align: i === 0 ? "left" : "right" }));
   return columns ? ["", ...renderTable(columns, rows)] : [];
 }
 
 function lostLine({ lost, resource }: Summary): string {
-  const members = `${group(lost.members)} ${lost.members === 1 ? "member" : "members"}`;
-  return `lost          ${group(lost.hours)} ${resource} hours, with ${members} interrupted`;
+  const members = `${integer(lost.members)} ${lost.members === 1 ? "member" : "members"}`;
+  return `lost          ${integer(lost.hours)} ${resource} hours, with ${members} interrupted`;
 }
 
-function why(outcome: string, first: string | null): string[] {
+function firstJobLine(outcome: string, first: string | null): string[] {
   return first === null ? [] : [`              first ${outcome}: ${first}`];
 }
 
@@ -186,7 +187,7 @@ function atOtherQueues(rejections: readonly string[]): string[] {
   const shown = rejections.slice(0, maxRejections);
   const left = rejections.length - shown.length;
   const lines = shown.map((each) => `at another queue: ${each}`);
-  if (left > 0) lines.push(`and at ${group(left)} more ${left === 1 ? "queue" : "queues"}`);
+  if (left > 0) lines.push(`and at ${integer(left)} more ${left === 1 ? "queue" : "queues"}`);
   return lines.map((line) => `              ${line}`);
 }
 
@@ -195,6 +196,6 @@ function percent(part: number): string {
 }
 
 /** Formats an integer with thousands separators. */
-function group(number: number): string {
+function integer(number: number): string {
   return String(Math.round(number)).replace(/\B(?=(\d{3})+$)/g, ",");
 }

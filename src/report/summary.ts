@@ -99,10 +99,10 @@ export function summarize(run: ReportedRun): Summary {
   const { workload, profile, startGate, seed, nodes, resource, unit, capacity } = run;
   const { jobs, placements, requests, calls } = run;
   const queues = [...byQueue(jobs)].sort(([a], [b]) => compare(a, b));
-  const from = calibratedFrom(run);
-  const all = ofQueue("all", jobs, run, from);
-  const ofQueues = queues.map(([path, own]) => ofQueue(path, own, run, from));
-  const warning = warnOfGap("The simulation", all.calibration, ofQueues, run.gapCause);
+  const windowStartAt = calibratedFrom(run);
+  const all = summarizeQueue("all", jobs, run, windowStartAt);
+  const byLeaf = queues.map(([path, own]) => summarizeQueue(path, own, run, windowStartAt));
+  const warning = warnOfGap("The simulation", all.calibration, byLeaf, run.gapCause);
   return {
     ...optional("calibrationWarning", warning),
     ...optional("calibrationNote", run.calibrationNote),
@@ -113,26 +113,26 @@ export function summarize(run: ReportedRun): Summary {
     nodes,
     resource,
     capacity: capacity / unit,
-    queues: ofQueues,
+    queues: byLeaf,
     total: all,
     sizes: sizeClassesOf(run),
-    done: count(jobs, "done"),
-    rejected: count(jobs, "rejected"),
-    unfinished: count(jobs, "unfinished"),
-    firstRejected: first(jobs, "rejected"),
+    done: countJobs(jobs, "done"),
+    rejected: countJobs(jobs, "rejected"),
+    unfinished: countJobs(jobs, "unfinished"),
+    firstRejected: describeFirst(jobs, "rejected"),
     rejections: rejectionsOf(jobs),
-    firstUnfinished: first(jobs, "unfinished"),
+    firstUnfinished: describeFirst(jobs, "unfinished"),
     utilisation: utilisationOf(run),
     ...optional("flavors", flavorHoursOf(run)),
     gangs: {
-      timedOut: total(jobs, (job) => job.timeouts),
-      submittedAgain: total(jobs, (job) => Math.max(0, job.attempts - 1)),
-      partlyPlaced: total(jobs, (job) => job.partlyPlaced),
+      timedOut: sumOver(jobs, (job) => job.timeouts),
+      submittedAgain: sumOver(jobs, (job) => Math.max(0, job.attempts - 1)),
+      partlyPlaced: sumOver(jobs, (job) => job.partlyPlaced),
     },
     lost: {
-      members: total(jobs, (job) => job.broken),
+      members: sumOver(jobs, (job) => job.broken),
       hours: hoursOf(
-        total(jobs, (job) => job.lost),
+        sumOver(jobs, (job) => job.lost),
         unit,
       ),
     },
@@ -159,11 +159,11 @@ function flavorHoursOf({ flavors, unit }: ReportedRun): Summary["flavors"] {
   }));
 }
 
-function ofQueue(
+function summarizeQueue(
   queue: string,
   jobs: readonly JobRecord[],
   run: ReportedRun,
-  from: Millis,
+  windowStartAt: Millis,
 ): QueueSummary {
   return {
     queue,
@@ -172,29 +172,29 @@ function ofQueue(
     gangs: jobs.filter((job) => job.gang).length,
     wait: waitingOf(waitsOf(jobs)),
     ...totalCausesOf(jobs),
-    ...optional("calibration", calibrationOf(jobs, from)),
+    ...optional("calibration", calibrationOf(jobs, windowStartAt)),
     hours: hoursOf(
-      total(jobs, (job) => job.worked),
+      sumOver(jobs, (job) => job.worked),
       run.unit,
     ),
     ...preemptionCostOf(jobs, run, queue),
   };
 }
 
-function first(jobs: readonly JobRecord[], outcome: JobRecord["outcome"]): string | null {
+function describeFirst(jobs: readonly JobRecord[], outcome: JobRecord["outcome"]): string | null {
   const job = jobs.find((each) => each.outcome === outcome);
   return job === undefined ? null : `${job.id}: ${job.reason}`;
 }
 
 function rejectionsOf(jobs: readonly JobRecord[]): string[] {
   const rejected = jobs.filter((job) => job.outcome === "rejected");
-  return [...byQueue(rejected).values()].flatMap((own) => first(own, "rejected") ?? []);
+  return [...byQueue(rejected).values()].flatMap((own) => describeFirst(own, "rejected") ?? []);
 }
 
-function count(jobs: readonly JobRecord[], outcome: JobRecord["outcome"]): number {
+function countJobs(jobs: readonly JobRecord[], outcome: JobRecord["outcome"]): number {
   return jobs.filter((job) => job.outcome === outcome).length;
 }
 
-function total(jobs: readonly JobRecord[], figure: (job: JobRecord) => number): number {
+function sumOver(jobs: readonly JobRecord[], figure: (job: JobRecord) => number): number {
   return jobs.reduce((sum, job) => sum + figure(job), 0);
 }

@@ -26,12 +26,12 @@ export function hueName(rank: number): string {
 
 /** Ranks queues by resource time, largest first. */
 export function rankQueues({ jobQueue, barJob, barAmount, barLasts }: Columns, queues: number) {
-  const held = new Float64Array(queues);
+  const used = new Float64Array(queues);
   for (let bar = 0; bar < barJob.length; bar++) {
     const queue = jobQueue[barJob[bar] ?? 0] ?? 0;
-    held[queue] = (held[queue] ?? 0) + (barAmount[bar] ?? 0) * (barLasts[bar] ?? 0);
+    used[queue] = (used[queue] ?? 0) + (barAmount[bar] ?? 0) * (barLasts[bar] ?? 0);
   }
-  const order = [...held.keys()].sort((a, b) => (held[b] ?? 0) - (held[a] ?? 0) || a - b);
+  const order = [...used.keys()].sort((a, b) => (used[b] ?? 0) - (used[a] ?? 0) || a - b);
   const ranks = new Uint32Array(queues);
   for (const [rank, queue] of order.entries()) ranks[queue] = rank;
   return { order, ranks };

@@ -5,7 +5,9 @@ import "./styles/charts.css";
 import "./styles/tables.css";
 import "./styles/comparison.css";
 import licence from "uplot/LICENSE?raw";
-import type { PageData } from "../page/page-data.js";
+import type { ComparisonPage } from "../page/comparison-page.js";
+import { unpackPage } from "../page/pack.js";
+import { comparisonPrefix, type PageData } from "../page/page-data.js";
 import { fillCluster } from "./charts/cluster-section.js";
 import { fillPendingReasons } from "./charts/pending-section.js";
 import { fillQueues } from "./charts/queue-section.js";
@@ -17,7 +19,6 @@ import { drawComparison } from "./comparison.js";
 import { find, make } from "./dom.js";
 import { nodeBars } from "./nodes/node-bars.js";
 import { fillNodes } from "./nodes/nodes-section.js";
-import { readData } from "./read-data.js";
 import { fillHeader } from "./run-header.js";
 import { Selection } from "./selection.js";
 import { fillCalibration } from "./tables/calibration-table.js";
@@ -84,4 +85,19 @@ function endOf({ columns }: PageData): number {
     1000,
   );
   return Math.max(last, sampleAt.at(-1) ?? 0);
+}
+
+/** Decodes the gzipped, base64-encoded data embedded in the page. */
+async function readData(text: string): Promise<PageData | ComparisonPage> {
+  const packed = bytesOf(text.replace(comparisonPrefix, "").trim());
+  const stream = new Blob([packed]).stream().pipeThrough(new DecompressionStream("gzip"));
+  if (text.startsWith(comparisonPrefix)) return new Response(stream).json();
+  return unpackPage(new Uint8Array(await new Response(stream).arrayBuffer()));
+}
+
+function bytesOf(base64: string): Uint8Array<ArrayBuffer> {
+  const letters = atob(base64);
+  const bytes = new Uint8Array(letters.length);
+  for (let i = 0; i < letters.length; i++) bytes[i] = letters.charCodeAt(i);
+  return bytes;
 }

@@ -54,9 +54,9 @@ export function figureTables({ contenders, resource }: Comparison): ComparisonTa
   );
   const period = window === undefined ? "" : ` (utilisation ${renderPeriod(window)})`;
   return [
-    ...bySetting(`whole cluster${period}`, contenders, shown),
+    ...tableBySetting(`whole cluster${period}`, contenders, shown),
     ...partitionTable(contenders),
-    ...bySetting("domains per gang", contenders, domains),
+    ...tableBySetting("domains per gang", contenders, domains),
     ...calibrationTable(calibratedOf(contenders)),
     ...contenders.flatMap((contender) => costTable(contender, resource)),
   ];
@@ -71,12 +71,12 @@ interface Figure {
 }
 
 const runFigures = (utilisation: Measure): readonly Figure[] => [
-  { title: "rejected", measure: runMeasures.rejected, render: number },
-  { title: "unfinished", measure: runMeasures.unfinished, render: number },
-  { title: "starved", measure: runMeasures.starved, render: number, isAlwaysShown: true },
-  { title: "slowdown", measure: runMeasures.slowdown, render: number, isAlwaysShown: true },
-  { title: "timed out", measure: runMeasures.gangsTimedOut, render: number },
-  { title: "disrupted", measure: runMeasures.gangsBroken, render: number },
+  { title: "rejected", measure: runMeasures.rejected, render: renderNumber },
+  { title: "unfinished", measure: runMeasures.unfinished, render: renderNumber },
+  { title: "starved", measure: runMeasures.starved, render: renderNumber, isAlwaysShown: true },
+  { title: "slowdown", measure: runMeasures.slowdown, render: renderNumber, isAlwaysShown: true },
+  { title: "timed out", measure: runMeasures.gangsTimedOut, render: renderNumber },
+  { title: "disrupted", measure: runMeasures.gangsBroken, render: renderNumber },
   { title: "work lost", measure: runMeasures.lost, render: percent },
   { title: "utilisation", measure: utilisation, render: percent, isAlwaysShown: true },
   { title: "stranded", measure: runMeasures.stranded, render: percent },
@@ -97,10 +97,10 @@ export function waitTable(contenders: readonly Contender[]): ComparisonTable[] {
     (name): Figure => ({
       title: name === "p50" ? "median" : name,
       measure: overallWaitOf(name, criterion),
-      render: duration,
+      render: renderDuration,
     }),
   );
-  return bySetting(`${criterion} of all jobs`, contenders, figures);
+  return tableBySetting(`${criterion} of all jobs`, contenders, figures);
 }
 
 /** The share of each cause in the total wait under each setting. */
@@ -116,7 +116,7 @@ export function causeTable(contenders: readonly Contender[]): ComparisonTable[] 
   return [{ title: "why jobs waited", columns: [...labels.columns, ...titles.map(right)], rows }];
 }
 
-function bySetting(
+function tableBySetting(
   title: string,
   contenders: readonly Contender[],
   figures: readonly Figure[],
@@ -145,7 +145,7 @@ function partitionTable(contenders: readonly Contender[]): ComparisonTable[] {
       render: percent,
     }),
   );
-  return bySetting("utilisation by partition", contenders, figures);
+  return tableBySetting("utilisation by partition", contenders, figures);
 }
 
 function calibrationTable(contender: Contender | undefined): ComparisonTable[] {
@@ -178,8 +178,8 @@ function costTable(contender: Contender, resource: string): ComparisonTable[] {
       queueNameIn([contender], path),
       span(contender, queueWaitOf(path, "mean")),
       span(contender, queueWaitOf(path, "mean", "delay")),
-      number(meanOf(contender, evictions)),
-      number(meanOf(contender, lostHours)),
+      renderNumber(meanOf(contender, evictions)),
+      renderNumber(meanOf(contender, lostHours)),
       span(contender, guaranteeWait),
     ];
   });
@@ -189,14 +189,14 @@ function costTable(contender: Contender, resource: string): ComparisonTable[] {
 
 /** Formats the mean of a duration. */
 export function span(contender: Contender, measure: Measure): string {
-  return duration(meanOf(contender, measure));
+  return renderDuration(meanOf(contender, measure));
 }
 
-function duration(mean: number | null): string {
+function renderDuration(mean: number | null): string {
   return mean === null ? "-" : renderShortDuration(mean);
 }
 
-function number(mean: number | null): string {
+function renderNumber(mean: number | null): string {
   if (mean === null) return "-";
   return String(mean < 10 ? Math.round(mean * 10) / 10 : Math.round(mean));
 }

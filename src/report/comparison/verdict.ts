@@ -41,7 +41,9 @@ export function findingsOf(comparison: Comparison): string[] {
   );
   const lines = contenders
     .filter((other) => other !== base)
-    .map((other) => (eligible.includes(other) ? describe(base, other) : exclusion(base, other)));
+    .map((other) =>
+      eligible.includes(other) ? describeSetting(base, other) : describeUnranked(base, other),
+    );
   // Teams care about the step from the first setting, whether or not both settings are ranked.
   const [first = base, ...others] = contenders;
   const losers = others.flatMap((other) => worseOff(first, other));
@@ -70,7 +72,8 @@ function beats(one: Contender, other: Contender): boolean {
 function assess(from: Contender, to: Contender): Assessment {
   const overall = findChange(from, to, allJobsIn([from, to]));
   const changes = jobClassesIn([from, to])
-    .flatMap((jobs) => (jobs.kind === "all" ? [] : (findChange(from, to, jobs) ?? [])))
+    .filter(({ kind }) => kind !== "all")
+    .flatMap((jobs) => findChange(from, to, jobs) ?? [])
     .filter(({ mean }) => Math.abs(mean) >= negligibleMs)
     .sort((a, b) => Math.abs(b.mean) - Math.abs(a.mean));
   const isLarge = ({ mean, before }: Change): boolean =>
@@ -83,7 +86,7 @@ function assess(from: Contender, to: Contender): Assessment {
   };
 }
 
-function describe(base: Contender, other: Contender): string {
+function describeSetting(base: Contender, other: Contender): string {
   const { overall, gains, losses, risks } = assess(base, other);
   const noun = criterionOf([base, other]);
   const subject = noun === "wait" ? "Waits" : "Delays";
@@ -92,12 +95,12 @@ function describe(base: Contender, other: Contender): string {
   ];
   if (gains.length > 0 && losses.length > 0) {
     sentences.push(
-      `Trade-off: ${noun}s are shorter for ${list(gains)}, but longer for ${list(losses)}.`,
+      `Trade-off: ${noun}s are shorter for ${listLargest(gains)}, but longer for ${listLargest(losses)}.`,
     );
-  } else if (gains.length > 0) sentences.push(`${subject} are shorter for ${list(gains)}.`);
-  else if (losses.length > 0) sentences.push(`${subject} are longer for ${list(losses)}.`);
+  } else if (gains.length > 0) sentences.push(`${subject} are shorter for ${listLargest(gains)}.`);
+  else if (losses.length > 0) sentences.push(`${subject} are longer for ${listLargest(losses)}.`);
   if (risks.length > 0)
-    sentences.push(`${subject} may be longer for ${list(risks)}; run more seeds.`);
+    sentences.push(`${subject} may be longer for ${listLargest(risks)}; run more seeds.`);
   for (const { level, before, after } of domainChanges(base, other)) {
     sentences.push(
       `Gangs span ${after.toFixed(2)} ${level} domains instead of ${before.toFixed(2)}.`,
@@ -111,13 +114,14 @@ function describe(base: Contender, other: Contender): string {
  * that quotas or limits keep idle.
  */
 function remainingCause(from: Contender, to: Contender): string[] {
-  const [before = 0, after = 0] = [from, to].map((each) => meanOf(each, meanWait) ?? 0);
+  const before = meanOf(from, meanWait) ?? 0;
+  const after = meanOf(to, meanWait) ?? 0;
   const main = findMainCause(to.runs);
   if (main === undefined || after < negligibleMs) return [];
-  const isIdle = isConfigured(main.cause) && to.nodeChange?.includes("adds") === true;
-  if (!isIdle && after < 0.75 * before) return [];
+  const addsIdleNodes = isConfigured(main.cause) && to.nodeChange?.includes("adds") === true;
+  if (!addsIdleNodes && after < 0.75 * before) return [];
   const remedy =
-    isIdle && !to.settings.includes("quotas=")
+    addsIdleNodes && !to.settings.includes("quotas=")
       ? ` New nodes do not raise them; try ${to.settings}+quotas=scaled.`
       : "";
   return [`Under ${to.settings}, ${main.text}.${remedy}`];
@@ -127,9 +131,9 @@ const meanWait: Measure = ({ wait }) => wait?.mean ?? null;
 
 /** Names every queue that loses, however many there are. */
 function worseOff(from: Contender, to: Contender): string[] {
-  const changes = jobClassesIn([from, to]).flatMap(
-    (jobs) => (jobs.kind === "queue" && findChange(from, to, jobs)) || [],
-  );
+  const changes = jobClassesIn([from, to])
+    .filter(({ kind }) => kind === "queue")
+    .flatMap((jobs) => findChange(from, to, jobs) ?? []);
   const longer = changes.filter(({ mean }) => mean >= negligibleMs).sort((a, b) => b.mean - a.mean);
   const certain = [
     ...finishFewer(from, to),
@@ -152,7 +156,8 @@ function worseOff(from: Contender, to: Contender): string[] {
 /** Describes the queues that leave more jobs undone, which their delays do not show. */
 function finishFewer(from: Contender, to: Contender): string[] {
   const paths = queuesIn([from]);
-  return (paths.length > 1 ? paths : []).flatMap((path) => {
+  if (paths.length < 2) return [];
+  return paths.flatMap((path) => {
     const undone = queueMeasure(path, ({ jobs, done }) =>
       done === undefined ? undefined : jobs - done,
     );
@@ -172,11 +177,8 @@ function domainChanges(from: Contender, to: Contender): DomainChange[] {
   return domainMeasures(from.runs).flatMap(({ level, measure }) => {
     const difference = differenceTo(from, to, measure);
     const before = meanOf(from, measure) ?? 0;
-    if (
-      difference === null ||
-      Math.abs(difference.mean) < Math.max(before / 20, difference.margin ?? 0)
-    )
-      return [];
+    if (difference === null) return [];
+    if (Math.abs(difference.mean) < Math.max(before / 20, difference.margin ?? 0)) return [];
     return [{ level, before, after: before + difference.mean }];
   });
 }
@@ -194,7 +196,7 @@ function describeOverall(change: Change | undefined, noun: Criterion): string {
 
 const maxListed = 2;
 
-function list(changes: readonly Change[]): string {
+function listLargest(changes: readonly Change[]): string {
   const items = changes.slice(0, maxListed).map(renderChange);
   if (changes.length > maxListed) items.push(`${changes.length - maxListed} more`);
   return join(items);
@@ -208,7 +210,7 @@ function join(items: readonly string[]): string {
   return new Intl.ListFormat("en-GB").format(items);
 }
 
-function exclusion(base: Contender, other: Contender): string {
+function describeUnranked(base: Contender, other: Contender): string {
   const mean = (measure: Measure, of = other): number => Number(meanOf(of, measure)?.toFixed(1));
   const done = `${count(mean(jobsDone), "job")} instead of ${mean(jobsDone, base)}`;
   const rest = `${mean(runMeasures.rejected)} rejected, ${mean(runMeasures.unfinished)} unfinished`;

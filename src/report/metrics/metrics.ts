@@ -67,7 +67,7 @@ export interface Metrics extends PreemptionCost, WaitCauses {
 /** Computes the metrics of a run from its record and samples. */
 export function metricsOf(run: RunRecord, samples: readonly Sample[]): Metrics {
   const { jobs, period } = run;
-  const from = calibratedFrom(run);
+  const windowStartAt = calibratedFrom(run);
   const counted = period ? samplesIn(samples, period) : samples;
   const slowdowns = jobs.flatMap(slowdownOf);
   const lost = sumOf(jobs.map((job) => job.lost));
@@ -91,9 +91,9 @@ export function metricsOf(run: RunRecord, samples: readonly Sample[]): Metrics {
         ...totalCausesOf(own),
         ...optional("limitedUser", findLimitedUser(own, run)),
         ...preemptionCostOf(own, run, queue),
-        ...optional("calibration", calibrationOf(own, from)),
+        ...optional("calibration", calibrationOf(own, windowStartAt)),
       })),
-    ...optional("calibration", calibrationOf(jobs, from)),
+    ...optional("calibration", calibrationOf(jobs, windowStartAt)),
     ...optional("calibrationNote", run.calibrationNote),
     ...optional("gapCause", run.gapCause),
     slowdown: slowdowns.length === 0 ? null : roundRatio(sumOf(slowdowns) / slowdowns.length),
@@ -114,8 +114,8 @@ function slowdownOf(job: JobRecord): number[] {
   const { submittedAt, endedAt } = job;
   const delay = delayOf(job);
   if (delay === null || endedAt === null) return [];
-  const counted = Math.max(10 * second, endedAt - submittedAt - delay);
-  return [Math.max(1, (endedAt - submittedAt) / counted)];
+  const runTimeMs = Math.max(10 * second, endedAt - submittedAt - delay);
+  return [Math.max(1, (endedAt - submittedAt) / runTimeMs)];
 }
 
 /** Rejected jobs do not count as starved. */

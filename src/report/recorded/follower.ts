@@ -102,7 +102,8 @@ export class Follower implements Scene {
 
   /** Continues with a state that no call has led to. What differs is taken to have happened now. */
   jumpTo(state: SchedulerState): void {
-    const [before, after] = [this.state, state].map((each) => findPartition(each, undefined));
+    const before = findPartition(this.state, undefined);
+    const after = findPartition(state, undefined);
     this.advanceTo(state);
     this.setNodes(after);
     if (before && after) this.past.applyDifference(before, after, this.beginsAt);

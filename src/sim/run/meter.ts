@@ -17,7 +17,7 @@ export class Meter {
   private lastEnd: Reading | undefined;
   private readAt: Millis = 0;
   private capacity = 0;
-  private held = 0;
+  private allocated = 0;
   private working = 0;
   private sum = nothing;
 
@@ -30,7 +30,7 @@ export class Meter {
   /** Adds allocated resources; a negative amount releases them. */
   hold(amount: Quantity, now: Millis): void {
     this.read(now);
-    this.held += amount;
+    this.allocated += amount;
   }
 
   /** Adds resources of running pods; a negative amount ends them. */
@@ -69,7 +69,7 @@ export class Meter {
     this.sum = {
       capacity: capacity + ms * this.capacity,
       worked: worked + ms * this.working,
-      reserved: reserved + ms * (this.held - this.working),
+      reserved: reserved + ms * (this.allocated - this.working),
     };
     return this.sum;
   }

@@ -32,9 +32,9 @@ export class NearestGuaranteeWaits {
   }
 
   /** Call this after the events of each timestamp. */
-  update(now: Millis, held: readonly HeldJob[] = []): void {
+  update(now: Millis, heldJobs: readonly HeldJob[] = []): void {
     if (this.leaves.size === 0) return;
-    const heldIn = Map.groupBy(held, ({ leaf }) => leaf);
+    const heldIn = Map.groupBy(heldJobs, ({ leaf }) => leaf);
     const waiting = findLeavesWithinGuarantee(this.stateOf(), this.leaves.keys(), (path) =>
       heldIn
         .get(path)

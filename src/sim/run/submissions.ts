@@ -20,7 +20,8 @@ export class Submissions {
 
   constructor(private readonly jobs: Workload["jobs"]) {
     const free: number[] = [];
-    for (const [index, job] of jobs.entries()) if (!this.hold(job, index)) free.push(index);
+    for (const [index, job] of jobs.entries())
+      if (!this.addIfDependent(job, index)) free.push(index);
     this.order = free.sort(
       inOrder(
         ascending((index) => this.at(index)),
@@ -53,7 +54,7 @@ export class Submissions {
     });
   }
 
-  private hold({ after }: Job, index: number): boolean {
+  private addIfDependent({ after }: Job, index: number): boolean {
     const before = new Set(after?.jobs);
     if (after === undefined || before.size === 0) return false;
     const waiting = { index, thinkMs: after.thinkMs, left: before.size };

@@ -34,12 +34,11 @@ export function stackChart(host: HTMLElement, plan: StackPlan, charts: ChartCont
   const legend = new Legend(entries);
   if (plan.onPointer === undefined) host.append(legend.element);
   const series = entries.map(({ steps }) => steps);
-  const follow = (chart: uPlot): void => {
+  const followPointer = (chart: uPlot): void => {
     const { left = -1 } = chart.cursor;
     const at = chart.posToVal(left, "x");
-    (plan.onPointer ?? legend.show)(
-      left < 0 ? [] : series.map((steps) => render(steps.mean(at, at))),
-    );
+    const showValues = plan.onPointer ?? legend.show;
+    showValues(left < 0 ? [] : series.map((steps) => render(steps.mean(at, at))));
   };
   const dataIn = (from: number, to: number): uPlot.AlignedData => {
     const { at, values } = alignSteps(series, from, to);
@@ -53,12 +52,12 @@ export function stackChart(host: HTMLElement, plan: StackPlan, charts: ChartCont
       height: plan.height,
       dataIn,
       series: [
-        ...layers.map((layer) => area(charts.theme, layer)).reverse(),
-        ...lines.map((entry) => line(charts.theme, entry)),
+        ...layers.map((layer) => areaSeries(charts.theme, layer)).reverse(),
+        ...lines.map((entry) => lineSeries(charts.theme, entry)),
       ],
       yAxes: [amountAxis(charts.theme, plan)],
       yScale: { auto: false, min: 0, max: 1.06 * Math.max(unit, peakOf(plan)) },
-      hooks: { setCursor: [follow] },
+      hooks: { setCursor: [followPointer] },
     },
     charts,
   );
@@ -105,11 +104,11 @@ const stepped = uPlot.paths.stepped?.({ align: 1 });
 const stepSeries: uPlot.Series = { ...(stepped && { paths: stepped }), points: { show: false } };
 const dashes = { line: [], striped: [], dashed: [8, 5], dotted: [2, 3] };
 
-function line(theme: Theme, { colour, look = "line" }: Entry): uPlot.Series {
+function lineSeries(theme: Theme, { colour, look = "line" }: Entry): uPlot.Series {
   return { ...stepSeries, stroke: () => theme.colour(colour), width: 1.5, dash: dashes[look] };
 }
 
-function area(theme: Theme, { colour, look }: Entry): uPlot.Series {
+function areaSeries(theme: Theme, { colour, look }: Entry): uPlot.Series {
   return {
     ...stepSeries,
     width: 0,
@@ -134,9 +133,8 @@ function stripes(
   context.fillStyle = paper;
   context.fillRect(0, 0, size, size);
   context.fillStyle = ink;
-  for (let line = 0; line < size; line++) {
-    for (let x = 0; x < size; x++)
-      if ((x + line) % size < size / 3) context.fillRect(x, line, 1, 1);
+  for (let y = 0; y < size; y++) {
+    for (let x = 0; x < size; x++) if ((x + y) % size < size / 3) context.fillRect(x, y, 1, 1);
   }
   return target.createPattern(canvas, "repeat") ?? ink;
 }

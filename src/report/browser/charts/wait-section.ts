@@ -9,10 +9,10 @@ import type { Theme } from "../theme.js";
 import { axisStyle, fitLabels } from "../time/time-axis.js";
 import { byQueue, bySize, bySource, startedWithin, type WaitClass } from "./wait-classes.js";
 
-const points = 240;
+const pointsPerCurve = 240;
 const height = 260;
 const second = 1000;
-const marks = [1, 10, 60, 600, 3600, 21_600, 86_400, 604_800, 6_048_000].map((s) => s * second);
+const ticksMs = [1, 10, 60, 600, 3600, 21_600, 86_400, 604_800, 6_048_000].map((s) => s * second);
 /** One for each curve. Further classes are only in the table. */
 const dashes: readonly number[][] = [[], [10, 4], [3, 3], [14, 4, 3, 4], [6, 6], [1, 5], [20, 5]];
 
@@ -40,11 +40,14 @@ function drawWaits(box: HTMLElement, classes: readonly WaitClass[], theme: Theme
     (maximum, each) => Math.max(maximum, percentile(each.waits, 100)),
     60 * second,
   );
-  const end = Math.log10(longest / second);
-  const at = Float64Array.from({ length: points }, (_, i) => (end * i) / (points - 1));
+  const maxX = Math.log10(longest / second);
+  const xs = Float64Array.from(
+    { length: pointsPerCurve },
+    (_, i) => (maxX * i) / (pointsPerCurve - 1),
+  );
   const drawn = classes.slice(0, dashes.length);
-  const parts = drawn.map((each) =>
-    at.map((x) => 100 * startedWithin(each, Math.round(10 ** x * second))),
+  const curves = drawn.map((each) =>
+    xs.map((x) => 100 * startedWithin(each, Math.round(10 ** x * second))),
   );
   const plot = make("div", {
     class: "chart",
@@ -52,7 +55,7 @@ function drawWaits(box: HTMLElement, classes: readonly WaitClass[], theme: Theme
     "aria-label": "Cumulative distribution of waits; the table has the figures",
   });
   box.append(plot, tableOf(classes));
-  const chart = new uPlot(optionsOf(drawn, end, theme, plot.clientWidth), [at, ...parts], plot);
+  const chart = new uPlot(optionsOf(drawn, maxX, theme, plot.clientWidth), [xs, ...curves], plot);
   const resize = new ResizeObserver(() => {
     if (!plot.isConnected) resize.disconnect();
     else chart.setSize({ width: plot.clientWidth, height });
@@ -63,18 +66,18 @@ function drawWaits(box: HTMLElement, classes: readonly WaitClass[], theme: Theme
 
 function optionsOf(
   classes: readonly WaitClass[],
-  end: number,
+  maxX: number,
   theme: Theme,
   width: number,
 ): uPlot.Options {
-  const shown = marks.map((ms) => Math.log10(ms / second)).filter((x) => x <= end);
+  const shown = ticksMs.map((ms) => Math.log10(ms / second)).filter((x) => x <= maxX);
   return {
     width: Math.max(width, 100),
     height,
     padding: [8, 16, 0, 0],
     legend: { show: false },
     scales: {
-      x: { time: false, min: 0, max: end, auto: false },
+      x: { time: false, min: 0, max: maxX, auto: false },
       y: { min: 0, max: 101, auto: false },
     },
     cursor: { drag: { x: false, y: false }, points: { show: false } },
@@ -108,7 +111,7 @@ function tableOf(classes: readonly WaitClass[]): HTMLElement {
   const rows = classes.map(({ name, hue, jobs, waits }, i) => {
     const waiting = waitingOf([...waits]);
     const line = make("i", { class: "swatch sample", "aria-hidden": "true" });
-    if (i < dashes.length) line.append(sampleOf(i, hue ?? i));
+    if (i < dashes.length) line.append(swatchOf(i, hue ?? i));
     return [
       make("span", {}, line, name),
       ...(["mean", "p50", "p95", "max"] as const).map((figure) =>
@@ -122,11 +125,11 @@ function tableOf(classes: readonly WaitClass[]): HTMLElement {
 }
 
 /** A swatch with the line's colour and dash pattern. */
-function sampleOf(rank: number, hue: number): SVGElement {
-  const name = "http://www.w3.org/2000/svg";
-  const picture = document.createElementNS(name, "svg");
+function swatchOf(rank: number, hue: number): SVGElement {
+  const namespace = "http://www.w3.org/2000/svg";
+  const picture = document.createElementNS(namespace, "svg");
   picture.setAttribute("viewBox", "0 0 36 6");
-  const line = document.createElementNS(name, "path");
+  const line = document.createElementNS(namespace, "path");
   line.setAttribute("d", "M0 3H36");
   line.setAttribute("stroke-dasharray", (dashes[rank] ?? []).join(" "));
   line.style.stroke = `var(${hueName(hue)})`;

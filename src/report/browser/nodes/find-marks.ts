@@ -26,7 +26,7 @@ export function marksIn(
   const found = new Map<number, PlacedMark>();
   const across = cells.columns / (part.to - part.from);
   const down = cells.rows / (part.bottom - part.top);
-  const note = (bar: number, node: number) => {
+  const addMark = (bar: number, node: number) => {
     const mark = markOf(bars.kind[bar] ?? 0);
     const at = bars.to[bar] ?? 0;
     const row = node + middleOf(bars.taken[bar] ?? 0) / bars.lanes;
@@ -38,13 +38,13 @@ export function marksIn(
       Math.floor((at - part.from) * across) + Math.floor((line - part.top) * down) * cells.columns;
     if (rareMarks.has(mark) || !found.has(cell)) found.set(cell, { mark, at, row });
   };
-  if (!isClose) for (const bar of bars.rare) note(bar, nodeOf(bars, bar));
+  if (!isClose) for (const bar of bars.rare) addMark(bar, nodeOf(bars, bar));
   else {
     for (let node = Math.floor(part.top); node < Math.min(bars.nodes, part.bottom); node++) {
       const end = bars.starts[node + 1] ?? 0;
       for (let bar = firstAt(bars, node, part.from); bar < end; bar++) {
         if ((bars.from[bar] ?? 0) > part.to) break;
-        note(bar, node);
+        addMark(bar, node);
       }
     }
   }

@@ -26,21 +26,21 @@ export function countLanes(capacity: Float64Array): number {
 export function assignLanes(bars: Bars, capacity: Float64Array): Uint32Array {
   const taken = new Uint32Array(bars.job.length);
   const freeAt = new Float64Array(bars.lanes);
-  const holder = new Int32Array(bars.lanes);
+  const lastJob = new Int32Array(bars.lanes);
   for (let node = 0; node + 1 < bars.starts.length; node++) {
     freeAt.fill(0);
-    holder.fill(-1);
+    lastJob.fill(-1);
     const each = Math.max(1, capacity[node] ?? 1) / bars.lanes;
     for (let bar = bars.starts[node] ?? 0; bar < (bars.starts[node + 1] ?? 0); bar++) {
       const wanted = Math.round((bars.amount[bar] ?? 0) / each);
       const count = Math.min(Math.max(wanted, 1), bars.lanes);
       const job = bars.job[bar] ?? 0;
-      const own = pick(freeAt, bars.from[bar] ?? 0, count, (lane) => holder[lane] === job);
+      const own = pick(freeAt, bars.from[bar] ?? 0, count, (lane) => lastJob[lane] === job);
       taken[bar] = own;
       for (let lane = 0; lane < bars.lanes; lane++) {
         if (((own >>> lane) & 1) === 0) continue;
         freeAt[lane] = Math.max(freeAt[lane] ?? 0, bars.to[bar] ?? 0);
-        holder[lane] = job;
+        lastJob[lane] = job;
       }
     }
   }

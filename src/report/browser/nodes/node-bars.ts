@@ -39,12 +39,12 @@ export interface NodeBars {
 /** Sorts the bars of a page for drawing. */
 export function nodeBars(columns: Columns): NodeBars {
   const { barFrom, barIdle, barLasts, barNode, nodeCapacity } = columns;
-  const { starts, order } = byNode(barNode, barFrom, nodeCapacity.length);
-  const take = (column: Float64Array) => gather(new Float64Array(order.length), column, order);
-  const from = take(barFrom);
-  const idle = take(barIdle);
-  const lasts = take(barLasts);
-  const amount = take(columns.barAmount);
+  const { starts, order } = sortByNode(barNode, barFrom, nodeCapacity.length);
+  const sorted = (column: Float64Array) => gather(new Float64Array(order.length), column, order);
+  const from = sorted(barFrom);
+  const idle = sorted(barIdle);
+  const lasts = sorted(barLasts);
+  const amount = sorted(columns.barAmount);
   const job = gather(new Int32Array(order.length), columns.barJob, order);
   const to = from.map((at, bar) => at + (lasts[bar] ?? 0));
   const kind = gather(new Uint8Array(order.length), columns.barKind, order);
@@ -69,7 +69,8 @@ export function nodeBars(columns: Columns): NodeBars {
 }
 
 function linkByJob(job: Int32Array, jobs: number): Pick<NodeBars, "firstOfJob" | "nextOfJob"> {
-  const [firstOfJob, nextOfJob] = [new Int32Array(jobs).fill(-1), new Int32Array(job.length)];
+  const firstOfJob = new Int32Array(jobs).fill(-1);
+  const nextOfJob = new Int32Array(job.length);
   for (let bar = job.length - 1; bar >= 0; bar--) {
     nextOfJob[bar] = firstOfJob[job[bar] ?? 0] ?? -1;
     firstOfJob[job[bar] ?? 0] = bar;
@@ -87,7 +88,8 @@ export function barsOfJob({ firstOfJob, nextOfJob }: NodeBars, job: number | und
 function absences({ awayNode, awayFrom, awayLasts }: Columns): NodeBars["away"] {
   const away = new Map<number, Absence[]>();
   for (const [i, node] of awayNode.entries()) {
-    const [from, lasts] = [awayFrom[i] ?? 0, awayLasts[i] ?? 0];
+    const from = awayFrom[i] ?? 0;
+    const lasts = awayLasts[i] ?? 0;
     const own = away.get(node) ?? [];
     away.set(node, own);
     own.push({ from, to: lasts < 0 ? Number.POSITIVE_INFINITY : from + lasts });
@@ -116,7 +118,7 @@ function gather<Numbers extends Float64Array | Int32Array | Uint32Array | Uint8A
 }
 
 /** A counting sort by node, then a sort by time within each node. */
-function byNode(node: Float64Array, from: Float64Array, nodes: number) {
+function sortByNode(node: Float64Array, from: Float64Array, nodes: number) {
   const starts = new Uint32Array(nodes + 1);
   for (const each of node) starts[each + 1] = (starts[each + 1] ?? 0) + 1;
   for (let i = 1; i <= nodes; i++) starts[i] = (starts[i] ?? 0) + (starts[i - 1] ?? 0);

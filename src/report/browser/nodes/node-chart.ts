@@ -15,7 +15,7 @@ import { firstVisible, stepFrom } from "./walk.js";
 
 const axesHeight = 50;
 /** The pointer reaches a bar from this many pixels away. */
-const slack = 3;
+const slackPixels = 3;
 
 /** A timeline with one row per node and one bar per allocation. */
 export class NodeChart {
@@ -26,7 +26,7 @@ export class NodeChart {
   private readonly caption = make("p", { class: "hint", role: "status" });
   /** The bar under the pointer or keyboard cursor. */
   private bar: number | undefined;
-  private pressedAt = 0;
+  private pressPosition = 0;
   /** A click scrolls the page to the job table, so it waits to see if it starts a double click. */
   private clickDelayMs = 300;
   private clickTimer: ReturnType<typeof setTimeout> | undefined;
@@ -63,7 +63,7 @@ export class NodeChart {
   }
 
   private endsDrag({ clientX, clientY }: MouseEvent): boolean {
-    return Math.abs(clientX + clientY - this.pressedAt) >= 5;
+    return Math.abs(clientX + clientY - this.pressPosition) >= 5;
   }
 
   private plan(): ChartPlan {
@@ -87,15 +87,15 @@ export class NodeChart {
       yScale: { dir: -1, auto: false, min: this.rows.top, max: this.rows.bottom },
       hasNodes: true,
       hooks: { draw: [(chart) => this.draw(chart)] },
-      onKey: (key, shift) => !shift && this.walk(key),
+      onKey: (key, shift) => !shift && this.handleKey(key),
     };
   }
 
   private draw(chart: uPlot): void {
     const { view, theme } = this.charts;
     const { top, bottom } = this.rows;
-    const part = { from: view.from, to: view.to, top, bottom };
-    this.picture.draw(chart.ctx, chart.bbox, part, devicePixelRatio);
+    const viewport = { from: view.from, to: view.to, top, bottom };
+    this.picture.draw(chart.ctx, chart.bbox, viewport, devicePixelRatio);
     drawDomainBorders(chart, this.data.head, this.rows, theme);
     const job = this.bar === undefined ? this.selection.job : this.bars.job[this.bar];
     if (job === undefined) return;
@@ -103,54 +103,55 @@ export class NodeChart {
     chart.ctx.save();
     chart.ctx.strokeStyle = theme.colour("--ink");
     chart.ctx.lineWidth = 2 * devicePixelRatio;
-    outlineJob(chart.ctx, chart.bbox, part, this.bars, job);
+    outlineJob(chart.ctx, chart.bbox, viewport, this.bars, job);
     chart.ctx.restore();
   }
 
   private listen(): void {
     const { over } = this.chart;
     over.addEventListener("pointerdown", ({ clientX, clientY }) => {
-      this.pressedAt = clientX + clientY;
+      this.pressPosition = clientX + clientY;
       clearTimeout(this.clickTimer);
     });
-    over.addEventListener("pointermove", (event) => this.point(event));
-    over.addEventListener("pointerleave", () => this.reach(undefined));
+    over.addEventListener("pointermove", (event) => this.followPointer(event));
+    over.addEventListener("pointerleave", () => this.highlight(undefined));
     over.addEventListener("click", (event) => {
-      this.point(event);
+      this.followPointer(event);
       const { bar } = this;
       if (this.endsDrag(event) || event.detail > 1) return;
-      this.clickTimer = setTimeout(() => this.choose(bar), this.clickDelayMs);
+      this.clickTimer = setTimeout(() => this.showInTable(bar), this.clickDelayMs);
     });
-    this.host.addEventListener("focusout", () => this.reach(undefined));
+    this.host.addEventListener("focusout", () => this.highlight(undefined));
     this.charts.view.onChange(() => this.tooltip.hide());
     this.selection.onChange((where) => {
-      if (where === "chart") this.showJob();
+      if (where === "chart") this.showSelectedJob();
       else this.chart.redraw(false);
     });
   }
 
   /** Looks up what is under the pointer. */
-  private point({ clientX, clientY }: MouseEvent): void {
+  private followPointer({ clientX, clientY }: MouseEvent): void {
     const { left, top, width, height } = this.chart.over.getBoundingClientRect();
     const { bars, rows } = this;
     const { from, to } = this.charts.view;
-    const [msPerPixel, rowsPerPixel] = [(to - from) / width, (rows.bottom - rows.top) / height];
+    const msPerPixel = (to - from) / width;
+    const rowsPerPixel = (rows.bottom - rows.top) / height;
     const at = from + (clientX - left) * msPerPixel;
     const row = rows.top + (clientY - top) * rowsPerPixel;
     // Where rows are too thin to aim at, the selected job takes precedence over its neighbours.
-    const selected = slack * rowsPerPixel < 0.5 ? [] : barsOfJob(bars, this.selection.job);
+    const selected = slackPixels * rowsPerPixel < 0.5 ? [] : barsOfJob(bars, this.selection.job);
     const isNear = (bar: number): boolean =>
-      Math.abs(nodeOf(bars, bar) + 0.5 - row) <= slack * rowsPerPixel &&
+      Math.abs(nodeOf(bars, bar) + 0.5 - row) <= slackPixels * rowsPerPixel &&
       (bars.from[bar] ?? 0) <= at &&
       at <= (bars.to[bar] ?? 0);
-    const bar = selected.find(isNear) ?? barAt(bars, row, at, slack * msPerPixel);
-    this.reach(bar);
+    const bar = selected.find(isNear) ?? barAt(bars, row, at, slackPixels * msPerPixel);
+    this.highlight(bar);
     if (bar !== undefined) {
       this.tooltip.show(describeBar(this.data, this.bars, bar), clientX - left, clientY - top);
     }
   }
 
-  private reach(bar: number | undefined): void {
+  private highlight(bar: number | undefined): void {
     if (bar === undefined) this.tooltip.hide();
     if (bar === this.bar) return;
     this.bar = bar;
@@ -158,13 +159,13 @@ export class NodeChart {
   }
 
   /** Handles a key; false if it has no function here. */
-  private walk(key: string): boolean {
+  private handleKey(key: string): boolean {
     if (key === "Escape") {
-      this.reach(undefined);
+      this.highlight(undefined);
       return true;
     }
     if (key === "Enter") {
-      this.choose(this.bar);
+      this.showInTable(this.bar);
       return true;
     }
     if (!key.startsWith("Arrow")) return false;
@@ -183,12 +184,13 @@ export class NodeChart {
   /** Scrolls to a bar and announces it. */
   private goTo(bar: number): void {
     const { view } = this.charts;
-    const [from, to] = [this.bars.from[bar] ?? 0, this.bars.to[bar] ?? 0];
+    const from = this.bars.from[bar] ?? 0;
+    const to = this.bars.to[bar] ?? 0;
     const length = view.to - view.from;
     this.rows.reveal(nodeOf(this.bars, bar));
     if (to < view.from || from > view.to) view.show(from - length / 4, from + (3 * length) / 4);
     else view.show(view.from, view.to);
-    this.reach(bar);
+    this.highlight(bar);
     this.caption.textContent = describeBar(this.data, this.bars, bar).join(", ");
   }
 
@@ -207,20 +209,23 @@ export class NodeChart {
   }
 
   /** Shows the bar's job in the job table. */
-  private choose(bar: number | undefined): void {
+  private showInTable(bar: number | undefined): void {
     if (bar !== undefined) this.selection.pick(this.bars.job[bar], "table");
   }
 
   /** Brings all bars of the selected job into view, and the keyboard to the first. */
-  private showJob(): void {
+  private showSelectedJob(): void {
     const { bars } = this;
-    const own = barsOfJob(bars, this.selection.job);
-    const [first, last] = [own[0], own.at(-1)];
+    const jobBars = barsOfJob(bars, this.selection.job);
+    const first = jobBars[0];
+    const last = jobBars.at(-1);
     if (first === undefined || last === undefined) return;
-    const from = own.reduce((least, bar) => Math.min(least, bars.from[bar] ?? 0), Infinity);
-    const to = own.reduce((most, bar) => Math.max(most, bars.to[bar] ?? 0), 0);
-    const [top, bottom] = [nodeOf(bars, first), nodeOf(bars, last) + 1];
-    const [marginMs, marginRows] = [Math.max(1000, to - from), (bottom - top) / 20];
+    const from = jobBars.reduce((least, bar) => Math.min(least, bars.from[bar] ?? 0), Infinity);
+    const to = jobBars.reduce((most, bar) => Math.max(most, bars.to[bar] ?? 0), 0);
+    const top = nodeOf(bars, first);
+    const bottom = nodeOf(bars, last) + 1;
+    const marginMs = Math.max(1000, to - from);
+    const marginRows = (bottom - top) / 20;
     this.rows.show(top - marginRows, bottom + marginRows);
     this.charts.view.show(from - marginMs, to + marginMs);
     this.chart.root.parentElement?.focus({ preventScroll: true });

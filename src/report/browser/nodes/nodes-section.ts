@@ -68,7 +68,7 @@ function chip(hue: string, name: string): HTMLElement {
 
 /** The legend of the marks that occur in this run. */
 export function markLegend({ kind, away }: NodeBars): HTMLElement {
-  const held = make("i", { class: "swatch striped", "aria-hidden": "true" });
+  const idle = make("i", { class: "swatch striped", "aria-hidden": "true" });
   const gone = make("i", { class: "swatch away", "aria-hidden": "true" });
   const present = new Set([...new Set(kind)].map(markOf));
   const shown = marks.filter(([mark]) => present.has(mark));
@@ -79,7 +79,7 @@ export function markLegend({ kind, away }: NodeBars): HTMLElement {
   return make(
     "ul",
     { class: "legend marks" },
-    make("li", {}, held, "placeholder or idle member"),
+    make("li", {}, idle, "placeholder or idle member"),
     ...(away.size === 0 ? [] : [make("li", {}, gone, "node absent")]),
     ...items,
   );

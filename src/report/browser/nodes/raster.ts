@@ -35,43 +35,49 @@ interface Strip {
  */
 export function paintBars(
   raster: Raster,
-  part: Viewport,
+  viewport: Viewport,
   bars: NodeBars,
   paint: Uint8Array,
   palette: Palette,
 ): void {
   raster.pixels.fill(0);
-  for (const strip of stripsOf(raster, part, bars)) {
+  for (const strip of stripsOf(raster, viewport, bars)) {
     const { width } = raster;
     raster.pixels.fill(palette.track, strip.first * width, strip.end * width);
     for (const { from, to } of bars.away.get(strip.node) ?? []) {
-      dot(raster, strip, pixelAt(raster, part, from), pixelAt(raster, part, to), palette.away);
+      dot(
+        raster,
+        strip,
+        pixelAt(raster, viewport, from),
+        pixelAt(raster, viewport, to),
+        palette.away,
+      );
     }
-    paintStrip(raster, part, strip, bars, paint, palette);
+    paintStrip(raster, viewport, strip, bars, paint, palette);
   }
 }
 
 /** The height of a node's row and of the gap below it, in device pixels. */
-export function rowOf({ height, ratio }: Pick<Raster, "height" | "ratio">, part: Viewport) {
-  const row = height / (part.bottom - part.top);
-  const gap = row >= 20 * ratio ? 3 * ratio : row >= 5 * ratio ? ratio : 0;
-  return { row, gap };
+export function rowOf({ height, ratio }: Pick<Raster, "height" | "ratio">, viewport: Viewport) {
+  const row = height / (viewport.bottom - viewport.top);
+  if (row >= 20 * ratio) return { row, gap: 3 * ratio };
+  return { row, gap: row >= 5 * ratio ? ratio : 0 };
 }
 
-function stripsOf(raster: Raster, part: Viewport, { nodes, lanes }: NodeBars): Strip[] {
-  const { row, gap } = rowOf(raster, part);
+function stripsOf(raster: Raster, viewport: Viewport, { nodes, lanes }: NodeBars): Strip[] {
+  const { row, gap } = rowOf(raster, viewport);
   const strips: Strip[] = [];
-  let open: { node: number; lane: number; first: number; end: number } | undefined;
-  for (let line = 0; line < raster.height; line++) {
-    const at = part.top + (line + 0.5) / row;
+  let current: { node: number; lane: number; first: number; end: number } | undefined;
+  for (let y = 0; y < raster.height; y++) {
+    const at = viewport.top + (y + 0.5) / row;
     const node = Math.floor(at);
     const lane = Math.floor((((at - node) * row) / (row - gap)) * lanes);
     if (node >= nodes || lane >= lanes) continue;
-    if (open?.node === node && open.lane === lane && open.end === line) {
-      open.end = line + 1;
+    if (current?.node === node && current.lane === lane && current.end === y) {
+      current.end = y + 1;
     } else {
-      open = { node, lane, first: line, end: line + 1 };
-      strips.push(open);
+      current = { node, lane, first: y, end: y + 1 };
+      strips.push(current);
     }
   }
   return strips;
@@ -79,34 +85,35 @@ function stripsOf(raster: Raster, part: Viewport, { nodes, lanes }: NodeBars): S
 
 function paintStrip(
   raster: Raster,
-  part: Viewport,
+  viewport: Viewport,
   strip: Strip,
   bars: NodeBars,
   paint: Uint8Array,
   { solid, faint }: Palette,
 ): void {
   const { from, worksFrom, to, taken, job } = bars;
-  const place = (instant: number) => pixelAt(raster, part, instant);
+  const xOf = (instant: number) => pixelAt(raster, viewport, instant);
   const end = bars.starts[strip.node + 1] ?? 0;
-  let painted = 0;
-  for (let bar = firstAt(bars, strip.node, part.from); bar < end; bar++) {
+  let paintedUntil = 0;
+  for (let bar = firstAt(bars, strip.node, viewport.from); bar < end; bar++) {
     const begins = from[bar] ?? 0;
-    if (begins > part.to) break;
+    if (begins > viewport.to) break;
     if ((((taken[bar] ?? 0) >>> strip.lane) & 1) === 0) continue;
-    const right = place(to[bar] ?? 0);
-    if (right < painted) continue;
-    const works = worksFrom[bar] ?? 0;
-    const middle = place(works);
+    const right = xOf(to[bar] ?? 0);
+    if (right < paintedUntil) continue;
+    const runsFrom = worksFrom[bar] ?? 0;
+    const runningX = xOf(runsFrom);
     const colour = paint[job[bar] ?? 0] ?? 0;
-    const left = Math.max(painted, place(begins));
-    if (middle > left) stripe(raster, strip, left, middle, solid[colour] ?? 0, faint[colour] ?? 0);
-    painted = Math.max(painted, middle);
+    const left = Math.max(paintedUntil, xOf(begins));
+    if (runningX > left)
+      stripe(raster, strip, left, runningX, solid[colour] ?? 0, faint[colour] ?? 0);
+    paintedUntil = Math.max(paintedUntil, runningX);
     // A running bar is at least one pixel wide. Wide bars end with a one-pixel gap.
-    if (works >= (to[bar] ?? 0)) continue;
-    const start = Math.max(painted, middle);
-    const stop = right - start > 4 * raster.ratio ? right - 1 : Math.max(right, middle + 1);
+    if (runsFrom >= (to[bar] ?? 0)) continue;
+    const start = Math.max(paintedUntil, runningX);
+    const stop = right - start > 4 * raster.ratio ? right - 1 : Math.max(right, runningX + 1);
     fill(raster, strip, start, stop, solid[colour] ?? 0);
-    painted = Math.max(painted, right, stop);
+    paintedUntil = Math.max(paintedUntil, right, stop);
   }
 }
 
@@ -122,8 +129,8 @@ function fill(
   colour: number,
 ): void {
   const end = Math.min(right, width);
-  for (let line = strip.first; line < strip.end; line++) {
-    const start = line * width;
+  for (let y = strip.first; y < strip.end; y++) {
+    const start = y * width;
     if (end - left > 16) pixels.fill(colour, start + left, start + end);
     else for (let x = left; x < end; x++) pixels[start + x] = colour;
   }
@@ -139,10 +146,10 @@ function dot(
 ): void {
   const period = Math.round(4 * ratio);
   const size = Math.round(ratio);
-  for (let line = strip.first; line < strip.end; line++) {
-    const start = line * width;
+  for (let y = strip.first; y < strip.end; y++) {
+    const start = y * width;
     pixels.fill(0, start + left, start + right);
-    if (line % period >= size) continue;
+    if (y % period >= size) continue;
     for (let x = left; x < right; x++) if (x % period < size) pixels[start + x] = colour;
   }
 }
@@ -157,11 +164,11 @@ function stripe(
   light: number,
 ): void {
   const period = Math.round(6 * ratio);
-  const dense = Math.round(2 * ratio);
-  for (let line = strip.first; line < strip.end; line++) {
-    const start = line * width;
+  const darkWidth = Math.round(2 * ratio);
+  for (let y = strip.first; y < strip.end; y++) {
+    const start = y * width;
     for (let x = left; x < right; x++) {
-      pixels[start + x] = (x + line) % period < dense ? dark : light;
+      pixels[start + x] = (x + y) % period < darkWidth ? dark : light;
     }
   }
 }

@@ -28,8 +28,8 @@ export interface TablePlan {
 }
 
 /** Rows are rendered this many at a time, which is more than the box shows. */
-const batch = 25;
-const maxUnfolded = 160;
+const batchSize = 25;
+const maxUnfoldedLength = 160;
 
 /** A searchable, sortable table that renders its rows as they are scrolled into view. */
 export class Table {
@@ -60,10 +60,10 @@ export class Table {
     box.addEventListener("scroll", () => this.extend());
     input.placeholder = `Find a ${plan.noun}`;
     input.setAttribute("aria-label", input.placeholder);
-    let waiting = 0;
+    let searchTimer = 0;
     input.addEventListener("input", () => {
-      clearTimeout(waiting);
-      waiting = window.setTimeout(() => this.show(), 120);
+      clearTimeout(searchTimer);
+      searchTimer = window.setTimeout(() => this.show(), 120);
     });
     host.append(make("div", { class: "controls" }, input, this.count), box);
     this.show();
@@ -76,8 +76,8 @@ export class Table {
       this.input.value = "";
       this.show(this.all.includes(row) ? [] : [row]);
     }
-    this.first = Math.max(0, this.rows.indexOf(row) - batch);
-    this.body.replaceChildren(...this.render(this.first, this.first + 2 * batch));
+    this.first = Math.max(0, this.rows.indexOf(row) - batchSize);
+    this.body.replaceChildren(...this.render(this.first, this.first + 2 * batchSize));
     const picked = this.body.querySelector(".picked");
     picked?.scrollIntoView({ block: "center" });
     picked?.querySelector("button")?.focus({ preventScroll: true });
@@ -87,10 +87,8 @@ export class Table {
     const sort = make("button", { type: "button" }, column.title);
     const head = make("th", { scope: "col", class: column.isNumber ? "" : "text" }, sort);
     sort.addEventListener("click", () => {
-      const again = this.sorted?.column === column;
-      // Numeric columns sort descending first.
-      const first = column.isNumber ? -1 : 1;
-      const direction = again && this.sorted?.direction === first ? (first === 1 ? -1 : 1) : first;
+      let direction: 1 | -1 = column.isNumber ? -1 : 1;
+      if (this.sorted?.column === column) direction = this.sorted.direction === 1 ? -1 : 1;
       this.sorted = { column, direction };
       for (const each of this.heads) each.removeAttribute("aria-sort");
       head.setAttribute("aria-sort", direction === 1 ? "ascending" : "descending");
@@ -113,7 +111,7 @@ export class Table {
     this.count.textContent = words === "" ? all : `${renderPlural(length, plan.noun)} of ${all}`;
     this.body.parentElement?.setAttribute("aria-rowcount", String(length + 1));
     this.first = 0;
-    this.body.replaceChildren(...this.render(0, batch));
+    this.body.replaceChildren(...this.render(0, batchSize));
     this.box.scrollTop = 0;
   }
 
@@ -122,10 +120,10 @@ export class Table {
     const { body, box, first } = this;
     const end = first + body.childElementCount;
     if (box.scrollTop + 2 * box.clientHeight > box.scrollHeight)
-      body.append(...this.render(end, end + batch));
+      body.append(...this.render(end, end + batchSize));
     if (first === 0 || box.scrollTop > box.clientHeight / 2) return;
     const below = box.scrollHeight - box.scrollTop;
-    this.first = Math.max(0, first - batch);
+    this.first = Math.max(0, first - batchSize);
     body.prepend(...this.render(this.first, first));
     box.scrollTop = box.scrollHeight - below;
   }
@@ -137,7 +135,7 @@ export class Table {
         const text = column.text(row);
         if (at === 0)
           return textCell("th", action ? button(text, action, { class: "link" }) : text);
-        if (column.summary && text.length > maxUnfolded)
+        if (column.summary && text.length > maxUnfoldedLength)
           return textCell(
             "td",
             make("details", {}, make("summary", {}, column.summary(row)), text),
