@@ -75,7 +75,10 @@ function branchesOf(
   return branchesBelow(null);
 }
 
-/** A queue without a guarantee inherits the sum of its children's. Source: Q-78. */
+/**
+ * Computes the demand and guarantee of a queue from its own figures and its active children. A
+ * queue without a guarantee gets the sum of its children's, each capped by that child's demand.
+ */
 function branchOf(
   { path, settings, allocated, pending: wanted }: QueueLoad,
   resource: ResourceType,

@@ -1,3 +1,18 @@
+// Renders the summary of a run as the text that `ganger simulate` prints. It only formats figures
+// that `summary.ts` has computed. The text has these parts, of which 3 to 5 appear only if they
+// have something to show:
+// 1. `heading`: the workload, the cluster and the settings.
+// 2. `queueTable`: the jobs, waits and resource hours of each queue.
+// 3. `causeTable`: why the jobs waited.
+// 4. `costTable`: what preemptions and failures cost.
+// 5. `flavorTable`: the use of each flavor, which is a kind of node, such as a GPU model.
+// 6. `closingLines`: outcomes, utilisation and counters of the whole run.
+// Each of these functions returns its lines.
+//
+// Calibration compares the simulated waits with those that a job log has recorded. A log's export
+// window is the time range for which it was exported. Jobs that were submitted before it waited for
+// load that the log omits, so their waits are shown separately.
+
 import type { Millis } from "../core/base/time.js";
 import { escapeControls } from "../protocol/escape-controls.js";
 import { renderPercent } from "../query/render-amount.js";
@@ -12,7 +27,7 @@ import { type Column, renderTable, wrap } from "./table.js";
 import { renderPeriod } from "./utilisation.js";
 import type { Waiting } from "./waiting.js";
 
-/** Renders a summary as text. The output is deterministic. */
+/** Renders a summary as text tables for a terminal. Equal summaries give equal text. */
 export function renderSummary(summary: Summary): string {
   const { calibrationWarning: warning, calibrationNote: note } = summary;
   const lines = [
@@ -27,6 +42,7 @@ export function renderSummary(summary: Summary): string {
     ...(note === undefined ? [] : [...wrap(note), ""]),
     ...closingLines(summary),
   ];
+  // Names come from the workload, and must not send control characters to the terminal.
   return `${lines.map(escapeControls).join("\n")}\n`;
 }
 
@@ -57,6 +73,7 @@ function heading(summary: Summary): string[] {
   ];
 }
 
+/** Renders one row per queue and one for the total, each followed by its recorded waits. */
 function queueTable(summary: Summary): string[] {
   const columns: Column[] = [
     { title: "queue", align: "left" },
@@ -70,6 +87,7 @@ function queueTable(summary: Summary): string[] {
   const { queues, total } = summary;
   const rows = [...queues, total].flatMap((each) => [
     queueRow(each),
+    // The recorded waits of a single queue would only repeat those of the total.
     ...(each === total || queues.length > 1 ? recordedRows(each, each === total) : []),
   ]);
   return renderTable(columns, rows);
@@ -80,19 +98,25 @@ function queueRow(figures: QueueSummary): string[] {
   return [displayName, integer(applications), integer(gangs), ...waitCells(wait), integer(hours)];
 }
 
-/** If only some jobs are calibrated, their simulated waits get a row of their own. */
+/**
+ * Returns the indented rows that compare a queue's waits with those in the log; none if the log
+ * records no waits. Only the total also gets rows for the jobs from before the export window.
+ */
 function recordedRows({ calibration, applications }: QueueSummary, isTotal: boolean): string[][] {
   const rows = (waits: WaitPair | undefined, suffix: string): string[][] => {
     if (waits === undefined) return [];
     const sides: ("recorded" | "simulated")[] = ["recorded"];
+    // If the comparison covers all jobs, the queue's own row shows their simulated waits already.
     if (waits.jobs !== applications) sides.push("simulated");
     const jobs = integer(waits.jobs);
     return sides.map((side) => [`  ${side}${suffix}`, jobs, "", ...waitCells(waits[side])]);
   };
   const early = isTotal ? calibration?.beforeWindow : undefined;
+  // `judgedOf` selects the jobs that were submitted within the export window.
   return [...rows(judgedOf(calibration), ""), ...rows(early, " before the window")];
 }
 
+/** Returns the cells for the mean, median and p95 of a wait. They are dashes if no job started. */
 function waitCells(wait: Waiting | null): string[] {
   return [wait?.mean, wait?.p50, wait?.p95].map(spanCell);
 }
@@ -101,12 +125,14 @@ function spanCell(ms: Millis | undefined): string {
   return ms === undefined ? "-" : renderSpan(ms);
 }
 
+/** Renders the labelled lines at the end, which describe the run as a whole. */
 function closingLines(summary: Summary): string[] {
   const { utilisation, gangs } = summary;
   return [
     `applications  ${integer(summary.done)} done, ${integer(summary.rejected)} rejected, ` +
       `${integer(summary.unfinished)} unfinished`,
     ...firstJobLine("rejected", summary.firstRejected),
+    // `rejections` has one entry per queue, and the line above has shown the first.
     ...atOtherQueues(summary.rejections.slice(1)),
     ...firstJobLine("unfinished", summary.firstUnfinished),
     `makespan      ${renderSpan(utilisation.makespan)}`,
@@ -123,6 +149,11 @@ function closingLines(summary: Summary): string[] {
   ];
 }
 
+/**
+ * Renders the utilisation. The makespan includes the end of the run, when the cluster drains, so a
+ * more telling figure comes first if there is one: that of the log's measured period (`window`), or
+ * else that from the first submission to the last.
+ */
 function renderUtilisation({
   busy,
   busyWhileSubmitting,
@@ -137,7 +168,7 @@ function renderUtilisation({
   return `${arrivals}${percent(busy)} over the makespan, ${percent(reserved)} allocated but idle`;
 }
 
-/** The share of each cause in the total wait of each queue. */
+/** Renders the share of each cause in the total wait of each queue. Empty if no job waited. */
 function causeTable({ queues, total }: Summary): string[] {
   const rows = [...queues, total].flatMap((each) => {
     if (waitIn(each) === 0) return [];
@@ -150,6 +181,11 @@ function causeTable({ queues, total }: Summary): string[] {
   return ["", ...renderTable([{ title: "why jobs waited", align: "left" }, ...columns], rows)];
 }
 
+/**
+ * Renders what each queue lost beyond its jobs' first waits; empty if no queue lost anything. A
+ * job's delay is the time from its submission to its end, minus its run time. "Wait in guarantee"
+ * is how long the queue had a pending job that fitted its unused guaranteed resources.
+ */
 function costTable({ queues, total, resource }: Summary): string[] {
   if (!queues.some(hasCost)) return [];
   const titles = ["delay mean", "max", "evictions", `lost ${resource} hours`, "wait in guarantee"];
@@ -165,6 +201,7 @@ function costTable({ queues, total, resource }: Summary): string[] {
   return ["", ...renderTable([{ title: "queue", align: "left" }, ...columns], rows)];
 }
 
+/** Renders the resource hours of each queue on each flavor. Empty if the run has no flavors. */
 function flavorTable(summary: Summary): string[] {
   const [titles, ...rows] = flavorRows(summary, integer);
   const columns = titles?.map((title, i): Column => ({ title, align: i === 0 ? "left" : "right" }));
@@ -176,13 +213,15 @@ function lostLine({ lost, resource }: Summary): string {
   return `lost          ${integer(lost.hours)} ${resource} hours, with ${members} interrupted`;
 }
 
+/** Renders the line that names the first job with an outcome, and its reason; none for null. */
 function firstJobLine(outcome: string, first: string | null): string[] {
   return first === null ? [] : [`              first ${outcome}: ${first}`];
 }
 
+/** The most further queues whose first rejection is listed. */
 const maxRejections = 4;
 
-/** The first rejection in each of a few more queues. */
+/** Renders the first rejection of a few more queues, and counts the queues that are left out. */
 function atOtherQueues(rejections: readonly string[]): string[] {
   const shown = rejections.slice(0, maxRejections);
   const left = rejections.length - shown.length;
@@ -191,11 +230,12 @@ function atOtherQueues(rejections: readonly string[]): string[] {
   return lines.map((line) => `              ${line}`);
 }
 
+/** Formats a fraction from 0 to 1 as a percentage with one decimal. */
 function percent(part: number): string {
   return renderPercent(part, 1);
 }
 
-/** Formats an integer with thousands separators. */
+/** Rounds a number, and formats it with thousands separators: `12,345`. */
 function integer(number: number): string {
   return String(Math.round(number)).replace(/\B(?=(\d{3})+$)/g, ",");
 }

@@ -4,15 +4,22 @@ import type { Sample } from "./sample.js";
 
 /** The result of one run, as plain data for `compareRuns`. */
 export interface RunResult {
-  /** Results are comparable if all fields before `settings` are equal. */
+  /**
+   * The name of the workload. Results are comparable if they agree in this, `nodes`, `resource`,
+   * `unit` and `capacity`.
+   */
   readonly workload: string;
+  /** The number of nodes in the workload. */
   readonly nodes: number;
+  /** The resource type in which the run is measured. */
   readonly resource: string;
   /** Base units per displayed unit, such as 1000 for vcore. */
   readonly unit: number;
+  /** The total capacity of the nodes, in base units of `resource`. */
   readonly capacity: number;
   /** The name of the run's settings. */
   readonly settings: string;
+  /** The seed of the run. Runs with equal seeds are compared with each other. */
   readonly seed: number;
   /** Whether the seed also perturbed the workload. Default: false. */
   readonly perturbed?: boolean;
@@ -22,6 +29,7 @@ export interface RunResult {
   readonly nodeChange?: string;
   /** The warnings about the run's input. */
   readonly warnings?: readonly string[];
+  /** The figures by which the run is compared. */
   readonly metrics: Metrics;
 }
 

@@ -3,28 +3,29 @@ import type { Obstacle } from "../core/model/obstacle.js";
 
 /** The state of a leaf queue at one time, in the run's resource. */
 export interface QueueSample {
-  /** Allocated to its members and placeholders. */
+  /** The amount allocated to the queue's members and placeholders. */
   readonly used: number;
-  /** Requested by its pending asks, including those of jobs that a policy holds. */
+  /** The amount that the queue's pending asks request, including jobs that a policy holds. */
   readonly pending: number;
-  /** Its fair share, capped by its demand. */
+  /** The queue's fair share of the cluster, capped by its demand. */
   readonly entitled: number;
 }
 
-/** The state of the cluster at one time. */
+/** The state of the cluster at one time. Amounts are in base units of the run's resource. */
 export interface Sample {
+  /** The time of the sample, in ms since the start of the run. */
   readonly at: Millis;
   /** The total capacity of the nodes present. */
   readonly capacity: number;
-  /** Allocated to members and placeholders. */
+  /** The amount allocated to all members and placeholders. */
   readonly used: number;
   /** Free capacity on nodes where no pending ask fits; 0 if nothing is pending. */
   readonly stranded: number;
-  /** By path. Leaves without usage or demand are omitted. */
+  /** The state of each leaf queue, by path. Leaves without usage or demand are omitted. */
   readonly queues: ReadonlyMap<string, QueueSample>;
   /** The number of pending asks, by reason. */
   readonly waiting: ReadonlyMap<Obstacle["kind"], number>;
-  /** Of those, the asks that wait because the cluster is full, and not for a quota or limit. */
+  /** The part of `waiting` that is due to a full cluster, and not to a quota or limit. */
   readonly clusterFull?: ReadonlyMap<Obstacle["kind"], number>;
   /** The number of asks of the jobs that a policy holds, which `waiting` omits. @internal */
   readonly held?: number;

@@ -1,3 +1,15 @@
+// Reduces the result of a run, which has a record for every job, to the figures of each queue and
+// of the whole cluster. `summarize` computes them, and the terminal and the HTML report show them.
+//
+// A run measures one resource. Its records count base units, and a summary counts displayed units:
+// `run.unit` is 1000 for vcore, so 4,000 becomes 4 cores. Resource hours are an amount times its
+// duration, so 8 GPUs for 30 minutes are 4 hours.
+//
+// An application is a job, a member is one of its pods, and a gang is a job whose members start
+// together. A placeholder is a dummy pod that holds capacity for a member, and an attempt is one
+// submission of a job. A leaf is a queue in which jobs run. Calibration compares the simulated
+// waits with those that a job log has recorded.
+
 import { optional } from "../core/base/optional.js";
 import { compare } from "../core/base/order.js";
 import type { Millis } from "../core/base/time.js";
@@ -13,17 +25,19 @@ import { hoursOf, sumOf } from "./sums.js";
 import { type Utilisation, utilisationOf } from "./utilisation.js";
 import { type Waiting, waitingOf } from "./waiting.js";
 
-/** The figures of one queue, or of all of them. */
+/** The figures of one leaf queue, or of all queues together. */
 export interface QueueSummary extends PreemptionCost, WaitCauses {
-  /** The path of a leaf. */
+  /** The path of the leaf queue, or `all` for the total. */
   readonly queue: string;
   /** The path as the log spells it, if that differs. */
   readonly displayName?: string;
+  /** The number of jobs, whatever their outcome. */
   readonly applications: number;
+  /** How many of the jobs are gangs. */
   readonly gangs: number;
-  /** From the first submission until all members run; null if no job started. */
+  /** The time from a job's first submission until it started; null if no job started. */
   readonly wait: Waiting | null;
-  /** Present if the log records waits. */
+  /** The recorded and the simulated waits of the same jobs. Present if the log records waits. */
   readonly calibration?: Calibration;
   /** The resource hours of completed work, rounded to two decimals. */
   readonly hours: number;
@@ -31,25 +45,37 @@ export interface QueueSummary extends PreemptionCost, WaitCauses {
 
 /** The figures of a run. Equal runs give equal summaries, byte for byte. */
 export interface Summary {
-  /** Present if the simulated waits are far from the recorded ones. Show it before any figure. */
+  /**
+   * A warning that the simulated waits are far from the recorded ones. Show it before any figure.
+   */
   readonly calibrationWarning?: string;
-  /** Present for a log without recorded waits: says so, and whether quotas were assumed. */
+  /** For a log without recorded waits: a note that says so, and whether quotas were assumed. */
   readonly calibrationNote?: string;
+  /** The name of the workload. */
   readonly workload: string;
+  /** The named set of scheduling options that the run used. */
   readonly profile: ProfileName;
+  /** The condition under which the run admitted a gang. */
   readonly startGate: Choices["startGate"];
-  /** Null for a recording of a real scheduler. */
+  /** The seed of the simulation; null for a recording of a real scheduler. */
   readonly seed: number | null;
+  /** The number of nodes. */
   readonly nodes: number;
+  /** The resource type in which the run is measured. */
   readonly resource: string;
+  /** The total capacity of the nodes, in displayed units of `resource`, such as whole cores. */
   readonly capacity: number;
-  /** Ascending by path. */
+  /** The figures of each queue that had a job, in ascending order of path. */
   readonly queues: readonly QueueSummary[];
+  /** The figures of all jobs together. */
   readonly total: QueueSummary;
-  /** Ascending by size. */
+  /** The waits of the jobs by class of size, from the smallest to the largest. */
   readonly sizes: readonly SizeClass[];
+  /** The number of jobs that finished. */
   readonly done: number;
+  /** The number of jobs that the scheduler refused. */
   readonly rejected: number;
+  /** The number of jobs that used up their attempts, or had not finished when the run ended. */
   readonly unfinished: number;
   /** The first application that was rejected, and why; null when none was. */
   readonly firstRejected: string | null;
@@ -57,35 +83,41 @@ export interface Summary {
   readonly rejections: readonly string[];
   /** The first application that was left unfinished, and why; null when none was. */
   readonly firstUnfinished: string | null;
+  /** How much of the cluster's capacity was used. */
   readonly utilisation: Utilisation;
   /** The resource hours on each flavor or GPU model, including interrupted work. */
   readonly flavors?: readonly {
     readonly name: string;
     readonly capacity: number;
     readonly hours: number;
-    /** By path. */
+    /** The resource hours of each queue on this flavor, by path. */
     readonly queues: Readonly<Record<string, number>>;
   }[];
+  /** Counts of the trouble that gangs had in starting. */
   readonly gangs: {
-    /** Attempts that ended by placeholder timeout. */
+    /** The number of attempts that reached the placeholder timeout. */
     readonly timedOut: number;
-    /** Submissions beyond the first of a job. */
+    /** The number of submissions beyond the first of each job. */
     readonly submittedAgain: number;
-    /** Attempts in which only some of the placeholders were placed. */
+    /** The number of attempts that had, for a time, only some of their placeholders placed. */
     readonly partlyPlaced: number;
   };
+  /** What interruptions cost. */
   readonly lost: {
-    /** Members that were evicted, suspended, lost with their node, or failed. */
+    /** The number of members that were evicted, suspended, lost with their node, or failed. */
     readonly members: number;
     /** The resource hours of interrupted work, rounded to two decimals. */
     readonly hours: number;
   };
+  /** The number of allocations made, including placeholders and the members that replaced them. */
   readonly placements: number;
+  /** The number of requests that the scheduler received. */
   readonly requests: number;
+  /** The number of calls of the scheduler. One call can carry many requests. */
   readonly calls: number;
 }
 
-/** A simulated or recorded run. */
+/** The result of a simulated run, or of a recorded one, whose `seed` may be null. */
 export type ReportedRun = Omit<RunRecord, "seed"> & Pick<Summary, "seed">;
 
 /** The wall time and speed of a simulation. Not deterministic. */
@@ -94,11 +126,13 @@ export interface RunCost {
   readonly placementsPerSecond: number;
 }
 
-/** Computes the summary of a run. */
+/** Computes the figures of a run, for each queue and in total. `renderSummary` prints them. */
 export function summarize(run: ReportedRun): Summary {
   const { workload, profile, startGate, seed, nodes, resource, unit, capacity } = run;
   const { jobs, placements, requests, calls } = run;
   const queues = [...byQueue(jobs)].sort(([a], [b]) => compare(a, b));
+  // Jobs that were submitted before the time range for which a log was exported waited for load
+  // that the log omits. Calibration treats them separately.
   const windowStartAt = calibratedFrom(run);
   const all = summarizeQueue("all", jobs, run, windowStartAt);
   const byLeaf = queues.map(([path, own]) => summarizeQueue(path, own, run, windowStartAt));
@@ -144,10 +178,12 @@ export function summarize(run: ReportedRun): Summary {
 
 /** Computes the speed of a simulation from its wall time. */
 export function costOf(run: RunRecord, wallMs: Millis): RunCost {
+  // At least 1 ms, so that the rate is finite.
   const seconds = Math.max(1, wallMs) / 1000;
   return { wallMs, placementsPerSecond: Math.round(run.placements / seconds) };
 }
 
+/** Converts the use of each flavor (kind of node) to hours; undefined if the run has no flavors. */
 function flavorHoursOf({ flavors, unit }: ReportedRun): Summary["flavors"] {
   return flavors?.map(({ name, capacity, used }) => ({
     name,
@@ -159,6 +195,7 @@ function flavorHoursOf({ flavors, unit }: ReportedRun): Summary["flavors"] {
   }));
 }
 
+/** Computes the figures of some jobs of a run, under the name `queue`. */
 function summarizeQueue(
   queue: string,
   jobs: readonly JobRecord[],
@@ -181,11 +218,13 @@ function summarizeQueue(
   };
 }
 
+/** Returns `id: reason` for the first job with an outcome; null if no job has it. */
 function describeFirst(jobs: readonly JobRecord[], outcome: JobRecord["outcome"]): string | null {
   const job = jobs.find((each) => each.outcome === outcome);
   return job === undefined ? null : `${job.id}: ${job.reason}`;
 }
 
+/** Describes the first rejected job of each queue, in the order of those jobs. */
 function rejectionsOf(jobs: readonly JobRecord[]): string[] {
   const rejected = jobs.filter((job) => job.outcome === "rejected");
   return [...byQueue(rejected).values()].flatMap((own) => describeFirst(own, "rejected") ?? []);

@@ -27,7 +27,7 @@ function pad(text: string, width: number, align: Column["align"]): string {
   return align === "left" ? text + space : space + text;
 }
 
-/** Chinese, Japanese and Korean characters take two columns of a terminal. */
+/** The width of a text in a terminal, where a Chinese, Japanese or Korean character takes two. */
 function widthOf(text: string): number {
   return text.length + (text.match(/[\u3000-\u9fff\uac00-\ud7a3]/g)?.length ?? 0);
 }

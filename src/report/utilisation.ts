@@ -4,7 +4,7 @@ import { renderShortDuration } from "./short-duration.js";
 
 /** How the capacity was used. Fractions go from 0 to 1, rounded to four decimals. */
 export interface Utilisation {
-  /** From the first submission to the end of the last member. */
+  /** The time from the first submission to the end of the last finished job, in ms. */
   readonly makespan: Millis;
   /** The fraction that ran jobs, over the makespan. */
   readonly busy: number;
@@ -15,7 +15,11 @@ export interface Utilisation {
    * at once.
    */
   readonly busyWhileSubmitting: number | null;
-  /** Present with a period, several partitions, or jobs from before a log's export window. */
+  /**
+   * The utilisation in the part of a log that is complete. Present if the workload has a period,
+   * several Slurm partitions, or jobs from before its export window, and the cluster's size is
+   * fixed.
+   */
   readonly window?: WindowUsage;
 }
 

@@ -2,9 +2,13 @@ import type { Millis } from "../core/base/time.js";
 
 /** Wait statistics, in ms. */
 export interface Waiting {
+  /** The mean, rounded to whole ms. */
   readonly mean: Millis;
+  /** The median, in ms. */
   readonly p50: Millis;
+  /** The 95th percentile by nearest rank, in ms. */
   readonly p95: Millis;
+  /** The longest, in ms. */
   readonly max: Millis;
 }
 

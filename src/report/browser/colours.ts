@@ -16,7 +16,7 @@ export const causeHues: Readonly<Record<WaitCause, number>> = {
   other: hues,
 };
 
-/** Shades keep adjacent jobs of one queue distinguishable. */
+/** The number of shades of each hue. They keep adjacent jobs of one queue distinguishable. */
 const shades = 3;
 
 /** The CSS custom property of the colour for a rank. */

@@ -18,7 +18,10 @@ export interface Change extends Difference {
 /** A change below this is always small, and never makes a trade-off. */
 export const negligibleMs: Millis = 60_000;
 
-/** Undefined if no job of the class started under one of the two settings. */
+/**
+ * Measures how a class of jobs changes from one setting to another. Returns undefined if no job of
+ * the class started under one of the two.
+ */
 export function findChange(
   from: Contender,
   to: Contender,

@@ -4,11 +4,17 @@ import type { Contender } from "./contender.js";
 
 /** Runs of one workload under several settings, with the same seeds each. */
 export interface Comparison {
+  /** The name of the workload. */
   readonly workload: string;
+  /** The number of nodes in the first result. */
   readonly nodes: number;
+  /** The resource type in which the runs are measured. */
   readonly resource: string;
+  /** Base units per displayed unit, such as 1000 for vcore. */
   readonly unit: number;
+  /** The total capacity of the nodes in the first result, in base units of `resource`. */
   readonly capacity: number;
+  /** The seeds that every setting has a run for, in ascending order. */
   readonly seeds: readonly number[];
   /** One entry per setting, in order of first appearance. */
   readonly contenders: readonly Contender[];

@@ -5,10 +5,11 @@ import { jobsDone, type Measure } from "./measures.js";
 
 /** The runs of one setting. */
 export interface Contender {
+  /** The name of the setting, such as `sort=fifo`. */
   readonly settings: string;
   /** The nodes that the settings add or remove. */
   readonly nodeChange?: string;
-  /** By seed, ascending; at least one. */
+  /** The metrics of each run, in ascending order of seed. There is at least one. */
   readonly runs: readonly Metrics[];
   /** The runs of the workload as it was logged, if the others are perturbed. */
   readonly exactRuns?: readonly Metrics[];
@@ -43,7 +44,7 @@ export function variesBySeed({ runs }: Contender): boolean {
   );
 }
 
-/** Cached because it is needed for every measure of every queue. */
+/** Caches `variesBySeed`, which is needed for every measure of every queue. */
 const variation = new WeakMap<Contender["runs"], boolean>();
 
 /**

@@ -26,7 +26,7 @@ const quantiles = [
   2.045, 2.042,
 ];
 
-/** Beyond the table, the approximation is accurate to two decimals. */
+/** The 97.5 % quantile of Student's t. Beyond the table, it is accurate to two decimals. */
 function tQuantile(freedom: number): number {
   return quantiles[freedom - 1] ?? 1.96 + 2.4 / freedom;
 }

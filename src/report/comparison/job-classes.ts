@@ -18,8 +18,8 @@ export interface JobClass {
 }
 
 /**
- * Settings are judged by delay. It is called wait where the two are equal, as without
- * interruptions, and the wait also stands in for it in results of earlier releases.
+ * Returns the time by which settings are judged. That is the delay, but it is called wait where the
+ * two are equal, as without interruptions. Results of earlier releases have only the wait.
  */
 export function criterionOf(contenders: readonly Contender[]): Criterion {
   const runs = contenders.flatMap(({ runs }) => runs);

@@ -9,7 +9,10 @@ export interface Labels {
 
 const maxLength = 40;
 
-/** If all settings have the same keys, each key whose value varies gets its own column. */
+/**
+ * Returns the label columns for some settings. If all settings have the same keys, each key whose
+ * value varies gets its own column. Otherwise one column has the whole text.
+ */
 export function labelsOf(settings: readonly string[]): Labels {
   const split = settings.map(splitSettings);
   const keys = (split[0] ?? []).map(({ key }) => key);
@@ -32,7 +35,7 @@ export function labelsOf(settings: readonly string[]): Labels {
   };
 }
 
-/** Keeps the end, which is the distinctive part of a path. */
+/** Shortens a long label. It keeps the end, which is the distinctive part of a path. */
 function cut(text: string): string {
   return text.length <= maxLength ? text : `...${text.slice(3 - maxLength)}`;
 }

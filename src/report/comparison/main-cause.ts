@@ -25,7 +25,8 @@ const phrases: Readonly<Record<WaitCause, string>> = {
 };
 
 /**
- * Undefined if no job waited, or if the results are from a release without the split.
+ * Finds the cause with the largest share of the waits in some runs. Returns undefined if no job
+ * waited, or if the results are from a release that did not split waits by cause.
  *
  * @param path  the only queue to look at; absent: all
  */

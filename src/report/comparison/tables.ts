@@ -1,3 +1,16 @@
+// Builds the tables of `ganger compare`, which runs one workload under several settings, each with
+// several random seeds. The cells are text, so that the terminal and the HTML page show the same.
+//
+// A contender is one setting with its runs, one per seed. A measure is a function that reads one
+// number from a run, or null if the run lacks it. Most cells show the mean of a measure over a
+// contender's runs: if three seeds give waits of 10, 12 and 14 minutes, the cell says "12 min". A
+// cell without any value says "-".
+//
+// A job's wait lasts from its submission to its start. Its delay also includes the time that it
+// loses after the start, as through preemption.
+//
+// Each function for a table returns a list, which is empty if that table does not apply.
+
 import { renderPercent } from "../../query/render-amount.js";
 import { waitCauses } from "../../query/wait-causes.js";
 import { calibrationRows } from "../metrics/calibration.js";
@@ -29,13 +42,16 @@ export interface ComparisonTable {
   readonly legend?: readonly string[];
 }
 
-/** A column of text. */
+/** Creates a left-aligned column, for text. */
 export const left = (title: string): Column => ({ title, align: "left" });
 
-/** A column of figures. */
+/** Creates a right-aligned column, for figures. */
 export const right = (title: string): Column => ({ title, align: "right" });
 
-/** The tables of mean figures that apply to a comparison. */
+/**
+ * Builds the tables that follow those on waits: the whole cluster, the Slurm partitions, the number
+ * of topology domains (such as racks) that a gang spans, the calibration, and interruptions.
+ */
 export function figureTables({ contenders, resource }: Comparison): ComparisonTable[] {
   const domains = domainMeasures(contenders.flatMap(({ runs }) => runs)).map(
     ({ level, measure }): Figure => ({
@@ -44,8 +60,10 @@ export function figureTables({ contenders, resource }: Comparison): ComparisonTa
       render: (mean) => mean?.toFixed(2) ?? "-",
     }),
   );
+  // For a job log, utilisation may be measured in the period that the log covers completely.
   const window = contenders.flatMap(({ runs }) => runs[0]?.utilisation.window ?? [])[0];
-  // Earlier releases measured utilisation over another period than the window in the title.
+  // Results of earlier releases measured another period than the window, which the title names, so
+  // they show no value.
   const utilisation: Measure = (run) =>
     window !== undefined && isFromEarlierRelease(run) ? null : headlineOf(run.utilisation);
   const shown = runFigures(utilisation).filter(
@@ -62,14 +80,16 @@ export function figureTables({ contenders, resource }: Comparison): ComparisonTa
   ];
 }
 
-/** A column with one mean per setting. By default it is omitted if all its values are zero. */
+/** A column that shows the mean of one measure for each setting. */
 interface Figure {
   readonly title: string;
   readonly measure: Measure;
   readonly render: (mean: number | null) => string;
+  /** Keeps a column in the whole cluster's table even if no setting has a value above zero. */
   readonly isAlwaysShown?: true;
 }
 
+/** Returns the possible columns of the whole cluster's table. */
 const runFigures = (utilisation: Measure): readonly Figure[] => [
   { title: "rejected", measure: runMeasures.rejected, render: renderNumber },
   { title: "unfinished", measure: runMeasures.unfinished, render: renderNumber },
@@ -83,6 +103,7 @@ const runFigures = (utilisation: Measure): readonly Figure[] => [
   { title: "fairness", measure: runMeasures.jain, render: percent },
 ];
 
+/** The legend text of the columns whose titles do not explain them, by title. */
 const meanings: ReadonlyMap<string, string> = new Map([
   ["starved", "jobs that never ran, or waited over a day and over ten times their run time"],
   ["slowdown", "the mean of a job's time from submission to end, divided by its run time"],
@@ -90,7 +111,10 @@ const meanings: ReadonlyMap<string, string> = new Map([
   ["fairness", "how evenly queues got their fair shares while jobs waited; 100 % is even"],
 ]);
 
-/** The mean, median and p95 of all jobs under each setting. */
+/**
+ * Builds the table of the mean, median and p95 delay of all jobs under each setting. The title says
+ * "wait" if `criterionOf` finds that the delays equal the waits, or were not measured.
+ */
 export function waitTable(contenders: readonly Contender[]): ComparisonTable[] {
   const criterion = criterionOf(contenders);
   const figures = (["mean", "p50", "p95"] as const).map(
@@ -103,9 +127,10 @@ export function waitTable(contenders: readonly Contender[]): ComparisonTable[] {
   return tableBySetting(`${criterion} of all jobs`, contenders, figures);
 }
 
-/** The share of each cause in the total wait under each setting. */
+/** Builds the table of the share of each cause in the total wait under each setting. */
 export function causeTable(contenders: readonly Contender[]): ComparisonTable[] {
   const total: Measure = (run) => (run.waitSplit ? waitIn(run) : null);
+  // No job waited, or no result has its waits split by cause.
   if (!contenders.some((each) => meanOf(each, total))) return [];
   const labels = labelsOf(contenders.map(({ settings }) => settings));
   const rows = contenders.map((contender, i) => {
@@ -116,6 +141,10 @@ export function causeTable(contenders: readonly Contender[]): ComparisonTable[] 
   return [{ title: "why jobs waited", columns: [...labels.columns, ...titles.map(right)], rows }];
 }
 
+/**
+ * Builds a table with one row per setting. Its first columns name the setting, and then each figure
+ * has a column. Without figures, there is no table.
+ */
 function tableBySetting(
   title: string,
   contenders: readonly Contender[],
@@ -134,6 +163,7 @@ function tableBySetting(
   return [{ title, columns, rows, legend }];
 }
 
+/** Builds the table of the utilisation of each Slurm partition, if the runs have several. */
 function partitionTable(contenders: readonly Contender[]): ComparisonTable[] {
   const all = contenders.flatMap(({ runs }) => runs[0]?.utilisation.window?.partitions ?? []);
   const titleOf = ({ name, resource }: (typeof all)[number]): string => `${name} (${resource})`;
@@ -148,6 +178,10 @@ function partitionTable(contenders: readonly Contender[]): ComparisonTable[] {
   return tableBySetting("utilisation by partition", contenders, figures);
 }
 
+/**
+ * Builds the table that compares the waits recorded in a job log with the simulated ones, if the
+ * log has any. It shows the first run of `contender`, the setting that stands for the real cluster.
+ */
 function calibrationTable(contender: Contender | undefined): ComparisonTable[] {
   const run = contender?.runs[0];
   if (run?.calibration === undefined) return [];
@@ -163,6 +197,11 @@ function calibrationTable(contender: Contender | undefined): ComparisonTable[] {
   return [{ title: `calibration of ${contender?.settings}`, columns, rows }];
 }
 
+/**
+ * Builds the table of what interruptions cost each queue under one setting, if they cost anything.
+ * "Wait in guarantee" is how long a queue had a pending job that fitted its unused guaranteed
+ * resources.
+ */
 function costTable(contender: Contender, resource: string): ComparisonTable[] {
   if (!contender.runs.some(({ queues }) => queues?.some(hasCost))) return [];
   const titles = [
@@ -187,7 +226,7 @@ function costTable(contender: Contender, resource: string): ComparisonTable[] {
   return [{ title: `interruptions under ${contender.settings}`, columns, rows }];
 }
 
-/** Formats the mean of a duration. */
+/** Formats the mean of a measure in ms over a contender's runs, such as `12 min`. */
 export function span(contender: Contender, measure: Measure): string {
   return renderDuration(meanOf(contender, measure));
 }
@@ -196,6 +235,7 @@ function renderDuration(mean: number | null): string {
   return mean === null ? "-" : renderShortDuration(mean);
 }
 
+/** Formats a mean with at most one decimal below 10, and with none from 10 on. */
 function renderNumber(mean: number | null): string {
   if (mean === null) return "-";
   return String(mean < 10 ? Math.round(mean * 10) / 10 : Math.round(mean));

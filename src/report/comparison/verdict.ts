@@ -1,3 +1,22 @@
+// Writes the verdict of `ganger compare`, which runs one workload under several settings, each with
+// the same random seeds. The verdict says in sentences what each setting changes, which queues lose
+// by it, and whether one setting wins. It is cautious: in doubt, it names no winner.
+//
+// - A contender is one setting with its runs, one per seed.
+// - Only the settings that finish the most jobs are eligible for ranking, because dropping jobs
+//   shortens the waits of the rest. The first eligible setting is the baseline.
+// - Settings are judged by delay: the time from a job's submission to its end, minus its run time.
+//   The text says "wait" where the two are equal, or where only waits were measured.
+// - A class of jobs is all jobs, the jobs of one size range, or those of one queue.
+// - A `Change` compares a class's mean delay under two settings. Its `mean` is the difference, so a
+//   negative one is a gain. It is insignificant if its 95 % confidence interval over the seeds
+//   includes 0. It is small if it is under a minute (`negligibleMs`) or under 5 %.
+//
+// For example, a setting cuts the mean delay of all jobs from 60 to 40 minutes, but raises that of
+// one queue from 5 to 15. The verdict reports both, and that setting does not win.
+//
+// `findingsOf` lists the sentences in their order, and `findWinner` has the rule for winning.
+
 import { count, renderPercent } from "../../query/render-amount.js";
 import { renderShortDuration } from "../short-duration.js";
 import { caveatsOf, findCalibrationWarning, hasUnknownDelays } from "./caveats.js";
@@ -17,20 +36,25 @@ import {
 
 /** What switching from one setting to another does to delays. */
 interface Assessment {
+  /** The change for all jobs; undefined if one of the settings has no delay to compare. */
   readonly overall: Change | undefined;
-  /** The classes that wait less, by descending size of the change. */
+  /** The sizes and queues whose delay falls by a minute or more, unless that is insignificant. */
   readonly gains: readonly Change[];
+  /** Those whose delay rises likewise. All three lists have the largest change first. */
   readonly losses: readonly Change[];
   /** Losses that are not significant, but too large to ignore. */
   readonly risks: readonly Change[];
 }
 
-/** The reasons for distrust, if any, and then the findings, one per line. */
+/** Returns the whole verdict: any reasons to distrust it, and then the findings, one per line. */
 export function verdictOf(comparison: Comparison): string {
   return [...caveatsOf(comparison), ...findingsOf(comparison)].join("\n");
 }
 
-/** The changes to the cluster, each setting against the baseline, and last a conclusion. */
+/**
+ * Lists the findings: the nodes that settings add or remove, each setting against the baseline, the
+ * causes of the waits that remain, the queues that lose, and last the conclusion.
+ */
 export function findingsOf(comparison: Comparison): string[] {
   const { contenders } = comparison;
   const eligible = eligibleOf(contenders);
@@ -44,7 +68,7 @@ export function findingsOf(comparison: Comparison): string[] {
     .map((other) =>
       eligible.includes(other) ? describeSetting(base, other) : describeUnranked(base, other),
     );
-  // Teams care about the step from the first setting, whether or not both settings are ranked.
+  // Queue owners care about the step from the first setting, whether or not it is eligible.
   const [first = base, ...others] = contenders;
   const losers = others.flatMap((other) => worseOff(first, other));
   const causes = others.flatMap((other) => remainingCause(first, other));
@@ -52,9 +76,9 @@ export function findingsOf(comparison: Comparison): string[] {
 }
 
 /**
- * The setting that beats every other eligible one: it shortens the mean delay of all jobs
- * significantly and by more than a small amount, and no class of jobs loses. A gain in a single
- * class is not enough, because among many classes some look significant by chance.
+ * Finds the setting that beats every other eligible one. Returns undefined if none does, if fewer
+ * than two are eligible, or if the simulation does not reproduce the waits that its job log has
+ * recorded, so that its figures cannot be trusted.
  */
 export function findWinner({ contenders }: Comparison): Contender | undefined {
   const eligible = eligibleOf(contenders);
@@ -62,13 +86,21 @@ export function findWinner({ contenders }: Comparison): Contender | undefined {
   return eligible.find((one) => eligible.every((other) => other === one || beats(one, other)));
 }
 
+/**
+ * Whether `one` is clearly better than `other`: it shortens the mean delay of all jobs
+ * significantly and by more than a small amount, and no class of jobs loses. A gain in a single
+ * class is not enough, because among many classes some look significant by chance.
+ */
 function beats(one: Contender, other: Contender): boolean {
   const { overall, losses, risks } = assess(other, one);
+  // Unlike `isInsignificant`, `mayBeChance` is also true if there is no confidence interval.
   if (overall === undefined || overall.mayBeChance || overall.isSmall) return false;
+  // Spreading gangs over more topology domains, such as racks, counts as a loss too.
   if (domainChanges(other, one).some(({ before, after }) => after > before)) return false;
   return overall.mean < 0 && losses.length + risks.length + finishFewer(other, one).length === 0;
 }
 
+/** Sorts the changes from one setting to another into gains, losses and risks. */
 function assess(from: Contender, to: Contender): Assessment {
   const overall = findChange(from, to, allJobsIn([from, to]));
   const changes = jobClassesIn([from, to])
@@ -76,6 +108,7 @@ function assess(from: Contender, to: Contender): Assessment {
     .flatMap((jobs) => findChange(from, to, jobs) ?? [])
     .filter(({ mean }) => Math.abs(mean) >= negligibleMs)
     .sort((a, b) => Math.abs(b.mean) - Math.abs(a.mean));
+  // A rise is large if it exceeds both half of the former delay and the change for all jobs.
   const isLarge = ({ mean, before }: Change): boolean =>
     mean > Math.max(before / 2, Math.abs(overall?.mean ?? 0));
   return {
@@ -86,6 +119,7 @@ function assess(from: Contender, to: Contender): Assessment {
   };
 }
 
+/** Describes an eligible setting against the baseline: first all jobs, and then the classes. */
 function describeSetting(base: Contender, other: Contender): string {
   const { overall, gains, losses, risks } = assess(base, other);
   const noun = criterionOf([base, other]);
@@ -110,16 +144,18 @@ function describeSetting(base: Contender, other: Contender): string {
 }
 
 /**
- * Names what still holds the jobs back if a setting leaves most of the wait, or if it adds nodes
- * that quotas or limits keep idle.
+ * Returns a sentence on the main cause of the waits under `to`, or none. It is given if the setting
+ * leaves at least 75 % of the mean wait, or if it adds nodes that quotas or limits keep idle.
  */
 function remainingCause(from: Contender, to: Contender): string[] {
   const before = meanOf(from, meanWait) ?? 0;
   const after = meanOf(to, meanWait) ?? 0;
   const main = findMainCause(to.runs);
   if (main === undefined || after < negligibleMs) return [];
+  // A configured cause is a quota or a user limit, which more nodes do not relieve.
   const addsIdleNodes = isConfigured(main.cause) && to.nodeChange?.includes("adds") === true;
   if (!addsIdleNodes && after < 0.75 * before) return [];
+  // The setting `quotas=scaled` resizes quotas and limits with the cluster.
   const remedy =
     addsIdleNodes && !to.settings.includes("quotas=")
       ? ` New nodes do not raise them; try ${to.settings}+quotas=scaled.`
@@ -129,7 +165,11 @@ function remainingCause(from: Contender, to: Contender): string[] {
 
 const meanWait: Measure = ({ wait }) => wait?.mean ?? null;
 
-/** Names every queue that loses, however many there are. */
+/**
+ * Returns the sentences that name every queue that loses under `to`: first those that finish fewer
+ * jobs or wait longer, and then those whose longer wait is not significant. If no queue loses, it
+ * says so, but only if that is known for all queues.
+ */
 function worseOff(from: Contender, to: Contender): string[] {
   const changes = jobClassesIn([from, to])
     .filter(({ kind }) => kind === "queue")
@@ -153,26 +193,32 @@ function worseOff(from: Contender, to: Contender): string[] {
     : lines;
 }
 
-/** Describes the queues that leave more jobs undone, which their delays do not show. */
+/** Describes each queue that finishes fewer jobs under `to`, which its delays do not show. */
 function finishFewer(from: Contender, to: Contender): string[] {
   const paths = queuesIn([from]);
+  // A single queue would only repeat the total, by which settings are already eligible or not.
   if (paths.length < 2) return [];
   return paths.flatMap((path) => {
     const undone = queueMeasure(path, ({ jobs, done }) =>
       done === undefined ? undefined : jobs - done,
     );
+    // The difference is rounded to one decimal. It is NaN if the results lack the count.
     const more = Number(differenceTo(from, to, undone)?.mean.toFixed(1));
     return more > 0 ? `queue ${queueNameIn([from], path)} (${count(more, "job")} fewer done)` : [];
   });
 }
 
+/** The mean number of domains per gang at one topology level, such as racks, under two settings. */
 interface DomainChange {
   readonly level: string;
   readonly before: number;
   readonly after: number;
 }
 
-/** The topology levels at which the domains per gang change significantly and by 5 % or more. */
+/**
+ * Lists the topology levels at which the domains per gang change by at least 5 %, and by at least
+ * the margin of the confidence interval.
+ */
 function domainChanges(from: Contender, to: Contender): DomainChange[] {
   return domainMeasures(from.runs).flatMap(({ level, measure }) => {
     const difference = differenceTo(from, to, measure);
@@ -183,11 +229,13 @@ function domainChanges(from: Contender, to: Contender): DomainChange[] {
   });
 }
 
+/** Describes the change for all jobs, as in `the mean wait falls by 20 min (33 %)`. */
 function describeOverall(change: Change | undefined, noun: Criterion): string {
   if (change === undefined) return noun === "wait" ? "no job starts" : "no job finishes";
   if (isUnchanged(change)) return `the mean ${noun} is the same`;
   const { mean, before, isInsignificant, isSmall } = change;
   if (isInsignificant) return `the change in the mean ${noun} is not significant`;
+  // A percentage of a delay under one second would mean nothing.
   const percent = before < 1000 ? "" : ` (${renderPercent(Math.abs(mean) / before)})`;
   const size = `${renderShortDuration(Math.abs(mean))}${percent}`;
   const note = isSmall ? ", a small change" : "";
@@ -196,20 +244,24 @@ function describeOverall(change: Change | undefined, noun: Criterion): string {
 
 const maxListed = 2;
 
+/** Lists the first `maxListed` changes, and counts the rest. The largest must come first. */
 function listLargest(changes: readonly Change[]): string {
   const items = changes.slice(0, maxListed).map(renderChange);
   if (changes.length > maxListed) items.push(`${changes.length - maxListed} more`);
   return join(items);
 }
 
+/** Formats a change as in `queue root.a (5 min to 15 min)`. */
 function renderChange({ name, before, after }: Change): string {
   return `${name} (${[before, after].map(renderShortDuration).join(" to ")})`;
 }
 
+/** Joins items as in `a, b and c`. */
 function join(items: readonly string[]): string {
   return new Intl.ListFormat("en-GB").format(items);
 }
 
+/** Says that a setting is not ranked, because it finishes fewer jobs than the baseline. */
 function describeUnranked(base: Contender, other: Contender): string {
   const mean = (measure: Measure, of = other): number => Number(meanOf(of, measure)?.toFixed(1));
   const done = `${count(mean(jobsDone), "job")} instead of ${mean(jobsDone, base)}`;
@@ -217,6 +269,7 @@ function describeUnranked(base: Contender, other: Contender): string {
   return `${other.settings} is not ranked: it finishes ${done} (${rest}).`;
 }
 
+/** Returns the last sentence of the verdict: the winner, or why there is none. */
 function conclusion(comparison: Comparison): string {
   const { contenders, seeds } = comparison;
   const [first, second] = eligibleOf(contenders);

@@ -10,13 +10,17 @@ import { waitsOf } from "./size-classes.js";
 export interface WaitPair {
   /** The number of jobs that have a recorded wait and started in the simulation. */
   readonly jobs: number;
+  /** The waits that these jobs had on the real cluster. */
   readonly recorded: Waiting;
+  /** The waits that these jobs had in the simulation. */
   readonly simulated: Waiting;
 }
 
 /** The waits of all jobs, and in two parts if some were submitted before the export window. */
 export interface Calibration extends WaitPair {
+  /** The jobs submitted within the export window. Present only together with `beforeWindow`. */
   readonly inWindow?: WaitPair;
+  /** The jobs submitted before the export window, if there are any. */
   readonly beforeWindow?: WaitPair;
 }
 

@@ -45,7 +45,7 @@ export class DomainCounter {
     });
   }
 
-  /** A node that is in no domain counts as a domain of its own. */
+  /** Returns a key for a node's domain. A node that is in no domain counts as one of its own. */
   private domainOf(nodeID: string, levels: readonly string[]): string {
     const path = this.topology.pathOf(nodeID, levels);
     return JSON.stringify(path.at(-1) === "" ? nodeID : path);

@@ -3,14 +3,15 @@ import { roundRatio, sumOf } from "../sums.js";
 
 /** A queue's usage divided by its fair share, averaged over the time it had demand. */
 export interface QueueShare {
+  /** The path of the leaf queue. */
   readonly queue: string;
-  /** Above 1 if the queue used more than its fair share. */
+  /** Usage divided by fair share: above 1 if the queue used more than its fair share. */
   readonly share: number;
 }
 
 /** How evenly queues were served while any ask was pending. */
 export interface Fairness {
-  /** Ascending by path. */
+  /** The share of each queue, in ascending order of path. */
   readonly queues: readonly QueueShare[];
   /** Jain's index of the shares: 1 if all are equal, 1/n if one of n queues has everything. */
   readonly jain: number | null;

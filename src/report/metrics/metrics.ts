@@ -1,3 +1,17 @@
+// Computes the figures by which `ganger compare` judges a run. They are plain data, which is also
+// saved in result files. Files of earlier releases lack some fields, which are therefore optional.
+//
+// Most figures come from the record of each job. Stranded capacity and fairness describe the
+// cluster over time, so they come from samples, which are periodic snapshots of the run.
+//
+// A job's wait lasts from its first submission to its start. Its delay is the time from submission
+// to end, minus its run time, so it includes later waits and repeated work. For example, a job of
+// 60 minutes waits 10, is preempted, and ends 100 minutes after its submission. Its wait is 10
+// minutes, its delay 40, and its slowdown 100 / 60.
+//
+// A gang is a job whose members (pods) start together, and a placeholder holds capacity for a
+// member. Calibration compares the simulated waits with those that a job log has recorded.
+
 import { optional } from "../../core/base/optional.js";
 import { compare } from "../../core/base/order.js";
 import type { Millis } from "../../core/base/time.js";
@@ -15,59 +29,77 @@ import { delayOf, type PreemptionCost, preemptionCostOf } from "./preemption-cos
 import { byQueue, type SizeClass, sizeClassesOf, waitsOf } from "./size-classes.js";
 import { findLimitedUser, totalCausesOf } from "./wait-split.js";
 
-/** The figures of one leaf queue. */
+/** The figures of one leaf queue, which is a queue in which jobs run. */
 export interface QueueMetrics extends PreemptionCost, WaitCauses {
+  /** The path of the queue. */
   readonly queue: string;
   /** The path as the log spells it, if that differs. */
   readonly displayName?: string;
   /** The number of jobs that finished. */
   readonly done?: number;
+  /** The number of jobs in the queue, whatever their outcome. */
   readonly jobs: number;
-  /** Present if the log records waits. */
+  /** The recorded and the simulated waits of the same jobs. Present if the log records waits. */
   readonly calibration?: Calibration;
+  /** The waits of the jobs that started; null if none did. */
   readonly wait: Waiting | null;
-  /** The user who waited longest for a user or group limit, if any did. */
+  /** The user whose jobs waited longest in total for a user or group limit, if any did. */
   readonly limitedUser?: string;
 }
 
 /** The quality metrics of a run. Fractions go from 0 to 1, rounded to four decimals. */
 export interface Metrics extends PreemptionCost, WaitCauses {
+  /** The number of jobs, whatever their outcome. */
   readonly jobs: number;
+  /** The number of jobs that the scheduler refused. */
   readonly rejected: number;
+  /** The number of jobs that used up their attempts, or had not finished when the run ended. */
   readonly unfinished: number;
-  /** Over all jobs that started; null if none did. */
+  /** The waits of all jobs that started; null if none did. */
   readonly wait: Waiting | null;
+  /** The waits of the jobs by class of size, from the smallest to the largest. */
   readonly sizes: readonly SizeClass[];
-  /** Ascending by path. Absent in result files of earlier releases. */
+  /** The figures of each queue, in order of path. Absent in result files of earlier releases. */
   readonly queues?: readonly QueueMetrics[];
-  /** Present if the log records waits. */
+  /** The recorded and the simulated waits of the same jobs. Present if the log records waits. */
   readonly calibration?: Calibration;
   /** Why recorded and simulated waits are far apart, if they are and the log shows it. */
   readonly gapCause?: string;
-  /** Present for a log without recorded waits: says so, and whether quotas were assumed. */
+  /** For a log without recorded waits: a note that says so, and whether quotas were assumed. */
   readonly calibrationNote?: string;
-  /** Domains per gang at each topology level; measured by `ganger compare`. */
+  /** How many topology domains, such as racks, a gang spans. Only `ganger compare` measures it. */
   readonly domains?: readonly DomainUse[];
-  /** Mean bounded slowdown: (delay + run time) / max(run time, 10 s), at least 1. */
+  /**
+   * The mean bounded slowdown of the jobs that finished: (delay + run time) / max(run time, 10 s),
+   * and at least 1 for each job. Null if no job finished.
+   */
   readonly slowdown: number | null;
+  /** How much of the cluster's capacity was used. */
   readonly utilisation: Utilisation;
-  /** The mean fraction of the capacity that was free on nodes where no pending ask fitted. */
+  /** The mean fraction of the capacity that was free on nodes where no pending pod fitted. */
   readonly stranded: number;
+  /** How evenly the queues got their fair shares while jobs waited. */
   readonly fairness: Fairness;
-  /** Jobs that never ran, or waited for over a day and over ten times as long as they ran. */
+  /**
+   * The number of jobs that never ran, or waited for over a day and over ten times as long as they
+   * ran. Rejected jobs do not count.
+   */
   readonly starved: number;
   /** The fraction of all work that was interrupted and discarded. */
   readonly lost: number;
-  /** Gangs that lost a running member to eviction, node loss or failure. */
+  /** The number of gangs that lost a placed member to eviction, node loss or failure. */
   readonly gangsBroken: number;
-  /** Attempts that ended by placeholder timeout. */
+  /** The number of submissions of gangs that reached the placeholder timeout. */
   readonly gangsTimedOut: number;
 }
 
 /** Computes the metrics of a run from its record and samples. */
 export function metricsOf(run: RunRecord, samples: readonly Sample[]): Metrics {
   const { jobs, period } = run;
+  // Jobs that were submitted before the time range for which a log was exported waited for load
+  // that the log omits. Calibration treats them separately.
   const windowStartAt = calibratedFrom(run);
+  // A run's results may be limited to a period. `jobs` is already cut to it, but `samples` is not.
   const counted = period ? samplesIn(samples, period) : samples;
   const slowdowns = jobs.flatMap(slowdownOf);
   const lost = sumOf(jobs.map((job) => job.lost));
@@ -110,15 +142,19 @@ export function metricsOf(run: RunRecord, samples: readonly Sample[]): Metrics {
 const second: Millis = 1000;
 const day: Millis = 86_400 * second;
 
+/**
+ * Returns a job's bounded slowdown as a list of one; the list is empty if the job did not finish.
+ */
 function slowdownOf(job: JobRecord): number[] {
   const { submittedAt, endedAt } = job;
   const delay = delayOf(job);
   if (delay === null || endedAt === null) return [];
+  // The bound of 10 s keeps very short jobs from dominating the mean.
   const runTimeMs = Math.max(10 * second, endedAt - submittedAt - delay);
   return [Math.max(1, (endedAt - submittedAt) / runTimeMs)];
 }
 
-/** Rejected jobs do not count as starved. */
+/** Whether a job counts for `Metrics.starved`. One that never ended has a run time of 0 here. */
 function isStarved({ outcome, submittedAt, startedAt, endedAt }: JobRecord): boolean {
   if (outcome === "rejected") return false;
   if (startedAt === null) return true;
@@ -126,6 +162,7 @@ function isStarved({ outcome, submittedAt, startedAt, endedAt }: JobRecord): boo
   return waited > day && waited > 10 * ((endedAt ?? startedAt) - startedAt);
 }
 
+/** Averages the stranded fraction of the capacity over time; 0 without samples. */
 function strandedOf(samples: readonly Sample[]): number {
   const mean = timeAverage(samples, ({ stranded, capacity }) => stranded / Math.max(1, capacity));
   return roundRatio(mean ?? 0);

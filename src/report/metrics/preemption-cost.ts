@@ -6,12 +6,19 @@ import { type Waiting, waitingOf } from "../waiting.js";
 
 /** What interruptions cost some jobs. Result files of earlier releases lack these fields. */
 export interface PreemptionCost {
-  /** Completion less submission and run time, over the jobs that finished; null if none did. */
+  /**
+   * The time from submission to end, minus the run time, of the jobs that finished; null if none
+   * did.
+   */
   readonly delay?: Waiting | null;
+  /** How often the jobs were preempted. A gang that is preempted as a whole counts once. */
   readonly evictions?: number;
   /** The resource hours that evictions and failures discarded, rounded to two decimals. */
   readonly lostHours?: number;
-  /** Present for a simulated queue with a guarantee. */
+  /**
+   * How long the queue had a pending job that fitted its unused guarantee. Present for a simulated
+   * queue with a guarantee.
+   */
   readonly guaranteeWait?: GuaranteeWait;
 }
 

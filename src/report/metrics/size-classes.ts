@@ -6,12 +6,13 @@ import { delaysOf } from "./preemption-cost.js";
 
 /** The waits of the jobs in one size class. */
 export interface SizeClass {
-  /** Such as `up to 8 gpu`. */
+  /** The range of sizes, such as `up to 8 gpu`. */
   readonly name: string;
+  /** The number of jobs in the class, whatever their outcome. */
   readonly jobs: number;
   /** From the first submission until all members run, over the jobs that started. */
   readonly wait: Waiting | null;
-  /** Completion less submission and run time. Absent in result files of earlier releases. */
+  /** The time from submission to end, minus the run time. Absent in results of earlier releases. */
   readonly delay?: Waiting | null;
 }
 

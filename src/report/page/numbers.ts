@@ -1,4 +1,4 @@
-/** Bit shifts work only below this value. */
+/** From this value on, a number is divided instead of shifted, because shifts have only 32 bits. */
 const wide = 2 ** 31;
 const maxBytesPerValue = 8;
 

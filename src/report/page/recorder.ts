@@ -16,10 +16,11 @@ type BarColumns = Pick<Columns, Extract<keyof Columns, `bar${string}`>>;
 
 /** The part of a workload that a recorder needs. Jobs may be appended during recording. */
 export interface Scene extends Pick<Workload, "config" | "resource" | "calendarStartAt"> {
+  /** The jobs of the run, in the order of its results. */
   readonly jobs: readonly JobSeen[];
   /** The timestamp of a recording's time 0. Absent or 0 if there is none. */
   readonly beginsAt?: Millis;
-  /** Gives the capacities of Slurm partitions. */
+  /** The nodes of the workload, which give the capacities of Slurm partitions. */
   readonly nodes?: Workload["nodes"];
   /** Shown in the report's header, such as the warnings of the workload's reader. */
   readonly warnings?: readonly string[];
@@ -29,7 +30,9 @@ type Stay = StayOf<JobSeen>;
 
 /** Observes a run and records its nodes and allocations for `writeReport`. */
 export class Recorder {
+  /** The nodes seen so far, with their capacities and absences. */
   readonly nodes = new NodeTimes();
+  /** The node labels and topology levels seen so far. */
   readonly topology = new Topology();
   /** The number of allocations dropped because of the size limit. */
   left = 0;
@@ -98,6 +101,7 @@ export class Recorder {
     };
   }
 
+  /** Returns a job's index in the scene, after reading any appended jobs; -1 if it is not there. */
   private placeOf(job: JobSeen): number {
     for (const next of this.scene.jobs.slice(this.jobsRead)) {
       this.jobs.set(next, this.jobsRead);

@@ -38,8 +38,9 @@ export function writePage(data: PageData, template: string = readFileSync(page, 
   return template.replace(slot, gzipSync(packPage(data)).toString("base64"));
 }
 
-/** The findings replace the comparison's verdict. */
+/** The options of `writeComparison`. `findings` replaces the comparison's own verdict. */
 interface ComparisonOptions extends Partial<Pick<ComparisonPage, "origin" | "findings">> {
+  /** The page without data. Default: the one in the package. */
   readonly template?: string;
 }
 

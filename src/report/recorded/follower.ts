@@ -1,3 +1,16 @@
+// Builds the data of a report from the calls of a scheduler, whether live or replayed from a
+// recording. A simulation knows its jobs in advance. Here they have to be reconstructed from what
+// goes into and comes out of `advance`, the scheduler's step function.
+//
+// For each call, the user calls `waitUntil` before `advance`, and `hear` after it. At the end,
+// `record` returns the same kind of result as a simulation, for `summarize` or `writeReport`. Times
+// count from the first call: if that is at 5,000 ms, a call at 7,000 ms is reported at 2,000.
+//
+// `Follower` only distributes the work. `PastJobs` reconstructs the jobs, and `RecordedNodes`
+// tracks the capacity. `Recorder` keeps each allocation (a pod's time on a node) as a bar of the
+// timeline. `Sampler` takes periodic snapshots of the queues, and `WaitCounter` splits waits by
+// cause.
+
 import type { Advance } from "../../core/advance.js";
 import { optional } from "../../core/base/optional.js";
 import type { Millis } from "../../core/base/time.js";
@@ -28,21 +41,28 @@ import { RecordedNodes } from "./recorded-nodes.js";
  */
 export class Follower implements Scene {
   private readonly waits = new WaitCounter();
+  /** The nodes and allocations recorded so far. Pass it to `writeReport`. */
   readonly recorder = new Recorder(this);
   /** The calendar time of the first call, if the calls have simulated times. */
   calendarStartAt?: Millis;
+  /** The clock that all parts share, in ms since the first call. */
   private readonly world: { now: Millis } = { now: 0 };
   private readonly cluster: RecordedNodes;
   private readonly past: PastJobs;
   private readonly sampler: Sampler;
+  /** The node filters and scores from the last `waitUntil`. */
   private host: HostCallbacks = {};
+  /** The totals for the result: new allocations, requests, and calls of the scheduler. */
   private placements = 0;
   private requests = 0;
   private calls = 0;
 
   /**
+   * Starts following a scheduler, with the nodes and applications that it has already.
+   *
    * @param state  the state before the first call; its allocations count from that call
-   * @param beginsAt  the time of the first call
+   * @param resource  the resource type that the report measures
+   * @param beginsAt  the time of the first call, in ms
    */
   constructor(
     private state: SchedulerState,
@@ -63,6 +83,7 @@ export class Follower implements Scene {
     for (const app of partition?.applications.rows() ?? []) this.past.addExisting(app, beginsAt);
   }
 
+  /** The jobs found so far, in the order of their submission. */
   get jobs(): readonly PastJob[] {
     return this.past.all;
   }
@@ -78,18 +99,23 @@ export class Follower implements Scene {
   }
 
   /**
-   * Samples the state that has lasted since the last call. Call it before each `advance`, with the same
-   * time and callbacks. Without it, `hear` takes that sample afterwards, which is much slower because
-   * `advance` has taken the state's index, and which cannot apply the node filters.
+   * Moves the clock to `at`, and samples the state that has lasted since the last call. Call it
+   * before each `advance`, with the same time and callbacks. Without it, `hear` takes that sample
+   * afterwards. That is much slower, because `advance` has then taken over the old state's cached
+   * index, and it cannot apply the node filters.
    */
   waitUntil(at: Millis, host: HostCallbacks = {}): void {
     this.host = host;
     const now = Math.max(this.world.now, at - this.beginsAt);
+    // Several calls can share a timestamp. Only the state after the last of them has a duration.
     if (now > this.world.now) this.sample(now);
     this.world.now = now;
   }
 
-  /** Adds a call. It must have been made with `events: true`. */
+  /**
+   * Records one call of `advance`, given its input and its result. The call must have been made
+   * with `events: true`, because jobs and nodes are reconstructed from the events.
+   */
   hear({ requests = [] }: Input, next: Advance): void {
     this.advanceTo(next.state);
     this.recorder.topology.observe(requests);
@@ -100,7 +126,10 @@ export class Follower implements Scene {
     this.past.applyCall(requests, next);
   }
 
-  /** Continues with a state that no call has led to. What differs is taken to have happened now. */
+  /**
+   * Continues with a state that no recorded call has led to, as after a gap in a recording.
+   * Whatever differs from the last state is taken to have happened at the new state's time.
+   */
   jumpTo(state: SchedulerState): void {
     const before = findPartition(this.state, undefined);
     const after = findPartition(state, undefined);
@@ -110,28 +139,36 @@ export class Follower implements Scene {
     for (const id of before?.nodes.keys() ?? []) if (!after?.nodes.get(id)) this.cluster.remove(id);
   }
 
+  /** Samples the old state up to the time of the new one, and then makes the new one current. */
   private advanceTo(state: SchedulerState): void {
     this.waitUntil(state.now, this.host);
     this.state = state;
   }
 
+  /** Adds or updates all nodes of a partition, with their labels. */
   private setNodes(partition: Partition | undefined): void {
     for (const { id, total, attributes } of partition?.nodes.rows() ?? []) {
+      // The simulator keeps a node registered during an announced outage, and marks it with this
+      // label. Such a node counts as absent.
       if (!attributes[downLabel]) this.cluster.set(id, total);
       this.recorder.topology.setLabels(id, attributes);
     }
   }
 
   /**
-   * The result of the run. Remaining allocations end at the last call.
+   * Returns the result of the run. Call it once, at the end: the allocations that remain are ended
+   * at the time of the last call.
    *
+   * @param workload  the name that the report shows
    * @param seed  the seed of a recorded simulation, otherwise null
    */
   record(workload: string, seed: number | null): ReportedRun {
     this.sample(null);
+    // The result gives the peak number of nodes, and the peak capacity.
     const { meter, most: nodes, capacity } = this.cluster;
     const isRunning = ({ pods }: PastJob): boolean =>
       [...pods].some((pod) => pod.worksSince !== null);
+    // If a job still runs, the measured period extends to the end of the recording.
     if (this.jobs.some(isRunning)) meter.noteEnd(this.world.now);
     const jobs = this.jobs.map((job): JobRecord => job.history.record(job.pods, this.resource));
     const { resource, placements, requests, calls } = this;
@@ -154,7 +191,11 @@ export class Follower implements Scene {
     };
   }
 
-  /** By the last flavors and labels. Only the nodes that remain count as capacity. */
+  /**
+   * Adds up the work on each flavor, which is a kind of node, such as a GPU model. Returns
+   * undefined if there are none. It uses the last configuration and the last labels of each node.
+   * Only the nodes that remain count as capacity.
+   */
   private measureFlavors(): FlavorMeter | undefined {
     const { recorder, config, resource } = this;
     const nodes = recorder.nodes.names.map((id) => ({
@@ -165,19 +206,21 @@ export class Follower implements Scene {
     const meter = FlavorMeter.of({ config, nodes, resource });
     const { barJob, barNode, barLasts, barIdle, barAmount } = recorder.bars();
     barJob.forEach((job, i) => {
+      // Work is the time that a bar's pods ran, multiplied by their size.
       const work = ((barLasts[i] ?? 0) - (barIdle[i] ?? 0)) * (barAmount[i] ?? 0);
       meter?.add(this.jobs[job]?.id ?? "", nodes[barNode[i] ?? 0]?.id ?? "", work);
     });
     return meter;
   }
 
-  /** Samples the state after the last call of a timestamp. */
+  /** Samples the current state, which lasts until `nextAt`; null means that the run has ended. */
   private sample(nextAt: Millis | null): void {
     const moment = { now: this.world.now, nextAt, state: this.state, host: this.host };
     this.waits.count(moment, moment.now, nextAt, this.past.waitClockOf);
     this.sampler.onProgress(moment);
   }
 
+  /** Applies the addition, resizing or removal of a node, and ignores all other node events. */
   private applyNodeEvent({
     partitionName,
     objectID: id,
@@ -187,7 +230,9 @@ export class Follower implements Scene {
   }: NodeEvent): void {
     if (partitionName !== defaultPartition) return;
     if (detail === "NODE_DECOMISSION") this.cluster.remove(id);
+    // A node in a simulated outage stays absent, although it is registered.
     if (findPartition(this.state, undefined)?.nodes.get(id)?.attributes[downLabel]) return;
+    // An "add" event with another detail adds something to the node, such as an allocation.
     const isNew = change === "add" && detail === "DETAILS_NONE";
     if (isNew || detail === "NODE_CAPACITY") this.cluster.set(id, resources);
   }

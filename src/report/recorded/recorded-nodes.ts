@@ -11,8 +11,9 @@ import type { NodeTimes } from "../page/node-times.js";
 /** The nodes of a recording and the usage of their capacity. */
 export class RecordedNodes {
   readonly meter = new Meter();
-  /** The peak node count and the peak capacity. */
+  /** The peak number of nodes. */
   most = 0;
+  /** The peak total capacity. */
   capacity: Quantity = 0;
   private readonly capacities = new Map<string, Quantity>();
   private all: Quantity = 0;

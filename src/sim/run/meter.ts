@@ -17,6 +17,7 @@ export class Meter {
   private lastEnd: Reading | undefined;
   private readAt: Millis = 0;
   private capacity = 0;
+  /** The amount that is allocated now. `working` is the part of it whose pods run. */
   private allocated = 0;
   private working = 0;
   private sum = nothing;
@@ -45,7 +46,7 @@ export class Meter {
     this.firstSubmission ??= this.lastSubmission;
   }
 
-  /** The last member of a job has ended. */
+  /** Records that the last member of a job has ended. */
   noteEnd(now: Millis): void {
     this.lastEnd = { at: now, sum: this.read(now) };
   }
@@ -61,6 +62,7 @@ export class Meter {
     };
   }
 
+  /** Adds the time since the last reading to the sums, and returns them. */
   private read(now: Millis): Usage {
     const ms = now - this.readAt;
     if (ms === 0) return this.sum;

@@ -1,99 +1,143 @@
+// The types of a simulation's result: one `RunRecord`, with a `JobRecord` for each job. They are
+// plain data, from which summaries, comparisons and reports are computed.
+//
+// A run measures one resource, such as GPUs. An amount is a quantity of that resource in base
+// units, and work is an amount multiplied by milliseconds. For example, 2 members of 8 GPUs are an
+// amount of 16, and in one second they do 16,000 of work. Times are in ms since the start of the
+// simulation.
+//
+// A member is a pod of a job, and a gang is a job whose members start together. An elastic gang
+// needs only a minimum of its members, and the rest are its surplus. A placeholder is a dummy pod
+// that holds capacity for a member. An attempt is one submission of a job: a gang is submitted
+// again after a timeout or a loss. A leaf is a queue in which jobs run, and its guarantee is the
+// amount that it can count on. A log's export window is the time range that was requested when the
+// log was exported, as with `sacct -S`.
+
 import type { Millis } from "../../core/base/time.js";
 import type { Choices, ProfileName } from "../../core/model/profile/profile.js";
 import type { Quantity, ResourceType } from "../../core/model/resources/resources.js";
 
-/** The outcome of a job. `unfinished`: it used up its attempts, or could never run. */
+/**
+ * How a job ended. `done`: all its members succeeded. `rejected`: the scheduler refused it.
+ * `unfinished`: it used up its attempts, or had not finished when the run ended.
+ */
 export type JobOutcome = "done" | "rejected" | "unfinished";
 
 /** Waiting time by cause, in ms. The parts add up to the wait. */
 export interface WaitSplit {
-  /** A queue's `max` or `maxapplications` was reached. Includes all of `quotaAndClusterMs`. */
+  /**
+   * The time in which a queue's `max` or `maxapplications` was reached. It includes all of
+   * `quotaAndClusterMs`.
+   */
   readonly quota: Millis;
-  /** A user or group limit was reached, and the cluster was not full. */
+  /** The time in which a user or group limit was reached, and the cluster was not full. */
   readonly userLimit: Millis;
-  /** The nodes that the job may use had too little free capacity in total. */
+  /** The time in which the nodes that the job may use had too little free capacity in total. */
   readonly clusterFull: Millis;
-  /** They had enough in total, but the members did not fit on nodes or in a topology domain. */
+  /**
+   * The time in which those nodes had enough free capacity in total, but the members did not fit on
+   * single nodes or in a topology domain.
+   */
   readonly fragmentation: Millis;
-  /** The job would have fitted, but the capacity or headroom was kept for another job. */
+  /**
+   * The time in which the job would have fitted, but capacity or quota was kept for another job.
+   */
   readonly reserved: Millis;
   /**
-   * The rest, such as waiting for victims to exit, for placeholder replacement, in backoff or while
-   * a policy holds the job.
+   * All other waiting time: for preempted pods to exit, for members to replace their placeholders,
+   * in a backoff, or while a policy holds the job.
    */
   readonly other: Millis;
 }
 
 /** Why a job waited until its start, or the sum over the jobs that started. */
 export interface WaitCauses {
-  /** Absent if no job started, and in results of releases before 0.5.0. */
+  /** The wait by cause. Absent if no job started, and in results of releases before 0.5.0. */
   readonly waitSplit?: WaitSplit;
   /**
-   * The part of `waitSplit.quota` in which the cluster was full, and a queue's quota or a user or
-   * group limit was reached too. Absent: 0, or not measured.
+   * The part of `waitSplit.quota`, in ms, in which two causes applied at once: the cluster was
+   * full, and a queue's quota or a user or group limit was reached. Absent: 0, or not measured.
    */
   readonly quotaAndClusterMs?: Millis;
-  /** The part of `quotaAndClusterMs` at a user or group limit. Absent: 0, or not measured. */
+  /**
+   * The part of `quotaAndClusterMs` in which the limit was that of a user or group. Absent: 0, or
+   * not measured.
+   */
   readonly userLimitAndClusterMs?: Millis;
 }
 
 /** The result of one job. Amounts are in the run's resource. */
 export interface JobRecord extends WaitCauses {
+  /** The job's id in the workload. */
   readonly id: string;
+  /** The path of the job's leaf queue, or the requested queue if the job was never accepted. */
   readonly queue: string;
+  /** The user that submitted the job. */
   readonly user: string;
+  /** Whether the job's members had to start together. */
   readonly gang: boolean;
+  /** The number of members (pods) of the job. */
   readonly members: number;
-  /** The sum over its members. */
+  /** The total size of the job's members, in base units of the run's resource. */
   readonly amount: Quantity;
+  /** Whether the job is done, was rejected or remained unfinished. */
   readonly outcome: JobOutcome;
-  /** Why it is not done; null when it is. */
+  /** Why the job is not done, as text for people; null if it is done. */
   readonly reason: string | null;
-  /** The first submission. */
+  /** When the job was first submitted, in ms since the start of the run. */
   readonly submittedAt: Millis;
-  /** How long the job waited on the real cluster, if its log records that. */
+  /** How long the job waited on the real cluster, in ms, if its log records that. */
   readonly recordedWaitMs?: Millis;
-  /** When all its members, or the minimum of its gang, had first started; null if they never did. */
+  /** When all the job's members, or its gang's minimum, had first started; null if never. */
   readonly startedAt: Millis | null;
-  /** When the last of its members ended; null when it never did. */
+  /** When the last of the job's members ended; null if the job did not finish. */
   readonly endedAt: Millis | null;
-  /** How often it was submitted. */
+  /** How often the job was submitted. */
   readonly attempts: number;
-  /** Attempts ended by the placeholder timeout. */
+  /** How many of the job's attempts reached the placeholder timeout. */
   readonly timeouts: number;
-  /** Attempts in which only some of the placeholders were placed. */
+  /** In how many attempts the job had, for a time, only some of its placeholders placed. */
   readonly partlyPlaced: number;
   /** How many running members were evicted, suspended, lost with their node, or failed. */
   readonly broken: number;
-  /** Amount times ms of members that succeeded. */
+  /** The work of the members that succeeded, as amount times ms. */
   readonly worked: number;
-  /** Amount times ms of work that was discarded. */
+  /** The work that was interrupted and discarded, as amount times ms. */
   readonly lost: number;
-  /** How often it was preempted. Each task and each surplus member counts, and a gang counts once. */
+  /**
+   * How often the job was preempted. Each member of a job that is no gang counts, and so does each
+   * surplus member. A gang that loses several members of its minimum at once counts once.
+   */
   readonly evictions?: number;
   /**
-   * Completion less submission and run time: all waits and all repeated work. Null if it did not
-   * finish.
+   * The time from the job's submission to its end, minus its run time, in ms. Unlike the first
+   * wait, it includes later waits and repeated work. Null if the job did not finish.
    */
   readonly delayMs?: Millis | null;
 }
 
-/** The time during which a leaf had a pending job that fitted its unused guarantee. */
+/** The time during which a leaf queue had a pending job that fitted its unused guarantee. */
 export interface GuaranteeWait {
+  /** The sum of all such periods, in ms. */
   readonly totalMs: Millis;
-  /** The longest uninterrupted period. */
+  /** The longest uninterrupted such period, in ms. */
   readonly longestMs: Millis;
 }
 
 /** The utilisation during the period that a log covers completely. Fractions go from 0 to 1. */
 export interface WindowUsage {
-  /** In simulated time. */
+  /** The start of the measured period, in ms of simulated time. */
   readonly from: Millis;
+  /** The end of the measured period, in ms of simulated time. */
   readonly to: Millis;
   /** The calendar time of simulated time 0, if the log has dates. */
   readonly calendarStartAt?: Millis;
+  /** The fraction of the cluster's capacity that ran jobs. */
   readonly busy: number;
-  /** By Slurm partition, if there are several. One without the run's resource counts cores. */
+  /**
+   * The utilisation of each Slurm partition; empty unless there are several. A partition that lacks
+   * the run's resource is measured in cores.
+   */
   readonly partitions: readonly {
     readonly name: string;
     readonly resource: ResourceType;
@@ -101,20 +145,24 @@ export interface WindowUsage {
   }[];
 }
 
-/** The use of a cluster over a period, in amount times ms. */
+/** The use of a cluster over a period. Each figure is an amount of the resource times ms. */
 export interface Usage {
-  /** Total capacity. */
+  /** The capacity that the cluster had, as amount times ms. */
   readonly capacity: number;
-  /** Used by running members. */
+  /** The part of `capacity` that running members used, including work that was later lost. */
   readonly worked: number;
-  /** Allocated but idle: placeholders, and members waiting for the rest of their gang. */
+  /**
+   * The part of `capacity` that was allocated but idle: to placeholders, and to members that waited
+   * for the rest of their gang.
+   */
   readonly reserved: number;
 }
 
-/** The use of the nodes of one flavor, in the run's resource. */
+/** The use of the nodes of one flavor, which is a kind of node, such as a GPU model. */
 export interface FlavorUsage {
+  /** The name of the flavor or GPU model. */
   readonly name: string;
-  /** Without the nodes of an autoscaler. */
+  /** The capacity of its nodes in the run's resource, without the nodes that an autoscaler adds. */
   readonly capacity: Quantity;
   /** Amount times ms of running members, including interrupted ones, by queue. */
   readonly used: Readonly<Record<string, number>>;
@@ -122,49 +170,68 @@ export interface FlavorUsage {
 
 /** The result of a simulation. Equal workloads and settings give equal records. */
 export interface RunRecord {
+  /** The name of the workload. */
   readonly workload: string;
+  /** The named set of scheduling options that the run used. */
   readonly profile: ProfileName;
+  /** The condition under which the run admitted a gang. */
   readonly startGate: Choices["startGate"];
+  /** The seed of the run's random numbers. */
   readonly seed: number;
+  /** The number of nodes in the workload, without those that an autoscaler adds. */
   readonly nodes: number;
+  /** The resource type in which all amounts of the run are measured. */
   readonly resource: ResourceType;
   /** Base units per displayed unit: 1000 for `vcore` and shared devices, otherwise 1. */
   readonly unit: number;
-  /** The capacity of the workload's nodes in that resource. */
+  /** The total capacity of the workload's nodes, in base units of `resource`. */
   readonly capacity: Quantity;
-  /** From the first submission to the end of the last member. */
+  /** The time from the first submission to the end of the last finished job, in ms. */
   readonly makespan: Millis;
   /** The usage over the makespan. */
   readonly usage: Usage;
   /** The usage from the first submission to the last; null if they coincide. */
   readonly usageWhileSubmitting: Usage | null;
-  /** Present with a period, several partitions, or jobs from before a log's export window. */
+  /**
+   * The utilisation in the part of a log that is complete. Present if the workload has a period,
+   * several Slurm partitions, or jobs from before its export window, and the cluster's size is
+   * fixed.
+   */
   readonly window?: WindowUsage;
-  /** Present if the queues have flavors, or else if the nodes have several GPU models. */
+  /** The use of each flavor of the queues, or else of each GPU model if the nodes have several. */
   readonly flavors?: readonly FlavorUsage[];
   /** The most common capacity among the nodes that have the resource. */
   readonly nodeSize?: Quantity;
   /** With an autoscaler: the capacity to which the cluster can grow. */
   readonly maxCapacity?: Quantity;
-  /** By path, for the leaves with a guarantee of their own or of an ancestor. */
+  /**
+   * How long each leaf queue waited within its guarantee, by path. It has only the leaves with a
+   * guarantee of their own or of an ancestor.
+   */
   readonly guaranteeWaits?: Readonly<Record<string, GuaranteeWait>>;
   /** If recorded and simulated waits are far apart: the likely cause, where the log shows one. */
   readonly gapCause?: string;
-  /** Present for a log without recorded waits: says so, and whether quotas were assumed. */
+  /** For a log without recorded waits: a note that says so, and whether quotas were assumed. */
   readonly calibrationNote?: string;
-  /** The workload's period, if it has one, with the results of the jobs in and outside it. */
+  /**
+   * The period to which the results are limited, if the workload has one. The jobs outside it are
+   * simulated too, and `allJobs` has the results of both.
+   */
   readonly period?: {
     readonly from: Millis;
     readonly to: Millis;
     readonly allJobs: readonly JobRecord[];
   };
-  /** As in the workload. */
+  /**
+   * The log's own spelling of each queue and user name that had to be changed for the scheduler.
+   */
   readonly displayNames?: Readonly<Record<string, string>>;
-  /** In the order of the workload; with a period, only those submitted in it. */
+  /** The results of the jobs, in workload order. With a period, only those submitted in it. */
   readonly jobs: readonly JobRecord[];
-  /** New allocations, including placeholders and their replacements. */
+  /** The number of allocations made, including placeholders and the members that replaced them. */
   readonly placements: number;
-  /** How many requests the shim sent, and in how many calls. */
+  /** The number of requests that the simulator sent to the scheduler. */
   readonly requests: number;
+  /** The number of calls of the scheduler. One call can carry many requests. */
   readonly calls: number;
 }

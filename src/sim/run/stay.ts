@@ -10,14 +10,21 @@ export type StayEnd = "ended" | "evicted" | "lost" | "failed" | "dropped" | "sta
 
 /** An allocation interval: the time that one pod spent on a node. */
 export interface StayOf<Owner extends JobSeen> {
+  /** The job to which the pod belonged. */
   readonly job: Owner;
+  /** The pod's task group, which gives its size. */
   readonly group: Owner["groups"][number];
+  /** Whether the pod only held capacity for a future member. */
   readonly placeholder: boolean;
+  /** The node that the pod was on. */
   readonly nodeID: string;
+  /** When the pod was placed, in ms since the start of the run. */
   readonly from: Millis;
+  /** When the pod left the node, in ms since the start of the run. */
   readonly to: Millis;
-  /** When it started running, together with its gang; `to` if it never did. */
+  /** When the pod started running, together with its gang. It equals `to` if the pod never ran. */
   readonly worksFrom: Millis;
+  /** How the pod left the node. */
   readonly end: StayEnd;
 }
 

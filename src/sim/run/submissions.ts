@@ -54,6 +54,7 @@ export class Submissions {
     });
   }
 
+  /** Makes a job wait for its dependencies. Returns false if it has none. */
   private addIfDependent({ after }: Job, index: number): boolean {
     const before = new Set(after?.jobs);
     if (after === undefined || before.size === 0) return false;

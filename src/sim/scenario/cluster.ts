@@ -56,7 +56,7 @@ export function checkCluster(
   return checkDevices(scenario) ?? checkAutoscalerNames(scenario, nodes);
 }
 
-/** Capacities must be whole devices. */
+/** Refuses a capacity that is not a whole number of shared devices, of 1000 units each. */
 function checkDevices({ nodes, autoscaler, devices }: Scenario): ScenarioError | undefined {
   if (devices === undefined) return undefined;
   const isFractional = (kind: Pick<NodePlan, "capacity">) =>
@@ -68,7 +68,7 @@ function checkDevices({ nodes, autoscaler, devices }: Scenario): ScenarioError |
   return { path, message: `must have ${devices} in whole devices of 1000 each` };
 }
 
-/** The autoscaler's numbered names must not collide with existing nodes. */
+/** Refuses an autoscaler whose numbered names could collide with an existing node. */
 function checkAutoscalerNames(
   { autoscaler }: Scenario,
   nodes: readonly NodePlan[],

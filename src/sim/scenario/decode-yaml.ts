@@ -41,7 +41,9 @@ export function decodeYaml<Value>(
     : refuse(firstError(decoded.error));
 }
 
-/** An unknown key is reported first: a misspelling often explains a missing key. */
+/**
+ * Picks the error to report. An unknown key goes first: a misspelling often explains a missing key.
+ */
 function firstError({ issues }: z.ZodError): ScenarioError {
   for (const issue of issues) {
     if (issue.code !== "unrecognized_keys") continue;

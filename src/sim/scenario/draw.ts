@@ -7,7 +7,7 @@ export interface Draw extends Span {
   readonly shape: Shape;
 }
 
-/** `even` is the uniform distribution. */
+/** The kind of a distribution, with its parameters. `even` is the uniform distribution. */
 type Shape =
   | { readonly kind: "even" }
   | { readonly kind: "choose"; readonly from: readonly number[] }

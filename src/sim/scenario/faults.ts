@@ -40,7 +40,7 @@ const inTime = inOrder<NodeFault>(
   ascending((fault) => fault.nodeID),
 );
 
-/** A node cannot fail while it is down. */
+/** Refuses a failure of a node that is still down. `faults` must be in time order. */
 function checkOverlaps(
   faults: readonly (NodeFault & { readonly entry: number })[],
 ): ScenarioError | undefined {

@@ -98,7 +98,10 @@ export function millisOf(value: unknown): Millis | undefined {
   return millis !== undefined && millis <= longest ? millis : undefined;
 }
 
-/** A scalar as it was written. A mapping has no text; one with a key toString would throw. */
+/**
+ * Returns a scalar as text, and "" for a mapping, a list or null. `String` would throw for a
+ * mapping with the key `toString`.
+ */
 function textOf(value: unknown): string {
   return typeof value === "object" ? "" : String(value);
 }

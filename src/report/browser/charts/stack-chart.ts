@@ -1,3 +1,12 @@
+// Draws amounts over time as a chart of stacked areas, with lines on top. For example, the
+// cluster's chart stacks running, idle and stranded GPUs below a line for the capacity. Every
+// series is a step function (`Steps`), which is constant between its changes.
+//
+// The library uPlot does the drawing, and `timeChart` adds the time axis, panning and zooming.
+// uPlot cannot stack, and fills each area from 0. So each area is given the sum of itself and all
+// below it, and the highest is painted first: layers of 3 and 2 become an area of 5, and over it
+// one of 3.
+
 import uPlot from "uplot";
 import type { Theme } from "../theme.js";
 import { axisStyle, fitLabels } from "../time/time-axis.js";
@@ -8,7 +17,10 @@ import { alignSteps, type Steps } from "./steps.js";
 /** An area or a line of a chart. */
 export interface Layer extends Entry {
   readonly steps: Steps;
-  /** Keeps a sampled area from rising above the first line between two samples. */
+  /**
+   * Whether the area is cut off at the chart's first line. A sampled value lasts until the next
+   * sample, so without the cap it could lift the stack above a line such as the capacity.
+   */
   readonly isCapped?: boolean;
 }
 
@@ -16,10 +28,13 @@ export interface Layer extends Entry {
 interface StackPlan {
   /** The accessible name. */
   readonly label: string;
+  /** In CSS pixels. */
   readonly height: number;
   /** Stacked areas, from the bottom up. */
   readonly layers: readonly Layer[];
+  /** Lines that are drawn over the areas, and are not stacked. */
   readonly lines: readonly Layer[];
+  /** Formats an amount for the axis and the legend. */
   readonly render: (value: number) => string;
   /** The smallest distance between two ticks of the value axis. */
   readonly unit: number;
@@ -27,19 +42,23 @@ interface StackPlan {
   readonly onPointer?: (values: readonly string[]) => void;
 }
 
-/** Draws stacked amounts over time as steps. */
+/** Appends a stacked chart to `host`. It follows the time range that all charts share. */
 export function stackChart(host: HTMLElement, plan: StackPlan, charts: ChartContext): void {
   const { layers, lines, render, unit } = plan;
   const entries = [...layers, ...lines];
   const legend = new Legend(entries);
   if (plan.onPointer === undefined) host.append(legend.element);
   const series = entries.map(({ steps }) => steps);
+  // Shows the value of each series at the pointer's time.
   const followPointer = (chart: uPlot): void => {
+    // `left` is negative while the pointer is outside the chart. An empty list clears the values.
     const { left = -1 } = chart.cursor;
     const at = chart.posToVal(left, "x");
     const showValues = plan.onPointer ?? legend.show;
+    // The mean from `at` to `at` is the value at that time.
     showValues(left < 0 ? [] : series.map((steps) => render(steps.mean(at, at))));
   };
+  // Returns the data of a visible period, in uPlot's form: the times, and then each series.
   const dataIn = (from: number, to: number): uPlot.AlignedData => {
     const { at, values } = alignSteps(series, from, to);
     // The top of the stack comes first, and each lower area is painted over it.
@@ -56,6 +75,7 @@ export function stackChart(host: HTMLElement, plan: StackPlan, charts: ChartCont
         ...lines.map((entry) => lineSeries(charts.theme, entry)),
       ],
       yAxes: [amountAxis(charts.theme, plan)],
+      // The axis ends 6 % above the peak, and spans at least one unit.
       yScale: { auto: false, min: 0, max: 1.06 * Math.max(unit, peakOf(plan)) },
       hooks: { setCursor: [followPointer] },
     },
@@ -63,7 +83,10 @@ export function stackChart(host: HTMLElement, plan: StackPlan, charts: ChartCont
   );
 }
 
-/** The upper edge of each layer. `values` has the layers and then the lines. */
+/**
+ * Returns the upper edge of each layer, which is its values plus the upper edge of the layer below.
+ * `values` has one array for each layer, and then one for each line.
+ */
 function stack(layers: readonly Layer[], values: readonly Float64Array[]): Float64Array[] {
   let top = new Float64Array(values[0]?.length ?? 0);
   return layers.map(({ isCapped }, layer) => {
@@ -76,19 +99,22 @@ function stack(layers: readonly Layer[], values: readonly Float64Array[]): Float
   });
 }
 
-/** The highest point of the whole run, so that the axis stays still during zooming. */
+/** Finds the highest point of the whole run, so that the axis stays still during zooming. */
 function peakOf({ layers, lines }: StackPlan): number {
+  // Each line is measured as a stack of its own. A capped layer cannot exceed the first line.
   const stacks = [layers.filter(({ isCapped }) => !isCapped), ...lines.map((each) => [each])];
   let peak = 0;
   for (const stacked of stacks) {
     const heightAt = (at: number): number =>
       stacked.reduce((sum, { steps }) => sum + steps.mean(at, at), 0);
+    // The height of a stack changes only where one of its series does.
     for (const { steps } of stacked)
       peak = steps.at.reduce((max, at) => Math.max(max, heightAt(at)), peak);
   }
   return peak;
 }
 
+/** The vertical axis. Its ticks are 1, 2, 5, 10, 20, ... units and at least 30 pixels apart. */
 function amountAxis(theme: Theme, { render, unit }: StackPlan): uPlot.Axis {
   const powers = Array.from({ length: 17 }, (_, exponent) => unit * 10 ** exponent);
   return {
@@ -100,14 +126,18 @@ function amountAxis(theme: Theme, { render, unit }: StackPlan): uPlot.Axis {
   };
 }
 
+/** Draws a series as steps. With `align: 1`, each value lasts until the next one. */
 const stepped = uPlot.paths.stepped?.({ align: 1 });
 const stepSeries: uPlot.Series = { ...(stepped && { paths: stepped }), points: { show: false } };
+/** The dash pattern of each look of a line, in pixels. An empty one is solid. */
 const dashes = { line: [], striped: [], dashed: [8, 5], dotted: [2, 3] };
 
+/** The uPlot style of a line. Its colour is a function, so that it follows the theme. */
 function lineSeries(theme: Theme, { colour, look = "line" }: Entry): uPlot.Series {
   return { ...stepSeries, stroke: () => theme.colour(colour), width: 1.5, dash: dashes[look] };
 }
 
+/** The uPlot style of an area: a solid or striped fill without an outline. */
 function areaSeries(theme: Theme, { colour, look }: Entry): uPlot.Series {
   return {
     ...stepSeries,
@@ -119,6 +149,10 @@ function areaSeries(theme: Theme, { colour, look }: Entry): uPlot.Series {
   };
 }
 
+/**
+ * Returns a fill of diagonal stripes in the colour `ink` on the colour `paper`, from a tile of 6 by
+ * 6 CSS pixels. Returns plain `ink` if the browser cannot make the pattern.
+ */
 function stripes(
   target: CanvasRenderingContext2D,
   ink: string,

@@ -31,6 +31,7 @@ function addInterval(changes: Map<number, number>, from: number, to: number, amo
 /** The end of the initial view. It leaves out a long tail in which under 10 % of the work runs. */
 export function busyUntil({ running }: Usage, end: number): number {
   const maximum = 0.9 * running.areaUntil(end);
+  // Only the first two thirds of the run are searched, so a shorter tail stays in view.
   const times = Array.from({ length: 200 }, (_, i) => (end * i) / 300);
   return Math.min(end, 1.05 * (times.find((time) => running.areaUntil(time) > maximum) ?? end));
 }

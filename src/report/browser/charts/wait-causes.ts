@@ -63,7 +63,7 @@ export function fillCauses(host: HTMLElement, { queues, total }: Summary): void 
   host.hidden = false;
 }
 
-/** A wide job can lack capacity while most of the cluster is idle. */
+/** The labels for one job. They avoid "cluster full": a wide job can wait while much is idle. */
 const jobLabels = { ...causeLabels, clusterFull: "too little free for it" };
 
 /** The parts of a job's wait, longest first, such as `own quota 2h, reserved 5m`. */

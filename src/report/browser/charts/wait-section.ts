@@ -1,3 +1,13 @@
+// The report's section on waits: a chart of their cumulative distribution, drawn with the library
+// uPlot, and a table of the same figures. Jobs are split into classes, each with one curve and one
+// row. The reader chooses the split: by size, by queue, or by source, which compares the simulated
+// waits with those that the job log has recorded.
+//
+// Waits range from seconds to weeks, so x is the logarithm (base 10) of the wait in seconds, and y
+// is the percentage of a class's jobs that started within that wait. For example, the point (2, 80)
+// says that 80 % of the jobs waited at most 100 s. A curve stays below 100 % if some jobs never
+// started.
+
 import uPlot from "uplot";
 import type { PageData } from "../../page/page-data.js";
 import { percentile, waitingOf } from "../../waiting.js";
@@ -10,16 +20,19 @@ import { axisStyle, fitLabels } from "../time/time-axis.js";
 import { byQueue, bySize, bySource, startedWithin, type WaitClass } from "./wait-classes.js";
 
 const pointsPerCurve = 240;
+/** The height of the chart, in CSS pixels. */
 const height = 260;
 const second = 1000;
+/** The waits that the x axis labels: 1 s, 10 s, 1 min, 10 min, 1 h, 6 h, 1 d, 7 d and 70 d. */
 const ticksMs = [1, 10, 60, 600, 3600, 21_600, 86_400, 604_800, 6_048_000].map((s) => s * second);
-/** One for each curve. Further classes are only in the table. */
+/** The dash pattern of each curve. Classes beyond these seven appear only in the table. */
 const dashes: readonly number[][] = [[], [10, 4], [3, 3], [14, 4, 3, 4], [6, 6], [1, 5], [20, 5]];
 
-/** Draws the cumulative distribution of waits, against the recorded ones, by size or by queue. */
+/** Fills the section with the chart, its table, and the drop-down list that chooses the split. */
 export function fillWaits(host: HTMLElement, data: PageData, theme: Theme): void {
   const box = make("div");
   const sources = bySource(data);
+  // `sources` is empty if the log records no waits. Otherwise that split is shown first.
   const options = [...(sources.length > 0 ? ["source"] : []), "size", "queue"];
   const show = (chosen: string | undefined) => {
     box.replaceChildren();
@@ -35,7 +48,9 @@ export function fillWaits(host: HTMLElement, data: PageData, theme: Theme): void
   show(options[0]);
 }
 
+/** Appends the chart and the table of some classes to `box`. */
 function drawWaits(box: HTMLElement, classes: readonly WaitClass[], theme: Theme): void {
+  // The x axis runs from 1 s to the longest wait, and at least to one minute.
   const longest = classes.reduce(
     (maximum, each) => Math.max(maximum, percentile(each.waits, 100)),
     60 * second,
@@ -57,6 +72,7 @@ function drawWaits(box: HTMLElement, classes: readonly WaitClass[], theme: Theme
   box.append(plot, tableOf(classes));
   const chart = new uPlot(optionsOf(drawn, maxX, theme, plot.clientWidth), [xs, ...curves], plot);
   const resize = new ResizeObserver(() => {
+    // Choosing another split removes this chart from the page.
     if (!plot.isConnected) resize.disconnect();
     else chart.setSize({ width: plot.clientWidth, height });
   });
@@ -64,6 +80,7 @@ function drawWaits(box: HTMLElement, classes: readonly WaitClass[], theme: Theme
   theme.onChange(() => chart.redraw(false, true));
 }
 
+/** The uPlot options of the chart. `maxX` is the logarithm of the longest wait on the axis. */
 function optionsOf(
   classes: readonly WaitClass[],
   maxX: number,
@@ -78,6 +95,7 @@ function optionsOf(
     legend: { show: false },
     scales: {
       x: { time: false, min: 0, max: maxX, auto: false },
+      // The axis ends just above 100 %.
       y: { min: 0, max: 101, auto: false },
     },
     cursor: { drag: { x: false, y: false }, points: { show: false } },
@@ -95,6 +113,7 @@ function optionsOf(
       },
     ],
     series: [
+      // uPlot's first series is the x axis. A class without a hue of its own gets one by position.
       {},
       ...classes.map(({ hue }, i) => ({
         stroke: () => theme.colour(hueName(hue ?? i)),
@@ -106,6 +125,7 @@ function optionsOf(
   };
 }
 
+/** Builds the table of all classes. Its swatches make it the chart's legend too. */
 function tableOf(classes: readonly WaitClass[]): HTMLElement {
   const titles = ["", "mean", "median", "p95", "longest", "jobs", "started"];
   const rows = classes.map(({ name, hue, jobs, waits }, i) => {
@@ -124,7 +144,7 @@ function tableOf(classes: readonly WaitClass[]): HTMLElement {
   return plainTable(titles, rows);
 }
 
-/** A swatch with the line's colour and dash pattern. */
+/** Draws a short line with the colour and dash pattern of the curve at index `rank`. */
 function swatchOf(rank: number, hue: number): SVGElement {
   const namespace = "http://www.w3.org/2000/svg";
   const picture = document.createElementNS(namespace, "svg");

@@ -3,6 +3,7 @@ import type { Theme } from "../theme.js";
 import { axisStyle, fitLabels } from "../time/time-axis.js";
 import type { Rows } from "./rows.js";
 
+/** The least distance between two node names, in CSS pixels. */
 const minimum = 15;
 /** For each letter of a name, the chart needs this many pixels of width. */
 const widthPerLetter = 22;

@@ -1,9 +1,25 @@
+// Prepares the data of the node timeline, which has one row per node and one bar per allocation
+// (the time that a job's pods spent on that node). A run can have millions of bars, so a bar is no
+// object, but an index into parallel typed arrays: bar 7 lasts from `from[7]` to `to[7]`. Nodes and
+// jobs are indices too. Times are in ms since the start of the run.
+//
+// The page stores bars in the order of their release. `nodeBars` sorts them by node and then by
+// start time, and adds indexes so that the chart need not scan all bars:
+// - `starts` finds the bars of a node. With [0, 2, 2, 5], node 0 has the bars 0 and 1, node 1 has
+//   none, and node 2 has the bars 2 to 4.
+// - `reach` finds a node's first visible bar. Bars overlap, so their ends are not sorted. If they
+//   end at 50, 20 and 70, `reach` is 50, 50 and 70, which allows a binary search.
+// - `firstOfJob` and `nextOfJob` link the bars of each job.
+//
+// A node's row is divided into horizontal lanes, such as one per GPU, so that the jobs that share
+// the node appear above each other.
+
 import { bisect } from "../../../core/base/bisect.js";
 import type { Columns } from "../../page/page-data.js";
 import { assignLanes, countLanes } from "./lanes.js";
 import { rareBars } from "./marks.js";
 
-/** A period during which a node was absent. */
+/** A period during which a node was not in the cluster. `to` is Infinity if it never returned. */
 interface Absence {
   readonly from: number;
   readonly to: number;
@@ -11,32 +27,45 @@ interface Absence {
 
 /** Allocations as bars, sorted by node and then by start time. */
 export interface NodeBars {
+  /** The number of nodes. */
   readonly nodes: number;
   /** The index of each node's first bar, followed by the number of bars. */
   readonly starts: Uint32Array;
+  /** The index of each bar's job. */
   readonly job: Int32Array;
-  /** The first bar of each job, and for each bar the next of its job; -1 if there is none. */
+  /** The first bar of each job; -1 if the job has none. */
   readonly firstOfJob: Int32Array;
+  /** For each bar, the next bar of the same job; -1 after the last. */
   readonly nextOfJob: Int32Array;
+  /** When each bar's pods were placed on the node. */
   readonly from: Float64Array;
-  /** When the allocation started running. */
+  /** When they started running, after any wait for their gang. It equals `to` if they never ran. */
   readonly worksFrom: Float64Array;
+  /** When they left the node. */
   readonly to: Float64Array;
-  /** The running maximum of `to` within a node, for binary search. */
+  /** For each bar, the latest `to` among it and the earlier bars of its node. */
   readonly reach: Float64Array;
+  /** The number of pods in each bar. Pods of one job with equal times on a node share a bar. */
   readonly members: Uint32Array;
+  /** The total size of each bar's pods, in the resource that the run measures. */
   readonly amount: Float64Array;
+  /**
+   * How each bar ended, and whether it is a placeholder, as `kindOf` in page-data.ts encodes it.
+   */
   readonly kind: Uint8Array;
-  /** The lanes per node. `taken` holds each bar's lane bit mask. */
+  /** The number of lanes in a node's row. */
   readonly lanes: number;
+  /** The lanes that each bar covers, as a bit mask. */
   readonly taken: Uint32Array;
-  /** The bars that were evicted, lost or failed. */
+  /**
+   * The bars that were preempted, lost with their node, or failed. These are marked at any zoom.
+   */
   readonly rare: Uint32Array;
-  /** The absences of the nodes that have any. */
+  /** The absences of the nodes that have any, by node. */
   readonly away: ReadonlyMap<number, readonly Absence[]>;
 }
 
-/** Sorts the bars of a page for drawing. */
+/** Sorts and indexes the bars of a page's data for drawing. */
 export function nodeBars(columns: Columns): NodeBars {
   const { barFrom, barIdle, barLasts, barNode, nodeCapacity } = columns;
   const { starts, order } = sortByNode(barNode, barFrom, nodeCapacity.length);
@@ -68,6 +97,7 @@ export function nodeBars(columns: Columns): NodeBars {
   };
 }
 
+/** Builds a linked list of each job's bars. It goes backwards, so that each list is ascending. */
 function linkByJob(job: Int32Array, jobs: number): Pick<NodeBars, "firstOfJob" | "nextOfJob"> {
   const firstOfJob = new Int32Array(jobs).fill(-1);
   const nextOfJob = new Int32Array(job.length);
@@ -78,13 +108,14 @@ function linkByJob(job: Int32Array, jobs: number): Pick<NodeBars, "firstOfJob" |
   return { firstOfJob, nextOfJob };
 }
 
-/** The bars of a job, in the order of their nodes. */
+/** Lists the bars of a job, in the order of their nodes. The list is empty for undefined. */
 export function barsOfJob({ firstOfJob, nextOfJob }: NodeBars, job: number | undefined): number[] {
   const found: number[] = [];
   for (let bar = firstOfJob[job ?? -1] ?? -1; bar >= 0; bar = nextOfJob[bar] ?? -1) found.push(bar);
   return found;
 }
 
+/** Groups the recorded absences by node. A negative duration means that the node never returned. */
 function absences({ awayNode, awayFrom, awayLasts }: Columns): NodeBars["away"] {
   const away = new Map<number, Absence[]>();
   for (const [i, node] of awayNode.entries()) {
@@ -97,17 +128,20 @@ function absences({ awayNode, awayFrom, awayLasts }: Columns): NodeBars["away"] 
   return away;
 }
 
-/** The first bar of a node that may extend to a given time. */
+/**
+ * Finds the first bar of a node that ends at or after `instant`. If there is none, it returns the
+ * index after the node's last bar.
+ */
 export function firstAt({ starts, reach }: NodeBars, node: number, instant: number): number {
   return bisect(starts[node] ?? 0, starts[node + 1] ?? 0, (i) => (reach[i] ?? 0) < instant);
 }
 
-/** The node of a bar. */
+/** Finds the node of a bar, by binary search in `starts`. */
 export function nodeOf({ starts }: NodeBars, bar: number): number {
   return bisect(1, starts.length - 1, (i) => (starts[i] ?? 0) <= bar) - 1;
 }
 
-/** Copies a column into `target` in the given order. */
+/** Fills `target` so that `target[i]` is `column[order[i]]`, and returns it. */
 function gather<Numbers extends Float64Array | Int32Array | Uint32Array | Uint8Array>(
   target: Numbers,
   column: Float64Array,
@@ -117,11 +151,16 @@ function gather<Numbers extends Float64Array | Int32Array | Uint32Array | Uint8A
   return target;
 }
 
-/** A counting sort by node, then a sort by time within each node. */
+/**
+ * Sorts bars by node, with a counting sort, and then by start time within each node. Returns
+ * `starts`, and `order`, which has the original index of the bar at each sorted position.
+ */
 function sortByNode(node: Float64Array, from: Float64Array, nodes: number) {
+  // Count the bars of each node, and add up the counts to get each node's first position.
   const starts = new Uint32Array(nodes + 1);
   for (const each of node) starts[each + 1] = (starts[each + 1] ?? 0) + 1;
   for (let i = 1; i <= nodes; i++) starts[i] = (starts[i] ?? 0) + (starts[i - 1] ?? 0);
+  // Put each bar at the next free position of its node.
   const next = starts.slice();
   const order = new Uint32Array(node.length);
   for (let bar = 0; bar < node.length; bar++) {
@@ -135,6 +174,7 @@ function sortByNode(node: Float64Array, from: Float64Array, nodes: number) {
   return { starts, order };
 }
 
+/** Computes `reach`: the running maximum of the end times, which starts again at each node. */
 function reachOf(starts: Uint32Array, to: Float64Array): Float64Array {
   const reach = to.slice();
   for (let node = 0; node + 1 < starts.length; node++) {

@@ -1,3 +1,15 @@
+// The interactive timeline of a report: time runs to the right, each node has a row, and each
+// allocation (the time that a job's pods spent on a node) is a bar. The library uPlot draws only
+// the axes. `Picture` paints the bars, and this file adds what reacts to the user:
+// - Pointing at a bar highlights it, which outlines all bars of its job, and shows a tooltip.
+// - The arrow keys move the highlight from bar to bar.
+// - A click or Enter selects the bar's job, and shows it in the job table.
+// - Selecting a job in that table zooms the chart to the job's bars.
+//
+// A bar is an index into the arrays of `NodeBars`, and jobs and nodes are indices too. Vertical
+// positions are measured in rows, so 2.5 is the middle of the third node. `charts.view` holds the
+// visible time range, which all charts share, and `rows` holds the visible range of nodes.
+
 import type uPlot from "uplot";
 import type { PageData } from "../../page/page-data.js";
 import { make } from "../dom.js";
@@ -13,8 +25,9 @@ import type { Rows } from "./rows.js";
 import { Tooltip } from "./tooltip.js";
 import { firstVisible, stepFrom } from "./walk.js";
 
+/** The height that the time axis and the padding add to the rows, in CSS pixels. */
 const axesHeight = 50;
-/** The pointer reaches a bar from this many pixels away. */
+/** The pointer hits a bar from this many pixels away. */
 const slackPixels = 3;
 
 /** A timeline with one row per node and one bar per allocation. */
@@ -22,12 +35,16 @@ export class NodeChart {
   private readonly rows: Rows;
   private readonly chart: uPlot;
   private readonly tooltip: Tooltip;
-  /** Describes the bar that the keyboard or the job table has selected, without covering any. */
+  /** Text below the chart that describes the bar reached by keyboard or from the job table. */
   private readonly caption = make("p", { class: "hint", role: "status" });
-  /** The bar under the pointer or keyboard cursor. */
+  /** The highlighted bar, at the pointer or the keyboard cursor; undefined if there is none. */
   private bar: number | undefined;
+  /** The sum of x and y where the pointer was last pressed. It tells a click from a drag. */
   private pressPosition = 0;
-  /** A click scrolls the page to the job table, so it waits to see if it starts a double click. */
+  /**
+   * How long a click waits before it acts. A click scrolls the page to the job table, which must
+   * not happen if it is the first half of a double click, which zooms out.
+   */
   private clickDelayMs = 300;
   private clickTimer: ReturnType<typeof setTimeout> | undefined;
 
@@ -51,7 +68,10 @@ export class NodeChart {
     this.chart.redraw(false);
   }
 
-  /** Lays an element over the plot, and reports the time of each click. */
+  /**
+   * Lays a time cursor over the plot, for the playground, and calls `onSeek` with the time under
+   * each click. Clicks then select a job without delay.
+   */
   addCursor(cursor: HTMLElement, onSeek: (at: number) => void): void {
     const { over } = this.chart;
     over.append(cursor);
@@ -62,10 +82,12 @@ export class NodeChart {
     });
   }
 
+  /** Whether a click is only the end of a drag: x + y has changed by 5 pixels since the press. */
   private endsDrag({ clientX, clientY }: MouseEvent): boolean {
     return Math.abs(clientX + clientY - this.pressPosition) >= 5;
   }
 
+  /** Describes the chart to `timeChart`: its axes, and the hooks for drawing and for keys. */
   private plan(): ChartPlan {
     const { theme, view } = this.charts;
     const { head } = this.data;
@@ -75,6 +97,7 @@ export class NodeChart {
         `Allocations on ${nodes.length} nodes. ` +
         "Arrow keys go from bar to bar, Enter shows the job.",
       height: this.rows.height + axesHeight,
+      // uPlot gets one empty series over the whole run, because `draw` paints the content.
       dataIn: () => [
         [0, view.end],
         [null, null],
@@ -84,13 +107,19 @@ export class NodeChart {
         nodeAxis(theme, nodes, this.rows),
         ...(domains.length > 0 ? [domainAxis(theme, head, this.rows)] : []),
       ],
+      // With `dir: -1`, the first node is at the top.
       yScale: { dir: -1, auto: false, min: this.rows.top, max: this.rows.bottom },
       hasNodes: true,
       hooks: { draw: [(chart) => this.draw(chart)] },
+      // With Shift, the arrow keys are left to `timeChart`, which pans.
       onKey: (key, shift) => !shift && this.handleKey(key),
     };
   }
 
+  /**
+   * Paints the bars and the borders between topology domains, such as racks. Then it outlines the
+   * job of the highlighted bar, or else the selected job.
+   */
   private draw(chart: uPlot): void {
     const { view, theme } = this.charts;
     const { top, bottom } = this.rows;
@@ -107,6 +136,7 @@ export class NodeChart {
     chart.ctx.restore();
   }
 
+  /** Subscribes to the pointer, the focus, the visible range and the selection. */
   private listen(): void {
     const { over } = this.chart;
     over.addEventListener("pointerdown", ({ clientX, clientY }) => {
@@ -118,18 +148,22 @@ export class NodeChart {
     over.addEventListener("click", (event) => {
       this.followPointer(event);
       const { bar } = this;
+      // `detail` counts consecutive clicks, so above 1 this is a double click.
       if (this.endsDrag(event) || event.detail > 1) return;
       this.clickTimer = setTimeout(() => this.showInTable(bar), this.clickDelayMs);
     });
     this.host.addEventListener("focusout", () => this.highlight(undefined));
     this.charts.view.onChange(() => this.tooltip.hide());
     this.selection.onChange((where) => {
+      // `where` is the view that should show the selected job. Otherwise only the outline changes.
       if (where === "chart") this.showSelectedJob();
       else this.chart.redraw(false);
     });
   }
 
-  /** Looks up what is under the pointer. */
+  /**
+   * Highlights the bar under the pointer and shows its tooltip, or clears both if there is none.
+   */
   private followPointer({ clientX, clientY }: MouseEvent): void {
     const { left, top, width, height } = this.chart.over.getBoundingClientRect();
     const { bars, rows } = this;
@@ -138,7 +172,8 @@ export class NodeChart {
     const rowsPerPixel = (rows.bottom - rows.top) / height;
     const at = from + (clientX - left) * msPerPixel;
     const row = rows.top + (clientY - top) * rowsPerPixel;
-    // Where rows are too thin to aim at, the selected job takes precedence over its neighbours.
+    // Where rows are too thin to aim at (the slack covers half a row or more), the bars of the
+    // selected job take precedence over their neighbours.
     const selected = slackPixels * rowsPerPixel < 0.5 ? [] : barsOfJob(bars, this.selection.job);
     const isNear = (bar: number): boolean =>
       Math.abs(nodeOf(bars, bar) + 0.5 - row) <= slackPixels * rowsPerPixel &&
@@ -151,6 +186,7 @@ export class NodeChart {
     }
   }
 
+  /** Makes a bar the highlighted one. Undefined clears the highlight and hides the tooltip. */
   private highlight(bar: number | undefined): void {
     if (bar === undefined) this.tooltip.hide();
     if (bar === this.bar) return;
@@ -158,7 +194,7 @@ export class NodeChart {
     this.chart.redraw(false);
   }
 
-  /** Handles a key; false if it has no function here. */
+  /** Handles Escape, Enter and the arrow keys. Returns false for any other key. */
   private handleKey(key: string): boolean {
     if (key === "Escape") {
       this.highlight(undefined);
@@ -174,26 +210,31 @@ export class NodeChart {
       this.bar === undefined
         ? firstVisible(bars, rows.top, charts.view.from)
         : stepFrom(bars, this.bar, key);
+    // No bar lies in that direction. The key still counts as handled, so the chart does not pan.
     if (next === undefined) return true;
     this.goTo(next);
-    // The view reports its change in the next frame, and that hides the tooltip.
+    // The view reports its change in the next frame, which hides the tooltip. So the tooltip is
+    // shown after that, unless the highlight has moved on.
     requestAnimationFrame(() => this.bar === next && this.showTooltipAt(next));
     return true;
   }
 
-  /** Scrolls to a bar and announces it. */
+  /** Scrolls a bar into view, highlights it, and describes it in the caption for screen readers. */
   private goTo(bar: number): void {
     const { view } = this.charts;
     const from = this.bars.from[bar] ?? 0;
     const to = this.bars.to[bar] ?? 0;
     const length = view.to - view.from;
     this.rows.reveal(nodeOf(this.bars, bar));
+    // A bar outside the visible period gets its start a quarter from the left edge. Otherwise the
+    // same period is shown again, which redraws the chart in case the rows have moved.
     if (to < view.from || from > view.to) view.show(from - length / 4, from + (3 * length) / 4);
     else view.show(view.from, view.to);
     this.highlight(bar);
     this.caption.textContent = describeBar(this.data, this.bars, bar).join(", ");
   }
 
+  /** Shows a bar's tooltip to the right of the bar, or to its left if there is no space. */
   private showTooltipAt(bar: number): void {
     const { view } = this.charts;
     const lines = describeBar(this.data, this.bars, bar);
@@ -208,22 +249,25 @@ export class NodeChart {
     );
   }
 
-  /** Shows the bar's job in the job table. */
+  /** Selects the job of a bar, if there is one, and shows it in the job table. */
   private showInTable(bar: number | undefined): void {
     if (bar !== undefined) this.selection.pick(this.bars.job[bar], "table");
   }
 
-  /** Brings all bars of the selected job into view, and the keyboard to the first. */
+  /** Zooms to all bars of the selected job, and moves the keyboard focus to the first. */
   private showSelectedJob(): void {
     const { bars } = this;
     const jobBars = barsOfJob(bars, this.selection.job);
     const first = jobBars[0];
     const last = jobBars.at(-1);
+    // A job that never ran has no bars.
     if (first === undefined || last === undefined) return;
     const from = jobBars.reduce((least, bar) => Math.min(least, bars.from[bar] ?? 0), Infinity);
     const to = jobBars.reduce((most, bar) => Math.max(most, bars.to[bar] ?? 0), 0);
+    // A job's bars are in the order of their nodes.
     const top = nodeOf(bars, first);
     const bottom = nodeOf(bars, last) + 1;
+    // The margin on each side is the job's own duration, at least 1 s, and 5 % of its rows.
     const marginMs = Math.max(1000, to - from);
     const marginRows = (bottom - top) / 20;
     this.rows.show(top - marginRows, bottom + marginRows);

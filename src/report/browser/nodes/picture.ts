@@ -5,8 +5,11 @@ import { drawMark } from "./marks.js";
 import type { NodeBars } from "./node-bars.js";
 import { paintBars, type Raster, rowOf, type Viewport } from "./raster.js";
 
+/** The side of the smallest grid cell, in CSS pixels. Each cell shows at most one mark. */
 const leastCell = 11;
+/** When zoomed out, the cells grow until at most this many marks are left. */
 const mostMarks = 120;
+/** From this row height on, in CSS pixels, all kinds of marks are drawn. */
 const closeRow = 12;
 
 /** A rectangle in canvas pixels. */
@@ -71,7 +74,7 @@ export class Picture {
     this.drawMarks(context, part, raster);
   }
 
-  /** Omits placeholder replacements when rows are too thin to show them. */
+  /** Draws the marks that show how bars ended. Thin rows get only the rare kinds. */
   private drawMarks(context: CanvasRenderingContext2D, part: Viewport, raster: Raster): void {
     const { width, ratio } = raster;
     const { row, gap } = rowOf(raster, part);
@@ -87,7 +90,7 @@ export class Picture {
     }
   }
 
-  /** In crowded areas, one mark stands for its neighbours. */
+  /** Chooses the marks to draw. In crowded areas, one mark stands for its neighbours. */
   private findMarks(
     part: Viewport,
     { width, height, ratio }: Raster,

@@ -1,25 +1,39 @@
+// Paints the bars of the node timeline straight into a pixel buffer, because canvas calls are too
+// slow for 100,000 rectangles. Time runs to the right, and each node has a row. A bar is the time
+// that a job's pods spent on a node, given as an index into the arrays of `NodeBars`. It is striped
+// while its pods are allocated but idle, and solid while they run.
+//
+// A row is divided into lanes, such as one per GPU, and each bar covers some lanes. The pixel lines
+// that show one lane of one node are a strip. For example, a row of 35 pixels with 8 lanes has 8
+// strips of 4 lines, and a gap of 3 lines below them. If lanes outnumber lines, each line shows the
+// lane at its centre, and the other lanes are skipped.
+//
+// `paintBars` lists the strips with `stripsOf`, and paints each from left to right with
+// `paintStrip`. Coordinates are in device pixels, and a range includes its start but not its end.
+
 import type { Palette } from "../colours.js";
 import { firstAt, type NodeBars } from "./node-bars.js";
 
 /** A pixel buffer. */
 export interface Raster {
+  /** One RGBA value per pixel, line by line from the top. 0 is transparent. */
   readonly pixels: Uint32Array;
   readonly width: number;
   readonly height: number;
-  /** The device pixel ratio. */
+  /** The number of device pixels per CSS pixel. */
   readonly ratio: number;
 }
 
-/** The visible range of time and nodes. */
+/** The visible range of time, in ms, and of nodes. */
 export interface Viewport {
   readonly from: number;
   readonly to: number;
-  /** A node index, possibly fractional. */
+  /** The top edge, in rows: 2.5 is the middle of the third node. `bottom` is the bottom edge. */
   readonly top: number;
   readonly bottom: number;
 }
 
-/** The pixel rows that show one lane of one node. */
+/** The pixel lines that show one lane of one node: from y = `first` to just before `end`. */
 interface Strip {
   readonly node: number;
   readonly lane: number;
@@ -28,8 +42,8 @@ interface Strip {
 }
 
 /**
- * Paints bars into a pixel buffer, because canvas calls are too slow for 100,000 rectangles. If
- * lanes outnumber pixel rows, each row shows the lane at its centre.
+ * Repaints the whole buffer. Each strip gets the background of an empty node, then dots for the
+ * periods in which its node was absent, and then its bars.
  *
  * @param paint  the palette index of each job
  */
@@ -57,13 +71,17 @@ export function paintBars(
   }
 }
 
-/** The height of a node's row and of the gap below it, in device pixels. */
+/**
+ * Returns the height of a node's row, and of the gap at its bottom, in device pixels. The gap is 3
+ * CSS pixels in a row of at least 20, 1 in a row of at least 5, and otherwise 0.
+ */
 export function rowOf({ height, ratio }: Pick<Raster, "height" | "ratio">, viewport: Viewport) {
   const row = height / (viewport.bottom - viewport.top);
   if (row >= 20 * ratio) return { row, gap: 3 * ratio };
   return { row, gap: row >= 5 * ratio ? ratio : 0 };
 }
 
+/** Finds the node and lane at the centre of each pixel line, and joins equal neighbours. */
 function stripsOf(raster: Raster, viewport: Viewport, { nodes, lanes }: NodeBars): Strip[] {
   const { row, gap } = rowOf(raster, viewport);
   const strips: Strip[] = [];
@@ -71,7 +89,9 @@ function stripsOf(raster: Raster, viewport: Viewport, { nodes, lanes }: NodeBars
   for (let y = 0; y < raster.height; y++) {
     const at = viewport.top + (y + 0.5) / row;
     const node = Math.floor(at);
+    // The lanes share the height of the row without its gap.
     const lane = Math.floor((((at - node) * row) / (row - gap)) * lanes);
+    // The line is below the last node, or in the gap between two rows.
     if (node >= nodes || lane >= lanes) continue;
     if (current?.node === node && current.lane === lane && current.end === y) {
       current.end = y + 1;
@@ -83,6 +103,10 @@ function stripsOf(raster: Raster, viewport: Viewport, { nodes, lanes }: NodeBars
   return strips;
 }
 
+/**
+ * Paints the visible bars that cover a strip's lane, in the order of their start. No pixel is
+ * painted twice, so where many short bars share a pixel, the first one shows.
+ */
 function paintStrip(
   raster: Raster,
   viewport: Viewport,
@@ -98,6 +122,7 @@ function paintStrip(
   for (let bar = firstAt(bars, strip.node, viewport.from); bar < end; bar++) {
     const begins = from[bar] ?? 0;
     if (begins > viewport.to) break;
+    // `taken` is the bit mask of the lanes that a bar covers.
     if ((((taken[bar] ?? 0) >>> strip.lane) & 1) === 0) continue;
     const right = xOf(to[bar] ?? 0);
     if (right < paintedUntil) continue;
@@ -105,22 +130,27 @@ function paintStrip(
     const runningX = xOf(runsFrom);
     const colour = paint[job[bar] ?? 0] ?? 0;
     const left = Math.max(paintedUntil, xOf(begins));
+    // The idle part of the bar, from its allocation until its pods run.
     if (runningX > left)
       stripe(raster, strip, left, runningX, solid[colour] ?? 0, faint[colour] ?? 0);
     paintedUntil = Math.max(paintedUntil, runningX);
-    // A running bar is at least one pixel wide. Wide bars end with a one-pixel gap.
+    // The pods never ran, as with a placeholder, so the bar has no solid part.
     if (runsFrom >= (to[bar] ?? 0)) continue;
     const start = Math.max(paintedUntil, runningX);
+    // A wide bar ends one pixel early, which separates it from the next. A narrow one gets at least
+    // one pixel, unless an earlier bar has painted that.
     const stop = right - start > 4 * raster.ratio ? right - 1 : Math.max(right, runningX + 1);
     fill(raster, strip, start, stop, solid[colour] ?? 0);
     paintedUntil = Math.max(paintedUntil, right, stop);
   }
 }
 
+/** Converts a time to an x coordinate, clamped to the edges of the buffer. */
 function pixelAt({ width }: Raster, { from, to }: Viewport, instant: number): number {
   return Math.min(width, Math.max(0, Math.floor((instant - from) * (width / (to - from)))));
 }
 
+/** Fills a strip with one colour, from x = `left` to just before `right`. */
 function fill(
   { pixels, width }: Raster,
   strip: Strip,
@@ -131,12 +161,16 @@ function fill(
   const end = Math.min(right, width);
   for (let y = strip.first; y < strip.end; y++) {
     const start = y * width;
+    // Short runs are written in a loop, which avoids the overhead of a call.
     if (end - left > 16) pixels.fill(colour, start + left, start + end);
     else for (let x = left; x < end; x++) pixels[start + x] = colour;
   }
 }
 
-/** Dots without a background, so that an absent node does not look idle. */
+/**
+ * Marks the time in which a node was absent, with a grid of dots that are 4 CSS pixels apart. It
+ * clears the background, so that the node does not look idle.
+ */
 function dot(
   { pixels, width, ratio }: Raster,
   strip: Strip,
@@ -154,7 +188,7 @@ function dot(
   }
 }
 
-/** Diagonal stripes. */
+/** Fills a part of a strip with diagonal stripes: 2 dark CSS pixels, and then 4 light ones. */
 function stripe(
   { pixels, width, ratio }: Raster,
   strip: Strip,

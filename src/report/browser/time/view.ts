@@ -1,5 +1,6 @@
 import { Rows } from "../nodes/rows.js";
 
+/** The shortest period that can be shown, in ms. */
 const minimum = 1000;
 
 /** The period that all charts show, and the nodes that the node chart shows. */
