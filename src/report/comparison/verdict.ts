@@ -63,11 +63,9 @@ export function findingsOf(comparison: Comparison): string[] {
   const resized = contenders.flatMap(({ settings, nodeChange }) =>
     nodeChange === undefined ? [] : `${settings} ${nodeChange}.`,
   );
-  const lines = contenders
-    .filter((other) => other !== base)
-    .map((other) =>
-      eligible.includes(other) ? describeSetting(base, other) : describeUnranked(base, other),
-    );
+  const describe = (other: Contender): string =>
+    eligible.includes(other) ? describeRanked(base, other) : describeUnranked(base, other);
+  const lines = contenders.filter((other) => other !== base).map(describe);
   // Queue owners care about the step from the first setting, whether or not it is eligible.
   const [first = base, ...others] = contenders;
   const losers = others.flatMap((other) => worseOff(first, other));
@@ -120,7 +118,7 @@ function assess(from: Contender, to: Contender): Assessment {
 }
 
 /** Describes an eligible setting against the baseline: first all jobs, and then the classes. */
-function describeSetting(base: Contender, other: Contender): string {
+function describeRanked(base: Contender, other: Contender): string {
   const { overall, gains, losses, risks } = assess(base, other);
   const noun = criterionOf([base, other]);
   const subject = noun === "wait" ? "Waits" : "Delays";

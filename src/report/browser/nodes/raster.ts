@@ -59,13 +59,8 @@ export function paintBars(
     const { width } = raster;
     raster.pixels.fill(palette.track, strip.first * width, strip.end * width);
     for (const { from, to } of bars.away.get(strip.node) ?? []) {
-      dot(
-        raster,
-        strip,
-        pixelAt(raster, viewport, from),
-        pixelAt(raster, viewport, to),
-        palette.away,
-      );
+      const left = pixelAt(raster, viewport, from);
+      dot(raster, strip, left, pixelAt(raster, viewport, to), palette.away);
     }
     paintStrip(raster, viewport, strip, bars, paint, palette);
   }
