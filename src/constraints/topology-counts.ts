@@ -30,7 +30,8 @@ interface Source {
 const noPods: readonly Pod[] = [];
 
 /** Bounds on the change log and on the cache of counters. */
-const [maxLogLength, maxCounters] = [10_000, 256];
+const maxLogLength = 10_000;
+const maxCounters = 256;
 
 /** Shared by all hosts, so that a caller can switch between them behind one callback. */
 let lastNodesVersion = 0;
@@ -49,20 +50,20 @@ export class TopologyCounts {
   /** For this version of the nodes, by their key: the conditions that ignore other pods. */
   readonly sharedConditions = new Map<string, Conditions>();
   readonly pods: PlacedPods;
-  private readonly domains = new Map<string, number>();
+  private readonly domainTotals = new Map<string, number>();
   private readonly counters = new Map<string, DomainCounts>();
   private sites: Sites | undefined;
-  private read = 0;
-  private version = 0;
+  private sitesRead = 0;
+  private namespacesVersion = 0;
   /** The node from which `leaveOut` removed a placeholder. */
-  private lacking: Site | undefined;
+  private leftOutSite: Site | undefined;
   /** Changes to pod labels are tracked only once a pod with inter-pod rules has been seen. */
   private isTrackingPods = false;
   /** The book's log of changes, and how much of it has been read. */
   private bookLog: readonly string[] | undefined;
   private bookRead = 0;
   /** The nodes with a member whose pod can change without an entry in that log. */
-  private readonly uncovered = new Set<string>();
+  private readonly unloggedNodes = new Set<string>();
 
   constructor(
     private readonly book: Book,
@@ -75,17 +76,18 @@ export class TopologyCounts {
   /** Applies the changes since the last call. */
   update(sites: Sites): void {
     const { changed } = sites;
-    if (this.lacking !== undefined) this.visit(this.lacking);
-    this.lacking = undefined;
+    if (this.leftOutSite !== undefined) this.readNode(this.leftOutSite);
+    this.leftOutSite = undefined;
     if (sites !== this.sites) this.catchUp(sites);
-    for (; this.read < changed.length; this.read++) this.visit(changed[this.read]);
+    for (; this.sitesRead < changed.length; this.sitesRead++)
+      this.readNode(changed[this.sitesRead]);
     if (this.log.length > maxLogLength) this.log = [];
   }
 
   /** Ignores a placeholder that is being replaced, until the next update. */
   leaveOut(member: AskedMember, site: Site): void {
-    this.lacking = site;
-    this.visit(
+    this.leftOutSite = site;
+    this.readNode(
       site,
       site.members.filter((each) => each !== member),
     );
@@ -113,12 +115,12 @@ export class TopologyCounts {
 
   /** Over how many domains a rule spreads pods. */
   countDomains({ domainsText, isCounted, topologyKey }: Spread): number {
-    const known = this.domains.get(domainsText);
+    const known = this.domainTotals.get(domainsText);
     if (known !== undefined) return known;
     const counted = [...this.nodes.values()].filter(isCounted);
     const { size } = new Set(counted.map(({ labels }) => labelOf(labels, topologyKey)));
-    if (this.domains.size >= maxCounters) this.domains.clear();
-    this.domains.set(domainsText, size);
+    if (this.domainTotals.size >= maxCounters) this.domainTotals.clear();
+    this.domainTotals.set(domainsText, size);
     return size;
   }
 
@@ -127,22 +129,23 @@ export class TopologyCounts {
     const before = this.sites?.changed;
     this.sites = sites;
     const { version } = this.namespaces.refresh();
-    if (version !== this.version) this.log = [];
-    this.version = version;
+    if (version !== this.namespacesVersion) this.log = [];
+    this.namespacesVersion = version;
     if (before === undefined || before !== sites.changedBefore) this.rescan(sites);
     else {
-      for (const site of new Set(before.slice(this.read))) this.visit(site);
-      this.read = 0;
+      for (const site of new Set(before.slice(this.sitesRead))) this.readNode(site);
+      this.sitesRead = 0;
     }
-    for (const id of this.takeBookChanges()) this.visit(this.nodes.get(id)?.source.site);
+    for (const id of this.takeBookChanges()) this.readNode(this.nodes.get(id)?.source.site);
   }
 
   /** The nodes for which the book may answer differently than in the last call. */
   private takeBookChanges(): Iterable<string> {
     const { book, bookLog, bookRead } = this;
     const log = book[bookChanges]?.log();
-    [this.bookLog, this.bookRead] = [log, log?.length ?? 0];
-    if (log && log === bookLog) return new Set([...log.slice(bookRead), ...this.uncovered]);
+    this.bookLog = log;
+    this.bookRead = log?.length ?? 0;
+    if (log && log === bookLog) return new Set([...log.slice(bookRead), ...this.unloggedNodes]);
     return this.isTrackingPods || book.nodeOf || book.othersOn ? this.nodes.keys() : [];
   }
 
@@ -152,26 +155,28 @@ export class TopologyCounts {
   }
 
   private rescan(sites: Sites): void {
-    this.read = sites.changed.length;
+    this.sitesRead = sites.changed.length;
     const all = [...sites.all];
     for (const site of all) {
       const source = this.nodes.get(site.id)?.source;
-      if (source?.site !== site || source.members !== site.members) this.visit(site);
+      if (source?.site !== site || source.members !== site.members) this.readNode(site);
     }
     if (all.length === this.nodes.size) return;
-    const there = new Set(all.map(({ id }) => id));
-    for (const id of this.nodes.keys()) if (!there.has(id)) this.put(id, undefined);
+    const present = new Set(all.map(({ id }) => id));
+    for (const id of this.nodes.keys()) if (!present.has(id)) this.storeNode(id, undefined);
   }
 
-  private visit(site: Site | undefined, members = site?.members ?? []): void {
+  private readNode(site: Site | undefined, members = site?.members ?? []): void {
     if (site === undefined) return;
     const { id, attributes } = site;
     const machine = this.book.nodeOf?.(id) ?? null;
     const others = this.othersOn(id);
     const known = this.nodes.get(id);
     const changes = this.book[bookChanges];
-    if (changes && this.isTrackingPods)
-      this.uncovered[members.every((each) => changes.covers(each, id)) ? "delete" : "add"](id);
+    if (changes && this.isTrackingPods) {
+      if (members.every((each) => changes.covers(each, id))) this.unloggedNodes.delete(id);
+      else this.unloggedNodes.add(id);
+    }
     const isSame =
       known?.source.site === site &&
       known.source.members === members &&
@@ -186,7 +191,14 @@ export class TopologyCounts {
       known?.source.site === site && known.source.machine === machine
         ? known
         : withText(machine ?? { labels: labelsBy(id, attributes), taints: [] });
-    this.put(id, { id, labels, taints, text, pods, source: { site, machine, members, others } });
+    this.storeNode(id, {
+      id,
+      labels,
+      taints,
+      text,
+      pods,
+      source: { site, machine, members, others },
+    });
   }
 
   /** Whether the allocations of a node still map to the same pod objects. */
@@ -201,17 +213,17 @@ export class TopologyCounts {
     return count + others.length === pods.length;
   }
 
-  private put(id: string, node: NodeInfo | undefined): void {
+  private storeNode(id: string, node: NodeInfo | undefined): void {
     const known = this.nodes.get(id);
     if (known?.text !== node?.text) {
       this.nodesVersion = ++lastNodesVersion;
-      this.domains.clear();
+      this.domainTotals.clear();
       this.sharedConditions.clear();
     }
     if (known !== undefined) this.count(known, -1);
     if (node === undefined) {
       this.nodes.delete(id);
-      this.uncovered.delete(id);
+      this.unloggedNodes.delete(id);
     } else {
       this.nodes.set(id, node);
       this.count(node, 1);
@@ -219,11 +231,11 @@ export class TopologyCounts {
     this.log.push(id);
   }
 
-  private count(node: NodeInfo, one: 1 | -1): void {
+  private count(node: NodeInfo, sign: 1 | -1): void {
     const { taints } = node;
-    if (taints != null && taints.length > 0) this.tainted += one;
-    if (taints?.some(isSoft)) this.softTainted += one;
-    this.pods.count(node, one);
+    if (taints != null && taints.length > 0) this.tainted += sign;
+    if (taints?.some(isSoft)) this.softTainted += sign;
+    this.pods.count(node, sign);
   }
 }
 

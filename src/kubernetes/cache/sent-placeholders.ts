@@ -11,7 +11,7 @@ import type { Pod } from "./entries.js";
 const creationTimeoutMs = 10_000;
 
 /** Notes that a placeholder pod may now exist on its node, or with false that it was refused. */
-export function noteSentPlaceholder(book: ClusterBook, action: Action, mayExist: boolean): void {
+export function trackSentPlaceholder(book: ClusterBook, action: Action, mayExist: boolean): void {
   if (action.kind !== "createPlaceholder") return;
   const node = book.nodes.get(action.nodeName ?? "");
   if (node === undefined) return;

@@ -20,7 +20,8 @@ const role = {
 const maxWritesPerCall = 20;
 
 /** The longest that a withdrawal delays a binding, and how often it reads the status meanwhile. */
-const [maxWithdrawalMs, pollMs] = [5000, 100];
+const maxWithdrawalMs = 5000;
+const pollMs = 100;
 
 /**
  * Karpenter keeps the empty nodes of a deleted buffer until it next plans for another reason. So a
@@ -80,8 +81,8 @@ export class BufferWriter {
       await this.shrink([...this.stored.values()]);
       this.deferGrowth();
       await this.runAll(this.takeDue(), (buffer) => this.put(buffer));
-      const spent = [...this.stored.values()].filter((each) => this.isSpent(each, now));
-      await this.runAll(spent.slice(0, maxWritesPerCall), async ({ object: { metadata } }) => {
+      const obsolete = [...this.stored.values()].filter((each) => this.isDueForDeletion(each, now));
+      await this.runAll(obsolete.slice(0, maxWritesPerCall), async ({ object: { metadata } }) => {
         await this.api.request("DELETE", pathOf(metadata));
         this.stored.delete(keyOf(metadata));
       });
@@ -97,10 +98,13 @@ export class BufferWriter {
     for (const buffer of wanted) this.wanted.delete(keyOf(buffer));
     if (wanted.length + this.storedOf(applicationID).length === 0) return undefined;
     const signal = AbortSignal.timeout(maxWithdrawalMs);
-    return Promise.race([this.empty(applicationID, signal), pauseFor(maxWithdrawalMs, signal)]);
+    return Promise.race([
+      this.scaleToZero(applicationID, signal),
+      pauseFor(maxWithdrawalMs, signal),
+    ]);
   }
 
-  private async empty(applicationID: string, signal: AbortSignal): Promise<void> {
+  private async scaleToZero(applicationID: string, signal: AbortSignal): Promise<void> {
     await this.mutex.take(() => this.shrink(this.storedOf(applicationID)));
     await this.runAll(this.storedOf(applicationID), async ({ object }) => {
       for (let latest = object; isShrinking(latest) && !signal.aborted;) {
@@ -116,7 +120,8 @@ export class BufferWriter {
     for (const key of this.due) {
       this.due.delete(key);
       const buffer = this.wanted.get(key);
-      if (buffer && taken.push(buffer) === maxWritesPerCall) break;
+      if (buffer) taken.push(buffer);
+      if (taken.length === maxWritesPerCall) break;
     }
     return taken;
   }
@@ -136,10 +141,10 @@ export class BufferWriter {
       ([key, each]) =>
         this.isExcessive(each) || (!this.wanted.has(key) && isShrinking(each.object)),
     );
-    const ids = new Set(old.map(([, { object }]) => applicationOfBuffer(object)));
+    const applicationIDs = new Set(old.map(([, { object }]) => applicationOfBuffer(object)));
     for (const [key, buffer] of this.wanted) {
       const replicas = Math.min(buffer.replicas, this.stored.get(key)?.object.spec.replicas ?? 0);
-      if (ids.has(buffer.applicationID)) this.wanted.set(key, { ...buffer, replicas });
+      if (applicationIDs.has(buffer.applicationID)) this.wanted.set(key, { ...buffer, replicas });
     }
   }
 
@@ -155,7 +160,7 @@ export class BufferWriter {
     return object.metadata.annotations?.[bufferKeys.attempt] === JSON.stringify(buffer.attempt);
   }
 
-  private isSpent(stored: Stored, now: Millis): boolean {
+  private isDueForDeletion(stored: Stored, now: Millis): boolean {
     const { metadata, status } = stored.object;
     stored.unwantedSince = this.wanted.has(keyOf(metadata))
       ? undefined

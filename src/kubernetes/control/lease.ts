@@ -50,7 +50,7 @@ const timeoutMs = 4_000;
  */
 export class Lease {
   /** The cached object; undefined: it must be read. */
-  private known: LeaseObject | undefined;
+  private cached: LeaseObject | undefined;
   /** The latest resource version, and when it was first observed. */
   private seen = { version: "", at: 0 };
   private heldUntil = Number.NEGATIVE_INFINITY;
@@ -65,9 +65,9 @@ export class Lease {
   /** Whether this process is the leader. Check it before each write. */
   get isHeld(): boolean {
     const now = this.clock.now();
-    const take = () => this.options.backup?.takeRenewalAgeMs();
-    for (let ageMs = take(); ageMs !== undefined; ageMs = take()) {
-      this.known = undefined;
+    const takeAgeMs = () => this.options.backup?.takeRenewalAgeMs();
+    for (let ageMs = takeAgeMs(); ageMs !== undefined; ageMs = takeAgeMs()) {
+      this.cached = undefined;
       // It cannot revive a term that has ended.
       if (now - ageMs < this.heldUntil) this.extend(now - ageMs);
     }
@@ -80,21 +80,21 @@ export class Lease {
    * @param latest  default: it is read
    */
   async renewIfOwn(latest?: LeaseObject): Promise<LeaseObject | undefined> {
-    this.known = latest ?? (await this.read());
-    if (this.known.spec?.holderIdentity !== this.options.identity) return undefined;
+    this.cached = latest ?? (await this.read());
+    if (this.cached.spec?.holderIdentity !== this.options.identity) return undefined;
     await this.write(this.options.identity);
-    return this.known;
+    return this.cached;
   }
 
   /** Renews the lease, or takes it where it is free. Call it every two seconds or so. */
   async acquireOrRenew(): Promise<void> {
     try {
-      this.known ??= await this.read();
-      if (this.isFree(this.known)) return await this.write(this.options.identity);
-      this.known = undefined;
+      this.cached ??= await this.read();
+      if (this.isFree(this.cached)) return await this.write(this.options.identity);
+      this.cached = undefined;
       this.heldUntil = Number.NEGATIVE_INFINITY;
     } catch (fault) {
-      this.known = undefined;
+      this.cached = undefined;
       if (!(fault instanceof ApiError)) throw fault;
       if (fault.status !== 409) this.options.onFault?.(fault);
     }
@@ -105,12 +105,12 @@ export class Lease {
     if (!this.isHeld) return;
     this.heldUntil = Number.NEGATIVE_INFINITY;
     try {
-      this.known ??= await this.read();
-      if (this.known.spec?.holderIdentity === this.options.identity) await this.write(null);
+      this.cached ??= await this.read();
+      if (this.cached.spec?.holderIdentity === this.options.identity) await this.write(null);
     } catch {
       // It expires by itself.
     }
-    this.known = undefined;
+    this.cached = undefined;
   }
 
   private async read(): Promise<LeaseObject> {
@@ -134,11 +134,11 @@ export class Lease {
   /** Fails with a conflict if the lease has changed since it was read. */
   private async write(holderIdentity: string | null): Promise<void> {
     const { namespace, name } = this.options;
-    const { metadata, spec } = this.known ?? {};
+    const { metadata, spec } = this.cached ?? {};
     const renewTime = microTimeOf(this.clock.date());
-    const isSame = spec?.holderIdentity === holderIdentity;
+    const isSameHolder = spec?.holderIdentity === holderIdentity;
     const transitions = (spec?.leaseTransitions ?? -1) + 1;
-    const change = isSame ? {} : { acquireTime: renewTime, leaseTransitions: transitions };
+    const change = isSameHolder ? {} : { acquireTime: renewTime, leaseTransitions: transitions };
     const term = { holderIdentity, renewTime, leaseDurationSeconds: durationMs / 1000 };
     const lease = {
       apiVersion: "coordination.k8s.io/v1",
@@ -146,26 +146,26 @@ export class Lease {
       metadata: { ...metadata, namespace, name },
       spec: { ...spec, ...term, ...change },
     };
-    const askedAt = this.clock.now();
-    this.known =
+    const sentAt = this.clock.now();
+    this.cached =
       metadata === undefined
-        ? await this.api.request<LeaseObject>("POST", this.folder, lease, { timeoutMs })
+        ? await this.api.request<LeaseObject>("POST", this.collectionPath, lease, { timeoutMs })
         : await this.api.request<LeaseObject>("PUT", this.path, lease, { timeoutMs });
     if (holderIdentity === null) return;
-    this.extend(askedAt);
-    this.options.backup?.noteRenewal(this.known);
+    this.extend(sentAt);
+    this.options.backup?.noteRenewal(this.cached);
   }
 
   private extend(renewedAt: number): void {
     this.heldUntil = Math.max(this.heldUntil, renewedAt + deadlineMs);
   }
 
-  private get folder(): string {
+  private get collectionPath(): string {
     return `/apis/coordination.k8s.io/v1/namespaces/${this.options.namespace}/leases`;
   }
 
   private get path(): string {
-    return `${this.folder}/${this.options.name}`;
+    return `${this.collectionPath}/${this.options.name}`;
   }
 }
 

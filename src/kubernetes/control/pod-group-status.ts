@@ -48,7 +48,8 @@ export class PodGroupStatusWriter {
       const condition = conditionOf(book, group, reasons);
       if (group.isScheduled && condition?.status !== "True") continue;
       if (condition === undefined || !this.isDue(key, condition, now)) continue;
-      if (writes.push(this.write(key, group, condition, now)) >= maxWritesPerCall) break;
+      writes.push(this.write(key, group, condition, now));
+      if (writes.length >= maxWritesPerCall) break;
     }
     await Promise.all(writes);
   }

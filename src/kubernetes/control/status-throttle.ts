@@ -33,7 +33,7 @@ interface Due {
 }
 
 /** Reasons for a write in order of precedence, each with its delay after the last write. */
-const reasons: readonly { readonly is: Reason; readonly afterMs: Millis }[] = [
+const triggers: readonly { readonly is: Trigger; readonly afterMs: Millis }[] = [
   // Other schedulers must know of a nomination before the victims are gone.
   { is: (pod, written) => written?.nominatedNodeName !== pod.nominatedNodeName, afterMs: 0 },
   // Most pods are bound at once and need no condition.
@@ -52,7 +52,7 @@ const reasons: readonly { readonly is: Reason; readonly afterMs: Millis }[] = [
   { is: () => true, afterMs: 30 * 60_000 },
 ];
 
-type Reason = (pod: WaitingPod, written: WriteRecord["written"]) => boolean;
+type Trigger = (pod: WaitingPod, written: WriteRecord["written"]) => boolean;
 
 /** Any start can change the reasons of a whole backlog, as they state what is in use. */
 function staysFarBack({ backlogKey }: WaitingPod, written: WriteRecord["written"]): boolean {
@@ -78,35 +78,35 @@ const byPrecedence = inOrder<Due>(
  */
 export class StatusThrottle {
   private readonly records = new Map<string, WriteRecord>();
-  private allowance: number;
+  private tokens: number;
   private filledAt: Millis | null = null;
 
   /**
    * @param perSecond  the sustained rate, in pods
-   * @param atOnce  the burst size
+   * @param burstSize  the burst size
    */
   constructor(
     private readonly perSecond: number,
-    private readonly atOnce = (perSecond * burstPeriodMs) / 1000,
+    private readonly burstSize = (perSecond * burstPeriodMs) / 1000,
   ) {
-    this.allowance = perSecond;
+    this.tokens = perSecond;
   }
 
   /** The updates to send now. They are recorded as written. */
   choose(pods: Iterable<WaitingPod>, now: Millis): readonly StatusUpdate[] {
     const earned = ((now - (this.filledAt ?? now)) / 1000) * this.perSecond;
-    this.allowance = Math.min(this.atOnce, this.allowance + earned);
+    this.tokens = Math.min(this.burstSize, this.tokens + earned);
     this.filledAt = now;
-    const chosen = new First(byPrecedence, Math.floor(this.allowance));
+    const chosen = new FirstItems(byPrecedence, Math.floor(this.tokens));
     for (const pod of pods) {
       const due = this.findDue(pod, now);
       if (due !== undefined) chosen.offer(due);
     }
-    this.allowance -= chosen.items.length;
+    this.tokens -= chosen.items.length;
     for (const [uid, { seenAt }] of this.records) {
       if (now - seenAt > retentionMs) this.records.delete(uid);
     }
-    return chosen.items.map((due) => note(due, now));
+    return chosen.items.map((due) => recordWrite(due, now));
   }
 
   /** Makes a failed update due again after a delay. */
@@ -124,14 +124,14 @@ export class StatusThrottle {
     }));
     record.seenAt = now;
     const { written, writtenAt } = record;
-    const rank = reasons.findIndex(({ is }) => is(pod, written));
-    const isDue = now - writtenAt >= (reasons[rank]?.afterMs ?? 0);
+    const rank = triggers.findIndex(({ is }) => is(pod, written));
+    const isDue = now - writtenAt >= (triggers[rank]?.afterMs ?? 0);
     return isDue ? { pod, record, rank } : undefined;
   }
 }
 
 /** Records an update as written. */
-function note({ pod, record }: Due, now: Millis): StatusUpdate {
+function recordWrite({ pod, record }: Due, now: Millis): StatusUpdate {
   const { kind } = pod;
   const isFirst = record.written === null;
   const times = (record.timesByKind.get(kind) ?? 0) + 1;
@@ -142,7 +142,7 @@ function note({ pod, record }: Due, now: Millis): StatusUpdate {
 }
 
 /** The first few in an order, found without sorting all of them. */
-class First<Item> {
+class FirstItems<Item> {
   readonly items: Item[] = [];
 
   constructor(

@@ -86,7 +86,7 @@ export function buildPool(
   const devices = listed.map(({ facts, reach }): Device => {
     const id = { driver, pool: pool.name, device: facts.name };
     const taints = [...(facts.taints ?? []), ...taintsFor(id, rules)];
-    const takes = takesOf(facts, counters);
+    const consumption = consumptionOf(facts, counters);
     const device: Device = {
       id: deviceID(id),
       driver,
@@ -94,20 +94,20 @@ export function buildPool(
       facts,
       reach,
       taints: taints.length > 0 ? taints : none,
-      counters: takes.length > 0 ? takes.flatMap(([counter]) => counter ?? []) : none,
+      counters: consumption.length > 0 ? consumption.flatMap(([counter]) => counter ?? []) : none,
     };
-    for (const [counter, amount] of takes) counter?.takers.set(device, amount);
+    for (const [counter, amount] of consumption) counter?.takers.set(device, amount);
     return device;
   });
   const fault = findFault(slices, devices, counters);
-  const skipped = devices.find(({ facts }) => facts.unsupported)?.facts.unsupported;
+  const feature = devices.find(({ facts }) => facts.unsupported)?.facts.unsupported;
   return {
     driver,
     name: pool.name,
     devices: fault ? none : devices.filter(({ facts }) => !facts.unsupported),
     reaches: [...new Set<Reach>([...slices, ...listed.map(({ reach }) => reach)])],
     fault: fault && `a pool of driver ${quote(driver)} ${fault}`,
-    omission: skipped && `devices of driver ${quote(driver)} with ${skipped} are not supported`,
+    omission: feature && `devices of driver ${quote(driver)} with ${feature} are not supported`,
   };
 }
 
@@ -125,7 +125,7 @@ function countersOf(slices: readonly SliceFacts[]): Counters {
   );
 }
 
-function takesOf(
+function consumptionOf(
   { consumesCounters = [] }: DeviceFacts,
   known: Counters,
 ): (readonly [Counter | undefined, bigint])[] {
@@ -143,7 +143,10 @@ function taintsFor(
 ): Taint[] {
   const fields = ["driver", "pool", "device"] as const;
   return rules
-    .filter(({ deviceSelector: own }) => own && fields.every((f) => (own[f] ?? id[f]) === id[f]))
+    .filter(
+      ({ deviceSelector: selector }) =>
+        selector && fields.every((field) => (selector[field] ?? id[field]) === id[field]),
+    )
     .map(({ taint }) => taint);
 }
 
@@ -156,7 +159,7 @@ function findFault(
   if (new Set(devices.map(({ id }) => id)).size < devices.length) return "lists a device twice";
   const sets = slices.flatMap(({ sharedCounters }) => sharedCounters.map(({ name }) => name));
   if (new Set(sets).size < sets.length) return "lists a counter set twice";
-  return devices.some(({ facts }) => takesOf(facts, counters).some(([counter]) => !counter))
+  return devices.some(({ facts }) => consumptionOf(facts, counters).some(([counter]) => !counter))
     ? "uses a counter that it does not define"
     : undefined;
 }
@@ -166,11 +169,12 @@ export function stockOf(candidates: readonly Pool[], node: NodeFacts): Stock {
   const pools = candidates
     .filter((pool) => pool.reaches.some((reach) => reaches(reach, node)))
     .sort((a, b) => compare(a.driver, b.driver) || compare(a.name, b.name));
-  const isSlow = ({ facts }: Device): number => Number(Boolean(facts.bindingConditions?.length));
+  const slownessOf = ({ facts }: Device): number =>
+    Number(Boolean(facts.bindingConditions?.length));
   return {
     devices: pools
       .flatMap(({ devices }) => devices.filter(({ reach }) => reaches(reach, node)))
-      .sort((a, b) => isSlow(a) - isSlow(b)),
+      .sort((a, b) => slownessOf(a) - slownessOf(b)),
     fault: pools.find(({ fault }) => fault)?.fault,
     omission: pools.find(({ omission }) => omission)?.omission,
   };

@@ -14,12 +14,12 @@ import type { Attachment, Disk } from "../objects/read-attachments.js";
 
 /** Keeps a pod off the nodes that cannot attach its volumes in addition to those they have. */
 export function attachLimitHost(book: ClusterBook): ConditionsHost {
-  const cache = new WeakMap<readonly AskedMember[], readonly PodFacts[]>();
+  const podsByMembers = new WeakMap<readonly AskedMember[], readonly PodFacts[]>();
   const findFacts = (member: AskedMember): PodFacts | undefined =>
     findMember(book, member)?.facts ??
     book.applications.get(member.applicationID)?.expected?.get(member.key)?.facts;
   const podsOn = ({ id, members }: Site): readonly PodFacts[] => {
-    const own = cache.getOrInsertComputed(members, () =>
+    const own = podsByMembers.getOrInsertComputed(members, () =>
       members.flatMap((member) => findFacts(member) ?? []).filter(({ claims }) => claims),
     );
     return [...own, ...(book.nodes.get(id)?.foreignPods ?? [])];
@@ -36,12 +36,13 @@ export function attachLimitHost(book: ClusterBook): ConditionsHost {
       return {
         key: JSON.stringify(disks),
         refuse: (site) => {
-          const own = limits.get(site.id);
+          const nodeLimits = limits.get(site.id);
           const absent = disks.find(
-            ({ driver }) => requiredDrivers.has(driver) && !own?.has(driver),
+            ({ driver }) => requiredDrivers.has(driver) && !nodeLimits?.has(driver),
           );
           if (absent) return `the CSI driver ${quote(absent.driver)} is not installed on the node`;
-          if (!disks.some(({ driver }) => Number.isFinite(own?.get(driver)))) return undefined;
+          if (!disks.some(({ driver }) => Number.isFinite(nodeLimits?.get(driver))))
+            return undefined;
           const others = podsOn(site).filter(({ uid }) => uid !== pod.uid);
           return refuseAttachments(book, pod, site.id, others, "without victims");
         },

@@ -27,9 +27,9 @@ export class ClassIndex {
    * What each pool has added to `tally`. It is stored, because a selector that becomes too costly
    * would give other results later.
    */
-  private readonly tallied = new Map<Pool, readonly string[]>();
+  private readonly talliedByPool = new Map<Pool, readonly string[]>();
   private charges = new Map<string, readonly string[]>();
-  private extended = new Map<string, string>();
+  private classByExtendedName = new Map<string, string>();
 
   /** Forgets all pools. Call it after a change of `byName`. */
   reset(): void {
@@ -39,7 +39,7 @@ export class ClassIndex {
     this.selectors = classes.map((each) => [each, each.selectors.map(this.compileSelector)]);
     this.compiled.clear();
     this.tally.clear();
-    this.tallied.clear();
+    this.talliedByPool.clear();
   }
 
   /** Counts the devices of a pool. */
@@ -50,41 +50,42 @@ export class ClassIndex {
         .join(),
     );
     for (const key of keys) this.tally.set(key, (this.tally.get(key) ?? 0) + 1);
-    this.tallied.set(pool, keys);
+    this.talliedByPool.set(pool, keys);
   }
 
   /** Undoes `add`. */
   remove(pool: Pool): void {
-    for (const key of this.tallied.get(pool) ?? []) {
+    for (const key of this.talliedByPool.get(pool) ?? []) {
       const count = (this.tally.get(key) ?? 0) - 1;
       if (count > 0) this.tally.set(key, count);
       else this.tally.delete(key);
     }
-    this.tallied.delete(pool);
+    this.talliedByPool.delete(pool);
   }
 
   /** The classes of the devices of a counted pool. */
   namesIn(pool: Pool): readonly string[] {
-    return [...new Set(this.tallied.get(pool))].flatMap((key) => key.split(","));
+    return [...new Set(this.talliedByPool.get(pool))].flatMap((key) => key.split(","));
   }
 
   /** Derives the resource names from the counted devices. Returns whether they have changed. */
-  settle(): boolean {
-    const before = JSON.stringify([...this.charges, ...this.extended]);
+  deriveNames(): boolean {
+    const before = JSON.stringify([...this.charges, ...this.classByExtendedName]);
     const combinations = [...this.tally.keys()].map((key) => key.split(","));
     const classes = this.selectors.map(([each]) => each);
-    [this.charges, this.extended] = [new Map(), new Map()];
+    this.charges = new Map();
+    this.classByExtendedName = new Map();
     for (const own of classes) {
-      const found = combinations.filter((names) => names.includes(own.name));
-      const wider = classes
-        .filter(({ name }) => found.length > 0 && found.every((names) => names.includes(name)))
+      const ownSets = combinations.filter((names) => names.includes(own.name));
+      const enclosingNames = classes
+        .filter(({ name }) => ownSets.length > 0 && ownSets.every((names) => names.includes(name)))
         .flatMap(({ extendedResourceName }) => extendedResourceName || []);
-      this.charges.set(own.name, [...new Set([resourceNameOf(own), ...wider])]);
+      this.charges.set(own.name, [...new Set([resourceNameOf(own), ...enclosingNames])]);
       const newest = classes.find((each) => resourceNameOf(each) === resourceNameOf(own)) ?? own;
-      if (own.extendedResourceName && found.length > 0)
-        this.extended.set(own.extendedResourceName, newest.name);
+      if (own.extendedResourceName && ownSets.length > 0)
+        this.classByExtendedName.set(own.extendedResourceName, newest.name);
     }
-    return before !== JSON.stringify([...this.charges, ...this.extended]);
+    return before !== JSON.stringify([...this.charges, ...this.classByExtendedName]);
   }
 
   /** The resources that one device of a class is charged as. */
@@ -101,7 +102,8 @@ export class ClassIndex {
   /** The least that any alternative of a request takes of each resource. */
   leastFor(alternatives: readonly AlternativeSpec[]): Resources {
     const charges = alternatives.map((spec) => this.chargeFor(spec, fewestOf(spec)));
-    const least = (type: string): number => Math.min(...charges.map((of) => amountOf(of, type)));
+    const least = (type: string): number =>
+      Math.min(...charges.map((each) => amountOf(each, type)));
     return resourcesOf(typesOf(charges.reduce(plus, {})).map((type) => [type, least(type)]));
   }
 
@@ -109,7 +111,7 @@ export class ClassIndex {
   findServing(resourceName: string): string | undefined {
     return resourceName.startsWith(classResourcePrefix)
       ? resourceName.slice(classResourcePrefix.length)
-      : this.extended.get(resourceName);
+      : this.classByExtendedName.get(resourceName);
   }
 
   /**

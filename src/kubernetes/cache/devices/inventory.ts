@@ -69,34 +69,36 @@ export class Inventory {
       for (const [id, pool] of this.pools) if (!changedPools.has(id)) classes.add(pool);
     }
     const nodes = new Set<string>();
-    let isEverywhere = hasChangedClasses;
+    let affectsAllNodes = hasChangedClasses;
     for (const id of changedPools) {
       for (const [pool, operation] of this.rebuild(id)) {
         const isNetwork = pool.reaches.some((reach) => reach.allNodes || reach.nodeSelector);
         if (isNetwork) this.networkPools[operation](pool);
-        isEverywhere ||= isNetwork;
-        for (const { nodeName } of isNetwork ? [] : pool.reaches) {
+        affectsAllNodes ||= isNetwork;
+        if (isNetwork) continue;
+        for (const { nodeName } of pool.reaches) {
           if (!nodeName) continue;
           this.poolsByNode[operation](nodeName, pool);
           nodes.add(nodeName);
         }
       }
     }
-    if (isEverywhere)
+    if (affectsAllNodes)
       this.networkClasses = new Set(
         [...this.networkPools].flatMap((pool) => classes.namesIn(pool)),
       );
     changedPools.clear();
     this.hasChangedClasses = false;
-    const affectsClaims = classes.settle() || hasChangedClasses;
-    return { nodes: isEverywhere ? "all" : nodes, affectsClaims };
+    const affectsClaims = classes.deriveNames() || hasChangedClasses;
+    return { nodes: affectsAllNodes ? "all" : nodes, affectsClaims };
   }
 
   private rebuild(id: string): (readonly [Pool, "add" | "delete"])[] {
     const slices = [...this.sliceNames.get(id)]
       .sort(compare)
       .flatMap((name) => this.slices.get(name) ?? []);
-    const [old, pool] = [this.pools.get(id), buildPool(slices, [...this.rules.values()])];
+    const old = this.pools.get(id);
+    const pool = buildPool(slices, [...this.rules.values()]);
     setOrDelete(this.pools, id, pool ?? null);
     if (old) this.classes.remove(old);
     if (pool) this.classes.add(pool);
@@ -125,12 +127,16 @@ export class Inventory {
     if (this.stocks.get(given.name)?.node === given) return given;
     const pools = [...this.poolsByNode.get(given.name), ...this.networkPools];
     const stock = pools.length === 0 ? noStock : stockOf(pools, given);
-    const own = given.allocatableWithoutDevices ?? given.allocatable;
-    const counts = this.classes.count(stock.devices, amountOf(own, "pods"));
+    const withoutDevices = given.allocatableWithoutDevices ?? given.allocatable;
+    const counts = this.classes.count(stock.devices, amountOf(withoutDevices, "pods"));
     const node =
-      isZero(counts) && own === given.allocatable
+      isZero(counts) && withoutDevices === given.allocatable
         ? given
-        : { ...given, allocatable: plus(own, counts), allocatableWithoutDevices: own };
+        : {
+            ...given,
+            allocatable: plus(withoutDevices, counts),
+            allocatableWithoutDevices: withoutDevices,
+          };
     this.stocks.set(node.name, { node, stock });
     return node;
   }
