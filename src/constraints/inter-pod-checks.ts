@@ -8,7 +8,7 @@ import type { NodeInfo, TopologyCounts } from "./topology-counts.js";
 /** Why other pods rule out a node; undefined if they do not. */
 export type Check = (node: NodeInfo) => string | undefined;
 
-/** Whether a placed pod counts for a required anti-affinity or spread of a pod. */
+/** Whether any placed pod matches a required anti-affinity term or spread rule of a pod. */
 export function countsAnyPod({ apart, spread }: PodRules, topology: TopologyCounts): boolean {
   // Thousands of waiting gangs would otherwise each create a counter, and evict those in use.
   const mayMatch = ({ pods }: AffinityTerm | Spread) =>
@@ -20,9 +20,10 @@ export function countsAnyPod({ apart, spread }: PodRules, topology: TopologyCoun
 }
 
 /**
- * The inter-pod checks for a pod, given the current placements.
+ * Builds the checks of a pod's required affinity, anti-affinity and spread, given the current
+ * placements.
  *
- * @param banned  from `antiAffinitiesAgainst`
+ * @param banned  the anti-affinity terms of placed pods that match this pod
  */
 export function checksOf(
   pod: Pod,
@@ -59,6 +60,7 @@ function checkAntiAffinity(rule: AffinityTerm, topology: TopologyCounts): Check 
   return refuseWhereAny(rule.topologyKey, countsOf(rule, topology), reason);
 }
 
+/** Refuses the domains in which a placed pod has this anti-affinity term. */
 function checkExistingAntiAffinity(term: AffinityTerm, topology: TopologyCounts): Check {
   const { topologyKey, text } = term;
   const domainCounts = topology.domainCounts({
@@ -81,7 +83,10 @@ function refuseWhereAny(topologyKey: string, domainCounts: DomainCounts, reason:
   };
 }
 
-/** The first pod of a group with affinity to itself may go to any domain. */
+/**
+ * Requires a matching pod in the node's domain, for each term. The first pod of a group with
+ * affinity to itself may go to any domain, or the group could never start.
+ */
 function checkAffinity(pod: Pod, terms: readonly AffinityTerm[], topology: TopologyCounts): Check {
   const counters = terms.map((term) => ({ ...term, domainCounts: countsOf(term, topology) }));
   const isFirst =
@@ -96,9 +101,11 @@ function checkAffinity(pod: Pod, terms: readonly AffinityTerm[], topology: Topol
   };
 }
 
+/** Refuses the domains in which the pod would exceed the emptiest by more than `maxSkew`. */
 function checkSpread(pod: Pod, rule: Spread, topology: TopologyCounts): Check {
   const { topologyKey, pods, maxSkew, minDomains } = rule;
   const domainCounts = spreadCountsOf(rule, topology);
+  // The counter knows only the domains that have pods. If any other exists, the minimum is 0.
   const isEverywhere = domainCounts.size >= Math.max(minDomains, topology.countDomains(rule));
   const fewest = isEverywhere ? domainCounts.fewest : 0;
   const most = maxSkew + fewest - (pods.matches(pod) ? 1 : 0);

@@ -19,7 +19,9 @@ export class Namespaces {
     return labels;
   };
 
-  /** Checks for changes. */
+  /**
+   * Compares the labels that were looked up with the book's, and raises `version` if they differ.
+   */
   refresh(): this {
     for (const [namespace, old] of this.known) {
       const labels = this.find(namespace);
@@ -27,7 +29,8 @@ export class Namespaces {
       this.known.set(namespace, labels);
       if (hasAll(labels, old) && hasAll(old, labels)) continue;
       this.version += 1;
-      // It has probably been deleted. Otherwise the new version has it looked up again.
+      // A namespace without labels has probably been deleted. If it still exists, the new version
+      // causes a recount, which looks it up again.
       if (Object.keys(labels).length === 0) this.known.delete(namespace);
     }
     return this;

@@ -3,8 +3,9 @@ import type { Constraints } from "./constraints.js";
 import { findMissing, matchesTerm, renderTerm } from "./selectors.js";
 import { countSoftTaints, findTaint, renderTaint } from "./taints.js";
 
-/** A node as the rules see it. */
+/** The labels and taints of a node, with its name. */
 export interface NamedMachine extends Machine {
+  /** The node's name, which `matchFields` reads as `metadata.name`. */
   readonly id: string;
 }
 
@@ -40,7 +41,10 @@ export function refuseTaints(
   return taint === undefined ? undefined : `untolerated taint ${renderTaint(taint)}`;
 }
 
-/** The weights of the node affinity that a node meets, less 100 for each taint against it. */
+/**
+ * Scores a node for a pod; higher is better. The score is the sum of the weights of the preferred
+ * node affinity terms that match, less 100 for each untolerated `PreferNoSchedule` taint.
+ */
 export function scoreNode(
   { affinity, tolerations }: Constraints,
   { id, labels, taints }: NamedMachine,

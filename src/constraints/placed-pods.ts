@@ -11,7 +11,7 @@ export interface ExistingAntiAffinity extends AffinityTerm {
   readonly holders: PodsByNode;
 }
 
-/** Selectors on further label keys scan all nodes. */
+/** The most label keys that are indexed. Selectors on further keys scan all nodes. */
 const maxIndexedKeys = 32;
 
 const nowhere: ReadonlyMap<string, number> = new Map();
@@ -69,7 +69,7 @@ export class PlacedPods {
     return byValue.get(value) ?? nowhere;
   }
 
-  /** Counts the pods of a node in or out. */
+  /** Adds the pods of a node to the index, or with -1 removes them. */
   count(node: NodeInfo, one: 1 | -1): void {
     for (const [key, byValue] of this.byLabel) countLabel(byValue, key, node, one);
     for (const pod of node.pods)

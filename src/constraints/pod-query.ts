@@ -50,7 +50,7 @@ export function peersOf(term: Pick<PodTerm, "labelSelector" | "matchLabelKeys">,
   return query;
 }
 
-/** Pods that all of these queries count. */
+/** Combines queries into one that matches only the pods that all of them match. */
 export function inAll(queries: readonly PodQuery[]): PodQuery {
   const [only] = queries;
   if (only !== undefined && queries.length === 1) return only;

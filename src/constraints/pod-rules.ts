@@ -83,7 +83,7 @@ function requiredBy(affinity: PodAffinity | undefined): readonly PodTerm[] {
   return affinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
 }
 
-/** As in Kubernetes, a pod counts only if it matches all terms. */
+/** Makes each term count only the pods that match all terms, as Kubernetes does for affinity. */
 function allOf(terms: readonly AffinityTerm[]): readonly AffinityTerm[] {
   const pods = inAll(terms.map((term) => term.pods));
   return terms.map(({ topologyKey }) => termOf(topologyKey, pods));

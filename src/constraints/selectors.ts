@@ -15,7 +15,10 @@ export function matchesLabels(selector: LabelSelector | undefined, labels: Label
 /** One label of a pod. */
 export type Label = readonly [key: string, value: string];
 
-/** A label without which a selector cannot match. The last is usually the most specific. */
+/**
+ * Finds a label without which a selector cannot match; undefined if there is none. Of several it
+ * takes the last, which is usually the most specific.
+ */
 export function findRequiredLabel(selector: LabelSelector | undefined): Label | undefined {
   const labels: Label[] = Object.entries(selector?.matchLabels ?? {});
   for (const { key, operator, values } of selector?.matchExpressions ?? [])
@@ -29,7 +32,7 @@ export function findMissing(labels: Labels, wanted: Labels): string | undefined 
   return key === undefined ? undefined : `${key}=${wanted[key]}`;
 }
 
-/** Whether a node matches one term; without any expression it does not. */
+/** Whether a node matches one node selector term. A term without expressions matches no node. */
 export function matchesTerm(term: NodeSelectorTerm, labels: Labels, nodeID: string): boolean {
   const { matchExpressions, matchFields } = term;
   const [expressions, fields] = [matchExpressions ?? [], matchFields ?? []];

@@ -89,7 +89,11 @@ const pod: Shape = {
   },
 };
 
-/** The path of the first invalid field of a pod, such as `constraints.tolerations`, if any. */
+/**
+ * Checks a value against the fields that `podTags` accepts. Returns the path of the first invalid
+ * or unknown field, such as `constraints.tolerations`; an empty string if the value is no object of
+ * fields; or undefined if it is valid.
+ */
 export function findPodFault(value: unknown): string | undefined {
   return faultIn(value, pod, "");
 }

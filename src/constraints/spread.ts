@@ -13,8 +13,9 @@ export interface Spread {
   readonly pods: PodQuery;
   /** Whether a node counts at all. */
   readonly isCounted: (node: NamedMachine) => boolean;
-  /** The cache keys of its counts, and of its domains alone. */
+  /** The cache key of its pod counts. */
   readonly text: string;
+  /** The cache key of its set of domains, whichever pods are counted. */
   readonly domainsText: string;
 }
 

@@ -12,12 +12,15 @@ export function podTags(
   return { [tag]: JSON.stringify(pod) };
 }
 
-/** A book for hosts without one of their own: it reads the tags that `podTags` wrote. */
+/**
+ * Creates a `Book` that reads each member's pod from the tags that `podTags` wrote. It is for
+ * callers that keep no list of pods of their own.
+ */
 export function podsInTags(): Book {
   return { podOf: podInTags };
 }
 
-/** Whether the pod of a member can never change, because its tags cannot. */
+/** Whether a book reads pods from tags. The pod of a member can then never change. */
 export function readsOnlyTags({ podOf }: Book): boolean {
   return podOf === podInTags;
 }
@@ -33,7 +36,10 @@ export function constraintTagIn(tags: Readonly<Record<string, string>>): string 
   return tags[tag];
 }
 
-/** An invalid tag makes the pod unschedulable, as its constraints are unknown. */
+/**
+ * Decodes the tag of `podTags`. An invalid tag makes the pod unschedulable, because its constraints
+ * are unknown.
+ */
 export function readPod(text: string | undefined): Pod {
   if (text === undefined) return {};
   try {

@@ -34,7 +34,7 @@ function isTolerated(taint: Taint, tolerations: readonly Toleration[]): boolean 
   return tolerations.some((each) => tolerates(each, taint));
 }
 
-/** Kubernetes accepts no plus sign and no leading zeros. */
+/** Parses an integer as Kubernetes does, without a plus sign or leading zeros; else undefined. */
 function integerOf(text: string | undefined): bigint | undefined {
   return text && /^(0|-?[1-9][0-9]{0,18})$/.test(text) ? BigInt(text) : undefined;
 }

@@ -1,3 +1,20 @@
+// Pod affinity and topology spread ask how many matching pods each topology domain has, for example
+// how many pods with `app=web` run in each zone. Counting them anew for each pending pod would read
+// the whole cluster. This file keeps a copy of each node with its pods, and reads again only the
+// nodes that have changed.
+//
+// That copy combines two sources:
+// - The scheduler core passes `Sites` to each node filter. A site is a node as the core sees it,
+//   with its members: the allocations on it, including tentative ones. Each call of the core has a
+//   new `Sites` object, whose `changed` lists the nodes whose members have changed during that
+//   call.
+// - The book is the caller's lister of pods and nodes. It gives the pod behind a member, the labels
+//   and taints of a node, and the pods that the core does not know. It may keep a change log too.
+//
+// `update` reads both change logs, and appends each node that differs to a third one, `log`. Each
+// counter (`DomainCounts`) follows that log. So if one pod is placed in a cluster of 5,000 nodes,
+// one node is read again, and each counter recounts that node when it is next used.
+
 import type { AskedMember, Conditions, Site, Sites } from "../core/contract/host.js";
 import { type Book, bookChanges, type Machine, type Pod } from "./book.js";
 import type { Labels } from "./constraints.js";
@@ -16,30 +33,37 @@ export interface NodeInfo extends NamedMachine {
   readonly pods: readonly Pod[];
   /** Equal for equal labels and taints. */
   readonly text: string;
-  /** Its inputs, which are compared by identity to detect changes. */
+  /** What this copy was built from. The parts are compared by identity to detect changes. */
   readonly source: Source;
 }
 
 interface Source {
   readonly site: Site;
+  /** The node's labels and taints from the book. Null: the book has none. */
   readonly machine: Machine | null;
   readonly members: readonly AskedMember[];
+  /** The pods on the node that the core does not know. */
   readonly others: readonly Pod[];
 }
 
 const noPods: readonly Pod[] = [];
 
-/** Bounds on the change log and on the cache of counters. */
+/** A longer `log` is replaced by an empty one, which makes each counter recount all its nodes. */
 const maxLogLength = 10_000;
+/** The most entries in each of the caches `counters` and `domainTotals`. */
 const maxCounters = 256;
 
-/** Shared by all hosts, so that a caller can switch between them behind one callback. */
+/**
+ * The source of `nodesVersion`. It is shared by all instances, so that a version never stands for
+ * two sets of nodes, even if a caller switches between several filters behind one callback.
+ */
 let lastNodesVersion = 0;
 
-/** The pods on each node of a partition and their counts by domain, updated incrementally. */
+/** The pods on each node of one partition (a separate cluster), and their counts by domain. */
 export class TopologyCounts {
+  /** By node ID. */
   readonly nodes = new Map<string, NodeInfo>();
-  /** The nodes that changed, in order. A new array forces a full recount. */
+  /** The IDs of the nodes that have changed, in order. A new array forces a full recount. */
   log: string[] = [];
   /** How many nodes have a taint. */
   tainted = 0;
@@ -47,22 +71,33 @@ export class TopologyCounts {
   softTainted = 0;
   /** Changes when a node comes or goes, or gets other labels or taints. */
   nodesVersion = 0;
-  /** For this version of the nodes, by their key: the conditions that ignore other pods. */
+  /**
+   * A cache of the node filters that do not depend on other pods, by the text of their rules. It is
+   * cleared whenever `nodesVersion` changes.
+   */
   readonly sharedConditions = new Map<string, Conditions>();
+  /** An index of the same pods by label and by anti-affinity term. */
   readonly pods: PlacedPods;
+  /** The cached results of `countDomains`. */
   private readonly domainTotals = new Map<string, number>();
+  /** The counters by the text of their query, the least recently used first. */
   private readonly counters = new Map<string, DomainCounts>();
+  /** The nodes of the latest call of the core. Undefined: the next update must scan them all. */
   private sites: Sites | undefined;
+  /** How many entries of `sites.changed` have been read. */
   private sitesRead = 0;
+  /** The version of the namespace labels with which the counters have counted. */
   private namespacesVersion = 0;
-  /** The node from which `leaveOut` removed a placeholder. */
+  /**
+   * The node from which `leaveOut` has removed a placeholder, until the next update restores it.
+   */
   private leftOutSite: Site | undefined;
   /** Changes to pod labels are tracked only once a pod with inter-pod rules has been seen. */
   private isTrackingPods = false;
   /** The book's log of changes, and how much of it has been read. */
   private bookLog: readonly string[] | undefined;
   private bookRead = 0;
-  /** The nodes with a member whose pod can change without an entry in that log. */
+  /** The nodes with a member whose pod can change without an entry in the book's log. */
   private readonly unloggedNodes = new Set<string>();
 
   constructor(
@@ -73,18 +108,22 @@ export class TopologyCounts {
     this.pods = new PlacedPods(this.nodes, rulesOf);
   }
 
-  /** Applies the changes since the last call. */
+  /** Brings the copy up to date. Call it before each node filter is built. */
   update(sites: Sites): void {
     const { changed } = sites;
     if (this.leftOutSite !== undefined) this.readNode(this.leftOutSite);
     this.leftOutSite = undefined;
+    // A new object means a new call of the core, and the book can change only between calls.
     if (sites !== this.sites) this.catchUp(sites);
     for (; this.sitesRead < changed.length; this.sitesRead++)
       this.readNode(changed[this.sitesRead]);
     if (this.log.length > maxLogLength) this.log = [];
   }
 
-  /** Ignores a placeholder that is being replaced, until the next update. */
+  /**
+   * Removes a placeholder from its node until the next update. A placeholder holds capacity for a
+   * future pod, so it must not count against the pod that is about to replace it.
+   */
   leaveOut(member: AskedMember, site: Site): void {
     this.leftOutSite = site;
     this.readNode(
@@ -93,15 +132,20 @@ export class TopologyCounts {
     );
   }
 
-  /** Starts to track changes to placed pods. */
+  /**
+   * Starts to check whether the book maps a member to another pod object than before, as after an
+   * edit of its labels. A book that reads pods from the members' tags needs no such check, because
+   * tags never change.
+   */
   trackPods(): void {
     if (this.isTrackingPods || readsOnlyTags(this.book)) return;
     this.isTrackingPods = true;
+    // Pods may have changed unnoticed so far, so the next update reads every node.
     this.sites = undefined;
     this.bookLog = undefined;
   }
 
-  /** The up-to-date counts for a query. */
+  /** Returns the up-to-date counter for a query, and creates it on first use. */
   domainCounts(count: Count): DomainCounts {
     const known = this.counters.get(count.text);
     const domainCounts = known ?? new DomainCounts(this, count);
@@ -113,7 +157,7 @@ export class TopologyCounts {
     return domainCounts.refresh();
   }
 
-  /** Over how many domains a rule spreads pods. */
+  /** Counts the domains over which a rule spreads pods, including those without a pod. */
   countDomains({ domainsText, isCounted, topologyKey }: Spread): number {
     const known = this.domainTotals.get(domainsText);
     if (known !== undefined) return known;
@@ -124,13 +168,15 @@ export class TopologyCounts {
     return size;
   }
 
-  /** Reads what the core and the book have changed since the last call. */
+  /** At the start of a call of the core, reads what it and the book have changed since the last. */
   private catchUp(sites: Sites): void {
     const before = this.sites?.changed;
     this.sites = sites;
     const { version } = this.namespaces.refresh();
+    // Other namespace labels can change which pods a query matches, on any node.
     if (version !== this.namespacesVersion) this.log = [];
     this.namespacesVersion = version;
+    // The log of the previous call is complete only if this call names it as its predecessor.
     if (before === undefined || before !== sites.changedBefore) this.rescan(sites);
     else {
       for (const site of new Set(before.slice(this.sitesRead))) this.readNode(site);
@@ -139,21 +185,28 @@ export class TopologyCounts {
     for (const id of this.takeBookChanges()) this.readNode(this.nodes.get(id)?.source.site);
   }
 
-  /** The nodes for which the book may answer differently than in the last call. */
+  /**
+   * Returns the nodes for which the book may answer differently than in the last call, and marks
+   * its log as read.
+   */
   private takeBookChanges(): Iterable<string> {
     const { book, bookLog, bookRead } = this;
     const log = book[bookChanges]?.log();
     this.bookLog = log;
     this.bookRead = log?.length ?? 0;
     if (log && log === bookLog) return new Set([...log.slice(bookRead), ...this.unloggedNodes]);
+    // The book has no log, or has replaced it. Any node may then have changed, unless the book
+    // gives only pods and those are not tracked.
     return this.isTrackingPods || book.nodeOf || book.othersOn ? this.nodes.keys() : [];
   }
 
+  /** The pods on a node that the core does not know. Empty lists are one object, and so equal. */
   private othersOn(id: string): readonly Pod[] {
     const pods = this.book.othersOn?.(id) ?? noPods;
     return pods.length === 0 ? noPods : pods;
   }
 
+  /** Compares all nodes with the core's: reads the new and changed ones, and drops the removed. */
   private rescan(sites: Sites): void {
     this.sitesRead = sites.changed.length;
     const all = [...sites.all];
@@ -161,11 +214,17 @@ export class TopologyCounts {
       const source = this.nodes.get(site.id)?.source;
       if (source?.site !== site || source.members !== site.members) this.readNode(site);
     }
+    // Every node of the core has a copy by now, so equal sizes mean that no copy is left over.
     if (all.length === this.nodes.size) return;
     const present = new Set(all.map(({ id }) => id));
     for (const id of this.nodes.keys()) if (!present.has(id)) this.storeNode(id, undefined);
   }
 
+  /**
+   * Builds the copy of one node anew, unless all that it was built from is unchanged.
+   *
+   * @param members  the members to count as being on the node. Default: all
+   */
   private readNode(site: Site | undefined, members = site?.members ?? []): void {
     if (site === undefined) return;
     const { id, attributes } = site;
@@ -187,6 +246,7 @@ export class TopologyCounts {
       .map((member) => this.book.podOf(member))
       .filter((pod) => pod != null)
       .concat(others);
+    // If only the pods have changed, the labels and taints are not serialized again.
     const { labels, taints, text } =
       known?.source.site === site && known.source.machine === machine
         ? known
@@ -213,8 +273,10 @@ export class TopologyCounts {
     return count + others.length === pods.length;
   }
 
+  /** Replaces the copy of a node, or with undefined removes it, and logs the change. */
   private storeNode(id: string, node: NodeInfo | undefined): void {
     const known = this.nodes.get(id);
+    // The node has come or gone, or has other labels or taints.
     if (known?.text !== node?.text) {
       this.nodesVersion = ++lastNodesVersion;
       this.domainTotals.clear();
@@ -231,6 +293,7 @@ export class TopologyCounts {
     this.log.push(id);
   }
 
+  /** Adds the taints and pods of a node to the totals, or with -1 subtracts them. */
   private count(node: NodeInfo, sign: 1 | -1): void {
     const { taints } = node;
     if (taints != null && taints.length > 0) this.tainted += sign;
@@ -243,7 +306,10 @@ function withText({ labels, taints }: Machine): Machine & Pick<NodeInfo, "text">
   return { labels, taints, text: JSON.stringify([labels, taints]) };
 }
 
-/** The hostname label defaults to the node's ID. */
+/**
+ * The labels of a node that the book does not describe: its attributes in the core, with its ID as
+ * the default hostname.
+ */
 export function labelsBy(id: string, attributes: Labels): Labels {
   return { "kubernetes.io/hostname": id, ...attributes };
 }

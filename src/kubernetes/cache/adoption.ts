@@ -18,16 +18,21 @@ export function namesOtherScheduler({ settings }: ClusterBook, pod: PodFacts): b
   return !servesName(settings, pod.schedulerName);
 }
 
-/** What counts of a pod that is ganger's, by its scheduler name or by adoption; else undefined. */
+/**
+ * Returns a pod as ganger schedules it, if it names ganger or is adopted; else undefined. An
+ * adopted pod loses the fields that ganger cannot trust.
+ */
 export function findOwnFacts(book: ClusterBook, pod: PodFacts): PodFacts | undefined {
   if (!namesOtherScheduler(book, pod)) return pod;
   if (pod.nodeName === null || pod.isMirror) return undefined;
-  // Giving a victim back would confirm its release, and the preemptor would look for another.
+  // A pod that is being evicted stays adopted after the label is removed. Giving it back would
+  // confirm its release, and the preemptor would look for another victim.
   if (!isTenant(book, pod.namespace) && !book.pods.get(pod.uid)?.releaseType) return undefined;
   // No policy has verified its user, and no binding of ganger has recorded its queue.
   const adopted = { ...pod, ugi: nobody, boundQueue: undefined };
   if (!pod.isPlaceholder) return adopted;
-  // It is the other scheduler's to replace or delete. Until then it is charged like any pod.
+  // A placeholder is the other scheduler's to replace or delete. Until then it is charged like any
+  // pod.
   const noGang = { isPlaceholder: false, gang: null, taskGroupName: null, podGroup: null };
   return { ...adopted, ...noGang, applicationID: `${pod.namespace}/Pod/${pod.name}/${pod.uid}` };
 }

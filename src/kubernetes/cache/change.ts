@@ -11,9 +11,11 @@ import type { Action } from "./action.js";
 import type { DeviceChange } from "./devices/device-cache.js";
 import type { Keyed, StorageChange } from "./storage.js";
 
-/** A change in the cluster. */
+/** A change in the cluster, which is the input of `Shim.react`. */
 export type Change =
+  /** A pod was added or has changed. */
   | { readonly kind: "pod"; readonly pod: PodFacts }
+  /** A pod was deleted, or has finished and no longer matters. */
   | {
       readonly kind: "podGone";
       readonly uid: string;
@@ -25,12 +27,15 @@ export type Change =
   | { readonly kind: "namespace"; readonly namespace: NamespaceFacts }
   | { readonly kind: "namespaceGone"; readonly name: string }
   | { readonly kind: "podGroup"; readonly podGroup: PodGroupFacts }
-  /** `namespace/name`, followed by `/format` unless the group is native. */
+  /**
+   * A PodGroup was deleted. Its key is `namespace/name`, and then `/format` unless it is native.
+   */
   | { readonly kind: "podGroupGone"; readonly key: string }
   | { readonly kind: "priorityClass"; readonly priorityClass: PriorityClassFacts }
   /** A new queue configuration, valid or not; null: there is none any more. */
   | { readonly kind: "queues"; readonly request: Configure | null }
   | Keyed<"job", JobFacts>
+  /** The levels of a KAI Topology. */
   | Keyed<"hierarchy", readonly string[]>
   | Keyed<"budget", Budget>
   /** Whether a ResourceQuota limits pods or their resources. */
@@ -42,7 +47,9 @@ export type Change =
 /** The API server has refused an action, for example by an admission policy. */
 export interface Denial {
   readonly kind: "denied";
+  /** The action that was refused. */
   readonly action: Action;
+  /** The server's message, or why the binding is out of date. */
   readonly reason: string;
   /** Bindings of the same gang that were not sent because of it. */
   readonly unsent: readonly Action[];

@@ -19,7 +19,10 @@ export function refuseNewQueues(book: ClusterBook, identity: Identity): string |
   return countNewQueues(book, findTag(identity.tags ?? {}, "namespace") ?? "", leaf);
 }
 
-/** The same for a known leaf. */
+/**
+ * Counts the missing queues on the path to a leaf for a namespace, or says why it may not create
+ * them.
+ */
 export function countNewQueues(
   { partition, createdQueues, now }: ClusterBook,
   namespace: string,

@@ -10,7 +10,7 @@ export type Decision =
       /** The pods that were placed with it, and the number of their nodes. */
       readonly pods: number;
       readonly nodes: number;
-      /** Since its oldest pod was created. */
+      /** The seconds since its oldest pod was created. */
       readonly waitedSeconds: number;
     }
   /** Pods of one application are evicted. */
@@ -18,12 +18,14 @@ export type Decision =
       readonly event: "preempted";
       readonly application: string;
       readonly queue: string;
+      /** How many pods are evicted. */
       readonly pods: number;
       /** The names of the first ten, separated by commas. */
       readonly victims: string;
-      /** Absent if the rule needs no preemptor. */
+      /** The application for which they are evicted. Absent if the rule needs no preemptor. */
       readonly preemptor?: string;
       readonly preemptorQueue: string;
+      /** The preemption rule that allows the eviction. */
       readonly rule: Preemption["rule"];
       readonly reason: string;
     }
@@ -32,10 +34,12 @@ export type Decision =
       readonly event: "hold-reclaimed";
       readonly application: string;
       readonly queue: string;
+      /** For how many pods the capacity was held. */
       readonly places: number;
-      /** Absent if it is not known yet. */
+      /** The application that has taken it. Absent if that is not known yet. */
       readonly preemptor?: string;
     }
+  /** A timeout of an application has passed. */
   | {
       readonly event: "timed-out";
       readonly application: string;
@@ -50,9 +54,11 @@ export type Decision =
       readonly reason: string;
       readonly retryAt: string;
     }
+  /** An application is rejected. */
   | { readonly event: "rejected"; readonly application: string; readonly reason: string }
   /** Bound pods that no queue accepts are counted in the recovery queue. */
   | { readonly event: "recovery-queue"; readonly application: string; readonly reason: string }
+  /** A queue file has taken effect. */
   | {
       readonly event: "queues-loaded";
       readonly queues: number;
@@ -60,4 +66,5 @@ export type Decision =
       /** Names the queues that are open to every namespace. */
       readonly warning?: string;
     }
+  /** A queue file is rejected. */
   | { readonly event: "queues-rejected"; readonly reason: string };

@@ -9,13 +9,17 @@ export class ForeignMembers {
   private readonly byUID = new Map<string, PodFacts>();
   private readonly byApplication = new MultiMap<string, PodFacts>();
 
-  /** @param pod  with the application that it would have as ganger's */
+  /**
+   * Adds a member.
+   *
+   * @param pod  with the application that it would have as ganger's
+   */
   add(pod: PodFacts): void {
     this.byUID.set(pod.uid, pod);
     this.byApplication.add(pod.applicationID, pod);
   }
 
-  /** Returns the member, if there was one. */
+  /** Removes a member, and returns it if there was one. */
   remove(uid: string): PodFacts | undefined {
     const pod = this.byUID.get(uid);
     if (pod !== undefined) this.byApplication.delete(pod.applicationID, pod);
@@ -27,7 +31,10 @@ export class ForeignMembers {
     return [...this.byUID.values()].filter(({ hasEnded }) => hasEnded);
   }
 
-  /** Those in the gang of one of ganger's pods, except the successes of an earlier run. */
+  /**
+   * Lists the foreign members in the gang of one of ganger's pods, except the successes of an
+   * earlier run.
+   */
   listBeside({ applicationID, namespace, controller, createdAt }: PodFacts): readonly PodFacts[] {
     return [...this.byApplication.get(applicationID)].filter(
       (pod) =>

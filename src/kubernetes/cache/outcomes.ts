@@ -15,7 +15,8 @@ export class Outcomes {
   >();
 
   /**
-   * An application was accepted or a pod was placed, so earlier failures have been retried.
+   * Starts to watch for the outcome of an accepted application or a placed pod. Earlier failures of
+   * the application are forgotten, because they have been retried.
    *
    * @param jobKey  of the pod's Job, if that is in the book
    */
@@ -24,20 +25,24 @@ export class Outcomes {
     else this.queuesOfJobs.set(jobKey, queue);
   }
 
-  /** A pod has changed. `outcome` is set if it has ended by itself. */
+  /** Records how a pod has ended, if it has ended by itself. A failure outweighs any success. */
   noteEnd(app: Application | null | undefined, outcome: JobOutcome | undefined): void {
     const known = app ? this.applications.get(app) : undefined;
     if (known && outcome && known.outcome !== "failed") known.outcome = outcome;
   }
 
-  /** The application has no member left. */
+  /** Reports the outcome of an application that has no member left. */
   noteEmpty(app: Application): void {
     const known = this.applications.get(app);
     this.applications.delete(app);
     if (known?.outcome) this.report(known.queue, known.outcome);
   }
 
-  /** @param job  null if it was deleted */
+  /**
+   * Reports the outcome of a watched Job once its status shows one.
+   *
+   * @param job  null if it was deleted
+   */
   noteJob(key: string, job: JobFacts | null): void {
     const queue = this.queuesOfJobs.get(key);
     if (job === null || job.outcome) this.queuesOfJobs.delete(key);

@@ -10,7 +10,10 @@ import type { Pod } from "./entries.js";
 /** A pod that has not appeared by then was probably not created. */
 const creationTimeoutMs = 10_000;
 
-/** Notes that a placeholder pod may now exist on its node, or with false that it was refused. */
+/**
+ * Records that a placeholder pod may now exist on its node, or with false that its creation was
+ * refused. Other kinds of action are ignored.
+ */
 export function trackSentPlaceholder(book: ClusterBook, action: Action, mayExist: boolean): void {
   if (action.kind !== "createPlaceholder") return;
   const node = book.nodes.get(action.nodeName ?? "");
@@ -22,7 +25,7 @@ export function trackSentPlaceholder(book: ClusterBook, action: Action, mayExist
   else node.sentPlaceholders.delete(`${applicationID}/${name}`);
 }
 
-/** The core counts this placeholder pod, or it is gone. */
+/** Stops waiting for a placeholder pod, because the core counts it or it is gone. */
 export function forgetSentPlaceholder({ nodes }: ClusterBook, { facts }: Pod): void {
   nodes.get(facts.nodeName ?? "")?.sentPlaceholders?.delete(`${facts.applicationID}/${facts.name}`);
 }

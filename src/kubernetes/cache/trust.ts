@@ -78,7 +78,8 @@ export function findOpenQueues({ placementRules, queues }: Partition): readonly 
     name === "provided" || (parent !== null && isRequested(parent));
   if (!placementRules.some((rule) => isRequested(rule) && !usesNamespace(rule))) return [];
   const creates = placementRules.some(({ create }) => create);
-  // An explicit `*` is the administrator's decision.
+  // A queue is not reported if it or an ancestor lists namespaces, even `*`, because that is the
+  // administrator's decision.
   const isDecided = (path: string | null): boolean => {
     const settings = queues.get(path ?? "")?.settings;
     return settings !== undefined && (!!settings.submitNamespaces || isDecided(settings.parent));

@@ -46,7 +46,10 @@ export function refuseTypes(
   );
 }
 
-/** What bound pods are charged. A type that no node has takes nothing from another pod. */
+/**
+ * Returns what a bound pod is charged: its resources without the unknown types beyond its
+ * namespace's limit. That is safe, because a type that no node has takes nothing from another pod.
+ */
 export function withAdmittedTypes(
   book: ClusterBook,
   namespace: string,

@@ -19,7 +19,9 @@ export class ApiFailures {
     if (status !== null) this.reasons.set(action, message);
   }
 
-  /** Adds the pods that these failures block, replacing any other reason. */
+  /**
+   * Adds the pods that these failures block to a list of pending pods, replacing any other reason.
+   */
   addTo(waiting: readonly WaitingPod[], { book, state }: Shim): readonly WaitingPod[] {
     const heldUp = new Map<string, WaitingPod>();
     for (const [action, reason] of this.reasons) {

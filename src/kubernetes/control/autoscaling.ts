@@ -14,7 +14,10 @@ import { pauseFor } from "./pause.js";
 
 /** How often the buffers, or a missing API or permission, are checked again. */
 const relistMs = 15_000;
-/** A new buffer is unready until the autoscaler has seen its template. */
+/**
+ * After this long, an unready buffer counts as refused. A new one is unready too, until the
+ * autoscaler has seen its template.
+ */
 const maxUnreadyMs = 45_000;
 const defaultTimeoutMs = 15 * 60_000;
 const adoptionDelaysMs = [0, 200, 1000, 3000];
@@ -33,7 +36,7 @@ export class Autoscaling {
   readonly writer: BufferWriter;
   private readonly timeoutMs: Millis;
   private readonly warnedOf = new Set<number | null>();
-  /** By the name of a buffer. */
+  /** By the name of a buffer: since when it has been unready. */
   private unreadySince = new Map<string | undefined, Millis>();
   private relistAt: Millis = 0;
 
@@ -48,7 +51,10 @@ export class Autoscaling {
     this.writer = new BufferWriter(api, schedulerName, (fault, id) => this.onWriteFault(fault, id));
   }
 
-  /** Retries the first list briefly. Without it, gangs that have buffers would be Unschedulable. */
+  /**
+   * Adopts the previous leader's buffers, and retries their list briefly. Without that list, the
+   * pods of gangs that have buffers would be marked Unschedulable.
+   */
   async adopt(signal: AbortSignal): Promise<void> {
     for (const ms of adoptionDelaysMs) {
       if (this.relistAt > 0 || signal.aborted) return;
@@ -81,11 +87,17 @@ export class Autoscaling {
     this.relistAt = now + relistMs;
   }
 
-  /** An autoscaler refills a buffer whose capacity pods have taken, so it must be emptied first. */
+  /**
+   * Empties an application's buffers before its pods are bound, because an autoscaler refills a
+   * buffer whose capacity pods have taken. Undefined if there is nothing to wait for.
+   */
   readonly beforeBinding = (applicationID: string): Promise<void> | undefined =>
     this.shim.book.canScaleUp ? this.writer.withdraw(applicationID) : undefined;
 
-  /** Cluster Autoscaler, for example, submits the template to admission control in a dry run. */
+  /**
+   * Treats the buffers that stay unready as refused. Cluster Autoscaler, for example, submits the
+   * template to admission control in a dry run, which may be denied.
+   */
   private giveUpUnready(buffers: readonly BufferObject[], now: Millis): void {
     const before = this.unreadySince;
     this.unreadySince = new Map();

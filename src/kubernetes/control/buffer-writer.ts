@@ -1,3 +1,19 @@
+// Asks a cluster autoscaler for the nodes that waiting gangs lack, by writing CapacityBuffers. A
+// buffer requests spare capacity for `replicas` pods of one PodTemplate. A gang, which is one
+// application of the scheduler, has a buffer for each template that it needs. The annotation
+// `attempt` records the progress of its scale-up, so that the next leader can continue it.
+//
+// The caller passes the buffers that should exist, the plan, to `write` about once a second. That
+// compares the plan (`wanted`) with the buffers that exist (`stored`), and works in this order:
+// 1. It shrinks the buffers that are larger than planned, and scales unwanted ones to zero.
+// 2. It holds back the growth of an application whose old buffers the autoscaler still counts, so
+//    that the gang's nodes are not requested twice.
+// 3. It creates or updates up to 20 buffers.
+// 4. It deletes up to 20 unwanted buffers that the autoscaler has released.
+//
+// `withdraw` empties an application's buffers just before its pods are bound. The autoscaler would
+// otherwise add nodes again for the capacity that those pods take.
+
 import { randomUUID } from "node:crypto";
 import type { Millis } from "../../core/base/time.js";
 import { findText, type ObjectMeta } from "../objects/parsing/object-meta.js";
@@ -10,17 +26,22 @@ import { Semaphore } from "./semaphore.js";
 
 const apiVersion = "autoscaling.x-k8s.io/v1beta1";
 
-/** It owns the buffers, so that Kubernetes deletes them when ganger or the setting is removed. */
+/**
+ * The ClusterRole that owns the buffers, so that Kubernetes deletes them when ganger or its
+ * autoscaling setting is removed.
+ */
 const role = {
   apiVersion: "rbac.authorization.k8s.io/v1",
   kind: "ClusterRole",
   name: "ganger-autoscaling",
 };
 
+/** The most buffers that one `write` creates or updates, and the most that it deletes. */
 const maxWritesPerCall = 20;
 
-/** The longest that a withdrawal delays a binding, and how often it reads the status meanwhile. */
+/** The longest that a withdrawal delays a binding. */
 const maxWithdrawalMs = 5000;
+/** How often a withdrawal reads the status of a buffer. */
 const pollMs = 100;
 
 /**
@@ -32,17 +53,21 @@ const lingerMs = 40_000;
 /** A buffer that exists. */
 interface Stored {
   object: BufferObject;
+  /** Whether its PodTemplate is known to exist. */
   hasTemplate?: boolean;
+  /** Since when the plan has lacked it; undefined while it is wanted. */
   unwantedSince?: Millis | undefined;
 }
 
 /** Keeps the CapacityBuffers of one scheduler equal to a plan. Each owns its PodTemplate. */
 export class BufferWriter {
-  /** Both by `namespace/name`. */
+  /** The buffers as last listed or written, by `namespace/name`. */
   private stored = new Map<string, Stored>();
+  /** The latest plan, by `namespace/name`. */
   private wanted = new Map<string, Buffer>();
   /** The keys to write, in order. One that has failed joins at the end, and so blocks no other. */
   private readonly due = new Set<string>();
+  /** Lets only one list or round of writes run at a time, as each updates `stored`. */
   private readonly mutex = new Semaphore(1);
 
   constructor(
@@ -56,7 +81,7 @@ export class BufferWriter {
     return [...this.stored.keys()].some((key) => !this.wanted.has(key));
   }
 
-  /** Reads the buffers that exist. Throws an `ApiError`. */
+  /** Reads this scheduler's buffers from the API server into `stored`. Throws an `ApiError`. */
   list(): Promise<readonly BufferObject[]> {
     const selector = `${bufferKeys.scheduler}=${this.schedulerName}`;
     const path = `/apis/${apiVersion}/capacitybuffers?labelSelector=${selector}`;
@@ -68,13 +93,17 @@ export class BufferWriter {
           { ...this.stored.get(keyOf(object.metadata)), object },
         ]),
       );
+      // If the autoscaler cannot find a template, the next write creates it again.
       for (const each of this.stored.values())
         if (hasReason(each.object, "PodTemplateNotFound")) each.hasTemplate = false;
       return items;
     });
   }
 
-  /** Shrinks every buffer that exceeds a plan, and then makes some of its other writes. */
+  /**
+   * Takes a new plan, and makes the four steps described above. A failed request goes to `onFault`,
+   * and a later call tries again.
+   */
   write(buffers: readonly Buffer[], now: Millis): Promise<void> {
     this.wanted = new Map(buffers.map((buffer) => [keyOf(buffer), buffer]));
     return this.mutex.take(async () => {
@@ -104,6 +133,7 @@ export class BufferWriter {
     ]);
   }
 
+  /** Shrinks an application's buffers, and polls until their status follows or the signal fires. */
   private async scaleToZero(applicationID: string, signal: AbortSignal): Promise<void> {
     await this.mutex.take(() => this.shrink(this.storedOf(applicationID)));
     await this.runAll(this.storedOf(applicationID), async ({ object }) => {
@@ -114,6 +144,7 @@ export class BufferWriter {
     });
   }
 
+  /** Queues the wanted buffers that are out of date, and takes the next few from that queue. */
   private takeDue(): readonly Buffer[] {
     for (const [key, buffer] of this.wanted) if (!this.isWritten(buffer)) this.due.add(key);
     const taken: Buffer[] = [];
@@ -130,12 +161,16 @@ export class BufferWriter {
     return [...this.stored.values()].filter(({ object }) => applicationOfBuffer(object) === id);
   }
 
+  /** Patches those of these buffers that exceed the plan. */
   private shrink(buffers: readonly Stored[]): Promise<void> {
     const excessive = buffers.filter((each) => this.isExcessive(each));
     return this.runAll(excessive, (each) => this.patch(each));
   }
 
-  /** While the autoscaler still counts an application's old buffers, its new ones do not grow. */
+  /**
+   * Caps the plan at the present sizes, for each application whose old buffers the autoscaler still
+   * counts: their shrinking has failed, or the status of an unwanted one does not show it yet.
+   */
   private deferGrowth(): void {
     const old = [...this.stored].filter(
       ([key, each]) =>
@@ -148,40 +183,53 @@ export class BufferWriter {
     }
   }
 
+  /**
+   * Whether a buffer has more replicas than planned, or is unwanted and still records an attempt,
+   * which a new leader would continue.
+   */
   private isExcessive({ object: { metadata, spec } }: Stored): boolean {
     const wanted = this.wanted.get(keyOf(metadata));
     const hasStaleAttempt = !wanted && findText(metadata.annotations, bufferKeys.attempt) !== null;
     return hasStaleAttempt || (spec.replicas ?? 0) > (wanted?.replicas ?? 0);
   }
 
+  /** Whether a planned buffer exists with its template, its replicas and its attempt. */
   private isWritten(buffer: Buffer): boolean {
     const { object, hasTemplate } = this.stored.get(keyOf(buffer)) ?? {};
     if (!hasTemplate || object?.spec.replicas !== buffer.replicas) return false;
     return object.metadata.annotations?.[bufferKeys.attempt] === JSON.stringify(buffer.attempt);
   }
 
+  /** Whether a buffer is unwanted and may be deleted now. It also updates `unwantedSince`. */
   private isDueForDeletion(stored: Stored, now: Millis): boolean {
     const { metadata, status } = stored.object;
     stored.unwantedSince = this.wanted.has(keyOf(metadata))
       ? undefined
       : (stored.unwantedSince ?? now);
     if (stored.unwantedSince === undefined) return false;
-    // Karpenter writes the first, and Cluster Autoscaler the second.
+    // Karpenter writes the first of these reasons, and Cluster Autoscaler the second.
     const isConfirmed = ["BufferEmpty", "BufferIsEmpty"].some((each) =>
       hasReason(stored.object, each),
     );
+    // Without a status, no autoscaler has acted on the buffer.
     return isConfirmed || !status || now >= stored.unwantedSince + lingerMs;
   }
 
+  /** Writes the planned replicas and attempt to a buffer: 0 and none if it is unwanted. */
   private async patch(stored: Stored): Promise<void> {
     const { metadata } = stored.object;
     const { replicas = 0, attempt } = this.wanted.get(keyOf(metadata)) ?? {};
+    // In a merge patch, null removes the annotation.
     const annotations = { [bufferKeys.attempt]: JSON.stringify(attempt) ?? null };
     const patch = { metadata: { annotations }, spec: { replicas } };
     stored.object = await this.api.request("PATCH", pathOf(metadata), patch, mergePatch);
   }
 
-  /** A buffer starts empty, so that nothing is requested without the right to withdraw it. */
+  /**
+   * Brings a planned buffer up to date: creates it if need be, patches it, and creates its
+   * template. A buffer starts empty and grows only by a patch. So no nodes are requested unless the
+   * scheduler may patch buffers, which it needs to withdraw them.
+   */
   private async put(buffer: Buffer): Promise<void> {
     const stored = this.stored.get(keyOf(buffer)) ?? { object: await this.create(buffer) };
     this.stored.set(keyOf(buffer), stored);
@@ -201,8 +249,10 @@ export class BufferWriter {
     stored.hasTemplate = true;
   }
 
+  /** Creates an empty buffer, still without its template. */
   private async create({ namespace, name, applicationID }: Buffer): Promise<BufferObject> {
     const path = `/apis/${role.apiVersion}/clusterroles/${role.name}`;
+    // If the ClusterRole is missing or may not be read, the buffer gets no owner.
     const owner = await this.api.request<{ metadata: ObjectMeta }>("GET", path).catch((fault) => {
       if (!isUnavailable(fault)) throw fault;
     });
@@ -212,12 +262,14 @@ export class BufferWriter {
       annotations: { [bufferKeys.application]: applicationID },
       ownerReferences: owner && [{ ...role, uid: owner.metadata.uid }],
     };
-    // The template of an earlier buffer of this name may not have been collected yet.
+    // The template gets a random suffix, because that of an earlier buffer of this name may not
+    // have been garbage-collected yet.
     const spec = { replicas: 0, podTemplateRef: { name: `${name}-${randomUUID().slice(0, 8)}` } };
     const body = { apiVersion, kind: "CapacityBuffer", metadata, spec };
     return this.api.request("POST", collectionOf(namespace), body);
   }
 
+  /** Writes all items concurrently, and reports each failed request with its application's ID. */
   private async runAll<Item extends Stored | Buffer>(
     items: readonly Item[],
     write: (item: Item) => Promise<void>,
@@ -234,6 +286,7 @@ function hasReason({ status }: BufferObject, reason: string): boolean {
   return status?.conditions?.some((each) => each.reason === reason) ?? false;
 }
 
+/** Whether the autoscaler's status still counts more replicas than the buffer asks for. */
 function isShrinking({ spec, status }: BufferObject): boolean {
   return (status?.replicas ?? 0) > (spec.replicas ?? 0);
 }

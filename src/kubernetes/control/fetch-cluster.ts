@@ -15,7 +15,10 @@ export interface FetchedCluster {
 /** A kind of object that can be listed. */
 export type Listable = Pick<Resource, "kind" | "group" | "plural" | "versions">;
 
-/** Reads a cluster once. Except for nodes and pods, what cannot be listed counts as absent. */
+/**
+ * Reads once all objects of a cluster that scheduling depends on, and its queue file. Except for
+ * nodes and pods, a kind that is not served or may not be listed counts as absent.
+ */
 export async function fetchCluster(api: Api, maps: QueueMaps): Promise<FetchedCluster> {
   const [items, queues] = await Promise.all([
     fetchObjects(api, resources),
@@ -35,7 +38,11 @@ export async function fetchQueueFile(
   return queues;
 }
 
-/** @param forbidden  receives the kinds that may not be listed, as `kubectl` names them */
+/**
+ * Lists all objects of these kinds.
+ *
+ * @param forbidden  receives the kinds that may not be listed, as `kubectl` names them
+ */
 export async function fetchObjects(
   api: Api,
   kinds: readonly Listable[],
@@ -81,7 +88,10 @@ async function listObjects(pager: Pager, type: object): Promise<readonly object[
   }
 }
 
-/** A user may be allowed to get a ConfigMap or, like the scheduler itself, only to list it. */
+/**
+ * Reads a ConfigMap; empty if it does not exist. A user may be allowed to get it or, like the
+ * scheduler itself, only to list it.
+ */
 async function getConfigMap(api: Api, namespace: string, name: string): Promise<ConfigMapObject> {
   const path = `/api/v1/namespaces/${namespace}/configmaps`;
   try {

@@ -1,3 +1,14 @@
+// Leader election among the replicas of the scheduler, with a Lease of coordination.k8s.io. Each
+// replica, a candidate, calls `acquireOrRenew` about every two seconds. Every write is conditional
+// on the resource version, so only one of two competing candidates succeeds.
+//
+// Clock skew does not matter, because each candidate measures on its own clock. The leader stops
+// acting 10 s after it began its last successful renewal. Another candidate takes the lease only
+// after it has seen it unchanged for 15 s. So at least 5 s lie between two terms of leadership.
+//
+// A long computation can block the leader's event loop. A backup, which runs on another thread,
+// then renews the lease under the same identity, and `isHeld` takes those renewals into account.
+
 import { type Api, ApiError } from "./api.js";
 
 /** Identifies a lease and this candidate for it. */
@@ -8,6 +19,7 @@ export interface LeaseOptions {
   readonly identity: string;
   /** Called when a request fails. */
   readonly onFault?: (fault: ApiError) => void;
+  /** Default: none, so only this object renews the lease. */
   readonly backup?: LeaseBackup;
 }
 
@@ -15,7 +27,10 @@ export interface LeaseOptions {
 export interface LeaseBackup {
   /** Called after each renewal by the holder. */
   noteRenewal(renewed: LeaseObject): void;
-  /** How long ago its next unreported renewal began; undefined if there is none. */
+  /**
+   * Takes the oldest renewal by the backup that has not been reported yet, and returns how long ago
+   * it began; undefined if there is none.
+   */
   takeRenewalAgeMs(): number | undefined;
 }
 
@@ -41,18 +56,16 @@ export interface LeaseObject {
 const durationMs = 15_000;
 /** The leader stops this long after it began its last successful renewal. */
 const deadlineMs = 10_000;
-/** Short enough to allow a second attempt before the deadline. */
+/** The time limit of each request. It allows a second attempt before the deadline. */
 const timeoutMs = 4_000;
 
-/**
- * Leader election with a Lease of coordination.k8s.io. Clock skew does not matter: each candidate
- * measures on its own clock how long the lease has been unchanged.
- */
+/** One candidate's view of the lease. */
 export class Lease {
-  /** The cached object; undefined: it must be read. */
+  /** The Lease as last read or written; undefined: it must be read. */
   private cached: LeaseObject | undefined;
   /** The latest resource version, and when it was first observed. */
   private seen = { version: "", at: 0 };
+  /** When this candidate must stop acting, unless it renews. -Infinity: it is not the leader. */
   private heldUntil = Number.NEGATIVE_INFINITY;
 
   /** @param api should be a separate client, so that renewals do not queue behind bindings */
@@ -67,17 +80,19 @@ export class Lease {
     const now = this.clock.now();
     const takeAgeMs = () => this.options.backup?.takeRenewalAgeMs();
     for (let ageMs = takeAgeMs(); ageMs !== undefined; ageMs = takeAgeMs()) {
+      // The backup's write has changed the resource version.
       this.cached = undefined;
-      // It cannot revive a term that has ended.
+      // A renewal that began after the deadline cannot revive the term, which had ended by then.
       if (now - ageMs < this.heldUntil) this.extend(now - ageMs);
     }
     return now < this.heldUntil;
   }
 
   /**
-   * Renews the lease if it names this candidate, and returns the result.
+   * Renews the lease only if it names this candidate, as the backup must. Returns the renewed
+   * Lease, or undefined if the lease does not name this candidate. Throws an `ApiError`.
    *
-   * @param latest  default: it is read
+   * @param latest  the latest version of the Lease. Default: it is read
    */
   async renewIfOwn(latest?: LeaseObject): Promise<LeaseObject | undefined> {
     this.cached = latest ?? (await this.read());
@@ -86,16 +101,21 @@ export class Lease {
     return this.cached;
   }
 
-  /** Renews the lease, or takes it where it is free. Call it every two seconds or so. */
+  /**
+   * Renews the lease, or takes it if it is free. Call it about every two seconds. A failed request
+   * changes nothing, so a leader stays one until its deadline.
+   */
   async acquireOrRenew(): Promise<void> {
     try {
       this.cached ??= await this.read();
       if (this.isFree(this.cached)) return await this.write(this.options.identity);
+      // Another candidate holds it. The next call reads it again, to see whether it is renewed.
       this.cached = undefined;
       this.heldUntil = Number.NEGATIVE_INFINITY;
     } catch (fault) {
       this.cached = undefined;
       if (!(fault instanceof ApiError)) throw fault;
+      // A conflict only means that another candidate, or the backup, has written first.
       if (fault.status !== 409) this.options.onFault?.(fault);
     }
   }
@@ -113,6 +133,7 @@ export class Lease {
     this.cached = undefined;
   }
 
+  /** Reads the Lease. An empty object stands for one that does not exist yet. */
   private async read(): Promise<LeaseObject> {
     try {
       return await this.api.request<LeaseObject>("GET", this.path, undefined, { timeoutMs });
@@ -122,6 +143,10 @@ export class Lease {
     }
   }
 
+  /**
+   * Whether this candidate may write the lease: it has no holder, is its own, or has been unchanged
+   * for its whole duration. It also records when each new version was first seen.
+   */
   private isFree({ metadata, spec }: LeaseObject): boolean {
     const version = metadata?.resourceVersion ?? "";
     const now = this.clock.now();
@@ -131,12 +156,16 @@ export class Lease {
     return now - this.seen.at >= (spec?.leaseDurationSeconds ?? durationMs / 1000) * 1000;
   }
 
-  /** Fails with a conflict if the lease has changed since it was read. */
+  /**
+   * Writes the lease with this holder, or with null releases it. It creates a Lease that does not
+   * exist, and fails with a conflict if the Lease has changed since it was read.
+   */
   private async write(holderIdentity: string | null): Promise<void> {
     const { namespace, name } = this.options;
     const { metadata, spec } = this.cached ?? {};
     const renewTime = microTimeOf(this.clock.date());
     const isSameHolder = spec?.holderIdentity === holderIdentity;
+    // The first holder of a new Lease makes 0 transitions.
     const transitions = (spec?.leaseTransitions ?? -1) + 1;
     const change = isSameHolder ? {} : { acquireTime: renewTime, leaseTransitions: transitions };
     const term = { holderIdentity, renewTime, leaseDurationSeconds: durationMs / 1000 };
@@ -146,6 +175,7 @@ export class Lease {
       metadata: { ...metadata, namespace, name },
       spec: { ...spec, ...term, ...change },
     };
+    // The term counts from before the request, so it ends before another candidate's wait does.
     const sentAt = this.clock.now();
     this.cached =
       metadata === undefined
@@ -169,7 +199,7 @@ export class Lease {
   }
 }
 
-/** With six decimals: the server takes no other form. */
+/** Formats a date with six decimals, which is the only form that the server accepts in a Lease. */
 function microTimeOf(date: Date): string {
   return date.toISOString().replace("Z", "000Z");
 }

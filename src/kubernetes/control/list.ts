@@ -7,7 +7,7 @@ export interface Page<Item> {
   readonly items?: readonly Item[] | null;
 }
 
-/** Small pages keep the memory and the pauses of the event loop small. */
+/** The page sizes to try in turn. Small pages keep memory and the event loop's pauses small. */
 const pageSizes = [500, 4000, 32_000];
 
 /** Adds query parameters to a path that may already have some. */
@@ -31,7 +31,9 @@ export class Pager {
     return this.level >= pageSizes.length;
   }
 
-  /** Throws status 410 if the list expires. The caller then starts again. */
+  /**
+   * Yields the pages of one list. Throws status 410 if it expires; the caller then starts again.
+   */
   async *pages<Item>(): AsyncGenerator<Page<Item>> {
     const options = { timeoutMs: 120_000, ...this.options };
     // For the API server, 0 means no limit.

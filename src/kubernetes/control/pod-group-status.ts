@@ -1,3 +1,14 @@
+// Writes the scheduling condition of Kubernetes' own PodGroups and CompositePodGroups. It is
+// derived from the book, which is the scheduler's cache of the cluster.
+//
+// The condition is False, with the pending reason of one pod, while the group waits. It becomes
+// True once the group's minimum is bound, and then stays True. Its message names the latest minimum
+// that was bound, such as "its minimum of 3 is bound". If the minimum is raised to 5, the message
+// changes only when five pods are bound. A new leader reads it to tell a growing group from one
+// that has lost pods.
+//
+// The members of a CompositePodGroup are other groups, so its minimum counts scheduled children.
+
 import type { Millis } from "../../core/base/time.js";
 import type { ClusterBook } from "../cache/cluster-book.js";
 import type { Pod } from "../cache/entries.js";
@@ -19,15 +30,15 @@ interface Condition {
 }
 
 const maxWritesPerCall = 20;
-/** The least time between two writes of the same status. */
+/** The least time before a False condition gets another message, or a failed write is repeated. */
 const rewriteMs = 30_000;
 
-/**
- * Maintains the scheduling condition of native PodGroups. Once true, it stays true, and its message
- * names the latest minimum that was bound.
- */
+/** Keeps the scheduling condition of each native PodGroup up to date. */
 export class PodGroupStatusWriter {
-  /** By group key. */
+  /**
+   * By group key: the condition that was last sent, and when. An empty message means that the write
+   * has failed. The UID tells the group from a later one of the same name.
+   */
   private readonly written = new Map<string, Condition & { uid: string | undefined; at: Millis }>();
 
   constructor(
@@ -35,17 +46,25 @@ export class PodGroupStatusWriter {
     private readonly onFault: (fault: ApiError) => void,
   ) {}
 
-  /** Writes some of the conditions that are out of date. Call it about once a second. */
+  /**
+   * Writes some of the conditions that are out of date. Call it about once a second.
+   *
+   * @param waiting  the pending pods, each with its reason as a sentence
+   */
   async update(book: ClusterBook, waiting: readonly WaitingPod[], now: Millis): Promise<void> {
     const reasons = new Map(waiting.map(({ uid, sentence }) => [uid, sentence]));
+    // Forget the groups that were deleted, or created again.
     for (const [key, { uid }] of this.written) {
       if (book.podGroups.get(key)?.uid !== uid) this.written.delete(key);
     }
     const writes: Promise<void>[] = [];
     for (const [key, group] of book.podGroups) {
+      // A native PodGroup has no `format`. Those of other schedulers have no such condition.
       if (group.format !== undefined && group.format !== "composite") continue;
+      // The status already names the present minimum as bound.
       if (group.reachedMinimum === minimumOf(group)) continue;
       const condition = conditionOf(book, group, reasons);
+      // A True condition never becomes False again.
       if (group.isScheduled && condition?.status !== "True") continue;
       if (condition === undefined || !this.isDue(key, condition, now)) continue;
       writes.push(this.write(key, group, condition, now));
@@ -54,13 +73,17 @@ export class PodGroupStatusWriter {
     await Promise.all(writes);
   }
 
+  /** Whether a condition must be written now, given what this writer has last sent. */
   private isDue(key: string, { status, message }: Condition, now: Millis): boolean {
     const last = this.written.get(key);
+    // The first condition, or a new status, is written at once, but False never follows True.
     if (last?.status !== status) return last?.status !== "True";
+    // A new minimum is written at once too. A new pending reason, or a retry, waits.
     const hasOtherMinimum = status === "True" && last.message !== "";
     return last.message !== message && (hasOtherMinimum || now - last.at >= rewriteMs);
   }
 
+  /** Writes the condition of one group, and records the write even if it fails. */
   private async write(
     key: string,
     group: PodGroupFacts,
@@ -71,6 +94,7 @@ export class PodGroupStatusWriter {
     const last = this.written.get(key);
     const isComposite = group.format === "composite";
     const plural = isComposite ? "compositepodgroups" : "podgroups";
+    // The status is new, or its last write has failed. A mere new message keeps the old time.
     const isTransition = last?.status !== condition.status || last.message === "";
     const conditions = [
       {
@@ -93,15 +117,25 @@ export class PodGroupStatusWriter {
       if (!(fault instanceof ApiError)) throw fault;
       // The empty message makes it due again later.
       this.written.set(key, { ...condition, message: "", uid, at: now });
+      // These statuses mean that the group was deleted or created again, which the watch will show.
       if (fault.status !== 404 && fault.status !== 409) this.onFault(fault);
     }
   }
 }
 
+/** How many pods or child groups a group needs. One that declares no gang needs 1. */
 function minimumOf({ gang }: PodGroupFacts): number {
   return gang?.taskGroups[0]?.minMember ?? 1;
 }
 
+/**
+ * Derives the condition of a group from its pods or child groups. It is True if enough of them are
+ * bound or scheduled, and otherwise that of the first one with a pending reason. Undefined if none
+ * has a reason.
+ *
+ * @param reasons  the pending reasons by pod UID
+ * @param depth  how many levels the group is below the one whose condition is written
+ */
 function conditionOf(
   book: ClusterBook,
   group: PodGroupFacts,
@@ -124,9 +158,10 @@ function conditionOf(
   };
   const ofChild = (key: string): Condition | undefined => {
     const child = book.podGroups.get(key);
-    // The parents may form a cycle.
+    // The depth is limited because the groups may name each other as parents in a cycle.
     if (child === undefined || depth >= maxGroupDepth) return undefined;
-    // A child's condition outlives its pods, so it cannot show that a later minimum is bound.
+    // A child's True condition counts for the parent's first minimum. It outlives the child's pods,
+    // so for a later minimum those pods are counted.
     return child.isScheduled && !group.isScheduled
       ? scheduled
       : conditionOf(book, child, reasons, depth + 1);

@@ -11,9 +11,9 @@ import { whileLeading } from "./while-leading.js";
 export interface RunSettings extends ReplicaSettings {
   /** The Lease for leader election. */
   readonly lease: { readonly namespace: string; readonly name: string };
-  /** Unique among the replicas. */
+  /** The name of this replica in the Lease. It must be unique, or two replicas would both lead. */
   readonly identity: string;
-  /** The address for probes and metrics. */
+  /** The address for `/healthz`, `/readyz` and `/metrics`. Port 0 takes any free port. */
   readonly listen: { readonly address: string; readonly port: number };
   /**
    * The address for the status page, which shows every tenant's jobs and has no authentication.
@@ -66,7 +66,10 @@ export async function runScheduler(
   }
 }
 
-/** Scheduling matters more than the page, whose port another replica on this host may have. */
+/**
+ * Serves the status page, if one is configured. A failure is only logged, because scheduling
+ * matters more, and another replica on this host may have the port.
+ */
 async function serveStatus(
   replica: Replica,
   { status }: RunSettings,

@@ -1,3 +1,17 @@
+// Decides which pending pods get their status written now. Each has a pending reason, which says
+// why it waits. Thousands of reasons can change every second, and writing them all would overload
+// the API server.
+//
+// Two limits apply:
+// 1. A pod is due only some time after its last write. `triggers` gives that delay by what has
+//    changed: none for a new nominated node, 5 s for a new kind of reason, 30 s for new details.
+// 2. A token bucket limits the total rate. At 20 pods a second, it holds at most 100 tokens. If
+//    more pods are due than it has tokens, the most urgent ones go first, and the rest stay due.
+//
+// Of a `WaitingPod`, `kind` is the category of its reason, and `sentence` is the text. `wantsNode`
+// says whether an autoscaler should act. `backlogKey` is set only for a pod far back in its queue,
+// and names the rough position there.
+
 import { ascending, inOrder, type Order } from "../../core/base/order.js";
 import type { Millis } from "../../core/base/time.js";
 import type { WaitingPod } from "../reconcile/reports/waiting-pods.js";
@@ -7,36 +21,41 @@ export interface StatusUpdate {
   readonly pod: WaitingPod;
   /** How often this kind of reason has been written, including this time. */
   readonly times: number;
-  /** Nothing was written about the pod before. */
+  /** Whether nothing was written about the pod before. */
   readonly isFirst: boolean;
 }
 
 /** What was last written for a pod. */
 interface WriteRecord {
-  /** Null: nothing yet. */
+  /** The reason that was last written. Null: nothing yet. */
   written: Pick<
     WaitingPod,
     "kind" | "wantsNode" | "sentence" | "nominatedNodeName" | "backlogKey"
   > | null;
-  /** Before the first write: when the pod was first seen pending. */
+  /** When that was. Before the first write: when the pod was first seen pending. */
   writtenAt: Millis;
   /** When it was last seen waiting. */
   seenAt: Millis;
+  /** How often each kind of reason has been written, for the count of its event. */
   readonly timesByKind: Map<string, number>;
 }
 
+/** A pod whose delay has passed. */
 interface Due {
   readonly pod: WaitingPod;
   readonly record: WriteRecord;
-  /** The index into `reasons`. */
+  /** The index of its trigger in `triggers`. Lower is more urgent. */
   readonly rank: number;
 }
 
-/** Reasons for a write in order of precedence, each with its delay after the last write. */
+/**
+ * What causes a write, the most urgent first, each with its delay after the last write. Only the
+ * first trigger that applies to a pod counts.
+ */
 const triggers: readonly { readonly is: Trigger; readonly afterMs: Millis }[] = [
   // Other schedulers must know of a nomination before the victims are gone.
   { is: (pod, written) => written?.nominatedNodeName !== pod.nominatedNodeName, afterMs: 0 },
-  // Most pods are bound at once and need no condition.
+  // The first write waits a second, because most pods are bound at once and need no condition.
   { is: (_, written) => written === null, afterMs: 1_000 },
   {
     is: (pod, written) => written?.kind !== pod.kind && !staysFarBack(pod, written),
@@ -48,13 +67,17 @@ const triggers: readonly { readonly is: Trigger; readonly afterMs: Millis }[] = 
     is: (pod, written) => written?.sentence !== pod.sentence && !staysFarBack(pod, written),
     afterMs: 30_000,
   },
-  // Events expire after an hour.
+  // An unchanged reason is written again, because its event expires after an hour.
   { is: () => true, afterMs: 30 * 60_000 },
 ];
 
+/** Whether a trigger applies to a pod, given what was last written for it. */
 type Trigger = (pod: WaitingPod, written: WriteRecord["written"]) => boolean;
 
-/** Any start can change the reasons of a whole backlog, as they state what is in use. */
+/**
+ * Whether a pod is as far back in its queue as at its last write. A new reason is then not worth a
+ * write: reasons state what is in use, so any start can change those of a whole backlog.
+ */
 function staysFarBack({ backlogKey }: WaitingPod, written: WriteRecord["written"]): boolean {
   return backlogKey !== undefined && backlogKey === written?.backlogKey;
 }
@@ -62,9 +85,10 @@ function staysFarBack({ backlogKey }: WaitingPod, written: WriteRecord["written"
 /** A record is dropped when its pod has not been pending for this long. */
 const retentionMs = 60_000;
 
-/** A burst has the updates of this long. */
+/** By default, the bucket holds the tokens that are earned in this time. */
 export const burstPeriodMs = 5000;
 
+/** The most urgent trigger first, then pods near the front of a queue, then the oldest write. */
 const byPrecedence = inOrder<Due>(
   ascending((due) => due.rank),
   ascending((due) => (due.pod.backlogKey === undefined ? 0 : 1)),
@@ -72,13 +96,13 @@ const byPrecedence = inOrder<Due>(
   ascending((due) => due.pod.uid),
 );
 
-/**
- * Rate-limits status updates, so that thousands of pending pods do not overload the API server.
- * Updates go by the precedence of their reason, then to the first jobs of the queues, then by age.
- */
+/** Rate-limits the status updates of pending pods. */
 export class StatusThrottle {
+  /** By pod UID. */
   private readonly records = new Map<string, WriteRecord>();
+  /** How many updates may be sent now. It starts with those of one second. */
   private tokens: number;
+  /** When tokens were last added; null before the first call. */
   private filledAt: Millis | null = null;
 
   /**
@@ -92,7 +116,7 @@ export class StatusThrottle {
     this.tokens = perSecond;
   }
 
-  /** The updates to send now. They are recorded as written. */
+  /** Chooses the updates to send now, among all pending pods. They are recorded as written. */
   choose(pods: Iterable<WaitingPod>, now: Millis): readonly StatusUpdate[] {
     const earned = ((now - (this.filledAt ?? now)) / 1000) * this.perSecond;
     this.tokens = Math.min(this.burstSize, this.tokens + earned);
@@ -109,12 +133,13 @@ export class StatusThrottle {
     return chosen.items.map((due) => recordWrite(due, now));
   }
 
-  /** Makes a failed update due again after a delay. */
+  /** Makes a failed update due again after a delay, by recording an empty sentence as written. */
   retry({ uid, kind, wantsNode }: WaitingPod): void {
     const record = this.records.get(uid);
     if (record !== undefined) record.written = { kind, wantsNode, sentence: "" };
   }
 
+  /** Records that a pod is still pending, and returns its update if that is due. */
   private findDue(pod: WaitingPod, now: Millis): Due | undefined {
     const record = this.records.getOrInsertComputed(pod.uid, () => ({
       written: null,
@@ -141,7 +166,7 @@ function recordWrite({ pod, record }: Due, now: Millis): StatusUpdate {
   return { pod, times, isFirst };
 }
 
-/** The first few in an order, found without sorting all of them. */
+/** Keeps the first `count` items in an order, without sorting all that are offered. */
 class FirstItems<Item> {
   readonly items: Item[] = [];
 
@@ -150,6 +175,7 @@ class FirstItems<Item> {
     private readonly count: number,
   ) {}
 
+  /** Inserts an item at its place, unless `count` items already precede it. */
   offer(item: Item): void {
     const { items, order, count } = this;
     const last = items.at(-1);

@@ -17,7 +17,7 @@ const retryMs = 30_000;
  * or the tenant label shows whether they are meant for this scheduler.
  */
 export class VolcanoEnqueuer {
-  /** By UID, while the group is Pending. */
+  /** By UID of a Pending group: when it is next handled. Infinity: it is another scheduler's. */
   private dueAt = new Map<string | undefined, Millis>();
 
   constructor(
@@ -57,7 +57,7 @@ export class VolcanoEnqueuer {
     );
   }
 
-  /** The name may be on the workload itself or in any of its pod templates. */
+  /** Whether a group's workload names this scheduler, itself or in any of its pod templates. */
   private async namesScheduler(
     { namespace }: PodGroupFacts,
     { apiVersion, kind, name }: OwnerReference,

@@ -1,3 +1,14 @@
+// Kubernetes' list-and-watch protocol for one collection, on raw JSON. `watchResource` is the loop
+// with its backoff, and `ListWatcher` follows one connection at a time.
+//
+// The collection is first listed page by page. A watch then streams the changes since the list's
+// resource version, one JSON event per line. Each event advances that version, so a new connection
+// resumes where the last one ended.
+//
+// A new list is costly for the server, so it is made only if the watch cannot resume: the version
+// has expired (status 410) or is ahead of the server, a line cannot be parsed, or the stream has an
+// error event. Error events that show overload are the exception, and the watch resumes after them.
+
 import { type Api, ApiError } from "./api.js";
 import { BackOff } from "./back-off.js";
 import { linesOf } from "./lines.js";
@@ -23,7 +34,7 @@ export interface WatchOptions<Item> {
   readonly signal: AbortSignal;
   /** Called before each retry. If it throws, the watch ends with that error. */
   readonly onFault?: (fault: ApiError) => void;
-  /** Waits; ends early when the signal fires. */
+  /** Waits between connections, and ends early when the signal fires. Tests replace it. */
   readonly pause?: typeof pauseFor;
 }
 
@@ -38,14 +49,18 @@ interface Status {
   readonly details?: { readonly retryAfterSeconds?: number };
 }
 
+/** One line of a watch. Its object is an item, or a `Status` if the type is `ERROR`. */
 interface Line<Item> {
   readonly type: string;
   readonly object: Item & Versioned & Status;
 }
 
-/** The server ends each watch after about this time, so a dead connection is found out too. */
+/** The server is asked to end each watch after this time. A connection that outlasts it is dead. */
 const watchSeconds = 180;
-/** After more server errors in a row, the resource version itself is taken to be the cause. */
+/**
+ * After more error events of status 5xx in a row, the resource version itself is taken to be the
+ * cause, and the collection is listed again.
+ */
 const maxServerErrors = 3;
 
 /**
@@ -65,6 +80,8 @@ export async function watchResource<Item extends object>(
   while (!signal.aborted) {
     try {
       await watcher.follow();
+      // The watch has ended normally. Take the shortest pause of the backoff all the same, so that
+      // a server that ends each watch at once causes no busy loop.
       backOff.succeed();
       await pause(backOff.fail(), signal);
     } catch (fault) {
@@ -76,6 +93,7 @@ export async function watchResource<Item extends object>(
   }
 }
 
+/** Keeps the position in a collection's history of changes, from one connection to the next. */
 class ListWatcher<Item extends object> {
   /** The resource version to resume from; undefined: a list is needed. */
   private version: string | undefined;
@@ -92,7 +110,7 @@ class ListWatcher<Item extends object> {
     this.pager = new Pager(api, path, { signal: options.signal });
   }
 
-  /** Reports until the connection ends. */
+  /** Lists the collection if need be, and then reports the events of one watch until it ends. */
   async follow(): Promise<void> {
     this.version ??= await this.list();
     try {
@@ -106,6 +124,7 @@ class ListWatcher<Item extends object> {
     }
   }
 
+  /** Reports each page of the collection, and returns the resource version to watch from. */
   private async list(): Promise<string> {
     const { report } = this.options;
     this.serverErrors = 0;
@@ -117,16 +136,19 @@ class ListWatcher<Item extends object> {
         isFirst: version === undefined,
         isLast: !metadata?.continue,
       });
+      // All pages are of one snapshot. Without a version, "0" lets the server choose the start.
       version ??= metadata?.resourceVersion ?? "0";
     }
     return version ?? "0";
   }
 
+  /** Opens a watch, and yields its lines in batches. A broken stream throws an `ApiError`. */
   private async *openWatch(version: string): AsyncGenerator<readonly string[]> {
     const query = `watch=true&allowWatchBookmarks=true&timeoutSeconds=${watchSeconds}`;
     const path = withQuery(this.path, query);
     const stream = await this.api.open(`${path}&resourceVersion=${version}`, {
       signal: this.options.signal,
+      // Allow the server 15 s to end the watch itself.
       timeoutMs: (watchSeconds + 15) * 1000,
     });
     try {
@@ -136,6 +158,9 @@ class ListWatcher<Item extends object> {
     }
   }
 
+  /**
+   * Reports the event on one line, and advances the resource version. Throws for an error event.
+   */
   private read(line: string): void {
     const { type, object } = parse<Item>(line);
     if (type === "ERROR") throw this.errorOf(object, line);
@@ -145,7 +170,11 @@ class ListWatcher<Item extends object> {
     this.version = object.metadata?.resourceVersion ?? this.version;
   }
 
-  /** An overloaded server must not be asked for a whole list, so the watch resumes if it can. */
+  /**
+   * Turns an error event into the error to throw. An overloaded server must not be asked for a
+   * whole list. So status 429, and the first few of 5xx, keep their status, and the watch resumes.
+   * Any other error forces a new list.
+   */
   private errorOf({ code = 0, message, details }: Status, line: string): ApiError {
     const resumes = code === 429 || (code >= 500 && ++this.serverErrors <= maxServerErrors);
     if (!resumes) return brokenWatch(line);
@@ -154,13 +183,14 @@ class ListWatcher<Item extends object> {
   }
 }
 
-/** A bookmark only advances the resource version. */
+/** The types of event that are reported. A bookmark only advances the resource version. */
 const eventTypes = new Map<string, "added" | "modified" | "deleted">([
   ["ADDED", "added"],
   ["MODIFIED", "modified"],
   ["DELETED", "deleted"],
 ]);
 
+/** Parses one line of a watch. A line that is no event forces a new list. */
 function parse<Item>(line: string): Line<Item> {
   try {
     const event: Line<Item> = JSON.parse(line);
@@ -169,12 +199,15 @@ function parse<Item>(line: string): Line<Item> {
   throw brokenWatch(line);
 }
 
-/** Status 410 forces a new list. */
+/** Builds an error with status 410, which forces a new list as an expired version does. */
 function brokenWatch(line: string): ApiError {
   return new ApiError(410, `the watch failed: ${line.slice(0, 500)}`);
 }
 
-/** After a restore of etcd, the server may never reach the version that the watch resumes from. */
+/**
+ * Whether the server says that the resource version is newer than its own. After a restore of etcd,
+ * it may never reach that version.
+ */
 function isAheadOfServer(fault: unknown): boolean {
   return fault instanceof ApiError && /too large resource version/i.test(fault.message);
 }

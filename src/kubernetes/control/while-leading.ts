@@ -34,7 +34,7 @@ export async function whileLeading(
   }
 }
 
-/** Until the lease is lost or no longer needed. */
+/** Renews the lease until it is lost or no longer needed. */
 async function renew(lease: Lease, ended: AbortSignal, pause: typeof pauseFor): Promise<void> {
   for (; lease.isHeld && !ended.aborted; await pause(periodMs, ended)) await lease.acquireOrRenew();
 }

@@ -8,14 +8,14 @@ import type { DeviceClass } from "../objects/devices/read-device-class.js";
 import { quote } from "../objects/parsing/quote.js";
 import type { Selector } from "./selector.js";
 
-/** The limit of the API. */
+/** The most devices that the Kubernetes API allows in the allocation of one claim. */
 export const maxDevicesPerClaim = 32;
 
 /** An alternative of a request, with its class. */
 export interface Alternative {
   readonly spec: AlternativeSpec;
   readonly deviceClass: DeviceClass;
-  /** Those of the class, then its own. */
+  /** The selectors of its class, and then its own. */
   readonly selectors: readonly Selector[];
   /** The constraints of its claim that apply to it. */
   readonly constraints: readonly ConstraintSpec[];

@@ -14,7 +14,7 @@ import type { Device } from "./pool.js";
 
 /** The claim that choices were made for, and where and when. */
 export interface Occasion {
-  /** Unique among claims. */
+  /** The claim's `namespace/name`, from which the IDs of its shares are derived. */
   readonly key: string;
   readonly spec: ClaimSpec;
   readonly nodeName: string;
@@ -58,14 +58,17 @@ function renderAmount(amount: bigint): string {
   return amount % unitsPerWhole === 0n ? `${amount / unitsPerWhole}` : `${amount}n`;
 }
 
-/** Derived rather than random, so that equal changes give equal actions. */
+/** Derives a UUID from a seed. A random one would let equal changes give different actions. */
 function uuidOf(seed: string): string {
   const words = [0, 1, 2, 3].map((i) => hashOf(`${i} ${seed} ${i}`) >>> 0);
   const hex = words.map((word) => word.toString(16).padStart(8, "0")).join("");
   return hex.replace(/^(.{8})(.{4}).(.{3}).(.{3})/, "$1-$2-8$3-8$4-");
 }
 
-/** That of the classes first, because a driver lets later entries override earlier ones. */
+/**
+ * Lists the configuration for the chosen requests. That of the classes comes first, because a
+ * driver lets later entries override earlier ones.
+ */
 function configOf(choices: readonly Choice[], spec: ClaimSpec): readonly Configuration[] {
   const chosen = [...new Set(choices.map(({ alternative }) => alternative))];
   const ofClasses = [...new Set(chosen.map(({ deviceClass }) => deviceClass))].flatMap((own) => {
@@ -97,7 +100,10 @@ export function nodeSelectorOf(
   return { nodeSelectorTerms: [term] };
 }
 
-/** The API allows a slice one term. Several could not be joined with those of other slices. */
+/**
+ * Whether an allocation of a device must name its node. That includes a selector with several
+ * terms, which the API does not allow, and which could not be joined with those of other slices.
+ */
 function isTiedToNode({ reach, facts }: Device): boolean {
   const terms = reach.nodeSelector?.nodeSelectorTerms.length ?? 0;
   return Boolean(reach.nodeName || facts.bindsToNode) || terms > 1;

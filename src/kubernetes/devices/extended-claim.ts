@@ -14,12 +14,16 @@ export interface RequestMapping {
 
 /** The claim for the extended resource requests of a pod. */
 export interface ExtendedClaim {
-  /** As in the API. */
+  /** The `spec` of the ResourceClaim, as raw JSON. */
   readonly spec: object;
   readonly requestMappings: readonly RequestMapping[];
 }
 
-/** @param classNames  the class of each resource that the claim is for */
+/**
+ * Builds the claim for a pod's extended resource requests.
+ *
+ * @param classNames  the class of each resource that the claim is for
+ */
 export function extendedClaimOf(
   containers: readonly ContainerRequests[],
   classNames: readonly (readonly [resourceName: string, className: string])[],

@@ -1,3 +1,18 @@
+// Turns the ResourceSlices of dynamic resource allocation into the devices that the allocator
+// reads.
+//
+// A driver publishes a pool of devices in one or more slices. `buildPool` joins the slices of the
+// pool's newest generation, applies the DeviceTaintRules, and links each device to the counters
+// that it consumes. For example, the partitions of a GPU all consume one counter for its 80 GiB, so
+// that two partitions of 40 GiB can be allocated together, but no third.
+//
+// The reach of a slice or device says which nodes can use it: one named node, those of a selector,
+// or all. `stockOf` collects the devices that one node can use, which are called its stock.
+//
+// A pool has a fault if it is incomplete or invalid, and then offers no device. It has an omission
+// if only some devices are left out, because they use a feature that ganger does not support. Both
+// are kept as text for pending reasons.
+
 import type { Taint } from "../../constraints/constraints.js";
 import { matchesTerm } from "../../constraints/selectors.js";
 import { compare } from "../../core/base/order.js";
@@ -9,6 +24,7 @@ import type { NodeFacts } from "../objects/read-node.js";
 
 /** A counter that the partitions of one physical device share. */
 export interface Counter {
+  /** The amount that exists, in billionths. */
   readonly limit: bigint;
   /** What each device takes of it while it is allocated. */
   readonly takers: Map<Device, bigint>;
@@ -16,14 +32,16 @@ export interface Counter {
 
 /** A device that can be allocated. */
 export interface Device {
-  /** From `deviceID`. */
+  /** `driver/pool/device`. */
   readonly id: string;
   readonly driver: string;
   readonly pool: string;
+  /** The device as its slice describes it. */
   readonly facts: DeviceFacts;
   readonly reach: Reach;
-  /** Those of its slice and of the rules. */
+  /** Its own taints, and those of the DeviceTaintRules that select it. */
   readonly taints: readonly Taint[];
+  /** The counters that it consumes. */
   readonly counters: readonly Counter[];
 }
 
@@ -63,10 +81,11 @@ export function reaches({ nodeName, nodeSelector, allNodes }: Reach, node: NodeF
   return terms?.some((term) => matchesTerm(term, node.labels, node.name)) ?? allNodes === true;
 }
 
+/** One empty list for all devices, to save memory. */
 const none: readonly never[] = Object.freeze([]);
 
 /**
- * Builds a pool; undefined if it has no slices.
+ * Builds a pool from the slices of its newest generation; undefined if it has no slices.
  *
  * @param all  its slices of all generations, in the order of their names
  */
@@ -80,6 +99,7 @@ export function buildPool(
   if (first === undefined) return undefined;
   const { driver, pool } = first;
   const counters = countersOf(slices);
+  // The reach is a field of the slice, unless the slice leaves it to each device.
   const listed = slices.flatMap((slice) =>
     slice.devices.map((facts) => ({ facts, reach: slice.perDeviceNodeSelection ? facts : slice })),
   );
@@ -105,14 +125,17 @@ export function buildPool(
     driver,
     name: pool.name,
     devices: fault ? none : devices.filter(({ facts }) => !facts.unsupported),
+    // A faulty pool keeps its reaches, so that its nodes can report the fault.
     reaches: [...new Set<Reach>([...slices, ...listed.map(({ reach }) => reach)])],
     fault: fault && `a pool of driver ${quote(driver)} ${fault}`,
     omission: feature && `devices of driver ${quote(driver)} with ${feature} are not supported`,
   };
 }
 
+/** The counters of a pool, by `counterSet/name`. */
 type Counters = ReadonlyMap<string, Counter>;
 
+/** Creates the counters that the slices define, still without takers. */
 function countersOf(slices: readonly SliceFacts[]): Counters {
   const sets = slices.flatMap(({ sharedCounters }) => sharedCounters);
   return new Map(
@@ -125,6 +148,7 @@ function countersOf(slices: readonly SliceFacts[]): Counters {
   );
 }
 
+/** Lists what a device takes of each counter. A counter that the pool lacks is undefined. */
 function consumptionOf(
   { consumesCounters = [] }: DeviceFacts,
   known: Counters,
@@ -137,6 +161,10 @@ function consumptionOf(
   );
 }
 
+/**
+ * The taints that rules put on a device. A field that a selector omits matches any device, but a
+ * rule without a selector matches none.
+ */
 function taintsFor(
   id: Pick<DeviceResult, "driver" | "pool" | "device">,
   rules: readonly TaintRule[],
@@ -150,6 +178,7 @@ function taintsFor(
     .map(({ taint }) => taint);
 }
 
+/** Why a pool cannot be used, as the end of a sentence about it; undefined if it can. */
 function findFault(
   slices: readonly SliceFacts[],
   devices: readonly Device[],
@@ -164,7 +193,10 @@ function findFault(
     : undefined;
 }
 
-/** The devices of these pools that a node can use. Those with binding conditions come last. */
+/**
+ * Collects the devices of these pools that a node can use, ordered by driver and pool. Those with
+ * binding conditions come last, because a pod must wait until such a device is ready.
+ */
 export function stockOf(candidates: readonly Pool[], node: NodeFacts): Stock {
   const pools = candidates
     .filter((pool) => pool.reaches.some((reach) => reaches(reach, node)))

@@ -14,9 +14,9 @@ export interface Selectable {
 
 /** The steps that a selector may take for one device. */
 const maxSteps = 10_000;
-/** What it may take on average. The selectors of public drivers and jobs are a few comparisons. */
+/** The steps that a selector may take on average. Those of public drivers are a few comparisons. */
 const meanSteps = 300;
-/** How far it may get ahead of that average. */
+/** By how many steps a selector may exceed that average in total. */
 const maxCredit = 200_000;
 const maxCachedSelectors = 256;
 
@@ -33,7 +33,10 @@ export class Selector {
     return typeof this.program === "string" ? this.program : undefined;
   }
 
-  /** A selector that is too costly is not evaluated again, so that it delays no other pod. */
+  /**
+   * Evaluates the selector for a device. Once it has been too costly, it fails for every device
+   * without being evaluated, so that it delays no other pod.
+   */
   test({ driver, facts }: Selectable): Verdict {
     if (typeof this.program === "string") return this.program;
     const known = this.verdicts.get(facts);

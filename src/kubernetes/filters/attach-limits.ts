@@ -1,8 +1,18 @@
-// A volume counts once on its node, whether pods use it there or only a VolumeAttachment is left.
+// A node can attach only so many volumes of each CSI driver, as its CSINode states. This file keeps
+// pods off the nodes where they would exceed that limit, or where a required driver is missing.
 //
-// A victim's volumes stay attached for a while after the pod is gone. If the node filter counted
-// them, its preemptor would look for further victims. So the filter leaves them out, and the
-// preemptor's binding waits for them instead.
+// A disk is a volume as its driver knows it, by driver and handle. It counts once on its node,
+// whether pods use it there or only a VolumeAttachment is left. For example, if the limit is 3, two
+// pods share one disk and an old attachment has another, a new pod may bring one more.
+//
+// The volumes of a victim, which is a preempted pod, stay attached for a while after the pod is
+// gone. If the node filter counted them, the preempting pod would look for further victims. So the
+// filter leaves them out, and that pod's binding waits for them instead.
+//
+// The book is the scheduler's cache of the cluster. The scheduler core calls the filter with an ask
+// (a pending pod) and a site (a node). The members of a site are the pods that the core counts
+// there at this moment: with its tentative placements, and without the pods that it is trying as
+// victims.
 
 import type { ConditionsHost } from "../../constraints/index.js";
 import type { AskedMember, Site } from "../../core/contract/host.js";
@@ -12,12 +22,18 @@ import { quote } from "../objects/parsing/quote.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
 import type { Attachment, Disk } from "../objects/read-attachments.js";
 
-/** Keeps a pod off the nodes that cannot attach its volumes in addition to those they have. */
+/**
+ * Creates the node filter that keeps a pod off the nodes that cannot attach its volumes in addition
+ * to those they have.
+ */
 export function attachLimitHost(book: ClusterBook): ConditionsHost {
+  // A node gets a new list of members whenever they change, so the list serves as a cache key.
   const podsByMembers = new WeakMap<readonly AskedMember[], readonly PodFacts[]>();
+  // A member without a pod may hold capacity for the replacement of a lost pod, and counts like it.
   const findFacts = (member: AskedMember): PodFacts | undefined =>
     findMember(book, member)?.facts ??
     book.applications.get(member.applicationID)?.expected?.get(member.key)?.facts;
+  // The members with volumes, and the pods that the core does not schedule.
   const podsOn = ({ id, members }: Site): readonly PodFacts[] => {
     const own = podsByMembers.getOrInsertComputed(members, () =>
       members.flatMap((member) => findFacts(member) ?? []).filter(({ claims }) => claims),
@@ -32,8 +48,10 @@ export function attachLimitHost(book: ClusterBook): ConditionsHost {
       const disks = pod?.claims && book.storage.disksOf(pod);
       const matters = ({ driver }: Disk): boolean =>
         limitedDrivers.has(driver) || requiredDrivers.has(driver);
+      // Null means that this filter accepts every node.
       if (!pod || !disks?.some(matters)) return null;
       return {
+        // Pods with the same disks get the same answers.
         key: JSON.stringify(disks),
         refuse: (site) => {
           const nodeLimits = limits.get(site.id);
@@ -41,6 +59,7 @@ export function attachLimitHost(book: ClusterBook): ConditionsHost {
             ({ driver }) => requiredDrivers.has(driver) && !nodeLimits?.has(driver),
           );
           if (absent) return `the CSI driver ${quote(absent.driver)} is not installed on the node`;
+          // A driver without a limit on this node is absent from its limits, or has Infinity.
           if (!disks.some(({ driver }) => Number.isFinite(nodeLimits?.get(driver))))
             return undefined;
           const others = podsOn(site).filter(({ uid }) => uid !== pod.uid);
@@ -52,9 +71,10 @@ export function attachLimitHost(book: ClusterBook): ConditionsHost {
 }
 
 /**
- * Why a node cannot attach the volumes of a pod.
+ * Says why a node cannot attach the volumes of a pod; undefined if it can.
  *
  * @param neighbours  the other pods that count as being on the node
+ * @param counted  whether the attachments of victims count too
  */
 export function refuseAttachments(
   book: ClusterBook,
@@ -68,6 +88,7 @@ export function refuseAttachments(
   if (limits === undefined || pod.claims === undefined) return undefined;
   const used = disksIn(book, neighbours);
   const needed = storage.disksOf(pod).filter((disk) => !has(used, disk));
+  // Add the disks that are attached although no neighbour uses them.
   let ofBoundPods: DiskSet | undefined;
   for (const attachment of storage.attachments.byNode.get(nodeName)) {
     const disk = findAttachedDisk(book, attachment);
@@ -80,6 +101,7 @@ export function refuseAttachments(
     }
     used.add(disk.driver, disk.handle);
   }
+  // Only a driver of which the pod needs a further disk can refuse it.
   for (const { driver, handle } of needed) used.add(driver, handle);
   const full = needed.find(
     ({ driver }) => used.get(driver).size > (limits.get(driver) ?? Number.POSITIVE_INFINITY),
@@ -87,7 +109,7 @@ export function refuseAttachments(
   return full && `the node cannot attach more volumes of driver ${quote(full.driver)}`;
 }
 
-/** Notes that the volumes of a preempted pod will be detached from its node. */
+/** Marks the attachments of a preempted pod, so that the node filter no longer counts them. */
 export function expectDetachments(book: ClusterBook, victim: PodFacts): void {
   if (victim.nodeName === null || victim.claims === undefined) return;
   const { byNode, ofVictims } = book.storage.attachments;
@@ -104,7 +126,7 @@ export function stopExpectingDetachments({ storage }: ClusterBook, nodeName: str
   for (const { name } of byNode.get(nodeName)) ofVictims.delete(name);
 }
 
-/** Handles by driver. */
+/** A set of disks, as handles by driver. */
 type DiskSet = MultiMap<string, string>;
 
 function has(disks: DiskSet, { driver, handle }: Disk): boolean {
@@ -124,6 +146,10 @@ function boundPodsOn({ nodes }: ClusterBook, nodeName: string): readonly PodFact
   return [...(nodes.get(nodeName)?.pods ?? [])].map(({ facts }) => facts);
 }
 
+/**
+ * Finds the disk of an attachment; undefined if its volume is unknown or has no disk. A disk that a
+ * pod names inline has no PersistentVolume, so the attachment's name serves as its handle.
+ */
 function findAttachedDisk(
   { storage }: ClusterBook,
   { name, driver, volumeName }: Attachment,

@@ -7,7 +7,10 @@ import type { PodFacts } from "../objects/pods/read-pod.js";
 /** Less than any affinity weight, so that it only breaks ties. */
 const cordonPenalty = 0.5;
 
-/** A pod that tolerates the cordon still prefers a node that is not about to be drained. */
+/**
+ * Creates the node score by which a pod that tolerates the cordon still prefers a node that is not
+ * about to be drained.
+ */
 export function cordonHost(book: ClusterBook): ConditionsHost {
   const { cordons, nodes } = book;
   return {
@@ -25,7 +28,10 @@ export function cordonHost(book: ClusterBook): ConditionsHost {
   };
 }
 
-/** A node that a pod selects and that is drained in the core, whose reasons therefore omit it. */
+/**
+ * Finds a cordoned node that a pod selects but does not tolerate. The core treats such a node as
+ * drained, so its pending reasons omit it.
+ */
 export function findSelectedCordonedNode(
   { cordons }: ClusterBook,
   { constraints }: PodFacts,

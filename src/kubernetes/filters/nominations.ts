@@ -69,7 +69,10 @@ export function isAwaitingVictims(book: ClusterBook, pod: Pod): boolean {
   return victimsOverdueAt(book, pod) > book.now;
 }
 
-/** Reconciles such a pod again when it may preempt, in case its victims are stuck. */
+/**
+ * For a pod for which the previous leader preempted, sets a timer for when its victims are overdue.
+ * If they are stuck, the pod may then preempt again.
+ */
 export function wakeWhenVictimsAreOverdue(book: ClusterBook, pod: Pod): void {
   const at = victimsOverdueAt(book, pod);
   if (at > book.now && pod.application !== null) book.timers.add(pod.application, at);

@@ -30,7 +30,7 @@ export function stillFits(book: ClusterBook, pod: Pod, nodeName: string): boolea
   );
 }
 
-/** Whether a placed pod needs the attachment slots that victims have not given up yet. */
+/** Whether a placed pod needs attachment slots that preempted pods have not given up yet. */
 export function awaitsDetachment(book: ClusterBook, pod: Pod, nodeName: string): boolean {
   if (book.storage.attachments.ofVictims.size === 0) return false;
   const neighbours = neighboursOf(book, pod, nodeName);

@@ -1,3 +1,20 @@
+// With dynamic resource allocation, a pod claims devices by DeviceClass. But the scheduler core and
+// its quotas only count named resources. This file translates classes into such names.
+//
+// The resource name of a class is its `extendedResourceName`, or else
+// `deviceclass.resource.kubernetes.io/<class>`. A node has each device once under the name of each
+// class that selects it (`count`). A request is charged, which means counted against its node and
+// its queue, under the name of its class. It is also charged under the extended resource name of
+// each class that contains all devices of its own.
+//
+// For example, the class `gpu` has the name `nvidia.com/gpu` and selects all GPUs, and the class
+// `a100` selects some of them. A claim for one `a100` is then charged as one `a100` and as one
+// `nvidia.com/gpu`, so it cannot bypass a quota on GPUs.
+//
+// Which class contains which follows from the devices that exist. So the owner of this index calls
+// `reset` after a change of the classes, `add` and `remove` for each changed pool (the devices that
+// a driver publishes together), and then `deriveNames`.
+
 import { compare } from "../../../core/base/order.js";
 import {
   amountOf,
@@ -18,20 +35,28 @@ const maxCachedClaims = 1000;
 export class ClassIndex {
   readonly byName = new Map<string, DeviceClass>();
   private readonly compileSelector = selectorCompiler();
+  /** Each class with its compiled selectors, the newest class first. */
   private selectors: readonly (readonly [DeviceClass, readonly Selector[]])[] = [];
+  /** The cached results of `compile`, by the JSON of the claim. */
   private readonly compiled = new Map<string, CompiledClaim | string>();
+  /** The ID of the latest compiled claim. */
   private lastID = 0;
-  /** How many devices belong to each combination of classes, by their joined names. */
+  /** How many devices belong to each combination of classes, by a key such as `a100,gpu`. */
   private readonly tally = new Map<string, number>();
   /**
    * What each pool has added to `tally`. It is stored, because a selector that becomes too costly
    * would give other results later.
    */
   private readonly talliedByPool = new Map<Pool, readonly string[]>();
+  /** By class name: the resource names that one of its devices is charged as. */
   private charges = new Map<string, readonly string[]>();
+  /** By extended resource name: the class that serves plain requests for it. */
   private classByExtendedName = new Map<string, string>();
 
-  /** Forgets all pools. Call it after a change of `byName`. */
+  /**
+   * Compiles the selectors of the classes, and forgets all pools and compiled claims. Call it after
+   * a change of `byName`.
+   */
   reset(): void {
     const classes = [...this.byName.values()].sort(
       (a, b) => b.createdAt - a.createdAt || compare(a.name, b.name),
@@ -42,7 +67,7 @@ export class ClassIndex {
     this.talliedByPool.clear();
   }
 
-  /** Counts the devices of a pool. */
+  /** Records to which classes each device of a pool belongs. */
   add(pool: Pool): void {
     const keys = pool.devices.map((device) =>
       this.classesOf(device)
@@ -63,12 +88,15 @@ export class ClassIndex {
     this.talliedByPool.delete(pool);
   }
 
-  /** The classes of the devices of a counted pool. */
+  /** The names of the classes that select a device of an added pool. A name may repeat. */
   namesIn(pool: Pool): readonly string[] {
     return [...new Set(this.talliedByPool.get(pool))].flatMap((key) => key.split(","));
   }
 
-  /** Derives the resource names from the counted devices. Returns whether they have changed. */
+  /**
+   * Derives `charges` and `classByExtendedName` from the added pools. Returns whether either has
+   * changed.
+   */
   deriveNames(): boolean {
     const before = JSON.stringify([...this.charges, ...this.classByExtendedName]);
     const combinations = [...this.tally.keys()].map((key) => key.split(","));
@@ -76,11 +104,14 @@ export class ClassIndex {
     this.charges = new Map();
     this.classByExtendedName = new Map();
     for (const own of classes) {
+      // The combinations of classes that occur among the devices of this class.
       const ownSets = combinations.filter((names) => names.includes(own.name));
+      // A class that is in all of them contains every device of this one.
       const enclosingNames = classes
         .filter(({ name }) => ownSets.length > 0 && ownSets.every((names) => names.includes(name)))
         .flatMap(({ extendedResourceName }) => extendedResourceName || []);
       this.charges.set(own.name, [...new Set([resourceNameOf(own), ...enclosingNames])]);
+      // If several classes have the same extended resource name, the newest serves it.
       const newest = classes.find((each) => resourceNameOf(each) === resourceNameOf(own)) ?? own;
       if (own.extendedResourceName && ownSets.length > 0)
         this.classByExtendedName.set(own.extendedResourceName, newest.name);
@@ -88,18 +119,24 @@ export class ClassIndex {
     return before !== JSON.stringify([...this.charges, ...this.classByExtendedName]);
   }
 
-  /** The resources that one device of a class is charged as. */
+  /** The resource names that one device of a class is charged as. Empty for an unknown class. */
   chargesOf(className: string): readonly string[] {
     return this.charges.get(className) ?? [];
   }
 
-  /** What so many devices for a request are charged as. */
+  /**
+   * What `count` devices for a request are charged as. Admin access is free, because it takes a
+   * device from no other claim.
+   */
   chargeFor({ deviceClassName, adminAccess }: AlternativeSpec, count: number): Resources {
     const names = adminAccess ? [] : this.chargesOf(deviceClassName);
     return resourcesOf(names.map((name) => [name, count]));
   }
 
-  /** The least that any alternative of a request takes of each resource. */
+  /**
+   * The least that a request is charged of each resource, whichever of its alternatives
+   * (`firstAvailable`) is chosen.
+   */
   leastFor(alternatives: readonly AlternativeSpec[]): Resources {
     const charges = alternatives.map((spec) => this.chargeFor(spec, fewestOf(spec)));
     const least = (type: string): number =>
@@ -107,7 +144,10 @@ export class ClassIndex {
     return resourcesOf(typesOf(charges.reduce(plus, {})).map((type) => [type, least(type)]));
   }
 
-  /** The class that serves plain requests for a resource. It need not exist if it is named. */
+  /**
+   * Finds the class that serves a plain request in a container's `resources`; undefined if none
+   * does. A resource name with the prefix for classes names its class, even if that does not exist.
+   */
   findServing(resourceName: string): string | undefined {
     return resourceName.startsWith(classResourcePrefix)
       ? resourceName.slice(classResourcePrefix.length)
@@ -115,9 +155,10 @@ export class ClassIndex {
   }
 
   /**
-   * The devices by resource name. Never too few for what fits.
+   * Counts the devices of a node by resource name. The counts may be too high but never too low,
+   * because the node filter later checks the particular devices.
    *
-   * @param podSlots  how often a device that can be shared counts
+   * @param podSlots  how many pods the node can run. A device that can be shared counts that often
    */
   count(devices: readonly Device[], podSlots: number): Resources {
     const counts = new Map<string, number>();
@@ -129,7 +170,7 @@ export class ClassIndex {
     return resourcesOf(counts);
   }
 
-  /** The claim for the allocator, or what is wrong with it. */
+  /** Compiles a claim for the allocator, or returns what is wrong with it. Results are cached. */
   compile(spec: ClaimSpec): CompiledClaim | string {
     const key = JSON.stringify([spec.requests, spec.constraints, spec.unsupported]);
     const known = this.compiled.get(key);
@@ -140,7 +181,10 @@ export class ClassIndex {
     return claim;
   }
 
-  /** A device with a selector error counts, so that the node filter is asked and reports it. */
+  /**
+   * The classes that select a device. A class whose selector fails on the device counts too, so
+   * that the core goes on to ask the node filter, which reports the error.
+   */
   private classesOf(device: Device): readonly DeviceClass[] {
     return this.selectors
       .filter(([, selectors]) => testAll(selectors, device) !== false)

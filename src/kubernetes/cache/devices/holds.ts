@@ -6,7 +6,7 @@ import { MultiMap } from "../multi-map.js";
 
 /** An allocation that keeps devices from other claims. */
 export interface Hold {
-  /** Of the claim: `namespace/name`. */
+  /** The `namespace/name` of the claim. */
   readonly key: string;
   readonly allocation: DeviceAllocation;
   /**
@@ -16,9 +16,9 @@ export interface Hold {
   readonly state: "observed" | "assumed" | "abandoned";
   /** The UIDs of the consumers that are expected to be removed from the claim. */
   leaving?: Set<string>;
-  /** Until then, it is expected to end once all its consumers are leaving. */
+  /** Until this time, the hold is expected to end if all its consumers are leaving. */
   endsBy?: Millis;
-  /** It has a device in common with another claim, and that was logged. */
+  /** Whether it has been logged that the hold has a device in common with another claim. */
   isReported?: boolean;
 }
 
@@ -40,7 +40,7 @@ export class Holds {
     return this.current.get(key);
   }
 
-  /** Replaces the observed or assumed allocation of its claim, unless it is abandoned. */
+  /** Adds a hold. Unless it is abandoned, it replaces its claim's observed or assumed hold. */
   add(hold: Hold): void {
     if (hold.state === "abandoned") this.abandoned.add(hold.key, hold);
     else {

@@ -1,3 +1,16 @@
+// Works out which devices of dynamic resource allocation each node can use, and adds their counts
+// to the node's allocatable resources, so that the scheduler core can count them like any resource.
+//
+// A driver publishes a pool of devices in one or more ResourceSlices. The reach of a slice or
+// device says which nodes can use it: one named node, those of a selector, or all. A pool with a
+// reach of the last two kinds is a network pool. The stock of a node is the list of all devices
+// that it can use.
+//
+// The work has three steps, so that a burst of changes rebuilds each pool only once:
+// 1. `apply` stores a changed slice, DeviceClass or DeviceTaintRule, and marks what it affects.
+// 2. `refresh` rebuilds the marked pools, and returns the affected nodes.
+// 3. For each of those nodes, the caller calls `forget` and then `withDevices`.
+
 import { compare } from "../../../core/base/order.js";
 import { amountOf, isZero, plus } from "../../../core/model/resources/resources.js";
 import { buildPool, type Pool, type Stock, stockOf } from "../../devices/pool.js";
@@ -16,6 +29,7 @@ export type InventoryChange =
 
 /** What changes of the inventory affect. */
 export interface Refreshed {
+  /** The names of the nodes whose devices may have changed. */
   readonly nodes: ReadonlySet<string> | "all";
   /** Whether claims must be compiled and counted again. */
   readonly affectsClaims: boolean;
@@ -28,26 +42,36 @@ export class Inventory {
   readonly classes = new ClassIndex();
   /** The pools with devices that several nodes can use. */
   private readonly networkPools = new Set<Pool>();
+  /** By name. */
   private readonly slices = new Map<string, SliceFacts>();
+  /** By pool ID (`driver/pool`): the names of its slices. */
   private readonly sliceNames = new MultiMap<string, string>();
+  /** The DeviceTaintRules by name. */
   private readonly rules = new Map<string, TaintRule>();
+  /** By pool ID. */
   private readonly pools = new Map<string, Pool>();
+  /** By node name: the pools that name it, other than network pools. */
   private readonly poolsByNode = new MultiMap<string, Pool>();
+  /** By node name: the latest result of `withDevices`, and the stock that it has counted. */
   private readonly stocks = new Map<string, { readonly node: NodeFacts; readonly stock: Stock }>();
+  /** The IDs of the pools that the next `refresh` rebuilds. */
   private readonly changedPools = new Set<string>();
+  /** The names of the classes that select a device of a network pool. */
   private networkClasses: ReadonlySet<string> = new Set();
   private hasChangedClasses = false;
 
-  /** Whether no node has, or has just lost, a device. */
+  /** Whether there is no pool and no cached node, so that no node's counts can need an update. */
   get isEmpty(): boolean {
     return this.pools.size + this.stocks.size === 0;
   }
 
+  /** Stores a change, and marks what `refresh` must rebuild. */
   apply({ kind, key, value }: InventoryChange): void {
     if (kind === "deviceClass") {
       setOrDelete(this.classes.byName, key, value);
       this.hasChangedClasses = true;
     } else if (kind === "deviceTaintRule") {
+      // A rule may taint any device, so it rebuilds all pools. Skip a version that changes nothing.
       if (JSON.stringify(this.rules.get(key) ?? null) === JSON.stringify(value)) return;
       setOrDelete(this.rules, key, value);
       for (const id of this.pools.keys()) this.changedPools.add(id);
@@ -60,10 +84,13 @@ export class Inventory {
     }
   }
 
-  /** Rebuilds the changed pools; undefined if nothing has changed. */
+  /**
+   * Rebuilds the changed pools, and returns what that affects; undefined if nothing has changed.
+   */
   refresh(): Refreshed | undefined {
     const { classes, changedPools, hasChangedClasses } = this;
     if (changedPools.size === 0 && !hasChangedClasses) return undefined;
+    // Other classes select other devices. The changed pools are classified when they are rebuilt.
     if (hasChangedClasses) {
       classes.reset();
       for (const [id, pool] of this.pools) if (!changedPools.has(id)) classes.add(pool);
@@ -71,6 +98,7 @@ export class Inventory {
     const nodes = new Set<string>();
     let affectsAllNodes = hasChangedClasses;
     for (const id of changedPools) {
+      // Take the old version of the pool out of the indexes, and put the new one in.
       for (const [pool, operation] of this.rebuild(id)) {
         const isNetwork = pool.reaches.some((reach) => reach.allNodes || reach.nodeSelector);
         if (isNetwork) this.networkPools[operation](pool);
@@ -93,6 +121,10 @@ export class Inventory {
     return { nodes: affectsAllNodes ? "all" : nodes, affectsClaims };
   }
 
+  /**
+   * Builds a pool from its present slices, and stores it. Returns the old version with `delete` and
+   * the new one with `add`, each if it exists.
+   */
   private rebuild(id: string): (readonly [Pool, "add" | "delete"])[] {
     const slices = [...this.sliceNames.get(id)]
       .sort(compare)
@@ -105,7 +137,10 @@ export class Inventory {
     return [...(old ? [[old, "delete"] as const] : []), ...(pool ? [[pool, "add"] as const] : [])];
   }
 
-  /** Whether one of these classes has a device that several nodes can use. */
+  /**
+   * Whether one of these classes has a device in a network pool. The names are computed only if any
+   * class has one.
+   */
   hasNetworkDevices(classNames: () => readonly string[]): boolean {
     return (
       this.networkClasses.size > 0 && classNames().some((name) => this.networkClasses.has(name))
@@ -117,16 +152,22 @@ export class Inventory {
     return this.stocks.get(nodeName)?.stock ?? noStock;
   }
 
-  /** Has a node's devices looked up again by the next `withDevices`. */
+  /**
+   * Drops the cached stock of a node, so that the next `withDevices` looks its devices up again.
+   */
   forget(nodeName: string): void {
     this.stocks.delete(nodeName);
   }
 
-  /** A node with the counts of its devices in `allocatable`; the same object if it has them. */
+  /**
+   * Returns a node with the counts of its devices added to `allocatable`, and caches its stock.
+   * Returns the same object if that is the cached result, or if there is nothing to add or remove.
+   */
   withDevices(given: NodeFacts): NodeFacts {
     if (this.stocks.get(given.name)?.node === given) return given;
     const pools = [...this.poolsByNode.get(given.name), ...this.networkPools];
     const stock = pools.length === 0 ? noStock : stockOf(pools, given);
+    // The given node may be an earlier result, whose counts must not be added twice.
     const withoutDevices = given.allocatableWithoutDevices ?? given.allocatable;
     const counts = this.classes.count(stock.devices, amountOf(withoutDevices, "pods"));
     const node =
@@ -141,7 +182,7 @@ export class Inventory {
     return node;
   }
 
-  /** The slices of the pools that only one node can use, by name. */
+  /** The slices of the pools that name a node, other than network pools, each with its name. */
   slicesOn(nodeName: string): (readonly [string, SliceFacts])[] {
     return [...this.poolsByNode.get(nodeName)]
       .flatMap(({ driver, name }) => [...this.sliceNames.get(`${driver}/${name}`)])

@@ -3,6 +3,7 @@ import type { Millis } from "../../../core/base/time.js";
 /** The most telling reason why nodes lack the devices for a pod. */
 export interface Shortage {
   readonly reason: string;
+  /** On how many nodes that is the reason. */
   readonly nodes: number;
   /** Whether some other node has the devices. */
   readonly isPartial: boolean;

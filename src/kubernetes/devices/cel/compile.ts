@@ -13,9 +13,9 @@ export type Program = (
   maxSteps: number,
 ) => { readonly verdict: boolean | string; readonly steps: number };
 
-/** The limit of the API server. */
+/** The longest expression that the API server accepts. */
 const maxLength = 10_240;
-/** Parsing takes much longer for each further level of brackets. */
+/** The most levels of brackets. Parsing takes much longer for each further level. */
 const maxDepth = 32;
 const notInstalled = "CEL needs a package: npm install @bufbuild/cel@0.6 @bufbuild/protobuf@2";
 
@@ -99,7 +99,10 @@ class Compiler {
     if (this.left < 0) throw new Error("out of steps");
   }
 
-  /** Counts every part, because a list can hold another one many times. */
+  /**
+   * Spends steps for the size of a value. Every part counts, because a list can hold another one
+   * many times.
+   */
   private spendOn(value: CelValue): void {
     const hasLength = typeof value === "string" || value instanceof Uint8Array;
     this.spend(1 + (hasLength ? value.length >> 3 : 0));
@@ -108,7 +111,10 @@ class Compiler {
   }
 }
 
-/** A counted repetition is expanded when the pattern is compiled. */
+/**
+ * The steps for a regular expression. A counted repetition, such as `a{100}`, multiplies them,
+ * because it is expanded when the pattern is compiled.
+ */
 function costOfPattern(pattern: string): number {
   const counts = [...pattern.matchAll(/(\d+),?\}/g)].map(([, count]) => Number(count));
   return Math.ceil((pattern.length * counts.reduce((all, n) => all * Math.max(1, n / 4), 1)) / 2);
