@@ -251,14 +251,8 @@ export class TopologyCounts {
       known?.source.site === site && known.source.machine === machine
         ? known
         : withText(machine ?? { labels: labelsBy(id, attributes), taints: [] });
-    this.storeNode(id, {
-      id,
-      labels,
-      taints,
-      text,
-      pods,
-      source: { site, machine, members, others },
-    });
+    const source = { site, machine, members, others };
+    this.storeNode(id, { id, labels, taints, text, pods, source });
   }
 
   /** Whether the allocations of a node still map to the same pod objects. */

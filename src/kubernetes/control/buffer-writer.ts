@@ -127,10 +127,8 @@ export class BufferWriter {
     for (const buffer of wanted) this.wanted.delete(keyOf(buffer));
     if (wanted.length + this.storedOf(applicationID).length === 0) return undefined;
     const signal = AbortSignal.timeout(maxWithdrawalMs);
-    return Promise.race([
-      this.scaleToZero(applicationID, signal),
-      pauseFor(maxWithdrawalMs, signal),
-    ]);
+    const emptied = this.scaleToZero(applicationID, signal);
+    return Promise.race([emptied, pauseFor(maxWithdrawalMs, signal)]);
   }
 
   /** Shrinks an application's buffers, and polls until their status follows or the signal fires. */

@@ -170,12 +170,9 @@ function taintsFor(
   rules: readonly TaintRule[],
 ): Taint[] {
   const fields = ["driver", "pool", "device"] as const;
-  return rules
-    .filter(
-      ({ deviceSelector: selector }) =>
-        selector && fields.every((field) => (selector[field] ?? id[field]) === id[field]),
-    )
-    .map(({ taint }) => taint);
+  const selects = ({ deviceSelector: selector }: TaintRule) =>
+    selector && fields.every((field) => (selector[field] ?? id[field]) === id[field]);
+  return rules.filter(selects).map(({ taint }) => taint);
 }
 
 /** Why a pool cannot be used, as the end of a sentence about it; undefined if it can. */

@@ -168,16 +168,12 @@ export class Inventory {
     const pools = [...this.poolsByNode.get(given.name), ...this.networkPools];
     const stock = pools.length === 0 ? noStock : stockOf(pools, given);
     // The given node may be an earlier result, whose counts must not be added twice.
-    const withoutDevices = given.allocatableWithoutDevices ?? given.allocatable;
-    const counts = this.classes.count(stock.devices, amountOf(withoutDevices, "pods"));
+    const base = given.allocatableWithoutDevices ?? given.allocatable;
+    const counts = this.classes.count(stock.devices, amountOf(base, "pods"));
     const node =
-      isZero(counts) && withoutDevices === given.allocatable
+      isZero(counts) && base === given.allocatable
         ? given
-        : {
-            ...given,
-            allocatable: plus(withoutDevices, counts),
-            allocatableWithoutDevices: withoutDevices,
-          };
+        : { ...given, allocatable: plus(base, counts), allocatableWithoutDevices: base };
     this.stocks.set(node.name, { node, stock });
     return node;
   }
