@@ -220,10 +220,11 @@ function replayCommand(
 }
 
 function validateCommand(files: readonly string[], flags: ReadonlySet<string>): Command {
-  const [json, strict, print] = [flags.has("json"), flags.has("strict"), flags.has("print")];
+  const json = flags.has("json");
+  const print = flags.has("print");
   if (print && (json || files.length > 1))
     throw new UsageError("--print takes one file and cannot be used with --json");
-  return { kind: "validate", files, json, strict, ...(print && { print }) };
+  return { kind: "validate", files, json, strict: flags.has("strict"), ...(print && { print }) };
 }
 
 function reportCommand(

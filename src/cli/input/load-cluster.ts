@@ -52,8 +52,8 @@ export function buildCluster(
     ...options,
     localQueues,
   });
-  const outside = read.source ? warnOfDynamicQueues(cluster) : [];
-  return { ok: true, cluster, warnings: [...read.warnings, ...cluster.warnings, ...outside] };
+  const unmatched = read.source ? warnOfDynamicQueues(cluster) : [];
+  return { ok: true, cluster, warnings: [...read.warnings, ...cluster.warnings, ...unmatched] };
 }
 
 /** An imported configuration creates a queue only for jobs that match none of its own. */
@@ -67,13 +67,13 @@ function warnOfDynamicQueues({ shim }: OfflineCluster): string[] {
 
 /** Reads the files of a cluster. */
 export function readCluster({ nodes, pods, queues }: ClusterFiles): ClusterRead {
-  const machines = loadExport(nodes, "get nodes");
-  if (!machines.ok) return machines;
-  if (!machines.objects.some(({ kind }) => kind === "Node")) {
+  const nodeExport = loadExport(nodes, "get nodes");
+  if (!nodeExport.ok) return nodeExport;
+  if (!nodeExport.objects.some(({ kind }) => kind === "Node")) {
     return { ok: false, message: `${nodes}: there is no Node in it` };
   }
-  const others = pods === null ? none : loadExport(pods, "get pods --all-namespaces");
-  if (!others.ok) return others;
+  const podExport = pods === null ? noObjects : loadExport(pods, "get pods --all-namespaces");
+  if (!podExport.ok) return podExport;
   if (pods !== null && isEmptyFile(pods)) {
     const remedy = 'repeat it, or write "{ kind: List, items: [] }" for an idle cluster';
     return { ok: false, message: `${pods} is empty, as after a failed export; ${remedy}` };
@@ -82,13 +82,13 @@ export function readCluster({ nodes, pods, queues }: ClusterFiles): ClusterRead 
   if (!loaded.ok) {
     return withAdvice(loaded, queues, "get configmap yunikorn-configs --namespace NAME");
   }
-  const objects = [...machines.objects, ...others.objects];
+  const objects = [...nodeExport.objects, ...podExport.objects];
   const warnings = [...warnOfMissingNodes(objects, nodes), ...(loaded.fileWarnings ?? [])];
   for (const warning of loaded.source?.warnings() ?? []) warnings.push(`${queues}: ${warning}`);
   return { ...loaded, objects, warnings };
 }
 
-const none: ObjectsRead = { ok: true, objects: [] };
+const noObjects: ObjectsRead = { ok: true, objects: [] };
 
 function isEmptyFile(file: string): boolean {
   const stats = statSync(file, { throwIfNoEntry: false });

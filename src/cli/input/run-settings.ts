@@ -67,21 +67,21 @@ const settingOptions = ["queues", "profile", "start-gate"] as const;
  * `UsageError`.
  */
 export function readRunSettings(text: string): RunSettings {
-  return text === asItIs.text ? asItIs : { text, ...read(text, assignmentsIn(text)) };
+  return text === asItIs.text ? asItIs : { text, ...parseAll(text, assignmentsIn(text)) };
 }
 
 /** Combines `--set` with the options for single settings. Throws a `UsageError`. */
 export function settingsFrom(texts: OptionValues): RunSettings {
   const set = texts.get("set");
-  const own = settingOptions.flatMap((key): Assignment[] => {
+  const fromOptions = settingOptions.flatMap((key): Assignment[] => {
     const value = texts.get(key);
     return value === undefined ? [] : [{ key, value, name: `--${key}` }];
   });
-  if (own.length === 0) return readRunSettings(set ?? asItIs.text);
+  if (fromOptions.length === 0) return readRunSettings(set ?? asItIs.text);
   const isPlain = set === undefined || set === asItIs.text;
-  const words = own.map(({ key, value }) => `${key}=${value}`);
+  const words = fromOptions.map(({ key, value }) => `${key}=${value}`);
   const text = [...(isPlain ? [] : [set]), ...words].join("+");
-  return { text, ...read(text, [...(isPlain ? [] : assignmentsIn(set)), ...own]) };
+  return { text, ...parseAll(text, [...(isPlain ? [] : assignmentsIn(set)), ...fromOptions]) };
 }
 
 function topologyOf(text: string): TopologyRequest {
@@ -119,20 +119,21 @@ interface Assignment {
 function assignmentsIn(text: string): readonly Assignment[] {
   return splitSettings(text).map(({ key: written, value }) => {
     if (value === "") throw new UsageError(`a setting is empty in '${text}'`);
-    const usual = profiles.some((name) => name === value) ? "profile" : "queues";
-    const key = written === "" ? usual : written;
+    const impliedKey = profiles.some((name) => name === value) ? "profile" : "queues";
+    const key = written === "" ? impliedKey : written;
     return { key, value, name: key };
   });
 }
 
-function read(text: string, assignments: readonly Assignment[]): Omit<RunSettings, "text"> {
+function parseAll(text: string, assignments: readonly Assignment[]): Omit<RunSettings, "text"> {
   const seen = new Set<string>();
   const found = assignments.map(({ key, value, name }) => {
     const setting = settings.get(key);
     if (setting === undefined) {
       throw new UsageError(`unknown setting '${key}'; use ${[...settings.keys()].join(", ")}`);
     }
-    if (seen.size === seen.add(key).size) throw new UsageError(`${key} is set twice in '${text}'`);
+    if (seen.has(key)) throw new UsageError(`${key} is set twice in '${text}'`);
+    seen.add(key);
     return setting(value, name);
   });
   return Object.assign({}, ...found);

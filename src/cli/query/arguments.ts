@@ -173,7 +173,8 @@ const sourceOptions = [
 function sourceOf(texts: OptionValues, flags: ReadonlySet<string>): Source {
   const sharing = flags.has("shared-application-ids") && { sharedApplicationIDs: true };
   const names = schedulerNamesOption(texts.get("scheduler-name"));
-  const [file, kubeconfig] = [texts.get("state"), texts.get("kubeconfig")];
+  const file = texts.get("state");
+  const kubeconfig = texts.get("kubeconfig");
   if (file !== undefined) {
     rejectOtherOptions(texts, "--state", ["at", "nodes"]);
     return {
@@ -190,7 +191,8 @@ function sourceOf(texts: OptionValues, flags: ReadonlySet<string>): Source {
       "queues",
       "scheduler-name",
     ]);
-    const [namespace, queues] = [texts.get("namespace"), texts.get("queues")];
+    const namespace = texts.get("namespace");
+    const queues = texts.get("queues");
     return { kind: "cluster", access: { kubeconfig, namespace, queues, ...names, ...sharing } };
   }
   rejectOtherOptions(texts, "exported files", ["nodes", "pods", "queues", "scheduler-name"]);

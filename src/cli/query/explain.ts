@@ -36,7 +36,7 @@ function answer(context: QueryContext, query: Query, io: Io): number {
     return exitCodes.ok;
   }
   const matching = listNamed(context, statuses, name);
-  if (matching.length === 0) return printError(io, notFound(context, statuses, name));
+  if (matching.length === 0) return printError(io, renderNotFound(context, statuses, name));
   return explainAll(context, matching, query, io);
 }
 
@@ -93,8 +93,8 @@ function overview(
   statuses: readonly StatusWithStart[],
   runTime: Millis | undefined,
 ): readonly string[] {
-  const others = statuses.filter(({ outcome }) => outcome !== "runs");
-  const pending = others.filter(({ isSurplus }) => !isSurplus).length;
+  const notRunning = statuses.filter(({ outcome }) => outcome !== "runs");
+  const pending = notRunning.filter(({ isSurplus }) => !isSurplus).length;
   const running = count(statuses.length - pending, "application");
   if (cluster?.pods.length === 0) {
     return ["There are no pods. Export them with: kubectl get pods --all-namespaces -o yaml"];
@@ -104,12 +104,12 @@ function overview(
     return [`No pod names ${names} as its scheduler. Try --scheduler-name.`];
   }
   return [
-    ...others.map((one) => renderWithStart(one, runTime)),
+    ...notRunning.map((one) => renderWithStart(one, runTime)),
     `${running} running, ${pending} pending.`,
   ];
 }
 
-function notFound(
+function renderNotFound(
   context: QueryContext,
   statuses: readonly ApplicationStatus[],
   name: string,
@@ -118,11 +118,11 @@ function notFound(
   const ids = waiting.slice(0, 5).map(({ applicationID }) => applicationID);
   const more = waiting.length > ids.length ? ` and ${waiting.length - ids.length} more` : "";
   const rest = ids.length === 0 ? "nothing is pending" : `pending: ${ids.join(", ")}${more}`;
-  return findPast(context, name) ?? `there is no application or pod ${quote(name)}; ${rest}`;
+  return explainAbsence(context, name) ?? `there is no application or pod ${quote(name)}; ${rest}`;
 }
 
 /** Describes an application or pod that has ended or belongs to another scheduler. */
-function findPast({ state, cluster }: QueryContext, name: string): string | undefined {
+function explainAbsence({ state, cluster }: QueryContext, name: string): string | undefined {
   const records = state.partitions.flatMap(({ finished, rejected }) => [
     ...finished.rows(),
     ...rejected.rows(),
@@ -132,6 +132,6 @@ function findPast({ state, cluster }: QueryContext, name: string): string | unde
   const pod = cluster?.pods.find((each) => each.name === name || each.uid === name);
   if (pod === undefined) return undefined;
   if (pod.hasEnded) return `pod ${quote(name)} has ended`;
-  const others = pod.schedulerName;
-  return `pod ${quote(name)} uses the scheduler ${others}; add --scheduler-name ${others}`;
+  const scheduler = pod.schedulerName;
+  return `pod ${quote(name)} uses the scheduler ${scheduler}; add --scheduler-name ${scheduler}`;
 }

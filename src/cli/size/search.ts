@@ -107,22 +107,25 @@ class Search {
   /** Grows the cluster until it meets the target, or until doubling it gains nothing. */
   private async findEnough(start: number, firstStep: number): Promise<number | null> {
     const { least, most, widest, measure } = this.range;
-    let [before, nodes] = [start, start];
+    let before = start;
+    let nodes = start;
     for (let step = firstStep; !(await this.meets(nodes)); step *= 4) {
-      const [old, now] = [await measure(before, this.seeds), await measure(nodes, this.seeds)];
+      const oldRuns = await measure(before, this.seeds);
+      const now = await measure(nodes, this.seeds);
       // A waiting gang gains nothing from small nodes until there is one for each member.
       const { cause, clusterFullToo } = findMainCause(now) ?? {};
       const mayLackNodes = meanOver(now, undoneOf) > 0 || cause === "clusterFull" || clusterFullToo;
       const gainsNothing =
         nodes === 2 * before &&
-        meanOver(now, meanDelayOf) > meanOver(old, meanDelayOf) - 1 &&
-        meanOver(now, undoneOf) === meanOver(old, undoneOf) &&
+        meanOver(now, meanDelayOf) > meanOver(oldRuns, meanDelayOf) - 1 &&
+        meanOver(now, undoneOf) === meanOver(oldRuns, undoneOf) &&
         (nodes - least >= widest || !mayLackNodes);
       if (gainsNothing || nodes === most) {
         if (now.some(({ wait }) => wait !== null)) this.tolerated = meanOver(now, undoneOf);
         return (await this.meets(nodes)) ? nodes : null;
       }
-      [before, nodes] = [nodes, Math.min(nodes + step, 2 * nodes, most)];
+      before = nodes;
+      nodes = Math.min(nodes + step, 2 * nodes, most);
     }
     return nodes;
   }
@@ -134,19 +137,19 @@ class Search {
 }
 
 function pointOf(nodes: number, runs: readonly Metrics[], target: Target): Point {
-  const waitOf = (path?: string, figure: "delay" | "wait" = "delay"): Millis =>
+  const statisticOf = (path?: string, figure: "delay" | "wait" = "delay"): Millis =>
     meanOver(runs, (run) => {
       const jobs = path === undefined ? run : run.queues?.find(({ queue }) => queue === path);
       return (jobs?.[figure] ?? jobs?.wait)?.[target.statistic] ?? 0;
     });
   const all = runs.flatMap(({ queues = [] }) => queues);
   const paths = new Set(all.map(({ queue }) => queue));
-  const [queue] = target.perQueue ? [...paths].sort((a, b) => waitOf(b) - waitOf(a)) : [];
-  const interruptedMs = Math.round(waitOf(queue) - waitOf(queue, "wait"));
+  const [queue] = target.perQueue ? [...paths].sort((a, b) => statisticOf(b) - statisticOf(a)) : [];
+  const interruptedMs = Math.round(statisticOf(queue) - statisticOf(queue, "wait"));
   return {
     nodes,
     seeds: runs.length,
-    waitMs: Math.round(waitOf(queue)),
+    waitMs: Math.round(statisticOf(queue)),
     ...(interruptedMs > 0 && { interruptedMs }),
     ...(queue !== undefined && { queue }),
     undone: meanOver(runs, undoneOf),

@@ -68,21 +68,21 @@ function applyChange(run: Source, change: Change, now: Millis): Input | undefine
   }
   // Anchors and merge keys can spread an edit, or hide what it replaces. This copy has neither.
   const document = new Document(parse(text, { merge: true }), { aliasDuplicateObjects: false });
-  const patched = edit(document, change, run, now) && patchYaml(text, document.toJS());
+  const patched = editDocument(document, change, run, now) && patchYaml(text, document.toJS());
   return patched ? { ...run.input, text: patched } : undefined;
 }
 
-function edit(document: Document, change: Change, { stays }: Source, now: Millis): boolean {
+function editDocument(document: Document, change: Change, { stays }: Source, now: Millis): boolean {
   switch (change.kind) {
     case "add-nodes":
       return addNodes(document, change);
     case "raise-max": {
       const { at, resource, to } = change;
       const path = at.kind === "queue" ? ["resources", "max"] : ["maxresources"];
-      return setIn(ownScope(document, at), [...path, resource], quantityOf(resource, to));
+      return setIn(quotaEntryOf(document, at), [...path, resource], quantityOf(resource, to));
     }
     case "raise-max-applications":
-      return setIn(ownScope(document, change.at), ["maxapplications"], change.to);
+      return setIn(quotaEntryOf(document, change.at), ["maxapplications"], change.to);
     case "set-property":
       return change.paths.every((path) =>
         setIn(findQueue(document, path), ["properties", change.name], change.value),
@@ -115,8 +115,8 @@ function stopJob(document: Document, id: string, stays: Source["stays"], now: Mi
   if (ran.length === 0) return document.deleteIn(["applications", entries.indexOf(entry)]);
   const running = ran.filter(({ to }) => to > now);
   for (const { group, worksFrom } of running) {
-    const own = entriesOf(entry, "groups").find((each) => each.get("name") === group.name);
-    (own ?? entry).set("runTime", durationOf(now - worksFrom));
+    const groupEntry = entriesOf(entry, "groups").find((each) => each.get("name") === group.name);
+    (groupEntry ?? entry).set("runTime", durationOf(now - worksFrom));
   }
   return running.length > 0;
 }
@@ -128,7 +128,7 @@ function durationOf(ms: Millis): string {
 }
 
 /** The queue, or the limit of a user or group. A limit that others share is split first. */
-function ownScope(document: Document, at: AccountName): YAMLMap | undefined {
+function quotaEntryOf(document: Document, at: AccountName): YAMLMap | undefined {
   const queue = findQueue(document, at.path);
   if (at.kind === "queue") return queue;
   const limits = entriesOf(queue, "limits");

@@ -38,8 +38,8 @@ export function inspect(run: RecordedRun, step: number, job: string | undefined)
   const pending = listWaitingJobs(state, partition.name).map((each) => each.applicationID);
   const host = callbacksFor(run.workload);
   const explanation = job === undefined ? undefined : explain(state, { applicationID: job }, host);
-  const failing = new Set(run.workload.faults?.map(({ nodeID }) => nodeID));
-  const nodeIDs = head.nodes.filter((id) => partition.nodes.has(id) || failing.has(id));
+  const withFaults = new Set(run.workload.faults?.map(({ nodeID }) => nodeID));
+  const nodeIDs = head.nodes.filter((id) => partition.nodes.has(id) || withFaults.has(id));
   const present = nodeIDs.slice(0, maxItems).filter((id) => partition.nodes.has(id));
   const nodes = new Map(nodeRecords(partition, present).map((node) => [node.nodeID, node]));
   const queues = [...chargedPartition(partition).queues.rows()].sort(ascending(({ path }) => path));
@@ -133,7 +133,7 @@ function describeNode(node: NodeRecord, partition: Partition, run: RecordedRun):
     attributes = {},
     windows = [],
   } = node;
-  const holders = new Set(reservations.map((key) => key.replace(/\|[^|]*$/, "")));
+  const reservedFor = new Set(reservations.map((key) => key.replace(/\|[^|]*$/, "")));
   const byJob = [...Map.groupBy(allocations, ({ applicationId }) => applicationId)];
   return {
     name: node.nodeID,
@@ -143,7 +143,7 @@ function describeNode(node: NodeRecord, partition: Partition, run: RecordedRun):
       ...windows.map(
         ({ startAt, endAt }) => `closed from ${time(startAt)}${endAt ? ` to ${time(endAt)}` : ""}`,
       ),
-      ...(holders.size > 0 ? [`reserved for ${[...holders].join(", ")}`] : []),
+      ...(reservedFor.size > 0 ? [`reserved for ${[...reservedFor].join(", ")}`] : []),
       ...(allocations.some(({ preempted }) => preempted) ? ["preempting"] : []),
     ],
     jobs: byJob.slice(0, 32).map(([id, members]) => {
@@ -166,12 +166,12 @@ function describeQueue(queue: Queue, partition: Partition, head: PageHead): stri
     ];
     return [title, ...amounts.map((n) => (n === undefined ? "–" : renderQuantity(head, n)))];
   };
-  const limited = flavorNamesOf(partition)
+  const flavorTypes = flavorNamesOf(partition)
     .map((flavor) => flavorType(resource, flavor))
     .filter((type) => quotas.some((quota) => quota?.[type] !== undefined));
   return [
     row(queue.path, resource, amountOf(queue.pending, resource)),
-    ...limited.map((type) => row(`${queue.path} (${type})`, type)),
+    ...flavorTypes.map((type) => row(`${queue.path} (${type})`, type)),
   ];
 }
 
