@@ -1,3 +1,15 @@
+// Turns the command line of `ganger` into a typed `Command`, without reading any file.
+//
+// 1. `readArguments` first looks for `--help` and `--version`.
+// 2. `readCommand` finds the subcommand, and splits its arguments into `flags` (options without a
+//    value), `texts` (options with one) and `positionals`. program.ts defines which options exist.
+// 3. `commandOf` checks the values and fills in the defaults. Larger subcommands do that in the
+//    arguments.ts of their own folder.
+//
+// For example, `ganger simulate jobs.csv --seed 7 --json` has the positional "jobs.csv", the text
+// seed = "7" and the flag json, and becomes `{ kind: "simulate", seed: 7, json: true, ... }`.
+// A function here throws a `UsageError` for a bad value, which `readCommand` returns as a message.
+
 import { optional } from "../core/base/optional.js";
 import { readQuantity } from "../kubernetes/objects/parsing/read-quantity.js";
 import type { Origin } from "../report/page/page-data.js";
@@ -48,8 +60,10 @@ export type Command =
 
 /** The arguments of `simulate`. */
 export interface SimulateArguments extends RunSpec {
+  /** The input's name and the command line, which a report shows. */
   readonly origin: Origin;
   readonly json: boolean;
+  /** The path of the trace, which lists every request and effect of the scheduler, if any. */
   readonly trace: string | undefined;
   /** The path of the HTML report, if any. */
   readonly report: string | undefined;
@@ -59,7 +73,10 @@ export interface SimulateArguments extends RunSpec {
   readonly out: string | undefined;
   /** Whether outputs may replace any existing file. */
   readonly force: boolean;
-  /** Whether compared runs use the workload as it is, without perturbing it. */
+  /**
+   * With `out`: whether to run the workload as it is. Otherwise, each seed but 1 shifts the jobs'
+   * times slightly, so that a comparison can estimate its uncertainty.
+   */
   readonly exact: boolean;
 }
 
@@ -78,21 +95,43 @@ export interface ValidateArguments {
 export interface KubernetesArguments extends LogSettings {
   /** Default: as for `kubectl`, or the pod's service account. */
   readonly kubeconfig: string | undefined;
-  /** Also the name of the Lease. */
+  /** The `schedulerName` of the pods to schedule, and the name of the Lease. Default "ganger". */
   readonly schedulerName: string;
+  /** Further values of `schedulerName` whose pods are scheduled too. */
   readonly additionalSchedulerNames?: readonly string[];
   /** The namespace of the queue ConfigMap and the Lease. Default: from the kubeconfig. */
   readonly namespace: string | undefined;
+  /**
+   * When a gang may start: once all its members fit on nodes (`fit`, the default), or already once
+   * it fits its queue's quota (`quota`).
+   */
   readonly startGate: "quota" | "fit";
+  /**
+   * Set if the scheduler asks an autoscaler for the nodes of whole gangs. `timeoutMs` limits how
+   * long such a request lasts; undefined means 15 minutes.
+   */
   readonly autoscaling: { readonly timeoutMs: number | undefined } | undefined;
-  /** 0: off. */
+  /**
+   * How long a gang member may be stuck starting before it can be evicted. 0 turns that off, and
+   * undefined means 30 minutes.
+   */
   readonly podStartTimeoutMs: number | undefined;
+  /** Whether to avoid nodes on which pods fail to start. Default true. */
   readonly nodeRefusals: boolean;
+  /**
+   * The image of the pods that hold capacity for missing gang members. Default: the pause image.
+   */
   readonly placeholderImage: string | undefined;
+  /** Whether equal application IDs in different namespaces are one application. */
   readonly sharedApplicationIDs: boolean;
+  /** Where /healthz, /readyz and /metrics are served. Default 127.0.0.1:9180. */
   readonly listen: { readonly address: string; readonly port: number };
+  /**
+   * Where the scheduler's calls are recorded, and the size above which the oldest records are
+   * deleted. Undefined: no recording.
+   */
   readonly record: { readonly directory: string; readonly maxBytes: number } | undefined;
-  /** Undefined: no status page. */
+  /** Where the status page is served, and its host names besides localhost. Undefined: no page. */
   readonly status:
     | (KubernetesArguments["listen"] & { readonly hosts: readonly string[] })
     | undefined;
@@ -100,7 +139,7 @@ export interface KubernetesArguments extends LogSettings {
 
 const maxSeed = 2 ** 32 - 1;
 
-/** Reads the arguments that follow the program's name. */
+/** Reads the arguments that follow the program's name. A usage error is returned, not thrown. */
 export function readArguments(args: readonly string[]): ArgumentsRead<Command> {
   const info = findInfoRequest(args);
   if (info !== undefined) return { ok: true, command: info };
@@ -113,6 +152,7 @@ export function readArguments(args: readonly string[]): ArgumentsRead<Command> {
   );
 }
 
+/** Converts the options of any subcommand other than `pool`. */
 function commandOf(name: string, { flags, texts, positionals: rest }: Options): Command {
   switch (name) {
     case "simulate":
@@ -173,6 +213,7 @@ function kubernetesCommand(texts: OptionValues, flags: ReadonlySet<string>): Com
   };
 }
 
+/** Combines `--autoscaling` with `--scale-up-timeout`, which is valid only together with it. */
 function autoscalingOf(
   isOn: boolean,
   timeout: string | undefined,
@@ -184,12 +225,14 @@ function autoscalingOf(
   throw new UsageError(`--scale-up-timeout must be at least 1s, not '${timeout}'`);
 }
 
+/** Parses `--pod-start-timeout`: 0 for "off" or a zero duration, and undefined if it is absent. */
 function podStartTimeoutOf(text: string | undefined): number | undefined {
   const timeoutMs = text === "off" ? 0 : durationOption("pod-start-timeout", text);
   if (!timeoutMs || timeoutMs >= 1000) return timeoutMs;
   throw new UsageError(`--pod-start-timeout must be at least 1s or off, not '${text}'`);
 }
 
+/** Combines `--record` with `--record-max-size`, which defaults to 1Gi. */
 function recordOf(
   directory: string | undefined,
   size: string | undefined,
@@ -198,6 +241,7 @@ function recordOf(
     throw new UsageError("--record-max-size needs --record");
   if (directory === undefined) return undefined;
   if (directory.trim() === "") throw new UsageError("--record needs a folder");
+  // The 0 asks for whole units, which are bytes, and not for thousandths.
   const maxBytes = readQuantity(size ?? "1Gi", 0);
   if (maxBytes !== undefined && maxBytes >= 2 ** 20) return { directory, maxBytes };
   throw new UsageError(`--record-max-size must be a size of at least 1Mi, not '${size}'`);
@@ -227,6 +271,10 @@ function validateCommand(files: readonly string[], flags: ReadonlySet<string>): 
   return { kind: "validate", files, json, strict: flags.has("strict"), ...(print && { print }) };
 }
 
+/**
+ * Converts the options of `report`. Its file is either a recording of a real scheduler, or a
+ * workload to simulate first. Only reading it will tell, so this function prepares for both.
+ */
 function reportCommand(
   positionals: readonly string[],
   flags: ReadonlySet<string>,
@@ -234,9 +282,11 @@ function reportCommand(
 ): Command {
   const [file = ""] = positionals;
   const { out = "report.html", ...settings } = Object.fromEntries(texts);
+  // For a workload, `report --out FILE` does what `simulate --report FILE` does.
   const values = new Map(Object.entries({ ...settings, report: out }));
   const simulation = simulateArguments(positionals, flags, values);
   const origin = originOf("report", { positionals, flags, texts });
+  // `settings` names the options that only a workload takes, so that a recording can reject them.
   return { kind: "report", origin, file, out, simulation, settings: Object.keys(settings) };
 }
 
@@ -261,8 +311,10 @@ function simulateArguments(
   };
 }
 
+/** Parses `--seed`. Undefined if it is absent, so that the workload's own seed applies. */
 function seedOf(text: string | undefined): number | undefined {
   if (text === undefined) return undefined;
+  // Any other text becomes NaN, which fails the comparison below.
   const seed = /^[0-9]{1,10}$/.test(text) ? Number(text) : Number.NaN;
   if (seed <= maxSeed) return seed;
   throw new UsageError(`--seed must be a whole number from 0 to ${maxSeed}, not '${text}'`);

@@ -12,7 +12,7 @@ export type Runners = {
   ) => number | Promise<number>;
 };
 
-/** Each imports its command on first use, because loading all commands dominates a short run. */
+/** Runners that import their command on first use, since loading all would dominate a short run. */
 const lazyRunners: Runners = {
   simulate: async (args, io) => (await import("./simulate.js")).runSimulation(args, io),
   compare: async (args, io) => (await import("./compare.js")).runComparison(args, io),

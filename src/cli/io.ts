@@ -35,7 +35,9 @@ export function warn(io: Io, warnings: Iterable<string>): void {
   for (const warning of warnings) io.stderr.write(`ganger: warning: ${escapeControls(warning)}\n`);
 }
 
-/** A message may repeat a URL that was given in the wrong place. */
+/**
+ * Masks passwords in URLs, because a message may repeat a URL that was given in the wrong place.
+ */
 function hidePasswords(text: string): string {
   return text.replaceAll(/(:\/\/[^:/\s]*:)\S*(?=@)|([?&]password=)[^&\s]*/g, "$1$2***");
 }

@@ -53,7 +53,7 @@ export function findCommand(
   return { ...inner, name: inner.name === undefined ? name : `${name} ${inner.name}` };
 }
 
-/** These may be repeated. Their values are joined with commas, and also listed. */
+/** The options that may be repeated. Their values are joined with commas, and also listed. */
 const listOptions: ReadonlySet<string> = new Set([
   "scheduler-name",
   "after",

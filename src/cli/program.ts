@@ -1,6 +1,19 @@
+// Declares the subcommands and options of `ganger` with the library commander. `--help`, the parser
+// and docs/reference/cli.md all derive from these declarations.
+//
+// This file holds only names and help texts. No command has an action, and no option has a default
+// here: arguments.ts checks the values and fills in the defaults that the texts mention.
+// `createProgram` calls one `add…` function for each family of commands, in the order in which the
+// help lists them. The commands of `ganger pool` are in pool/program.ts.
+//
+// In the texts, an application is a job, and a gang is a job whose pods must start together. The
+// start gate is the condition on which a gang may start. A store is the SQLite file in which a
+// scheduler persists its state, and a trace is a file with all calls of a scheduler.
+
 import { Command, Option } from "commander";
 import { addPoolCommand } from "./pool/program.js";
 
+/** The text at the end of `ganger --help`. */
 const examples = `
 Find out how other queues, nodes or settings would affect your jobs:
   ganger simulate --report run.html    simulate three days of a real GPU cluster
@@ -26,6 +39,7 @@ Exit codes:
      no size meets the target, validation or a test failed, or a replay differs from the recording
   2  invalid arguments, or a file that cannot be read or written`;
 
+/** The text at the end of `ganger simulate --help`. */
 const workloads = `
 Workloads:
   philly       three days of a GPU cluster: 1,391 jobs, 48 nodes with 8 GPUs each (default)
@@ -33,6 +47,7 @@ Workloads:
   FILE         a scenario, a job log (Slurm sacct, SWF, CSV) or Kubernetes manifests, optionally
                gzipped; the format is detected from the content`;
 
+/** The text at the end of `ganger compare --help`. */
 const settings = `
 Settings (join several with +):
   as-is               no change
@@ -55,6 +70,7 @@ Settings (join several with +):
 Brace expansion in the shell gives every combination:
   ganger compare start-gate={quota,fit}+sort={fifo,small-first,large-first}`;
 
+/** The text at the end of `ganger test --help`. */
 const expectations = `
 Example file (paths are relative to it):
   queues: queues.yaml
@@ -62,15 +78,14 @@ Example file (paths are relative to it):
   tests:
     - { submit: train.yaml, expect: waits, because: account-full }`;
 
+/** The help of `--force`, which all commands that write a file share. */
 const force = "let outputs replace any file, not only earlier output of the same kind";
 
+/** The help of the options that select a time in a recording. */
 const time =
   "an offset from the start (2h30m) or a timestamp (2026-01-31T08:30:00Z) (default: the end)";
 
-/**
- * Defines every command and option. Parsing, `--help` and docs/reference/cli.md all derive from
- * these definitions; arguments.ts converts the parsed strings to typed arguments.
- */
+/** Builds the tree of all commands. Each call returns a new one, because parsing changes it. */
 export function createProgram(): Command {
   const program = new Command("ganger")
     .usage("<command> [options]")
@@ -79,6 +94,7 @@ export function createProgram(): Command {
     .helpOption("-h, --help", "show help")
     .helpCommand(false)
     .configureHelp({ helpWidth: 100, subcommandTerm: (command) => command.name() })
+    // commander neither prints an error nor exits. It throws, and the caller words the message.
     .configureOutput({ outputError: () => undefined })
     .exitOverride()
     .addHelpText("after", examples);
@@ -102,11 +118,13 @@ export function renderHelp(name: string | undefined): string {
   let command = createProgram();
   for (const word of name?.split(" ") ?? [])
     command = command.commands.find((each) => each.name() === word) ?? command;
+  // Only `outputHelp` includes the texts of `addHelpText`, so its output is captured.
   const parts: string[] = [];
   command.configureOutput({ writeOut: (text) => parts.push(text) }).outputHelp();
   return parts.join("");
 }
 
+/** Adds the commands that answer a question about a cluster without changing it. */
 function addQueryCommands(program: Command): void {
   const explain = program
     .command("explain")
@@ -139,6 +157,7 @@ function addQueryCommands(program: Command): void {
   for (const command of [explain, whatIf, entitlement]) addSourceOptions(command);
 }
 
+/** Adds the options that tell a query where to read the cluster's state. */
 function addSourceOptions(command: Command): void {
   command
     .optionsGroup("Cluster (exported files, a live cluster or a saved state):")
@@ -156,6 +175,7 @@ function addSourceOptions(command: Command): void {
     .option("--at <time>", `with --state: ${time}`);
 }
 
+/** Adds `test` and `validate`, which check a queue configuration before it is deployed. */
 function addCheckCommands(program: Command): void {
   program
     .command("test")
@@ -175,6 +195,7 @@ function addCheckCommands(program: Command): void {
     .addHelpText("after", '\nPrints "file:line:column code message". Warnings start with WARN_.');
 }
 
+/** Adds `simulate` and `compare`. */
 function addSimulationCommands(program: Command): void {
   const out = new Option("--out <file>", "write a result for compare --from, and no summary");
   const simulate = program
@@ -227,6 +248,7 @@ function addSizeCommand(program: Command): void {
   addWorkloadOptions(size);
 }
 
+/** Adds the options of a single simulation, which `simulate` and `report` share. */
 function addRunOptions(command: Command): void {
   command
     .optionsGroup("Simulation:")
@@ -245,6 +267,7 @@ function addRunOptions(command: Command): void {
   addWorkloadOptions(command);
 }
 
+/** Adds the options that say how to read a job log or manifests, for all commands that simulate. */
 function addWorkloadOptions(command: Command): void {
   command
     .optionsGroup("Job logs and manifests:")
@@ -263,6 +286,7 @@ function addWorkloadOptions(command: Command): void {
     .option("--until <time>", "count only jobs submitted before this date or offset");
 }
 
+/** Adds `report` and `replay`, which read what a scheduler has recorded. */
 function addRecordingCommands(program: Command): void {
   const report = program
     .command("report")

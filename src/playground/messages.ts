@@ -1,7 +1,7 @@
 import type { Millis } from "../core/base/time.js";
 import type { PageData } from "../report/page/page-data.js";
 
-/** What is simulated. */
+/** What the playground simulates: the text in the editor, and perhaps a workload outside it. */
 export interface Input {
   /** The edited YAML: a scenario, or the queues of a log. */
   readonly text: string;
@@ -60,14 +60,16 @@ export interface NodeView {
   }[];
 }
 
-/** A remedy. Without `input` and `until`, the playground cannot apply it. */
+/** A remedy for a waiting job. Without `input` and `until`, the playground cannot apply it. */
 export interface Offer {
   readonly label: string;
+  /** The input with the remedy applied. */
   readonly input?: Input | undefined;
+  /** For a remedy that only waits: the simulated time to which the cursor moves. */
   readonly until?: Millis | undefined;
 }
 
-/** A request or an effect. */
+/** A request from the simulated cluster (the shim), or an effect from the scheduler's core. */
 export interface Message {
   readonly from: "shim" | "core";
   readonly summary: string;
@@ -77,32 +79,32 @@ export interface Message {
 /** The cluster after one step. */
 export interface Inspection {
   readonly nodes: Excerpt<NodeView>;
-  /** The path, then what is allocated, pending, guaranteed and allowed. */
+  /** One table row for each queue: its path, then what is used, pending, guaranteed and allowed. */
   readonly queues: Excerpt<readonly string[]>;
   readonly pending: Excerpt<string>;
   readonly messages: Excerpt<Message>;
   /** The selected job. */
   readonly job: string | undefined;
-  /** Whether that job is between two attempts. */
+  /** Whether the selected job is between two attempts. */
   readonly isBackingOff: boolean;
-  /** Whether the placeholders of its latest attempt have timed out. */
+  /** Whether the placeholders of the selected job's latest attempt have timed out. */
   readonly hasTimedOut: boolean;
-  /** Undefined if that job is not pending. */
+  /** Why the selected job waits. Undefined if it is not pending. */
   readonly explanation: string | undefined;
   /** The job runs with its minimum, and the explanation is that of its surplus members. */
   readonly isSurplus: boolean;
-  /** Its likely start, from what the scheduler knows at this step. */
+  /** The selected job's likely start, from what the scheduler knows at this step. */
   readonly forecast: string | undefined;
   readonly offers: readonly Offer[];
 }
 
-/** From the page to the worker. An inspection refers to the last run. */
+/** A message from the page to the worker. An inspection refers to the last run. */
 export type Task =
   | { readonly kind: "identify"; readonly files: readonly File[] }
   | { readonly kind: "run"; readonly input: Input }
   | { readonly kind: "inspect"; readonly step: number; readonly job: string | undefined };
 
-/** From the worker to the page. Any reply but `progress` ends the task. */
+/** A message from the worker to the page. Any reply but `progress` ends the task. */
 export type Reply =
   | { readonly kind: "contents"; readonly contents: readonly Content[] }
   | { readonly kind: "progress"; readonly settled: number; readonly jobs: number }

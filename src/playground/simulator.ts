@@ -14,7 +14,10 @@ export class Simulator {
     return this.isWorking;
   }
 
-  /** An inspection waits for the current task, and replaces one that waits. Others cancel it. */
+  /**
+   * Sends a task to the worker. If that is busy, an inspection waits, in place of any inspection
+   * that already waits. Any other task cancels the current one.
+   */
   send(task: Task): void {
     if (task.kind !== "inspect") this.cancel();
     this.queued = this.isWorking ? task : undefined;

@@ -18,9 +18,9 @@ export interface CompareArguments {
 /** The runs of one workload: every setting with every seed. */
 export interface Runs {
   readonly workload: WorkloadArguments;
-  /** At least two. */
+  /** The settings to compare: at least two, of which the first is the baseline. */
   readonly settings: readonly RunSettings[];
-  /** The number of seeds, counted from 1. */
+  /** The number of seeds, counted from 1. Default 10. */
   readonly seeds: number;
   /** The number of parallel runs. Default: one per processor. */
   readonly threads: number | undefined;
@@ -71,7 +71,7 @@ function withQueues(own: RunSettings, queues: string | undefined): RunSettings {
   return settingsFrom(new Map(Object.entries({ set: own.text, queues })));
 }
 
-/** The value of an option that counts something. */
+/** Parses an option that is a count from 1 to 9999. Undefined if it is absent. */
 export function numberOf(option: string, texts: OptionValues): number | undefined {
   const text = texts.get(option);
   if (text === undefined) return undefined;

@@ -1,3 +1,15 @@
+// Builds an "offline cluster": a copy of a Kubernetes cluster in memory, with the real scheduler
+// running on it. `ganger explain`, `what-if`, `entitlement` and `test` ask it their questions, so
+// that they never change the real cluster.
+//
+// 1. `readCluster` reads three files: the exports of `kubectl get nodes` and `kubectl get pods`,
+//    and the queue configuration. For a live cluster, query/live-cluster.ts fetches the same data
+//    instead.
+// 2. `buildCluster` loads that data into a new scheduler.
+//
+// The steps are separate so that `ganger test` can read the files once, and build a fresh cluster
+// for each test. Bad input is returned as `{ ok: false }` with a message or a list of issues.
+
 import { existsSync, statSync } from "node:fs";
 import type { LocalQueues } from "../../kubernetes/offline/local-queues.js";
 import { OfflineCluster, type OfflineOptions } from "../../kubernetes/offline/offline-cluster.js";
@@ -22,10 +34,13 @@ import type { SchedulerNames } from "./scheduler-names.js";
 export type ClusterRead =
   | {
       readonly ok: true;
+      /** The queue configuration. */
       readonly config: SchedulerConfig;
+      /** For queues imported from Kueue: the queue to which each LocalQueue leads. */
       readonly localQueues?: LocalQueues | undefined;
       /** Set if the queues are those of another scheduler. */
       readonly source?: QueueSource | undefined;
+      /** The nodes, the pods, and any other objects that were read. */
       readonly objects: readonly KubernetesObject[];
       readonly warnings: readonly string[];
     }
@@ -56,8 +71,12 @@ export function buildCluster(
   return { ok: true, cluster, warnings: [...read.warnings, ...cluster.warnings, ...unmatched] };
 }
 
-/** An imported configuration creates a queue only for jobs that match none of its own. */
+/**
+ * For queues imported from another scheduler: warns of the jobs that match none of them. The
+ * scheduler creates a queue without a quota for such jobs.
+ */
 function warnOfDynamicQueues({ shim }: OfflineCluster): string[] {
+  // A leaf is a queue that takes jobs. It is `managed` if the configuration declares it.
   const paths = shim.state.partitions
     .flatMap(({ queues }) => [...queues.rows()])
     .flatMap(({ path, settings: it }) => (it.kind !== "leaf" || it.managed || it.max ? [] : path));
@@ -65,7 +84,7 @@ function warnOfDynamicQueues({ shim }: OfflineCluster): string[] {
   return [`the jobs in ${listNames(paths)} run without a quota: no imported queue matches`];
 }
 
-/** Reads the files of a cluster. */
+/** Reads and checks the files of a cluster. `pods` is null for a cluster without pods. */
 export function readCluster({ nodes, pods, queues }: ClusterFiles): ClusterRead {
   const nodeExport = loadExport(nodes, "get nodes");
   if (!nodeExport.ok) return nodeExport;
@@ -74,6 +93,8 @@ export function readCluster({ nodes, pods, queues }: ClusterFiles): ClusterRead 
   }
   const podExport = pods === null ? noObjects : loadExport(pods, "get pods --all-namespaces");
   if (!podExport.ok) return podExport;
+  // A failed `kubectl ... > pods.yaml` leaves an empty file, which must not pass for an idle
+  // cluster.
   if (pods !== null && isEmptyFile(pods)) {
     const remedy = 'repeat it, or write "{ kind: List, items: [] }" for an idle cluster';
     return { ok: false, message: `${pods} is empty, as after a failed export; ${remedy}` };
@@ -95,6 +116,10 @@ function isEmptyFile(file: string): boolean {
   return stats?.isFile() === true && stats.size === 0;
 }
 
+/**
+ * Warns if unfinished pods are bound to nodes that the export of the nodes lacks, because their
+ * queues' usage is then understated.
+ */
 function warnOfMissingNodes(objects: readonly KubernetesObject[], file: string): string[] {
   const nodes = objects.filter(({ kind }) => kind === "Node");
   const known = new Set(nodes.map(({ metadata }) => metadata?.name));
@@ -109,10 +134,13 @@ function warnOfMissingNodes(objects: readonly KubernetesObject[], file: string):
   return [`${file} lacks ${lacking} (${listed}), so queue usage is understated; export all nodes`];
 }
 
-/** Longer JSON is streamed. Shorter text that starts with a brace may also be YAML. */
+/**
+ * JSON with more characters than this is parsed as a stream, to save memory. Shorter text goes to
+ * the general parser, because text that starts with a brace may also be YAML.
+ */
 const streamAbove = 8 * 2 ** 20;
 
-/** Reads the objects of a manifest or an export. */
+/** Reads the Kubernetes objects in a manifest or an export, which is YAML or JSON. */
 export function loadObjects(file: string): ObjectsRead {
   try {
     const read = parseObjects(streamText(file));
@@ -122,6 +150,11 @@ export function loadObjects(file: string): ObjectsRead {
   }
 }
 
+/**
+ * Collects the chunks of a file, and parses the whole text. As soon as JSON proves to be long, the
+ * chunks so far and the remaining ones go to the streaming parser instead. YAML is never streamed,
+ * so it has a size limit.
+ */
 function parseObjects(chunks: Generator<string, void>): ObjectsRead {
   let text = "";
   let isJson: boolean | undefined;
@@ -130,6 +163,7 @@ function parseObjects(chunks: Generator<string, void>): ObjectsRead {
     yield* chunks;
   }
   for (const chunk of chunks) {
+    // Only the first chunk is tested.
     isJson ??= /^\s*\{\s*"/.test(chunk);
     text += chunk;
     if (isJson && text.length > streamAbove) return streamObjects(fromStart());
@@ -143,12 +177,13 @@ function parseObjects(chunks: Generator<string, void>): ObjectsRead {
   return readObjects(text);
 }
 
+/** Reads an export. `command` is the kubectl command that makes it, for the error message. */
 function loadExport(file: string, command: string): ObjectsRead {
   const loaded = loadObjects(file);
   return loaded.ok ? loaded : withAdvice(loaded, file, command);
 }
 
-/** For a missing file, adds the command that exports it. */
+/** If the error is about a missing file, adds the kubectl command that exports that file. */
 function withAdvice<FileError extends LoadError>(
   error: FileError,
   file: string,

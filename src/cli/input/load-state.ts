@@ -103,7 +103,10 @@ function simulateScenario(file: string, at: Moment | undefined, nodes?: string):
   }
 }
 
-/** An idle scheduler writes a line twice a minute, so it was down or could not record. */
+/**
+ * Warns if nothing was recorded in the minute before the time asked for. Even an idle scheduler
+ * writes a line twice a minute, so it was down or could not record.
+ */
 function warnOfGap(recordedAt: Millis, askedAt: Millis): string[] {
   if (askedAt - recordedAt <= 60_000) return [];
   return [`nothing was recorded between ${renderInstant(recordedAt)} and that time`];

@@ -24,10 +24,13 @@ export interface Timeline {
   readonly calendarStartAt: Millis | undefined;
 }
 
-/** A timestamp is not on a timeline. The message continues the name of the file. */
+/** The error for a time that a recording does not cover. Its message follows the file's name. */
 export class TimeError extends Error {}
 
-/** Times of a simulation without dates are printed as dates from 1970, and may be given as such. */
+/**
+ * The earliest time that counts as a real date. The times of a simulation without dates are printed
+ * as dates from 1970, and may be given as such.
+ */
 export const firstRealDate: Millis = Date.UTC(2000, 0);
 
 /**

@@ -8,8 +8,11 @@ export interface ReplayCheck {
   difference: Difference | null;
   /** The first difference that refused nodes, volumes or devices may explain. */
   excusedDifference: Difference | null;
+  /** The number of calls that were replayed. */
   calls: number;
-  /** The calls that gave their recorded effects. In each file, the comparison ends at a difference. */
+  /**
+   * How many calls gave their recorded effects. In each file, the comparison ends at a difference.
+   */
   checkedCalls: number;
 }
 

@@ -1,3 +1,14 @@
+// Parses the settings of a simulated run. They are a small language for "what if" questions, in
+// which each run of `ganger compare` and the value of `--set` are written:
+//
+// - `as-is` changes nothing.
+// - `add-nodes=2+load=1.2` becomes `{ addNodes: 2, load: 1.2 }`. Any settings can be joined by "+".
+// - `classic+teams.yaml` is short for `profile=classic+queues=teams.yaml`.
+//
+// `assignmentsIn` splits the text into keys and values, and `parseAll` passes each value to its
+// parser in the table `settings`. Bad input throws a `UsageError`. This file reads no files and
+// changes no workload; apply-settings.ts and load-run.ts do that.
+
 import type { Millis } from "../../core/base/time.js";
 import type { TopologyRequest } from "../../core/model/application/gang.js";
 import type { Choices, ProfileName } from "../../core/model/profile/profile.js";
@@ -11,45 +22,59 @@ import { choiceOf, type OptionValues, UsageError } from "../options.js";
 export interface RunSettings {
   /** The settings as the user wrote them; the run's name in tables and files. */
   readonly text: string;
-  /** The path of a queues.yaml. */
+  /** The path of a queue configuration that replaces the workload's own. */
   readonly queues?: string;
+  /** The named set of scheduling rules to use. */
   readonly profile?: ProfileName;
+  /**
+   * When a gang may start: `fit` once all its pods fit on nodes, `quota` once it fits its quota,
+   * and `off` without such a check.
+   */
   readonly startGate?: Choices["startGate"];
+  /** The order of the jobs within a queue. */
   readonly sort?: JobOrder;
+  /** Which node is tried first: the emptiest (`fair`) or the fullest (`binpacking`). */
   readonly nodeSort?: "fair" | "binpacking";
-  /** A number of copies of the largest node, a type such as `2xgpu=4`, or `2xNODE`. */
+  /**
+   * Nodes to add: a number of copies of the largest node, a count and a type such as `2xgpu=4`, or
+   * copies of a named node such as `2xgpu-01`.
+   */
   readonly addNodes?: number | string;
+  /** How many of the largest nodes to remove. */
   readonly removeNodes?: number;
   /** A replacement cluster, as `--nodes` takes it. */
   readonly nodes?: string;
-  /** A factor on the arrival rate. */
+  /** A factor on the jobs' arrival rate, from 0.01 to 100. */
   readonly load?: number;
-  /** Replaces the topology request of every gang; an empty one removes it. */
+  /** Replaces every gang's topology request, such as "in one rack". An empty one removes it. */
   readonly topology?: TopologyRequest;
   /**
    * `shared` turns the queues' maximums into guarantees, `scaled` resizes quotas and limits with
-   * the cluster, and `observed` makes each queue's recorded peak its maximum.
+   * the cluster, and `observed` makes each queue's recorded peak its maximum. `fixed` changes
+   * nothing.
    */
   readonly quotas?: (typeof quotaModes)[number];
-  /** 0: no checkpoints. */
+  /** The run time between a job's checkpoints, from which it resumes. 0: no checkpoints. */
   readonly checkpointIntervalMs?: Millis;
 }
 
 /** The settings that change nothing. */
 export const asItIs: RunSettings = Object.freeze({ text: "as-is" });
 
-/** Parses one setting. `name` is for error messages. */
+/** Parses the value of one setting into its field. `name` is for error messages. */
 type Setting = (value: string, name: string) => Omit<RunSettings, "text">;
 
 const quotaModes = ["fixed", "shared", "scaled", "observed"] as const;
 const profiles: readonly ProfileName[] = ["classic", "modern", "batch"];
 
+/** The parser of each setting, by the key that the user writes. */
 const settings: ReadonlyMap<string, Setting> = new Map<string, Setting>([
   ["queues", (queues) => ({ queues })],
   ["profile", (word, name) => ({ profile: choiceOf(name, profiles, word) })],
   ["start-gate", (word, name) => ({ startGate: choiceOf(name, ["off", "quota", "fit"], word) })],
   ["sort", (word, name) => ({ sort: choiceOf(name, jobOrders, word) })],
   ["node-sort", (word, name) => ({ nodeSort: choiceOf(name, ["fair", "binpacking"], word) })],
+  // A value that begins like `2x` describes nodes. It is parsed later, with the cluster at hand.
   ["add-nodes", (text, name) => ({ addNodes: namesNodes(text) ? text : countOf(text, name) })],
   ["remove-nodes", (text, name) => ({ removeNodes: countOf(text, name) })],
   ["nodes", (nodes) => ({ nodes })],
@@ -70,7 +95,10 @@ export function readRunSettings(text: string): RunSettings {
   return text === asItIs.text ? asItIs : { text, ...parseAll(text, assignmentsIn(text)) };
 }
 
-/** Combines `--set` with the options for single settings. Throws a `UsageError`. */
+/**
+ * Combines `--set` with the options for single settings. For example, `--set load=2 --profile
+ * classic` gives the settings `load=2+profile=classic`. Throws a `UsageError`.
+ */
 export function settingsFrom(texts: OptionValues): RunSettings {
   const set = texts.get("set");
   const fromOptions = settingOptions.flatMap((key): Assignment[] => {
@@ -78,12 +106,17 @@ export function settingsFrom(texts: OptionValues): RunSettings {
     return value === undefined ? [] : [{ key, value, name: `--${key}` }];
   });
   if (fromOptions.length === 0) return readRunSettings(set ?? asItIs.text);
+  // Whether `--set` adds nothing to the other options.
   const isPlain = set === undefined || set === asItIs.text;
   const words = fromOptions.map(({ key, value }) => `${key}=${value}`);
   const text = [...(isPlain ? [] : [set]), ...words].join("+");
   return { text, ...parseAll(text, [...(isPlain ? [] : assignmentsIn(set)), ...fromOptions]) };
 }
 
+/**
+ * Parses `none`, `required:LEVEL`, `preferred:LEVEL`, or the last two joined by a comma. A level is
+ * a node label, so `required:rack` gives `{ required: "rack" }`.
+ */
 function topologyOf(text: string): TopologyRequest {
   if (text === "none") return {};
   if (/^(required:[^,:]+(,preferred:[^,:]+)?|preferred:[^,:]+(,required:[^,:]+)?)$/.test(text)) {
@@ -92,6 +125,7 @@ function topologyOf(text: string): TopologyRequest {
   throw new UsageError(`topology must be none, required:LEVEL or preferred:LEVEL, not '${text}'`);
 }
 
+/** Parses the value of `checkpoint`, where "none" gives 0. */
 function intervalOf(text: string): Millis {
   if (text === "none") return 0;
   const intervalMs = parseDuration(text) ?? 0;
@@ -99,23 +133,31 @@ function intervalOf(text: string): Millis {
   throw new UsageError(`checkpoint must be none or a positive duration such as 30m, not '${text}'`);
 }
 
+/** Parses the value of `load`. */
 function factorOf(text: string): number {
   const factor = Number(text);
   if (factor >= 0.01 && factor <= 100) return factor;
   throw new UsageError(`load must be a factor from 0.01 to 100, such as 1.2, not '${text}'`);
 }
 
+/** Parses a number of nodes. */
 function countOf(digits: string, name: string): number {
   if (/^[1-9][0-9]{0,3}$/.test(digits)) return Number(digits);
   throw new UsageError(`${name} must be a whole number from 1 to 9999, not '${digits}'`);
 }
 
+/** One `key=value` whose value has not been parsed yet. */
 interface Assignment {
   readonly key: string;
   readonly value: string;
+  /** How the user named the setting, for error messages: `profile` or `--profile`. */
   readonly name: string;
 }
 
+/**
+ * Splits settings at each "+". A value without a key is a profile if one has that name, and
+ * otherwise the path of a queue file.
+ */
 function assignmentsIn(text: string): readonly Assignment[] {
   return splitSettings(text).map(({ key: written, value }) => {
     if (value === "") throw new UsageError(`a setting is empty in '${text}'`);
@@ -125,6 +167,11 @@ function assignmentsIn(text: string): readonly Assignment[] {
   });
 }
 
+/**
+ * Parses each assignment, and merges the fields. Throws if a key is unknown or repeated.
+ *
+ * @param text  all settings as written, for error messages
+ */
 function parseAll(text: string, assignments: readonly Assignment[]): Omit<RunSettings, "text"> {
   const seen = new Set<string>();
   const found = assignments.map(({ key, value, name }) => {

@@ -37,7 +37,7 @@ export function workloadArguments(
   };
 }
 
-/** A date without a zone is read as in a log, so that both mean the same. */
+/** Parses `--since` or `--until`. A date without a zone is read as in a log, so that both agree. */
 function boundOf(option: string, text: string | undefined): Moment | undefined {
   if (text === undefined) return undefined;
   const at = /^\d{4}-/.test(text) ? parseDate(text, () => "dmy") : undefined;

@@ -50,7 +50,9 @@ class StreamSink implements Sink {
   }
 }
 
-/** The temporary file is created at the first write, so that Ctrl-C before then leaves nothing. */
+/**
+ * Writes a temporary file, and renames it at the commit. Ctrl-C before any write leaves no file.
+ */
 class AtomicSink implements Sink {
   private readonly existing: fs.Stats | undefined;
   private temporary: string;
@@ -103,7 +105,7 @@ class AtomicSink implements Sink {
   }
 }
 
-/** Best effort: only root may give a file away, and some file systems have no permissions. */
+/** Copies the mode and owner if it may: only root can give a file away, and not on all systems. */
 function copyPermissions({ mode, uid, gid }: fs.Stats, descriptor: number): void {
   try {
     fs.fchmodSync(descriptor, mode);

@@ -1,7 +1,7 @@
 import { escapeControls } from "../../protocol/escape-controls.js";
 import type { Io } from "../io.js";
 
-/** From the most to the least severe. */
+/** The levels of log lines, from the most to the least severe. */
 export const logLevels = ["error", "warn", "info", "debug"] as const;
 
 /** The severity of a line. */
@@ -45,7 +45,10 @@ function renderFields(fields: object): string {
     .join(" ");
 }
 
-/** JSON leaves the control characters from 0x7f on as they are, and a terminal obeys them. */
+/**
+ * Escapes the control characters and line separators in a line of JSON. `JSON.stringify` leaves
+ * those from 0x7f on as they are, and a terminal obeys them.
+ */
 export function escapeInJson(line: string): string {
   return line.replaceAll(
     /[\p{Cc}\u2028\u2029]/gu,

@@ -11,7 +11,7 @@ export interface Service {
   readonly log: (message: string) => void;
   /** Aborted by SIGINT or SIGTERM. */
   readonly signal: AbortSignal;
-  /** Resolves at the same time. */
+  /** Resolves when `signal` is aborted. */
   readonly stopped: Promise<void>;
 }
 
@@ -40,7 +40,7 @@ function expectPackages(...names: readonly string[]): void {
 
 function startService(io: Io): Service {
   const log = createLog(io, { logLevel: "info", logFormat: "text" });
-  // A closed terminal sends it, and Node does not inherit the setting of `nohup`.
+  // A closed terminal sends SIGHUP, and Node does not inherit the setting of `nohup`.
   process.on("SIGHUP", () =>
     log("info", "ignoring SIGHUP, as from a closed terminal; SIGTERM stops this process"),
   );

@@ -1,15 +1,28 @@
+// Converts the options of `ganger explain`, `entitlement`, `what-if` and `test` into typed
+// arguments. These commands are the "queries": they answer a question about a cluster without
+// changing it. The options arrive as `flags` (without a value) and `texts` (with one), after a list
+// of positional arguments. A bad value throws a `UsageError`, and no file is read yet.
+//
+// All but `test` share the options that say where the scheduler's state comes from (`sourceOf`):
+// - by default, files that kubectl has exported: nodes.yaml, pods.yaml and queues.yaml;
+// - with `--kubeconfig`, a live cluster;
+// - with `--state`, a file that a scheduler has saved, or a workload that is simulated first.
+//
+// An application is a job, with one or more pods.
+
 import type { Millis } from "../../core/base/time.js";
 import { parseDuration } from "../../protocol/duration.js";
 import { type Moment, parseMoment } from "../input/moment.js";
 import { type SchedulerNames, schedulerNamesOption } from "../input/scheduler-names.js";
 import { type OptionValues, UsageError } from "../options.js";
 
-/** The exported files of a cluster. Without a scheduler name, it is detected from the pods. */
+/** The paths of a cluster's exported files. A missing scheduler name is detected from the pods. */
 export interface ClusterFiles extends SchedulerNames {
   readonly nodes: string;
   /** Null for a cluster without pods. */
   readonly pods: string | null;
   readonly queues: string;
+  /** Whether equal application IDs in different namespaces are one application. */
   readonly sharedApplicationIDs?: boolean;
 }
 
@@ -31,14 +44,16 @@ export type Source =
   | {
       readonly kind: "state";
       readonly file: string;
+      /** The time of the state within the file's history. Undefined: its end. */
       readonly at: Moment | undefined;
+      /** For a job log: the cluster on which to simulate it, as `simulate --nodes` takes it. */
       readonly nodes: string | undefined;
     };
 
 /** The arguments of `explain`. */
 export interface ExplainArguments {
   readonly source: Source;
-  /** An application or pod. Default: all that are pending. */
+  /** The application or pod to explain. Default: all that are pending. */
   readonly name: string | undefined;
   /** A manifest to submit as a dry run. */
   readonly job: string | undefined;
@@ -47,7 +62,7 @@ export interface ExplainArguments {
   readonly json: boolean;
 }
 
-/** The arguments of `test`. */
+/** The arguments of `test`, which checks that manifests start, wait or are rejected as expected. */
 export interface TestArguments {
   readonly file: string;
   /** The path of the JUnit file, if any. */
@@ -80,9 +95,10 @@ export function explainArguments(
   return { source: sourceOf(texts, flags), name, job, runTime, json: flags.has("json") };
 }
 
-/** The arguments of `entitlement`. */
+/** The arguments of `entitlement`, which shows a queue's quota and usage. */
 export interface EntitlementArguments {
   readonly source: Source;
+  /** The queue's path, such as "root.lab". */
   readonly queue: string;
   /** The user whose limits to list, if any. */
   readonly user: string | undefined;
@@ -103,27 +119,33 @@ export function entitlementArguments(
   };
 }
 
-/** The arguments of `what-if`. */
+/** The arguments of `what-if`, which simulates changes. One that is undefined is not made. */
 export interface WhatIfArguments {
   readonly source: Source;
   readonly job: string | undefined;
   /** A file that replaces the queues. */
   readonly newQueues: string | undefined;
+  /** Adds `count` copies of the node named `like`. */
   readonly addNodes: { readonly like: string; readonly count: number } | undefined;
+  /** The name of a node to remove. */
   readonly removeNode: string | undefined;
+  /** Closes nodes for some time, as for maintenance. */
   readonly window: WindowOption | undefined;
   /** An application to end. */
   readonly end: string | undefined;
-  /** How long to simulate after the change. */
+  /** How long to simulate after the change. Default: one minute. */
   readonly span: Millis;
   readonly json: boolean;
 }
 
-/** A window for some nodes, or with `*` for all. Offsets count from now. */
+/** A time in which nodes are closed. `from` and `to` are timestamps, or offsets from now. */
 interface WindowOption {
+  /** The names of the nodes, where "*" means all. */
   readonly nodes: readonly string[];
   readonly from: Moment;
+  /** Undefined: the nodes stay closed. */
   readonly to: Moment | undefined;
+  /** Whether pods that still run when the window begins are evicted. */
   readonly evict: boolean;
 }
 
@@ -148,6 +170,7 @@ export function whatIfArguments(flags: ReadonlySet<string>, texts: OptionValues)
   };
 }
 
+/** Parses `--add-nodes`, such as `n1=3` for three copies of the node n1. */
 function nodesOf(text: string | undefined): WhatIfArguments["addNodes"] {
   if (text === undefined) return undefined;
   const [, like, digits] = /^(.+)=([1-9][0-9]{0,3})$/.exec(text) ?? [];
@@ -155,21 +178,27 @@ function nodesOf(text: string | undefined): WhatIfArguments["addNodes"] {
   throw new UsageError(`--add-nodes must be NODE=COUNT, such as n1=3, not '${text}'`);
 }
 
+/** Parses `--window NODES=FROM[..TO][,evict]`, such as `n1,n2=4h..6h` or `*=4h..,evict`. */
 function windowOf(text: string | undefined): WindowOption | undefined {
   if (text === undefined) return undefined;
   const [, nodes, start, end, evict] = /^(.+)=(.+?)(?:\.\.(.*?))?(,evict)?$/.exec(text) ?? [];
+  // The empty end of "4h.." counts as absent.
   const [from, to] = [start, end].map((time) => timeOption("window", time || undefined));
   if (nodes && from) return { nodes: nodes.split(","), from, to, evict: evict !== undefined };
   throw new UsageError(`--window must be NODES=FROM..TO, such as n1,n2=4h..6h, not '${text}'`);
 }
 
-/** The options that select the source of a query. */
+/** The options that select the source of a query: for files, a live cluster and a saved state. */
 const sourceOptions = [
   ...["nodes", "pods", "queues", "scheduler-name"],
   ...["kubeconfig", "namespace"],
   ...["state", "at"],
 ] as const;
 
+/**
+ * Chooses the source: `--state`, else `--kubeconfig`, else exported files. Throws if an option is
+ * given that belongs only to another source.
+ */
 function sourceOf(texts: OptionValues, flags: ReadonlySet<string>): Source {
   const sharing = flags.has("shared-application-ids") && { sharedApplicationIDs: true };
   const names = schedulerNamesOption(texts.get("scheduler-name"));
@@ -206,6 +235,12 @@ function sourceOf(texts: OptionValues, flags: ReadonlySet<string>): Source {
   return { kind: "files", files };
 }
 
+/**
+ * Throws if one of `sourceOptions` is given that is not `allowed`. `--state` itself is exempt,
+ * because it selects the source whenever it is given.
+ *
+ * @param source  what the error message calls the chosen source
+ */
 function rejectOtherOptions(texts: OptionValues, source: string, allowed: readonly string[]): void {
   const other = sourceOptions.find(
     (option) => option !== "state" && texts.has(option) && !allowed.includes(option),
@@ -213,7 +248,7 @@ function rejectOtherOptions(texts: OptionValues, source: string, allowed: readon
   if (other !== undefined) throw new UsageError(`--${other} cannot be used with ${source}`);
 }
 
-/** Parses a duration option. */
+/** Parses a duration such as 1h30m; undefined if `text` is. `option` has no leading dashes. */
 export function durationOption(option: string, text: string | undefined): Millis | undefined {
   if (text === undefined) return undefined;
   const span = parseDuration(text);
@@ -221,7 +256,7 @@ export function durationOption(option: string, text: string | undefined): Millis
   throw new UsageError(`--${option} must be a duration such as 90s or 1h30m, not '${text}'`);
 }
 
-/** Parses an option that takes an offset or a timestamp. */
+/** Parses an offset such as 1h30m, or a timestamp; undefined if `text` is. */
 export function timeOption(option: string, text: string | undefined): Moment | undefined {
   if (text === undefined) return undefined;
   const moment = parseMoment(text);

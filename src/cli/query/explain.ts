@@ -1,3 +1,17 @@
+// `ganger explain` tells why applications (jobs) wait, and when they will likely start. `runQuery`
+// loads the scheduler's state, and `answer` then handles one of three forms:
+// - Without arguments, it prints one line for each application that does not run (`overview`).
+// - With the name of an application or a pod, it explains that in full, with remedies
+//   (`explainAll`).
+// - With `--job FILE`, it submits that manifest to a copy of the cluster, and explains the new
+//   applications in full (`explainJob`).
+//
+// In the `QueryContext`, `cluster` is that copy of a Kubernetes cluster in memory. It is null if
+// the state was read with `--state`. `recorded` is set if such a state was rebuilt from the
+// recording of a Kubernetes scheduler. The `outcome` of an application is "runs", "starts" (it
+// would be bound now), "waits" or "refused". `runTime` is the run time of each pod that
+// `--run-time` tells forecasts to assume.
+
 import type { Millis } from "../../core/base/time.js";
 import { schedulerNamesOf } from "../../kubernetes/cache/scheduler-names.js";
 import type { ApplicationStatus } from "../../kubernetes/offline/application-status.js";
@@ -26,6 +40,7 @@ export function runExplain(
 
 type Query = Omit<ExplainArguments, "source">;
 
+/** Prints the answer for one of the three forms, and returns the exit code. */
 function answer(context: QueryContext, query: Query, io: Io): number {
   const { name, job, json } = query;
   if (job !== undefined) return explainJob(context, job, query, io);
@@ -40,6 +55,7 @@ function answer(context: QueryContext, query: Query, io: Io): number {
   return explainAll(context, matching, query, io);
 }
 
+/** Submits the manifest in the file `job` to the cluster's copy, and explains its applications. */
 function explainJob({ cluster }: QueryContext, job: string, query: Query, io: Io): number {
   if (cluster === null) return printError(io, "--job needs a Kubernetes cluster, not --state");
   const read = loadObjects(job);
@@ -48,11 +64,13 @@ function explainJob({ cluster }: QueryContext, job: string, query: Query, io: Io
   if (!submitted.ok) return printError(io, `${job}: ${submitted.message}`);
   warn(io, submitted.warnings);
   const ids = new Set(submitted.applicationIDs);
+  // The submission has changed the cluster's state, so the caller's context is outdated.
   const context = contextOf(cluster);
   const matching = statusesOf(context).filter(({ applicationID }) => ids.has(applicationID));
   return explainAll(context, matching, query, io);
 }
 
+/** Prints each of these applications in full. Only one that waits gets an explanation. */
 function explainAll(
   context: QueryContext,
   statuses: readonly ApplicationStatus[],
@@ -63,8 +81,9 @@ function explainAll(
   const explained = withStarts(context, statuses, runTime).map((status): Explained => {
     const { applicationID, outcome } = status;
     const found = outcome === "waits" ? explain(state, { applicationID }, host) : undefined;
-    // A replay lacks the filters of volumes and devices, so the recorded reason may be the only
-    // one.
+    // A state that was rebuilt from a recording knows nothing of volumes and devices. If it shows
+    // no obstacle although a reason was recorded, the explanation is dropped, and the status gives
+    // that reason.
     const isHidden = found?.obstacle === null && context.recorded?.reasons.has(applicationID);
     return { ...status, explanation: isHidden ? null : (found ?? null) };
   });
@@ -73,7 +92,10 @@ function explainAll(
   return exitCodes.ok;
 }
 
-/** Adds the start times. A replay cannot foresee the end of a wait for a volume or a device. */
+/**
+ * Adds the forecast start times to the statuses. They are null for an application that does not
+ * wait, and in a recording for one that waits for a volume or a device, which no forecast covers.
+ */
 function withStarts(
   context: QueryContext,
   statuses: readonly ApplicationStatus[],
@@ -87,13 +109,17 @@ function withStarts(
   return statuses.map((status) => ({ ...status, ...startOf(status.applicationID) }));
 }
 
-/** Lists the pending applications and counts the running ones. */
+/**
+ * Lists the applications that are not fully running, and ends with the counts of running and
+ * pending ones. For a cluster without pods of this scheduler, it gives advice instead.
+ */
 function overview(
   { cluster }: QueryContext,
   statuses: readonly StatusWithStart[],
   runTime: Millis | undefined,
 ): readonly string[] {
   const notRunning = statuses.filter(({ outcome }) => outcome !== "runs");
+  // With `isSurplus`, a job runs with its minimum and only further pods wait. It counts as running.
   const pending = notRunning.filter(({ isSurplus }) => !isSurplus).length;
   const running = count(statuses.length - pending, "application");
   if (cluster?.pods.length === 0) {
@@ -109,6 +135,10 @@ function overview(
   ];
 }
 
+/**
+ * The error for a name that matches no active application: why that is so, if known, or else the
+ * first five applications that are pending.
+ */
 function renderNotFound(
   context: QueryContext,
   statuses: readonly ApplicationStatus[],
@@ -121,7 +151,10 @@ function renderNotFound(
   return explainAbsence(context, name) ?? `there is no application or pod ${quote(name)}; ${rest}`;
 }
 
-/** Describes an application or pod that has ended or belongs to another scheduler. */
+/**
+ * Says why a known name has no active application: the application has finished or was rejected, or
+ * the pod has ended or belongs to another scheduler. Undefined if the name is unknown.
+ */
 function explainAbsence({ state, cluster }: QueryContext, name: string): string | undefined {
   const records = state.partitions.flatMap(({ finished, rejected }) => [
     ...finished.rows(),

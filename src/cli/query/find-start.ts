@@ -9,9 +9,9 @@ import type { QueryContext } from "./context.js";
 export interface StartTimes {
   /** The likely time, or with `--run-time` the time that follows from it. */
   readonly startsIn: Millis | null;
-  /** Null also with `--run-time`. */
+  /** The range around the likely time. Null without such a time, and with `--run-time`. */
   readonly startRange: readonly [Millis, Millis] | null;
-  /** If each member runs until its limit, or forever without one. */
+  /** The time if each member runs until its limit, or forever without one. Null without a start. */
   readonly startsInByLimits: Millis | null;
   /** Why `startsIn` is null, if the application has asks. */
   readonly noStartReason: NoStartReason | null;

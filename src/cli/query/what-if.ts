@@ -61,7 +61,7 @@ function renderOutcome(context: QueryContext, outcome: Outcome, span: Millis): r
   return lines.length > 0 ? lines : [`Nothing would change within ${renderDuration(span)}.`];
 }
 
-/** Show a pod's name instead of the internal key of a placeholder. */
+/** Renders an explanation, with a pod's name instead of the internal key of a placeholder. */
 function renderWaiting({ cluster }: QueryContext, explanation: Explanation): string {
   const { applicationID, allocationKey } = explanation;
   const [pod] = cluster?.shim.book.applications.get(applicationID)?.members ?? [];

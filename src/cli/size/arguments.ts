@@ -24,8 +24,11 @@ export interface SizeArguments {
   readonly target: Target;
   /** The nodes to add: a type such as `gpu=8`, or a node's name. Undefined: `size` chooses. */
   readonly node: string | undefined;
+  /** The number of runs that confirm the answer. Default 5. */
   readonly seeds: number;
+  /** The number of parallel runs. Default: one per processor. */
   readonly threads: number | undefined;
+  /** Whether those runs use the workload as it is, without perturbing it. */
   readonly exact: boolean;
   readonly json: boolean;
   readonly report: string | undefined;

@@ -5,7 +5,7 @@ import { timeIn } from "../../sim/run/wait-split.js";
 import type { NodePlan, Workload } from "../../sim/workload.js";
 import type { Target } from "./arguments.js";
 
-/** A value of the setting `add-nodes`. */
+/** A value of the setting `add-nodes`: copies of the largest node, or a text such as `2xgpu-01`. */
 export type AddedNodes = number | string;
 
 /**
@@ -52,7 +52,7 @@ export class GrowthPlan {
     return kinds.map(([id, { length }]) => `${length}x${id}`).join("+");
   }
 
-  /** Undefined if no job waits for nodes. */
+  /** The node whose copies would help the late jobs most. Undefined if no job waits for nodes. */
   private findMostNeeded(): NodePlan | undefined {
     const { statistic, limitMs } = this.target;
     const scores = new Map<NodePlan, { late: number; totalMs: number }>();

@@ -1,3 +1,16 @@
+// The search of `ganger size`: it finds the smallest number of nodes on which a workload meets a
+// target, such as "the 95th percentile of the delay is at most 4 hours". A job's delay is its wait
+// for the start plus any time that it loses later, as by evictions. Each trial is a simulation.
+// Seed 1 runs the workload as it is, and further seeds shift its times slightly.
+//
+// 1. With seed 1, the search doubles the cluster until the target is met, and then bisects.
+// 2. It tries a few neighbours of that answer, because one more node can also lengthen waits.
+// 3. It searches again with the mean over all seeds, in small steps from the first answer.
+//
+// For example, 48 nodes miss the target and 96 meet it. Bisection finds that 72, 60, 54 and 51 meet
+// it, and that 50 does not. Step 2 adds 49 and 52. In step 3, 51 still meets the target and 50
+// still misses it, so the answer is 51.
+
 import type { Millis } from "../../core/base/time.js";
 import { findMainCause, type MainCause } from "../../report/comparison/main-cause.js";
 import type { Metrics } from "../../report/metrics/metrics.js";
@@ -6,29 +19,36 @@ import type { Target } from "./arguments.js";
 
 /** The sizes to search, and how to try one. */
 export interface SizeRange {
+  /** The number of nodes that the cluster has now. The search starts there. */
   readonly present: number;
+  /** The smallest size to try. */
   readonly least: number;
+  /** The largest size to try. */
   readonly most: number;
-  /** The most members of any job. A smaller cluster may be unable to run it. */
+  /** The most pods that any job has. A cluster with fewer nodes may be unable to run that job. */
   readonly widest: number;
-  /** The runs of the seeds from 1 to `seeds`. It is asked for the same run repeatedly. */
+  /**
+   * Simulates a size with the seeds from 1 to `seeds`. It should keep its results, because the
+   * search asks for the same run repeatedly.
+   */
   measure(nodes: number, seeds: number): Promise<readonly Metrics[]>;
 }
 
-/** One size. Figures are means over the seeds. */
+/** The outcome of one cluster size. Figures are means over the seeds. */
 export interface Point {
   readonly nodes: number;
   readonly seeds: number;
   /** The target's statistic of the delays, for all jobs or for the worst queue. */
   readonly waitMs: Millis;
-  /** How much of it arises after the first start, as by evictions. Absent: nothing. */
+  /** The part of `waitMs` that arises after the first start, as by evictions. Absent: none. */
   readonly interruptedMs?: Millis;
   /** The worst queue, if the target applies to each. */
   readonly queue?: string;
-  /** Jobs that were rejected or did not finish. */
+  /** The number of jobs that were rejected or did not finish. */
   readonly undone: number;
   /** The queues of those jobs. */
   readonly undoneIn: readonly string[];
+  /** What accounts for most of the waits, such as a full cluster. Undefined if no job waited. */
   readonly mainCause: MainCause | undefined;
 }
 
@@ -36,13 +56,16 @@ export interface Point {
 export interface Sizing {
   /** The smallest size that meets the target; null if none does. */
   readonly nodes: number | null;
-  /** Ascending by size, each with all the seeds that it was run with. */
+  /** The sizes that were tried, ascending, and whether each meets the target. */
   readonly curve: readonly (Point & { readonly meets: boolean })[];
   /** With seed 1: a size that meets the target, and a larger one that misses it. */
   readonly notMonotonic?: { readonly meets: number; readonly misses: number };
 }
 
-/** Bisection never sees a contradiction, so these neighbours of its answer are tried too. */
+/**
+ * Offsets from the answer of the bisection, which are tried too. Bisection assumes that more nodes
+ * never hurt, and by itself would never find a case that contradicts this.
+ */
 const neighbours = [-3, -2, -1, 1];
 
 /** Bisects with seed 1, and then repeats the search near that answer with all seeds. */
@@ -52,6 +75,7 @@ export async function findSize(range: SizeRange, target: Target, seeds: number):
   if (first === null) return { nodes: null, curve: single.curve };
   for (const nodes of neighbours.map((offset) => first + offset))
     if (nodes >= range.least && nodes <= range.most) await single.meets(nodes);
+  // If a size misses the target although a smaller one meets it, the user is told.
   const meets = single.curve.find((point) => point.meets)?.nodes ?? first;
   const misses = single.curve.find((point) => !point.meets && point.nodes > meets)?.nodes;
   const several = new Search(range, target, seeds, single.tolerated);
@@ -64,11 +88,15 @@ export async function findSize(range: SizeRange, target: Target, seeds: number):
   };
 }
 
-/** A search with a fixed number of seeds. */
+/** One search, in which each size is judged by the mean over a fixed number of seeds. */
 class Search {
+  /** The sizes tried so far, by number of nodes. */
   private readonly points = new Map<number, Point>();
 
-  /** @param tolerated  the jobs that may stay undone, because no size lets them finish */
+  /**
+   * @param tolerated  how many jobs may stay undone at a size that meets the target. `findEnough`
+   * sets it if growth does not let those jobs finish
+   */
   constructor(
     private readonly range: SizeRange,
     private readonly target: Target,
@@ -76,20 +104,29 @@ class Search {
     public tolerated: number,
   ) {}
 
+  /** The sizes tried so far, ascending, and whether each meets the target. */
   get curve(): Sizing["curve"] {
     return [...this.points.values()]
       .sort((a, b) => a.nodes - b.nodes)
       .map((point) => ({ ...point, meets: this.accepts(point) }));
   }
 
-  /** Moves away from `start` in growing steps until the answer is enclosed, and then bisects. */
+  /**
+   * Returns the smallest size that meets the target, or null if none does. It first grows from
+   * `start` to a sufficient size, and then shrinks from there.
+   *
+   * @param firstStep  the first distance to move. Later steps grow, so a small one suits a `start`
+   * that is close to the answer
+   */
   async run(start: number, firstStep: number): Promise<number | null> {
     let high = await this.findEnough(start, firstStep);
     if (high === null) return null;
     const missed = this.curve.filter(({ meets }) => !meets).map(({ nodes }) => nodes);
     const enough = high;
+    // `high` meets the target. `low` misses it, or is just below the range.
     let low = Math.max(this.range.least - 1, ...missed.filter((nodes) => nodes < enough));
     for (let step = firstStep; high - low > 1; step *= 2) {
+      // The search steps down from `high`, but never past the middle, where it becomes a bisection.
       const nodes: number = Math.max(high - step, Math.ceil((low + high) / 2));
       if (await this.meets(nodes)) high = nodes;
       else low = nodes;
@@ -97,6 +134,7 @@ class Search {
     return high;
   }
 
+  /** Simulates a size, records the outcome, and returns whether it meets the target. */
   async meets(nodes: number): Promise<boolean> {
     const runs = await this.range.measure(nodes, this.seeds);
     const point = pointOf(nodes, runs, this.target);
@@ -104,7 +142,12 @@ class Search {
     return this.accepts(point);
   }
 
-  /** Grows the cluster until it meets the target, or until doubling it gains nothing. */
+  /**
+   * Grows the cluster from `start` until it meets the target, and returns that size. The steps
+   * quadruple, but a step at most doubles the cluster. If a doubling gains nothing or the largest
+   * size is reached, the last size is judged again with its undone jobs tolerated, and the result
+   * is null if it still misses the target.
+   */
   private async findEnough(start: number, firstStep: number): Promise<number | null> {
     const { least, most, widest, measure } = this.range;
     let before = start;
@@ -115,12 +158,16 @@ class Search {
       // A waiting gang gains nothing from small nodes until there is one for each member.
       const { cause, clusterFullToo } = findMainCause(now) ?? {};
       const mayLackNodes = meanOver(now, undoneOf) > 0 || cause === "clusterFull" || clusterFullToo;
+      // The cluster has doubled, the mean delay has fallen by less than 1 ms, as many jobs are
+      // undone as before, and no gang can still be short of nodes.
       const gainsNothing =
         nodes === 2 * before &&
         meanOver(now, meanDelayOf) > meanOver(oldRuns, meanDelayOf) - 1 &&
         meanOver(now, undoneOf) === meanOver(oldRuns, undoneOf) &&
         (nodes - least >= widest || !mayLackNodes);
       if (gainsNothing || nodes === most) {
+        // More nodes will not finish the undone jobs, which may exceed a quota. They are tolerated,
+        // unless no job has started at all (`wait` is null).
         if (now.some(({ wait }) => wait !== null)) this.tolerated = meanOver(now, undoneOf);
         return (await this.meets(nodes)) ? nodes : null;
       }
@@ -130,13 +177,19 @@ class Search {
     return nodes;
   }
 
-  /** Dropping jobs shortens the waits of the rest, so it does not count as meeting the target. */
+  /**
+   * Whether a size meets the target. Too many undone jobs count as a miss, because dropping jobs
+   * shortens the waits of the rest.
+   */
   private accepts({ waitMs, undone }: Point): boolean {
     return waitMs <= this.target.limitMs && undone <= this.tolerated;
   }
 }
 
+/** Sums up the runs of one size: for all jobs, or with `perQueue` for the worst queue. */
 function pointOf(nodes: number, runs: readonly Metrics[], target: Target): Point {
+  // The target's statistic, such as p95, for one queue or without `path` for all jobs. If a run has
+  // no separate figure for the delay, its wait stands in.
   const statisticOf = (path?: string, figure: "delay" | "wait" = "delay"): Millis =>
     meanOver(runs, (run) => {
       const jobs = path === undefined ? run : run.queues?.find(({ queue }) => queue === path);
@@ -158,6 +211,7 @@ function pointOf(nodes: number, runs: readonly Metrics[], target: Target): Point
   };
 }
 
+/** The mean of a figure over the runs of several seeds. */
 function meanOver(runs: readonly Metrics[], figure: (run: Metrics) => number): number {
   return sumOf(runs.map(figure)) / runs.length;
 }

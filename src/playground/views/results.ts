@@ -32,7 +32,7 @@ const counts: readonly Measure[] = [
   ["gangs timed out", ({ gangs }) => gangs.timedOut, renderCount],
 ];
 
-/** More rows would stall the page. */
+/** The most queues that the results list. More rows would stall the page. */
 const maxQueues = 50;
 
 /** Shows the figures of a whole run, beside those of the pinned run if there is one. */
@@ -68,7 +68,7 @@ export function showResults({ summary, warnings = [] }: PageHead, pinned?: Pinne
   }
 }
 
-/** Each period and each queue of any of the runs has a row. */
+/** Lists the rows of the table of figures. Each period and queue of any of the runs gets one. */
 function measuresOf(runs: readonly Summary[]): Measure[] {
   const periods = new Set(runs.flatMap((run) => [...sharesBusy(run).keys()]));
   const perPeriod = [...periods].map(

@@ -1,3 +1,18 @@
+// When the playground explains why a job waits, it lists remedies. A remedy is a list of changes
+// that would let the job start, such as "add 2 nodes" or "raise the maximum of root.lab to 16
+// GPUs". This file turns a remedy into an edit of the playground's input, so that one click can
+// simulate it.
+//
+// The input is the YAML text in the editor. That is either a whole scenario (nodes, queues and
+// jobs), or, if `input.log` is set, only the queues for a workload outside the editor, such as a
+// job log.
+//
+// 1. `applyChange` parses the text into a scratch document, which `editDocument` changes.
+// 2. `patchYaml` carries the difference back into the user's text, whose layout and comments stay.
+// 3. `isEffective` checks the edited input.
+//
+// A function that edits the document returns false if the input cannot express the change.
+
 import { Document, isMap, isSeq, parse, type YAMLMap } from "yaml";
 import { parseQueues } from "../../cli/input/load-queues.js";
 import type { Millis } from "../../core/base/time.js";
@@ -12,13 +27,18 @@ import type { Input } from "../messages.js";
 import { patchYaml } from "./patch-yaml.js";
 import type { RecordedRun } from "./record-run.js";
 
+/**
+ * The parts of a finished simulation that an edit needs. A "stay" is the time that one pod spent on
+ * a node: it began to work at `worksFrom`, and left at `to`.
+ */
 type Source = Pick<RecordedRun, "input" | "stays" | "workload">;
 type AddNodes = Extract<Change, { kind: "add-nodes" }>;
 
 /**
  * Writes the changes of a remedy into the input of a run, and keeps its layout and comments.
  *
- * @returns undefined if the input cannot express one of them, or the edit would do something else
+ * @param now  the simulated time at which the remedy is offered
+ * @returns undefined if the input cannot express a change, or the edit would do something else
  */
 export function applyRemedy(
   run: Source,
@@ -30,16 +50,18 @@ export function applyRemedy(
     for (const change of changes) input &&= applyChange({ ...run, input }, change, now);
     return input && isEffective(input, changes, now) ? input : undefined;
   } catch {
-    // The text has several documents, or the removed entry has an anchor that others use.
+    // The text has several documents, or a removed entry has an anchor that an alias refers to.
     return undefined;
   }
 }
 
 /**
- * Whether an edited input is valid, and its stopped jobs end at `now`. Only a simulation can tell:
- * with a shorter run time, a job may already finish in an earlier attempt, or from a checkpoint.
+ * Whether an edited input is valid, and the jobs that the remedy stops do end at `now`. Only a
+ * simulation can tell the latter: with a shorter run time, a job may already finish in an earlier
+ * attempt, or from a checkpoint.
  */
 function isEffective({ text, log }: Input, changes: readonly Change[], now: Millis): boolean {
+  // With a log, the text holds only queues, or nothing but comments.
   if (log !== undefined) return !hasQueues(text) || parseQueues(text, "").ok;
   const read = readScenario(text);
   if (!read.ok) return false;
@@ -49,13 +71,17 @@ function isEffective({ text, log }: Input, changes: readonly Change[], now: Mill
   return simulate(read).jobs.every((job) => !isStopped(job) || job.endedAt === now);
 }
 
+/** Returns the input with one change applied, or undefined if the input cannot express it. */
 function applyChange(run: Source, change: Change, now: Millis): Input | undefined {
   const { text, log } = run.input;
   if (change.kind === "wait") return run.input;
+  // The nodes of a log are not in the text. They are added through the option `--set`, which holds
+  // settings joined by "+", such as `sort=fifo+add-nodes=2xgpu=8`.
   if (log !== undefined && change.kind === "add-nodes") {
     const { set = "" } = log.options;
+    // This edit writes no node labels, and a setting may be given only once.
     if (change.attributes !== undefined || set.includes("add-nodes")) return undefined;
-    // The setting would copy omitted resources from an existing node.
+    // The setting would copy omitted resources from an existing node, so they are written as 0.
     const types = new Set(run.workload.nodes.flatMap(({ capacity }) => Object.keys(capacity)));
     const zeros = [...types].filter((type) => !(type in change.shape)).map((type) => [type, 0]);
     const capacity = [...capacityOf(change), ...zeros].map((pair) => pair.join("="));
@@ -72,12 +98,14 @@ function applyChange(run: Source, change: Change, now: Millis): Input | undefine
   return patched ? { ...run.input, text: patched } : undefined;
 }
 
+/** Makes one change in the scratch document, and returns whether it could. */
 function editDocument(document: Document, change: Change, { stays }: Source, now: Millis): boolean {
   switch (change.kind) {
     case "add-nodes":
       return addNodes(document, change);
     case "raise-max": {
       const { at, resource, to } = change;
+      // `at` names a queue, or a user or group within a queue. Their limits have another key.
       const path = at.kind === "queue" ? ["resources", "max"] : ["maxresources"];
       return setIn(quotaEntryOf(document, at), [...path, resource], quantityOf(resource, to));
     }
@@ -94,6 +122,7 @@ function editDocument(document: Document, change: Change, { stays }: Source, now
   }
 }
 
+/** Appends an entry to a scenario's `nodes`, under a free name: "added", "added2" and so on. */
 function addNodes(document: Document, change: AddNodes): boolean {
   const { count, attributes } = change;
   const names = entriesOf(document, "nodes").map((entry) => entry.get("name"));
@@ -104,7 +133,11 @@ function addNodes(document: Document, change: AddNodes): boolean {
   return true;
 }
 
-/** Shortens a job that has run, and removes one that has not. A copy has no entry of its own. */
+/**
+ * Edits a scenario so that a job is gone at `now`. A job that has not worked yet is removed, and a
+ * running one gets the run time that it has had so far. Returns false for a job that has worked but
+ * does not run now, and for a copy of another job, which has no entry of its own.
+ */
 function stopJob(document: Document, id: string, stays: Source["stays"], now: Millis): boolean {
   const entries = entriesOf(document, "applications");
   const entry = entries.find((each) => each.get("name") === id);
@@ -115,23 +148,30 @@ function stopJob(document: Document, id: string, stays: Source["stays"], now: Mi
   if (ran.length === 0) return document.deleteIn(["applications", entries.indexOf(entry)]);
   const running = ran.filter(({ to }) => to > now);
   for (const { group, worksFrom } of running) {
+    // A job may list groups of pods, each of which can have a run time of its own.
     const groupEntry = entriesOf(entry, "groups").find((each) => each.get("name") === group.name);
     (groupEntry ?? entry).set("runTime", durationOf(now - worksFrom));
   }
   return running.length > 0;
 }
 
-/** As a scenario spells it, without rounding. */
+/** Writes a duration as a scenario does, without rounding: 90,500 ms is "1m30s500ms". */
 function durationOf(ms: Millis): string {
   const parts = [ms - (ms % 1000), ms % 1000].filter((part) => part > 0);
   return parts.map(renderDuration).join("").replaceAll(" ", "");
 }
 
-/** The queue, or the limit of a user or group. A limit that others share is split first. */
+/**
+ * Finds the YAML entry in which a quota can be raised for `at` alone: the queue itself, or the
+ * entry in the queue's `limits` for a user or group. An entry that also covers other users or
+ * groups is split first. For example, to raise the limit of ann, `users: [ann, bob]` becomes two
+ * entries.
+ */
 function quotaEntryOf(document: Document, at: AccountName): YAMLMap | undefined {
   const queue = findQueue(document, at.path);
   if (at.kind === "queue") return queue;
   const limits = entriesOf(queue, "limits");
+  // The key is `users` or `groups`. The name "*" stands for all that have no entry of their own.
   const findLimit = (subject: string | null): YAMLMap | undefined =>
     limits.find((limit) => limit.toJSON()[`${at.kind}s`]?.includes?.(subject));
   const shared = findLimit(at.name) ?? findLimit("*");
@@ -151,35 +191,48 @@ function quotaEntryOf(document: Document, at: AccountName): YAMLMap | undefined 
   return entries[parts.findIndex(({ isOwn }) => isOwn)];
 }
 
+/**
+ * Finds the entry of a queue by its path in lower case, such as "root.lab". It looks only in the
+ * partition "default", which is the one that the playground shows.
+ */
 function findQueue(document: Document, path: string): YAMLMap | undefined {
   const findNamed = (entries: readonly YAMLMap[], name: string): YAMLMap | undefined =>
     entries.find((entry) => String(entry.get("name") ?? "default").toLowerCase() === name);
+  // A scenario has its queue configuration under the key `queues`. A queue file is one itself.
   const embedded = document.get("queues");
   let found = findNamed(entriesOf(isMap(embedded) ? embedded : document, "partitions"), "default");
   for (const [depth, name] of path.split(".").entries()) {
-    // A file may omit the root queue.
+    // A file may omit the root queue, and list its children directly in the partition.
     const fallback = depth === 0 && path !== name ? found : undefined;
     found = findNamed(entriesOf(found, "queues"), name) ?? fallback;
   }
   return found;
 }
 
+/** The maps in the list under a key; empty if there is no such list. */
 function entriesOf(parent: Document | YAMLMap | undefined, key: string): YAMLMap[] {
   const list = parent?.get(key);
   return isSeq(list) ? list.items.filter(isMap) : [];
 }
 
+/** Sets a nested value. Returns false if there is no map to set it in. */
 function setIn(map: YAMLMap | undefined, path: readonly string[], value: unknown): boolean {
   map?.setIn(path, value);
   return map !== undefined;
 }
 
+/** The resources of one new node, as pairs of a type and a quantity. */
 function capacityOf({ shape }: AddNodes): [string, string | number][] {
   return Object.entries(shape).map(([type, amount]) => [type, quantityOf(type, amount)]);
 }
 
-/** As a queue file spells it: without a fraction. */
+/**
+ * Writes an amount as a queue file does, which allows no fractions. CPU (`vcore`) is counted in
+ * thousandths, so 2000 becomes 2, and 1500 becomes "1500m". Other amounts get a binary suffix, as
+ * in "16Gi", if they render as a whole number with one, and otherwise stay plain numbers.
+ */
 function quantityOf(type: string, amount: number): string | number {
+  // A type may name a kind of node, as in `vcore@a100`.
   if (withoutFlavor(type) === "vcore") return amount % 1000 === 0 ? amount / 1000 : `${amount}m`;
   const text = renderAmount(type, amount);
   return /^\d+.i$/.test(text) ? text : amount;

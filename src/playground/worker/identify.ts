@@ -17,7 +17,10 @@ import { mount, readText } from "./input-files.js";
 /** The key under which a ConfigMap holds YuniKorn's queues, valid or not, outside a comment. */
 const queueMapKey = /^[^#\n]*\bqueues\.yaml(\.gz)?["']?\s*:/m;
 
-/** Finds out what files hold, with the tests of the command line's loaders. Throws if one is unreadable. */
+/**
+ * Finds out what files hold, with the tests of the command line's loaders. Throws if one is
+ * unreadable.
+ */
 export async function identify(files: readonly File[]): Promise<Content[]> {
   await mount(files);
   return files.map((file) => {
@@ -27,7 +30,10 @@ export async function identify(files: readonly File[]): Promise<Content[]> {
   });
 }
 
-/** A file with errors counts as what it was meant to be, so that its loader reports them. */
+/**
+ * Classifies one file. A file with errors counts as what it was meant to be, so that its loader
+ * reports them.
+ */
 function contentOf(text: string, name: string): Omit<Content, "file"> {
   if (isManifest(text)) {
     const read = readObjects(text);
@@ -49,7 +55,10 @@ function contentOf(text: string, name: string): Omit<Content, "file"> {
   );
 }
 
-/** A log can also have the columns of accounts and shares, but only jobs have times and sizes. */
+/**
+ * Whether a text lists Slurm's associations (accounts and shares). A job log can have those columns
+ * too, but only jobs have times and sizes.
+ */
 function listsAssociations(text: string): boolean {
   const header = findAssociationHeader(text);
   if (header === undefined || isSacct(text)) return false;

@@ -1,3 +1,17 @@
+// Computes what the playground shows at its time cursor: the nodes, the queues, the pending jobs,
+// and why the selected job waits. The code runs in the web worker, which has kept the scheduler's
+// state after every step of the last simulation, and it returns plain data for the page.
+//
+// - A step is one simulated timestamp. It has the scheduler's calls at that time, and the state
+//   after them.
+// - In a call, the "shim" (here the simulated cluster) sends requests, such as a new job, and the
+//   scheduler's "core" answers with effects, such as an allocation.
+// - An application is a job, and its members are its pods. A placeholder is an allocation that
+//   holds capacity for a future member of a gang.
+// - A flavor is a kind of node, such as a GPU model, in which a queue can have a quota of its own.
+// - A remedy is a list of changes that would let a waiting job start. The page offers it as a
+//   button.
+
 import { must } from "../../core/base/fail.js";
 import { ascending } from "../../core/base/order.js";
 import type { HostCallbacks } from "../../core/contract/host.js";
@@ -24,29 +38,39 @@ import type { Excerpt, Inspection, Message, NodeView } from "../messages.js";
 import { applyRemedy } from "./apply-remedy.js";
 import type { RecordedRun, Step } from "./record-run.js";
 
-/** The length of a list on the page. */
+/** The most items that a list on the page shows. */
 const maxItems = 200;
-/** Moving the cursor waits for the forecast. */
+/** The real time that a start forecast may take. It is short, because the page waits for it. */
 const maxForecastMs = 300;
 
-/** Describes the cluster after a step, and explains a job. */
+/**
+ * Describes the cluster after a step, and explains the selected job.
+ *
+ * @param step  an index into `run.steps`
+ * @param job  the id of the selected job, if any
+ */
 export function inspect(run: RecordedRun, step: number, job: string | undefined): Inspection {
   const { state, calls } = must(run.steps[step], "the cursor is on a step");
   const partition = findPartition(state, undefined);
   if (partition === undefined) throw new Error('The queues need a partition named "default".');
   const { head } = run.page;
   const pending = listWaitingJobs(state, partition.name).map((each) => each.applicationID);
+  // Explanations need the same placement constraints that the simulation used.
   const host = callbacksFor(run.workload);
   const explanation = job === undefined ? undefined : explain(state, { applicationID: job }, host);
+  // A node that has failed is gone from the state, but stays on the page, marked as down. Other
+  // nodes of the run that are absent at this step are left out.
   const withFaults = new Set(run.workload.faults?.map(({ nodeID }) => nodeID));
   const nodeIDs = head.nodes.filter((id) => partition.nodes.has(id) || withFaults.has(id));
   const present = nodeIDs.slice(0, maxItems).filter((id) => partition.nodes.has(id));
   const nodes = new Map(nodeRecords(partition, present).map((node) => [node.nodeID, node]));
+  // `chargedPartition` adds each queue's usage by flavor.
   const queues = [...chargedPartition(partition).queues.rows()].sort(ascending(({ path }) => path));
   const queueRows = queues.flatMap((queue) => describeQueue(queue, partition, head));
   return {
     nodes: excerpt(nodeIDs, (name) => {
       const node = nodes.get(name);
+      // During an announced outage, a node stays registered and only gets a label.
       if (node === undefined || node.attributes?.[downLabel])
         return { name, isDown: true, notes: [], jobs: [] };
       return describeNode(node, partition, run);
@@ -58,6 +82,7 @@ export function inspect(run: RecordedRun, step: number, job: string | undefined)
     isBackingOff: job !== undefined && isBackingOff(run, step, partition, job),
     hasTimedOut: job !== undefined && hasTimedOut(run, step, job),
     explanation: explanation && renderExplanation(explanation),
+    // The job runs with its minimum size, and only the members above that minimum wait.
     isSurplus: explanation?.obstacle?.surplus !== undefined,
     forecast: explanation && describeStart(state, host, explanation.applicationID),
     offers: (explanation?.remedies ?? []).map(({ changes }) => {
@@ -65,12 +90,17 @@ export function inspect(run: RecordedRun, step: number, job: string | undefined)
         .map((change) => renderChange(change, state.now, explanation?.obstacle))
         .join(" and ");
       const [first] = changes;
+      // Waiting changes no input, so that offer only moves the cursor.
       if (changes.length === 1 && first?.kind === "wait") return { label, until: first.until };
       return { label, input: applyRemedy(run, changes, state.now) };
     }),
   };
 }
 
+/**
+ * Says when a waiting job will likely start, as the scheduler would forecast it at this step. The
+ * later steps of the run are not used. Undefined if there is no forecast for the job.
+ */
 function describeStart(
   state: SchedulerState,
   host: HostCallbacks,
@@ -80,6 +110,7 @@ function describeStart(
   const job = { applicationID };
   const shouldStop = (): boolean => performance.now() > deadline;
   const start = forecastStarts(state, { questions: [job], shouldStop }, host)(job);
+  // The forecast stopped before it came to this job.
   if (start?.likelyAt === null && start.reason === "not-reached")
     return "No start forecast: the job is too far back to compute one here.";
   const assumed =
@@ -89,7 +120,10 @@ function describeStart(
   );
 }
 
-/** Whether the placeholders of a job's latest attempt have timed out. */
+/**
+ * Whether the placeholders of a job's latest attempt have timed out by this step. Each submission
+ * of the job begins a new attempt.
+ */
 function hasTimedOut(run: RecordedRun, step: number, job: string): boolean {
   let isTimedOut = false;
   for (const [requests, effects] of run.steps.slice(0, step + 1).flatMap(({ calls }) => calls)) {
@@ -103,10 +137,15 @@ function hasTimedOut(run: RecordedRun, step: number, job: string): boolean {
   return isTimedOut;
 }
 
+/** Whether these requests include a submission of the job. */
 function submits(requests: readonly Request[], job: string): boolean {
   return requests.some((each) => each.kind === "addApplication" && each.applicationID === job);
 }
 
+/**
+ * Whether a job is between two attempts: it is neither waiting ("Accepted") nor running, it has
+ * been submitted before, and a later step submits it again.
+ */
 function isBackingOff(run: RecordedRun, step: number, partition: Partition, job: string): boolean {
   const isSubmission = ({ calls }: Step): boolean =>
     calls.some(([requests]) => submits(requests, job));
@@ -119,10 +158,15 @@ function isBackingOff(run: RecordedRun, step: number, partition: Partition, job:
   );
 }
 
+/** Describes the first `maxItems` rows, and counts all. */
 function excerpt<Row, Item>(rows: readonly Row[], describe: (row: Row) => Item): Excerpt<Item> {
   return { items: rows.slice(0, maxItems).map(describe), total: rows.length };
 }
 
+/**
+ * Describes a node: notes such as its rack and its reservations, and for each of the first 32 jobs
+ * on it the share that the job uses of the workload's main resource, such as GPUs.
+ */
 function describeNode(node: NodeRecord, partition: Partition, run: RecordedRun): NodeView {
   const type = run.workload.resource;
   const time = (at: number): string => renderInstant(run.page.head.beginsAt, at);
@@ -133,6 +177,7 @@ function describeNode(node: NodeRecord, partition: Partition, run: RecordedRun):
     attributes = {},
     windows = [],
   } = node;
+  // A reservation is listed as "JOB" or "JOB|MEMBER", and only the job is shown.
   const reservedFor = new Set(reservations.map((key) => key.replace(/\|[^|]*$/, "")));
   const byJob = [...Map.groupBy(allocations, ({ applicationId }) => applicationId)];
   return {
@@ -149,12 +194,16 @@ function describeNode(node: NodeRecord, partition: Partition, run: RecordedRun):
     jobs: byJob.slice(0, 32).map(([id, members]) => {
       const used = members.reduce((sum, { resource = {} }) => sum + amountOf(resource, type), 0);
       const isPlaceholder = members.every(({ placeholder }) => placeholder);
+      // `|| 1` avoids a division by 0 on a node that lacks the resource.
       return { id, share: used / (amountOf(capacity, type) || 1), isPlaceholder };
     }),
   };
 }
 
-/** The row of a queue, and one for each flavor in which it has a quota. */
+/**
+ * Returns the table row of a queue, and one more for each flavor in which it has a quota. The cells
+ * are the path and then the used, pending, guaranteed and maximum amounts of the main resource.
+ */
 function describeQueue(queue: Queue, partition: Partition, head: PageHead): string[][] {
   const { resource } = head.summary;
   const quotas = [queue.settings.guaranteed?.max, ownMax(partition, queue)];
@@ -175,6 +224,7 @@ function describeQueue(queue: Queue, partition: Partition, head: PageHead): stri
   ];
 }
 
+/** Lists the requests and effects of a step in their order, each with a summary and its JSON. */
 function listMessages(calls: Step["calls"]): Excerpt<Message> {
   const all = calls.flatMap(([requests, effects]) => [
     ...requests.map((body) => ({ from: "shim" as const, body })),
@@ -187,6 +237,7 @@ function listMessages(calls: Step["calls"]): Excerpt<Message> {
   }));
 }
 
+/** Sums up a request in a few words: its kind, and the node, pod or job that it concerns. */
 function renderRequest(request: Request): string {
   const words = [
     request.kind,

@@ -32,7 +32,7 @@ export interface RecordedRun {
   readonly page: PageData;
 }
 
-/** A worker that runs out of memory takes its page with it. */
+/** The largest run that is simulated. A worker that runs out of memory crashes its page too. */
 const limits = { nodes: 20_000, members: 200_000, steps: 50_000, messages: 1_000_000 };
 
 /** Simulates an input as `ganger simulate` does. Throws if it is invalid or too large. */
