@@ -20,7 +20,7 @@ import { leadsTo } from "./place-started.js";
 import { workloadOf } from "./turns.js";
 
 /** Records the leaf in which the core has just accepted an application. */
-export function noteLeaf({ partition, handover }: ClusterBook, app: Application): void {
+export function recordLeaf({ partition, handover }: ClusterBook, app: Application): void {
   const submission = partition?.applications.get(app.id)?.submission;
   if (partition === undefined || submission === undefined) return;
   const { queue: path } = submission;

@@ -20,20 +20,22 @@ export function reconcilePod(book: ClusterBook, pod: Pod): readonly Request[] {
   if (facts.isPlaceholder && !facts.hasEnded) adoptOrDelete(book, pod);
   // A new leader does not repeat the warnings of pods that are running.
   if (facts.nodeName === null || pod.sent !== facts) warnOfStraySettings(book, pod);
-  const due = desiredState(book, pod);
+  const desired = desiredState(book, pod);
   // The core places a privileged DaemonSet pod on a drained node by itself.
-  if (book.cordons.track(pod, due.as === "ask" && grantedNodeOf(book, facts) === null))
-    for (const node of book.cordons.nodes) book.dirty.nodes.add(node);
-  if (book.edits && "nodeName" in due && !isAlike(pod.sent, facts)) book.edits.addPod(pod);
-  const requests = differenceTo(book, pod, due);
+  const isOrdinaryAsk = desired.as === "ask" && grantedNodeOf(book, facts) === null;
+  const affectsCordons = book.cordons.track(pod, isOrdinaryAsk);
+  if (affectsCordons) for (const node of book.cordons.nodes) book.dirty.nodes.add(node);
+  if (book.edits && "nodeName" in desired && !isAlike(pod.sent, facts)) book.edits.addPod(pod);
+  const requests = differenceTo(book, pod, desired);
   pod.isStale = false;
   // The core learns the new size of a placed pod once that is bound.
   const { resources } = pod.sent;
-  const isResized = resources !== facts.resources && due.as === "ask" && "nodeName" in pod.inCore;
+  const isResized =
+    resources !== facts.resources && desired.as === "ask" && "nodeName" in pod.inCore;
   pod.sent = isResized ? { ...facts, resources } : facts;
   // A foreign allocation is released only once the core has accepted the pod as a member.
-  if (requests.length > 0 && !(pod.inCore.as === "foreign" && due.as === "allocation"))
-    pod.inCore = due;
+  if (requests.length > 0 && !(pod.inCore.as === "foreign" && desired.as === "allocation"))
+    pod.inCore = desired;
   return requests;
 }
 
@@ -48,7 +50,7 @@ function adoptOrDelete(book: ClusterBook, pod: Pod): void {
     facts.nodeName === null &&
     (slot.isVirtual || book.settings.startGate === "fit");
   if (slot?.nodeName !== undefined && !isForged) {
-    notePlacement(book, pod, slot.nodeName);
+    recordPlacement(book, pod, slot.nodeName);
     delete slot.nodeName;
     forgetSentPlaceholder(book, pod);
   } else if (isForged || (slot === undefined && !book.dirty.applications.has(app))) {
@@ -58,7 +60,7 @@ function adoptOrDelete(book: ClusterBook, pod: Pod): void {
 }
 
 /** Records that the core has placed a pod, or has accepted a bound one. */
-export function notePlacement(book: ClusterBook, pod: Pod, nodeName: string): void {
+export function recordPlacement(book: ClusterBook, pod: Pod, nodeName: string): void {
   if (pod.inCore.as === "foreign") {
     book.answers.push(releaseForeign(pod));
     book.dirty.nodes.add(nodeOf(book, nodeName));
@@ -98,18 +100,18 @@ function desiredState(book: ClusterBook, pod: Pod): InCore {
   return pod.refusal === null ? { as: "ask" } : nothing;
 }
 
-function differenceTo(book: ClusterBook, pod: Pod, due: InCore): readonly Request[] {
+function differenceTo(book: ClusterBook, pod: Pod, desired: InCore): readonly Request[] {
   const { inCore, sent, facts } = pod;
   const isSameSize = isSame(sent.resources, facts.resources);
-  switch (due.as) {
+  switch (desired.as) {
     case "nothing":
       if (inCore.as === "foreign") return [releaseForeign(pod)];
       return inCore.as === "nothing" ? [] : [release(pod)];
     case "foreign": {
-      const report = foreign(pod, due.nodeName);
+      const report = foreign(pod, desired.nodeName);
       if (inCore.as !== "foreign")
         return inCore.as === "nothing" ? [report] : [release(pod), report];
-      return inCore.nodeName === due.nodeName && isSameSize ? [] : [report];
+      return inCore.nodeName === desired.nodeName && isSameSize ? [] : [report];
     }
     case "ask":
       // With a node in the core, the binding is under way.
@@ -121,11 +123,11 @@ function differenceTo(book: ClusterBook, pod: Pod, due: InCore): readonly Reques
         return [release(pod), ask(book, pod)];
       return !pod.isStale && isSameSize && isAlike(sent, facts) ? [] : [ask(book, pod)];
     case "allocation": {
-      const isElsewhere = inCore.as === "allocation" && inCore.nodeName !== due.nodeName;
+      const isElsewhere = inCore.as === "allocation" && inCore.nodeName !== desired.nodeName;
       // A terminating member no longer counts for its gang.
       const isStopping = facts.isLeaving && !sent.isLeaving && pod.application?.isGang;
       if (inCore.as === "allocation" && !isElsewhere && isSameSize && !isStopping) return [];
-      const report = allocation(book, pod, due.nodeName);
+      const report = allocation(book, pod, desired.nodeName);
       return isElsewhere ? [release(pod), report] : [report];
     }
   }

@@ -52,7 +52,7 @@ class DeviceFilter {
   /** The tentative allocations of the whole cluster, after so many changes of its nodes. */
   private everywhere: { readonly plan: DevicePlan; readonly changes: number } | undefined;
   private readonly dependsOnOtherNodes: boolean;
-  private readonly empty: DevicePlan;
+  private readonly emptyPlan: DevicePlan;
 
   constructor(
     private readonly book: ClusterBook,
@@ -62,7 +62,7 @@ class DeviceFilter {
     private readonly isPresent: (pod: Pod) => boolean,
   ) {
     const { users, holds, inventory } = book.devices;
-    this.empty = new DevicePlan(book);
+    this.emptyPlan = new DevicePlan(book);
     this.dependsOnOtherNodes =
       needs.claims.some(({ key }) => users.get(key).size > 1 && !holds.find(key)) ||
       inventory.hasNetworkDevices(() => [
@@ -104,7 +104,7 @@ class DeviceFilter {
     const others = this.othersOn(site);
     const nominees = this.nomineesBeside(others, site);
     if (others.length + nominees.length === 0)
-      return this.empty.tryPods([pod], node, isFreed, held);
+      return this.emptyPlan.tryPods([pod], node, isFreed, held);
     const plan = new DevicePlan(book);
     const isPeer = (other: Pod): boolean => batchOf(other) === batchOf(pod);
     const strangers = others.filter((other) => !isPeer(other));
@@ -130,7 +130,8 @@ class DeviceFilter {
     const { book } = this;
     const plan = new DevicePlan(book);
     for (const site of this.sites.all) {
-      const [node, others] = [book.nodes.get(site.id)?.facts, this.othersOn(site)];
+      const node = book.nodes.get(site.id)?.facts;
+      const others = this.othersOn(site);
       const pods = [...others, ...this.nomineesBeside(others, site)];
       if (node && pods.length > 0)
         plan.assumePods(pods, node, freedOn(book, site, this.isPresent), heldOnSite(book, site));

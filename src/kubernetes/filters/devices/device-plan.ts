@@ -52,7 +52,8 @@ export class DevicePlan {
     held: readonly HeldDevices[],
   ): Attempt | string {
     const { holds, inventory } = this.book.devices;
-    const [fresh, existing]: [ClaimNeed[], ClaimNeed[]] = [[], []];
+    const fresh: ClaimNeed[] = [];
+    const existing: ClaimNeed[] = [];
     for (const pod of pods) {
       const claims = claimsOn(this.book, pod, node);
       if (typeof claims === "string") return claims;
@@ -70,8 +71,9 @@ export class DevicePlan {
         ? !fresh.some(({ key }) => key === hold.key) && !isFreed(hold)
         : this.reused.has(hold.key) || reused.includes(hold.key) || !isFreed(hold);
     const taken = this.takenWith(held, pods, isKept);
-    const lost = existing.find(({ key }) => this.isContested(key, node, isKept, taken));
-    if (lost !== undefined) return `${lost.subject}: its devices are promised to another claim`;
+    const contested = existing.find(({ key }) => this.isContested(key, node, isKept, taken));
+    if (contested !== undefined)
+      return `${contested.subject}: its devices are promised to another claim`;
     const usage: Usage = (device) => sharesOf(this.book, device, isKept, taken.get(device.id));
     const compiled = fresh.map((claim) => claim.compiled);
     const result = allocate(compiled, inventory.stockOn(node.name), usage);
@@ -142,11 +144,11 @@ export class DevicePlan {
     isFreed: IsFreed,
     held: readonly HeldDevices[],
   ): Attempt | string {
-    const now = this.tryPods(pods, node, nothingFreed, held);
-    if (typeof now !== "string" && now.rank === 0) return now;
+    const atOnce = this.tryPods(pods, node, nothingFreed, held);
+    if (typeof atOnce !== "string" && atOnce.rank === 0) return atOnce;
     const later = this.tryPods(pods, node, isFreed, held);
-    if (typeof now === "string") return later;
-    return typeof later !== "string" && later.rank < now.rank ? later : now;
+    if (typeof atOnce === "string") return later;
+    return typeof later !== "string" && later.rank < atOnce.rank ? later : atOnce;
   }
 
   /**
@@ -265,9 +267,9 @@ export function freedOn(book: ClusterBook, site: Site, isPresent: (pod: Pod) => 
     return !site.members.some(({ key }) => key === uid);
   };
   return (hold) => {
-    const isExpected = now < (hold.endsBy ?? 0);
+    const isEndExpected = now < (hold.endsBy ?? 0);
     const consumers = devices.consumersOf(hold);
-    if (consumers.length === 0) return isExpected;
-    return consumers.every((uid) => (isExpected && hold.leaving?.has(uid)) || isRemoved(uid));
+    if (consumers.length === 0) return isEndExpected;
+    return consumers.every((uid) => (isEndExpected && hold.leaving?.has(uid)) || isRemoved(uid));
   };
 }

@@ -74,7 +74,7 @@ export function readPodResources(
     return { name, keepsRunning, requests: requestsOf(resources?.requests, actual, status) };
   };
   const declared = spec.resources?.requests;
-  const read = cachedTotalOf({
+  const result = cachedTotalOf({
     overhead,
     declared,
     podLevel: requestsOf(declared, status, status),
@@ -85,8 +85,8 @@ export function readPodResources(
       ...containers.map((each) => describe(each, true, status.containerStatuses)),
     ],
   });
-  for (const fault of read.faults) report(fault);
-  return read;
+  for (const fault of result.faults) report(fault);
+  return result;
 }
 
 /** Whether an init container goes on running beside the others. */
@@ -105,12 +105,12 @@ function requestsOf(
   return [resize?.reason === "Infeasible" ? undefined : desired, ...granted];
 }
 
-const shared = interner<Resources>();
+const sharedResources = interner<Resources>();
 
 /** Every update of every pod of a workload repeats the same requests. */
 const cachedTotalOf = memoize((pod: PodRequests) => {
   const faults = new Set<string>();
-  const resources = shared(totalOf(pod, (fault) => faults.add(fault)));
+  const resources = sharedResources(totalOf(pod, (fault) => faults.add(fault)));
   return { resources, extended: extendedOf(pod), faults };
 });
 
@@ -124,24 +124,24 @@ function extendedOf({ containers }: PodRequests): readonly ContainerRequests[] |
 }
 
 function totalOf(pod: PodRequests, report: Report): Resources {
-  const read = (requests: Requests, subject: string): Resources =>
+  const readLargest = (requests: Requests, subject: string): Resources =>
     requests.map((each) => readAmounts(each, subject, report)).reduce(largerOf, noResources);
-  const overhead = read([pod.overhead], "The overhead");
+  const overhead = readLargest([pod.overhead], "The overhead");
   const [desired, ...granted] = pod.podLevel;
   // What the kubelet reports for the whole pod includes the overhead.
   const podLevel = largerOf(
-    read([desired], "The pod"),
-    excessOf(read(granted, "The pod"), overhead),
+    readLargest([desired], "The pod"),
+    excessOf(readLargest(granted, "The pod"), overhead),
   );
-  const overrides = typesOf(read([pod.declared], "The pod")).map(
+  const overrides = typesOf(readLargest([pod.declared], "The pod")).map(
     (type) => [type, amountOf(podLevel, type)] as const,
   );
   let running = noResources;
   let peak = noResources;
   for (const { name, keepsRunning, requests } of pod.containers) {
-    const present = plus(running, read(requests, `Container "${name}"`));
-    peak = largerOf(peak, present);
-    if (keepsRunning) running = present;
+    const whileStarting = plus(running, readLargest(requests, `Container "${name}"`));
+    peak = largerOf(peak, whileStarting);
+    if (keepsRunning) running = whileStarting;
   }
   const resources = [overhead, onePod].reduce(
     plus,

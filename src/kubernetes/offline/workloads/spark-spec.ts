@@ -84,7 +84,7 @@ export function requestsOf(
 
 function memoryOf(spec: SparkSpec, role: SparkRole): number {
   const heap = spec[role].memory ?? findProperty(spec, `${role}.memory`, memory) ?? 1024;
-  const share =
+  const overheadFactor =
     findProperty(spec, `${role}.memoryOverheadFactor`, factor) ??
     spec.memoryOverheadFactor ??
     findProperty(spec, "kubernetes.memoryOverheadFactor", factor) ??
@@ -93,7 +93,7 @@ function memoryOf(spec: SparkSpec, role: SparkRole): number {
     spec[role].memoryOverhead ??
     findProperty(spec, `${role}.memoryOverhead`, memory) ??
     Math.max(
-      Math.floor(heap * share),
+      Math.floor(heap * overheadFactor),
       findProperty(spec, `${role}.minMemoryOverhead`, memory) ?? 384,
     );
   if (role === "driver") return heap + overhead;
