@@ -61,6 +61,7 @@ function isContended({ storage }: ClusterBook, { unbound }: PodVolumes): boolean
   return unbound.some((claim) => storage.unclaimedByClass.get(claim.storageClassName).size > 0);
 }
 
+/** Returns a plan in which these pods have chosen their volumes; earlier requests come first. */
 function planFor(book: ClusterBook, consumers: readonly Consumer[]): VolumePlan {
   const plan = new VolumePlan(book);
   for (const { pod } of consumers) plan.assume(book.bindings.get(pod)?.choices ?? []);

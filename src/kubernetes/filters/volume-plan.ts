@@ -9,12 +9,14 @@ import { type Claim, type Volume, zoneKeys } from "../objects/read-storage.js";
 
 /** Matches unbound claims to volumes, pod after pod, so that no volume is used twice. */
 export class VolumePlan {
+  /** The volume that was chosen for each claim, by its key. Null: one will be provisioned. */
   private readonly byClaim = new Map<string, Volume | null>();
+  /** The names of the chosen volumes. */
   private readonly taken = new Set<string>();
 
   constructor(private readonly book: ClusterBook) {}
 
-  /** Makes the choices binding for the pods that follow. */
+  /** Records choices, which the pods that follow must respect. */
   assume(choices: readonly VolumeChoice[]): void {
     for (const { claim, volume } of choices) {
       this.byClaim.set(claim.key, volume);
@@ -40,6 +42,10 @@ export class VolumePlan {
     return choices;
   }
 
+  /**
+   * Chooses the smallest suitable volume for a claim on a node. Null: one will be provisioned.
+   * Undefined: neither is possible.
+   */
   private choose(
     claim: Claim,
     node: NodeFacts,

@@ -85,7 +85,7 @@ export interface Attachment {
   readonly name: string;
   readonly nodeName: string;
   readonly driver: string;
-  /** Null: a pod names the disk inline. */
+  /** The name of its PersistentVolume. Null: a pod names the disk inline. */
   readonly volumeName: string | null;
 }
 

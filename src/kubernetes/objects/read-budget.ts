@@ -5,7 +5,9 @@ import { labelSelector } from "./parsing/selector-schemas.js";
 
 /** A PodDisruptionBudget. */
 export interface Budget {
+  /** The pods that it covers. Undefined: none. */
   readonly selector: LabelSelector | undefined;
+  /** How many more of its pods may be evicted now. Default: 0. */
   readonly disruptionsAllowed: number;
   /** Names of the pods that `disruptionsAllowed` already accounts for. */
   readonly disruptedPods: readonly string[];

@@ -30,13 +30,15 @@ export interface BufferObject {
 const domain = z.record(z.string(), z.string());
 
 const attemptSchema = z.object({
-  /** The members that were allocated when it began. With another number, the demand is new. */
+  /**
+   * How many members were allocated when the scale-up began. With another number, it is a new one.
+   */
   allocated: z.int(),
-  /** How often it has timed out. */
+  /** How often the scale-up has timed out. */
   failures: z.int(),
-  /** Set while nodes are requested. */
+  /** When the request times out. Set while nodes are requested. */
   withdrawAt: z.int().optional(),
-  /** Set during the backoff. */
+  /** When nodes are requested again. Set during the backoff. */
   retryAt: z.int().optional(),
   /** The node labels that were chosen for each part of the gang that requires a topology level. */
   domains: z.record(z.string(), domain),

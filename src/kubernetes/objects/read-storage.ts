@@ -1,3 +1,11 @@
+// Reads the storage objects that decide on which nodes a pod's volumes can be mounted or created:
+// PersistentVolumeClaims, PersistentVolumes, StorageClasses, CSIDrivers and CSIStorageCapacities.
+//
+// Each kind has a schema, which keeps the fields that scheduling needs and fills in Kubernetes's
+// defaults, and a reader, which flattens them. Sizes become bytes, so `1Gi` is 1,073,741,824. A
+// reader throws `InvalidObject` if a field has the wrong type. `filters/volume-plan.ts` matches the
+// claims to the volumes.
+
 import * as z from "zod";
 import type { Expression, NodeSelectorTerm } from "../../constraints/index.js";
 import { findController, findText, type ObjectMeta, type Texts } from "./parsing/object-meta.js";
@@ -6,21 +14,26 @@ import { readQuantity } from "./parsing/read-quantity.js";
 import { labelSelector, nodeSelector } from "./parsing/selector-schemas.js";
 import { diskSources, findDisk } from "./read-attachments.js";
 
-/** On a claim: tells the provisioner which node the volume is for. */
+/** The annotation of a claim that tells the provisioner which node the volume is for. */
 export const selectedNodeKey = "volume.kubernetes.io/selected-node";
 
+/** The older way to name a StorageClass. As in Kubernetes, it overrides `storageClassName`. */
 const legacyClassKey = "volume.beta.kubernetes.io/storage-class";
 
 interface StorageObject {
   readonly metadata?: ObjectMeta;
 }
 
-/** Elastic file systems report more bytes than a double counts exactly. */
+/**
+ * A quantity in bytes. One that cannot be read counts as the largest safe integer, because elastic
+ * file systems report more bytes than a double counts exactly.
+ */
 const bytes = z
   .union([z.string(), z.number()])
   .transform((amount) => readQuantity(amount, 0) ?? Number.MAX_SAFE_INTEGER);
 const storage = z.object({ storage: bytes.optional() }).optional();
 const status = z.object({ phase: z.string().optional() }).optional();
+/** The fields that claims and volumes share, and by which they are matched. */
 const commonSpec = {
   storageClassName: z.string().default(""),
   volumeAttributesClassName: z.string().default(""),
@@ -40,10 +53,10 @@ const claimSchema = z.object({
   status,
 });
 
-/** A PersistentVolumeClaim. */
+/** A PersistentVolumeClaim: the fields that scheduling needs. */
 export type Claim = Readonly<ReturnType<typeof readClaim>>;
 
-/** Reads a PersistentVolumeClaim. Like the other readers here, it may throw `InvalidObject`. */
+/** Reads a PersistentVolumeClaim. Throws `InvalidObject`. */
 export function readClaim(object: StorageObject) {
   const { metadata = {} } = object;
   const { namespace = "", name = "", uid, resourceVersion, annotations } = metadata;
@@ -51,6 +64,7 @@ export function readClaim(object: StorageObject) {
     spec: { resources, ...spec },
     status,
   } = parseObject(claimSchema, object);
+  // A user can set `volumeName` too. Only this annotation shows that the controller has bound it.
   const isCompleted = findText(annotations, "pv.kubernetes.io/bind-completed") !== null;
   return {
     ...spec,
@@ -64,7 +78,9 @@ export function readClaim(object: StorageObject) {
     isBound: spec.volumeName !== "" && isCompleted,
     isLost: status?.phase === "Lost",
     isTerminating: Boolean(metadata.deletionTimestamp),
+    /** The claim of an ephemeral volume must be owned by the pod that uses it. */
     ownerUID: findController(metadata)?.uid,
+    /** The node for which a volume is being provisioned; null: none. */
     selectedNode: findText(annotations, selectedNodeKey),
   };
 }
@@ -85,10 +101,10 @@ const volumeSchema = z.object({
   status,
 });
 
-/** A PersistentVolume. */
+/** A PersistentVolume: the fields that scheduling needs. */
 export type Volume = Readonly<ReturnType<typeof readVolume>>;
 
-/** Reads a PersistentVolume. */
+/** Reads a PersistentVolume. Throws `InvalidObject`. */
 export function readVolume(object: StorageObject) {
   const {
     name = "",
@@ -109,12 +125,15 @@ export function readVolume(object: StorageObject) {
     labels,
     storageClassName: findText(annotations, legacyClassKey) ?? spec.storageClassName,
     bytes: capacity?.storage ?? 0,
+    /** The `namespace/name` of the claim that it is bound to or reserved for; undefined: none. */
     claimKey: claimRef && `${claimRef.namespace}/${claimRef.name}`,
     claimUID: claimRef?.uid,
+    /** A node must match one of these terms. Undefined: it has no node affinity. */
     nodeTerms: nodeAffinity?.required?.nodeSelectorTerms,
     zones: zonesOf(labels),
     phase: status?.phase ?? "Available",
     isTerminating: Boolean(deletionTimestamp),
+    // A volume with a disk counts against the attachment limit of its CSI driver on a node.
     ...(disk && { disk }),
   };
 }
@@ -127,6 +146,10 @@ export const zoneKeys = [
   "failure-domain.beta.kubernetes.io/region",
 ];
 
+/**
+ * Turns the zone and region labels of a volume into requirements on a node's labels. A volume in
+ * several zones lists them with `__` between them, as in `us-east-1a__us-east-1b`.
+ */
 function zonesOf(labels: Texts): readonly Expression[] {
   return zoneKeys.flatMap((key) => {
     const values = findText(labels, key)?.split("__");
@@ -148,16 +171,19 @@ const classSchema = z.object({
     .default([]),
 });
 
-/** A StorageClass. */
+/** A StorageClass: how and where volumes are created for its claims. */
 export interface StorageClass {
-  /** Null: its volumes are created by an administrator. */
+  /** What creates its volumes. Null: an administrator does. */
   readonly provisioner: string | null;
+  /**
+   * Its binding mode is `WaitForFirstConsumer`, so the scheduler's choice of a node comes first.
+   */
   readonly waitsForConsumer: boolean;
-  /** Empty: all nodes. */
+  /** Volumes can be created for the nodes that match one of these terms. Empty: for all nodes. */
   readonly nodeTerms: readonly NodeSelectorTerm[];
 }
 
-/** Reads a StorageClass. */
+/** Reads a StorageClass. Throws `InvalidObject`. */
 export function readStorageClass(object: StorageObject): StorageClass {
   const { provisioner, volumeBindingMode, allowedTopologies } = parseObject(classSchema, object);
   return {
@@ -194,10 +220,13 @@ const capacitySchema = z.object({
   maximumVolumeSize: bytes.optional(),
 });
 
-/** A CSIStorageCapacity. */
+/**
+ * A CSIStorageCapacity: how many bytes of a StorageClass can still be provisioned for some nodes,
+ * in total and in one volume.
+ */
 export type Capacity = Readonly<z.infer<typeof capacitySchema>>;
 
-/** Reads a CSIStorageCapacity. */
+/** Reads a CSIStorageCapacity. Throws `InvalidObject`. */
 export function readCapacity(object: StorageObject): Capacity {
   return parseObject(capacitySchema, object);
 }

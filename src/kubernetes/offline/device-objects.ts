@@ -63,7 +63,10 @@ function templatesIn(object: KubernetesObject): (readonly [string, object])[] {
   return [[keyOf(object, name), { devices: { requests } }]];
 }
 
-/** Offline, a pod is identified by `namespace/name`, so its claims must refer to it in that way. */
+/**
+ * Makes the change of a ResourceClaim refer to its pods by `namespace/name`, which is their UID
+ * offline. Other changes are returned as they are.
+ */
 export function withPodNames(change: Change, { metadata = {} }: KubernetesObject): Change {
   if (change.kind !== "deviceClaim" || change.value === null) return change;
   const { namespace, reservedFor } = change.value;
@@ -89,7 +92,10 @@ export function copySlices({ devices }: ClusterBook, from: string, to: string): 
   });
 }
 
-/** `kubectl get pods,nodes` does not export what claims need, although the scheduler sees it. */
+/**
+ * Warns if pods have ResourceClaims, but the export lacks the objects for them. `kubectl get
+ * pods,nodes` leaves those out, although the scheduler sees them.
+ */
 export function warnOfMissingDevices(objects: readonly KubernetesObject[]): readonly string[] {
   const pods = objects.filter(hasClaims);
   const kinds = new Set(pods.length === 0 ? [] : objects.map(({ kind }) => kind));

@@ -24,8 +24,9 @@ export function toChanges(
 }
 
 /**
- * Most exports leave out storage, so an existing claim is checked only if the objects for that are
- * there. A new claim is assumed to bind, unless its class leaves the choice to the scheduler.
+ * Returns the test of which volume claims are assumed to suit every node. Most exports leave out
+ * storage, so an existing claim is checked only if the objects for that are there. A new claim is
+ * assumed to bind, unless its class leaves the choice to the scheduler.
  *
  * @param isComplete  `existing` comes from a live cluster
  */
@@ -65,7 +66,10 @@ function withNamespace(object: KubernetesObject): KubernetesObject {
     : { ...object, metadata: { ...object.metadata, namespace: "default" } };
 }
 
-/** Within one export names are unique, and more readable than UIDs, so they replace them. */
+/**
+ * Reads a pod with `namespace/name` as its UID, and without a UID in its application's ID. Within
+ * one export names are unique, and more readable.
+ */
 function readByName(pod: KubernetesObject, isUnchecked: IsUnchecked): PodFacts {
   const { metadata = {} } = pod;
   // A pod that was written by hand has not been through the defaulting of an API server.

@@ -32,7 +32,7 @@ export function recordLeaf({ partition, handover }: ClusterBook, app: Applicatio
   app.leaf = { path, isDynamic, ownQueue };
 }
 
-/** The leaves for the history. An application in the recovery queue was accepted by none. */
+/** Lists each application's leaf for the history. One in the recovery queue has none to keep. */
 export function saveLeaves(book: ClusterBook): readonly SavedLeaf[] {
   return [...book.applications.values()].flatMap((app) => {
     const { leaf } = app;
@@ -87,7 +87,10 @@ export function findRestoredLeaf(book: ClusterBook, app: Application): KnownLeaf
   return leaf.isDynamic ? leaf : undefined;
 }
 
-/** The request to send. Only the first is forced, because a later attempt follows the rules. */
+/**
+ * Returns the submission to send, forced into the leaf that the previous leader has saved. Only the
+ * first is forced, because a later attempt follows the rules.
+ */
 export function withRestoredLeaf(
   book: ClusterBook,
   app: Application,
@@ -108,12 +111,16 @@ export function tagsOfLeaf({ path, ownQueue }: AcceptedLeaf): Texts {
   return { "application.create.force": "true", [acceptedLeafTag]: path, ...own };
 }
 
+/** Hashes the owners of an application's pods, which tell it from another job of its name. */
 function listWorkloads({ members, expected }: Application): number[] {
   const pods = [...members, ...(expected?.values() ?? [])];
   return [...new Set(pods.map(({ facts }) => workloadOf(facts)))].map(hashOf);
 }
 
-/** As written, since the path that a name stands for depends on the queues. */
+/**
+ * Returns the queue names of an application's oldest pod and its PodGroup, as written, because the
+ * path that a name stands for depends on the queues.
+ */
 function findNamedQueue(book: ClusterBook, app: Application): string | undefined {
   if (app.members.size === 0) return undefined;
   const pod = firstOf(app);

@@ -10,7 +10,7 @@ import { quote } from "../objects/parsing/quote.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
 import { isSameJson } from "./same-json.js";
 
-/** The field of an ask; undefined for all flavors in their configured order. */
+/** The `flavors` field of an ask; undefined for all flavors in their configured order. */
 type Accepted = { readonly flavors: readonly string[] } | undefined;
 
 /**
@@ -78,7 +78,7 @@ export function warnOfUnknownFlavor(book: ClusterBook, pod: PodFacts): void {
   warnPod(book, pod, [`${quote(unknown)} in ${fieldKeys.flavors} is ignored: ${hint}.`]);
 }
 
-/** A node must meet all the expressions of one of these lists. */
+/** Lists the terms that select a pod's nodes. A node must meet all expressions of one term. */
 export function requiredTermsOf({ nodeSelector, affinity }: Constraints): Expression[][] {
   const selected = Object.entries(nodeSelector ?? {}).map(
     ([key, value]): Expression => ({ key, operator: "In", values: [value] }),

@@ -44,7 +44,10 @@ export function reconcileNode(book: ClusterBook, node: Node): readonly NodeReque
   return requests;
 }
 
-/** An unchanged list keeps its identity, by which the constraints skip the node. */
+/**
+ * Updates the list of a node's pods that are not allocations of an application there. An unchanged
+ * list keeps its identity, by which the constraints skip the node.
+ */
 function refreshForeignPods(node: Node): void {
   const pods = [...node.pods]
     .filter(({ inCore }) => inCore.as !== "allocation" || inCore.nodeName !== node.name)

@@ -1,3 +1,20 @@
+// Keeps the scheduling core's view of one pod in step with the cluster. `pod.inCore` says how the
+// core knows the pod:
+//
+// - `nothing`: not at all;
+// - `ask`: as a pending request of its application, which is the core's word for a job;
+// - `allocation`: on a node, and charged to its application's queue;
+// - `foreign`: on a node but charged to no queue, like a pod of another scheduler.
+//
+// `desiredState` says which of these is right, and `differenceTo` returns the requests that lead
+// there. For example, a pending pod goes from `nothing` to `ask`. The core places it, and
+// `recordPlacement` makes it an `allocation` whose binding is due. When it ends, it is released.
+//
+// `pod.facts` is the latest version of the pod, and `pod.sent` the one that was last reconciled.
+// The book is the cache of the cluster, in which "dirty" objects await reconciliation. A
+// placeholder pod holds capacity for a gang member that does not exist yet; its "slot" is its entry
+// in the application's submission.
+
 import type { Request } from "../../core/contract/input.js";
 import { isSame } from "../../core/model/resources/resources.js";
 import { type ClusterBook, nodeOf } from "../cache/cluster-book.js";
@@ -13,27 +30,35 @@ import { findGrouperWait } from "./gangs/grouper-wait.js";
 import { allocation, ask, foreign, release, releaseForeign } from "./pod-requests.js";
 import { warnOfStraySettings } from "./reports/stray-warnings.js";
 
-/** The requests that bring the core's view of a pod up to date. */
+/**
+ * Returns the requests that bring the core's view of a pod up to date, and records them as sent.
+ */
 export function reconcilePod(book: ClusterBook, pod: Pod): readonly Request[] {
   const { facts } = pod;
   if (facts.nodeName !== null) book.dirty.nodes.add(nodeOf(book, facts.nodeName));
   if (facts.isPlaceholder && !facts.hasEnded) adoptOrDelete(book, pod);
-  // A new leader does not repeat the warnings of pods that are running.
+  // A bound pod that is seen for the first time has `sent === facts`. So a new leader does not
+  // repeat the warnings of running pods.
   if (facts.nodeName === null || pod.sent !== facts) warnOfStraySettings(book, pod);
   const desired = desiredState(book, pod);
-  // The core places a privileged DaemonSet pod on a drained node by itself.
+  // A cordoned node is opened in the core while a pending pod tolerates the cordon. A privileged
+  // DaemonSet pod does not count, because the core places it on a cordoned node by itself.
   const isOrdinaryAsk = desired.as === "ask" && grantedNodeOf(book, facts) === null;
   const affectsCordons = book.cordons.track(pod, isOrdinaryAsk);
   if (affectsCordons) for (const node of book.cordons.nodes) book.dirty.nodes.add(node);
+  // A recording needs the edits of a bound pod's labels, although the core gets no request for
+  // them.
   if (book.edits && "nodeName" in desired && !isAlike(pod.sent, facts)) book.edits.addPod(pod);
   const requests = differenceTo(book, pod, desired);
   pod.isStale = false;
-  // The core learns the new size of a placed pod once that is bound.
+  // If a pod is resized between its placement and its binding, `sent` keeps the old size. The core
+  // then learns the new one once the pod is bound.
   const { resources } = pod.sent;
   const isResized =
     resources !== facts.resources && desired.as === "ask" && "nodeName" in pod.inCore;
   pod.sent = isResized ? { ...facts, resources } : facts;
-  // A foreign allocation is released only once the core has accepted the pod as a member.
+  // A foreign pod that becomes a member stays foreign until the core has accepted it, so that its
+  // node never seems free. `recordPlacement` completes that change.
   if (requests.length > 0 && !(pod.inCore.as === "foreign" && desired.as === "allocation"))
     pod.inCore = desired;
   return requests;
@@ -44,7 +69,9 @@ function adoptOrDelete(book: ClusterBook, pod: Pod): void {
   const { application: app, facts } = pod;
   if (app === null || pod.releaseType !== null) return;
   const slot = app.submission?.placeholders?.get(facts.name);
-  // Here ganger creates no pending pod, so a tenant has copied the name and the marker.
+  // A slot has a `nodeName` from its placement until its pod appears. ganger creates no pod for a
+  // virtual slot, and no pending pod under the start gate `fit`. So if such a pod is pending, a
+  // tenant has copied the name and the marker.
   const isForged =
     slot?.nodeName !== undefined &&
     facts.nodeName === null &&
@@ -54,12 +81,16 @@ function adoptOrDelete(book: ClusterBook, pod: Pod): void {
     delete slot.nodeName;
     forgetSentPlaceholder(book, pod);
   } else if (isForged || (slot === undefined && !book.dirty.applications.has(app))) {
+    // The pod is forged, or has no slot. An application that is still dirty may yet give it one.
     pod.releaseType = "STOPPED_BY_RM";
     book.actions.push({ kind: "delete", pod: facts });
   }
 }
 
-/** Records that the core has placed a pod, or has accepted a bound one. */
+/**
+ * Records that the core has placed a pod, or has accepted a bound one. An unbound pod then waits in
+ * `book.bindings` to be bound.
+ */
 export function recordPlacement(book: ClusterBook, pod: Pod, nodeName: string): void {
   if (pod.inCore.as === "foreign") {
     book.answers.push(releaseForeign(pod));
@@ -71,25 +102,37 @@ export function recordPlacement(book: ClusterBook, pod: Pod, nodeName: string): 
   book.placed.add(nodeName, pod);
 }
 
+/**
+ * Decides how the core should know a pod. Also sets a timer if the answer will change with time,
+ * and `pod.refusal` if the pod requests too many resource types that no node has.
+ */
 function desiredState(book: ClusterBook, pod: Pod): InCore {
   const { facts, application, refusal, releaseType } = pod;
   const { nodeName, hasEnded } = facts;
   if (hasEnded) return nothing;
+  // An "open" application is in the core. `refusal` is set if the core has rejected the pod, and
+  // `STOPPED_BY_RM` marks a placeholder pod that `adoptOrDelete` deletes.
   const isMember =
     application?.state === "open" && refusal === null && releaseType !== "STOPPED_BY_RM";
   if (nodeName !== null) {
+    // Its node does not exist.
     if (nodeOf(book, nodeName).facts === null) return nothing;
+    // This is infinite, except for a terminating pod on an unreachable node.
     const chargedUntil = abandonedAt(book, pod);
     const isCharged = isMember && chargedUntil > book.now;
     if (isCharged && Number.isFinite(chargedUntil)) book.timers.add(application, chargedUntil);
     return { as: isCharged ? "allocation" : "foreign", nodeName };
   }
   if (!isMember) return nothing;
-  // The binding may already be on its way.
+  // The core has placed the pod, and its binding may already be on its way. The checks below must
+  // not withdraw it. For a placed pod, "ask" leads to no request.
   if (pod.inCore.as === "allocation") return facts.isLeaving ? nothing : { as: "ask" };
+  // A pod does not ask while its gang's earlier pods terminate (`isDraining`), while its
+  // application waits (`blocker`), or if it is a DaemonSet pod that its own node rejects.
   const { isDraining, blocker } = application.submission ?? {};
   if (isDraining || blocker || findNodeRefusal(book, facts) !== undefined) return nothing;
   if (!isSchedulable(book, pod)) return nothing;
+  // A new pod for Volcano or KAI briefly waits for their controller to give it a PodGroup.
   const until = findGrouperWait(book, pod)?.until;
   if (until != null) {
     // Each timer reviews all members, so the pods of one second share it.
@@ -100,6 +143,7 @@ function desiredState(book: ClusterBook, pod: Pod): InCore {
   return pod.refusal === null ? { as: "ask" } : nothing;
 }
 
+/** Returns the requests that take a pod from its present state in the core to the desired one. */
 function differenceTo(book: ClusterBook, pod: Pod, desired: InCore): readonly Request[] {
   const { inCore, sent, facts } = pod;
   const isSameSize = isSame(sent.resources, facts.resources);
@@ -117,14 +161,18 @@ function differenceTo(book: ClusterBook, pod: Pod, desired: InCore): readonly Re
       // With a node in the core, the binding is under way.
       if ("nodeName" in inCore) return [];
       if (inCore.as === "nothing") return [ask(book, pod)];
+      // The core does not update the flavors (kinds of node) of an ask, so the ask is replaced.
       if (hasStaleFlavors(book, pod)) return [release(pod), ask(book, pod)];
-      // The core does not update the preemption policy of an ask (see `isAwaitingVictims`).
+      // Nor does it update the preemption policy. That of a pod which the previous leader nominated
+      // to a node changes once its victims are gone or overdue.
       if (pod.isStale && book.nominated.get(facts.nominatedNodeName ?? "").has(pod))
         return [release(pod), ask(book, pod)];
+      // Any other change is an update. A pod is stale if, for example, its volumes have changed.
       return !pod.isStale && isSameSize && isAlike(sent, facts) ? [] : [ask(book, pod)];
     case "allocation": {
+      // The pod was bound to another node than the core had chosen.
       const isElsewhere = inCore.as === "allocation" && inCore.nodeName !== desired.nodeName;
-      // A terminating member no longer counts for its gang.
+      // A terminating member no longer counts for its gang, so the core must hear of it.
       const isStopping = facts.isLeaving && !sent.isLeaving && pod.application?.isGang;
       if (inCore.as === "allocation" && !isElsewhere && isSameSize && !isStopping) return [];
       const report = allocation(book, pod, desired.nodeName);
@@ -133,7 +181,9 @@ function differenceTo(book: ClusterBook, pod: Pod, desired: InCore): readonly Re
   }
 }
 
-/** Whether two versions of a pod have the same feasible nodes. */
+/**
+ * Whether two versions of a pod have the same labels and constraints, and so fit the same nodes.
+ */
 function isAlike(a: PodFacts, b: PodFacts): boolean {
   if (a === b || (a.labels === b.labels && a.constraints === b.constraints)) return true;
   return JSON.stringify([a.labels, a.constraints]) === JSON.stringify([b.labels, b.constraints]);

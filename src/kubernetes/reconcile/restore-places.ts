@@ -12,7 +12,10 @@ import { standInAsk } from "./pod-requests.js";
 // those members again: before any other work may ask, it has the core place a stand-in for each,
 // and releases that with a replacement expected. From then on they are places like any other.
 
-/** Takes the next of these two steps for each recovered gang whose pods the core knows. */
+/**
+ * Takes one step for each gang that a new leader recovers: asks for its stand-ins, or releases them
+ * in the following round, so that their places are held.
+ */
 export function restorePlaces(book: ClusterBook): readonly Request[] {
   return [...book.recovering].flatMap(([app, standIns]) => {
     const asks = standIns === null && app.state === "open" ? askForStandIns(book, app) : [];
@@ -68,12 +71,18 @@ function releaseStandIn(
   return [releasePlace(app, key, nodeName !== null)];
 }
 
-/** With a key of its own, a Job without pods stays out of the domains of the other Jobs. */
+/**
+ * Returns the labels of a stand-in while it asks. With a key of its own, a Job without pods stays
+ * out of the topology domains of the other Jobs.
+ */
 function labelsWhileAsked({ controller, labels }: PodFacts): PodFacts["labels"] {
   return controller === unknownJob ? { ...labels, [operatorKeys.jobSetJobKey]: "unknown" } : labels;
 }
 
-/** A stand-in is in no task group, so a node selector keeps it in the domains of its sibling. */
+/**
+ * Returns a function that adds a node selector for the required topology domains of a lost member's
+ * siblings. A stand-in is in no task group, so nothing else would keep it there.
+ */
 function domainSelector(
   book: ClusterBook,
   { submission, members }: Application,

@@ -6,7 +6,7 @@ import type { PodFacts } from "../objects/pods/read-pod.js";
 // A started application keeps its queue, or an edit of its PodGroup would lift its quota. A new
 // leader sees only the edited PodGroup, so each binding records the queue on its pod.
 
-/** Recorded where the placement rules alone chose the queue. No queue can have this name. */
+/** The recorded name if the placement rules alone chose the queue. No queue can have it. */
 const noQueue = "(none)";
 
 /** What the binding of a pod records; nothing unless its PodGroup can name a queue. */

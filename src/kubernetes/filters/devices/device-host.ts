@@ -1,10 +1,19 @@
-// The core counts devices, and this filter checks that particular ones can be chosen. It remembers
-// nothing: what is in use follows from the claims and from the members of the node, so the core can
-// try placements and victims and roll them back.
+// The node filter for dynamic resource allocation. The scheduling core only counts devices. This
+// filter checks that particular devices can be chosen for a pod's ResourceClaims on a node.
+//
+// The filter remembers nothing between calls of the core. What is in use follows from the claims in
+// the book (the cache of the cluster) and from the members of the node, so the core can try
+// placements and victims and roll them back. For example, a node has one large and one small GPU.
+// If the core has tentatively put a pod there that needs the large one, a second such pod is
+// refused, although a GPU is free by count.
 //
 // A claim is deallocated a moment after its pods are gone. If the filter waited for that, a
 // preemptor would look for further victims. So it treats such devices as free, and the binding
 // waits for them instead.
+//
+// An ask is the core's request for one pod, and a site is a node as the core sees it at this
+// moment, with its members. A placeholder is an ask for a gang member that does not exist yet. A
+// held place keeps capacity, and here also the devices, for the replacement of a lost pod.
 
 import type { ConditionsHost } from "../../../constraints/index.js";
 import type { AskedMember, Conditions, Site, Sites } from "../../../core/contract/host.js";
@@ -19,26 +28,36 @@ import { inheritedNomineesOn } from "./nominees.js";
 import { placeholderConditions, refusePlainRequest } from "./plain-requests.js";
 import { findQueueRefusal } from "./queue-rules.js";
 
-/** A preferred alternative outweighs the largest weight of one node affinity term. */
+/**
+ * What a node's score loses for each preferred `firstAvailable` alternative that it cannot serve.
+ * This outweighs the largest weight of one node affinity term, which is 100.
+ */
 const scorePerRank = -200;
 
-/** Restricts each pod to the nodes on which its claims can be allocated. */
+/**
+ * Returns the filter that restricts each pod to the nodes on which its claims can be allocated. Its
+ * `conditionsOf` returns null for an ask that any node suits.
+ */
 export function deviceHost(book: ClusterBook): ConditionsHost {
   const isPresent = presenceCheck();
   const { needs: allNeeds, inventory } = book.devices;
   return {
     conditionsOf: (ask, sites) => {
       if (ask.placeholder && inventory.isEmpty) return null;
+      // A placeholder needs a node with devices for the claims that its member is expected to have.
+      // If it has no such claims, its pod can use only the node's plain extended resources.
       if (ask.placeholder) {
         const expected = expectedClaimConditions(book, ask, (each) => isPresent(each, sites));
         return expected ?? placeholderConditions(book, ask);
       }
-      // The core gives the parts of a hold an empty key.
+      // The core gives an empty key to the parts of capacity that it holds in sum for future
+      // members.
       if (ask.key === "" && !inventory.isEmpty)
         return expectedClaimConditions(book, ask, (each) => isPresent(each, sites));
       const pod = allNeeds.size === 0 ? undefined : findMember(book, ask);
       const needs = pod && allNeeds.get(pod);
       if (!pod || !needs) return null;
+      // If the devices could not be charged to the pod's queue correctly, every node is refused.
       const refusal = findQueueRefusal(book, pod, needs);
       if (refusal !== undefined)
         return { key: refusal, ignoresMembers: true, refuse: () => refusal };
@@ -48,10 +67,19 @@ export function deviceHost(book: ClusterBook): ConditionsHost {
   };
 }
 
+/** Answers for one pod whether its claims can be allocated on a node, and how well. */
 class DeviceFilter {
-  /** The tentative allocations of the whole cluster, after so many changes of its nodes. */
+  /**
+   * The cached result of `planEverywhere`. It is valid while the core's list of changed nodes has
+   * the length `changes`.
+   */
   private everywhere: { readonly plan: DevicePlan; readonly changes: number } | undefined;
+  /**
+   * Whether pods on other nodes can affect the answer: the pod shares an unallocated claim, or may
+   * get a device that several nodes can use.
+   */
   private readonly dependsOnOtherNodes: boolean;
+  /** A plan without tentative allocations, shared by all nodes that have none. */
   private readonly emptyPlan: DevicePlan;
 
   constructor(
@@ -71,6 +99,7 @@ class DeviceFilter {
       ]);
   }
 
+  /** Returns the filter for the core, with a score if a request has several alternatives. */
   conditionsFor(ask: AskedMember): Conditions {
     const { book, needs } = this;
     const hasChoice = needs.claims.some(({ spec }) => spec.requests.some((all) => all.length > 1));
@@ -79,9 +108,11 @@ class DeviceFilter {
       return typeof attempt === "string" ? 0 : scorePerRank * attempt.rank;
     };
     return {
-      // Only its own application may use the devices of a held place.
+      // Asks with equal keys share their answers. Only its own application may use the devices of a
+      // held place, so an application with such places (`expected`) needs a key of its own.
       key: this.pod.application?.expected ? needs.key + ask.applicationID : needs.key,
       refuse: (site) => {
+        // A node may offer an extended resource both as a plain amount and as devices.
         for (const [type] of needs.extended) {
           const refusal = refusePlainRequest(book, ask, type, site);
           if (refusal !== undefined) return refusal;
@@ -93,7 +124,11 @@ class DeviceFilter {
     };
   }
 
-  /** Other pods get the devices that they will really get. Only its own gang can make way. */
+  /**
+   * Tries to choose devices for the pod on a node. A string says why that is impossible. Other
+   * tentative pods choose first, as they really will. Only those of the pod's own gang are solved
+   * together with it, and so can make way.
+   */
   private attemptOn(site: Site): Attempt | string {
     const { book, pod } = this;
     const node = book.nodes.get(site.id)?.facts;
@@ -110,20 +145,26 @@ class DeviceFilter {
     const strangers = others.filter((other) => !isPeer(other));
     if (!plan.assumePods(strangers, node, isFreed, held))
       return "its devices are promised to other pods";
+    // A nominee that finds no devices does not close the node.
     plan.assumePods(nominees, node, isFreed, held);
     return plan.tryPods([...others.filter(isPeer), pod], node, isFreed, held);
   }
 
+  /** Lists the other pods that the core has put on a node, and that have no devices yet. */
   private othersOn(site: Site): readonly Pod[] {
     return tentativePodsOn(this.book, site).filter((other) => other !== this.pod);
   }
 
-  /** The nominations of the core are among the members of a node. Inherited ones are not. */
+  /**
+   * Lists the pods that ganger's previous leader nominated to a node, that this pod must not
+   * displace, and that are not among `others`. The core's own nominations are members of the node.
+   */
   private nomineesBeside(others: readonly Pod[], site: Site): readonly Pod[] {
     const nominees = inheritedNomineesOn(this.book, site.id, [this.pod]);
     return nominees.length === 0 ? nominees : nominees.filter((each) => !others.includes(each));
   }
 
+  /** Returns a plan in which the tentative pods and nominees of all nodes have their devices. */
   private planEverywhere(): DevicePlan {
     const changes = this.sites.changed.length;
     if (this.everywhere?.changes === changes) return this.everywhere.plan;

@@ -1,3 +1,21 @@
+// Chooses particular devices for the ResourceClaims of pods, without writing anything. A
+// `DevicePlan` lays tentative choices over the allocations in the book, which is the cache of the
+// cluster. `tryPods` solves the claims of some pods on a node, and `assumePods` also keeps the
+// result, so that later attempts find those devices taken.
+//
+// - A hold is the allocation of one claim, which keeps its devices from other claims. It is
+//   `observed` if the claim shows it, `assumed` if it was chosen for a placed pod, and `abandoned`
+//   if that pod has lost its node but the write may still arrive.
+// - A hold is "freed" if its pods are gone or are being tried as victims. Its devices then count as
+//   free, although its claim is deallocated only later.
+// - `held` are the devices that lost gang members had, which are kept for their replacements.
+// - A share is the part of a device that one claim uses, which may be all of it.
+// - The rank of a solution counts the preferred alternatives that it passed over, so 0 is best.
+//
+// For example, a node has two GPUs, and a running pod has the first. A new pod gets the second. A
+// further pod fails, unless the scheduling core tries the running pod as a victim, which frees its
+// hold.
+
 import { hashOf } from "../../../core/base/hash.js";
 import type { Site } from "../../../core/contract/host.js";
 import { amountOf } from "../../../core/model/resources/resources.js";
@@ -19,32 +37,41 @@ import { isFreedByVictims } from "./nominees.js";
 /** Whether the devices of a hold may be given to another claim. */
 export type IsFreed = (hold: Hold) => boolean;
 
-/** Devices for some pods on one node. */
+/** The devices that were found for some pods on one node. */
 export interface Attempt extends Solution {
   readonly nodeName: string;
-  /** The claims that `choices` are for. */
+  /** The claims that had no allocation. `choices` has their devices, in the same order. */
   readonly fresh: readonly ClaimNeed[];
-  /** The keys of their claims that were allocated already. */
+  /** The keys of the pods' claims that were allocated already. */
   readonly reused: readonly string[];
 }
 
 const nothingFreed: IsFreed = () => false;
 const unused: readonly Share[] = Object.freeze([]);
 
-/** The pods whose bindings wait for each other, and whose claims are solved together. */
+/**
+ * Returns what a pod is batched by: the application of its gang, or else the pod itself. The pods
+ * of a batch have their claims solved together, and their bindings wait for each other.
+ */
 export function batchOf(pod: Pod): Application | Pod {
   return pod.application?.submission?.plan ? pod.application : pod;
 }
 
 /** Tentative allocations on top of the cache, which it does not change. */
 export class DevicePlan {
+  /** By claim key: the nodes that can use each claim that this plan has allocated. */
   private readonly chosen = new Map<string, Pick<DeviceAllocation, "nodeSelector">>();
+  /** By device ID: the shares that this plan has given away. */
   private readonly taken = new Map<string, readonly Share[]>();
+  /** The keys of the allocated claims that pods of this plan use, and that must therefore stay. */
   private readonly reused = new Set<string>();
 
   constructor(private readonly book: ClusterBook) {}
 
-  /** Solves the claims of some pods together, or returns why that is impossible. */
+  /**
+   * Solves the claims of some pods together, or returns why that is impossible. The plan stays as
+   * it is.
+   */
   tryPods(
     pods: readonly Pod[],
     node: NodeFacts,
@@ -52,6 +79,7 @@ export class DevicePlan {
     held: readonly HeldDevices[],
   ): Attempt | string {
     const { holds, inventory } = this.book.devices;
+    // Sort the claims into those that need devices, each once, and those that already have them.
     const fresh: ClaimNeed[] = [];
     const existing: ClaimNeed[] = [];
     for (const pod of pods) {
@@ -66,6 +94,8 @@ export class DevicePlan {
       }
     }
     const reused = existing.map(({ key }) => key);
+    // Which holds still occupy their devices? A freed one does not, unless a pod of this attempt or
+    // of the plan uses its claim. An abandoned one is also no obstacle to its own claim.
     const isKept = (hold: Hold): boolean =>
       hold.state === "abandoned"
         ? !fresh.some(({ key }) => key === hold.key) && !isFreed(hold)
@@ -77,12 +107,16 @@ export class DevicePlan {
     const usage: Usage = (device) => sharesOf(this.book, device, isKept, taken.get(device.id));
     const compiled = fresh.map((claim) => claim.compiled);
     const result = allocate(compiled, inventory.stockOn(node.name), usage);
+    // A costly claim gets only a short search, so its pod is tried again when it has a new budget.
     if ("reason" in result && compiled.some(isCostly)) this.book.devices.awaitsSearchBudget = true;
     if ("reason" in result) return `${fresh[result.claim]?.subject}: ${result.reason}`;
     return { choices: result.choices, rank: result.rank, nodeName: node.name, fresh, reused };
   }
 
-  /** Whether other claims rely on the release of an allocation, so that it can get no new pod. */
+  /**
+   * Whether other claims rely on the release of a claim's observed allocation, because they have
+   * been given its devices. Such a claim can get no new pod.
+   */
   private isContested(
     key: string,
     node: NodeFacts,
@@ -101,7 +135,10 @@ export class DevicePlan {
     });
   }
 
-  /** Adds the devices that are held for other applications, unless their claim still counts. */
+  /**
+   * Returns the shares that this plan has given away, plus those that are kept for the lost members
+   * of other applications than those of `pods`.
+   */
   private takenWith(
     held: readonly HeldDevices[],
     pods: readonly Pod[],
@@ -113,9 +150,11 @@ export class DevicePlan {
     const byKey = new Map(others.flatMap(({ holds }) => holds.map((hold) => [hold.key, hold])));
     for (const [key, { allocation }] of byKey) {
       const current = this.book.devices.holds.find(key);
+      // The lost pod's claim is still allocated, so its devices are counted already.
       if (current && isKept(current)) continue;
       for (const result of allocation.devices.results) {
         const id = deviceID(result);
+        // A claim with admin access takes nothing from other claims.
         if (!result.adminAccess) taken.set(id, [...(taken.get(id) ?? []), shareIn(result)]);
       }
     }
@@ -123,8 +162,9 @@ export class DevicePlan {
   }
 
   /**
-   * Like `tryPods`, but takes devices that have yet to be freed only if it must. The same goes for
-   * those of a place that was just used up, whose replacement may get its devices after these pods.
+   * Like `tryPods`, but avoids two kinds of device if it can: those that have yet to be freed, and
+   * those of a lost pod whose held place was just used up. The replacement that took the place may
+   * get its devices after these pods.
    */
   choose(
     pods: readonly Pod[],
@@ -132,12 +172,18 @@ export class DevicePlan {
     isFreed: IsFreed,
     held: readonly HeldDevices[],
   ): Attempt | string {
+    // `lost` also has the pods whose places were used up. If there are none, a second try is the
+    // same.
     const lost = lostOnNode(this.book, node.name);
     const attempt = this.preferFree(pods, node, isFreed, lost);
     const isFinal = typeof attempt !== "string" || lost.length === held.length;
     return isFinal ? attempt : this.preferFree(pods, node, isFreed, held);
   }
 
+  /**
+   * Solves the claims with devices that are free now. Uses those that have yet to be freed only if
+   * that is the sole solution, or one of a better rank.
+   */
   private preferFree(
     pods: readonly Pod[],
     node: NodeFacts,
@@ -161,6 +207,7 @@ export class DevicePlan {
     isFreed: IsFreed,
     held: readonly HeldDevices[],
   ): boolean {
+    // A nominated pod waits for its victims, so as a last resort their devices count as free.
     const willBeFreed: IsFreed = (hold) => isFreed(hold) || isFreedByVictims(this.book, hold);
     let isComplete = true;
     for (const batch of Map.groupBy(pods, batchOf).values()) {
@@ -172,6 +219,7 @@ export class DevicePlan {
     return isComplete;
   }
 
+  /** Adds the choices of an attempt to the plan. */
   private assume({ fresh, choices, reused, nodeName }: Attempt): void {
     for (const key of reused) this.reused.add(key);
     for (const [i, { key }] of fresh.entries()) {
@@ -185,7 +233,10 @@ export class DevicePlan {
   }
 }
 
-/** The shares of a device that belong to the holds which pass a test, after some others. */
+/**
+ * Lists the shares of a device that are in use: `others`, and those of the holds that `counts`
+ * accepts.
+ */
 export function sharesOf(
   { devices }: ClusterBook,
   { id }: Device,
@@ -199,7 +250,10 @@ export function sharesOf(
   return shares;
 }
 
-/** The pods on a node whose devices have not been chosen yet. */
+/**
+ * Lists the pods that need devices, that the core has put on a node to which they are not bound,
+ * and whose devices have not been chosen yet. A site is a node as the core sees it at this moment.
+ */
 export function tentativePodsOn({ pods, devices }: ClusterBook, site: Site): readonly Pod[] {
   const found: Pod[] = [];
   for (const { key } of site.members) {
@@ -210,7 +264,7 @@ export function tentativePodsOn({ pods, devices }: ClusterBook, site: Site): rea
   return found;
 }
 
-/** The claims that a pod needs on a node, or what is wrong with them. */
+/** Lists the claims that a pod needs on a node, or returns what is wrong with them. */
 export function claimsOn(
   book: ClusterBook,
   pod: Pod,
@@ -221,15 +275,21 @@ export function claimsOn(
   const extended = findExtendedClaim(book, pod, needs, node);
   if (typeof extended === "string") return extended;
   const claims = extended ? [...needs.claims, extended] : needs.claims;
-  // Consolidation asks where the replacement of a bound pod would fit.
+  // For a bound pod, the core asks where its replacement would fit if the pod were moved. That one
+  // would get new claims from the templates, so these get keys that have no allocation.
   return pod.facts.nodeName === null
     ? claims
     : claims.map((claim) => (claim.isGenerated ? { ...claim, key: `${claim.key}/next` } : claim));
 }
 
-/** By the resources that the node does not provide otherwise. */
+/** Caches `findExtendedClaim` for a pod's needs, by the subject, which names the resources. */
 const extendedClaims = new WeakMap<PodNeeds, Map<string, ClaimNeed | string>>();
 
+/**
+ * Returns the claim that ganger would create for a pod's extended resources, such as
+ * `nvidia.com/gpu`, that a node has only as devices. Undefined if none is needed. A string says why
+ * it cannot be allocated.
+ */
 function findExtendedClaim(
   { devices }: ClusterBook,
   { facts }: Pod,
@@ -247,6 +307,7 @@ function findExtendedClaim(
   const compiled = devices.inventory.classes.compile(spec);
   // The name is derived, so that a new leader finds the claim, and one name never has two specs.
   const hash = (hashOf(facts.uid + JSON.stringify(extended)) >>> 0).toString(36);
+  // A name may have 253 characters, and no dot before a hyphen.
   const prefix = facts.name.slice(0, 200).replace(/\.$/, "");
   const key = `${facts.namespace}/${prefix}-extended-resources-${hash}`;
   const claim =
@@ -257,7 +318,11 @@ function findExtendedClaim(
   return claim;
 }
 
-/** A claim is free if each of its pods is gone, or the core is trying it as a victim. */
+/**
+ * Returns the test of whether a hold is freed for an attempt on a node. It is if each of its pods
+ * is about to be removed from the claim, or is missing from the core's nodes because the core is
+ * trying it as a victim.
+ */
 export function freedOn(book: ClusterBook, site: Site, isPresent: (pod: Pod) => boolean): IsFreed {
   const { devices, pods, now } = book;
   const isRemoved = (uid: string): boolean => {
@@ -267,6 +332,8 @@ export function freedOn(book: ClusterBook, site: Site, isPresent: (pod: Pod) => 
     return !site.members.some(({ key }) => key === uid);
   };
   return (hold) => {
+    // `endsBy` is set when pods are about to be removed from the claim. If they are still in it
+    // after that time, its devices count as used again.
     const isEndExpected = now < (hold.endsBy ?? 0);
     const consumers = devices.consumersOf(hold);
     if (consumers.length === 0) return isEndExpected;

@@ -38,7 +38,11 @@ export function expectedClaimConditions(
   return { key: JSON.stringify(["expected", uid, ids]), refuse };
 }
 
-/** A new leader of ganger holds the capacity of missing workers again, in sum or one by one. */
+/**
+ * Returns the UID of the running leader pod whose workers have claims, if an ask stands for such
+ * workers. After a failover, ganger holds their capacity again, in sum (an empty key) or one by
+ * one.
+ */
 function findRunningLeader(book: ClusterBook, ask: AskedMember): string | undefined {
   const app = book.applications.get(ask.applicationID);
   if (!app?.hasStarted || !(ask.key === "" || app.expected?.get(ask.key)?.isInferred))

@@ -6,7 +6,7 @@ import type { ClusterBook } from "../../cache/cluster-book.js";
 import type { Hold } from "../../cache/devices/holds.js";
 import type { Application } from "../../cache/entries.js";
 
-/** The allocations that a lost pod had. */
+/** The device allocations that a lost pod had, with its application and UID. */
 export interface HeldDevices {
   readonly app: Application;
   readonly uid: string;
@@ -15,7 +15,7 @@ export interface HeldDevices {
 
 const none: readonly HeldDevices[] = Object.freeze([]);
 
-/** Those of the places that are on a node at this moment of a call of the core. */
+/** Lists the devices of the held places that are on a node at this moment of a call of the core. */
 export function heldOnSite(book: ClusterBook, site: Site): readonly HeldDevices[] {
   if (book.holding.size === 0) return none;
   return site.members.flatMap(({ applicationID, key: uid }) => {
@@ -25,7 +25,7 @@ export function heldOnSite(book: ClusterBook, site: Site): readonly HeldDevices[
   });
 }
 
-/** Those of the pods lost on a node, even if the current call has used up their places. */
+/** Lists the devices of the pods lost on a node, even if this call has used up their places. */
 export function lostOnNode({ holding }: ClusterBook, nodeName: string): readonly HeldDevices[] {
   const found: HeldDevices[] = [];
   for (const app of holding)
@@ -34,7 +34,7 @@ export function lostOnNode({ holding }: ClusterBook, nodeName: string): readonly
   return found;
 }
 
-/** Those of the places that are on a node after the latest call of the core. */
+/** Lists the devices of the held places that are on a node after the latest call of the core. */
 export function heldOnNode(book: ClusterBook, nodeName: string): readonly HeldDevices[] {
   return lostOnNode(book, nodeName).filter(({ app, uid }) =>
     book.partition?.applications.get(app.id)?.held?.some(({ shape }) => shape.key === uid),

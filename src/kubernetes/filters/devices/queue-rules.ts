@@ -28,7 +28,10 @@ function queueOf({ partition }: ClusterBook, { application }: Pod): string | und
   return partition?.applications.get(application?.id ?? "")?.submission.queue;
 }
 
-/** The maximum of the root queue is only the cluster's capacity. */
+/**
+ * Whether a queue or an ancestor has a maximum, or a limit for the pod's user or groups, on a
+ * resource type. The maximum of the root queue does not count: it is only the cluster's capacity.
+ */
 function isLimited({ partition }: ClusterBook, pod: Pod, path: string, type: string): boolean {
   const { user, groups = [] } = pod.facts.ugi;
   for (let queue = partition?.queues.get(path); queue !== undefined;) {

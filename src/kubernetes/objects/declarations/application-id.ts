@@ -28,7 +28,10 @@ function givenID({ labels, annotations }: ObjectMeta): string | null {
   );
 }
 
-/** The UID distinguishes a recreated Job from its predecessor. */
+/**
+ * Names an application after a pod's controller, or else the pod. The UID distinguishes a recreated
+ * Job from its predecessor.
+ */
 function ownID({ namespace, name, uid, ownerReferences = [] }: ObjectMeta): string {
   const self = { kind: "Pod", name, uid };
   const owner = ownerReferences.find(({ controller }) => controller === true) ?? self;

@@ -37,7 +37,7 @@ interface GroupsRead {
   readonly faults: readonly string[];
 }
 
-/** A cache: every update of every member repeats the same annotation. */
+/** The parsed annotations by their text. Every update of every member repeats the same one. */
 const known = new Map<string, GroupsRead>();
 const maxCached = 100;
 

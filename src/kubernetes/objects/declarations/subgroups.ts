@@ -6,11 +6,11 @@ import type { TopologyRequest } from "./gang.js";
 
 /** How a PodGroup is divided into subgroups, each of which starts whole. */
 export interface Subgroups {
-  /** KAI lists its subgroups, and each pod names a leaf. */
+  /** The subgroups that a KAI PodGroup lists. Each pod names one without children. */
   readonly listed: readonly ListedSubgroup[];
   /** How many of the top-level listed subgroups must start together. Default: all. */
   readonly minSubgroups?: number | undefined;
-  /** Volcano derives its subgroups from the labels of the pods. */
+  /** The rules by which Volcano derives subgroups from the labels of the pods. */
   readonly policies: readonly SubgroupPolicy[];
   /** The minimum of the whole PodGroup, which may exceed that of its subgroups. */
   readonly minMember: number;
@@ -18,23 +18,28 @@ export interface Subgroups {
 
 /** A node in a tree of subgroups. */
 export interface ListedSubgroup {
+  /** Its name, which is unique in the PodGroup. */
   readonly name: string;
+  /** The name of the subgroup above it. Undefined: it is at the top. */
   readonly parent: string | undefined;
-  /** Of a leaf. */
+  /** For a subgroup without children: how many of its pods must start together. */
   readonly minMember: number;
-  /** Of a parent. Default: all its children. */
+  /** For a subgroup with children: how many of them must start together. Default: all. */
   readonly minSubgroups: number | undefined;
+  /** The topology domain that its pods must or should share. Undefined: none. */
   readonly topology: TopologyRequest | undefined;
 }
 
-/** The selected pods with equal values for `labelKeys` form one subgroup. */
+/** A rule of Volcano: the selected pods with equal values for `labelKeys` form one subgroup. */
 export interface SubgroupPolicy {
   readonly name: string;
   readonly selector: LabelSelector;
   readonly labelKeys: readonly string[];
-  /** Of each subgroup. */
+  /** How many pods of each subgroup must start together. */
   readonly minMember: number;
+  /** How many of these subgroups the gang needs in order to start. */
   readonly minSubgroups: number;
+  /** The topology domain that the pods of each subgroup must or should share. Undefined: none. */
   readonly topology: TopologyRequest | undefined;
 }
 

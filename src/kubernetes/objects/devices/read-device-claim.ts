@@ -1,3 +1,15 @@
+// Reads ResourceClaims and ResourceClaimTemplates, with which pods request devices such as GPUs
+// through dynamic resource allocation. The file has the types, then the schemas, then the readers.
+//
+// The API has two forms of request, `exactly` and `firstAvailable`. Both become a list of
+// alternatives here. For example, an exact request `gpu` is one alternative named `gpu`. A request
+// `gpu` for the first available of `large` and `small` is the two alternatives `gpu/large` and
+// `gpu/small`.
+//
+// A field that ganger does not know could change which devices are right. So the schemas of the
+// spec keep unknown fields, and a claim that has one is marked `unsupported` instead of being
+// allocated wrongly.
+
 import * as z from "zod";
 import type { Toleration } from "../../../constraints/constraints.js";
 import { memoize } from "../parsing/intern.js";
@@ -8,12 +20,12 @@ import { nodeSelector } from "../parsing/selector-schemas.js";
 import type { Reach } from "./read-slice.js";
 import { configurations, findUnknownField, listOf, quantity, selectors } from "./schemas.js";
 
-/** A selector of a class or a request. */
+/** A selector of a DeviceClass or a request. One without `cel` is of an unknown kind. */
 export interface SelectorSpec {
   readonly cel?: { readonly expression: string } | undefined;
 }
 
-/** Settings for a driver. Without `requests`, they apply to all. */
+/** Settings for a driver, which are passed on unread. Without `requests`, they apply to all. */
 export interface Configuration {
   readonly requests?: readonly string[] | undefined;
   readonly [field: string]: unknown;
@@ -21,34 +33,40 @@ export interface Configuration {
 
 /** An exact request, or one alternative of `firstAvailable`. */
 export interface AlternativeSpec {
-  /** `request`, or `request/alternative`. */
+  /** The name of the request, or `request/alternative` for one of `firstAvailable`. */
   readonly name: string;
   readonly deviceClassName: string;
   readonly selectors: readonly SelectorSpec[];
+  /** How many devices it needs; `all`: every matching one. Default: 1. */
   readonly count: number | "all";
+  /** It only monitors or manages its devices, and so does not take them from other claims. */
   readonly adminAccess?: boolean | undefined;
   readonly tolerations?: readonly Toleration[] | undefined;
+  /** The quantities that it needs of each device's capacities, by name. */
   readonly capacity?: Texts | undefined;
 }
 
-/** All devices of the named requests, or of all, must have equal or distinct attribute values. */
+/**
+ * A constraint across devices: all devices of the named `requests`, or of all if that is empty,
+ * must have equal (`matchAttribute`) or distinct values of an attribute.
+ */
 export interface ConstraintSpec {
   readonly requests: readonly string[];
   readonly kind: "matchAttribute" | "distinctAttribute";
   readonly attribute: string;
 }
 
-/** What a claim asks for. Equal ones usually share one object. */
+/** What a claim asks for. Equal specs usually share one object. */
 export interface ClaimSpec {
   /** The alternatives of each request, the preferred one first. */
   readonly requests: readonly (readonly AlternativeSpec[])[];
   readonly constraints: readonly ConstraintSpec[];
   readonly config: readonly Configuration[];
-  /** A feature of it that ganger lacks, as a noun phrase. */
+  /** A feature of the claim that ganger lacks, as a noun phrase for a message. Absent: none. */
   readonly unsupported?: string | undefined;
 }
 
-/** One allocated device, as in the API. */
+/** One allocated device: an entry of a claim's `status.allocation.devices.results`. */
 export interface DeviceResult {
   readonly request: string;
   readonly driver: string;
@@ -56,9 +74,13 @@ export interface DeviceResult {
   readonly device: string;
   readonly adminAccess?: boolean | undefined;
   readonly tolerations?: readonly Toleration[] | undefined;
+  /** The conditions that the driver must report as true before the pod is bound. */
   readonly bindingConditions?: readonly string[] | undefined;
+  /** The conditions by which the driver reports that the device cannot be prepared. */
   readonly bindingFailureConditions?: readonly string[] | undefined;
+  /** Identifies this allocation among several of one shared device. */
   readonly shareID?: string | undefined;
+  /** What this allocation uses of a shared device's capacities, by name. */
   readonly consumedCapacity?: Texts | undefined;
 }
 
@@ -68,12 +90,12 @@ export interface DeviceAllocation {
     readonly results: readonly DeviceResult[];
     readonly config?: readonly Configuration[] | undefined;
   };
-  /** Absent: every node can use the devices. */
+  /** The nodes that can use the devices. Absent: all. */
   readonly nodeSelector?: Reach["nodeSelector"];
   readonly allocationTimestamp?: string | undefined;
 }
 
-/** An entry of `status.reservedFor`. */
+/** An entry of a claim's `status.reservedFor`: an object, usually a pod, that may use it. */
 export interface Consumer {
   readonly apiGroup?: string | undefined;
   readonly resource: string;
@@ -86,7 +108,7 @@ export interface DeviceStatus extends Pick<DeviceResult, "driver" | "pool" | "de
   readonly conditions: readonly { readonly type: string; readonly status: string }[];
 }
 
-/** A ResourceClaim. */
+/** A ResourceClaim: what it asks for, and what it has been given. */
 export interface DeviceClaim {
   readonly namespace: string;
   readonly name: string;
@@ -99,14 +121,17 @@ export interface DeviceClaim {
   readonly isExtended: boolean;
   readonly finalizers: readonly string[];
   readonly spec: ClaimSpec;
+  /** Its devices. Absent: it is not allocated. */
   readonly allocation?: DeviceAllocation | undefined;
   readonly reservedFor: readonly Consumer[];
+  /** What the drivers report about its devices. */
   readonly devices: readonly DeviceStatus[];
 }
 
-/** Marks a claim that a scheduler has created for extended resource requests. */
+/** The annotation of a claim that a scheduler has created for extended resource requests. */
 export const extendedClaimKey = "resource.kubernetes.io/extended-resource-claim";
 
+// The schemas of the spec. `looseObject` keeps unknown fields, for `findUnsupported`.
 const text = z.string();
 const toleration = z
   .object({ key: text, operator: text, value: text, effect: text, tolerationSeconds: z.number() })
@@ -139,6 +164,7 @@ const devices = z.looseObject({
 });
 const specSchema = z.object({ spec: z.object({ devices: devices.prefault({}) }) });
 
+// The schemas of the status and the finalizers.
 const deviceID = { driver: text, pool: text, device: text };
 const result = z
   .object({
@@ -193,7 +219,10 @@ export function readDeviceClaim(object: {
   };
 }
 
-/** Reads the `spec` of a claim. Throws `InvalidObject`. */
+/**
+ * Reads the `spec` of a claim. The result is cached, because all claims from one template have the
+ * same spec. Throws `InvalidObject`.
+ */
 export const readClaimSpec: (spec: unknown) => ClaimSpec = memoize((spec) => {
   const read = parseObject(specSchema, { spec }).spec.devices;
   return {
@@ -212,6 +241,7 @@ export const readClaimSpec: (spec: unknown) => ClaimSpec = memoize((spec) => {
   };
 });
 
+/** Converts an `exactly`, or an entry of `firstAvailable`, to the common form. */
 function alternativeOf(name: string, read: z.infer<typeof exact>): AlternativeSpec {
   const { deviceClassName, selectors, adminAccess, tolerations } = read;
   const count = read.allocationMode === "All" ? "all" : read.count;
@@ -219,6 +249,10 @@ function alternativeOf(name: string, read: z.infer<typeof exact>): AlternativeSp
   return { name, deviceClassName, selectors, count, adminAccess, tolerations, capacity };
 }
 
+/**
+ * Names the first part of a spec that ganger cannot allocate: an unknown field or allocation mode,
+ * or a request or constraint of an unknown kind. Undefined if there is none.
+ */
 function findUnsupported(read: z.infer<typeof devices>): string | undefined {
   const all = read.requests.flatMap(({ exactly, firstAvailable }) => exactly ?? firstAvailable);
   const field = [
@@ -240,7 +274,7 @@ function findUnsupported(read: z.infer<typeof devices>): string | undefined {
 
 const template = z.object({ spec: z.object({ spec: z.looseObject({}).default({}) }) });
 
-/** The claim `spec` in a ResourceClaimTemplate, as raw JSON. Throws `InvalidObject`. */
+/** Returns the claim `spec` in a ResourceClaimTemplate, as raw JSON. Throws `InvalidObject`. */
 export function readTemplate(object: object): object {
   return parseObject(template, object).spec.spec;
 }

@@ -14,7 +14,7 @@ export interface DeviceClass {
   readonly extendedResourceName?: string | undefined;
 }
 
-/** Followed by the name of a class, this is a resource name for its devices. */
+/** The prefix that, with the name of a DeviceClass, makes a resource name for its devices. */
 export const classResourcePrefix = "deviceclass.resource.kubernetes.io/";
 
 const schema = z.object({

@@ -22,7 +22,7 @@ export interface OwnerReference {
   readonly kind: string;
   readonly name: string;
   readonly uid: string;
-  /** At most one owner has it. */
+  /** Whether this owner manages the object. At most one does. */
   readonly controller?: boolean;
   readonly blockOwnerDeletion?: boolean;
 }

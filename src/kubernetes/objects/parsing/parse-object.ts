@@ -9,7 +9,7 @@ export function parseObject<Value>(schema: z.ZodType<Value>, object: unknown): V
   return parseWithNulls(schema, parseJson(JSON.stringify(object)));
 }
 
-/** The same for data in which null is a value. */
+/** Keeps the fields that a schema names, where null is a value. Throws `InvalidObject`. */
 export function parseWithNulls<Value>(schema: z.ZodType<Value>, object: unknown): Value {
   const parsed = schema.safeParse(object);
   if (parsed.success) return parsed.data;

@@ -9,7 +9,10 @@ export function quote(value: unknown): string {
   return text.length > longest ? `${text.slice(0, longest)}...` : text;
 }
 
-/** Escaped, this is still within the 32,768 characters that a condition's message may have. */
+/**
+ * The most characters of a message. Escaped, that is still within the 32,768 that a condition's
+ * message may have.
+ */
 const longestMessage = 4000;
 
 /** Makes a message one line of bounded length, whatever text from a manifest it contains. */

@@ -12,8 +12,9 @@ export interface PauseSettings {
 }
 
 /**
- * The spec of a pod that only takes up capacity: a placeholder, or the template of a CapacityBuffer.
- * It passes ganger's policies and, without host ports, the restricted Pod Security Standard.
+ * The spec of a pod that only takes up capacity: a placeholder, or the template of a
+ * CapacityBuffer. It passes ganger's policies and, without host ports, the restricted Pod Security
+ * Standard.
  */
 export function pausePodSpec(
   { constraints, hostPorts }: Pick<Pod, "constraints" | "hostPorts">,

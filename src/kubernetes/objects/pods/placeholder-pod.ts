@@ -59,7 +59,10 @@ function slugOf(name: string): string {
   return words.join("-").slice(0, 20).replace(/^-|-$/g, "");
 }
 
-/** Uses annotations, because an application ID need not be a valid label value. */
+/**
+ * Returns the annotations that put a placeholder pod in its application and task group. They are
+ * not labels, because an application ID need not be a valid label value.
+ */
 function writeMember(first: PodFacts, group: TaskGroup): Texts {
   return {
     [fieldKeys.application]: first.applicationID,
@@ -70,7 +73,7 @@ function writeMember(first: PodFacts, group: TaskGroup): Texts {
   };
 }
 
-/** Drops the labels that would override those annotations. */
+/** Drops the labels that would override a placeholder pod's application and queue. */
 function withoutNames(labels: Texts): Texts {
   const names: readonly string[] = [fieldKeys.application, fieldKeys.queue, fieldKeys.olderQueue];
   return Object.fromEntries(Object.entries(labels).filter(([label]) => !names.includes(label)));

@@ -15,7 +15,9 @@ export interface ClaimReference {
 
 /** The parts of a pod that may need devices. */
 export interface PodDevices {
+  /** Its ResourceClaims. Undefined: it has none. */
   readonly claims?: readonly ClaimReference[] | undefined;
+  /** Its requests for extended resources, by container. Undefined: it has none. */
   readonly extended?: readonly ContainerRequests[] | undefined;
   /** The claim that a scheduler has created for `extended`. */
   readonly extendedClaimName?: string | undefined;
@@ -24,7 +26,7 @@ export interface PodDevices {
 /** Pods that only request the same extended resources share one object. */
 const shared = new WeakMap<readonly ContainerRequests[], PodDevices>();
 
-/** Undefined if the pod has neither claims nor extended resources. */
+/** Reads a pod's ResourceClaims. Undefined if it has neither claims nor extended resources. */
 export function readPodDevices(
   { spec, status }: PodObject,
   extended: readonly ContainerRequests[] | undefined,

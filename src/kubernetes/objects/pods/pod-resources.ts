@@ -1,3 +1,16 @@
+// Computes the effective requests of a pod, as Kubernetes does, so that ganger and the kubelet
+// agree on what fits a node. For each resource:
+//
+// 1. A container counts with the larger of what it requests and what it has been granted. The two
+//    differ during an in-place resize.
+// 2. The containers start in order. An ordinary init container ends before the next one starts, but
+//    sidecars and main containers keep running. The pod needs the peak of that sequence.
+// 3. A request at pod level replaces that peak.
+// 4. The pod's overhead is added, and one of the node's `pods`.
+//
+// For example, a sidecar requests 1 CPU, a later init container 4, and the main container 2. The
+// peak is 1 + 4 = 5 CPUs, although the running pod uses only 3.
+
 import {
   amountOf,
   areExact,
@@ -27,10 +40,11 @@ type Requests = readonly (Quantities | undefined)[];
 /** Everything that the effective requests of a pod depend on. */
 interface PodRequests {
   readonly overhead: Quantities | undefined;
-  /** The resources that are requested at pod level, overriding those of the containers. */
+  /** The pod-level requests in its spec. Only these resources override those of the containers. */
   readonly declared: Quantities | undefined;
+  /** The same requests, with what has been granted to the pod as a whole. */
   readonly podLevel: Requests;
-  /** In the order in which they start. */
+  /** The init containers and then the main containers, in the order in which they start. */
   readonly containers: readonly {
     readonly name: string | undefined;
     readonly keepsRunning: boolean;
@@ -50,16 +64,22 @@ export interface ContainerRequests {
 export interface PodResources {
   /** The effective requests, computed as in Kubernetes. */
   readonly resources: Resources;
-  /** In the order in which the containers start; undefined if there are none. */
+  /**
+   * The containers that request extended resources, in the order in which they start. Undefined if
+   * none does.
+   */
   readonly extended: readonly ContainerRequests[] | undefined;
 }
 
-/** The effective requests of a pod. */
+/** Returns the effective requests of a pod. Invalid quantities are reported, and count as 0. */
 export function podResourcesOf(pod: PodObject, report: Report): Resources {
   return readPodResources(pod, report).resources;
 }
 
-/** Reads the requests of a pod and its containers. */
+/**
+ * Reads the effective requests of a pod, and the extended resources of each container. Invalid
+ * quantities are reported, and count as 0.
+ */
 export function readPodResources(
   { spec = {}, status = {} }: PodObject,
   report: Report,
@@ -70,6 +90,7 @@ export function readPodResources(
     keepsRunning: boolean,
     statuses?: readonly ContainerStatus[],
   ) => {
+    // An ordinary init container cannot be resized, so its status is not read.
     const actual = keepsRunning ? statuses?.find((each) => each.name === name) : undefined;
     return { name, keepsRunning, requests: requestsOf(resources?.requests, actual, status) };
   };
@@ -77,6 +98,7 @@ export function readPodResources(
   const result = cachedTotalOf({
     overhead,
     declared,
+    // The pod's status has the granted resources in the same fields as a container's status.
     podLevel: requestsOf(declared, status, status),
     containers: [
       ...initContainers.map((each) =>
@@ -94,6 +116,11 @@ export function isSidecar(container: ContainerObject): boolean {
   return container.restartPolicy === "Always";
 }
 
+/**
+ * Lists the desired requests of a container or pod, and the granted ones if its status has them. A
+ * resize that the kubelet has found infeasible will never be granted, so its desired requests are
+ * left out.
+ */
 function requestsOf(
   desired: Quantities | undefined,
   actual: Omit<ContainerStatus, "name"> | undefined,
@@ -107,13 +134,17 @@ function requestsOf(
 
 const sharedResources = interner<Resources>();
 
-/** Every update of every pod of a workload repeats the same requests. */
+/**
+ * Computes the requests of a pod, with the faults to report. The result is cached, because every
+ * update of every pod of a workload repeats the same requests.
+ */
 const cachedTotalOf = memoize((pod: PodRequests) => {
   const faults = new Set<string>();
   const resources = sharedResources(totalOf(pod, (fault) => faults.add(fault)));
   return { resources, extended: extendedOf(pod), faults };
 });
 
+/** Lists the extended resources, whose names have a `/`, by container; undefined if none. */
 function extendedOf({ containers }: PodRequests): readonly ContainerRequests[] | undefined {
   const found = containers.flatMap(({ name = "", keepsRunning, requests: [desired, granted] }) => {
     const all = Object.entries(readAmounts(desired ?? granted, "", () => {}));
@@ -123,6 +154,7 @@ function extendedOf({ containers }: PodRequests): readonly ContainerRequests[] |
   return found.length === 0 ? undefined : found;
 }
 
+/** Adds up the effective requests of a pod, by the four steps at the top of this file. */
 function totalOf(pod: PodRequests, report: Report): Resources {
   const readLargest = (requests: Requests, subject: string): Resources =>
     requests.map((each) => readAmounts(each, subject, report)).reduce(largerOf, noResources);
@@ -147,11 +179,13 @@ function totalOf(pod: PodRequests, report: Report): Resources {
     plus,
     resourcesOf([...Object.entries(peak), ...overrides]),
   );
+  // A sum beyond the safe integers cannot be counted exactly.
   if (areExact(resources)) return resources;
   report("The total requests of the pod are too large.");
   return onePod;
 }
 
+/** Returns the larger amount of each resource. */
 function largerOf(a: Resources, b: Resources): Resources {
   const larger = new Map(Object.entries(a));
   for (const [type, amount] of Object.entries(b)) {

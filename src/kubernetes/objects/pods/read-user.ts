@@ -8,7 +8,7 @@ import type { Report } from "../parsing/read-amounts.js";
 /** YuniKorn's default user. */
 export const nobody: UserGroupInformation = Object.freeze({ user: "nobody" });
 
-/** For a pod that was adopted, or that admission has sent to ganger. */
+/** The warning about the user of a pod that was adopted, or that admission has sent to ganger. */
 export const unverifiedUserWarning = `${fieldKeys.user} is ignored: it was not verified for ganger.`;
 
 /** Reads the `user.info` annotation. If it is missing or invalid, the user is `nobody`. */

@@ -35,7 +35,7 @@ const controllers: readonly (readonly [group: string, kind: string, Controller])
   ["trainer.kubeflow.org", "TrainJob", expandTrainJob],
 ];
 
-/** These contain pod templates, but create no pods. */
+/** The kinds that contain pod templates, but create no pods. */
 const definitions = [
   "ClusterTrainingRuntime",
   "TrainingRuntime",

@@ -100,7 +100,10 @@ function podOf(set: Workload, template: GroupTemplate, group: number, index: num
   );
 }
 
-/** If only the workers divide evenly, the leader is an extra member of the first subgroup. */
+/**
+ * Returns the index of a pod's subgroup; undefined: none. If only the workers divide evenly, the
+ * leader is an extra member of the first subgroup.
+ */
 function findSubgroup(
   { size, subGroupPolicy: policy }: GroupTemplate,
   index: number,

@@ -67,7 +67,10 @@ export function devicesOf(spec: SparkSpec, role: SparkRole): Quantities {
   return { ...Object.fromEntries(devices), ...(gpu && { [gpu.name]: gpu.quantity }) };
 }
 
-/** Spark creates an `OnDemand` claim for each pod, which is scheduled like an ephemeral volume. */
+/**
+ * Lists the volumes of a driver or executor. Spark creates an `OnDemand` claim for each pod, which
+ * is scheduled like an ephemeral volume.
+ */
 function volumesOf(spec: SparkSpec, role: SparkRole): readonly VolumeObject[] {
   const prefix = `kubernetes.${role}.volumes.persistentVolumeClaim`;
   const names = Object.keys(propertiesUnder(spec, prefix)).map((key) => key.replace(/\..*/, ""));

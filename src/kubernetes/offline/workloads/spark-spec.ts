@@ -1,14 +1,28 @@
+// Reads a SparkApplication of the Kubeflow Spark operator for a dry run, and computes what Spark
+// would request for it. The manifest has no pod requests. Spark derives them from its own settings,
+// each of which can be a field of the spec or a Spark property in `sparkConf`. A field overrides
+// the property that it stands for.
+//
+// The memory of a pod is its JVM heap plus an overhead. By default the overhead is 10 % of the
+// heap, or 40 % for Python and R, but at least 384 MiB. For example, a Scala executor with `memory:
+// 4g` requests 4,096 + 409 = 4,505 MiB. The defaults in this file are Spark's own.
+
 import * as z from "zod";
 import { readQuantity } from "../../objects/parsing/read-quantity.js";
 import { amounts, flag, labels, text } from "../object-schema.js";
 import { count, countText, mapping, parseField, partialPod, size } from "./spec-schema.js";
 
-/** A JVM size, converted to whole MiB. */
+/**
+ * Returns the schema of a JVM size such as `512m` or `4g`, which it converts to whole MiB.
+ *
+ * @param defaultUnit  the unit of a plain number, such as `m`, or `b` for bytes
+ */
 function memoryIn(defaultUnit: string) {
   return text
     .regex(/^[0-9]{1,15}[kmgtp]?b?$/i, "a JVM size such as 512m or 4g")
     .transform((given) => {
       const unit = /[a-z]/.exec(given.toLowerCase())?.[0] ?? defaultUnit;
+      // Each unit is 1,024 times the one before it, and `m` has the index 2.
       return Math.floor(Number.parseInt(given, 10) * 1024 ** ("bkmgtp".indexOf(unit) - 2));
     });
 }
@@ -18,6 +32,7 @@ const factor = text.regex(/^[0-9]*\.?[0-9]+$/, "a number such as 0.2").transform
 const cpu = text.refine((given) => readQuantity(given, 3) !== undefined, "an amount such as 500m");
 const isTrue = text.transform((given) => given.toLowerCase() === "true");
 
+/** The settings of the driver, or of each executor. */
 const roleSpec = z
   .object({
     instances: count,
@@ -68,12 +83,13 @@ export type SparkSpec = z.infer<typeof sparkSpec>;
 /** The two kinds of Spark pod. */
 export type SparkRole = "driver" | "executor";
 
-/** The requests of the Spark container. Fields of the spec override Spark properties. */
+/** Returns the requests of the Spark container in a driver or executor pod. */
 export function requestsOf(
   spec: SparkSpec,
   role: SparkRole,
 ): { readonly milliCpu: number; readonly memoryMiB: number } {
   const { coreRequest, cores } = spec[role];
+  // An explicit CPU request overrides the number of cores, which is 1 by default.
   const requested =
     coreRequest ??
     findProperty(spec, `kubernetes.${role}.request.cores`, cpu) ??
@@ -82,6 +98,7 @@ export function requestsOf(
   return { milliCpu: readQuantity(requested ?? 1, 3) ?? 0, memoryMiB: memoryOf(spec, role) };
 }
 
+/** Returns the memory request of a driver or an executor, in MiB. The default heap is 1 GiB. */
 function memoryOf(spec: SparkSpec, role: SparkRole): number {
   const heap = spec[role].memory ?? findProperty(spec, `${role}.memory`, memory) ?? 1024;
   const overheadFactor =
@@ -97,6 +114,7 @@ function memoryOf(spec: SparkSpec, role: SparkRole): number {
       findProperty(spec, `${role}.minMemoryOverhead`, memory) ?? 384,
     );
   if (role === "driver") return heap + overhead;
+  // An executor also gets the memory of its Python workers, and off-heap memory if that is enabled.
   const python = spec.type === "Python" && findProperty(spec, "executor.pyspark.memory", memory);
   const offHeap =
     findProperty(spec, "memory.offHeap.enabled", isTrue) &&
@@ -104,7 +122,11 @@ function memoryOf(spec: SparkSpec, role: SparkRole): number {
   return heap + overhead + (python || 0) + (offHeap || 0);
 }
 
-/** The number of executors that the driver asks for when it starts. */
+/**
+ * Returns the number of executors that the driver asks for when it starts: `instances`, by default
+ * 1. With dynamic allocation, it is the largest of `instances`, `initialExecutors` and
+ * `minExecutors`, each 0 by default.
+ */
 export function initialExecutorsOf(spec: SparkSpec): number {
   const { executor, dynamicAllocation: dynamic } = spec;
   const instances = executor.instances ?? findProperty(spec, "executor.instances", countText);
@@ -126,6 +148,10 @@ export function propertiesUnder(
   return Object.fromEntries(matching.map(([key, value]) => [key.slice(start.length), value]));
 }
 
+/**
+ * Reads the Spark property `spark.NAME`; undefined if it is not set. Throws `InvalidObject` if it
+ * does not match the schema.
+ */
 function findProperty<Value>(
   { sparkConf }: SparkSpec,
   name: string,

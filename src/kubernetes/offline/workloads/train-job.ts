@@ -95,7 +95,10 @@ function withOverrides(
   return patch(job, ...patches);
 }
 
-/** With MPI, the trainer step is the launcher, and the Job named `node` has the workers. */
+/**
+ * Applies the TrainJob's number of nodes and their resources to one replicated Job. With MPI, the
+ * trainer step is the launcher, and the Job named `node` has the workers.
+ */
 function withTrainer(
   job: ReplicatedJob,
   {

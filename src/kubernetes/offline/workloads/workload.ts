@@ -22,7 +22,7 @@ export interface Workload {
 
 /** A pod before admission. Its name and owner default to those of its workload. */
 export interface NewPod extends PodObject {
-  /** Controllers ignore the name in the metadata of a template. */
+  /** The name of the pod. Controllers ignore the name in the metadata of a template. */
   readonly name?: string;
   /** It is created only when earlier pods of its workload run. */
   readonly isDeferred?: boolean;
