@@ -12,7 +12,8 @@ const minShare = 0.1;
  * The least use that makes a GPU occupied: of any GPU, and of one that reports no memory of its
  * own.
  */
-const [minMiB, defaultMiB] = [1000, 2000];
+const minMiB = 1000;
+const defaultMiB = 2000;
 /** The exit codes of `nvidia-smi` if it finds no GPU, no driver, or a GPU that has fallen off the bus. */
 const lossCodes = [6, 9, 15];
 /** Its exit code for a driver that does not match its libraries. */
@@ -40,7 +41,7 @@ export class GpuWatch {
   /** By index, the UUID and the memory. A GPU may be listed twice, to take two members. */
   private gpus: readonly string[][] | undefined;
   /** How many GPUs the first answer listed. */
-  private listed: number | undefined;
+  private firstCount: number | undefined;
   private lastCheck: Promise<void> = Promise.resolve();
   private isCheckQueued = false;
   private timer: NodeJS.Timeout | undefined;
@@ -79,7 +80,7 @@ export class GpuWatch {
   /** Only one `nvidia-smi` runs at a time, since with a broken driver it cannot even be killed. */
   private check(): Promise<unknown> {
     if (!this.isCheckQueued)
-      this.lastCheck = this.lastCheck.then(() => this.read()).catch((error) => this.fail(error));
+      this.lastCheck = this.lastCheck.then(() => this.read()).catch((error) => this.onError(error));
     this.isCheckQueued = true;
     return atMost(timeoutMs, this.lastCheck);
   }
@@ -89,9 +90,9 @@ export class GpuWatch {
     const startedAt = performance.now();
     const all = await query("gpu=uuid,memory.total");
     this.gpus ??= selectVisible(all).slice(0, this.count);
-    this.listed ??= all.length;
-    if (all.length < this.listed)
-      return this.withholdAll(`it lists only ${all.length} of ${this.listed} GPUs`);
+    this.firstCount ??= all.length;
+    if (all.length < this.firstCount)
+      return this.withholdAll(`it lists only ${all.length} of ${this.firstCount} GPUs`);
     const byGpu = Map.groupBy(
       await query("compute-apps=gpu_uuid,pid,used_memory"),
       ([uuid]) => uuid,
@@ -109,7 +110,7 @@ export class GpuWatch {
   }
 
   /** A driver that was never there is no fault, since `--gpus` may offer the GPUs of another vendor. */
-  private fail({ code = 0, stdout = "", stderr = "" }): void {
+  private onError({ code = 0, stdout = "", stderr = "" }): void {
     const output = `${stdout}\n${stderr}`.trim();
     const lost = output.match(lostGpus)?.join("; ");
     if (code === versionMismatch || (this.gpus && (lost || lossCodes.includes(code))))

@@ -111,7 +111,7 @@ class FileWriter implements LogWriter {
   /** Of all output, including what was lost. */
   private length = 0;
   /** The bytes that the last part still takes. */
-  private left: number;
+  private bytesLeft: number;
   private hasWarned = false;
 
   constructor(
@@ -119,17 +119,17 @@ class FileWriter implements LogWriter {
     private readonly quarterBytes: number,
     private readonly warn: (error: unknown) => void,
   ) {
-    this.left = 2 * quarterBytes;
+    this.bytesLeft = 2 * quarterBytes;
     // A pool whose store was deleted repeats its keys.
-    this.attempt(() => rmSync(folder, { recursive: true, force: true }));
+    this.tryStep(() => rmSync(folder, { recursive: true, force: true }));
     // An empty file tells a silent attempt from a missing log.
-    this.attempt(() => this.write(Buffer.alloc(0)));
+    this.tryStep(() => this.write(Buffer.alloc(0)));
   }
 
   append(text: string): void {
     for (let rest: Buffer = Buffer.from(text); rest.length > 0;) {
-      const bytes = wholeCharacters(rest, this.left);
-      this.attempt(() => (bytes.length === 0 ? this.rotate() : this.write(bytes)));
+      const bytes = wholeCharacters(rest, this.bytesLeft);
+      this.tryStep(() => (bytes.length === 0 ? this.rotate() : this.write(bytes)));
       this.length += bytes.length;
       rest = rest.subarray(bytes.length);
     }
@@ -137,14 +137,14 @@ class FileWriter implements LogWriter {
 
   end(): void {
     // This marks a gap at the very end.
-    this.attempt(() => this.write(Buffer.alloc(0)));
-    this.attempt(() => utimesSync(this.folder, new Date(), new Date()));
+    this.tryStep(() => this.write(Buffer.alloc(0)));
+    this.tryStep(() => utimesSync(this.folder, new Date(), new Date()));
   }
 
   private write(bytes: Buffer): void {
     if (this.file !== undefined && existsSync(this.file)) appendFileSync(this.file, bytes);
     else this.startFile(bytes);
-    this.left -= bytes.length;
+    this.bytesLeft -= bytes.length;
   }
 
   private startFile(bytes: Buffer): void {
@@ -162,18 +162,20 @@ class FileWriter implements LogWriter {
   }
 
   private rotate(): void {
-    [this.file, this.left] = [undefined, this.quarterBytes];
+    this.file = undefined;
+    this.bytesLeft = this.quarterBytes;
     this.parts.push([]);
     for (const file of this.parts.splice(1, this.parts.length - 3).flat())
       rmSync(file, { force: true });
   }
 
-  private attempt(step: () => void): void {
+  private tryStep(step: () => void): void {
     try {
       step();
     } catch (error) {
       if (!this.hasWarned) this.warn(error);
-      [this.file, this.hasWarned] = [undefined, true];
+      this.file = undefined;
+      this.hasWarned = true;
     }
   }
 }

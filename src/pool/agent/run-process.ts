@@ -109,7 +109,8 @@ async function supervise(
   supervisor.stdin?.on("error", () => undefined).end(code);
   const send = (order: Order): unknown =>
     supervisor.send({ ...order, killAt: lease?.killAt }, () => undefined);
-  const [renew, stop] = [(): unknown => send({}), (): unknown => send({ stop: true })];
+  const renew = (): unknown => send({});
+  const stop = (): unknown => send({ stop: true });
   const report: Report = {};
   supervisor.on("message", (message) => Object.assign(report, message));
   supervisor.stdout?.setEncoding("utf8").on("data", log);

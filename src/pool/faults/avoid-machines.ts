@@ -99,21 +99,21 @@ export function fitsElsewhere(
   // A replacement is confined to its segment's domain, which only the scheduler knows.
   if (segment !== undefined && runningOn.length > 0) return false;
   const sibling = partition.nodes.get(runningOn[0] ?? "");
-  const home = sibling && domainOf(sibling, required, partition);
+  const gangDomain = sibling && domainOf(sibling, required, partition);
   const segmentSize = segment?.size ?? 1;
   const usableSlots = new Map<string, number>();
   const leftoverSlots = new Map<string, number>();
   for (const node of partition.nodes.rows()) {
     const domain = domainOf(node, required, partition);
     const segmentDomain = domainOf(node, segment?.required, partition);
-    if (domain === undefined || segmentDomain === undefined || (home ?? domain) !== domain)
+    if (domain === undefined || segmentDomain === undefined || (gangDomain ?? domain) !== domain)
       continue;
     const isSelected = accepts(spec, node.attributes, partition);
     const isUsable = (isAllOpen || node.schedulable) && isSelected && !avoided.has(node.id);
-    const own = isUsable
+    const nodeSlots = isUsable
       ? countSlots(isAllOpen ? node.total : sizeOf(node), spec.each)
       : runningOn.filter((id) => id === node.id).length;
-    const slots = own + (leftoverSlots.get(domain + segmentDomain) ?? 0);
+    const slots = nodeSlots + (leftoverSlots.get(domain + segmentDomain) ?? 0);
     const usable = (usableSlots.get(domain) ?? 0) + slots - (slots % segmentSize);
     if (usable >= members) return true;
     usableSlots.set(domain, usable);

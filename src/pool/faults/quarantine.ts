@@ -36,7 +36,7 @@ export class Quarantine {
   private readonly failing = new FailingPlaces();
   private readonly sweeps = new Set<BarredSweep>();
   /** The failures that have used no retry. */
-  private readonly trials = new WeakSet<Attempt>();
+  private readonly failedTrials = new WeakSet<Attempt>();
   /** By machine, the last two jobs that have failed since anything worked on it. */
   private readonly failedJobs = new Map<string, number[]>();
   /** The machines that it has drained. */
@@ -76,8 +76,10 @@ export class Quarantine {
     if (this.isClosed || stopReason !== undefined || !isRetryable) return undefined;
     const ranMs = timers.now() - placedAt;
     if (failure === null) this.failing.recordSuccess(attempt);
-    if (failure === null || ranMs >= workedMs)
-      return void this.recordWork(attempt, failure === null);
+    if (failure === null || ranMs >= workedMs) {
+      this.recordWork(attempt, failure === null);
+      return undefined;
+    }
     const isLate = ranMs >= quickFailureMs && !this.failing.of(attempt).some((it) => it.pauses);
     const isOpen = partition()?.nodes.get(machine)?.schedulable || this.machines.has(machine);
     if (isLate || !isOpen || withheld.isOccupied(attempt)) return undefined;
@@ -89,15 +91,15 @@ export class Quarantine {
       .filter((it) => this.bar(it, attempt));
     this.publish(machine);
     // Never twice in a row on the same hardware, so that every job ends.
-    const hardware = tried.find((it) => !this.trials.has(before.get(it) ?? attempt));
-    if (hardware) this.trials.add(attempt);
+    const hardware = tried.find((it) => !this.failedTrials.has(before.get(it) ?? attempt));
+    if (hardware) this.failedTrials.add(attempt);
     return hardware;
   }
 
   /** Ends the pauses and bars that have lost their reason. If nothing runs, all have. */
   review(): void {
-    const judged = [...this.failing.byName.values()].filter(({ pauses }) => pauses > 0);
-    if (this.isClosed || judged.length === 0) return;
+    const restricted = [...this.failing.byName.values()].filter(({ pauses }) => pauses > 0);
+    if (this.isClosed || restricted.length === 0) return;
     const isIdle = this.context.partition()?.allocationCount === 0;
     for (const sweep of this.sweeps) {
       sweep.review(() => this.running);
@@ -108,13 +110,14 @@ export class Quarantine {
       const goesOn = isNew || this.someJob((it) => sweep.goesOnWith(it));
       if (isIdle || !goesOn || sweep.places.size === 0) this.sweeps.delete(sweep);
     }
-    for (const hardware of judged) {
-      if (!hardware.isQuarantined && this.sweepsOff(hardware).length === 0) hardware.pauses = 0;
+    for (const hardware of restricted) {
+      if (!hardware.isQuarantined && this.sweepsBarredFrom(hardware).length === 0)
+        hardware.pauses = 0;
       const isDue =
         (hardware.pause?.isDue || isIdle) && (!hardware.isQuarantined || this.hasBacklog);
       if (isDue || hardware.pauses === 0) this.endPause(hardware);
     }
-    for (const machine of new Set(judged.map((it) => it.machine))) this.publish(machine);
+    for (const machine of new Set(restricted.map((it) => it.machine))) this.publish(machine);
     if (!isIdle) this.cancelCheck ??= this.context.timers.after(30_000, () => this.checkRunning());
   }
 
@@ -184,7 +187,8 @@ export class Quarantine {
       this.drop(hardware, true);
       this.publish(machine);
     }
-    for (const [hardware, failed] of isProof ? this.failing.failuresOf(attempt) : []) {
+    if (!isProof) return;
+    for (const [hardware, failed] of this.failing.failuresOf(attempt)) {
       if (
         hardware.isQuarantined ||
         !isStreak(hardware.failures) ||
@@ -211,7 +215,8 @@ export class Quarantine {
       this.review();
     });
     hardware.pause = { cancel, isDue: false };
-    if (hardware.pauses++ === 1 && !isQuarantined)
+    hardware.pauses += 1;
+    if (pauses === 1 && !isQuarantined)
       this.context.warn(`${name} is suspect, because ${this.markOf(hardware).why}: ${error}`);
   }
 
@@ -242,7 +247,7 @@ export class Quarantine {
     return false;
   }
 
-  private sweepsOff(hardware: Hardware): BarredSweep[] {
+  private sweepsBarredFrom(hardware: Hardware): BarredSweep[] {
     return [...this.sweeps].filter(({ places }) => places.has(hardware));
   }
 
@@ -255,7 +260,8 @@ export class Quarantine {
     );
     const isDrained = failing.some((it) => !it.device && it.isQuarantined && it.pause);
     if (isDrained === this.machines.has(machine)) return;
-    if (!this.machines.delete(machine)) this.machines.add(machine);
+    if (isDrained) this.machines.add(machine);
+    else this.machines.delete(machine);
     this.context.outbox.send([
       nodeRequest(machine, isDrained ? "DRAIN_NODE" : "DRAIN_TO_SCHEDULABLE"),
     ]);
@@ -266,7 +272,7 @@ export class Quarantine {
     const { device = wholeMachine, failures, isQuarantined, pause, pauses } = hardware;
     const why = `jobs keep failing on it at once, most recently ${failures.at(-1)?.spec.id}`;
     if (isQuarantined && pause) return { ...device, cause: "quarantined", why };
-    const barred = this.sweepsOff(hardware).flatMap(({ id }) =>
+    const barred = this.sweepsBarredFrom(hardware).flatMap(({ id }) =>
       pause ? [sweepTagOf(id, true), sweepTagOf(id, false)] : sweepTagOf(id, true),
     );
     return { ...device, cause: "suspect", barred, ...(pauses > 0 && { why }) };

@@ -14,7 +14,7 @@ import type { Attempt } from "./member.js";
 import { taskGroupsOf } from "./task-groups.js";
 
 /** The scheduler would say that such a job cannot start, and advise more nodes. */
-const closedOut = "needs capacity that is out of service";
+const needsClosedText = "needs capacity that is out of service";
 
 /** Answers the calls of a job's handle. */
 export function methodsOf(job: JobController): HandleMethods {
@@ -54,7 +54,7 @@ async function cancel(job: JobController): Promise<boolean> {
 async function setPriority(job: JobController, priority: number): Promise<void> {
   const isValid = typeof priority === "number" && (priority | 0) === priority;
   checkOption(isValid, "priority", "a 32-bit integer", priority);
-  await change(job, "setPriority", { priority }, () => job.update({ priority }));
+  await applyChange(job, "setPriority", { priority }, () => job.update({ priority }));
 }
 
 async function setRunTimeLimit(job: JobController, limit: string | Millis): Promise<void> {
@@ -63,7 +63,7 @@ async function setRunTimeLimit(job: JobController, limit: string | Millis): Prom
   if (progress.ending && progress.ending.state !== "waiting")
     throw new Error(`job ${quote(spec.id)} has ended or is stopping: ${progress.ending.why}`);
   expectTimeLeft(job, runTimeLimitMs);
-  await change(job, "setRunTimeLimit", { runTimeLimitMs }, () => {
+  await applyChange(job, "setRunTimeLimit", { runTimeLimitMs }, () => {
     spec.runTimeLimitMs = runTimeLimitMs;
     context.outbox.persist(specValue(spec));
     for (const attempt of attempts.values()) context.launcher.followLimit(attempt);
@@ -80,7 +80,7 @@ export function expectTimeLeft({ spec, attempts, context }: JobController, limit
 }
 
 /** Changes a job in the pool and in the scheduler, and resolves once that is persisted. */
-async function change(
+async function applyChange(
   job: JobController,
   name: string,
   fields: Partial<UpdateApplication>,
@@ -143,12 +143,12 @@ function renderWhy(job: JobController): string {
     const backoffMs = Math.max(0, (retries?.nextDueAt ?? Infinity) - timers.now());
     const backoff = backoffMs < Infinity && `next retry in ${renderDuration(backoffMs)}`;
     const closed = job.context.outOfService();
-    const isClosedOut = closed.length > 0 && needsClosedCapacity(job);
+    const needsClosed = closed.length > 0 && needsClosedCapacity(job);
     const reasons = [
       why,
       job.refusal && `the queues no longer take it: ${job.refusal}`,
       backoff,
-      isClosedOut ? `it ${closedOut}` : pendingReason(spec.id),
+      needsClosed ? `it ${needsClosedText}` : pendingReason(spec.id),
       ...closed,
     ];
     return reasons.filter(Boolean).join("; ") || "waiting to be scheduled";
@@ -176,9 +176,10 @@ function explain(job: JobController): string | undefined {
   if (state === "waiting") {
     const closed = context.outOfService().join("; ");
     if (closed && needsClosedCapacity(job))
-      return `It ${closedOut} (${closed}). To unblock it, resume those machines or free those devices.`;
+      return `It ${needsClosedText} (${closed}). To unblock it, resume those machines or free those devices.`;
     const doubt = findDoubt(job) && `It is ${renderWhy(job)}`;
-    const [reason, start] = [context.explain(spec.id), context.startOf(spec.id)];
+    const reason = context.explain(spec.id);
+    const start = context.startOf(spec.id);
     const forecast = start && renderForecast(start, context.timers.now());
     return (
       reason &&

@@ -72,9 +72,9 @@ function isMachineSuspect({ progress, retries }: JobController, attempt: Attempt
 
 /** The backoff is for crash loops, so it starts again if one of these attempts has run for long. */
 export function resetBackoff(job: JobController, ended: readonly Attempt[]): void {
-  const long = ended.filter(({ placedAt }) => job.context.timers.now() - placedAt >= earlyMs);
-  for (const { key } of long) job.retries?.resetBackoff(key);
-  if (long.length > 0 && job.progress.failedEarlyOn) job.update({ failedEarlyOn: undefined });
+  const longRuns = ended.filter(({ placedAt }) => job.context.timers.now() - placedAt >= earlyMs);
+  for (const { key } of longRuns) job.retries?.resetBackoff(key);
+  if (longRuns.length > 0 && job.progress.failedEarlyOn) job.update({ failedEarlyOn: undefined });
 }
 
 /** Revoking a failure restarts the whole job, which must not repeat a success that counts. */

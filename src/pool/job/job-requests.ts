@@ -107,10 +107,10 @@ function withoutSegments({ segment, ...levels }: TopologyRequest): TopologyReque
 export function ask(
   spec: JobSpec,
   key: string,
-  given?: AllocationAsk["tags"],
+  extra?: AllocationAsk["tags"],
   gracePeriodMs: Millis = 0,
 ): AllocationAsk {
-  let tags = spec.selector ? { ...given, [selectorTag]: JSON.stringify(spec.selector) } : given;
+  let tags = spec.selector ? { ...extra, [selectorTag]: JSON.stringify(spec.selector) } : extra;
   if (gracePeriodMs > defaultTerminationGraceMs) tags = { ...tags, ...graceTag(gracePeriodMs) };
   const group = taskGroupOf(spec, indexOf(key));
   // By its rank, a retry finds the place that is held for it among those of its gang.

@@ -57,7 +57,7 @@ export class MemberRecords {
   private readonly latest = new Map<number, MemberRecord>();
   private readonly earlier: MemberRecord[];
   /** By allocation key, the last segment of its stored key. Up to ganger 0.6, that was the rank. */
-  private readonly storedScopes = new Map<string, string>();
+  private readonly storedSuffixes = new Map<string, string>();
 
   constructor(
     private readonly spec: JobSpec,
@@ -93,8 +93,8 @@ export class MemberRecords {
 
   /** Continues with the stored attempts of a job that has not ended, and is in this round. */
   recover(stored: ReadonlyMap<string, MemberRecord>, round: number): void {
-    for (const [scope, record] of [...stored].sort(([, a], [, b]) => byAttempt(a, b))) {
-      this.storedScopes.set(record.key, scope);
+    for (const [suffix, record] of [...stored].sort(([, a], [, b]) => byAttempt(a, b))) {
+      this.storedSuffixes.set(record.key, suffix);
       this.set(record);
       if (record.state === "succeeded" && roundOf(record.key) < round) this.supersede(record);
     }
@@ -102,7 +102,7 @@ export class MemberRecords {
 
   /** @param mustStore  recovery could not read this start from the allocation */
   recordStart({ key, machine, devices }: Attempt, startedAt: Millis, mustStore: boolean): void {
-    if (this.storedScopes.has(key)) return;
+    if (this.storedSuffixes.has(key)) return;
     const hasDevices = Object.keys(devices).length > 0;
     this.set(
       { key, machine, ...(hasDevices && { devices }), state: "running", startedAt },
@@ -138,7 +138,7 @@ export class MemberRecords {
   /** Returns all records, for the caller to persist. */
   end(): EndedRecords {
     const { latest, earlier } = this;
-    for (const key of this.storedScopes.keys()) this.deleteStored(key);
+    for (const key of this.storedSuffixes.keys()) this.deleteStored(key);
     return { members: [...latest.values()], ...(earlier.length > 0 && { earlier }) };
   }
 
@@ -167,7 +167,7 @@ export class MemberRecords {
     if (previous !== undefined && previous.key !== key) this.supersede(previous);
     this.latest.set(indexOf(key), record);
     if (!mustStore) return;
-    this.storedScopes.set(key, key);
+    this.storedSuffixes.set(key, key);
     this.context.outbox.persist(jobValue("member", `${this.spec.id}/${key}`, record));
   }
 
@@ -183,9 +183,9 @@ export class MemberRecords {
 
   private deleteStored(key: string): void {
     this.context.outbox.persist(
-      jobValue("member", `${this.spec.id}/${this.storedScopes.get(key) ?? key}`, null),
+      jobValue("member", `${this.spec.id}/${this.storedSuffixes.get(key) ?? key}`, null),
     );
-    this.storedScopes.delete(key);
+    this.storedSuffixes.delete(key);
   }
 }
 
@@ -214,7 +214,8 @@ export function encodeResult(
   // Gives up early, because a member may resolve to something huge. A buffer is measured before
   // JSON.stringify turns it into an array.
   const measure = (_: string, item: unknown): unknown => {
-    left -= typeof item === "string" ? item.length : item === undefined ? 0 : 1;
+    if (typeof item === "string") left -= item.length;
+    else if (item !== undefined) left -= 1;
     const isHuge = (part: unknown): boolean => ArrayBuffer.isView(part) && part.byteLength > left;
     if (left < 0 || (typeof item === "object" && Object.values(item ?? {}).some(isHuge)))
       throw tooLong;

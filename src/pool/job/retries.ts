@@ -89,9 +89,10 @@ export class Retries {
     for (const [scope, history] of failures) {
       this.failures.set(scope, history);
       const leftMs = (history.avoidUntil ?? now) - now;
-      if (leftMs > 0) this.avoidFor(scope, Math.min(leftMs, this.clamp(leftMs) + maxAvoidanceMs));
+      if (leftMs > 0)
+        this.avoidFor(scope, Math.min(leftMs, this.clampDelay(leftMs) + maxAvoidanceMs));
     }
-    for (const [key, dueAt] of backoffs) this.backOff(key, this.clamp(dueAt - now));
+    for (const [key, dueAt] of backoffs) this.backOff(key, this.clampDelay(dueAt - now));
   }
 
   /**
@@ -106,7 +107,7 @@ export class Retries {
     const machines = [...earlier, machine].slice(-maxRememberedMachines);
     const { retryDelayMs = defaultDelayMs } = this.spec;
     const doubledMs = count === 1 ? 0 : retryDelayMs * 2 ** Math.min(count - 2, 32);
-    const backoffMs = this.clamp(doubledMs, staysPut ? maxAvoidanceMs : maxDelayMs);
+    const backoffMs = this.clampDelay(doubledMs, staysPut ? maxAvoidanceMs : maxDelayMs);
     const mayBeHeld = this.spec.gang && backoffMs < defaultGracePeriodMs;
     const maxMs = mayBeHeld ? maxHeldWaitMs : Infinity;
     const avoidMs = staysPut ? 0 : Math.min(backoffMs + maxAvoidanceMs, maxMs);
@@ -205,7 +206,7 @@ export class Retries {
     this.context.outbox.persist(jobValue("backoff", this.pathOf(key), null));
   }
 
-  private clamp(delayMs: Millis, maxMs = maxDelayMs): Millis {
+  private clampDelay(delayMs: Millis, maxMs = maxDelayMs): Millis {
     return Math.min(Math.max(0, delayMs), Math.max(maxMs, this.spec.retryDelayMs ?? 0));
   }
 

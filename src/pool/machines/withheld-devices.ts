@@ -92,7 +92,7 @@ export class WithheldDevices {
 
   /** Whether the agent has reported one of the attempt's devices by now. */
   isOccupied({ machine, devices }: Attempt): boolean {
-    return this.select(machine, true).some(({ resource, index }) =>
+    return this.agentMarks(machine).some(({ resource, index }) =>
       devices[resource]?.includes(index),
     );
   }
@@ -116,7 +116,7 @@ export class WithheldDevices {
 
   /** Replaces what the quarantine has marked on a machine. */
   setSuspects(machine: string, suspects: readonly DeviceMark[]): void {
-    this.set(machine, [...suspects, ...this.select(machine, true)]);
+    this.set(machine, [...suspects, ...this.agentMarks(machine)]);
   }
 
   /**
@@ -129,13 +129,13 @@ export class WithheldDevices {
     occupied: readonly WithheldDevice[],
     labels?: Node["attributes"],
   ): void {
-    const before = new Set(this.select(machine, true).map((device) => deviceName(machine, device)));
+    const before = new Set(this.agentMarks(machine).map((device) => deviceName(machine, device)));
     for (const device of occupied) {
       const name = deviceName(machine, device);
       if (!before.delete(name)) this.context.warn(`${name} is withheld, because ${device.why}`);
     }
     for (const name of before) this.context.warn(`${name} is available again`);
-    this.set(machine, [...this.select(machine, false), ...occupied], labels);
+    this.set(machine, [...this.quarantineMarks(machine), ...occupied], labels);
   }
 
   /** The machine was removed, with its label and foreign allocations. */
@@ -143,10 +143,12 @@ export class WithheldDevices {
     this.marks.delete(machine);
   }
 
-  private select(machine: string, isOccupied: boolean): DeviceMark[] {
-    return (
-      this.marks.get(machine)?.filter(({ cause }) => (cause === "occupied") === isOccupied) ?? []
-    );
+  private agentMarks(machine: string): DeviceMark[] {
+    return this.marks.get(machine)?.filter(({ cause }) => cause === "occupied") ?? [];
+  }
+
+  private quarantineMarks(machine: string): DeviceMark[] {
+    return this.marks.get(machine)?.filter(({ cause }) => cause !== "occupied") ?? [];
   }
 
   private set(
@@ -156,14 +158,14 @@ export class WithheldDevices {
   ): void {
     if (!labels || JSON.stringify(marks) === JSON.stringify(this.marks.get(nodeID) ?? [])) return;
     const { outbox } = this.context;
-    const closed = (): [string, Device][] =>
+    const listClosed = (): [string, Device][] =>
       [...this.on(nodeID)].filter(([, { cause }]) => cause !== "suspect");
-    const before = new Map(closed());
+    const before = new Map(listClosed());
     if (marks.length === 0) this.marks.delete(nodeID);
     else this.marks.set(nodeID, marks);
     outbox.send([{ ...nodeRequest(nodeID, "UPDATE"), attributes: this.withLabel(nodeID, labels) }]);
     const foreign = { applicationID: "", nodeID, allocationTags: { foreign: "static" } };
-    for (const [allocationKey, { resource }] of closed()) {
+    for (const [allocationKey, { resource }] of listClosed()) {
       if (before.delete(allocationKey)) continue;
       const resourcePerAlloc = resourcesOf([[resource, 1]]);
       outbox.send([{ kind: "allocation", ...foreign, allocationKey, resourcePerAlloc }]);

@@ -87,7 +87,7 @@ export class JobRegistry {
     const ended = [...this.active.values()].filter(({ progress }) => progress.endedAt !== null);
     ended.sort(({ progress: a }, { progress: b }) => Number(a.endedAt) - Number(b.endedAt));
     for (const job of ended) this.retire(job);
-    const cause = this.context.crashGuard.recover(
+    const crashingID = this.context.crashGuard.recover(
       stored.flatMap(({ spec, crashes }) => (crashes ? [[spec.id, crashes] as const] : [])),
     );
     for (const job of this.active.values()) {
@@ -98,10 +98,10 @@ export class JobRegistry {
       this.context.dependencies.add(job, earlier);
     }
     for (const job of stored) this.active.get(job.spec.id)?.recover(job, now);
-    if (cause === undefined) return;
+    if (crashingID === undefined) return;
     const why = "the host crashed repeatedly, each time shortly after this job was started";
-    this.active.get(cause)?.stop({ state: "failed", why });
-    this.context.warn(`job "${cause}" is not started again: ${why}`);
+    this.active.get(crashingID)?.stop({ state: "failed", why });
+    this.context.warn(`job "${crashingID}" is not started again: ${why}`);
   }
 
   /**

@@ -33,14 +33,14 @@ export function listAwaited(name: string, own: readonly JobController[]): JobCon
   const submissions = [...Map.groupBy(jobs, submissionOf).values()];
   const isGivenUp = active.length === 0 && submissions.at(-1)?.every(isCancelled);
   const wanted = submissions.filter((runs) => isGivenUp || !runs.every(isCancelled)).flat();
-  const reruns = new Map(wanted.map((job) => [originOf(job), job]));
-  const latest = wanted.filter((job) => reruns.get(originOf(job)) === job);
+  const latestCopies = new Map(wanted.map((job) => [originOf(job), job]));
+  const latest = wanted.filter((job) => latestCopies.get(originOf(job)) === job);
   const originals = wanted.filter(({ spec }) => spec.copyOf === undefined);
   const last = originals.at(-1);
   if (last === undefined) return latest;
-  const reported = Map.groupBy(own.filter(isReported), causeOf);
+  const reportedByCause = Map.groupBy(own.filter(isReported), causeOf);
   const isCauseKnown = (job: JobController, next: JobController): boolean =>
-    reported.get(causeOf(job))?.some((it) => isReportedBetween(it, job, next)) ?? false;
+    reportedByCause.get(causeOf(job))?.some((it) => isReportedBetween(it, job, next)) ?? false;
   // The other runs of an array may have failed for other reasons, so each needs a new run.
   const lastRuns = new Map(originals.map((job) => [runIndexOf(job), job]));
   const isCorrected = (job: JobController): boolean => {
@@ -49,15 +49,15 @@ export function listAwaited(name: string, own: readonly JobController[]): JobCon
     return hasFailedBefore(job, next) && isCauseKnown(job, next);
   };
   const awaited = latest.filter((job) => !isCorrected(job));
-  const early = awaited.filter((job) => hasFailedBefore(job, last) && !isCauseKnown(job, last));
-  if (early.length === 0) return awaited;
+  const ambiguous = awaited.filter((job) => hasFailedBefore(job, last) && !isCauseKnown(job, last));
+  if (ambiguous.length === 0) return awaited;
   // It reports all failures, or the next correction would be refused for the rest.
   const failed = awaited.filter(({ outcome }) => outcome === "failed");
   for (const job of failed) noteReported(job);
-  const rest = failed.filter((job) => !early.includes(job));
+  const rest = failed.filter((job) => !ambiguous.includes(job));
   const also = rest.length > 0 ? `, and ${renderSubmissions(rest)} failed too` : "";
   throw new Error(
-    `${quote(name)} is ambiguous: ${renderSubmissions(early)} failed before you submitted ${submissionOf(last)}${also}; give the ids that you mean`,
+    `${quote(name)} is ambiguous: ${renderSubmissions(ambiguous)} failed before you submitted ${submissionOf(last)}${also}; give the ids that you mean`,
   );
 }
 

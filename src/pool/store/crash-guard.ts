@@ -103,10 +103,7 @@ export class CrashGuard {
   }
 
   private enqueue(id: string): Restart {
-    let admit = (): void => undefined;
-    const admitted = new Promise<void>((resolve) => {
-      admit = resolve;
-    });
+    const { promise: admitted, resolve: admit } = Promise.withResolvers<void>();
     const previous = this.records.get(id) ?? { count: 0, sequence: 0 };
     const restart = { id, previous, admitted, admit, members: 0 };
     this.restarts.set(id, restart);
