@@ -1,3 +1,19 @@
+// An *agent* is the process that runs the *members* of jobs on one machine, as a kubelet runs pods.
+// It talks to the scheduler only through BullMQ's database. A *session* is one stay of the agent in
+// the pool, and after an outage the agent opens a new one.
+//
+// 1. `open` takes a new *address*, at which it receives requests, and *registers* the machine: it
+//    adds a job with that id to the BullMQ queue `machines`, which the scheduler polls.
+// 2. `handle` answers the scheduler's requests, such as to start or stop a member.
+// 3. `sendHeartbeats` writes a counter into the progress of the registration. Each write that
+//    succeeds renews the *lease*, the session's permission to run members.
+// 4. `end` stops all members, and then writes why as its last heartbeat. That happens when the
+//    agent is closed, when the lease expires, and when the registration has been deleted.
+//
+// The lease ends before the scheduler gives up on the machine, so that a member does not run in two
+// places. By default, a session without heartbeats aborts its members after 5m30s, and the
+// scheduler restarts them elsewhere after 6m30s.
+
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Millis } from "../core/base/time.js";
 import { AgentMembers } from "../pool/agent/agent-members.js";
@@ -32,6 +48,7 @@ export interface AgentSettings extends ConnectionSettings, LeaseTimes {
   readonly run: (member: AgentMember<unknown>) => unknown;
   /** The time between two heartbeats. */
   readonly intervalMs: Millis;
+  /** Where whole logs are kept; undefined if only their tails are, in the database. */
   readonly logFiles: LogFiles | undefined;
   readonly gpus: GpuWatch;
 }
@@ -49,9 +66,12 @@ export class AgentSession {
   private readonly members: AgentMembers;
   private readonly endpoint: Endpoint<AgentRequest>;
   private isEnding = false;
+  /** Aborted to stop the heartbeats. */
   private readonly heartbeats = new AbortController();
   private readonly done = Promise.withResolvers<void>();
+  /** The write of the latest heartbeat. */
   private lastBeat: Promise<void> | undefined;
+  /** The timer of `watchLease`. */
   private expiry: NodeJS.Timeout | undefined;
 
   private constructor(
@@ -74,7 +94,11 @@ export class AgentSession {
     this.endpoint = new Endpoint(database, this.address, (request) => this.handle(request));
   }
 
-  /** @param previous  the address of the last session, which may not have reported its end */
+  /**
+   * Connects, registers the machine, and starts the heartbeats. Rejects if that fails.
+   *
+   * @param previous  the address of the last session, which may not have reported its end
+   */
   static async open(settings: AgentSettings, previous?: string): Promise<AgentSession> {
     const database = await Database.connect(settings);
     const session = new AgentSession(database, settings);
@@ -91,7 +115,8 @@ export class AgentSession {
     try {
       await session.endpoint.open();
       if (previous !== undefined) {
-        // The database may have lost the entry.
+        // Report the end of the last session, so that the scheduler need not wait for its timeout.
+        // The database may have lost that registration; if it has not, adding it does nothing.
         await register(previous, { machine, hasJoined: true });
         await session.beat("expired", previous);
       }
@@ -102,6 +127,7 @@ export class AgentSession {
     }
     session.watchLease();
     void session.sendHeartbeats();
+    // Likewise report the end of earlier agent processes on this machine that were killed.
     retirePredecessors(database, registration).catch(database.report);
     return session;
   }
@@ -111,22 +137,30 @@ export class AgentSession {
     return this.done.promise;
   }
 
-  /** Stops the members without reporting them, since losing a machine uses no retry. */
+  /**
+   * Stops the members, and leaves the pool. Their exits are not reported, since they would count as
+   * failures, whereas losing a machine uses no retry. Each step that needs the database has a time
+   * limit, because the database may be down.
+   *
+   * @param last  the final heartbeat, "closed" or "expired"
+   * @param why  the reason that the members get
+   */
   async end(last: Heartbeat, why: string): Promise<void> {
     if (this.isEnding) return this.ended;
     this.isEnding = true;
     clearTimeout(this.expiry);
-    // An agent that is closed keeps its lease, because its members may need long to stop.
+    // An agent that is closed keeps renewing its lease, because its members may need long to stop.
     if (last === "expired") this.heartbeats.abort();
     await Promise.all([atMost(2000, this.endpoint.close()), this.members.stopAll(why)]);
     this.heartbeats.abort();
-    // A heartbeat that is still on its way would overwrite the last word.
+    // A heartbeat that is still on its way would overwrite the final one.
     await atMost(1000, this.lastBeat);
     await atMost(2000, this.beat(last));
     await this.database.close(this.address);
     this.done.resolve();
   }
 
+  /** Answers a request of the scheduler. An ending session does nothing for it. */
   private handle(request: AgentRequest): unknown {
     const { members, settings } = this;
     const handlers: Handlers<AgentRequest, AgentReplies> = {
@@ -138,26 +172,33 @@ export class AgentSession {
       gpus: ({ after }) => settings.gpus.after(after),
       wait: async ({ key }) => {
         const outcome = await members.wait(key);
+        // The member may have been killed because the lease ran out. This ends the session first,
+        // so that the outcome is not sent.
         this.checkLease();
         return { ...outcome, gpus: settings.gpus.report };
       },
     };
-    // After a pause of the process, a request can precede the timer of the lease.
+    // After the process was suspended, a request can arrive before the lease's timer has fired.
     return this.checkLease() ? dispatch(handlers, request) : undefined;
   }
 
-  /** The scheduler dates it on arrival, so it is not repeated for long. A loss costs no work. */
+  /**
+   * Tells the scheduler that a member has saved its work. The scheduler dates the message on
+   * arrival, so it is repeated for only ten seconds. A lost message costs no work.
+   */
   private reportCheckpoint(key: string): void {
     const request: Checkpoint = { kind: "checkpoint", key };
     const timeout = { timeoutMs: 10_000, message: "no scheduler answered" };
     this.endpoint.call(schedulerAddress, request, timeout).catch(() => undefined);
   }
 
+  /** Ends the session if its lease has expired. Returns whether the session goes on. */
   private checkLease(): boolean {
     if (this.lease.remainingMs <= 0) this.expire("its agent could not send a heartbeat in time");
     return !this.isEnding;
   }
 
+  /** Checks the lease whenever it would expire, had it not been renewed. */
   private watchLease(): void {
     if (this.checkLease())
       this.expiry = setTimeout(() => this.watchLease(), this.lease.remainingMs);
@@ -170,12 +211,16 @@ export class AgentSession {
     this.settings.warn(`machine ${name} stops its members and will join again: ${why}`);
   }
 
+  /**
+   * Sends heartbeats until `heartbeats` is aborted. They are negative while the session is ending,
+   * which tells the scheduler to place nothing more here.
+   */
   private async sendHeartbeats(): Promise<void> {
     const { signal } = this.heartbeats;
     const { intervalMs } = this.settings;
     for (let count = 1; !signal.aborted; count++) {
       const sentAt = monotonicNow();
-      // It is not awaited, so that one statement that hangs does not cost the lease.
+      // The write is not awaited, so that one statement that hangs does not cost the lease.
       this.lastBeat = this.beat(this.isEnding ? -count : count).then(
         () => this.lease.renew(sentAt),
         (error) => {

@@ -21,24 +21,35 @@ export interface AgentOptions<Data> extends ConnectionOptions {
    */
   readonly run?: (member: AgentMember<Data>) => PromiseLike<unknown>;
   /**
-   * The scheduler removes the machine after this long without a heartbeat. The agent aborts its
-   * members after half of it, which is the longest outage that they survive. By default it aborts
-   * them after 5m30s, and the machine is removed a minute later.
+   * The scheduler removes the machine after this long without a heartbeat: a duration or
+   * milliseconds, from `"2s"` to `"24h"`. The agent aborts its members after half of it, which is
+   * the longest outage that they survive. By default it aborts them after 5m30s, and the machine is
+   * removed a minute later.
    */
   readonly heartbeatTimeout?: string | Millis;
   /** @internal The time that an aborted member needs to stop, for the default timeout. */
   readonly stopMs?: Millis;
   /** @internal Withholds the GPUs that are in use outside the pool. */
   readonly gpus?: GpuWatch;
-  /** Keeps each attempt's log in files below this folder. Default: only its tail, in the database. */
+  /**
+   * Keeps each attempt's log in files below this folder. Default: only its tail, in the database.
+   */
   readonly logFolder?: string;
-  /** The size of those files per attempt. A longer log loses its middle. Default `"64Mi"`. */
+  /**
+   * The most that one attempt's log files take, in bytes or as a size such as `"1Gi"`. A longer log
+   * loses its middle. Default `"64Mi"`.
+   */
   readonly maxLogSize?: string | number;
-  /** How long after an attempt's end its files are kept. Default `"30d"`. */
+  /**
+   * How long an attempt's log files are kept after its end, as a duration or in ms. Default
+   * `"30d"`.
+   */
   readonly keepLogs?: string | Millis;
 }
 
-/** Heartbeats are this frequent with any timeout, so that a silent machine is noticed soon. */
+/**
+ * The longest time between heartbeats with any timeout, so that a silent machine is noticed soon.
+ */
 const maxIntervalMs = 1500;
 
 /** A running agent. */
@@ -95,6 +106,7 @@ export async function runAgent<Data = unknown>(options: AgentOptions<Data>): Pro
 
   let session = await AgentSession.open(settings);
   let isClosed = false;
+  // Whenever a session ends, open the next one, and try every second until that succeeds.
   const rejoining = (async () => {
     for (await session.ended; !isClosed; await session.ended) {
       try {

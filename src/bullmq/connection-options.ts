@@ -8,7 +8,7 @@ export interface ConnectionOptions {
   readonly connection: string;
   /** Prefixes the names of the queues, so that pools can share a database. Default `"ganger"`. */
   readonly prefix?: string;
-  /** Reports lost connections and lost machines. Default: the console. */
+  /** Receives warnings, such as of lost connections and lost machines. Default: the console. */
   readonly warn?: (message: string) => void;
 }
 

@@ -2,7 +2,8 @@ import type { Millis } from "../../core/base/time.js";
 import type { Member } from "../job/member.js";
 import type { Exit } from "../job/member-errors.js";
 
-// What goes into an attempt and comes out of it. Processes of different releases exchange these, so only add to them.
+// What goes into an attempt, which is one run of a member, and what comes out of it. Processes of
+// different releases exchange these types, so only add to them.
 
 /** A member on an agent, as `run` receives it. */
 export interface AgentMember<Data> extends Member<Data> {
@@ -16,7 +17,7 @@ export type SentMember = Omit<Member<unknown>, "signal" | "checkpointed">;
 /** The order to start an attempt. */
 export interface Start {
   readonly member: SentMember;
-  /** The scheduler's time. */
+  /** The scheduler's time when it sent this order. */
   readonly at: Millis;
   /** The `MASTER_PORT` of its gang. */
   readonly port?: number | undefined;
@@ -24,14 +25,15 @@ export interface Start {
 
 /** How an attempt ended. */
 export interface Outcome {
-  /** JSON text. */
+  /** The member's result, as JSON text. */
   readonly result?: string | undefined;
   /** Why its result was not kept. */
   readonly dropped?: string | undefined;
   /** What its user should know, although it succeeded. */
   readonly warning?: string | undefined;
-  /** Absent if it succeeded. */
+  /** Why the attempt failed. Absent if it succeeded. */
   readonly error?: string;
+  /** False if the member has thrown a `NonRetryableError`. Default true. */
   readonly isRetryable?: boolean;
   readonly exit?: Exit | undefined;
 }
@@ -41,6 +43,7 @@ export interface LogPage {
   readonly text: string;
   /** The next offset. Absent if no file can be read: `text` is then the tail in the database. */
   readonly next?: number;
+  /** Whether more of the log can be read at once, from `next`. */
   readonly hasMore?: boolean;
   /** Whether `text` only marks bytes that are lost. */
   readonly isGap?: boolean;

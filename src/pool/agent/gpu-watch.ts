@@ -1,3 +1,15 @@
+// An *agent* is the process that runs the pool's *members*, the processes of jobs, on one machine.
+// This file lets it tell the scheduler which of its GPUs to *withhold* from new members. It runs
+// `nvidia-smi` every five seconds, and whenever a member with a GPU ends. A GPU is withheld if:
+//
+// - Processes outside the pool use it, so that a job would run out of memory. For example, an 80
+//   GiB GPU that no member has is *occupied* once processes hold 8 GiB of it.
+// - The driver has failed, or a GPU was lost after the agent started. That withholds all GPUs,
+//   since new processes may then fail on any of them.
+//
+// While `nvidia-smi` is missing, hangs or fails in another way, the last report stands. A GPU's
+// *index* is its number within the agent's `CUDA_VISIBLE_DEVICES`, if that is set.
+
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import type { WithheldDevice } from "../machines/withheld-devices.js";
@@ -6,50 +18,55 @@ import type { SentMember } from "./attempt.js";
 
 const pollMs = 5000;
 const timeoutMs = 10_000;
-/** Of a GPU's memory. A desktop, or a process that has only initialized CUDA, takes less. */
-const minShare = 0.1;
 /**
- * The least use that makes a GPU occupied: of any GPU, and of one that reports no memory of its
- * own.
+ * The share of a GPU's memory from which it is occupied. A desktop, or a process that has only
+ * initialized CUDA, takes less.
  */
+const minShare = 0.1;
+/** The least use that makes a GPU occupied, however small the GPU is. */
 const minMiB = 1000;
+/** The use that makes a GPU occupied if it reports no memory of its own. */
 const defaultMiB = 2000;
-/** The exit codes of `nvidia-smi` if it finds no GPU, no driver, or a GPU that has fallen off the bus. */
+/** The exit codes of `nvidia-smi` for no GPU, no driver, and a GPU that has fallen off the bus. */
 const lossCodes = [6, 9, 15];
-/** Its exit code for a driver that does not match its libraries. */
+/** The exit code of `nvidia-smi` for a driver that does not match its libraries. */
 const versionMismatch = 18;
-/** What it prints for a lost GPU, with various exit codes. Newer drivers just list the others. */
+/**
+ * What `nvidia-smi` prints for a lost GPU, with various exit codes. Newer drivers print nothing,
+ * and just list the remaining GPUs.
+ */
 const lostGpus = /^Unable to determine the device handle.*/gm;
 
-/** The GPUs of a machine that are in use outside the pool, or lack a driver. A later report has a higher number. */
+/** The GPUs of a machine that are in use outside the pool, or lack a driver. */
 export interface GpuReport {
+  /** Increases with each change, so that the scheduler can order the reports. */
   readonly number: number;
   readonly occupied: readonly WithheldDevice[];
 }
 
-/**
- * Finds the GPUs on which `nvidia-smi` shows processes although no member has them. Jobs would run
- * out of memory there. A failed driver takes all GPUs, and so does a GPU that is lost after the start,
- * since new processes may then fail on the others too. While `nvidia-smi` is missing, hangs or fails
- * in another way, the last report stands.
- */
+/** Polls `nvidia-smi`, and keeps the current `GpuReport` of this machine. */
 export class GpuWatch {
   report: GpuReport = { number: 0, occupied: [] };
+  /** Resolves to the next report, and is then replaced. */
   private changed = Promise.withResolvers<GpuReport>();
-  /** By index, when a member last had the GPU; Infinity while it does. */
+  /** By index, when a member last had the GPU, by `performance.now()`; Infinity while it does. */
   private readonly usedUntil = new Map<number, number>();
-  /** By index, the UUID and the memory. A GPU may be listed twice, to take two members. */
+  /**
+   * By index, the UUID and the total memory in MiB; undefined until `nvidia-smi` has answered. A
+   * GPU may be listed twice, to take two members.
+   */
   private gpus: readonly string[][] | undefined;
-  /** How many GPUs the first answer listed. */
+  /** How many GPUs the first answer listed. Fewer in a later answer mean that one is lost. */
   private firstCount: number | undefined;
   private lastCheck: Promise<void> = Promise.resolve();
+  /** Whether a check has yet to begin, so that further calls of `check` can share it. */
   private isCheckQueued = false;
   private timer: NodeJS.Timeout | undefined;
 
   /** @param count  how many GPUs the machine offers; 0 turns the watch off */
   constructor(private readonly count: number) {}
 
-  /** Resolves once the first report is there. */
+  /** Starts to poll. Resolves after the first check, or after ten seconds if that hangs. */
   async open(): Promise<void> {
     if (this.count === 0) return;
     this.timer = setInterval(() => this.check(), pollMs).unref();
@@ -60,7 +77,9 @@ export class GpuWatch {
     clearInterval(this.timer);
   }
 
-  /** Resolves to the first report with a higher number. */
+  /**
+   * Resolves to the current report if its number is higher than this, and otherwise to the next.
+   */
   async after(number: number): Promise<GpuReport> {
     return this.report.number > number ? this.report : this.changed.promise;
   }
@@ -77,7 +96,10 @@ export class GpuWatch {
     }
   }
 
-  /** Only one `nvidia-smi` runs at a time, since with a broken driver it cannot even be killed. */
+  /**
+   * Queues a check, and waits for it for at most ten seconds. Only one `nvidia-smi` runs at a time,
+   * since with a broken driver it cannot even be killed.
+   */
   private check(): Promise<unknown> {
     if (!this.isCheckQueued)
       this.lastCheck = this.lastCheck.then(() => this.read()).catch((error) => this.onError(error));
@@ -85,6 +107,7 @@ export class GpuWatch {
     return atMost(timeoutMs, this.lastCheck);
   }
 
+  /** Asks `nvidia-smi` for the GPUs and their processes, and publishes the occupied ones. */
   private async read(): Promise<void> {
     this.isCheckQueued = false;
     const startedAt = performance.now();
@@ -97,11 +120,14 @@ export class GpuWatch {
       await query("compute-apps=gpu_uuid,pid,used_memory"),
       ([uuid]) => uuid,
     );
+    // Ignore each GPU that a member has had during this check, since the processes may be the
+    // member's.
     for (const [index, until] of this.usedUntil)
       if (until > startedAt) byGpu.delete(this.gpus[index]?.[0]);
     const occupied = this.gpus.flatMap(([uuid, totalMiB], index): WithheldDevice[] => {
       const processes = byGpu.get(uuid) ?? [];
       const usedMiB = processes.reduce((sum, [, , mib]) => sum + (Number(mib) || 0), 0);
+      // The product is NaN if the GPU reports no total, and `defaultMiB` then applies.
       if (usedMiB < Math.max(minMiB, minShare * Number(totalMiB) || defaultMiB)) return [];
       const why = `it is in use outside the pool (process ${processes.map(([, pid]) => pid).join(", ")})`;
       return [{ resource: "gpu", index, cause: "occupied", why }];
@@ -109,7 +135,10 @@ export class GpuWatch {
     this.publish(occupied);
   }
 
-  /** A driver that was never there is no fault, since `--gpus` may offer the GPUs of another vendor. */
+  /**
+   * Withholds all GPUs if an error of `nvidia-smi` shows a failed driver or a lost GPU. A loss
+   * counts only after a good answer, since the machine may offer the GPUs of another vendor.
+   */
   private onError({ code = 0, stdout = "", stderr = "" }): void {
     const output = `${stdout}\n${stderr}`.trim();
     const lost = output.match(lostGpus)?.join("; ");
@@ -117,6 +146,7 @@ export class GpuWatch {
       this.withholdAll(lost ?? output.split("\n")[0] ?? "");
   }
 
+  /** Reports every GPU as lacking its driver. */
   private withholdAll(error: string): void {
     const why = `nvidia-smi fails: ${error}`;
     const device = { resource: "gpu", cause: "occupied", lacksDriver: true, why } as const;
@@ -124,6 +154,7 @@ export class GpuWatch {
     this.publish(Array.from({ length }, (_, index) => ({ ...device, index })));
   }
 
+  /** Makes a new report, unless the list is unchanged. */
   private publish(occupied: readonly WithheldDevice[]): void {
     if (JSON.stringify(occupied) === JSON.stringify(this.report.occupied)) return;
     this.report = { number: this.report.number + 1, occupied };
@@ -132,7 +163,10 @@ export class GpuWatch {
   }
 }
 
-/** The GPUs that the agent numbers. `CUDA_VISIBLE_DEVICES` has indexes or prefixes of UUIDs. */
+/**
+ * Selects the rows of the GPUs that the agent may use, by index. `CUDA_VISIBLE_DEVICES` has indexes
+ * or prefixes of UUIDs, and an entry that matches no GPU gets an empty row.
+ */
 function selectVisible(all: string[][]): string[][] {
   const visible = process.env["CUDA_VISIBLE_DEVICES"]?.match(/[^,\s]+/g);
   return (
@@ -141,6 +175,7 @@ function selectVisible(all: string[][]): string[][] {
   );
 }
 
+/** Runs one query of `nvidia-smi`, and returns its rows as cells. Each starts with a GPU's UUID. */
 async function query(what: string): Promise<string[][]> {
   const words = [`--query-${what}`, "--format=csv,noheader,nounits"];
   const { stdout } = await promisify(execFile)("nvidia-smi", words, { timeout: timeoutMs });

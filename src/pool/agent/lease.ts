@@ -22,12 +22,15 @@ export class Lease {
     return this.renewedAt + this.times.abortMs - monotonicNow();
   }
 
-  /** By `monotonicNow`. */
+  /** When the members' processes are killed unless the lease is renewed, by `monotonicNow`. */
   get killAt(): Millis {
     return this.renewedAt + this.times.killMs;
   }
 
-  /** An expired lease stays expired, since the scheduler may have acted on it. */
+  /**
+   * Renews the lease from the time at which a successful heartbeat was sent. An expired lease stays
+   * expired, since the scheduler may have acted on it.
+   */
   renew(sentAt: Millis): void {
     if (this.remainingMs <= 0) return;
     this.renewedAt = Math.max(this.renewedAt, sentAt);

@@ -1,3 +1,13 @@
+// This file stores the output of the jobs on one machine, within a size limit per *attempt*, which
+// is one run of one member of a job. `FileWriter` writes a log, and `LogFiles` reads it in pages
+// and deletes old ones.
+//
+// Each attempt has a folder `KEY.logs`. Its files are named by the offset of their first byte in
+// the whole output, so a reader can tell where bytes are missing. The first file takes half of the
+// limit and stays. Later files take a quarter each, and only the last two stay, so a long log loses
+// its middle. For example, with a limit of 64 MiB, 100 MiB of output leave the ranges 0 to 32, 80
+// to 96 and 96 to 100 MiB. The reader gets a note that the 48 MiB between are omitted.
+
 import { appendFileSync, existsSync, mkdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { open, readdir, rm, stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
@@ -7,18 +17,19 @@ import { renderError } from "../../host/render-error.js";
 import { parseAmount } from "../amounts.js";
 import type { LogPage, LogWriter } from "./attempt.js";
 
+/** The most that one `read` returns: 512 KiB. */
 const pageBytes = 1 << 19;
+/** Old logs are searched for at most this often, unless logs are kept for less. */
 const cleanupMs = 60 * 60_000;
+/** The name of a log's folder: a member's key, which is a job id and four numbers, and `.logs`. */
 const folderPattern = /^[\w.-]+(\.\d+){4}\.logs$/;
 
-/**
- * The output of the attempts on one machine. Each has a folder `KEY.logs`, whose files are named
- * by their offset in the output. The first file takes half of the size limit and stays. The others take a
- * quarter each, and only the last two stay, so a long log loses its middle.
- */
+/** The logs of all attempts on one machine, below one folder. */
 export class LogFiles {
+  /** A quarter of the size limit of one log. */
   private readonly quarterBytes: number;
   private readonly keepMs: Millis;
+  /** The folders of the running attempts, which are never deleted. */
   private readonly writing = new Set<string>();
   private cleanedAt = -Infinity;
 
@@ -54,19 +65,26 @@ export class LogFiles {
     };
   }
 
-  /** The next part of a log; undefined if there is no such log. */
+  /**
+   * Reads one page of a log, from a byte offset in the whole output. Returns a note if the bytes
+   * there are lost, empty text at the end of the log, and undefined if there is no such log.
+   */
   async read(key: string, offset: number): Promise<LogPage | undefined> {
     const folder = this.folderOf(key);
     const names = (await readdir(folder).catch(() => [])).filter((name) => /^\d+\.log$/.test(name));
     if (names.length === 0) return undefined;
     const starts = names.sort().map((name) => Number.parseInt(name, 10));
     for (const start of starts) {
+      // No earlier file has the offset, and this one starts after it, so the bytes between are
+      // lost.
       if (start > offset) {
         const text = `\n[${start - offset} bytes omitted]\n`;
         return { text, next: start, hasMore: true, isGap: true };
       }
-      // The writer may just have deleted it.
+      // The writer may just have deleted the file.
       const file = await open(fileAt(folder, start)).catch(() => undefined);
+      // One byte more than a page shows whether more follows, and whether the page ends within a
+      // character.
       const read = await file
         ?.read(Buffer.allocUnsafe(pageBytes + 1), 0, pageBytes + 1, offset - start)
         .finally(() => file.close());
@@ -78,18 +96,23 @@ export class LogFiles {
     return { text: "", next: offset };
   }
 
+  /**
+   * The folder of a log. The key comes from a request, so it is checked before it enters a path.
+   */
   private folderOf(key: string): string {
     checkOption(folderPattern.test(`${key}.logs`), "key", "that of a member", key);
     return join(this.folder, `${key}.logs`);
   }
 
+  /** Deletes the logs that have not changed for `keepMs`. Does nothing if it has run recently. */
   private async cleanUp(): Promise<void> {
     if (performance.now() - this.cleanedAt < Math.min(cleanupMs, this.keepMs)) return;
     this.cleanedAt = performance.now();
     for (const name of await readdir(this.folder)) {
       const folder = join(this.folder, name);
       if (!folderPattern.test(name) || this.writing.has(folder)) continue;
-      // An agent that was killed could not mark the end on the folder.
+      // The folder's time marks the end of the attempt. A process that was killed could not set it,
+      // so the times of the files count too.
       const paths = [folder, ...(await readdir(folder)).map((file) => join(folder, file))];
       const ages = await Promise.all(
         paths.map(async (path) => Date.now() - (await stat(path)).mtimeMs),
@@ -104,13 +127,16 @@ export class LogFiles {
  * so that the reader sees the gap.
  */
 class FileWriter implements LogWriter {
-  /** The files of the first half and of the last two quarters: one each, unless there are gaps. */
+  /**
+   * The paths of the files in each part of the log that is kept: the first half, and the last two
+   * quarters. A part has one file, unless there are gaps.
+   */
   private readonly parts: string[][] = [[]];
-  /** Undefined if the next write needs a new one. */
+  /** The file to append to; undefined if the next write needs a new one. */
   private file: string | undefined;
-  /** Of all output, including what was lost. */
+  /** The bytes of all output so far, including what was lost. */
   private length = 0;
-  /** The bytes that the last part still takes. */
+  /** How many more bytes the last part takes. */
   private bytesLeft: number;
   private hasWarned = false;
 
@@ -120,7 +146,7 @@ class FileWriter implements LogWriter {
     private readonly warn: (error: unknown) => void,
   ) {
     this.bytesLeft = 2 * quarterBytes;
-    // A pool whose store was deleted repeats its keys.
+    // Delete an older log of this key. A pool whose store was deleted repeats its keys.
     this.tryStep(() => rmSync(folder, { recursive: true, force: true }));
     // An empty file tells a silent attempt from a missing log.
     this.tryStep(() => this.write(Buffer.alloc(0)));
@@ -129,14 +155,16 @@ class FileWriter implements LogWriter {
   append(text: string): void {
     for (let rest: Buffer = Buffer.from(text); rest.length > 0;) {
       const bytes = wholeCharacters(rest, this.bytesLeft);
+      // If not even one character fits, the part is full.
       this.tryStep(() => (bytes.length === 0 ? this.rotate() : this.write(bytes)));
       this.length += bytes.length;
       rest = rest.subarray(bytes.length);
     }
   }
 
+  /** Marks the end of the log, from which its retention counts. */
   end(): void {
-    // This marks a gap at the very end.
+    // If the last write has failed, this creates an empty file that shows the gap at the very end.
     this.tryStep(() => this.write(Buffer.alloc(0)));
     this.tryStep(() => utimesSync(this.folder, new Date(), new Date()));
   }
@@ -147,6 +175,9 @@ class FileWriter implements LogWriter {
     this.bytesLeft -= bytes.length;
   }
 
+  /**
+   * Begins a file at the current offset. It creates the folders too, which may have been deleted.
+   */
   private startFile(bytes: Buffer): void {
     this.file = fileAt(this.folder, this.length);
     mkdirSync(dirname(this.folder), { recursive: true, mode: 0o700 });
@@ -161,6 +192,7 @@ class FileWriter implements LogWriter {
     this.parts.at(-1)?.push(this.file);
   }
 
+  /** Begins the next quarter, and deletes the parts between the first and the last two. */
   private rotate(): void {
     this.file = undefined;
     this.bytesLeft = this.quarterBytes;
@@ -169,6 +201,7 @@ class FileWriter implements LogWriter {
       rmSync(file, { force: true });
   }
 
+  /** Runs a file operation. If it fails, warns once, and has the next write begin a new file. */
   private tryStep(step: () => void): void {
     try {
       step();
@@ -180,13 +213,15 @@ class FileWriter implements LogWriter {
   }
 }
 
+/** The path of the file that starts at an offset. The padding makes the names sort by offset. */
 function fileAt(folder: string, offset: number): string {
   return join(folder, `${String(offset).padStart(15, "0")}.log`);
 }
 
-/** The longest start of UTF-8 text within a size. */
+/** The longest prefix of UTF-8 text that has at most `maxBytes`, and splits no character. */
 function wholeCharacters(bytes: Buffer, maxBytes: number): Buffer {
   let end = maxBytes;
+  // A byte of the form 10xxxxxx continues a character, so the cut must not come before it.
   while (end > 0 && ((bytes[end] ?? 0) & 0xc0) === 0x80) end -= 1;
   return bytes.subarray(0, end);
 }

@@ -1,10 +1,10 @@
 import { createServer } from "node:net";
 import { decodeMemberKey } from "../job/member.js";
 
-/** Below the ports that Linux gives to outgoing connections. */
+/** The range of ports for jobs, which lies below those that Linux gives to outgoing connections. */
 const [firstPort, portCount] = [20_000, 10_000];
 
-/** The port that all members of a job arrive at without asking an agent. */
+/** A port that follows from a member's key, so that all members of a job agree on it unasked. */
 export function preferredPort(key: string): number {
   return firstPort + ((decodeMemberKey(key).number || 0) % portCount);
 }
@@ -14,7 +14,9 @@ export class Ports {
   private readonly jobs = new Map<number, { port: Promise<number>; keys: Set<string> }>();
   private readonly taken = new Set<number>();
 
-  /** A port that no other job has and no program listens on. It is kept until each key is released. */
+  /**
+   * A port that no other job has and no program listens on. It is kept until each key is released.
+   */
   reserve(key: string): Promise<number> {
     const { number } = decodeMemberKey(key);
     const job = this.jobs.getOrInsertComputed(number, () => ({

@@ -1,6 +1,6 @@
 import type { Millis } from "../../core/base/time.js";
 
-/** From `runProcess` to its supervisor. */
+/** A message from `runProcess` to its supervisor. One with only `killAt` renews the lease. */
 export interface Order {
   readonly start?: {
     readonly command: readonly string[];
@@ -15,11 +15,13 @@ export interface Order {
   readonly killAt?: Millis | undefined;
 }
 
-/** From a supervisor: the process id, then the exit code or signal, or why it did not start. */
+/**
+ * What a supervisor reports: the process id, then the exit code or signal, or why it did not start.
+ */
 export interface Report {
   readonly pid?: number | undefined;
   readonly exit?: number | string | null;
-  /** It had to stop processes that outlived the command. */
+  /** Whether the supervisor had to stop processes that outlived the command. */
   readonly hasLeftovers?: boolean;
   readonly error?: string;
 }

@@ -1,3 +1,18 @@
+// A member of a job may have failed because of its machine, so its retry should run elsewhere. The
+// pool puts the machines of the failures into a tag of the retry's *ask*, its request to the
+// scheduler (`encodeAvoidance`). When the scheduler looks for a node, `avoidanceConditions` turns
+// that tag into a filter or a score.
+//
+// The avoidance is *required*, and so a filter, only if the other machines could hold the job when
+// they are idle (`fitsElsewhere`). Otherwise the retry would wait in vain. For example, a gang of
+// two members with 8 GPUs each fails on m1. With three machines of 8 GPUs, it waits for m2 and m3.
+// With two, it needs m1 again, so the avoidance is only a preference.
+//
+// A *slot* is room for one member. A *domain* is a rack or another set of machines with the same
+// label. A job's topology may require one domain for the whole gang, and may divide the gang into
+// *segments* of a fixed size, each within one smaller domain. A *withheld* device is one that the
+// pool keeps from all jobs; a node counts it as `occupied`.
+
 import type { Conditions } from "../../core/contract/host.js";
 import type { HeldPlace } from "../../core/model/application/held-place.js";
 import type { Node } from "../../core/model/node/node.js";
@@ -12,7 +27,7 @@ export const avoidTag = "ganger/avoid";
 
 /** The machines that a retry stays away from. */
 interface Avoidance {
-  /** In order of failure, latest last. */
+  /** The machines on which the member has failed, latest last. */
   readonly machines: readonly string[];
   /** True: wait for another machine. False: prefer another, then the least recently failed. */
   readonly required: boolean;
@@ -21,6 +36,8 @@ interface Avoidance {
 /** The filter or the score for a value of `avoidTag`. */
 export function avoidanceConditions(tag: string): Pick<Conditions, "refuse" | "score"> {
   const { machines, required }: Avoidance = JSON.parse(tag);
+  // A higher score is better. Other machines score 0, the oldest failure -1, the next -2, and so
+  // on.
   if (!required) return { refuse: () => undefined, score: ({ id }) => -1 - machines.indexOf(id) };
   const reason = "the job has already failed on this machine";
   return { refuse: ({ id }) => (machines.includes(id) ? reason : undefined) };
@@ -34,17 +51,20 @@ export function encodePreference(machines: readonly string[]): string {
 /** What a retry needs of the machines. */
 export interface RetryDemand {
   readonly spec: JobSpec;
-  /** The members that must run at the same time, including those that are running. */
+  /** How many members must run at the same time, including those that are running. */
   readonly members: number;
-  /** The machine of each of them that is running. */
+  /** The machine of each of those members that is running. */
   readonly runningOn: readonly string[];
-  /** False once it has waited long enough for other machines. */
+  /** False once the retry has waited long enough for other machines. */
   readonly mayWait: boolean;
-  /** What it may use of a machine. Default: all but the withheld devices. */
+  /** The resources that the retry may use on a machine. Default: all but the withheld devices. */
   readonly sizeOf?: (node: Node) => Resources;
 }
 
-/** The value of `avoidTag`. A retry waits for other machines only if they could hold it. */
+/**
+ * The value of `avoidTag` for a retry. It requires other machines only if the retry may still wait,
+ * and if they could hold it.
+ */
 export function encodeAvoidance(
   machines: readonly string[],
   demand: RetryDemand,
@@ -58,11 +78,12 @@ export function encodeAvoidance(
 }
 
 /**
- * Whether a retry merely prefers other machines, and one of them is free. Its capacity is then not
- * held, because the scheduler puts a held place before any preference.
+ * Whether a retry merely prefers other machines, and a machine other than that of its last failure
+ * is free. The caller then does not have the scheduler keep the member's old place for it (a *held
+ * place*), because the retry would take that place despite any preference.
  *
  * @param avoidance  the retry's value of `avoidTag`
- * @param held  the places that are held for the job's other members
+ * @param held  the places that are held for the job's other members, whose machines are not free
  */
 export function prefersFreeMachine(
   avoidance: string | undefined,
@@ -98,10 +119,13 @@ export function fitsElsewhere(
   const { required, segment } = spec.topology ?? {};
   // A replacement is confined to its segment's domain, which only the scheduler knows.
   if (segment !== undefined && runningOn.length > 0) return false;
+  // Running members have fixed the gang's domain. Without any, every domain is a candidate.
   const sibling = partition.nodes.get(runningOn[0] ?? "");
   const gangDomain = sibling && domainOf(sibling, required, partition);
   const segmentSize = segment?.size ?? 1;
+  // By domain, the slots that form whole segments.
   const usableSlots = new Map<string, number>();
+  // By segment domain, the slots that do not fill a segment yet.
   const leftoverSlots = new Map<string, number>();
   for (const node of partition.nodes.rows()) {
     const domain = domainOf(node, required, partition);
@@ -110,6 +134,7 @@ export function fitsElsewhere(
       continue;
     const isSelected = accepts(spec, node.attributes, partition);
     const isUsable = (isAllOpen || node.schedulable) && isSelected && !avoided.has(node.id);
+    // A machine that the retry cannot use still counts for the members that run on it.
     const nodeSlots = isUsable
       ? countSlots(isAllOpen ? node.total : sizeOf(node), spec.each)
       : runningOn.filter((id) => id === node.id).length;
@@ -122,6 +147,10 @@ export function fitsElsewhere(
   return false;
 }
 
+/**
+ * Whether a machine with these labels matches the job's selector, and is of a flavor (a kind of
+ * machine) that at least one of its task groups accepts.
+ */
 function accepts(spec: JobSpec, labels: Node["attributes"], partition: Partition): boolean {
   const hasFlavor = (spec.taskGroups ?? [spec]).some(
     ({ flavors = spec.flavors }) => flavors?.includes(flavorOfNode(partition, labels)) ?? true,
@@ -135,7 +164,11 @@ export function countSlots(total: Resources, each: Resources): number {
   return Math.min(...needed.map(([type, amount]) => Math.floor(amountOf(total, type) / amount)));
 }
 
-/** The path of the node's domain at a level; undefined if the node lacks a label of the path. */
+/**
+ * Identifies a node's domain at a level, by its labels from the widest level down, since two blocks
+ * may each have a rack "r1". Returns undefined if the node lacks one of those labels. Without a
+ * level, all nodes share the domain "".
+ */
 function domainOf(node: Node, level: string | undefined, partition: Partition): string | undefined {
   if (level === undefined) return "";
   const levels = partition.topologyLevels ?? [];

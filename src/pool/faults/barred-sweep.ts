@@ -13,15 +13,15 @@ import { sweepOf } from "./sweeps.js";
 export const backlogMs = 20_000;
 
 /**
- * A sweep that stays off the hardware on which it keeps failing. If it keeps failing on GPU 3, it stays
- * off GPU 3. If it also fails on GPU 0, the script is the likely cause, and the remaining runs may fail
- * there. It stays off GPU 0 too in three cases: it works on a third GPU, other users fail on GPU 0 too,
- * or the whole machine may be broken.
+ * A sweep that stays off the hardware on which it keeps failing. If it keeps failing on GPU 3, it
+ * stays off GPU 3. If it also fails on GPU 0, the script is the likely cause, and the remaining
+ * runs may fail there. It stays off GPU 0 too in three cases: it works on a third GPU, other users
+ * fail on GPU 0 too, or the whole machine may be broken.
  */
 export class BarredSweep {
-  /** In order, each with the failure that added it. */
+  /** The hardware that the sweep stays off, oldest first, each with the failure that added it. */
   readonly places = new Map<Hardware, Attempt>();
-  /** Its own latest, since that of the hardware may be another user's. */
+  /** The sweep's own latest error. That of the hardware may be another user's. */
   error = "";
 
   /**
@@ -39,7 +39,10 @@ export class BarredSweep {
     return sweepOf(spec).startsWith(this.id);
   }
 
-  /** A user's unrelated jobs count only while they wait, since they may have run all along. */
+  /**
+   * Whether an active job keeps the bar in force. If all sweeps of a user are barred, that user's
+   * jobs count only while they wait, since unrelated ones may have run all along.
+   */
   goesOnWith({ spec, attempts, remaining }: JobController): boolean {
     return attempts.size < remaining ? this.includes(spec) : sweepOf(spec) === this.id;
   }
@@ -70,7 +73,10 @@ export class BarredSweep {
     );
   }
 
-  /** Runs from before this backlog do not count, since the script may have changed. */
+  /**
+   * Whether a job of the sweep runs, or has succeeded, on hardware without a streak of failures.
+   * Runs from before the backlog of `since` do not count, because the script may have changed.
+   */
   private worksElsewhere(since: Attempt, running: readonly Attempt[]): boolean {
     return [...running, ...this.failing.lastSuccesses.values()].some(
       (it) =>
@@ -81,6 +87,7 @@ export class BarredSweep {
     );
   }
 
+  /** Whether a job of the sweep would fit the idle pool without this hardware. */
   private fitsWithout(avoided: readonly Pick<Hardware, "machine" | "device">[]): boolean {
     const [spec, partition] = [this.lastFailed, this.context.partition()];
     const sizeOf = ({ id, total }: Node): Resources => {

@@ -7,29 +7,34 @@ import { type Device, devicesOf } from "../machines/withheld-devices.js";
 /** This many quick failures in a row raise a suspicion. */
 export const suspectAt = 3;
 
-/** A device, or for members without devices a machine, on which nothing has worked since a failure. */
+/**
+ * A device, or for members without devices a machine, on which nothing has worked since a failure.
+ */
 export interface Hardware {
   /** Such as `gpu 2 of "m1"` or `machine "m1"`. */
   readonly name: string;
   readonly machine: string;
   readonly device: Device | undefined;
-  /** The latest, and the `suspectAt` before it. */
+  /** The latest failure, and up to `suspectAt` before it, oldest first. */
   failures: readonly Attempt[];
-  /** Of the latest failure. */
+  /** The error of the latest failure. */
   error: string;
-  /** A member that failed here has worked elsewhere. */
+  /** Whether all jobs stay off it, because a member that failed here has worked elsewhere. */
   isQuarantined?: boolean;
-  /** A member has worked here since, or the administrator has resumed the machine. */
+  /** Whether a member has worked here since, or the administrator has resumed the machine. */
   isCleared?: boolean;
+  /** Counts the pauses between trials, and so sets their length. 0: no job is kept off it. */
   pauses: number;
-  /** Absent during a trial. Once it is due to end, the next waiting job is the trial. */
+  /**
+   * The current pause; absent during a trial. Once it `isDue`, the next waiting job is the trial.
+   */
   pause?: { readonly cancel: () => void; isDue: boolean } | undefined;
 }
 
 /** What has failed where. It only keeps the record, and `Quarantine` acts on it. */
 export class FailingPlaces {
   readonly byName = new Map<string, Hardware>();
-  /** By the name of each device or machine, whether failing or not. */
+  /** The last success on each device or machine, by its name, whether it is failing or not. */
   readonly lastSuccesses = new Map<string, Attempt>();
   private readonly byMember = new WeakMap<JobSpec, Map<string, Map<Hardware, Attempt>>>();
 
@@ -51,7 +56,10 @@ export class FailingPlaces {
     for (const name of hardwareOf(attempt).keys()) this.lastSuccesses.set(name, attempt);
   }
 
-  /** Leaves out hardware that was cleared after the member failed there: the member is the cause. */
+  /**
+   * Records a failure against the attempt's hardware, and returns that hardware. Leaves out any
+   * that was cleared after this member failed there before, since the member is then the cause.
+   */
   recordFailure(attempt: Attempt, error: string): Hardware[] {
     const { machine, spec } = attempt;
     const own = new Map(this.failuresOf(attempt));
@@ -69,16 +77,20 @@ export class FailingPlaces {
   }
 }
 
-/** Whether these failures are enough for a suspicion. Those of a single member or gang never are. */
+/**
+ * Whether these failures are enough for a suspicion. Those of a single member or gang never are.
+ */
 export function isStreak(failures: readonly Attempt[]): boolean {
   return failures.length >= suspectAt && new Set(failures.map(memberOf)).size > 1;
 }
 
+/** An attempt's devices by name or, if it has none, the name of its machine. */
 function hardwareOf(attempt: Attempt): Map<string, Device | undefined> {
   const devices = devicesOf(attempt);
   return devices.size > 0 ? devices : new Map([[`machine ${quote(attempt.machine)}`, undefined]]);
 }
 
+/** Identifies a member across its attempts. A whole gang counts as one member. */
 function memberOf({ spec, key }: Pick<Attempt, "spec" | "key">): string {
   return `${spec.number}.${spec.gang ? "" : indexOf(key)}`;
 }

@@ -1,3 +1,25 @@
+// A broken GPU or machine fails each job at once, so it is always free, and would fail the whole
+// *backlog* of waiting jobs. This file keeps jobs off such *hardware*: a device or, for jobs
+// without devices, a machine. The pool sees only exits, which cannot tell broken hardware from a
+// bug in a script. So each step that affects more jobs needs more evidence:
+//
+// 1. After a quick failure, a device is chosen last.
+// 2. After three in a row (a *streak*), the hardware is *suspect*, and the failing sweep is
+//    *barred* from it. A *sweep* is one user's jobs whose commands differ only in numbers.
+// 3. If a member that failed there then works on other hardware, the hardware is *quarantined*, and
+//    all jobs stay off it.
+//
+// A member that works on the hardware *clears* it, which ends all three. To give it that chance,
+// steps 2 and 3 alternate between a *pause*, in which the jobs stay off, and a *trial*, in which
+// the hardware is open to them. A member that fails a trial uses no retry.
+//
+// For example, three of 100 runs fail on GPU 3 within seconds. The other runs then stay off GPU 3,
+// except for a trial after 10 seconds and then every minute. One of the three is retried and
+// succeeds on GPU 0, so GPU 3 is quarantined.
+//
+// `recordExit` takes in the evidence, `review` lifts what has lost its reason, and `publish` tells
+// the scheduler. An *attempt* is one run of one member, and an *ask* is the request for one.
+
 import { tagWithSweep } from "../job/job-asks.js";
 import type { JobContext } from "../job/job-context.js";
 import type { JobController } from "../job/job-controller.js";
@@ -14,33 +36,29 @@ import { allSweepsOf, sweepOf, sweepTagOf } from "./sweeps.js";
 /** The key that stores the machines in quarantine, which the next `openPool` reopens. */
 export const quarantineKey = "quarantined";
 
-/** A later failure raises no suspicion. */
+/**
+ * A failure is *quick* within this time of the attempt's start. A later one raises no suspicion.
+ */
 const quickFailureMs = 60_000;
 /** A member that has run for this long clears its own hardware. */
 const workedMs = 2 * 60_000;
-/** After this long, it also counts against the hardware on which it has failed, as a success does. */
+/**
+ * A member that has run for this long counts as a success against the hardware on which it failed.
+ */
 const proofMs = 10 * 60_000;
 
-/**
- * Keeps jobs off a broken device or machine, which is always free and so would fail the whole backlog.
- * Exits cannot tell it from a bug in a script, so each step needs more evidence:
- *
- *   a quick failure                            the hardware is chosen last
- *   three in a row, within one backlog         suspect: that sweep gets it only for a trial per minute
- *   a member that failed there then works      quarantined: all jobs get it only for trials
- *   on other hardware
- *
- * A member that works on the hardware ends all three.
- */
+/** Keeps jobs off the devices and machines on which they keep failing. */
 export class Quarantine {
   private readonly failing = new FailingPlaces();
+  /** The sweeps that are barred from some hardware. */
   private readonly sweeps = new Set<BarredSweep>();
-  /** The failures that have used no retry. */
+  /** The attempts that have failed a trial, and so have used no retry. */
   private readonly failedTrials = new WeakSet<Attempt>();
-  /** By machine, the last two jobs that have failed since anything worked on it. */
+  /** By machine, the numbers of the last two jobs that have failed since anything worked on it. */
   private readonly failedJobs = new Map<string, number[]>();
-  /** The machines that it has drained. */
+  /** The machines that are drained because they are quarantined. */
   readonly machines = new Set<string>();
+  /** Cancels the timer of `checkRunning`; undefined if none is set. */
   private cancelCheck: (() => void) | undefined;
   private isClosed = false;
 
@@ -52,27 +70,40 @@ export class Quarantine {
     private readonly activeJobs: () => Iterable<JobController>,
   ) {}
 
-  /** The value of `avoidTag` for first attempts, which tests whether jobs fail elsewhere too. */
+  /**
+   * The ask tag that makes a first attempt prefer other machines than those on which two jobs in a
+   * row have failed, which tests whether jobs fail elsewhere too. Undefined if there are none. It
+   * names at most 100, to bound its size.
+   */
   get preference(): string | undefined {
     const names = [...this.failedJobs].flatMap(([name, jobs]) => (jobs.length > 1 ? name : []));
     return names.length === 0 ? undefined : encodePreference(names.slice(-100));
   }
 
-  /** The sweeps of a job that stay off some hardware. */
+  /** Lists the barred sweeps that include a job. */
   barring(spec: JobSpec): BarredSweep[] {
     return [...this.sweeps].filter((it) => it.places.size > 0 && it.includes(spec));
   }
 
-  /** The value of `sweepTag` for an ask, if it needs one. */
+  /**
+   * The tag by which the node filter keeps an ask off the hardware that its sweep is barred from.
+   * It also says whether the member has failed before. Undefined if the job is in no barred sweep.
+   */
   tagOf(spec: JobSpec, key: string): string | undefined {
     if (this.barring(spec).length === 0) return undefined;
     return sweepTagOf(sweepOf(spec), this.failing.failuresOf({ spec, key }).size > 0);
   }
 
-  /** Records an exit. For a failed trial, which uses no retry, returns the hardware that was tried. */
+  /**
+   * Records an exit as evidence. If it is a failed trial, returns the hardware that was tried, and
+   * the caller restarts the member without using a retry.
+   *
+   * @param failure  the error; null for a success
+   */
   recordExit(attempt: Attempt, failure: string | null): Hardware | undefined {
     const { machine, spec, placedAt, stopReason, isRetryable } = attempt;
     const { timers, withheld, partition } = this.context;
+    // An attempt that the pool has stopped, or that blames itself, says nothing about its hardware.
     if (this.isClosed || stopReason !== undefined || !isRetryable) return undefined;
     const ranMs = timers.now() - placedAt;
     if (failure === null) this.failing.recordSuccess(attempt);
@@ -80,30 +111,39 @@ export class Quarantine {
       this.recordWork(attempt, failure === null);
       return undefined;
     }
+    // A slower failure counts only on hardware that is suspect or quarantined already.
     const isLate = ranMs >= quickFailureMs && !this.failing.of(attempt).some((it) => it.pauses);
+    // Ignore a machine that is closed for another reason, and a device that a process outside the
+    // pool has occupied, which explains the failure.
     const isOpen = partition()?.nodes.get(machine)?.schedulable || this.machines.has(machine);
     if (isLate || !isOpen || withheld.isOccupied(attempt)) return undefined;
     const jobs = new Set(this.failedJobs.get(machine)).add(spec.number);
     this.failedJobs.set(machine, [...jobs].slice(-2));
+    // Record the failure, and bar the sweep where that is called for. `before` has the member's
+    // earlier failures, and `tried` the hardware on which this attempt was a trial.
     const before = this.failing.failuresOf(attempt);
     const tried = this.failing
       .recordFailure(attempt, failure)
       .filter((it) => this.bar(it, attempt));
     this.publish(machine);
-    // Never twice in a row on the same hardware, so that every job ends.
+    // A member is not excused twice in a row on the same hardware, so that every job ends.
     const hardware = tried.find((it) => !this.failedTrials.has(before.get(it) ?? attempt));
     if (hardware) this.failedTrials.add(attempt);
     return hardware;
   }
 
-  /** Ends the pauses and bars that have lost their reason. If nothing runs, all have. */
+  /**
+   * Ends the pauses that are due, and the bars that have lost their reason. If nothing runs, no
+   * other hardware will become free, so no job is left waiting for any.
+   */
   review(): void {
     const restricted = [...this.failing.byName.values()].filter(({ pauses }) => pauses > 0);
     if (this.isClosed || restricted.length === 0) return;
     const isIdle = this.context.partition()?.allocationCount === 0;
     for (const sweep of this.sweeps) {
       sweep.review(() => this.running);
-      // During the first pause, its jobs may still be arriving.
+      // A bar ends with the sweep's last job. But during the first pause, jobs may still be
+      // arriving.
       const isNew = [...sweep.places.keys()].some(
         (it) => it.pauses === 1 && it.pause?.isDue === false,
       );
@@ -113,18 +153,21 @@ export class Quarantine {
     for (const hardware of restricted) {
       if (!hardware.isQuarantined && this.sweepsBarredFrom(hardware).length === 0)
         hardware.pauses = 0;
+      // In a quarantine, a pause lasts until a job waits that can be the trial.
       const isDue =
         (hardware.pause?.isDue || isIdle) && (!hardware.isQuarantined || this.hasBacklog);
       if (isDue || hardware.pauses === 0) this.endPause(hardware);
     }
     for (const machine of new Set(restricted.map((it) => it.machine))) this.publish(machine);
+    // A long run is evidence before it exits, so look at the running members every 30 seconds.
     if (!isIdle) this.cancelCheck ??= this.context.timers.after(30_000, () => this.checkRunning());
   }
 
   /**
-   * Forgets a machine's failures, and leaves its state to the caller.
+   * Forgets a machine's failures. The caller decides whether the node is schedulable.
    *
-   * @param why  the failures of its devices outlast a machine that is only `closed`
+   * @param why  `closed`: the node's state is set for another reason, such as a drain, and the
+   *   failures of its devices stay. `resumed`: the administrator has reopened it, which clears them
    */
   forget(machine: string, why: "closed" | "resumed" | "removed"): void {
     if (this.machines.delete(machine)) this.persist();
@@ -136,20 +179,26 @@ export class Quarantine {
     this.publish(machine);
   }
 
-  /** Closes and reopens nothing more. The next `openPool` ends each quarantine. */
+  /** Stops judging hardware. The next `openPool` ends each quarantine. */
   close(): void {
     this.isClosed = true;
     this.cancelCheck?.();
   }
 
-  /** Keeps the attempt's sweep off some hardware, if its failures call for that. True for a failed trial. */
+  /**
+   * Bars a failed attempt's sweep from some hardware, if the failures there call for that, and
+   * starts a pause. Returns true if the attempt counts as a failed trial.
+   */
   private bar(hardware: Hardware, attempt: Attempt): boolean {
     const { spec } = attempt;
-    // Tries that a person submits one after another put no backlog at risk.
+    // Ignore the failures from well before this job's submission. Tries that a person submits one
+    // after another put no backlog at risk.
     const recent = hardware.failures.filter(
       ({ endedAt = 0 }) => endedAt >= spec.submittedAt - backlogMs,
     );
     if (!hardware.isQuarantined && !isStreak(recent)) return false;
+    // If three different sweeps of this user have failed here, bar all of the user's jobs. Their id
+    // is a prefix of the id of each sweep.
     const own = recent.filter((it) => it.spec.user === spec.user).map((it) => sweepOf(it.spec));
     const id = new Set(own).size >= suspectAt ? allSweepsOf(spec) : sweepOf(spec);
     const sweep =
@@ -158,6 +207,8 @@ export class Quarantine {
     sweep.lastFailed = spec;
     sweep.error = hardware.error;
     if (!sweep.places.has(hardware)) sweep.places.set(hardware, attempt);
+    // The review takes the bar back if the script is the likelier cause, or if the job fits nowhere
+    // else.
     sweep.review(() => this.running);
     if (hardware.isQuarantined || sweep.places.has(hardware)) this.startPause(hardware);
     if (!sweep.places.has(hardware)) return false;
@@ -165,9 +216,11 @@ export class Quarantine {
       this.sweeps.add(sweep);
       for (const job of this.activeJobs()) if (sweep.includes(job.spec)) tagWithSweep(job);
     }
+    // The failures that raised the suspicion are no trials. A later one is, if other jobs wait too.
     return hardware.isQuarantined || (recent.length > suspectAt && this.hasBacklog);
   }
 
+  /** Counts the members that have run for long as evidence, and then reviews the bars. */
   private checkRunning(): void {
     this.cancelCheck = undefined;
     for (const attempt of this.running) {
@@ -177,7 +230,12 @@ export class Quarantine {
     this.review();
   }
 
-  /** Clears the attempt's hardware. If it `isProof`, quarantines that on which its member has failed. */
+  /**
+   * Clears the hardware of an attempt that has worked.
+   *
+   * @param isProof  the attempt has succeeded or run for `proofMs`. Hardware with a streak, on
+   *   which the same member has failed, is then quarantined
+   */
   private recordWork(attempt: Attempt, isProof: boolean): void {
     const { machine, spec, key, placedAt, endedAt } = attempt;
     if (endedAt !== undefined) this.failedJobs.delete(machine);
@@ -189,6 +247,7 @@ export class Quarantine {
     }
     if (!isProof) return;
     for (const [hardware, failed] of this.failing.failuresOf(attempt)) {
+      // A gang shares its failures, but only the rank that failed there proves anything.
       if (
         hardware.isQuarantined ||
         !isStreak(hardware.failures) ||
@@ -205,7 +264,10 @@ export class Quarantine {
     }
   }
 
-  /** Ten seconds, and then a minute. In a quarantine, it doubles up to 30 minutes. */
+  /**
+   * Starts a pause, unless one is running. For suspect hardware, the first lasts ten seconds and
+   * each later one a minute. In a quarantine, they double from one minute up to 30.
+   */
   private startPause(hardware: Hardware): void {
     if (hardware.pause) return;
     const { name, pauses, isQuarantined, error } = hardware;
@@ -216,6 +278,7 @@ export class Quarantine {
     });
     hardware.pause = { cancel, isDue: false };
     hardware.pauses += 1;
+    // Warn once, at the second pause, when a trial has failed too.
     if (pauses === 1 && !isQuarantined)
       this.context.warn(`${name} is suspect, because ${this.markOf(hardware).why}: ${error}`);
   }
@@ -225,6 +288,11 @@ export class Quarantine {
     hardware.pause = undefined;
   }
 
+  /**
+   * Forgets the failures of some hardware, and lifts its pause and its bars.
+   *
+   * @param isCleared  the hardware is taken to work, so a member that fails there again is to blame
+   */
   private drop(hardware: Hardware, isCleared: boolean): void {
     this.endPause(hardware);
     Object.assign(hardware, { isCleared, failures: [] });
@@ -232,12 +300,14 @@ export class Quarantine {
     for (const { places } of this.sweeps) places.delete(hardware);
   }
 
+  /** The attempts of all jobs that run, and are not being stopped. */
   private get running(): Attempt[] {
     return [...this.activeJobs()]
       .flatMap(({ attempts }) => [...attempts.values()])
       .filter(({ stopReason }) => !stopReason);
   }
 
+  /** Whether any job has a member that waits for the scheduler. */
   private get hasBacklog(): boolean {
     return this.someJob(({ application }) => Boolean(application?.asks.size));
   }
@@ -251,7 +321,10 @@ export class Quarantine {
     return [...this.sweeps].filter(({ places }) => places.has(hardware));
   }
 
-  /** Tells the scheduler the state of a machine's hardware. */
+  /**
+   * Tells the scheduler the state of a machine's hardware: it marks the failing devices, and drains
+   * a quarantined machine for the length of each pause.
+   */
   private publish(machine: string): void {
     const failing = this.failing.on(machine).filter(({ device, pauses }) => device || pauses > 0);
     this.context.withheld.setSuspects(
@@ -268,6 +341,11 @@ export class Quarantine {
     this.persist();
   }
 
+  /**
+   * The mark that tells the node filter which asks may use some hardware. During a pause, a
+   * quarantine keeps off all asks, and a suspicion those of the barred sweeps. During a trial, only
+   * their members that have failed before stay off, so that the trial goes to a fresh one.
+   */
   private markOf(hardware: Hardware): DeviceMark {
     const { device = wholeMachine, failures, isQuarantined, pause, pauses } = hardware;
     const why = `jobs keep failing on it at once, most recently ${failures.at(-1)?.spec.id}`;

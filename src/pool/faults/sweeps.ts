@@ -1,7 +1,9 @@
 import { hashOf } from "../../core/base/hash.js";
 import type { JobSpec } from "../job/job-spec.js";
 
-/** The ask tag that holds a `sweepTagOf`. Only the asks of a sweep that is barred somewhere have it. */
+/**
+ * The ask tag that holds a `sweepTagOf`. Only the asks of a sweep that is barred somewhere have it.
+ */
 export const sweepTag = "ganger/sweep";
 
 const sweeps = new WeakMap<JobSpec, string>();
@@ -21,7 +23,10 @@ export function sweepOf(spec: JobSpec): string {
   );
 }
 
-/** A trial must go to a run that has not failed, or one bad run at the head would fail them all. */
+/**
+ * The value of `sweepTag`: a sweep, and whether the member has failed before. A trial must go to a
+ * run that has not failed, or one bad run at the head of the queue would fail every trial.
+ */
 export function sweepTagOf(sweep: string, hasFailed: boolean): string {
   return `${hasFailed ? "failed" : "untried"} ${sweep}`;
 }

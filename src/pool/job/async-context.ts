@@ -3,7 +3,7 @@ export interface AsyncContext {
   runInAsyncScope(callback: () => void): void;
 }
 
-/** Not imported, so that the pool also loads in a browser. */
+/** Node's `async_hooks`. It is not imported, so that the pool also loads in a browser. */
 const hooks = globalThis.process?.getBuiltinModule?.("node:async_hooks");
 
 /** Runs functions in the context of their caller. */

@@ -1,3 +1,17 @@
+// A user holds a `Job`, the handle of a job, while a `JobController` runs the job. This file
+// implements the handle's calls on the controller. There are two kinds:
+//
+// - Changes (`cancel`, `setPriority`, `setRunTimeLimit`) go through the *outbox*, which persists
+//   them with the next scheduler call. Each waits in `whenIdle` for a write that is under way,
+//   applies itself, and resolves once `settled` shows that it is persisted.
+// - Explanations (`renderWhy`, `explain`) add to the scheduler's pending reason what only the pool
+//   knows: dependencies, the backoff before a retry, machines that are out of service, and doubts.
+//
+// A *doubt* is the reason why a job stays off hardware that may or may not be broken. It arises
+// when the job's *sweep*, the similar jobs of its user, keeps failing there. The user must hear of
+// it, because a bug in the script looks the same. An *attempt* is one run of one member of a job,
+// and a waiting attempt is an *ask* of the job's *application* in the scheduler.
+
 import type { Millis } from "../../core/base/time.js";
 import type { UpdateApplication } from "../../core/contract/input.js";
 import { checkOption, decodeDuration } from "../../host/option-checks.js";
@@ -13,10 +27,13 @@ import { indexOf } from "./job-requests.js";
 import type { Attempt } from "./member.js";
 import { taskGroupsOf } from "./task-groups.js";
 
-/** The scheduler would say that such a job cannot start, and advise more nodes. */
+/**
+ * The reason of a job that fits only with drained machines or withheld devices. It replaces that of
+ * the scheduler, which would say that the job cannot start, and advise more nodes.
+ */
 const needsClosedText = "needs capacity that is out of service";
 
-/** Answers the calls of a job's handle. */
+/** Creates the functions through which a job's handle reaches its controller. */
 export function methodsOf(job: JobController): HandleMethods {
   const { spec, records } = job;
   return {
@@ -34,12 +51,17 @@ export function methodsOf(job: JobController): HandleMethods {
   };
 }
 
+/**
+ * Cancels a job. Resolves to true once that is persisted, or if the job has ended already, and to
+ * false if the pool is closed.
+ */
 async function cancel(job: JobController): Promise<boolean> {
   if (job.job.isOver) return true;
   const { outbox, warn } = job.context;
   let isApplied = false;
   outbox.whenIdle(() => {
     isApplied = !job.isClosed;
+    // The user knows that this job will not succeed, so a later job of its name can correct it.
     if (isApplied) noteReported(job);
     job.stop({ state: "cancelled", why: "it was cancelled" });
   });
@@ -52,14 +74,17 @@ async function cancel(job: JobController): Promise<boolean> {
 }
 
 async function setPriority(job: JobController, priority: number): Promise<void> {
+  // `| 0` leaves only a 32-bit integer unchanged.
   const isValid = typeof priority === "number" && (priority | 0) === priority;
   checkOption(isValid, "priority", "a 32-bit integer", priority);
   await applyChange(job, "setPriority", { priority }, () => job.update({ priority }));
 }
 
+/** Changes the time limit, and resets the timers of the running members to it. */
 async function setRunTimeLimit(job: JobController, limit: string | Millis): Promise<void> {
   const { spec, attempts, context, progress } = job;
   const runTimeLimitMs = decodeDuration("the time limit", limit);
+  // A job that stops only in order to restart (`waiting`) can still use the new limit.
   if (progress.ending && progress.ending.state !== "waiting")
     throw new Error(`job ${quote(spec.id)} has ended or is stopping: ${progress.ending.why}`);
   expectTimeLeft(job, runTimeLimitMs);
@@ -70,7 +95,10 @@ async function setRunTimeLimit(job: JobController, limit: string | Millis): Prom
   });
 }
 
-/** Throws if a time limit would end a running member: its user probably means "two more hours". */
+/**
+ * Throws if a time limit would end a running member at once. The limit counts from the member's
+ * start, and its user probably means "two more hours".
+ */
 export function expectTimeLeft({ spec, attempts, context }: JobController, limitMs: Millis): void {
   for (const { placedAt, stopReason } of attempts.values()) {
     if (stopReason !== undefined || placedAt + limitMs > context.timers.now()) continue;
@@ -79,7 +107,14 @@ export function expectTimeLeft({ spec, attempts, context }: JobController, limit
   }
 }
 
-/** Changes a job in the pool and in the scheduler, and resolves once that is persisted. */
+/**
+ * Changes a job in the pool and in the scheduler, and resolves once that is persisted. Does nothing
+ * if the job has ended, and rejects if the pool is closed.
+ *
+ * @param name  the user's call, for the error message
+ * @param fields  the change in the scheduler
+ * @param apply  makes the change in the pool
+ */
 async function applyChange(
   job: JobController,
   name: string,
@@ -100,7 +135,11 @@ async function applyChange(
   if (isClosed) throw new Error("this pool was closed");
 }
 
-/** One member reports for a whole gang. Of independent members, the oldest checkpoint counts. */
+/**
+ * Tells the scheduler up to which time a job's work is saved, so that it can judge what a
+ * preemption would lose. One member reports for a whole gang. Of independent members, the oldest
+ * checkpoint counts, and a member without one counts from its start.
+ */
 export function reportCheckpoint(
   { spec, context, attempts }: JobController,
   attempt: Attempt,
@@ -113,7 +152,10 @@ export function reportCheckpoint(
   context.outbox.send([{ kind: "updateApplication", applicationID: spec.id, checkpointAt }]);
 }
 
+/** Finds the doubt that keeps a waiting job off some hardware; undefined if there is none. */
 function findDoubt({ spec, context, application }: JobController): Doubt | undefined {
+  // Quarantined hardware is known to be broken, so it is no doubt. A device of a resource that the
+  // job does not use is no reason for its wait.
   const places = context.quarantine
     .barring(spec)
     .flatMap((sweep) => [...sweep.places.keys()].map((it) => ({ ...it, error: sweep.error })))
@@ -128,18 +170,20 @@ function findDoubt({ spec, context, application }: JobController): Doubt | undef
   return { why, error, machine };
 }
 
-/** The reason of the last change, brought up to date. */
+/** Renders `job.why`: the current reason for the job's state, or else that of its last change. */
 function renderWhy(job: JobController): string {
   const { spec, progress, attempts, retries } = job;
   const { state, why } = job.statuses.latest.change;
   const { crashGuard, timers, pendingReason } = job.context;
   const awaited = job.context.dependencies.awaitedBy(job).map(quote);
   if (awaited.length > 0) return `waiting for ${renderSome(awaited, 5)} to succeed`;
+  // A running gang that waits for the replacement of a member is explained like a waiting job.
   const lacksMember =
     state === "running" && spec.gang && progress.ending === null && attempts.size < job.remaining;
   if (state === "waiting" || lacksMember) {
     const doubt = findDoubt(job);
     if (doubt) return `${doubt.why}; cancel it if this is a bug: ${doubt.error}`;
+    // This is Infinity if no member is in backoff.
     const backoffMs = Math.max(0, (retries?.nextDueAt ?? Infinity) - timers.now());
     const backoff = backoffMs < Infinity && `next retry in ${renderDuration(backoffMs)}`;
     const closed = job.context.outOfService();
@@ -153,6 +197,7 @@ function renderWhy(job: JobController): string {
     ];
     return reasons.filter(Boolean).join("; ") || "waiting to be scheduled";
   }
+  // The job runs or has ended. Name a member that is slow to stop, or whose machine is silent.
   const stopping = [...attempts.values()].find(({ stopReason }) => stopReason !== undefined);
   if (stopping !== undefined) {
     const cause = progress.ending?.why ?? stopping.stopReason?.why;
@@ -166,10 +211,15 @@ function renderWhy(job: JobController): string {
   const silent = findUnreachable(job);
   if (silent !== undefined)
     return `member ${indexOf(silent.key)} is on the unreachable ${quote(silent.machine)}, and restarts if that machine is removed`;
+  // After repeated crashes of the pool's process, the crash guard delays the restart of some jobs.
   if (!crashGuard.isHolding(spec.id)) return why;
   return "the host crashed repeatedly, so recovered jobs are restarted in turn";
 }
 
+/**
+ * Renders the scheduler's full explanation of a job that waits, or that runs with pending members.
+ * Returns undefined if there is none, and the handle then uses `job.why`.
+ */
 function explain(job: JobController): string | undefined {
   const { spec, statuses, context, application } = job;
   const { state, why } = statuses.latest.change;

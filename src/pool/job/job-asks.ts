@@ -11,13 +11,19 @@ import type { JobController } from "./job-controller.js";
 import { ask, withdraw } from "./job-requests.js";
 import type { JobSpec } from "./job-spec.js";
 
-/** Asks for attempts of members that share their failure history. */
+/**
+ * Asks the scheduler for the attempts with these keys. They must share their failure history,
+ * because the first key decides which machines all of them avoid.
+ */
 export function sendAsks(job: JobController, keys: readonly string[]): void {
   const avoidance = avoidanceOf(job, keys[0] ?? "") ?? job.context.quarantine.preference;
   job.context.outbox.send(keys.map((key) => askOf(job, key, avoidance)));
 }
 
-/** Gives the pending asks their `sweepTag`, once the job's sweep is barred. */
+/**
+ * Sends a job's pending asks again with their `sweepTag`, once its sweep (its user's similar jobs)
+ * is barred from some hardware.
+ */
 export function tagWithSweep(job: JobController): void {
   if (job.progress.ending !== null) return;
   for (const { key, shape } of job.application?.asks.rows() ?? []) {
@@ -35,6 +41,7 @@ function askOf(job: JobController, key: string, avoidance: string | undefined): 
   return ask(currentSpecOf(job), key, tags, launcher.gracePeriodMs);
 }
 
+/** The job's spec, with the priority that `setPriority` has given it. */
 function currentSpecOf({ spec, progress: { priority } }: JobController): JobSpec {
   return priority === undefined ? spec : { ...spec, priority };
 }
@@ -67,6 +74,7 @@ export function reviewAvoidance(job: JobController, asks?: Iterable<Ask>): void 
   const { spec, context } = job;
   let avoidance: string | undefined;
   for (const { key, shape } of asks ?? job.application?.asks.rows() ?? []) {
+    // The members of a gang share one failure history, so the first answer serves them all.
     if (avoidance === undefined || !spec.gang) avoidance = avoidanceOf(job, key);
     if (avoidance === undefined || avoidance === shape.tags[avoidTag]) continue;
     context.outbox.send([withdraw(spec, key), askOf(job, key, avoidance)]);

@@ -15,7 +15,7 @@ import type { JobController } from "./job-controller.js";
 
 /** What job controllers need from their pool. */
 export interface JobContext {
-  /** Whether the profile has `updateApplication`. */
+  /** Whether the scheduler's profile accepts `updateApplication`, as `batch` does. */
   readonly canUpdate: boolean;
   readonly timers: Timers;
   readonly outbox: Outbox;
@@ -30,14 +30,21 @@ export interface JobContext {
   readonly dependencies: Dependencies;
   readonly warnings: Warnings;
   readonly warn: (message: string) => void;
+  /** The scheduler's current record of the pool's queues, nodes and applications. */
   readonly partition: () => Partition | undefined;
+  /** Since when a machine's agent has been silent; undefined if it is reachable. */
   readonly unreachableSince: (machine: string) => Millis | undefined;
+  /** How long a machine may be silent before it is removed; 0 if that is unknown. */
   readonly heartbeatTimeoutOf: (machine: string) => Millis;
   /** Clauses that name the machines and devices that take no work. */
   readonly outOfService: () => string[];
+  /** These learn of each job that succeeds or fails. */
   readonly outcomeListeners: readonly OutcomeListener[];
+  /** Why the scheduler has not placed a job, in short. */
   readonly pendingReason: (id: string) => string | undefined;
+  /** When a waiting job is likely to start. */
   readonly startOf: (id: string) => StartForecast | undefined;
+  /** Why the scheduler has not placed a job, in full. */
   readonly explain: (id: string) => string | undefined;
   readonly onEnded: (job: JobController) => void;
   readonly onRejected: (job: JobController) => void;

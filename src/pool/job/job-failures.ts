@@ -1,3 +1,19 @@
+// This file decides what a failed member or a lost machine costs a job. An *attempt* is one run of
+// one member, and an *ask* is the request to the scheduler for one. With `restart: "all"`, one
+// failure restarts the whole job; otherwise only that member restarts.
+//
+// `retry` handles a failure. It uses one of the job's retries, chooses the delay before the next
+// attempt (the *backoff*), and decides whether the scheduler *holds* the member's place, which
+// keeps the capacity from other jobs meanwhile.
+//
+// `recordLoss` handles a lost machine, which uses no retry. The difficulty is that the other
+// members notice the loss first. For example, the machine of rank 1 dies, and rank 0 fails 10
+// seconds later with a broken connection. The pool removes the machine only minutes later. So the
+// `ending` that rank 0 has caused, the stored decision to fail or restart the job, is
+// *provisional*. If a machine is lost before all members have stopped, the failure is *revoked*:
+// the job gets its retry back, and restarts. A gang that restarts single members has no ending, and
+// keeps `recentFailures` for the same purpose.
+
 import type { Millis } from "../../core/base/time.js";
 import { prefersFreeMachine } from "../faults/avoid-machines.js";
 import { avoidanceOf, sendAsks } from "./job-asks.js";
@@ -10,12 +26,18 @@ import { isWorthHolding, wholeJob } from "./retries.js";
 
 /** A job fails after this many early losses in a row, since it may be what kills its machines. */
 const maxEarlyLosses = 5;
-/** A longer run starts the count of losses again, as on spot machines, and the backoff too. */
+/**
+ * A failure or a loss is *early* within this time of the attempt's start. A longer run resets the
+ * backoff, and the count of losses, so that a job on spot machines can go on.
+ */
 const earlyMs = 10 * 60_000;
 /** A peer may notice a lost machine this long before the pool does. */
 const noticeMs = 60_000;
 
-/** Releases a failed member, and restarts it or its whole job if a retry is left. */
+/**
+ * Releases a failed member, and restarts it or its whole job. Fails the job if no retry is left, or
+ * if the member has thrown a `NonRetryableError`.
+ */
 export function retry(job: JobController, attempt: Attempt, failure: string): void {
   const { key, machine, isRetryable } = attempt;
   const { spec, context } = job;
@@ -34,12 +56,15 @@ export function retry(job: JobController, attempt: Attempt, failure: string): vo
   const why = `${what} (retry ${failures} of ${retries})`;
   resetBackoff(job, [attempt]);
   const isEarly = context.timers.now() - attempt.placedAt < earlyMs;
-  // A job that fails by its own fault keeps the machines that it has, since it would have to evict
-  // whichever job took them during its backoff.
+  // A job that has evicted other jobs, and fails by its own fault, *stays put*: it keeps its
+  // machines, or it would have to evict whichever job took them during its backoff. It may leave
+  // after its first failure, and when the machine may be to blame.
   const mayLeave = failures === 1 || (isEarly && isMachineSuspect(job, attempt));
   const staysPut = !mayLeave && job.progress.hasEvicted === true;
   if (isEarly) job.update({ failedEarlyOn: machine });
   const backoffMs = job.getRetries().recordFailure(key, machine, staysPut);
+  // The retry would return to a held place. So none is held if a process outside the pool uses the
+  // device, if jobs like this one are barred from some hardware, or if a better machine is free.
   const keepsCapacity =
     isWorthHolding(spec, backoffMs, job.remaining, staysPut) &&
     !context.withheld.isOccupied(attempt) &&
@@ -54,6 +79,7 @@ export function retry(job: JobController, attempt: Attempt, failure: string): vo
   context.outbox.send([keepsCapacity ? releaseForRetry(spec, key) : release(spec, key)]);
   if (restart === "all")
     return job.stop({ state: "waiting", why, backoffMs, keepsCapacity, isProvisional });
+  // The gang runs on. Remember this failure, and the earlier ones that a loss could still revoke.
   if (spec.gang) {
     const earlier = findRevocable(job, [...job.attempts.values()]);
     job.update({ recentFailures: [...earlier, { at: context.timers.now(), index: indexOf(key) }] });
@@ -63,26 +89,35 @@ export function retry(job: JobController, attempt: Attempt, failure: string): vo
   job.publish(job.attempts.size > 0 ? "running" : "waiting", why);
 }
 
-/** Whether an early failure is the first in a row, or only repeats that of another member there. */
+/**
+ * Whether the machine, rather than the job, may have caused an early failure. That is so for the
+ * first early failure in a row, and for one that only repeats another member's on that machine.
+ */
 function isMachineSuspect({ progress, retries }: JobController, attempt: Attempt): boolean {
   const { key, machine } = attempt;
   if (progress.failedEarlyOn === undefined) return true;
   return progress.failedEarlyOn === machine && !retries?.failedMachines(key).includes(machine);
 }
 
-/** The backoff is for crash loops, so it starts again if one of these attempts has run for long. */
+/**
+ * Resets the backoff of those ended attempts that have run for long. The backoff is meant for crash
+ * loops, and a long run shows that there is none.
+ */
 export function resetBackoff(job: JobController, ended: readonly Attempt[]): void {
   const longRuns = ended.filter(({ placedAt }) => job.context.timers.now() - placedAt >= earlyMs);
   for (const { key } of longRuns) job.retries?.resetBackoff(key);
   if (longRuns.length > 0 && job.progress.failedEarlyOn) job.update({ failedEarlyOn: undefined });
 }
 
-/** Revoking a failure restarts the whole job, which must not repeat a success that counts. */
+/**
+ * Whether the whole job may restart, as it does when a failure is revoked. A job that restarts
+ * single members must not repeat a success, so it qualifies only as a gang that has had none.
+ */
 export function mayRestartWhole({ spec, remaining }: JobController): boolean {
   return spec.restart === "all" || (spec.gang && remaining === spec.members);
 }
 
-/** A member whose machine is silent. */
+/** Finds a running attempt whose machine has stopped sending heartbeats. */
 export function findUnreachable({ attempts, context }: JobController): Attempt | undefined {
   return [...attempts.values()].find(
     ({ machine }) => context.unreachableSince(machine) !== undefined,
@@ -90,9 +125,11 @@ export function findUnreachable({ attempts, context }: JobController): Attempt |
 }
 
 /**
- * Accounts for members that were lost with their machine. Their peers notice first and fail, so a
- * failure is revoked if the job is still stopping for it, or if its gang has run on while the machine
- * was silent. A job that keeps losing machines fails.
+ * Accounts for members that were lost with their machine. It revokes a failure if the job is still
+ * stopping for it, or if its gang has run on while the machine was silent. A job that keeps losing
+ * machines fails.
+ *
+ * @param isPlanned  a planned removal, as after a drain, does not count against the job
  */
 export function recordLoss(
   job: JobController,
@@ -106,6 +143,8 @@ export function recordLoss(
     job.retries?.clear();
     // After a recovery, `remaining` lacks the members that have already stopped.
     const keepsCapacity = ending.keepsCapacity || isWorthHolding(job.spec, 0, job.remaining);
+    // A timeout has used no retry. A cancellation or timeout that came after the revoked ending
+    // (`next`) applies in place of the restart.
     job.update({
       failures: ending.kind === "timeout" ? failures : failures - 1,
       ending: ending.next ?? { state: "waiting", kind: "machine", why, keepsCapacity },
@@ -120,6 +159,7 @@ export function recordLoss(
   job.stop({ state: "failed", kind: "machine", why: `${why}; ${count}` });
 }
 
+/** Gives a gang the retries back that it has used for failures which this loss explains. */
 function revokeRecentFailures(job: JobController, lost: readonly Attempt[]): void {
   const revoked = new Set(findRevocable(job, lost));
   if (revoked.size === 0) return;
@@ -131,7 +171,10 @@ function revokeRecentFailures(job: JobController, lost: readonly Attempt[]): voi
   job.retries?.revoke(revoked.size);
 }
 
-/** The recent failures that the loss of one of these peers would explain. */
+/**
+ * Lists the recent failures that the loss of one of these peers would explain: those of another
+ * member, at a time when the peer's machine may already have been dead.
+ */
 function findRevocable(
   { context, progress }: JobController,
   peers: readonly Attempt[],
@@ -144,7 +187,10 @@ function findRevocable(
   );
 }
 
-/** The counts after these attempts were lost together. A job that restarts whole has one count. */
+/**
+ * Returns the counts of early losses in a row, after these attempts were lost together. A job that
+ * restarts whole has one count, and any other job has one per rank.
+ */
 function countLosses(
   before: JobProgress["losses"],
   lost: readonly Attempt[],

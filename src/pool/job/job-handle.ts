@@ -1,3 +1,13 @@
+// `Job` is the object that `pool.submit` returns. Through it a user reads a job's status, waits for
+// changes, and cancels or changes the job. A job has *members*, like pods, which are numbered by
+// *rank* from 0. Each run of a member is an *attempt*.
+//
+// The handle has no logic of its own. It forwards calls to the job's controller through
+// `HandleMethods`, and reads the state from a `StatusStream`. That is a linked list of status
+// changes, in which each link has a promise of the next. A change is appended only once it is
+// persisted. Each reader follows the list at its own pace, so even a slow `for await` sees waiting,
+// running and succeeded in turn.
+
 import { optional } from "../../core/base/optional.js";
 import type { Millis } from "../../core/base/time.js";
 import type { StartForecast } from "../../query/forecast/start-forecast.js";
@@ -14,48 +24,66 @@ export type JobState = "waiting" | "running" | "succeeded" | "failed" | "cancell
 
 /** A status change of a job. */
 export interface JobChange {
+  /** The state that the job has entered. */
   readonly state: JobState;
   /**
    * The pending reason, the error, or the cause of the change. Text for people; do not parse it.
    */
   readonly why: string;
+  /** When the change happened, in ms since 1970. */
   readonly at: Millis;
 }
 
 /** A job as plain data, for an API or a log. `at` is the time of its last change. */
 export interface JobStatus<Data = unknown, Result = unknown> extends JobChange {
+  /** The job's id, which is unique in its pool. */
   readonly id: string;
+  /** The `name` that the job was submitted with, if any. */
   readonly name?: string;
-  /** This, the next three and `attempts` are always present. */
+  /** The user that the job runs for. Always present. */
   readonly user?: string;
+  /** The path of the job's queue. Always present. */
   readonly queue?: string;
+  /** The job's current priority; higher is scheduled first. Always present. */
   readonly priority?: number;
-  /** Of all members together, in cores, bytes or units. */
+  /** The resources of all members together, in cores, bytes or units. Always present. */
   readonly resources?: Readonly<Record<string, number>>;
-  /** How long each attempt may run: its own limit, or else the pool's maximum. */
+  /** How long each attempt may run, in ms: the job's own limit, or else the pool's maximum. */
   readonly runTimeLimitMs?: Millis;
+  /** Present if the job was submitted as a `service`. */
   readonly service?: true;
+  /** When the job was submitted, in ms since 1970. */
   readonly submittedAt: Millis;
   /** While it waits for the scheduler: when it is likely to start, or why that is unknown. */
   readonly forecast?: StartForecast;
-  /** When its first member was placed. */
+  /** When the job's first member was placed, in ms since 1970. */
   readonly startedAt?: Millis;
+  /** When the job reached its final state, in ms since 1970. */
   readonly endedAt?: Millis;
+  /** A copy of the `data` that the job was submitted with. */
   readonly data: Data;
+  /** The job's members by rank, each with its latest attempt. */
   readonly members: readonly MemberStatus[];
-  /** Every attempt that was placed, by its number and then by rank. */
+  /** The attempts that were placed, by their number and then by rank. Always present. */
   readonly attempts?: readonly MemberStatus[];
+  /** The result of each member, by rank; undefined if it has none, or if that was not kept. */
   readonly results: readonly (Result | undefined)[];
 }
 
-/** Why a waiting job stays off a suspect device or machine, and the last error there. */
+/**
+ * Why a waiting job stays off a device or machine on which similar jobs keep failing, with the last
+ * error there and the name of that machine.
+ */
 export type Doubt = Readonly<Record<"why" | "error" | "machine", string>>;
 
-/** What a job handle needs from its controller. */
+/** What a job handle needs from its controller. `Job` describes the members of the same name. */
 export interface HandleMethods {
+  /** What the pool has stored about the job since its submission, such as its start. */
   readonly progress: () => JobProgress;
+  /** The path of the job's current queue. */
   readonly queue: () => string;
   readonly why: () => string;
+  /** The full pending reason; undefined if there is no more to say than `why`. */
   readonly explain: () => string | undefined;
   /** @internal */
   readonly forecast: () => StartForecast | undefined;
@@ -65,7 +93,9 @@ export interface HandleMethods {
   readonly setPriority: (priority: number) => Promise<void>;
   /** @internal */
   readonly setRunTimeLimit: (limit: string | Millis) => Promise<void>;
+  /** The job's validated options. */
   readonly spec: JobSpec;
+  /** The history of the job's attempts. */
   readonly records: MemberRecords;
 }
 
@@ -83,6 +113,7 @@ export class Job<Data = unknown, Result = unknown> implements AsyncIterable<JobC
     this.#methods = methods;
   }
 
+  /** The job's state, as of its last persisted change. */
   get state(): JobState {
     return this.statuses.latest.change.state;
   }
@@ -110,17 +141,17 @@ export class Job<Data = unknown, Result = unknown> implements AsyncIterable<JobC
     return this.#methods.records.results as (Result | undefined)[];
   }
 
-  /** @internal */
+  /** @internal The attempts that were placed, by their number and then by rank. */
   get attempts(): readonly MemberStatus[] {
     return this.#methods.records.attempts;
   }
 
-  /** @internal */
+  /** @internal Why the job stays off suspect hardware; undefined if it does not. */
   get doubt(): Doubt | undefined {
     return this.#methods.doubt();
   }
 
-  /** @internal What lists are filtered by, without the cost of a whole status. */
+  /** @internal The fields that lists are filtered by, without the cost of a whole status. */
   get identity(): { name?: string; user: string; queue: string } {
     const { name, user } = this.#methods.spec;
     return { ...optional("name", name), user, queue: this.#methods.queue() };
@@ -136,7 +167,10 @@ export class Job<Data = unknown, Result = unknown> implements AsyncIterable<JobC
     return this.awaitEnd();
   }
 
-  /** The pending reason in full: the numbers, the largest consumers, what would help, and its likely start. */
+  /**
+   * The pending reason in full: the numbers, the largest consumers, what would help, and the job's
+   * likely start. For a job without such a reason, it is the same as `why`.
+   */
   explain(): string {
     return this.#methods.explain() ?? this.why;
   }
@@ -165,7 +199,7 @@ export class Job<Data = unknown, Result = unknown> implements AsyncIterable<JobC
     return this.#methods.setRunTimeLimit(limit);
   }
 
-  /** The current status. */
+  /** The job's current status, as plain data. */
   toJSON(): JobStatus<Data, Result> {
     const { id, state, why, data, members, results } = this;
     const { spec } = this.#methods;
@@ -193,15 +227,18 @@ export class Job<Data = unknown, Result = unknown> implements AsyncIterable<JobC
     };
   }
 
+  /** Yields the current status and each later change, until the job ends or the pool is closed. */
   async *[Symbol.asyncIterator](): AsyncGenerator<JobChange, void, undefined> {
     let link: StatusLink | null = this.statuses.latest;
     for (; link !== null; link = await link.next) {
       const { change } = link;
+      // A reason can change without a change of state, so the latest change gets the current one.
       yield link === this.statuses.latest ? { ...change, why: this.why } : change;
       if (isOver(change.state)) return;
     }
   }
 
+  /** Follows the changes to the final one. A null link means that the pool was closed. */
   private async awaitEnd(): Promise<JobChange> {
     let link: StatusLink | null = this.statuses.latest;
     for (; link !== null; link = await link.next) {

@@ -8,7 +8,9 @@ export interface Ending {
   /** `waiting`: the whole job restarts. */
   readonly state: Exclude<JobState, "running">;
   readonly why: string;
-  /** The reason that the members get. Absent: `cancelled` or `sibling`, by the state. */
+  /**
+   * The reason that the members get. Absent: `cancelled` for that state, and otherwise `sibling`.
+   */
   readonly kind?: StopCause["kind"];
   /** The delay before the restart. Absent: none. */
   readonly backoffMs?: Millis;
@@ -16,11 +18,11 @@ export interface Ending {
   readonly keepsCapacity?: boolean;
   /** A member has failed, perhaps only because another's machine is gone. A loss revokes this. */
   readonly isProvisional?: boolean;
-  /** A cancellation or timeout that came later, and applies if this is revoked. */
+  /** A cancellation or timeout that came later, and applies if this ending is revoked. */
   readonly next?: Ending;
 }
 
-/** When the member with this rank failed. */
+/** When a member failed. `index` is its rank. */
 export interface RecentFailure {
   readonly at: Millis;
   readonly index: number;
@@ -28,7 +30,7 @@ export interface RecentFailure {
 
 /** What the scheduler's state does not record about a job. Persisted as JSON. */
 export interface JobProgress extends EndedRecords {
-  /** How often the whole job has been submitted. */
+  /** Counts from 1, and increases whenever the whole job restarts. */
   readonly round: number;
   /** Failed attempts, over all members. */
   readonly failures: number;
@@ -36,24 +38,31 @@ export interface JobProgress extends EndedRecords {
   readonly recentFailures?: readonly RecentFailure[];
   /** Null unless the job is being stopped or has ended. */
   readonly ending: Ending | null;
+  /** When the job reached its final state; null until then. */
   readonly endedAt: Millis | null;
   /** When its first member was placed. */
   readonly startedAt?: Millis;
   /** The queue that the placement rules chose. Default: that of its spec. */
   readonly queue?: string;
-  /** It waits for the jobs in its `after`, and has no application yet. False: it did.  */
+  /**
+   * True while the job waits for the jobs in its `after`, and has no application yet. False once
+   * they have succeeded, and absent if the job never had to wait.
+   */
   readonly isBlocked?: boolean;
-  /** By scope, how many machines in a row were lost soon after the start. */
+  /**
+   * How many machines in a row were lost soon after the start: by rank, or under `"all"` for a job
+   * that restarts whole.
+   */
   readonly losses?: Readonly<Record<string, number>>;
-  /** It has preempted another job. */
+  /** Whether the job has ever preempted another job. */
   readonly hasEvicted?: boolean;
   /** The machine of its last failure soon after a start, unless a long run has followed. */
   readonly failedEarlyOn?: string | undefined;
   /** When its user cancelled it, or a command first showed them its failure. */
   readonly reportedAt?: Millis;
-  /** If it failed because of its `after`: the id of the job or array with which that began. */
+  /** If the job failed because of its `after`: the id of the job or array that failed first. */
   readonly cause?: string;
-  /** From `setPriority`; replaces that of the spec. */
+  /** The priority from `setPriority`, which replaces that of the spec. */
   readonly priority?: number;
 }
 

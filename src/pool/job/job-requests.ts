@@ -1,3 +1,16 @@
+// This file translates a pool's job into requests for the scheduler. Its functions only build the
+// requests; the caller sends them.
+//
+// To the scheduler, a job is an *application*. Each run of one of its members, an *attempt*, is
+// first an *ask* (like a pending pod) and then an *allocation* (like a bound pod). A *task group*
+// is a set of equal members, and a *gang* is a job whose members start together. The scheduler can
+// *hold* the place of a member that has ended, which keeps its capacity for the next attempt.
+//
+// The ask and the allocation of an attempt share a key, `<rank>.<round>.<attempt in the round>`.
+// The round increases when the whole job restarts, and the last number when only the member does.
+// For example, rank 2 starts as `2.1.1`. Its second attempt is `2.1.2` if it restarts alone, and
+// `2.2.1` if the whole job restarts.
+
 import { optional } from "../../core/base/optional.js";
 import type { Millis } from "../../core/base/time.js";
 import type {
@@ -17,15 +30,18 @@ import { selectorTag } from "../machines/selector.js";
 import type { JobSpec } from "./job-spec.js";
 import { combineAmounts, taskGroupOf, taskGroupsOf } from "./task-groups.js";
 
+/** The policy of an ordinary member. Under all three policies, a member may preempt other jobs. */
 const preemptible: PreemptionPolicy = { allowPreemptSelf: true, allowPreemptOther: true };
+/** The member may be preempted, but not just to move it to another machine. */
 const immovable: PreemptionPolicy = { ...preemptible, movable: false };
+/** The policy of a job with `evictable: false`. */
 const neverPreempted: PreemptionPolicy = {
   allowPreemptSelf: false,
   allowPreemptOther: true,
   neverPreempt: true,
 };
 
-/** The allocation keys of a round's first attempts: `<index>.<round>.<attempt in the round>`. */
+/** The keys of all members' first attempts in a round, by rank. */
 export function firstKeys({ members }: JobSpec, round: number): string[] {
   const keys: string[] = [];
   for (let index = 0; index < members; index++) keys.push(`${index}.${round}.1`);
@@ -38,24 +54,25 @@ export function nextKey(key: string): string {
   return `${key.slice(0, dot)}${Number(key.slice(dot)) + 1}`;
 }
 
-/** The member's index, from 0. */
+/** The rank of the member in a key, from 0. */
 export function indexOf(key: string): number {
   return Number.parseInt(key, 10);
 }
 
-/** How often the whole job had been submitted, from 1. */
+/** The round in a key, from 1. */
 export function roundOf(key: string): number {
   return Number(key.split(".")[1]);
 }
 
-/** The member's attempt, from 1. */
+/** The number of the attempt in a key, from 1. Both `2.1.2` and `2.2.1` are second attempts. */
 export function attemptOf(key: string): number {
   const dot = key.lastIndexOf(".");
   return Number(key.slice(key.indexOf(".") + 1, dot)) + Number(key.slice(dot + 1)) - 1;
 }
 
 /**
- * Registers a job.
+ * The request that adds a job's application. For a gang, it declares how many members of each task
+ * group must start together.
  *
  * @param remaining  the keys of the members that have not succeeded yet. Default: all members
  */
@@ -67,7 +84,8 @@ export function addApplication(spec: JobSpec, remaining?: readonly string[]): Ad
     queueName: queue,
     ugi: groups.length === 0 ? { user } : { user, groups },
     sortKey,
-    // A requeued job keeps its age. Unlike the clock, the key never goes back.
+    // A job that is added again keeps its age. `sortKey` is the time of its first submission,
+    // adjusted so that it increases from job to job even if the clock is set back.
     submittedAt: Math.floor(sortKey),
     ...optional("runTimeLimitMs", spec.runTimeLimitMs),
     ...(spec.service && { tags: { [serviceTag]: "true" } }),
@@ -75,6 +93,7 @@ export function addApplication(spec: JobSpec, remaining?: readonly string[]): Ad
   if (!spec.gang) return request;
   const all = taskGroupsOf(spec);
   const isWhole = remaining === undefined || remaining.length === spec.members;
+  // Members that have succeeded do not run again, so count only the remaining ones of each group.
   const names = isWhole ? undefined : remaining.map((key) => taskGroupOf(spec, indexOf(key)).name);
   const left = all.map((group) => ({
     ...group,
@@ -84,7 +103,8 @@ export function addApplication(spec: JobSpec, remaining?: readonly string[]): Ad
     optional("topology", topology && (isWhole ? topology : withoutSegments(topology)));
   return {
     ...request,
-    // With `gang`, this only lets the scheduler reject a gang above the maximum of its queue.
+    // The gang's total size. It creates no placeholders here, and only lets the scheduler reject a
+    // gang above the maximum of its queue.
     placeholderAsk: combineAmounts(left, (total, amount, members) => total + amount * members),
     gang: {
       taskGroups: left.map((group) => ({
@@ -92,18 +112,29 @@ export function addApplication(spec: JobSpec, remaining?: readonly string[]): Ad
         minMember: group.members,
         ...topologyOf(group),
       })),
+      // A job that restarts whole is also preempted whole.
       disruption: spec.restart === "all" ? "gang" : "member",
       ...topologyOf(spec),
     },
   };
 }
 
-/** The rest of a gang need not divide into segments, so their level becomes a preference. */
+/**
+ * The topology request for the rest of a gang. A *segment* is a fixed number of members that must
+ * share a domain, such as a rack. The rest need not divide into segments, so their level becomes a
+ * preference, unless the request has its own.
+ */
 function withoutSegments({ segment, ...levels }: TopologyRequest): TopologyRequest {
   return { ...optional("preferred", segment?.required), ...levels };
 }
 
-/** Asks for one attempt of a member. */
+/**
+ * The request for one attempt of a member.
+ *
+ * @param extra  tags for the pool's node filter, such as the machines to avoid
+ * @param gracePeriodMs  how long the member may take to stop. It is sent only if it exceeds what
+ *   the scheduler assumes by default
+ */
 export function ask(
   spec: JobSpec,
   key: string,
@@ -113,7 +144,8 @@ export function ask(
   let tags = spec.selector ? { ...extra, [selectorTag]: JSON.stringify(spec.selector) } : extra;
   if (gracePeriodMs > defaultTerminationGraceMs) tags = { ...tags, ...graceTag(gracePeriodMs) };
   const group = taskGroupOf(spec, indexOf(key));
-  // By its rank, a retry finds the place that is held for it among those of its gang.
+  // The scheduler needs the rank within the task group for a topology. A gang's retry also needs
+  // it, to find the place that is held for this member.
   const needsRank = spec.topology ?? group.topology ?? (spec.gang && spec.retries > 0);
   return {
     kind: "ask",
@@ -137,17 +169,21 @@ function preemptionPolicyOf({
   members,
 }: JobSpec): PreemptionPolicy {
   if (!evictable) return neverPreempted;
-  // The scheduler would move one such member alone, and the others would restart without a place.
+  // These members are no gang, but restart together. The scheduler would move one of them alone,
+  // and the rest would restart without a place.
   const restartsOthers = !gang && restart === "all" && members > 1;
   return movable && !restartsOthers ? preemptible : immovable;
 }
 
-/** Without a limit on the grace period, a preemptor waits two hours for a victim. */
+/**
+ * The tag that tells the scheduler, in seconds, how long to wait for a preempted member to stop. An
+ * unlimited grace period is sent as two hours.
+ */
 function graceTag(ms: Millis): AllocationAsk["tags"] {
   return { [terminationGraceTag]: String(Number.isFinite(ms) ? Math.ceil(ms / 1000) : 7200) };
 }
 
-/** Reports a member that is already running. */
+/** The request that reports a member which is already running on a node. */
 export function existingAllocation(
   spec: JobSpec,
   { key, nodeID, placedAt }: Allocation,
@@ -156,7 +192,12 @@ export function existingAllocation(
   return { ...member, kind: "allocation", nodeID, placedAt, resourcePerAlloc: resourceAsk };
 }
 
-/** Releases an allocation, or confirms a release that the scheduler requested. */
+/**
+ * The request that releases an allocation, or confirms a release that the scheduler has asked for.
+ *
+ * @param terminationType  by default, the pool (the "resource manager") has ended the member itself
+ * @param succeeded  the member has finished its work, so its gang needs one member fewer
+ */
 export function release(
   { id: applicationID }: Pick<JobSpec, "id">,
   allocationKey: string,

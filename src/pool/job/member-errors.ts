@@ -8,9 +8,9 @@ export class NonRetryableError extends Error {
 
 /** How a process failed. Empty if the member was no process, or did not start. */
 export interface Exit {
-  /** Of a process that failed. */
+  /** The exit code of a process that has failed. */
   readonly exitCode?: number;
-  /** The signal that killed it, such as `"SIGKILL"`. */
+  /** The signal that killed the process, such as `"SIGKILL"`. */
   readonly signal?: string;
 }
 
@@ -24,7 +24,10 @@ export class ExitError extends Error {
   }
 }
 
-/** The stores of ganger 0.6 and earlier have the exit only in the error's text. */
+/**
+ * Reads the exit code or signal from an error's text, the only place where stores of ganger 0.6 and
+ * earlier have it.
+ */
 export function parseOldExit(error = ""): Exit {
   const [, code, signal] = /^exit (?:(\d+)|(SIG\w+))/.exec(error) ?? [];
   return { ...(code && { exitCode: Number(code) }), ...(signal && { signal }) };

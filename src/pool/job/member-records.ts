@@ -1,3 +1,17 @@
+// This file keeps the history that `job.members`, `job.results` and a job's `attempts` show. A job
+// has *members*, numbered by *rank*, and each run of a member is an *attempt* with one record. An
+// attempt is identified by its allocation key, `<rank>.<round>.<attempt in the round>`, in which
+// the round increases when the whole job restarts.
+//
+// Each member has one *latest* record. When its next attempt starts, that record is *superseded*:
+// it moves to the earlier records, loses its result, and keeps only a short error.
+//
+// Writes are kept few. A running attempt is usually not stored, because recovery finds it in the
+// scheduler's state. An attempt that ends is stored under a key of its own. When the job ends,
+// those keys are deleted, and all records move into the job's *progress*, its one stored status
+// value. For example, a job with one member that succeeds at once never writes a key for its
+// attempt.
+
 import { optional } from "../../core/base/optional.js";
 import type { Millis } from "../../core/base/time.js";
 import { shorten } from "../../host/render-error.js";
@@ -12,15 +26,22 @@ import { type Exit, parseOldExit } from "./member-errors.js";
 export interface MemberStatus
   extends Partial<Pick<Member<unknown>, "key" | "attempt" | "machine" | "devices">>,
     Exit {
+  /** The member's rank in its job, from 0. */
   readonly index: number;
-  /** `stopped`: it was aborted, or lost with its machine. */
+  /** The state of the attempt. `stopped` means that it was aborted, or lost with its machine. */
   readonly state: "waiting" | "running" | "succeeded" | "failed" | "stopped";
-  /** Why it failed or was stopped, or a warning about its success, such as that its result was not kept. */
+  /**
+   * Why the attempt failed or was stopped, or a warning about its success, such as that its result
+   * was not kept.
+   */
   readonly error?: string;
   /** Why it was `stopped`, as in the `reason` of its signal. */
   readonly stoppedBy?: StopCause["kind"];
-  /** This and `endedAt` are absent if the attempt ended under ganger 0.6 or earlier. */
+  /**
+   * When the attempt was placed, in ms since 1970. Absent if it ended under ganger 0.6 or earlier.
+   */
   readonly startedAt?: Millis;
+  /** When the attempt ended, in ms since 1970. Absent if it ended under ganger 0.6 or earlier. */
   readonly endedAt?: Millis;
 }
 
@@ -30,7 +51,7 @@ export interface MemberRecord extends Omit<MemberStatus, "index" | "attempt"> {
   readonly key: string;
   /** When a recovery last started it again. Its time limit counts from then. */
   readonly restartedAt?: Millis;
-  /** JSON text. */
+  /** The result of an attempt that has succeeded, as JSON text. */
   readonly result?: string;
 }
 
@@ -38,25 +59,34 @@ export interface MemberRecord extends Omit<MemberStatus, "index" | "attempt"> {
 export interface EndedRecords {
   /** The last attempt of each member. */
   readonly members?: readonly MemberRecord[];
+  /** The attempts that later ones have superseded. */
   readonly earlier?: readonly MemberRecord[];
 }
 
-/** Limits on results and errors, in characters of JSON, since thousands of jobs are retained. */
+/**
+ * The most characters that are kept of one member's result (as JSON) or error. There is a limit
+ * because thousands of jobs are retained.
+ */
 export const maxResultLength = 16_384;
+/** The same limit for all members of a job together, which share it equally. */
 const maxJobLength = 1_048_576;
-/** A job may restart without end. It keeps this many earlier attempts, or ten for each member. */
+/**
+ * How many earlier attempts a job keeps, or ten per member if that is more. There is a limit
+ * because a job may restart without end.
+ */
 const maxEarlier = 1000;
 const maxEarlierErrorLength = 200;
 
-/**
- * The attempts of a job's members. Each is stored when it ends. When the job ends,
- * all records move into its progress.
- */
+/** The records of the attempts of one job. */
 export class MemberRecords {
-  /** By rank. */
+  /** The latest record of each member, by rank. A member that waits may have none. */
   private readonly latest = new Map<number, MemberRecord>();
+  /** The superseded records, oldest first. */
   private readonly earlier: MemberRecord[];
-  /** By allocation key, the last segment of its stored key. Up to ganger 0.6, that was the rank. */
+  /**
+   * For each attempt that is stored, by allocation key, the last segment of its key in the store.
+   * That is the allocation key again, or the rank if ganger 0.6 or earlier has written it.
+   */
   private readonly storedSuffixes = new Map<string, string>();
 
   constructor(
@@ -91,7 +121,12 @@ export class MemberRecords {
     });
   }
 
-  /** Continues with the stored attempts of a job that has not ended, and is in this round. */
+  /**
+   * Loads the stored attempts of a job that has not ended.
+   *
+   * @param stored  the records, by the last segment of their keys in the store
+   * @param round  the job's current round. A success of an earlier round no longer counts
+   */
   recover(stored: ReadonlyMap<string, MemberRecord>, round: number): void {
     for (const [suffix, record] of [...stored].sort(([, a], [, b]) => byAttempt(a, b))) {
       this.storedSuffixes.set(record.key, suffix);
@@ -100,8 +135,13 @@ export class MemberRecords {
     }
   }
 
-  /** @param mustStore  recovery could not read this start from the allocation */
+  /**
+   * Records an attempt as running.
+   *
+   * @param mustStore  true if recovery could not read `startedAt` from the allocation
+   */
   recordStart({ key, machine, devices }: Attempt, startedAt: Millis, mustStore: boolean): void {
+    // A recovered attempt that has a stored record keeps it, with its true start.
     if (this.storedSuffixes.has(key)) return;
     const hasDevices = Object.keys(devices).length > 0;
     this.set(
@@ -110,11 +150,15 @@ export class MemberRecords {
     );
   }
 
+  /** Stores when a recovery has started an attempt again, since its time limit counts from then. */
   recordRestart({ key, placedAt: restartedAt }: Attempt): void {
     const record = this.latest.get(indexOf(key));
     if (record?.key === key) this.set({ ...record, restartedAt }, true);
   }
 
+  /**
+   * Records an attempt as `stopped` if the pool had decided to stop it, and otherwise as `failed`.
+   */
   recordFailure(attempt: Attempt, failure: string): void {
     const { stopReason, exit } = attempt;
     const error = shorten(stopReason?.why ?? failure, this.maxLength);
@@ -122,32 +166,39 @@ export class MemberRecords {
     else this.recordEnd(attempt, { state: "stopped", error, stoppedBy: stopReason.kind });
   }
 
-  /** @param isLast  the job ends in the same call, so the attempt need not be stored */
+  /**
+   * Records a success with its result, and warns if the result cannot be kept.
+   *
+   * @param isLast  the job ends in the same call, so the attempt needs no key of its own
+   */
   recordSuccess(attempt: Attempt, isLast: boolean): void {
     const outcome = encodeResult(attempt.result, this.maxLength);
     if (outcome.error) this.context.warnings.report(outcome.error, ` (job "${this.spec.id}")`);
     this.recordEnd(attempt, { state: "succeeded", ...outcome }, !isLast);
   }
 
-  /** The whole job runs again, so its successes no longer count. */
+  /** Supersedes all successes, because the whole job runs again. */
   restart(): void {
     for (const record of this.latest.values())
       if (record.state === "succeeded") this.supersede(record);
   }
 
-  /** Returns all records, for the caller to persist. */
+  /** Deletes the keys of the single attempts, and returns all records for the caller to persist. */
   end(): EndedRecords {
     const { latest, earlier } = this;
     for (const key of this.storedSuffixes.keys()) this.deleteStored(key);
     return { members: [...latest.values()], ...(earlier.length > 0 && { earlier }) };
   }
 
+  /** The most characters of a result or an error that one member of this job may keep. */
   private get maxLength(): number {
     return Math.min(maxResultLength, Math.floor(maxJobLength / this.spec.members));
   }
 
+  /** Converts a record into what users see, which has the member's pool-wide key. */
   private statusOf(record: MemberRecord): MemberStatus {
     const { key, result: _result, restartedAt: _restartedAt, devices = {}, ...rest } = record;
+    // Only a record of ganger 0.6 or earlier lacks its start. Its exit code is in the error's text.
     const exit = rest.startedAt === undefined && parseOldExit(rest.error);
     const names = { key: memberKeyOf(this.spec, key), attempt: attemptOf(key) };
     return { index: indexOf(key), ...rest, ...exit, ...names, devices };
@@ -156,11 +207,12 @@ export class MemberRecords {
   private recordEnd(attempt: Attempt, outcome: Omit<MemberRecord, "key">, mustStore = true): void {
     const { key, endedAt: at = this.context.timers.now() } = attempt;
     const running = this.latest.get(indexOf(key));
-    // The clock may have been set back meanwhile.
+    // The clock may have been set back meanwhile, and an end must not precede its start.
     const endedAt = Math.max(at, running?.startedAt ?? at);
     this.set({ ...running, key, ...outcome, endedAt }, mustStore);
   }
 
+  /** Makes a record its member's latest, and supersedes that of an earlier attempt. */
   private set(record: MemberRecord, mustStore = false): void {
     const { key } = record;
     const previous = this.latest.get(indexOf(key));
@@ -171,6 +223,7 @@ export class MemberRecords {
     this.context.outbox.persist(jobValue("member", `${this.spec.id}/${key}`, record));
   }
 
+  /** Moves a latest record to the earlier ones, and drops the oldest of those above the limit. */
   private supersede({ result: _result, error, ...record }: MemberRecord): void {
     this.latest.delete(indexOf(record.key));
     this.earlier.push({
@@ -193,7 +246,10 @@ function byAttempt(a: MemberRecord, b: MemberRecord): number {
   return attemptOf(a.key) - attemptOf(b.key) || indexOf(a.key) - indexOf(b.key);
 }
 
-/** A result with its agent's warning, such as that it could not be encoded. */
+/**
+ * A member's result together with a warning from the machine that ran it, such as that the result
+ * could not be encoded.
+ */
 export class WarnedResult {
   constructor(
     readonly value: unknown,
@@ -201,7 +257,10 @@ export class WarnedResult {
   ) {}
 }
 
-/** A result as JSON text, or why it is not kept. The member has succeeded either way. */
+/**
+ * Encodes a result as JSON text. If it is too long or is not JSON, returns an `error` that says so
+ * instead. The member has succeeded either way.
+ */
 export function encodeResult(
   value: unknown,
   maxLength: number,
@@ -211,8 +270,9 @@ export function encodeResult(
     return { error: value.error, ...encodeResult(value.value, maxLength) };
   const tooLong = new RangeError();
   let left = maxLength;
-  // Gives up early, because a member may resolve to something huge. A buffer is measured before
-  // JSON.stringify turns it into an array.
+  // This replacer for `JSON.stringify` subtracts a lower bound of each value's length, and gives up
+  // early, because a member may resolve to something huge. A buffer is measured through its parent,
+  // before `JSON.stringify` turns it into an array.
   const measure = (_: string, item: unknown): unknown => {
     if (typeof item === "string") left -= item.length;
     else if (item !== undefined) left -= 1;
@@ -222,6 +282,7 @@ export function encodeResult(
     return item;
   };
   try {
+    // The array serves as the parent, in case the result itself is a buffer.
     measure("", [value]);
     const result: string | undefined = JSON.stringify(value, measure);
     if ((result?.length ?? 0) > maxLength) throw tooLong;

@@ -8,7 +8,10 @@ import { addApplication, existingAllocation, releaseForRetry } from "./job-reque
 import type { Attempt } from "./member.js";
 import { isWorthHolding } from "./retries.js";
 
-/** That of an agent with default settings. It also stands in for executors without heartbeats. */
+/**
+ * The heartbeat timeout of an agent with default settings. It also stands in for executors without
+ * heartbeats.
+ */
 const defaultHeartbeatTimeoutMs = leaseTimesOf(undefined).timeoutMs;
 /** Time for the pool to notice the last end, and for the gang to get a reservation. */
 const marginMs = 3 * 60_000;
@@ -34,7 +37,10 @@ export function holdForRestart(
   ]);
 }
 
-/** Releases the members that a gang has lost with a machine. Returns whether it keeps its places. */
+/**
+ * Releases the members that a gang has lost with a machine, and has their places held. Returns
+ * false, and sends nothing, if the job keeps no places.
+ */
 export function holdAfterLoss(job: JobController, lost: readonly Attempt[]): boolean {
   const { spec, context, progress, remaining, attempts } = job;
   const isHeld = progress.ending

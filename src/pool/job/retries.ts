@@ -1,3 +1,19 @@
+// This file decides when and where a failed member of a job runs again. It has two kinds of timer:
+//
+// - The *backoff* is the delay before the retry is sent to the scheduler as an *ask*. By default it
+//   is 0 after the first failure, and then 1 s, 2 s, 4 s and so on, up to 5 minutes.
+// - The *avoidance* is the time in which the retry refuses the machines on which it has failed. It
+//   ends at most 3 minutes after the backoff. From then on, the retry merely prefers other
+//   machines.
+//
+// Failures are counted per *scope*. That is the member's rank if members run and restart
+// independently, and otherwise `wholeJob`. A *key* identifies one attempt of one member.
+//
+// During a backoff the scheduler may *hold* the member's place, which keeps its capacity from other
+// jobs. A hold expires after `defaultGracePeriodMs`, 5 minutes, so several limits here stay below
+// that. A job *stays put* if it has evicted other jobs and keeps failing by its own fault. It then
+// keeps its machines, so that it need not evict again for each retry.
+
 import type { Millis } from "../../core/base/time.js";
 import { defaultGracePeriodMs } from "../../core/model/application/gang.js";
 import { jobValue, type StoredJob } from "../store/stored-values.js";
@@ -7,10 +23,14 @@ import type { JobSpec } from "./job-spec.js";
 
 /** The failures of an independent member, or of a job whose members depend on each other. */
 export interface FailureHistory {
+  /** The failures since the backoff was last reset. It determines the next backoff. */
   readonly count: number;
-  /** Where they happened, latest last. */
+  /** The machines on which the failures happened, latest last. */
   readonly machines: readonly string[];
-  /** Until then, the retry waits for other machines. Absent in stores of earlier versions. */
+  /**
+   * Until this time, the retry waits for other machines. Absent after `revoke`, and in stores of
+   * earlier versions.
+   */
   readonly avoidUntil?: Millis;
 }
 
@@ -29,17 +49,22 @@ const defaultDelayMs = 1000;
 const maxDelayMs = 5 * 60_000;
 /** Other machines may stay busy for ever, so a retry waits for them only this long. */
 const maxAvoidanceMs = 3 * 60_000;
-/** A retry must take its held place before that expires. */
+/**
+ * The longest avoidance of a gang whose places may be held. It must take them before they expire.
+ */
 const maxHeldWaitMs = defaultGracePeriodMs - 30_000;
 /** Bounds the size of stored values and ask tags. */
 const maxRememberedMachines = 100;
 
-/** A gang that is stopped for this long lets other jobs use its machines. */
+/** A gang that restarts whole gives up its places during a backoff of this length or more. */
 const longBackoffMs = 60_000;
 
 /**
- * Whether capacity is held during a backoff. A gang would otherwise have to collect it again, and
- * its running members would wait. An independent member only waits for its turn.
+ * Whether a job's places are held during a backoff. A gang would otherwise have to collect its
+ * capacity again, and its running members would wait. An independent member only waits for its
+ * turn, so its place is held only if the job stays put.
+ *
+ * @param unfinished  how many members have not succeeded
  */
 export function isWorthHolding(
   { gang, restart, members }: JobSpec,
@@ -47,17 +72,23 @@ export function isWorthHolding(
   unfinished: number,
   staysPut = false,
 ): boolean {
+  // Any job that stays put keeps its places, unless it restarts whole after a success (see below).
   if (staysPut && backoffMs > 0 && backoffMs < defaultGracePeriodMs)
     return restart === "member" || unfinished === members;
   if (!gang) return false;
-  // A success lowers the gang's minimum, so a whole restart then needs a new application.
+  // A success lowers the number of members that the scheduler starts together. A whole restart then
+  // needs a new application (the scheduler's record of the job), and the places go with the old
+  // one.
   if (restart === "all") return unfinished === members && backoffMs < longBackoffMs;
+  // Only the failed member restarts. Its peers wait for it, so hold its place if the hold lasts.
   return members > 1 && backoffMs < defaultGracePeriodMs;
 }
 
 /** The failure history and the backoff timers of one job. Both are persisted. */
 export class Retries {
+  /** The history of each scope that has failed. */
   private readonly failures = new Map<string, FailureHistory>();
+  /** The running backoffs, by the key of the next attempt, or under `wholeJob`. */
   private readonly backoffs = new Map<string, { dueAt: Millis; cancel: () => void }>();
   /** By scope, the cancellation of the timer that ends the wait for other machines. */
   private readonly avoidances = new Map<string, () => void>();
@@ -68,7 +99,9 @@ export class Retries {
     private readonly listener: RetryListener,
   ) {}
 
-  /** The members in backoff. The scheduler has neither an ask nor an allocation for them. */
+  /**
+   * How many members are in backoff. The scheduler has neither an ask nor an allocation for them.
+   */
   get membersInBackoff(): number {
     return this.backoffs.has(wholeJob) ? this.spec.members : this.backoffs.size;
   }
@@ -83,7 +116,10 @@ export class Retries {
     return [...this.backoffs.values()].reduce((at, { dueAt }) => Math.min(at, dueAt), Infinity);
   }
 
-  /** Continues from the store. */
+  /**
+   * Loads the stored histories, and starts the timers again. Each is cut to its longest possible
+   * length, in case the clock has been set back.
+   */
   recover({ failures, backoffs }: StoredJob): void {
     const now = this.context.timers.now();
     for (const [scope, history] of failures) {
@@ -96,9 +132,11 @@ export class Retries {
   }
 
   /**
-   * Records a failed attempt, and returns the backoff before the next one.
+   * Records a failed attempt, starts its avoidance, and returns the backoff before the next
+   * attempt. The caller starts that backoff.
    *
-   * @param staysPut  it does not wait for other machines, and its backoff does not outgrow a hold
+   * @param staysPut  the retry avoids no machine, and its backoff grows only to 3 minutes, so that
+   *   its held place does not expire
    */
   recordFailure(key: string, machine: string, staysPut: boolean): Millis {
     const scope = this.scopeOf(key);
@@ -106,6 +144,7 @@ export class Retries {
     const earlier = this.failedMachines(key).filter((name) => name !== machine);
     const machines = [...earlier, machine].slice(-maxRememberedMachines);
     const { retryDelayMs = defaultDelayMs } = this.spec;
+    // The exponent is capped, so that the power stays finite.
     const doubledMs = count === 1 ? 0 : retryDelayMs * 2 ** Math.min(count - 2, 32);
     const backoffMs = this.clampDelay(doubledMs, staysPut ? maxAvoidanceMs : maxDelayMs);
     const mayBeHeld = this.spec.gang && backoffMs < defaultGracePeriodMs;
@@ -128,7 +167,9 @@ export class Retries {
     this.context.outbox.persist(jobValue("failures", this.pathOf(scope), history));
   }
 
-  /** Takes back failures of a gang, so that they cause no later backoff or wait for other machines. */
+  /**
+   * Takes back failures of a gang, so that they cause no later backoff or wait for other machines.
+   */
   revoke(failures: number): void {
     const before = this.failures.get(wholeJob);
     if (before === undefined) return;
@@ -138,13 +179,13 @@ export class Retries {
     this.avoidFor(wholeJob, 0);
   }
 
-  /** Cancels the timer of an independent member that has succeeded. */
+  /** Cancels the avoidance timer of an independent member that has succeeded. */
   recordSuccess(key: string): void {
     const scope = this.scopeOf(key);
     if (scope !== wholeJob) this.avoidances.get(scope)?.();
   }
 
-  /** Whether the attempt with this key may still wait for machines that it has not failed on. */
+  /** Whether the avoidance of the attempt with this key is still running. */
   mayWait(key: string): boolean {
     const scope = this.scopeOf(key);
     const { avoidUntil = Infinity } = this.failures.get(scope) ?? {};
@@ -156,7 +197,7 @@ export class Retries {
     return this.failures.get(this.scopeOf(key))?.machines ?? [];
   }
 
-  /** Schedules the attempt with this key, or the restart of the `wholeJob`. */
+  /** Starts and persists the backoff of the attempt with this key, or that of the `wholeJob`. */
   backOff(key: string, delayMs: Millis): void {
     const { outbox, timers } = this.context;
     const dueAt = timers.now() + delayMs;
@@ -186,10 +227,17 @@ export class Retries {
     this.context.avoidingGangs.delete(this.spec.id);
   }
 
+  /**
+   * Sets the avoidance of a scope to end in `ms`, and then tells the listener.
+   *
+   * @param key  the one ask that the avoidance concerns. Default: all asks of the job
+   */
   private avoidFor(scope: string, ms: Millis, key?: string): void {
     const { outbox, timers, avoidingGangs } = this.context;
     const { id, gang } = this.spec;
     this.avoidances.get(scope)?.();
+    // Two gangs can each hold the machines that the other waits for. `avoidingGangs` detects that,
+    // and ends the wait through this callback.
     if (gang && ms > 0) avoidingGangs.add(id, () => this.avoidFor(scope, 0));
     const cancel = timers.after(ms, () => {
       this.avoidances.delete(scope);
@@ -206,6 +254,7 @@ export class Retries {
     this.context.outbox.persist(jobValue("backoff", this.pathOf(key), null));
   }
 
+  /** Limits a delay to between 0 and `maxMs`, or the job's own `retryDelay` if that is longer. */
   private clampDelay(delayMs: Millis, maxMs = maxDelayMs): Millis {
     return Math.min(Math.max(0, delayMs), Math.max(maxMs, this.spec.retryDelayMs ?? 0));
   }
@@ -214,6 +263,7 @@ export class Retries {
     return this.spec.gang || this.spec.restart === "all" ? wholeJob : String(indexOf(key));
   }
 
+  /** The part of a stored key that names the job, and a scope or an attempt's key. */
   private pathOf(scope: string): string {
     return `${this.spec.id}/${scope}`;
   }

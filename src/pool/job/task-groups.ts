@@ -1,3 +1,14 @@
+// A *task group* is a set of equal members of a job. This file validates the options that describe
+// them, and looks up a member's group by its *rank*, its number in the job from 0.
+//
+// A user gives either `members` and `each`, or a list of `taskGroups`. `taskGroupsOf` hides the
+// difference, by treating the first form as one group named "members". For example, a launcher
+// group of 1 member and a worker group of 4 make a job of 5, with `firstRank` 0 and 1.
+//
+// A *topology* keeps members within one domain, such as a rack, whose level is the key of a machine
+// label. Its *segments* divide the members into sets of a fixed size that each share a domain. A
+// *flavor* is a kind of machine from the queue file, such as a GPU model.
+
 import { must } from "../../core/base/fail.js";
 import type { TopologyRequest } from "../../core/model/application/gang.js";
 import { amountOf, type Resources, resourcesOf } from "../../core/model/resources/resources.js";
@@ -7,15 +18,18 @@ import { type Amounts, decodeAmounts } from "../amounts.js";
 
 /** Equal members with one role in their job, such as its launcher or its workers. */
 export interface TaskGroupOptions {
-  /** Unique in the job. */
+  /** The group's name, which is unique in the job. Its members get it as `member.taskGroup`. */
   readonly name: string;
-  /** Default 1. */
+  /** How many members the group has. Default 1. */
   readonly members?: number;
   /** The resources of each member. */
   readonly each: Amounts;
-  /** Applies to this group, in addition to the job's `topology`. */
+  /** Keeps this group within a rack or another domain, in addition to the job's `topology`. */
   readonly topology?: TopologyRequest;
-  /** Replaces the job's `flavors`. With exactly one, the group may differ from the rest. */
+  /**
+   * The flavors that this group accepts, in place of the job's `flavors`. With exactly one, the
+   * group may run on another flavor than the rest of the job.
+   */
   readonly flavors?: readonly string[];
 }
 
@@ -32,7 +46,7 @@ export interface TaskGroupSpec {
 /** The number and the sizes of a job's members. */
 export interface JobSize {
   readonly members: number;
-  /** With task groups, the largest amount of each resource. */
+  /** The resources of each member. With task groups, the largest amount of each resource. */
   readonly each: Resources;
   /** Absent if the job was given as `members` and `each`. */
   readonly taskGroups?: readonly TaskGroupSpec[] | undefined;
@@ -88,7 +102,12 @@ export function decodeJobSize(
   return { members, each: combineAmounts(taskGroups, (a, b) => Math.max(a, b)), taskGroups };
 }
 
-/** Combines the groups' amounts per member, one resource at a time. */
+/**
+ * Reduces the groups to one amount per resource, such as the largest need or the total.
+ *
+ * @param combine  gets the result so far (at first 0), a group's amount per member, and its number
+ *   of members
+ */
 export function combineAmounts(
   groups: readonly TaskGroupSpec[],
   combine: (result: number, amount: number, members: number) => number,
@@ -99,6 +118,11 @@ export function combineAmounts(
   return resourcesOf(types.map((type) => [type, combined(type)]));
 }
 
+/**
+ * Validates `members` and `each` of a job or a task group.
+ *
+ * @param prefix  precedes the option's name in an error, such as `taskGroups[1].`
+ */
 function decodeMembers(
   { members = 1, each: given }: Partial<TaskGroupOptions>,
   prefix: string,
@@ -110,13 +134,21 @@ function decodeMembers(
   return { members, each };
 }
 
-/** Makes a copy; undefined for all flavors. The scheduler checks the names. */
+/**
+ * Checks that `flavors` is a list of strings, and copies it. Returns undefined, which means all
+ * flavors, for an empty or absent list. The scheduler checks that the flavors exist.
+ *
+ * @param name  the option's name, for the error
+ */
 export function decodeFlavors(name: string, flavors: readonly string[] = []): string[] | undefined {
   checkOption(isStringArray(flavors), name, "an array of flavor names", flavors);
   return flavors.length === 0 ? undefined : [...flavors];
 }
 
-/** Checks the types and makes a copy. The scheduler checks that the levels and sizes agree. */
+/**
+ * Checks the types of a topology request, and copies it. The scheduler checks that the levels and
+ * sizes agree.
+ */
 export function decodeTopology(topology: TopologyRequest, warnings: Warnings): TopologyRequest {
   checkOption(isRecord(topology), "topology", 'an object such as { required: "rack" }', topology);
   warnings.checkOptions("topology", topology, { required: true, preferred: true, segment: true });

@@ -2,21 +2,22 @@ import type { Millis } from "../../core/base/time.js";
 
 /** How long after an agent's last heartbeat each step follows. */
 export interface LeaseTimes {
-  /** Its members are aborted. */
+  /** The agent aborts its members. */
   readonly abortMs: Millis;
-  /** Their processes are killed. */
+  /** The members' processes are killed. */
   readonly killMs: Millis;
   /** The scheduler removes the machine. */
   readonly timeoutMs: Millis;
 }
 
-/** An outage of five minutes, and the time to connect again. */
+/** Lets members survive an outage of five minutes, and the time to connect again. */
 const defaultAbortMs = 330_000;
 /** The time for killed processes to end, before their members start elsewhere. */
 const marginMs = 30_000;
 
 /**
- * Divides a given heartbeat timeout. Without one, each step takes only the time that it needs.
+ * Computes the steps of a lease. With a heartbeat timeout, members are aborted after half of it,
+ * and killed after three quarters. Without one, each step takes only the time that it needs.
  *
  * @param stopMs  the time that an aborted member needs to stop
  */

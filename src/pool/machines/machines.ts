@@ -1,3 +1,12 @@
+// This file translates between a pool's *machines*, as users describe them, and the scheduler's
+// *nodes*. It has no state. `decodeMachine` validates a `Machine`, `register` builds the request
+// that creates or updates its node, and `capacityOf` sums the nodes up for `pool.capacity()`.
+//
+// Users give and get amounts in cores, bytes or units, and `decodeAmounts` and `encodeAmounts`
+// convert them to and from the scheduler's integers. A *window* is a time in which a machine is
+// closed or booked, as for maintenance. A *partition* is the scheduler's record of all nodes and
+// jobs.
+
 import { optional } from "../../core/base/optional.js";
 import type { NodeAction, NodeRequest } from "../../core/contract/input.js";
 import { availableOn, type Node } from "../../core/model/node/node.js";
@@ -18,24 +27,37 @@ import { type Amounts, decodeAmounts, encodeAmounts } from "../amounts.js";
 
 /** A machine that runs members. */
 export interface Machine {
-  /** Unique in its pool. */
+  /** The machine's name, which is unique in its pool. */
   readonly name: string;
   /** Its allocatable resources, such as `{ vcore: 8, memory: "32Gi" }`. */
   readonly capacity: Amounts;
-  /** For `selector` and `topology`, such as `{ rack: "r1" }`. Absent: unchanged, or none. */
+  /**
+   * Labels for a job's `selector` and `topology`, such as `{ rack: "r1" }`. If this is absent, a
+   * known machine keeps its labels, and a new one has none.
+   */
   readonly labels?: Readonly<Record<string, string>>;
-  /** When it is closed, in ms since 1970. Absent: unchanged, or none. `[]` removes all. */
+  /**
+   * The times in which the machine is closed or booked, in ms since 1970. If this is absent, a
+   * known machine keeps its windows, and a new one has none. `[]` removes them all.
+   */
   readonly windows?: readonly NodeWindow[];
 }
 
 /** Total and free resources, in cores, bytes or units. */
 export interface Room {
+  /** All resources, whether in use or not, in cores, bytes or units. */
   readonly total: Readonly<Record<string, number>>;
+  /** The resources that are neither in use nor held for a retry, in cores, bytes or units. */
   readonly free: Readonly<Record<string, number>>;
 }
 
-/** The resources of a pool, and of each machine in name order. `isOpen` is false if drained. */
+/**
+ * The resources of a whole pool, and of each machine. The pool's `free` counts only open machines.
+ */
 export interface Capacity extends Room {
+  /**
+   * The machines in name order. `isOpen` is false if one takes no new members, as after a drain.
+   */
   readonly machines: readonly (Room & { readonly name: string; readonly isOpen: boolean })[];
 }
 
@@ -64,6 +86,8 @@ export function decodeMachine(machine: Machine, warnings: Warnings): MachineSpec
   const error = windows === undefined ? undefined : findWindowsError(windows);
   if (error !== undefined) throw new RangeError(`${subject}: ${error}`);
   for (const window of windows ?? []) warnings.checkOptions("window", window, windowKeys);
+  // With the time 0, `keepWindows` drops no window as past. An empty list must stay a list, because
+  // it removes the windows, whereas undefined keeps them.
   const copied = windows && (keepWindows(windows, 0) ?? []);
   return { name, total, labels: labels && { ...labels }, windows: copied };
 }
@@ -86,10 +110,15 @@ export function createNode({ name, total, labels, windows }: MachineSpec): NodeR
   return { ...nodeRequest(name, "CREATE"), ...fields, ...optional("windows", windows) };
 }
 
-/** The request that creates or updates the machine's node; none if it is up to date. */
+/**
+ * The request that creates or updates the machine's node; none if the node is up to date.
+ *
+ * @param known  the machine's present node, if it has one
+ */
 export function register(machine: MachineSpec, known: Node | undefined): NodeRequest[] {
   if (known === undefined) return [createNode(machine)];
   const { total, labels, windows } = machine;
+  // Absent labels or windows leave those of the node unchanged, so they count as up to date.
   const hasLabels = !labels || canonicalJson(labels) === canonicalJson(known.attributes);
   const hasWindows = !windows || canonicalJson(windows) === canonicalJson(known.windows ?? []);
   if (hasLabels && hasWindows && isSame(known.total, total)) return [];
@@ -101,7 +130,10 @@ export function nodeRequest(nodeID: string, action: NodeAction): NodeRequest {
   return { kind: "node", nodeID, action };
 }
 
-/** Sums up the nodes. Held places are not free, and in the total nor are drained nodes. */
+/**
+ * Sums up the total and free resources of the nodes. A *held place*, the capacity that is kept for
+ * a member's retry, is not free. A drained node adds nothing to the pool's free resources.
+ */
 export function capacityOf(partition: Partition | undefined): Capacity {
   const sorted = [...(partition?.nodes.rows() ?? [])].sort((a, b) => (a.id < b.id ? -1 : 1));
   const held = new Map<string, Resources>();
@@ -115,6 +147,7 @@ export function capacityOf(partition: Partition | undefined): Capacity {
     return resourcesOf(
       available.map(([type, amount]) => [
         type,
+        // Subtract the held places only down to 0. An overcommitted node keeps its negative amount.
         amount - Math.min(amountOf(taken, type), Math.max(amount, 0)),
       ]),
     );
@@ -130,7 +163,7 @@ export function capacityOf(partition: Partition | undefined): Capacity {
   };
 }
 
-/** Lists exhausted resources as 0 instead of omitting them. */
+/** Converts amounts to the user's units. An exhausted resource is listed as 0, and not omitted. */
 function totalAndFree(total: Resources, free: Resources): Room {
   const none = Object.fromEntries(Object.keys(total).map((type) => [type, 0]));
   return { total: encodeAmounts(total), free: { ...none, ...encodeAmounts(free) } };

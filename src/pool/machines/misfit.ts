@@ -5,7 +5,10 @@ import type { JobOptions } from "../job/job-spec.js";
 import type { MachineStatus } from "./machine-registry.js";
 import { findMismatch } from "./selector.js";
 
-/** Each waiting member takes memory in the scheduler, so a mistyped size could exhaust it. */
+/**
+ * The most members of a job that may wait although they do not fit the pool. Each takes memory in
+ * the scheduler, so a mistyped size could exhaust it.
+ */
 export const maxWaitingMembers = 10_000;
 
 /** The error for more than `maxWaitingMembers`. */

@@ -1,3 +1,17 @@
+// The pool *withholds* a single device, such as a GPU, from new members of jobs, while the rest of
+// its machine works on. Each such device has a *mark*, from one of two sources:
+//
+// - The machine's *agent* reports devices that are `occupied` by a process outside the pool, or
+//   that lack their driver.
+// - The *quarantine* marks devices on which jobs keep failing. A `suspect` device is closed only to
+//   the failing *sweep*, which is one user's similar jobs. A `quarantined` one is closed to all.
+//
+// The scheduler counts devices, and knows nothing of marks. So it is told in two ways. For example,
+// if GPU 2 of a machine with 8 is occupied, the node gets a *foreign allocation* of 1 GPU: a use
+// that belongs to no job, and leaves 7 free. The node also gets a label with its marks, from which
+// the pool's `chooseDevices` learns that the missing GPU is number 2. A suspect device gets only
+// the label, because other jobs may still use it.
+
 import type { Node } from "../../core/model/node/node.js";
 import { resourcesOf } from "../../core/model/resources/resources.js";
 import { quote } from "../../query/render-amount.js";
@@ -11,12 +25,13 @@ export const devicesLabel = "ganger/devices";
 
 /** One of a machine's devices, numbered as in `member.devices`. */
 export interface Device {
-  /** Such as `"gpu"`. */
+  /** The name of the device's resource, such as `"gpu"`. */
   readonly resource: string;
+  /** The device's number among those of its resource on the machine, from 0. */
   readonly index: number;
 }
 
-/** In a `DeviceMark`, it stands for the machine itself. */
+/** Stands for the machine itself in a `DeviceMark`, for failures of jobs that use no device. */
 export const wholeMachine: Device = { resource: "", index: 0 };
 
 /** A device that is kept from new members. */
@@ -27,16 +42,25 @@ export interface WithheldDevice extends Device {
    * `unavailable`: its driver has failed.
    */
   readonly cause: "occupied" | "quarantined" | "suspect" | "unavailable";
-  /** Text for people; do not parse it. */
+  /** Why the device is withheld. Text for people; do not parse it. */
   readonly why: string;
-  /** @internal `unavailable` is sent and stored as `occupied` with this, which ganger 0.7 can clear. */
+  /**
+   * @internal Marks an `occupied` device as `unavailable`. That cause is sent and stored in this
+   * form, which ganger 0.7 can clear too.
+   */
   readonly lacksDriver?: true;
 }
 
-/** A device that is chosen last, if at all. Users see only the marks that have a `why`. */
+/**
+ * The mark of a device that is chosen last, if at all. A mark without a `why` only makes the device
+ * the last choice: it does not count as withheld, and users do not see it.
+ */
 export interface DeviceMark extends Omit<WithheldDevice, "why"> {
   readonly why?: string;
-  /** The prefixes of `sweepTag` that do not get a `suspect` device. */
+  /**
+   * The asks (requests for members) that do not get a `suspect` device, as prefixes of their
+   * `sweepTag`.
+   */
   readonly barred?: readonly string[];
 }
 
@@ -45,7 +69,7 @@ export function marksOf(labels: Node["attributes"]): DeviceMark[] {
   return JSON.parse(labels[devicesLabel] ?? "[]");
 }
 
-/** Such as `gpu 2 of "m1"`. It is unique in the pool. */
+/** A name for a device that is unique in the pool, such as `gpu 2 of "m1"`. */
 export function deviceName(machine: string, { resource, index }: Device): string {
   return `${resource} ${index} of ${quote(machine)}`;
 }
@@ -59,21 +83,23 @@ export function devicesOf({ machine, devices }: Attempt): Map<string, Device> {
 }
 
 /**
- * Keeps members off single devices. A foreign allocation takes each out of the free capacity, so the
- * machine keeps its size, and a label tells `chooseDevices` which one it is.
+ * The marks of all machines. It keeps the nodes' labels and foreign allocations in line with them.
  */
 export class WithheldDevices {
-  /** By machine. It runs ahead of the labels. */
+  /** The marks by machine. The nodes' labels follow only with the next scheduler call. */
   private readonly marks = new Map<string, readonly DeviceMark[]>();
 
   constructor(private readonly context: Pick<JobContext, "outbox" | "partition" | "warn">) {}
 
-  /** The `deviceName` of each that is withheld. */
+  /** The `deviceName` of each withheld device in the pool. */
   get names(): string[] {
     return [...this.marks.keys()].flatMap((machine) => [...this.on(machine).keys()]);
   }
 
-  /** The withheld devices of a machine, by `deviceName`. */
+  /**
+   * The withheld devices of a machine, by `deviceName`. It leaves out the marks without a `why`,
+   * and that of the whole machine.
+   */
   on(machine: string): Map<string, WithheldDevice> {
     const withheld = this.marks
       .get(machine)
@@ -85,7 +111,7 @@ export class WithheldDevices {
     return new Map(withheld?.map((device) => [deviceName(machine, device), device]));
   }
 
-  /** The reason in the mark of the machine itself. */
+  /** Why jobs are kept off the whole machine; undefined if they are not. */
   findSuspicion(machine: string): string | undefined {
     return this.marks.get(machine)?.find(({ resource }) => resource === wholeMachine.resource)?.why;
   }
@@ -97,7 +123,7 @@ export class WithheldDevices {
     );
   }
 
-  /** A machine's own labels, with its marks. */
+  /** Returns a machine's labels with `devicesLabel` set to its marks, or removed if it has none. */
   withLabel(
     machine: string,
     { [devicesLabel]: _old, ...labels }: Node["attributes"],
@@ -106,7 +132,10 @@ export class WithheldDevices {
     return marks ? { ...labels, [devicesLabel]: JSON.stringify(marks) } : labels;
   }
 
-  /** Continues from the labels. A quarantine ends, as that of a machine does. */
+  /**
+   * Reads the marks from the nodes' labels after a restart of the pool. Only those of the agents
+   * stay, because a restart ends every quarantine and suspicion.
+   */
   recover(): void {
     for (const { id, attributes } of this.context.partition()?.nodes.rows() ?? []) {
       if (devicesLabel in attributes) this.marks.set(id, marksOf(attributes));
@@ -120,9 +149,9 @@ export class WithheldDevices {
   }
 
   /**
-   * Replaces what a machine's agent has reported.
+   * Replaces what a machine's agent has reported, and warns of each change.
    *
-   * @param labels  of a machine that joins in the same call
+   * @param labels  the labels of a machine that joins in the same call, and so has no node yet
    */
   setOccupied(
     machine: string,
@@ -138,7 +167,7 @@ export class WithheldDevices {
     this.set(machine, [...this.quarantineMarks(machine), ...occupied], labels);
   }
 
-  /** The machine was removed, with its label and foreign allocations. */
+  /** Drops the marks of a removed machine. Its label and foreign allocations go with its node. */
   forget(machine: string): void {
     this.marks.delete(machine);
   }
@@ -151,6 +180,10 @@ export class WithheldDevices {
     return this.marks.get(machine)?.filter(({ cause }) => cause !== "occupied") ?? [];
   }
 
+  /**
+   * Replaces all marks of a machine, and updates its label and its foreign allocations. Does
+   * nothing if the machine has no node, or if the marks are unchanged.
+   */
   private set(
     nodeID: string,
     marks: readonly DeviceMark[],
@@ -158,18 +191,21 @@ export class WithheldDevices {
   ): void {
     if (!labels || JSON.stringify(marks) === JSON.stringify(this.marks.get(nodeID) ?? [])) return;
     const { outbox } = this.context;
+    // Each device that is closed to all jobs has one foreign allocation, with its name as the key.
     const listClosed = (): [string, Device][] =>
       [...this.on(nodeID)].filter(([, { cause }]) => cause !== "suspect");
     const before = new Map(listClosed());
     if (marks.length === 0) this.marks.delete(nodeID);
     else this.marks.set(nodeID, marks);
     outbox.send([{ ...nodeRequest(nodeID, "UPDATE"), attributes: this.withLabel(nodeID, labels) }]);
+    // A foreign allocation has no application id.
     const foreign = { applicationID: "", nodeID, allocationTags: { foreign: "static" } };
     for (const [allocationKey, { resource }] of listClosed()) {
       if (before.delete(allocationKey)) continue;
       const resourcePerAlloc = resourcesOf([[resource, 1]]);
       outbox.send([{ kind: "allocation", ...foreign, allocationKey, resourcePerAlloc }]);
     }
+    // What is left in `before` is no longer closed.
     outbox.send([...before.keys()].map((key) => release({ id: "" }, key)));
   }
 }

@@ -5,6 +5,7 @@ import { causeOf } from "./job-sets.js";
 export class Dependencies {
   /** By the id of an active job, the jobs that wait for it. */
   private readonly dependents = new Map<string, Set<JobController>>();
+  /** For each job that waits, the ids of the jobs that have yet to succeed. */
   private readonly missing = new WeakMap<JobController, Set<string>>();
   /** Ended jobs whose dependents have not been notified. Recursion would fail on a long chain. */
   private readonly ended: JobController[] = [];
@@ -28,6 +29,7 @@ export class Dependencies {
   onEnded(job: JobController): void {
     for (const id of this.missing.get(job) ?? []) this.dependents.get(id)?.delete(job);
     this.missing.delete(job);
+    // A job that ends while the loop below runs is only queued, and that loop reaches it.
     if (!this.dependents.has(job.spec.id) || this.ended.push(job) > 1) return;
     for (const next of this.ended) this.tellDependents(next);
     this.ended.length = 0;

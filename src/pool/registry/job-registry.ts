@@ -1,3 +1,16 @@
+// A pool has one `JobController` per job, and this registry owns them all. It creates the
+// controllers of new and of stored jobs, and passes each *effect*, a message from the scheduler
+// such as a placement or a preemption, to the controller that it concerns. To the scheduler, a job
+// is an *application* with the same id, and a placed member is an *allocation*.
+//
+// A job is *active* until it ends. It is then *retired*: users can still look it up, until
+// `Retention` has it *forgotten*, which deletes it from the store too. `Retention` also puts the
+// runs of an array, and related jobs of one name, into a *group* that is forgotten only as a whole.
+//
+// After a restart of the pool, the scheduler repeats the effects whose handling may not have been
+// persisted. These *redeliveries* are mostly ignored, because `recover` has read their results from
+// the scheduler's state.
+
 import type { Millis } from "../../core/base/time.js";
 import type { Effect, Release } from "../../core/contract/response.js";
 import { checkOption } from "../../host/option-checks.js";
@@ -18,12 +31,18 @@ export class JobRegistry {
   readonly active = new Map<string, JobController>();
   /** The job that was submitted last. */
   latest: JobSpec | undefined;
-  /** The jobs that may be in a removed queue, and have not yet searched for another. */
+  /**
+   * The jobs that may be in a queue that a reload has removed, and have not yet searched for
+   * another.
+   */
   readonly displaced = new Set<JobController>();
   private readonly retention: Retention;
   private readonly context: JobContext;
 
-  /** @param keepEnded  how many ended jobs are retained */
+  /**
+   * @param keepEnded  how many ended jobs are retained
+   * @param maxRunTimeMs  the longest time limit that a new job may have. Default: no maximum
+   */
   constructor(
     context: Omit<JobContext, "onEnded" | "onRejected" | "dependencies">,
     keepEnded: number,
@@ -45,7 +64,10 @@ export class JobRegistry {
     };
   }
 
-  /** Submits a new job. Throws if it exceeds the maximum, or names an unknown job in `after`. */
+  /**
+   * Submits a new job. Throws if its time limit exceeds the pool's maximum, if it is a service
+   * without a limit in a pool that has a maximum, or if it names an unknown job in `after`.
+   */
   submit(given: JobSpec): JobController {
     const spec = {
       ...given,
@@ -53,7 +75,7 @@ export class JobRegistry {
       group: this.retention.findGroup(given),
     };
     const { runTimeLimitMs = 0, maxRunTimeMs = Infinity } = spec;
-    // A rerun keeps its limit, which may have been extended.
+    // A rerun (`copyOf`) keeps the limit of its original, which may have been extended.
     if (runTimeLimitMs > maxRunTimeMs && spec.copyOf === undefined)
       throw new RangeError(
         `the time limit exceeds this pool's maximum of ${renderDuration(maxRunTimeMs)}`,
@@ -72,8 +94,12 @@ export class JobRegistry {
     return controller;
   }
 
-  /** Continues with the jobs of a store. `now` is the scheduler's time. */
+  /**
+   * Continues with the jobs of a store, which are in submission order. `now` is the scheduler's
+   * time.
+   */
   recover(stored: readonly StoredJob[], now: Millis): void {
+    // Create all controllers. This maps a job's number to its group, which a rerun inherits.
     const groups = new Map<number | undefined, number | undefined>();
     for (const { spec: read, progress } of stored) {
       // Stores of 0.13.0 and earlier have no groups.
@@ -84,16 +110,20 @@ export class JobRegistry {
       groups.set(spec.number, group);
       this.add(new JobController(spec, this.context, progress));
     }
+    // Retire the ended jobs in the order of their ends, which decides which are forgotten first.
     const ended = [...this.active.values()].filter(({ progress }) => progress.endedAt !== null);
     ended.sort(({ progress: a }, { progress: b }) => Number(a.endedAt) - Number(b.endedAt));
     for (const job of ended) this.retire(job);
+    // The crash guard may have found the job that crashes the pool's process whenever it starts.
     const crashingID = this.context.crashGuard.recover(
       stored.flatMap(({ spec, crashes }) => (crashes ? [[spec.id, crashes] as const] : [])),
     );
+    // Let the blocked jobs wait for those in their `after` again.
     for (const job of this.active.values()) {
       if (!job.progress.isBlocked) continue;
       // A job that is no longer active has succeeded, or this one would have failed with it.
       const awaited = job.spec.after?.flatMap((id) => this.active.get(id) ?? []) ?? [];
+      // A later job may have reused the id of a forgotten one.
       const earlier = awaited.filter(({ spec }) => spec.number < job.spec.number);
       this.context.dependencies.add(job, earlier);
     }
@@ -107,8 +137,8 @@ export class JobRegistry {
   /**
    * Handles one effect of the scheduler.
    *
-   * @param isRedelivery  it predates the restart. `recover` has read the members from the state,
-   * and may have replaced them already
+   * @param isRedelivery  the effect predates the restart. `recover` has read the members from the
+   *   state, and may have replaced them already
    */
   handle(effect: Effect, isRedelivery: boolean): void {
     switch (effect.kind) {
@@ -127,14 +157,17 @@ export class JobRegistry {
     }
   }
 
-  /** Call in the batch that removes the machine. Returns how many members ran on it. */
+  /**
+   * Replaces the members on a machine, and returns their number. Call it while the requests that
+   * remove the machine are collected, so that one scheduler call has both.
+   */
   onMachineRemoved(name: string, isPlanned: boolean): number {
     let lost = 0;
     for (const job of this.active.values()) lost += job.onMachineRemoved(name, isPlanned);
     return lost;
   }
 
-  /** Call in a batch that may remove queues. */
+  /** Marks all active jobs as `displaced`. Call it with each change that may remove queues. */
   onQueuesChanged(): void {
     for (const job of this.active.values()) this.displaced.add(job);
   }
@@ -144,12 +177,17 @@ export class JobRegistry {
     for (const controller of this.controllers.values()) controller.close();
   }
 
+  /** Handles an allocation that the scheduler has removed, or wants back. */
   private handleRelease(released: Release, isRedelivery: boolean): void {
     const { applicationID: id, allocationKey: key, terminationType: type } = released;
     const controller = isRedelivery ? undefined : this.active.get(id);
+    // With these types the allocation is gone. With any other, the pool must confirm the release.
     const isFinal = type === "STOPPED_BY_RM" || type === "UNKNOWN_TERMINATION_TYPE";
-    // Only a job that `migrateJobs` had to skip has placeholders.
+    // A placeholder runs nothing, so its release is confirmed at once. Only an old job that
+    // `migrateJobs` had to skip has any. The keys of real members start with a digit.
     const isPlaceholder = key.startsWith("p");
+    // Remember that a job has preempted, because it then tries to keep its machines for its
+    // retries.
     const preemptor = this.active.get(released.preemption?.ask?.applicationID ?? "");
     if (preemptor && !preemptor.progress.hasEvicted) preemptor.update({ hasEvicted: true });
     if (isFinal) controller?.onReleased(key);
@@ -165,12 +203,14 @@ export class JobRegistry {
     return controller;
   }
 
+  /** Tells the listeners, such as the metrics, of a job that has succeeded or failed. */
   private reportOutcome({ outcome, progress, spec }: JobController): void {
     if (outcome === "cancelled") return;
     for (const listener of this.context.outcomeListeners)
       listener(progress.queue ?? spec.queue, outcome === "failed" ? "failed" : "completed");
   }
 
+  /** Moves an ended job from the active jobs to the retained ones. */
   private retire(job: JobController): void {
     this.context.crashGuard.clear(job.spec.id);
     this.active.delete(job.spec.id);
@@ -178,6 +218,7 @@ export class JobRegistry {
     this.retention.onEnded(job);
   }
 
+  /** Deletes a job, with its stored spec (`plan`) and its stored progress (`life`). */
   private forget(id: string): void {
     this.controllers.delete(id);
     this.active.delete(id);

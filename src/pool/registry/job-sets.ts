@@ -1,57 +1,96 @@
-// The sets of jobs whose success a command can wait for: an array, or the group of a name.
+// A command such as `wait prep` or `submit --after prep` can wait for a set of jobs: an array, or
+// the jobs of a name. This file decides which jobs a name means. The difficulty is a job that is
+// submitted after a failure of the same name. It may be the correction of that failure, which then
+// no longer counts, or it may be more work, as in a shell loop. The pool tells them apart by
+// whether the user knew of the failure.
+//
+// - An *array* is one submission of many *runs*, with ids such as `8a924b14bc_3`.
+// - A *submission* is a single job, or all runs of an array.
+// - A *group* is a set of one user's jobs of one name that ran beside each other, or followed an
+//   unreported failure within an hour. `retention.ts` assigns it.
+// - A *rerun* is a copy of a job that did not succeed. Any other job is an *original*.
+// - A job is *reported* once a command has shown its failure to its user, or the user has cancelled
+//   it.
+// - The *cause* of a failure is the submission that failed first. A job that fails because of its
+//   `after` has the cause of the job that it waited for.
 
 import { quote, renderSome } from "../../query/render-amount.js";
 import type { JobController } from "../job/job-controller.js";
 
-/** Bounds what is retained for a name that is always in use. */
+/** The most jobs in a group. It bounds what is retained for a name that is always in use. */
 export const maxGroupSize = 3000;
 
-/** The id of the array of which this job is a run. */
+/** The id of the array of which this job is a run; undefined for any other job. */
 export function findArrayID(jobID: string): string | undefined {
   return /^([0-9a-f]{10})_\d+$/.exec(jobID)?.[1];
 }
 
-/** Also true while its members are still stopping. */
+/** Whether a job was cancelled, even if its members are still stopping. */
 export function isCancelled({ progress }: JobController): boolean {
   return progress.ending?.state === "cancelled";
 }
 
 /**
- * The jobs on whose success a name depends: its latest group, without the failures that were reported
- * before a later submission, which is their correction. Throws if the group is full, or if an
- * unreported failure precedes a submission, which may then be more work, as in a loop.
+ * Lists the jobs on whose success a name depends: the groups of its unfinished jobs and of its
+ * latest job, without what was cancelled, rerun or corrected. Throws if a group is full, or if the
+ * name is ambiguous, because a failure that the user did not know of precedes the last submission.
+ *
+ * For example, the job `a` has the name `prep`, and fails at 10:00. At 10:05 its user submits `b`
+ * with the same name, and then runs `wait prep`.
+ *
+ * - If `logs` has shown the failure at 10:02, `b` is its correction, and the result is `b`.
+ * - If the user has not seen the failure, `b` may be more work, and this throws. That error reports
+ *   `a`, so the next submission corrects it.
+ * - If `a` instead fails at 10:06, `b` cannot be its correction, and the result is `a` and `b`.
+ * - If `b` is a rerun of `a`, it replaces `a` without any report, and the result is `b`.
+ *
+ * In an array, the failed runs that were not reported count until they are submitted again. If runs
+ * 0, 1 and 2 fail, run 0 is reported, and a new array has only run 1, the result is the old run 2
+ * and the new run 1.
  *
  * @param own  one user's jobs, in submission order
  */
 export function listAwaited(name: string, own: readonly JobController[]): JobController[] {
+  // 1. Collect the groups. A negative group marks a job that found its group full.
   const named = own.filter(({ spec }) => spec.name === name);
   const active = named.filter((job) => job.outcome === undefined && !isCancelled(job));
   const groups = new Set([...active, ...named.slice(-1)].map(({ spec }) => spec.group));
   const jobs = named.filter(({ spec }) => groups.has(spec.group));
   if (jobs.length >= maxGroupSize || jobs.some(({ spec }) => Number(spec.group) < 0))
     throw new Error(`${quote(name)} means ${maxGroupSize} jobs or more: give their ids`);
+  // 2. Drop the submissions that were cancelled whole. But if the last one was, and no job is
+  //    active, the user has given up: all stay, so that the name does not seem to have succeeded.
   const submissions = [...Map.groupBy(jobs, submissionOf).values()];
   const isGivenUp = active.length === 0 && submissions.at(-1)?.every(isCancelled);
   const wanted = submissions.filter((runs) => isGivenUp || !runs.every(isCancelled)).flat();
+  // 3. Of a job and its reruns, keep only the latest.
   const latestCopies = new Map(wanted.map((job) => [originOf(job), job]));
   const latest = wanted.filter((job) => latestCopies.get(originOf(job)) === job);
+  // 4. Drop the corrected failures. Only an original can be a correction, since a rerun replaces
+  //    just its own job. `last` is the latest original.
   const originals = wanted.filter(({ spec }) => spec.copyOf === undefined);
   const last = originals.at(-1);
   if (last === undefined) return latest;
   const reportedByCause = Map.groupBy(own.filter(isReported), causeOf);
+  // Whether the user learned of the cause of `job`'s failure before submitting `next`, through the
+  // report of any job with that cause: another run of the array, or a dependent job of any name.
   const isCauseKnown = (job: JobController, next: JobController): boolean =>
     reportedByCause.get(causeOf(job))?.some((it) => isReportedBetween(it, job, next)) ?? false;
-  // The other runs of an array may have failed for other reasons, so each needs a new run.
+  // The latest original for each run index. Jobs outside arrays share the empty index.
   const lastRuns = new Map(originals.map((job) => [runIndexOf(job), job]));
   const isCorrected = (job: JobController): boolean => {
+    // The job itself was reported before the last submission.
     if (submissionOf(job) !== submissionOf(last) && isReportedBetween(job, job, last)) return true;
+    // Otherwise a known cause is enough only if the same run was submitted again after it failed,
+    // because the runs of an array may have failed for different reasons.
     const next = lastRuns.get(runIndexOf(job)) ?? job;
     return hasFailedBefore(job, next) && isCauseKnown(job, next);
   };
   const awaited = latest.filter((job) => !isCorrected(job));
+  // 5. Refuse the name if a remaining failure, of an unknown cause, precedes the last submission.
   const ambiguous = awaited.filter((job) => hasFailedBefore(job, last) && !isCauseKnown(job, last));
   if (ambiguous.length === 0) return awaited;
-  // It reports all failures, or the next correction would be refused for the rest.
+  // The error names and reports all failures, or the next correction would be refused for the rest.
   const failed = awaited.filter(({ outcome }) => outcome === "failed");
   for (const job of failed) noteReported(job);
   const rest = failed.filter((job) => !ambiguous.includes(job));
@@ -78,12 +117,12 @@ export function originOf({ spec }: JobController): number {
   return spec.copyOf ?? spec.number;
 }
 
-/** The submission with which a failure began. Its runs and their dependents share it. */
+/** The id of the submission with which a failure began. Its runs and their dependents share it. */
 export function causeOf(job: JobController): string {
   return job.progress.cause ?? submissionOf(job);
 }
 
-/** The id that `submit` has printed. */
+/** The id that `submit` has printed: that of the job's array, or else its own. */
 function submissionOf({ spec }: JobController): string {
   return findArrayID(spec.id) ?? spec.id;
 }
@@ -92,17 +131,18 @@ function renderSubmissions(jobs: readonly JobController[]): string {
   return renderSome([...new Set(jobs.map(submissionOf))], 4);
 }
 
-/** Empty for a job outside an array. */
+/** The end of a run's id, such as `_3`; empty for a job outside an array. */
 function runIndexOf(job: JobController): string {
   return job.spec.id.slice(submissionOf(job).length);
 }
 
+/** Whether `job` had failed by the time that `next`, of another submission, was submitted. */
 function hasFailedBefore(job: JobController, next: JobController): boolean {
   if (submissionOf(job) === submissionOf(next)) return false;
   return job.outcome === "failed" && Number(job.progress.endedAt) < next.spec.submittedAt;
 }
 
-/** Whether `job` was reported between two submissions. */
+/** Whether `job` was reported after the submission of `from`, and before that of `to`. */
 function isReportedBetween(job: JobController, from: JobController, to: JobController): boolean {
   const { reportedAt = Infinity } = job.progress;
   return from.spec.submittedAt <= reportedAt && reportedAt < to.spec.submittedAt;

@@ -3,8 +3,9 @@ import type { Assigned, JobSpec } from "../job/job-spec.js";
 import { originOf } from "./job-sets.js";
 
 /**
- * The spec of a copy of a job that has failed or was cancelled. It waits for the latest copies of the
- * jobs in `after`, and throws if one of those has not been run again, or may have failed and is forgotten.
+ * The spec of a copy of a job that has failed or was cancelled. It waits for the latest copies of
+ * the jobs in `after`, and throws if one of those has not been run again, or may have failed and is
+ * forgotten.
  *
  * @returns undefined if the job, or its latest copy, has succeeded or still may
  */
@@ -18,7 +19,8 @@ export function planRerun(
   const latestOf = (it: JobController): JobController => copies.get(originOf(it)) ?? it;
   if (!needsRerun(latestOf(job))) return undefined;
   const { spec, progress } = job;
-  // A job that was unblocked needs no proof that they have succeeded.
+  // A job that never left its wait may have needed a job that failed, and is now forgotten. For a
+  // job that was unblocked, all jobs in `after` are known to have succeeded.
   const unknown = progress.isBlocked && spec.after?.find((id) => !jobs.has(id));
   if (unknown)
     throw new Error(

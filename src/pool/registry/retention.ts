@@ -3,18 +3,21 @@ import type { JobController } from "../job/job-controller.js";
 import type { JobSpec } from "../job/job-spec.js";
 import { findArrayID, isCancelled, isReported, maxGroupSize } from "./job-sets.js";
 
-/** A job may fail before the next of its name is submitted, so an unreported failure keeps its group open this long. */
+/**
+ * How long new jobs of a name still join the group of a failure that its user has not seen. In a
+ * loop, a job may fail before the next is submitted.
+ */
 const openAfterFailureMs = 60 * 60_000;
 
 /**
- * Puts arrays and named jobs into groups, and forgets ended jobs: the oldest first, but a group only
- * as a whole, since it would seem to have succeeded without its failed jobs.
+ * Puts arrays and named jobs into groups, and forgets ended jobs: the oldest first, but a group
+ * only as a whole, since it would seem to have succeeded without its failed jobs.
  */
 export class Retention {
   /** The recent ended jobs, by their position in the order of ending. */
   private readonly ended = new Map<number, JobController>();
   private endedCount = 0;
-  /** `recent` counts the jobs that are unfinished, or among the last that have ended. */
+  /** By group, its jobs, and how many of them are unfinished or among the last that have ended. */
   private readonly groups = new Map<number, { jobs: Set<JobController>; recent: number }>();
   /** By array, and by user and name, the jobs whose group a new job may join. */
   private readonly open = new Map<string, Set<JobController>>();
@@ -25,7 +28,11 @@ export class Retention {
     private readonly forget: (id: string) => void,
   ) {}
 
-  /** The group of a new job: that of its array, the open one of its name, its original's, or a new one. */
+  /**
+   * Chooses the group of a new job: that of its array, the open one of its name, that of the job
+   * which it reruns, or a new one. Undefined without an array or a name; negative if the group is
+   * full.
+   */
   findGroup(spec: JobSpec): number | undefined {
     const [array, name] = keysOf(spec);
     if ((array ?? name) === undefined) return undefined;
@@ -77,10 +84,12 @@ export class Retention {
   }
 }
 
+/** The keys in `open` for a job's array, and for its user and name. */
 function keysOf({ id, user, name }: JobSpec): [string | undefined, string | undefined] {
   return [findArrayID(id), name === undefined ? undefined : `${user} ${name}`];
 }
 
+/** Whether a job of the same name that is submitted at this time joins this job's group. */
 function keepsOpen(job: JobController, at: Millis): boolean {
   const { endedAt } = job.progress;
   if (endedAt === null) return !isCancelled(job);

@@ -1,3 +1,14 @@
+// This file is the server side of a pool's remote interface. A client, such as `connectPool` or a
+// `ganger pool` command, sends a `ClientRequest`. `answerClient` carries it out on the `Pool` in
+// the scheduler's process, with one handler for each kind of request. The transport and the JSON
+// encoding are the caller's task. A client repeats a request until it has a reply, so a handler may
+// run twice; a submission is safe from that because it carries its job's id.
+//
+// An *array* is one submission of many *runs*, which are jobs that differ only in their index. For
+// example, the array `8a924b14bc` with the indexes 0 and 1 becomes the jobs `8a924b14bc_0` and
+// `8a924b14bc_1`. A *doubt* is the reason why a waiting job stays off hardware on which similar
+// jobs keep failing.
+
 import { checkCount } from "../../host/option-checks.js";
 import type { LogPage } from "../agent/attempt.js";
 import type { Job } from "../job/job-handle.js";
@@ -9,10 +20,17 @@ import { overviewOf } from "./job-overview.js";
 import type { ClientRequest, JobFilter } from "./messages.js";
 import { answersOf, dispatch, type Handlers, type Replies } from "./messages.js";
 
-/** Each run stores its own copy of the job, and a far larger write would fail and close the pool. */
+/**
+ * The most that the runs of an array may store together. Each stores its own copy of the job, and a
+ * far larger write would fail and close the pool.
+ */
 const maxArrayMiB = 128;
 
-/** Answers a request of `connectPool`. A job in the reply becomes its `toJSON`. */
+/**
+ * Answers a client's request. A `Job` in the reply becomes its status when the reply is encoded.
+ *
+ * @param readLog  reads a page of the log of the attempt with this key
+ */
 export async function answerClient<Data>(
   pool: Pool<Data>,
   request: ClientRequest,
@@ -24,7 +42,8 @@ export async function answerClient<Data>(
     // write. So these two handlers must not await anything between their changes.
     array: ({ job, indexes }) => submitArray(pool, job as JobOptions<Data>, indexes),
     each: ({ requests }) => {
-      // If one run is past a new time limit, its user meant more time, and the others keep theirs.
+      // Check all new time limits first. If one job is already past its limit, the user meant
+      // additional time, so no job's limit is changed.
       for (const it of requests) if (it.kind === "time") pool.expectTimeLeft(it.id, it.limitMs);
       return answersOf(requests.map((it) => answerClient(pool, it, readLog)));
     },
@@ -34,6 +53,8 @@ export async function answerClient<Data>(
     list: ({ filter }) => withForecast(pool, listJobs(pool, filter)),
     overview: async ({ filter, limit }) =>
       overviewOf(await withForecast(pool, listJobs(pool, filter)), limit),
+    // `awaited` lists the jobs that a name means, and `reported` records that their user saw a
+    // failure.
     awaited: ({ name, user }) => pool.awaited(name, user),
     reported: ({ ids, user }) => pool.noteReported(ids, user),
     doubts: ({ targets }) => listDoubts(pool, new Set(targets)),
@@ -56,12 +77,14 @@ export async function answerClient<Data>(
       await job.ended;
       return job;
     },
+    // A long poll: it answers once the job's status differs from the one that the client knows.
     change: async ({ id, known: { state, at } }) => {
       const job = getJob(pool, id);
       for await (const change of job) if (change.state !== state || change.at !== at) break;
       return job;
     },
   };
+  // A kind without a handler comes from a client of a later release.
   return dispatch(handlers, request, () => {
     throw new Error("the scheduler runs an older version of ganger, which lacks this request");
   });
@@ -84,12 +107,17 @@ function submitArray<Data>(
   return Promise.all(runs);
 }
 
-/** Refuses a huge gang that does not fit. Independent members need not fit at once. */
+/**
+ * Submits a job, but refuses a huge gang that would not fit even the idle machines. Its size is
+ * probably mistyped, and each waiting member takes memory. Independent members need not fit at
+ * once.
+ */
 function submit<Data>(pool: Pool<Data>, job: JobOptions<Data>): Promise<Job<Data>> {
   const { taskGroups } = job as Partial<GroupedJobOptions<Data>>;
   const groups: Pick<JobOptions<Data>, "members" | "each">[] = Array.isArray(taskGroups)
     ? taskGroups
     : [job];
+  // The options are not validated yet, so a group may be anything. `pool.submit` checks them.
   for (const group of groups) {
     const isHuge = job.gang !== false && (group?.members ?? 1) > maxWaitingMembers;
     const misfit = isHuge && findMisfit({ ...job, ...group }, pool.machines.statuses);
@@ -98,12 +126,21 @@ function submit<Data>(pool: Pool<Data>, job: JobOptions<Data>): Promise<Job<Data
   return pool.submit(job);
 }
 
-/** Waits briefly for a new forecast, so that a single command shows the starts of these jobs. */
+/**
+ * Returns the same jobs, after a brief wait for a new forecast of start times if one of them is
+ * waiting. Even a single command thus shows when they are likely to start.
+ */
 async function withForecast<Data>(pool: Pool<Data>, jobs: Job<Data>[]): Promise<Job<Data>[]> {
   if (jobs.some(({ state }) => state === "waiting")) await pool.forecaster.prepare();
   return jobs;
 }
 
+/**
+ * Lists the doubts that hold back some jobs, each with the ids that it concerns.
+ *
+ * @param targets  the ids of jobs or arrays. Each is removed at its first doubt, so that an array
+ *   is listed once
+ */
 function listDoubts<Data>(pool: Pool<Data>, targets: Set<string>): Replies["doubts"] {
   const doubts = new Map<string, Replies["doubts"][number]>();
   for (const job of pool.jobs.filter(({ isOver }) => !isOver)) {
@@ -111,7 +148,7 @@ function listDoubts<Data>(pool: Pool<Data>, targets: Set<string>): Replies["doub
     const doubt = targets.has(id) && job.doubt;
     if (!doubt) continue;
     targets.delete(id);
-    // The advice to cancel them must not mix the jobs of several users.
+    // Equal doubts are merged, but per user: the command advises cancelling all ids of a doubt.
     const key = `${job.identity.user} ${doubt.why}`;
     doubts.set(key, { ...doubt, ids: [...(doubts.get(key)?.ids ?? []), id] });
   }
@@ -124,10 +161,12 @@ function getJob<Data>(pool: Pool<Data>, id: string): Job<Data> {
   return job;
 }
 
+/** Lists the jobs that match a filter, in submission order. */
 function listJobs<Data>(pool: Pool<Data>, filter: JobFilter): Job<Data>[] {
   const { states, user, name, idPrefix = "", offset = 0, limit } = filter;
   checkCount("offset", offset, 0);
   if (limit !== undefined) checkCount("limit", limit, 0);
+  // With a dot at the end, `root.a` matches itself and `root.a.b`, but not `root.ab`.
   const queue = filter.queue === undefined ? "" : `${filter.queue.toLowerCase()}.`;
   const matches = pool.jobs.filter(
     ({ id, state, identity }) =>
@@ -137,6 +176,7 @@ function listJobs<Data>(pool: Pool<Data>, filter: JobFilter): Job<Data>[] {
       (name === undefined || identity.name === name) &&
       `${identity.queue.toLowerCase()}.`.startsWith(queue),
   );
+  // `offset` and `limit` count from the newest job.
   return matches
     .reverse()
     .slice(offset, offset + (limit ?? Infinity))

@@ -8,7 +8,10 @@ export interface JobOverview<Status> {
   readonly total?: number;
 }
 
-/** The latest rows, and each running job. In a longer list, an array gets one row per other state. */
+/**
+ * Shortens a list of jobs to its latest `limit` rows, plus a row for each running job. If there are
+ * more jobs than `limit`, the runs of an array that are not running share one row per state.
+ */
 export function overviewOf<Status extends Pick<JobStatus, "id" | "state">>(
   jobs: readonly Status[],
   limit: number,

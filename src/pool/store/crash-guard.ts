@@ -1,10 +1,30 @@
+// Members of jobs may run inside the pool's own process, the *host*. One job can then crash the
+// host, and would do so again after each recovery. This file finds that job, without blaming the
+// jobs beside it.
+//
+// Before a recovered job starts again, a `CrashRecord` is persisted with a count. If the host
+// survives the next minute, the job's *probation*, the record is deleted. So a record that a
+// recovery finds belongs to a *suspect*. The count that was found decides how the job is *admitted*
+// (started):
+//
+// - 0, or no record: at once, together with all other such jobs.
+// - 1: one job per turn of the event loop, so that the records show which was started last.
+// - 2 to 4: in *isolation*. The job that was started last goes first, alone. Each probation that
+//   passes admits a group of twice the size. Only a job that is alone in its group has its count
+//   raised.
+// - 5: the job fails, and all other jobs are cleared.
+//
+// For example, of the jobs a, b and c, b crashes the host at once. The first recovery starts all
+// three, the second a and then b, and the third c and then b. The next two start only b, and the
+// sixth fails b.
+
 import type { Timers } from "../timers.js";
 import type { Outbox } from "./outbox.js";
 import { jobValue } from "./stored-values.js";
 
 /** Written before a recovered job is started again, and deleted if the host survives that. */
 export interface CrashRecord {
-  /** Consecutive restarts of the job that the host did not survive. */
+  /** How many restarts of the job in a row the host did not survive. */
   readonly count: number;
   /** Increases with each record: the job that was started last is the likeliest cause. */
   readonly sequence: number;
@@ -20,26 +40,30 @@ const failAt = 5;
 /** A recovered job whose members are to be started again. */
 interface Restart {
   readonly id: string;
+  /** The record that the recovery found; its count is 0 if there was none. */
   readonly previous: CrashRecord;
+  /** Resolves, through `admit`, once the job may start. */
   readonly admitted: Promise<void>;
   readonly admit: () => void;
-  /** Its members that have entered and not left. */
+  /** How many of its members have called `enter`, and not yet `leave`. */
   members: number;
 }
 
-/**
- * Finds a job that crashes the host whenever it starts, without blaming the jobs beside it.
- *
- * After a crash the recovered jobs restart together. If the host dies again within the probation,
- * they restart in sequence, which records how far it got. After that the likeliest cause restarts
- * alone, and each probation that passes admits twice as many suspects as the one before.
- */
+/** Decides when the recovered jobs start again, and which of them keeps crashing the host. */
 export class CrashGuard {
+  /** The stored record of each suspect, by job id. */
   private readonly records = new Map<string, CrashRecord>();
+  /** By job id, the jobs that have a member between `enter` and `leave`. */
   private readonly restarts = new Map<string, Restart>();
+  /** The restarts that have not been admitted yet. */
   private readonly waiting = new Set<Restart>();
+  /**
+   * The ids of the isolated group that is on probation. The next group waits until this is empty.
+   */
   private readonly isolated = new Set<string>();
+  /** The size of the next isolated group. */
   private groupSize = 1;
+  /** The highest `sequence` of any record so far. */
   private sequence = 0;
   private isAdmitting = false;
 
@@ -57,7 +81,8 @@ export class CrashGuard {
       if (record.count >= failAt) cause = id;
     }
     if (cause !== undefined) this.clearAll();
-    // Jobs that are only attached, or that wait for a machine again, never enter.
+    // A job whose members have survived the crash, or that waits for a machine again, never calls
+    // `enter`. Its record is deleted after one probation.
     for (const id of this.records.keys()) {
       this.timers.after(probationMs, () => {
         if (!this.restarts.has(id)) this.clear(id);
@@ -73,7 +98,7 @@ export class CrashGuard {
     return restart.admitted;
   }
 
-  /** A member that entered has ended. */
+  /** Notes the end of a member that has entered. With the job's last one, the job is cleared. */
   leave(id: string): void {
     const restart = this.restarts.get(id);
     if (restart === undefined) return;
@@ -102,6 +127,7 @@ export class CrashGuard {
     for (const id of this.records.keys()) this.clear(id);
   }
 
+  /** Creates the restart of a job. It begins at once, unless the job is a suspect. */
   private enqueue(id: string): Restart {
     const { promise: admitted, resolve: admit } = Promise.withResolvers<void>();
     const previous = this.records.get(id) ?? { count: 0, sequence: 0 };
@@ -115,13 +141,16 @@ export class CrashGuard {
     return restart;
   }
 
+  /** Admits the suspects below `isolateAt` one by one, and then the next isolated group, if due. */
   private async admitWaiting(): Promise<void> {
     if (this.isAdmitting || this.waiting.size === 0) return;
     this.isAdmitting = true;
+    // Let the other recovered jobs enter first.
     await this.timers.nextTurn();
     for (const restart of this.waiting) {
       if (restart.previous.count >= isolateAt) continue;
       this.startProbation(restart, restart.previous.count + 1);
+      // If this job crashes the host at once, it does so before the next job's record is written.
       await this.timers.nextTurn();
     }
     this.isAdmitting = false;
@@ -131,10 +160,15 @@ export class CrashGuard {
     this.groupSize *= 2;
     for (const restart of group) {
       this.isolated.add(restart.id);
+      // A crash within a larger group does not show which job caused it, so the counts stay.
       this.startProbation(restart, restart.previous.count + (group.length === 1 ? 1 : 0));
     }
   }
 
+  /**
+   * Persists a job's record with this count, and only then admits it, so that a crash leaves a
+   * trace.
+   */
   private startProbation(restart: Restart, count: number): void {
     this.waiting.delete(restart);
     this.sequence += 1;

@@ -37,6 +37,9 @@ export function migrateJobs(
   }
 }
 
+/**
+ * The requests that replace a job's application; undefined if one of its members is being released.
+ */
 function registerAgain(spec: JobSpec, app: Application): Request[] | undefined {
   const running = [...app.allocations.rows()].filter(({ shape }) => !shape.placeholder);
   if (running.some(({ released }) => released !== null)) return undefined;

@@ -1,30 +1,44 @@
+// The pool changes two things that must agree after a crash: the scheduler's state, through
+// requests, and its own stored values. The outbox collects both, and submits them in one scheduler
+// *call*, which the store persists atomically. That is a *flush*, and it happens in the next
+// microtask. For example, when a member fails, the release of its capacity, the request for its
+// retry and the new count of failures are persisted together or not at all.
+//
+// The outbox also orders *events*, the callbacks that change the pool: an exit, a timer, a
+// submission. An event must not see a scheduler state that lags behind a write.
+//
+// - A synchronous store blocks the process while it writes, so that cannot happen. Exits can still
+//   share one write, through `collect`.
+// - With an asynchronous store, `whenIdle` defers each event that arrives during a write. `resume`
+//   runs them afterwards, in order, and they share the next write.
+//
+// Side effects that a crash must not undo, such as aborting a member, wait in `afterCommit`.
+
 import type { Request } from "../../core/contract/input.js";
 import type { Scheduler } from "../../host/scheduler.js";
 import type { StoredValue } from "./stored-values.js";
 
-/**
- * Collects requests and the values to store with them, and submits them in one scheduler call in
- * the next microtask. The store persists a call atomically.
- *
- * A synchronous store blocks the process while it writes, so the scheduler's state is never behind
- * what the pool has sent. To keep that with an asynchronous store, every event (an exit, a timer, a
- * submission) passes through `whenIdle`. Those that arrive during a write share the next one.
- * With a synchronous store, exits share a write through `collect`.
- */
+/** Collects requests and the values to store with them, and submits them in one scheduler call. */
 export class Outbox {
   private requests: Request[] = [];
+  /** The values for the next call, as JSON text by key; null deletes a key. */
   private values = new Map<string, string | null>();
+  /** The `afterCommit` callbacks that wait for the next call. */
   private callbacks: (() => void)[] = [];
   /** The callbacks of the call that has been submitted and not answered yet. */
   private inFlight: (() => void)[] | undefined;
+  /** The microtask that will flush; undefined if none is scheduled. */
   private scheduledFlush: Promise<void> | undefined;
   private isBatching = false;
+  /** The error of the first call that failed. */
   private error: unknown;
-  /** Resolves when the scheduler has finished writing, even if that failed. */
+  /** Set during an asynchronous write. Resolves when that has finished, even if it failed. */
   private writing: Promise<void> | undefined;
+  /** The events that wait for the end of the asynchronous write. */
   private readonly deferred: (() => void)[] = [];
-  /** Whether the last call was persisted synchronously. */
+  /** Whether the last call was persisted synchronously, which shows that the store blocks. */
   private hasBlocked = false;
+  /** The events that `collect` has put off. */
   private readonly collected: (() => void)[] = [];
 
   /** @param fail  receives the error of a failed call; no call succeeds after that */
@@ -62,11 +76,13 @@ export class Outbox {
   }
 
   /**
-   * `whenIdle` for an event that may wait until `end`, to share a blocking write with others. Any
-   * other event or call runs it first, so the order of events is kept.
+   * Like `whenIdle`, but with a synchronous store the event may wait until `end` resolves, so that
+   * several events share one blocking write. Any other event or flush runs it first, so the order
+   * of events is kept.
    */
   collect(event: () => void, end: Promise<void>): void {
     if (!this.hasBlocked || this.writing !== undefined) return this.whenIdle(event);
+    // The first event arranges the run of all.
     if (this.collected.push(event) === 1) void end.then(() => this.runCollected());
   }
 
@@ -78,12 +94,17 @@ export class Outbox {
     this.whenIdle(() => {
       this.flush();
       if (this.writing === undefined) event();
+      // The flush has begun a write. This event keeps its turn, ahead of those that were deferred.
       else this.deferred.unshift(event);
     });
   }
 
-  /** `whenFlushed` for an event whose outcome the caller awaits. */
+  /**
+   * Runs `event` as `whenFlushed` does, so that its requests share no call with earlier ones.
+   * Settles with the event's outcome.
+   */
   alone(event: () => Promise<void> | undefined): Promise<void> {
+    // The async wrapper turns an exception of the event into a rejection.
     return new Promise((resolve) => this.whenFlushed(() => resolve((async () => event())())));
   }
 
@@ -95,7 +116,10 @@ export class Outbox {
     if (this.error !== undefined) throw this.error;
   }
 
-  /** Runs `fill`, and submits what it added without waiting for a microtask. */
+  /**
+   * Runs `fill`, and then flushes at once. If `fill` throws, all that waits for the flush is
+   * dropped.
+   */
   batch(fill: () => void): void {
     this.isBatching = true;
     try {
@@ -110,14 +134,17 @@ export class Outbox {
     this.flush();
   }
 
-  /** Call when the scheduler has answered, which means that the call is persisted. */
+  /**
+   * Runs the `afterCommit` callbacks of the submitted call. Call it when the scheduler has
+   * answered, which means that the call is persisted.
+   */
   confirm(): void {
     const callbacks = this.inFlight ?? [];
     this.inFlight = undefined;
     for (const callback of callbacks) callback();
   }
 
-  /** Submits the contents now. */
+  /** Submits the requests and values now. After a failed call, it only drops them. */
   flush(): void {
     this.runCollected();
     const { requests, values, callbacks } = this;
@@ -125,6 +152,8 @@ export class Outbox {
     this.clear();
     if (this.error !== undefined) return;
     const isEmpty = requests.length === 0 && values.size === 0;
+    // With nothing to persist, the callbacks run at once, or else with those of the unanswered
+    // call.
     if (isEmpty && this.inFlight === undefined) return callbacks.forEach((run) => void run());
     this.inFlight = [...(this.inFlight ?? []), ...callbacks];
     if (isEmpty) return;
@@ -138,7 +167,7 @@ export class Outbox {
     this.hasBlocked = this.hasStore && this.writing === undefined;
   }
 
-  /** Fails this and all later calls. */
+  /** Fails this and all later calls, and passes the error to `fail`. */
   abort(error: unknown): void {
     this.error ??= error;
     this.fail(error);
@@ -152,13 +181,17 @@ export class Outbox {
     }
   }
 
+  /** Sets `writing` if the scheduler has begun an asynchronous write, and resumes after its end. */
   private watchWrites(): void {
     this.writing ??= this.scheduler.pendingWrite
       ?.catch((error: unknown) => this.abort(error))
       .then(() => this.resume());
   }
 
-  /** An event may start a write of its own; the others then wait for that one too. */
+  /**
+   * Runs the deferred events after a write, and then flushes. An event may start a write of its
+   * own, and the remaining events then wait for that one too.
+   */
   private resume(): void {
     this.writing = undefined;
     while (this.writing === undefined) {
@@ -178,9 +211,11 @@ export class Outbox {
     this.callbacks = [];
   }
 
+  /** Arranges a flush in the next microtask, unless `batch` or an earlier microtask will do it. */
   private scheduleFlush(): void {
     if (this.isBatching || this.scheduledFlush !== undefined) return;
     this.scheduledFlush = Promise.resolve().then(() => {
+      // During a write, `resume` flushes instead.
       if (this.writing === undefined) this.flush();
       else this.scheduledFlush = undefined;
     });

@@ -14,7 +14,7 @@ interface JobValues {
   readonly life: JobProgress;
   readonly crashes: CrashRecord;
   readonly failures: FailureHistory;
-  /** When the retry is due. */
+  /** When a retry is due. */
   readonly backoff: Millis;
   /** An attempt of a job that has not ended. */
   readonly member: MemberRecord;
@@ -30,7 +30,10 @@ export interface StoredJob {
   readonly attempts: Map<string, MemberRecord>;
 }
 
-/** A stored value of a job. `path` is the job's id, followed by `/<scope>` for those on members. */
+/**
+ * A stored value of a job; null deletes it. `path` is the job's id. For `failures`, `backoff` and
+ * `member`, a slash and the rank, the attempt's key or "all" follow.
+ */
 export function jobValue<Kind extends keyof JobValues>(
   kind: Kind,
   path: string,
@@ -53,7 +56,9 @@ const omitted: Partial<JobSpec> = {
   data: null,
 };
 
-/** A spec as it is stored. Writing it is a large part of a short job's cost, so it is kept small. */
+/**
+ * A spec as it is stored. Writing it is a large part of a short job's cost, so it is kept small.
+ */
 export function specValue(spec: JobSpec): StoredValue {
   const stored: Record<string, unknown> = {};
   let field: keyof JobSpec;
