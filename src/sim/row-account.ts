@@ -58,11 +58,11 @@ export class RowTally {
 
   /** @param where  a line number, or a description of the row */
   skip(reason: SkipReason, where: number | string, hoursRemoved = 0): void {
-    count(this.skipped, reason, where, -hoursRemoved);
+    addRow(this.skipped, reason, where, -hoursRemoved);
   }
 
   adjust(reason: AdjustReason, where: number | string, hoursAdded = 0): void {
-    count(this.adjusted, reason, where, hoursAdded);
+    addRow(this.adjusted, reason, where, hoursAdded);
   }
 
   account(simulated: number): RowAccount {
@@ -80,7 +80,7 @@ export class RowTally {
   }
 }
 
-function count<Reason>(
+function addRow<Reason>(
   notes: Map<Reason, RowNote<Reason>>,
   reason: Reason,
   where: number | string,

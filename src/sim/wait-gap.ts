@@ -65,7 +65,8 @@ export function findGapCause(
   const records = new Map<string, JobRecord>(run.jobs.map((job) => [job.id, job]));
   const all: RecordedRun[] = [];
   const runs: RecordedRun[] = [];
-  let [recorded, simulated] = [0, 0];
+  let recordedMs = 0;
+  let simulatedMs = 0;
   for (const job of workload.jobs) {
     if (job.recordedWaitMs === undefined) continue;
     const { submittedAt = 0, startedAt = null } = records.get(job.id) ?? {};
@@ -76,17 +77,17 @@ export function findGapCause(
     all.push(real);
     if (startedAt === null || submittedAt < from) continue;
     runs.push(real);
-    recorded += job.recordedWaitMs;
-    simulated += waitMs;
+    recordedMs += job.recordedWaitMs;
+    simulatedMs += waitMs;
   }
-  if (runs.length === 0 || !areFarApart(recorded / runs.length, simulated / runs.length))
+  if (runs.length === 0 || !areFarApart(recordedMs / runs.length, simulatedMs / runs.length))
     return undefined;
   const { resource } = workload;
   const amountIn = ({ groups }: Job): number =>
     groups.reduce((sum, { members, size }) => sum + members * amountOf(size, resource), 0);
   const peak = peakOf(all, amountIn) / capacityOf(workload);
   const usage = `the log's peak usage is ${renderPercent(peak)} of these nodes' ${resource}`;
-  if (simulated > recorded)
+  if (simulatedMs > recordedMs)
     return peak > 1.05 ? `missing nodes or oversubscription, since ${usage}` : undefined;
   const cause = findMissingLoad(workload, runs) ?? findConstraint(workload, runs);
   if (peak > 0.8) return cause;
@@ -126,15 +127,13 @@ function findUserLimit(workload: Workload, runs: readonly RecordedRun[]): string
     }))
     .filter(({ share }) => share > 0)
     .sort((a, b) => b.share - a.share);
-  const chained = excessOf(users.flatMap(({ own }) => startedAfterAnother(own))) / total;
-  if (users[0] !== undefined && chained >= 0.6) {
-    const most = plural(
-      peakOf(users[0].own, () => 1),
-      "job",
-    );
+  const chainedShare = excessOf(users.flatMap(({ own }) => startedAfterAnother(own))) / total;
+  if (users[0] !== undefined && chainedShare >= 0.6) {
+    const peakJobs = peakOf(users[0].own, () => 1);
+    const most = plural(peakJobs, "job");
     return (
       "per-user limits or dependencies, since jobs that started as another job of their user " +
-      `ended have ${renderShare(chained)} (${users[0].name} ran at most ${most} at a time)`
+      `ended have ${renderShare(chainedShare)} (${users[0].name} ran at most ${most} at a time)`
     );
   }
   const top = users.slice(0, 3);
@@ -168,7 +167,8 @@ export function peakOf(
     changes.set(startAt, (changes.get(startAt) ?? 0) + amount);
     changes.set(endAt, (changes.get(endAt) ?? 0) - amount);
   }
-  let [used, peak] = [0, 0];
+  let used = 0;
+  let peak = 0;
   for (const at of Float64Array.from(changes.keys()).sort()) {
     used += changes.get(at) ?? 0;
     peak = Math.max(peak, used);

@@ -34,22 +34,27 @@ export function addNodes(workload: Workload, added: number | readonly NewNode[])
   const plans: readonly NewNode[] =
     typeof added === "number" ? Array.from({ length: added }, () => ({})) : added;
   const numbering = new DomainNumbering();
-  let [sizes, first]: [Record<string, number>, number] = [{}, 0];
+  let domainSizes: Record<string, number> = {};
+  let batchStart = 0;
   const nodes = plans.map(({ capacity = {}, attributes = {}, model: named }, i): NodePlan => {
     const partitions = Object.keys(attributes).filter(isPartitionAttribute);
-    const isMember = (node: NodePlan): boolean => partitions.every((key) => node.attributes?.[key]);
-    const isCpuType = hasGpus(capacity) && !hasGpus(withoutZeros(capacity));
+    const inPartitions = (node: NodePlan): boolean =>
+      partitions.every((key) => node.attributes?.[key]);
+    const wantsNoGpus = hasGpus(capacity) && !hasGpus(withoutZeros(capacity));
     const model =
       named ??
-      candidates.find((node) => isMember(node) && !(isCpuType && hasGpus(node.capacity))) ??
-      candidates.find(isMember) ??
+      candidates.find((node) => inPartitions(node) && !(wantsNoGpus && hasGpus(node.capacity))) ??
+      candidates.find(inPartitions) ??
       largest;
-    if (i === 0 || named !== plans[i - 1]?.model)
-      [sizes, first] = [domainSizesOf(named ?? largest, workload), i];
+    if (i === 0 || named !== plans[i - 1]?.model) {
+      domainSizes = domainSizesOf(named ?? largest, workload);
+      batchStart = i;
+    }
     const inherited = Object.entries(model.attributes ?? {}).filter(
       ([key]) => partitions.length === 0 || !isPartitionAttribute(key),
     );
-    const domains = Object.entries(numbering.next(sizes, i - first)).map(([level, name]) => [
+    const numbered = numbering.next(domainSizes, i - batchStart);
+    const domains = Object.entries(numbered).map(([level, name]) => [
       level,
       `new-${attributes[level] ?? name}`,
     ]);
@@ -99,12 +104,12 @@ export function nodeFinder(workload: Workload): (group: MemberPlan) => NodePlan 
       const byCapacity = Map.groupBy(allowed, ({ capacity }) => renderResources(capacity));
       return [...byCapacity.values()].flatMap((same) => same.slice(0, 1));
     });
-    const holds = ({ capacity }: NodePlan): number =>
+    const membersOn = ({ capacity }: NodePlan): number =>
       Math.min(...typesOf(size).map((type) => amountOf(capacity, type) / amountOf(size, type)));
     const wastes = ({ capacity }: NodePlan): number => Number(hasGpus(capacity) && !hasGpus(size));
     return kinds
-      .filter((node) => holds(node) >= 1)
-      .sort((a, b) => wastes(a) - wastes(b) || holds(b) - holds(a))[0];
+      .filter((node) => membersOn(node) >= 1)
+      .sort((a, b) => wastes(a) - wastes(b) || membersOn(b) - membersOn(a))[0];
   };
 }
 
@@ -139,12 +144,9 @@ export function replaceNodes(workload: Workload, nodes: readonly NodePlan[]): Wo
 /** Describes the nodes by which two clusters differ, such as `adds 2 nodes of 8 gpu`. */
 export function describeResize(before: Workload, after: Workload): string | undefined {
   const changes = new Map<string, number>();
-  for (const [{ nodes }, sign] of [
-    [before, -1],
-    [after, 1],
-  ] as const) {
-    for (const kind of nodes.map(describeNode)) changes.set(kind, (changes.get(kind) ?? 0) + sign);
-  }
+  for (const kind of before.nodes.map(describeNode))
+    changes.set(kind, (changes.get(kind) ?? 0) - 1);
+  for (const kind of after.nodes.map(describeNode)) changes.set(kind, (changes.get(kind) ?? 0) + 1);
   const parts = [...changes]
     .filter(([, count]) => count !== 0)
     .map(

@@ -55,7 +55,7 @@ function shareConfig(config: SchedulerConfig): SchedulerConfig {
   // Without its switches, a partition preempts for guarantees.
   const partitions = config.partitions.map(({ root, preemption: _, ...partition }) => ({
     ...partition,
-    root: share(root),
+    root: shareQueue(root),
   }));
   return { partitions };
 }
@@ -88,17 +88,17 @@ export function warnOfExcessGuarantees(workload: Workload): string[] {
 }
 
 function hasQuota(queue: QueueConfig): boolean {
-  return Boolean(convert(queue) ?? convert(queue.template ?? {}) ?? queue.queues?.some(hasQuota));
+  return Boolean(toShared(queue) ?? toShared(queue.template ?? {}) ?? queue.queues?.some(hasQuota));
 }
 
-function share(original: QueueConfig): QueueConfig {
+function shareQueue(original: QueueConfig): QueueConfig {
   const { template, queues } = original;
   const queue = {
     ...original,
-    ...(template && { template: { ...template, ...convert(template) } }),
-    ...(queues && { queues: queues.map(share) }),
+    ...(template && { template: { ...template, ...toShared(template) } }),
+    ...(queues && { queues: queues.map(shareQueue) }),
   };
-  const converted = convert(queue);
+  const converted = toShared(queue);
   if (converted === undefined) return queue;
   const { max, ...rest } = { ...queue, ...converted };
   return { ...rest, priorityPolicy: "fence", ...(max && { max }) };
@@ -110,7 +110,7 @@ function shareTags(job: Job): Job {
   const max = maximumOf(parseTagResources(findTag(tags, maxTag)));
   if (max === null) return job;
   const guaranteed = guaranteeOf(parseTagResources(findTag(tags, guaranteeTag)));
-  const converted = convert({ max: max.max, guaranteed: guaranteed?.max ?? null });
+  const converted = toShared({ max: max.max, guaranteed: guaranteed?.max ?? null });
   if (converted === undefined) return job;
   const kept = Object.entries(tags).filter(
     ([name]) => ![maxTag, guaranteeTag].includes(name.toLowerCase()),
@@ -129,7 +129,7 @@ interface Quota {
   readonly properties?: Readonly<Record<string, string>>;
 }
 
-function convert({
+function toShared({
   max,
   guaranteed,
   properties,
@@ -139,12 +139,12 @@ function convert({
   const positive = limits.filter(([, amount]) => amount > 0 && amount < unlimited);
   // A resource is guaranteed either by flavor or as a whole. Source: K-03.
   const types = [...positive.map(([type]) => type), ...Object.keys(guaranteed ?? {})];
-  const bounded = positive.filter(([type]) => !types.some((each) => each.startsWith(`${type}@`)));
+  const added = positive.filter(([type]) => !types.some((each) => each.startsWith(`${type}@`)));
   if (positive.length === 0) return undefined;
   const reclaims = properties?.[importedFence] && { "preemption.policy": "default" };
   return {
     max: forbidden.length === 0 ? null : Object.fromEntries(forbidden),
-    guaranteed: { ...Object.fromEntries(bounded), ...guaranteed },
+    guaranteed: { ...Object.fromEntries(added), ...guaranteed },
     properties: { ...properties, ...fence, ...reclaims },
   };
 }

@@ -33,36 +33,38 @@ export function readOpenb(
   if (nodes === undefined) return { ok: false, message: missingNodes("the trace's node list") };
   const capacity = clusterCapacityOf(nodes);
   const tags = new Map<string, Tags>();
-  const [ids, tally] = [new UniqueNames("#"), new RowTally()];
+  const ids = new UniqueNames("#");
+  const tally = new RowTally();
   const jobs: Job[] = [];
   let logEnd = 0;
   let rows = 0;
   // The first pass builds no job, so a list that is too long is refused before it fills the heap.
-  const extendLog = ({ text, count }: OpenbRow): void => {
+  const scanRow = ({ text, count }: OpenbRow): void => {
     rows += 1;
     if (rows > maxJobs) throw new InputError(tooManyJobs);
     for (const name of timeColumns) if (text(name) !== "") logEnd = Math.max(logEnd, count(name));
   };
-  const add = (row: OpenbRow): void => {
+  const addJob = (row: OpenbRow): void => {
     const job = readPod(row, logEnd, (models) => tags.getOrInsertComputed(models, tagsFor));
-    const [size, runsForMs] = [jobSize(job), job.groups[0]?.runsForMs ?? 0];
-    const hours = (amountOf(size, "gpu") * runsForMs) / 1000 / hour;
+    const size = jobSize(job);
+    const runsForMs = job.groups[0]?.runsForMs ?? 0;
+    const gpuHours = (amountOf(size, "gpu") * runsForMs) / 1000 / hour;
     const misfit = findFitError(job.id, job.groups, capacity);
-    if (misfit !== undefined) tally.skip("too-large", `line ${row.line}: ${misfit}`, hours);
+    if (misfit !== undefined) tally.skip("too-large", `line ${row.line}: ${misfit}`, gpuHours);
     else if (typesOf(size).length === 0) tally.skip("no-resources", row.line);
     else {
       const id = ids.take(job.id);
       if (id !== job.id) tally.adjust("repeated-id", row.line);
       const lacks = (name: string): boolean => logEnd > 0 && row.text(name) === "";
-      if (lacks("creation_time")) tally.adjust("before-log", row.line, hours);
-      else if (lacks("deletion_time")) tally.adjust("still-running", row.line, hours);
-      if (runsForMs === minRunTimeMs) tally.adjust("zero-run-time", row.line, hours);
+      if (lacks("creation_time")) tally.adjust("before-log", row.line, gpuHours);
+      else if (lacks("deletion_time")) tally.adjust("still-running", row.line, gpuHours);
+      if (runsForMs === minRunTimeMs) tally.adjust("zero-run-time", row.line, gpuHours);
       jobs.push({ ...job, id });
     }
   };
   return catchInputError(() => {
-    forEachOpenbRow(text, header, new RowTally(), extendLog);
-    forEachOpenbRow(text, header, tally, add);
+    forEachOpenbRow(text, header, new RowTally(), scanRow);
+    forEachOpenbRow(text, header, tally, addJob);
     return withAccount(workloadOf(jobs, nodes), tally);
   });
 }

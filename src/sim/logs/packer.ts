@@ -37,8 +37,8 @@ export class Packer {
   pack(job: LoggedJob): readonly MemberPlan[] {
     const ofSize = this.cache.getOrInsertComputed(job.size, () => new Map<number, Packed>());
     // Positive: the number of members. Negative: the node count. Zero: whole nodes.
-    const split = job.members ?? -1 - (job.nodeCount ?? -1);
-    const { groups, tags, byRunTime } = ofSize.getOrInsertComputed(split, () => {
+    const splitKey = job.members ?? -1 - (job.nodeCount ?? -1);
+    const { groups, tags, byRunTime } = ofSize.getOrInsertComputed(splitKey, () => {
       const groups = this.divide(job);
       return { groups, tags: this.tagsFor(job, groups), byRunTime: new Map() };
     });
@@ -65,7 +65,7 @@ export class Packer {
     if (missing !== undefined) {
       return `${id} requests "${missing}", but ${nodes} have only ${types.join(", ")}`;
     }
-    const misfit = members === null ? undefined : this.misfit(id, members, size);
+    const misfit = members === null ? undefined : this.findMisfit(id, members, size);
     return misfit ?? `${id} requests ${renderResources(size)}, which ${nodes} cannot hold`;
   }
 
@@ -83,13 +83,13 @@ export class Packer {
     return couldShare ? { ...this.tags, [distinctNodesTag]: "true" } : this.tags;
   }
 
-  private misfit(id: string, members: number, size: Resources): string | undefined {
+  private findMisfit(id: string, members: number, size: Resources): string | undefined {
     return findFitError(id, [{ name: "worker", members, size }], this.capacity);
   }
 
   private divide({ size, members, nodeCount }: LoggedJob): readonly MemberSeen[] {
     if (members !== null) {
-      return this.misfit("", members, size) ? [] : [{ name: "worker", members, size }];
+      return this.findMisfit("", members, size) ? [] : [{ name: "worker", members, size }];
     }
     const kinds = this.capacity.kinds
       .map((kind) => ({ ...kind, needed: nodesNeeded(size, kind.capacity) }))
@@ -105,7 +105,7 @@ export class Packer {
     for (const count of [1, 2, 4, 8].flatMap((factor) => counts.map((each) => each * factor))) {
       const groups = splitEvenly(size, count);
       const total = groups.reduce((sum, group) => sum + group.members, 0);
-      if (groups[0] !== undefined && !this.misfit("", total, groups[0].size)) return groups;
+      if (groups[0] !== undefined && !this.findMisfit("", total, groups[0].size)) return groups;
     }
     return [];
   }
@@ -125,17 +125,17 @@ function splitEvenly(total: Resources, count: number): MemberSeen[] {
     const amount = amountOf(total, type);
     const step = type === "vcore" && amount % 1000 === 0 ? 1000 : 1;
     const steps = type === "memory" ? Math.ceil(amount / count) * count : amount / step;
-    return { type, step, least: Math.floor(steps / count), larger: steps % count };
+    return { type, step, least: Math.floor(steps / count), extras: steps % count };
   });
-  const starts = [...new Set([0, ...shares.map(({ larger }) => larger)])].sort((a, b) => a - b);
+  const starts = [...new Set([0, ...shares.map(({ extras }) => extras)])].sort((a, b) => a - b);
   return starts
     .map((from, at) => ({
       name: at === 0 ? "worker" : `worker-${at + 1}`,
       members: (starts[at + 1] ?? count) - from,
       size: resourcesOf(
-        shares.map(({ type, step, least, larger }) => [
+        shares.map(({ type, step, least, extras }) => [
           type,
-          (least + Number(from < larger)) * step,
+          (least + Number(from < extras)) * step,
         ]),
       ),
     }))

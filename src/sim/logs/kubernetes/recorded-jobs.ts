@@ -60,7 +60,7 @@ export function jobsOf(pods: Iterable<RecordedPod>, period: RecordedPeriod): Rec
     placedAt && endedAt && !preemptedAt ? endedAt - placedAt : [],
   );
   const medianMs = medianOf(durations) ?? period.endAt - period.startAt;
-  const keepsPlace = keepPlaces(runs);
+  const keepsPosition = keptQueuePositions(runs);
   const jobs = byApplication
     .flatMap(({ id, runs }) =>
       runs.flatMap((run, i) =>
@@ -68,7 +68,7 @@ export function jobsOf(pods: Iterable<RecordedPod>, period: RecordedPeriod): Rec
       ),
     )
     .sort((a, b) => a.submitAt - b.submitAt)
-    .map((job) => (keepsPlace ? { ...job, sortKey: job.submitAt } : job));
+    .map((job) => (keepsPosition ? { ...job, sortKey: job.submitAt } : job));
   const unstarted = runs.filter(({ last }) =>
     last.every(({ placedAt }) => placedAt === undefined),
   ).length;
@@ -93,7 +93,7 @@ function staysRigid({ last }: Run): boolean {
 }
 
 /** Whether most preempted jobs kept their queue position, by their application or a sort key. */
-function keepPlaces(runs: readonly Run[]): boolean {
+function keptQueuePositions(runs: readonly Run[]): boolean {
   const restarted = runs.filter(({ first, last }) => first !== last);
   const kept = restarted.filter(
     ({ first, last }) =>
@@ -234,7 +234,8 @@ function peakOf(spans: readonly (readonly [Millis, Millis])[]): number {
       { at: to, by: -1 },
     ])
     .sort((a, b) => a.at - b.at || a.by - b.by);
-  let [count, peak] = [0, 1];
+  let count = 0;
+  let peak = 1;
   for (const { by } of steps) {
     count += by;
     peak = Math.max(peak, count);
