@@ -13,6 +13,7 @@ import { type MemberSeen, type NodePlan, sizeOf, times } from "./workload.js";
 export interface ClusterCapacity {
   /** How many nodes there are of each capacity. */
   readonly kinds: readonly { readonly capacity: Resources; readonly nodes: number }[];
+  /** The sum over all nodes. */
   readonly total: Resources;
 }
 

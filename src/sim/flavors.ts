@@ -18,7 +18,10 @@ export function flavorsOf({ config }: Pick<Workload, "config">): FlavorSettings 
   return findPartition(config, undefined) ?? {};
 }
 
-/** Finds the flavor of a node by its id. One that the workload lacks is from its autoscaler. */
+/**
+ * Returns a function that gives the flavor of a node by its id. A node that the workload does not
+ * list was added by its autoscaler.
+ */
 export function flavorFinder(
   { nodes, autoscaler }: Pick<Workload, "nodes" | "autoscaler">,
   settings: FlavorSettings,
@@ -55,7 +58,10 @@ export function sumFlavors(amounts: Resources = {}): Resources {
   return sums;
 }
 
-/** Removes imported flavors, whose maximums name every flavor and so can be summed. */
+/**
+ * Removes the flavors of a workload, and sums each queue's quotas over them. Use it only for
+ * imported flavors: their maximums name every flavor, so the sum is the true total.
+ */
 export function withSummedFlavors(workload: Workload): Workload {
   const visit = (queue: QueueConfig): QueueConfig => ({
     ...queue,
@@ -74,7 +80,10 @@ export type AcceptedFlavors = (
   group: Pick<MemberPlan, "name" | "flavors" | "tags">,
 ) => MemberPlan["flavors"];
 
-/** As on Kubernetes, members accept only the flavors that their node constraints allow. */
+/**
+ * Returns a function that gives the flavors that a group accepts: those that it lists, or else, as
+ * on Kubernetes, those with a node that its constraints allow.
+ */
 export function acceptedFlavorsIn(workload: Workload): AcceptedFlavors {
   const { nodes, autoscaler } = workload;
   const settings = flavorsOf(workload);

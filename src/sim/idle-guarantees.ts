@@ -4,7 +4,10 @@ import { gateOf } from "./run/simulate.js";
 import type { SimulationSettings } from "./settings.js";
 import type { Workload } from "./workload.js";
 
-/** Warns if queues have guarantees that the gangs of a run cannot reclaim. Source: C-221. */
+/**
+ * Warns if queues have guarantees that the gangs of a run cannot reclaim. With the start gate
+ * `fit`, a gang that consists only of placeholders waits until it fits, and so never preempts.
+ */
 export function warnOfIdleGuarantees(workload: Workload, settings: SimulationSettings): string[] {
   const { config, jobs } = workload;
   const isIdle =

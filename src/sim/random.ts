@@ -1,6 +1,8 @@
 /** An inclusive range of integers. */
 export interface Span {
+  /** The lowest value. */
   readonly min: number;
+  /** The highest value. */
   readonly max: number;
 }
 

@@ -1,5 +1,16 @@
+// A job log rarely maps one to one onto simulated jobs: some rows are no jobs, and some jobs must
+// be changed to fit the simulated nodes. So that no load appears or disappears unnoticed, a reader
+// counts each such row by its reason. A skipped row is not simulated. An adjusted row is simulated,
+// but differs from what the log says.
+//
+// A reader fills a `RowTally`, which gives a `RowAccount` at the end. The `render` functions turn
+// that into text. For example, if a job of 12 cores is rounded up to two nodes of 8 cores and runs
+// for an hour, the warning reads "1 of 50 rows adjusted: rounded up to whole nodes; this adds 4
+// core hours (first: line 7)".
+
 import type { ResourceType } from "../core/model/resources/resources.js";
 
+/** The text of each reason for which a row is not simulated. */
 const skipReasons = {
   step: "job step, already counted in its job",
   "partial-run": "partial run, already counted in its job",
@@ -13,6 +24,7 @@ const skipReasons = {
   "partition-down": "no node of its partition is up",
 } as const;
 
+/** The text of each way in which a simulated job can differ from its row. */
 const adjustReasons = {
   "still-running": "still running, simulated to the end of the log",
   "whole-nodes": "rounded up to whole nodes",
@@ -35,19 +47,28 @@ export type AdjustReason = keyof typeof adjustReasons;
 /** The rows that share a reason. */
 interface RowNote<Reason> {
   readonly reason: Reason;
+  /** How many rows have this reason. */
   readonly rows: number;
-  /** The load that this added (positive) or removed, in hours of the workload's resource. */
+  /**
+   * The load that these rows added (positive) or removed (negative), in hours of the resource that
+   * results count, such as GPU hours.
+   */
   readonly resourceHours: number;
-  /** Locates the first such row. */
+  /** Where the first such row is, such as `line 7`. It may also say what is wrong with that row. */
   readonly first: string;
 }
 
 /** What became of the rows of a log: `read` is `simulated` plus all skipped rows. */
 export interface RowAccount {
+  /** The number of rows that the log has. */
   readonly read: number;
+  /** The number of rows that became jobs. */
   readonly simulated: number;
+  /** The rows that are not simulated, with one entry per reason. */
   readonly skipped: readonly RowNote<SkipReason>[];
-  /** A simulated row can have several adjustments. */
+  /**
+   * The rows whose jobs differ from the log, with one entry per reason. A row can be in several.
+   */
   readonly adjusted: readonly RowNote<AdjustReason>[];
 }
 
@@ -56,15 +77,22 @@ export class RowTally {
   private readonly skipped = new Map<SkipReason, RowNote<SkipReason>>();
   private readonly adjusted = new Map<AdjustReason, RowNote<AdjustReason>>();
 
-  /** @param where  a line number, or a description of the row */
+  /**
+   * Counts a row that is not simulated.
+   *
+   * @param where  a line number, or a description of the row
+   * @param hoursRemoved  the load of the row, such as its GPU hours; 0 if it is unknown
+   */
   skip(reason: SkipReason, where: number | string, hoursRemoved = 0): void {
     addRow(this.skipped, reason, where, -hoursRemoved);
   }
 
+  /** Counts a row whose job was changed, and the resource hours that the change adds. */
   adjust(reason: AdjustReason, where: number | string, hoursAdded = 0): void {
     addRow(this.adjusted, reason, where, hoursAdded);
   }
 
+  /** Returns the totals, given the number of rows that became jobs. */
   account(simulated: number): RowAccount {
     const skipped = [...this.skipped.values()];
     const adjusted = [...this.adjusted.values()];
@@ -76,10 +104,12 @@ export class RowTally {
     const reasons = [...this.skipped.values()].map(
       ({ reason, rows }) => `; ${plural(rows, "row")} skipped: ${skipReasons[reason]}`,
     );
+    // If a job was too large, its entry says which resource the nodes lack, which helps more.
     return this.skipped.get("too-large")?.first ?? `there are no jobs${reasons.join("")}`;
   }
 }
 
+/** Adds a row to the entry of its reason. The entry keeps the location of its first row. */
 function addRow<Reason>(
   notes: Map<Reason, RowNote<Reason>>,
   reason: Reason,
@@ -104,7 +134,10 @@ export function plural(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }
 
-/** The totals in one line. */
+/**
+ * Renders the totals in one line, such as `50 read, 48 simulated, 2 skipped, 1 adjustment`. Run
+ * times that were rounded up to half a second are named apart from the other adjustments.
+ */
 export function renderRowTotals({ read, simulated, adjusted }: RowAccount): string {
   const totals = `${read} read, ${simulated} simulated, ${read - simulated} skipped`;
   const zero = adjusted.filter(({ reason }) => reason === "zero-run-time");
@@ -116,10 +149,14 @@ export function renderRowTotals({ read, simulated, adjusted }: RowAccount): stri
   ].join(", ");
 }
 
-/** One warning per reason. Run times of 0 are too common for one: the totals mention them. */
+/**
+ * Renders one warning per reason. Run times of 0 get none, because logs round to seconds and so
+ * have many of them. `renderRowTotals` mentions those.
+ */
 export function renderRowWarnings(account: RowAccount, resource: ResourceType): string[] {
   const render = ({ rows, resourceHours, first }: RowNote<string>, what: string): string => {
     const size = Math.abs(resourceHours);
+    // Small amounts keep three significant digits, so that they do not show as 0.
     const hours = size < 100 ? Number(size.toPrecision(3)) : Math.round(size);
     const load = plural(hours, `${resource === "vcore" ? "core" : resource} hour`);
     const change = size === 0 ? "" : `; this ${resourceHours > 0 ? "adds" : "removes"} ${load}`;

@@ -1,3 +1,20 @@
+// Calibration compares the waits that a job log records with the simulated waits of the same jobs.
+// If the two means are far apart, the simulation lacks something that the real cluster had.
+// `findGapCause` looks in the log for the likely cause, and tries these in order:
+//
+// 1. The simulated waits are longer, and the log once used more than the simulated nodes have.
+// 2. The recorded waits are longer, and the log omits load: GPU requests, or earlier jobs.
+// 3. The recorded waits are longer, and jobs waited for a GPU model or for a limit of their user.
+// 4. The recorded waits are longer although the cluster was never near full, as if nodes were
+//    down or reserved.
+//
+// A job's excess, or extra waiting, is its recorded wait less its simulated one. For example, if
+// one user submitted 5 % of the jobs and has 70 % of all excess, a user limit is likely. The
+// thresholds are heuristics: they choose the text of a hint, and affect no schedule.
+//
+// The export window is the period for which a log lists every job. Of the jobs submitted before it,
+// the log has only those that lasted into the window.
+
 import type { Millis } from "../core/base/time.js";
 import { findTag } from "../core/model/application/tags.js";
 import type { QueueConfig } from "../core/model/config.js";
@@ -19,25 +36,32 @@ interface RecordedRun {
   readonly job: Job;
   readonly startAt: Millis;
   readonly endAt: Millis;
-  /** The recorded wait less the simulated one. */
+  /**
+   * The recorded wait less the simulated one. Negative if the job waited longer in the simulation.
+   */
   readonly excessMs: Millis;
 }
 
-/** Whether two waits differ by a minute and by a factor of 1.5, or more. */
+/** Whether two waits differ by at least a minute, and one is at least 1.5 times the other. */
 export function areFarApart(a: Millis, b: Millis): boolean {
   return Math.abs(a - b) >= Math.max(minute, Math.min(a, b) / 2);
 }
 
 /**
- * The submission time from which jobs are calibrated. Jobs from before a log's export window waited
- * for load that the log omits, so they are left out, unless they are most of its jobs.
+ * Returns the submission time from which recorded and simulated waits are compared; 0 for all jobs.
+ * Jobs from before a log's export window waited for load that the log omits, so they are left out,
+ * unless they are most of its jobs.
  */
 export function calibratedFrom({ jobs, window }: Pick<RunRecord, "jobs" | "window">): Millis {
   const from = window?.from ?? 0;
   return 2 * jobs.filter(({ submittedAt }) => submittedAt < from).length > jobs.length ? 0 : from;
 }
 
-/** What a reader must know if a log has no waits to check the simulation against. */
+/**
+ * Returns the note that a log has no recorded waits to check the simulation against. The note also
+ * says if no quota or limit was simulated. Undefined if the log has waits, or if the workload is
+ * not from a log.
+ */
 export function findCalibrationNote({ rows, jobs, config }: Workload): string | undefined {
   if (rows === undefined || jobs.some((job) => job.recordedWaitMs !== undefined)) return undefined;
   const isLimited = (queue: QueueConfig): boolean =>
@@ -63,6 +87,9 @@ export function findGapCause(
 ): string | undefined {
   const from = calibratedFrom(run);
   const records = new Map<string, JobRecord>(run.jobs.map((job) => [job.id, job]));
+  // `all` has every job with a recorded wait, and gives the peak usage. `runs` has only the jobs
+  // whose waits are compared: those that started in the simulation and were submitted from `from`
+  // on.
   const all: RecordedRun[] = [];
   const runs: RecordedRun[] = [];
   let recordedMs = 0;
@@ -85,18 +112,25 @@ export function findGapCause(
   const { resource } = workload;
   const amountIn = ({ groups }: Job): number =>
     groups.reduce((sum, { members, size }) => sum + members * amountOf(size, resource), 0);
+  // The real cluster's highest usage, as a share of the simulated nodes' capacity.
   const peak = peakOf(all, amountIn) / capacityOf(workload);
   const usage = `the log's peak usage is ${renderPercent(peak)} of these nodes' ${resource}`;
+  // Longer simulated waits have one known cause: the log used clearly more than these nodes have.
   if (simulatedMs > recordedMs)
     return peak > 1.05 ? `missing nodes or oversubscription, since ${usage}` : undefined;
   const cause = findMissingLoad(workload, runs) ?? findConstraint(workload, runs);
+  // The real cluster was at times nearly full, so its usage does not point to idle nodes.
   if (peak > 0.8) return cause;
   if (cause !== undefined) return `${cause}; ${usage}`;
-  // Without users, the log cannot rule out their limits.
+  // If the log names no users, all jobs have a default user, and user limits cannot be ruled out.
   const limits = runs.every(({ job }) => defaultUsers.has(job.user)) ? "quotas, limits or " : "";
   return `${limits}nodes that were down or reserved, since ${usage}`;
 }
 
+/**
+ * Describes load that the log omits, or returns undefined. That is either GPU requests, or the jobs
+ * from before the export window, if the listed jobs of that time have at least half of the excess.
+ */
 function findMissingLoad(workload: Workload, runs: readonly RecordedRun[]): string | undefined {
   if (hasUnrequestedGpus(workload))
     return "GPU requests that the log lacks, since the nodes have GPUs and no job requests one";
@@ -106,7 +140,11 @@ function findMissingLoad(workload: Workload, runs: readonly RecordedRun[]): stri
   return `load from before the export window, since jobs submitted then have ${renderShare(share)}`;
 }
 
-/** Jobs that wait for a scarce GPU model look like those of a user at a limit. */
+/**
+ * Describes a user limit or a GPU model that jobs may have waited for, or returns undefined. If the
+ * simulation treats several GPU models as one resource, both are named, because jobs that wait for
+ * a scarce model look like those of a user at a limit.
+ */
 function findConstraint(workload: Workload, runs: readonly RecordedRun[]): string | undefined {
   const { pooledGpuModels: models } = workload;
   const limit = findUserLimit(workload, runs);
@@ -114,11 +152,17 @@ function findConstraint(workload: Workload, runs: readonly RecordedRun[]): strin
   return `GPU models${limit ? " or user limits" : ""}, since ${listNames(models)} count as one`;
 }
 
+/**
+ * Describes the signs of a per-user limit, or returns undefined. There are two: jobs start just as
+ * another job of their user ends, or a few users have most of the excess.
+ */
 function findUserLimit(workload: Workload, runs: readonly RecordedRun[]): string | undefined {
   const byUser = new Map<string, RecordedRun[]>();
   for (const run of runs) byUser.getOrInsertComputed(run.job.user, () => []).push(run);
+  // A default user stands for all jobs whose real user the log does not name.
   for (const user of defaultUsers) byUser.delete(user);
   const total = excessOf(runs);
+  // The users that have any excess, the one with the largest share first.
   const users = [...byUser]
     .map(([user, own]) => ({
       name: findDisplayName(workload, user) ?? user,
@@ -127,6 +171,7 @@ function findUserLimit(workload: Workload, runs: readonly RecordedRun[]): string
     }))
     .filter(({ share }) => share > 0)
     .sort((a, b) => b.share - a.share);
+  // First sign: at least 60 % of the excess is in jobs that started as another of their user ended.
   const chainedShare = excessOf(users.flatMap(({ own }) => startedAfterAnother(own))) / total;
   if (users[0] !== undefined && chainedShare >= 0.6) {
     const peakJobs = peakOf(users[0].own, () => 1);
@@ -136,6 +181,8 @@ function findUserLimit(workload: Workload, runs: readonly RecordedRun[]): string
       `ended have ${renderShare(chainedShare)} (${users[0].name} ran at most ${most} at a time)`
     );
   }
+  // Second sign: the top three users have at least 60 % of the excess. That must also be 1.5 times
+  // their share of the jobs, since users that submit most jobs would have most of it anyway.
   const top = users.slice(0, 3);
   const share = top.reduce((sum, user) => sum + user.share, 0);
   const jobs = top.reduce((sum, { own }) => sum + own.length, 0);
@@ -144,19 +191,22 @@ function findUserLimit(workload: Workload, runs: readonly RecordedRun[]): string
   return `user limits or node requirements, since the jobs of ${names} have ${renderShare(share)}`;
 }
 
-/** The runs that started within a minute after one of the others ended. */
+/** Returns the runs that started within a minute after one of these runs ended. */
 function startedAfterAnother(runs: readonly RecordedRun[]): RecordedRun[] {
   const ends = Float64Array.from(runs, ({ endAt }) => endAt).sort();
   let next = 0;
   return [...runs]
     .sort((a, b) => a.startAt - b.startAt)
     .filter(({ startAt }) => {
+      // Starts and ends are both sorted, so ends that are over a minute old can be passed for good.
       while ((ends[next] ?? Infinity) < startAt - minute) next += 1;
       return (ends[next] ?? Infinity) <= startAt;
     });
 }
 
-/** The largest total of an amount over the jobs that ran at one time. */
+/**
+ * Returns the largest total of an amount, such as GPUs, over the jobs that ran at the same time.
+ */
 export function peakOf(
   runs: readonly Omit<RecordedRun, "excessMs">[],
   amountIn: (job: Job) => number,
@@ -169,6 +219,7 @@ export function peakOf(
   }
   let used = 0;
   let peak = 0;
+  // Unlike an array, a Float64Array sorts by number.
   for (const at of Float64Array.from(changes.keys()).sort()) {
     used += changes.get(at) ?? 0;
     peak = Math.max(peak, used);
@@ -176,6 +227,7 @@ export function peakOf(
   return peak;
 }
 
+/** Sums the excess of these runs. A job that waited longer in the simulation counts as 0. */
 function excessOf(runs: readonly RecordedRun[]): Millis {
   return runs.reduce((sum, { excessMs }) => sum + Math.max(0, excessMs), 0);
 }

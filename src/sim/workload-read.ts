@@ -5,6 +5,7 @@ import type { Workload } from "./workload.js";
 export type WorkloadRead =
   | {
       readonly ok: true;
+      /** The queues, nodes and jobs that were read. */
       readonly workload: Workload;
       /** The settings that the input states or implies. The rest keep their defaults. */
       readonly settings: Partial<SimulationSettings>;

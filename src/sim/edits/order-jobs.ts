@@ -6,7 +6,7 @@ import { withDynamicProperties } from "./template-properties.js";
 /** The orders of jobs within a queue. The last two are `fifo` with priorities by size. */
 export const jobOrders = ["fifo", "fair", "due", "small-first", "large-first"] as const;
 
-/** One of these orders. */
+/** An order of the jobs within a queue. */
 export type JobOrder = (typeof jobOrders)[number];
 
 /** Applies one job order to every queue, configured or dynamic. */
@@ -36,7 +36,10 @@ function withOrder(
   return queues === undefined ? ordered : { ...ordered, queues };
 }
 
-/** Jobs of similar size share a priority, so that they stay in FIFO order. */
+/**
+ * Returns the base-2 logarithm of a job's size, rounded up. Jobs of similar size thus share a
+ * priority, and stay in FIFO order.
+ */
 function doublingsOf(job: Job, { resource }: Workload): number {
   return Math.ceil(Math.log2(Math.max(1, amountOf(jobSize(job), resource))));
 }

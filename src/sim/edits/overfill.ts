@@ -7,6 +7,7 @@ import { capacityOf, type Job, jobSize, type Workload } from "../workload.js";
 export interface Demand {
   /** Total requests as a multiple of the capacity, such as 1.3. */
   readonly share: number;
+  /** The seed for sampling the jobs. Equal seeds give equal workloads. */
   readonly seed: number;
 }
 

@@ -1,3 +1,16 @@
+// Changes the nodes of a workload, to answer questions such as "what would four more nodes gain?".
+//
+// An added node is a copy of an existing node, its model, so that it has the labels that jobs
+// select. The "largest" node is the one with the most of the resource that the workload counts,
+// such as GPUs.
+//
+// A topology level is a node label such as `rack`, and a domain is the set of nodes with one value
+// of it. Copies form new domains of the same size as existing ones, since bought nodes would not
+// join a rack that is full. For example, if racks have 4 nodes, 6 copies are in the racks
+// `new-rack-1` (4 nodes) and `new-rack-2` (2 nodes).
+//
+// The file also finds the best node to copy for a job, removes nodes, and describes a change.
+
 import { refuseLabels } from "../../constraints/node-rules.js";
 import { constraintTagIn, readPod } from "../../constraints/tags.js";
 import { labelsBy } from "../../constraints/topology-counts.js";
@@ -19,14 +32,17 @@ import type { MemberPlan, NodePlan, Workload } from "../workload.js";
 
 /** A node to add. Its resources and attributes override those of its model. */
 export interface NewNode extends Partial<NodePlan> {
-  /** Default: the largest node of the Slurm partitions that it names, without GPUs for `gpu=0`. */
+  /**
+   * The node to copy. Default: the largest node that is in all Slurm partitions that `attributes`
+   * names. If `capacity` has `gpu=0`, a node without GPUs is preferred.
+   */
   readonly model?: NodePlan;
 }
 
 /**
- * Adds nodes that are modelled on existing ones.
+ * Returns the workload with further nodes, which are copies of existing ones.
  *
- * @param added  a number stands for copies of the largest node
+ * @param added  the nodes to add, or a number of copies of the largest node
  */
 export function addNodes(workload: Workload, added: number | readonly NewNode[]): Workload {
   const candidates = largestFirst(workload, workload.nodes);
@@ -34,12 +50,15 @@ export function addNodes(workload: Workload, added: number | readonly NewNode[])
   const plans: readonly NewNode[] =
     typeof added === "number" ? Array.from({ length: added }, () => ({})) : added;
   const numbering = new DomainNumbering();
+  // Consecutive new nodes that name the same model, or none, are a batch. Each batch starts new
+  // domains, with the sizes of that model's domains, or else of those of the largest node.
   let domainSizes: Record<string, number> = {};
   let batchStart = 0;
   const nodes = plans.map(({ capacity = {}, attributes = {}, model: named }, i): NodePlan => {
     const partitions = Object.keys(attributes).filter(isPartitionAttribute);
     const inPartitions = (node: NodePlan): boolean =>
       partitions.every((key) => node.attributes?.[key]);
+    // `hasGpus` looks only at the keys, so this is true for `gpu=0`.
     const wantsNoGpus = hasGpus(capacity) && !hasGpus(withoutZeros(capacity));
     const model =
       named ??
@@ -50,16 +69,19 @@ export function addNodes(workload: Workload, added: number | readonly NewNode[])
       domainSizes = domainSizesOf(named ?? largest, workload);
       batchStart = i;
     }
+    // Partitions that the new node names replace those of its model.
     const inherited = Object.entries(model.attributes ?? {}).filter(
       ([key]) => partitions.length === 0 || !isPartitionAttribute(key),
     );
     const numbered = numbering.next(domainSizes, i - batchStart);
+    // The prefix keeps a copy out of the existing domains, even if its attributes name one.
     const domains = Object.entries(numbered).map(([level, name]) => [
       level,
       `new-${attributes[level] ?? name}`,
     ]);
     const id = `${model.id}-new-${i + 1}`;
-    // Pod anti-affinity must see each copy as a different host.
+    // Later entries win. The host name is replaced, so that pod anti-affinity sees each copy as a
+    // different host.
     const labels = [
       ...inherited,
       ...Object.entries(attributes),
@@ -85,12 +107,15 @@ export function largestNodeOf(workload: Workload): NodePlan {
 }
 
 /**
- * Returns a function that finds the node whose copies suit a task group best: among those that it
- * may use, the one that holds most of its members. A group without GPUs prefers nodes without any.
+ * Returns a function that finds the best node to copy for a task group, which is a job's members of
+ * one size. Among the nodes that the group's constraints and flavors (kinds of node) allow, that is
+ * the node that holds the most members. A group without GPUs prefers nodes without any. The
+ * function returns undefined if no such node holds a member.
  */
 export function nodeFinder(workload: Workload): (group: MemberPlan) => NodePlan | undefined {
   const nodes = largestFirst(workload, workload.nodes);
   const settings = flavorsOf(workload);
+  // For each combination of flavors and constraints: one allowed node of each capacity.
   const known = new Map<string, NodePlan[]>();
   return ({ size, tags = {}, flavors }) => {
     const text = constraintTagIn(tags);
@@ -104,8 +129,10 @@ export function nodeFinder(workload: Workload): (group: MemberPlan) => NodePlan 
       const byCapacity = Map.groupBy(allowed, ({ capacity }) => renderResources(capacity));
       return [...byCapacity.values()].flatMap((same) => same.slice(0, 1));
     });
+    // How many members fit on a node, with a fraction. The scarcest resource decides.
     const membersOn = ({ capacity }: NodePlan): number =>
       Math.min(...typesOf(size).map((type) => amountOf(capacity, type) / amountOf(size, type)));
+    // 1 for a GPU node whose GPUs the group would not use, so that it sorts last.
     const wastes = ({ capacity }: NodePlan): number => Number(hasGpus(capacity) && !hasGpus(size));
     return kinds
       .filter((node) => membersOn(node) >= 1)
@@ -113,10 +140,14 @@ export function nodeFinder(workload: Workload): (group: MemberPlan) => NodePlan 
   };
 }
 
-/** The size of a node's domain at each level, except for domains that span the whole cluster. */
+/**
+ * Returns the number of nodes in a node's domain at each topology level, such as `{ rack: 4 }`. A
+ * level is left out if the node lacks its label, or if the domain is the whole cluster.
+ */
 function domainSizesOf(model: NodePlan, { config, nodes }: Workload): Record<string, number> {
   const sizes: [string, number][] = [];
   let domain = nodes;
+  // The levels are listed widest first, so each domain is searched within the previous one.
   for (const level of config.partitions[0]?.topologyLevels ?? []) {
     const name = model.attributes?.[level];
     domain = domain.filter(({ attributes }) => attributes?.[level] === name);
@@ -141,7 +172,10 @@ export function replaceNodes(workload: Workload, nodes: readonly NodePlan[]): Wo
   return { ...workload, nodes, ...optional("faults", faults) };
 }
 
-/** Describes the nodes by which two clusters differ, such as `adds 2 nodes of 8 gpu`. */
+/**
+ * Describes the nodes by which two clusters differ, such as `adds 2 nodes of 8 gpu`. Undefined if
+ * they have the same numbers of each kind of node.
+ */
 export function describeResize(before: Workload, after: Workload): string | undefined {
   const changes = new Map<string, number>();
   for (const kind of before.nodes.map(describeNode))
@@ -156,6 +190,7 @@ export function describeResize(before: Workload, after: Workload): string | unde
   return parts.join("; ") || undefined;
 }
 
+/** Describes a kind of node, such as `of 8 gpu (h100) in partition train`. */
 function describeNode(node: NodePlan): string {
   const amounts = Object.keys(node.capacity)
     .sort()
@@ -165,6 +200,7 @@ function describeNode(node: NodePlan): string {
   return `of ${amounts.join(", ")}${model ? ` (${model})` : ""}${partitions && ` in partition ${partitions}`}`;
 }
 
+/** Sorts a copy of the nodes by the resource that the workload counts. Equals keep their order. */
 function largestFirst({ resource }: Workload, nodes: readonly NodePlan[]): NodePlan[] {
   return [...nodes].sort((a, b) => amountOf(b.capacity, resource) - amountOf(a.capacity, resource));
 }

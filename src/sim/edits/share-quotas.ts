@@ -1,3 +1,18 @@
+// Implements the setting `quotas=shared`, which shows what a cluster would gain if queues lent each
+// other their idle quota. Each queue's maximum becomes a guarantee: the queue may use more while
+// capacity is idle, and may preempt borrowers to get its guarantee back. For example, `max: { gpu:
+// 8 }` becomes `guaranteed: { gpu: 8 }` without a maximum.
+//
+// Each converted queue also gets a priority fence, which hides the priorities of its jobs from
+// other queues. Without it, a borrower with a higher priority could not be preempted.
+//
+// A maximum can be in three places, and `toShared` converts each of them:
+//
+// - on a configured queue;
+// - in a template, which has the settings for dynamic leaves: the queues that a placement rule
+//   creates when a job arrives, such as one per namespace;
+// - in the tags of a job, which set the quota of its dynamic leaf.
+
 import { findTag } from "../../core/model/application/tags.js";
 import type { QueueConfig, SchedulerConfig } from "../../core/model/config.js";
 import { formatTagResources, parseTagResources } from "../../core/model/queue/tag-resources.js";
@@ -8,27 +23,34 @@ import { sumFlavors } from "../flavors.js";
 import { capacityOf, type Job, type Workload } from "../workload.js";
 import { withDynamicProperties } from "./template-properties.js";
 
+/** The queue property that sets a priority fence. */
 const fence = Object.freeze({ "priority.policy": "fence" });
-/** The tag that sets the maximum of a dynamic leaf. */
+/** The application tag that sets the maximum of a dynamic leaf. */
 export const maxTag = "namespace.resourcequota";
-/** The tag that sets its guarantee. */
+/** The application tag that sets the guarantee of a dynamic leaf. */
 export const guaranteeTag = "namespace.resourceguaranteed";
-/** Marks a preemption fence that only stands for Kueue's default, and that sharing removes. */
+/**
+ * The queue property that marks a preemption fence as imported from Kueue, whose queues do not
+ * reclaim by default. Such a fence keeps a queue from preempting other queues, so sharing removes
+ * it.
+ */
 export const importedFence = "kueue.reclaimwithincohort";
 /** The maximum that stands for no maximum. */
 export const unlimited: number = Number.MAX_SAFE_INTEGER;
 
 /**
- * Applies `shareQuotas`, and converts the maximums that application tags give to dynamic leaves in
- * the same way. A tag cannot set a priority fence, so all dynamic leaves then get one.
+ * Turns all maximums of a workload into guarantees, including those in the tags of its jobs. A tag
+ * cannot set a priority fence, so if any tag is converted, all dynamic leaves get one.
  *
  * @returns undefined if no queue has a maximum
  */
 export function shareWorkloadQuotas(workload: Workload): Workload | undefined {
+  // Quota tags apply only to dynamic leaves, so they matter only if a rule creates queues.
   const createsQueues = workload.config.partitions.some(({ placementRules = [] }) =>
     placementRules.some(({ create }) => create),
   );
   const jobs = createsQueues ? workload.jobs.map(shareTags) : workload.jobs;
+  // No tag was converted, so only the configuration can change.
   if (jobs.every((job, index) => job === workload.jobs[index])) {
     const config = shareQuotas(workload.config);
     return config && { ...workload, config };
@@ -51,8 +73,9 @@ export function shareQuotas(config: SchedulerConfig): SchedulerConfig | undefine
   return config.partitions.some(({ root }) => hasQuota(root)) ? shareConfig(config) : undefined;
 }
 
+/** Converts the queues of every partition, and turns preemption on. */
 function shareConfig(config: SchedulerConfig): SchedulerConfig {
-  // Without its switches, a partition preempts for guarantees.
+  // Dropping `preemption` restores the default, in which queues preempt to reclaim a guarantee.
   const partitions = config.partitions.map(({ root, preemption: _, ...partition }) => ({
     ...partition,
     root: shareQueue(root),
@@ -60,12 +83,19 @@ function shareConfig(config: SchedulerConfig): SchedulerConfig {
   return { partitions };
 }
 
-/** Quotas often add up to more than their parent, but guarantees that do cannot all be kept. */
+/**
+ * Warns of each queue whose children are guaranteed more than it is, and of guarantees that exceed
+ * the cluster. Maximums often add up to more than that, but such guarantees cannot all be kept.
+ * Only the resource that the workload counts is checked.
+ */
 export function warnOfExcessGuarantees(workload: Workload): string[] {
   const { config, resource, autoscaler } = workload;
+  // A queue's guarantee, or else the sum of those below it. `sumFlavors` adds up the guarantees for
+  // kinds of node, such as `gpu@a100` and `gpu@h100`.
   const totalOf = ({ guaranteed, queues = [] }: QueueConfig): number =>
     sumFlavors(guaranteed)[resource] ?? queues.reduce((sum, queue) => sum + totalOf(queue), 0);
   const root = config.partitions.find(({ name }) => name === "default")?.root;
+  // `available` is what the queue has for its children; undefined if that has no bound.
   const check = (
     { queues = [] }: QueueConfig,
     path: string,
@@ -84,13 +114,16 @@ export function warnOfExcessGuarantees(workload: Workload): string[] {
       ...below,
     ];
   };
+  // A cluster with an autoscaler has no fixed capacity to compare with.
   return root ? check(root, "root", autoscaler ? undefined : capacityOf(workload)) : [];
 }
 
+/** Whether a queue, its template or a queue below it has a maximum that can be converted. */
 function hasQuota(queue: QueueConfig): boolean {
   return Boolean(toShared(queue) ?? toShared(queue.template ?? {}) ?? queue.queues?.some(hasQuota));
 }
 
+/** Converts a queue, its template and all queues below it. */
 function shareQueue(original: QueueConfig): QueueConfig {
   const { template, queues } = original;
   const queue = {
@@ -100,11 +133,14 @@ function shareQueue(original: QueueConfig): QueueConfig {
   };
   const converted = toShared(queue);
   if (converted === undefined) return queue;
+  // A template has null for no maximum, but a queue must leave the field out.
   const { max, ...rest } = { ...queue, ...converted };
   return { ...rest, priorityPolicy: "fence", ...(max && { max }) };
 }
 
-/** Returns the same job if its tags set no maximum. */
+/**
+ * Moves the maximum in a job's tags into its guarantee tag. Returns the same job if there is none.
+ */
 function shareTags(job: Job): Job {
   const { tags = {} } = job;
   const max = maximumOf(parseTagResources(findTag(tags, maxTag)));
@@ -112,6 +148,7 @@ function shareTags(job: Job): Job {
   const guaranteed = guaranteeOf(parseTagResources(findTag(tags, guaranteeTag)));
   const converted = toShared({ max: max.max, guaranteed: guaranteed?.max ?? null });
   if (converted === undefined) return job;
+  // Tag names ignore case, so every spelling of the two old tags is removed.
   const kept = Object.entries(tags).filter(
     ([name]) => ![maxTag, guaranteeTag].includes(name.toLowerCase()),
   );
@@ -129,6 +166,11 @@ interface Quota {
   readonly properties?: Readonly<Record<string, string>>;
 }
 
+/**
+ * Returns the settings that replace a quota: its maximums as guarantees, and a priority fence. An
+ * existing guarantee wins over the maximum. A maximum of 0 stays, because it forbids the resource.
+ * Undefined if there is no maximum other than 0 or `unlimited`.
+ */
 function toShared({
   max,
   guaranteed,
@@ -137,7 +179,8 @@ function toShared({
   const limits = Object.entries(max ?? {});
   const forbidden = limits.filter(([, amount]) => amount === 0);
   const positive = limits.filter(([, amount]) => amount > 0 && amount < unlimited);
-  // A resource is guaranteed either by flavor or as a whole. Source: K-03.
+  // A resource may be guaranteed by flavor (a kind of node, as in `gpu@h100`) or as a whole
+  // (`gpu`), but not both. So a maximum on the whole is dropped if a flavor gets a guarantee.
   const types = [...positive.map(([type]) => type), ...Object.keys(guaranteed ?? {})];
   const added = positive.filter(([type]) => !types.some((each) => each.startsWith(`${type}@`)));
   if (positive.length === 0) return undefined;

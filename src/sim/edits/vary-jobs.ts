@@ -113,14 +113,17 @@ function maxDelayOf(jobs: readonly Job[]): Millis {
   );
 }
 
-/** A job that finished within its run-time limit still does. */
+/** Multiplies a group's run time by `factor`. A job that finished within its limit still does. */
 function stretch(group: MemberPlan, factor: number, limitMs: Millis = 0): MemberPlan {
   const stretched = Math.round(group.runsForMs * factor);
   const runsForMs = group.runsForMs <= limitMs ? Math.min(stretched, limitMs) : stretched;
   return { ...group, runsForMs };
 }
 
-/** FNV-1a of the id, so that a setting which skips one job does not change the other draws. */
+/**
+ * Returns a job's own seed, the FNV-1a hash of its id, so that a setting which skips one job does
+ * not change the draws of the others.
+ */
 function seedFor(id: string, seed: number): number {
   let hash = new Random(seed).next();
   for (let i = 0; i < id.length; i++) hash = Math.imul(hash ^ id.charCodeAt(i), 0x01000193);

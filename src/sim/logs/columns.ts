@@ -5,7 +5,7 @@ import { InputError, type LogFault } from "./input-error.js";
 
 const basicFields = "submit run start end id members queue user group priority".split(" ");
 
-/** These name a resource instead if the nodes have a resource of that name. */
+/** Fields whose names stand for a resource instead, if the nodes have a resource of that name. */
 const furtherFields = "limit wait nodes partition sortKey required preferred disruption".split(" ");
 
 /** Every field of a job. Any other name in a mapping is a resource. */
@@ -20,8 +20,9 @@ export interface Column {
   readonly field: string;
   /** The name in the header, or the constant. */
   readonly name: string;
-  /** -1 for a constant. */
+  /** The position in the header; -1 for a constant. */
   readonly index: number;
+  /** The unit that the mapping gives, such as `m` or `Gi`; empty if there is none. */
   readonly unit: string;
   /** The indexes of further columns with the same name. */
   readonly twins?: readonly number[];

@@ -2,6 +2,7 @@ import { escapeControls } from "../../protocol/escape-controls.js";
 
 /** An error in an input file: one line, with the line number if it is known. */
 export interface LogFault {
+  /** What is wrong, for people. */
   readonly message: string;
 }
 

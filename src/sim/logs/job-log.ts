@@ -6,9 +6,12 @@ import type { Job } from "../workload.js";
 /** One job as a log records it. Jobs share equal names and sizes, to save memory. */
 export interface LoggedJob {
   readonly line: number;
-  /** Null: its position in submission order. */
+  /**
+   * The id in the log. Null if it has none: the job is then named by its position in submission
+   * order.
+   */
   readonly id: string | number | null;
-  /** All jobs of a log count from the same origin. */
+  /** The submission time. All jobs of a log count from the same origin. */
   readonly submitAt: Millis;
   readonly runsForMs: Millis;
   readonly runTimeLimitMs: Millis | undefined;
@@ -24,7 +27,7 @@ export interface LoggedJob {
   readonly user: string;
   readonly userGroups: readonly string[];
   readonly priority: number;
-  /** Each member requests `size`. Null: `size` is the total of the job. */
+  /** The number of members, each of which requests `size`. Null: `size` is the total of the job. */
   readonly members: number | null;
   /**
    * The total is split evenly over this many members, or with 0 over as few as possible.
@@ -75,12 +78,13 @@ export const minRunTimeMs = 500;
 /** A log with more jobs is rejected. */
 export const maxJobs = 2_000_000;
 
-/** The error message for such a log. */
+/** The error message for a log with more than `maxJobs` jobs. */
 export const tooManyJobs = `has more than ${maxJobs} jobs; simulate a shorter period`;
 
 /**
- * A name in YuniKorn's pattern: a leading digit gets a prefix, and a forbidden character becomes
- * `_` and its code point. Source: Q-60.
+ * Returns a user or group name that matches YuniKorn's pattern, which the scheduler requires of
+ * groups and of users in limits. A forbidden character becomes `_` and its code point. A name that
+ * begins with neither a letter nor `_` gets a prefix: `1000` becomes `user-1000`.
  */
 export function nameOf(kind: "user" | "group", text: string): string {
   const forbidden = kind === "user" ? /[^a-zA-Z0-9:#/_.@-]/gu : /[^a-zA-Z0-9:_.-]/gu;

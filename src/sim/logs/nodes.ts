@@ -9,13 +9,15 @@ import { partitionAttributes } from "./partitions.js";
 
 /** Nodes, and what else their source says about the cluster. */
 export interface ClusterPlan {
+  /** The nodes that can run jobs. */
   readonly nodes: readonly NodePlan[];
-  /** `MaxTime` by Slurm partition. */
+  /** The `MaxTime` in ms of each Slurm partition that has one, by its name in lower case. */
   readonly partitionLimits?: ReadonlyMap<string, Millis>;
   /** The `PriorityTier` of every Slurm partition, even of one whose nodes are all down. */
   readonly partitionTiers?: ReadonlyMap<string, number>;
-  /** Node attribute keys, widest level first. */
+  /** The node attributes that describe the topology, such as `rack`, widest level first. */
   readonly topologyLevels?: readonly string[];
+  /** The nodes that were left out and the settings that are not simulated, one line each. */
   readonly warnings?: readonly string[];
 }
 

@@ -25,7 +25,10 @@ export function isOpenbNodes(text: string): boolean {
   return hasColumns(text, header);
 }
 
-/** Reads that node list. Each GPU is 1000 `gpu`, because pods can share one. Never throws. */
+/**
+ * Reads the node list of Alibaba's GPU trace of 2023. Each GPU is 1000 `gpu`, because pods can
+ * share one. Never throws.
+ */
 export function readOpenbNodes(text: string): readonly NodePlan[] | LogFault {
   const nodes = new Map<string, NodePlan>();
   const error = catchInputError(() =>

@@ -1,3 +1,14 @@
+// Reads a pod list of Alibaba's GPU trace of 2023, whose files are called "openb". Each row is one
+// pod, and becomes a job of one member in the single queue `root.pods`. The nodes come from a
+// separate list, which `openb-nodes.ts` reads.
+//
+// Pods can share a GPU, so GPUs are counted in thousandths: a row with `num_gpu` 1 and `gpu_milli`
+// 500 requests half a GPU, as `gpu: 500`. Times are seconds from the start of the trace.
+//
+// The list is read twice. The first pass finds its latest time, at which the pods without a
+// deletion time end. The second pass builds the jobs, and counts in a tally each row that is
+// skipped or changed, for the warnings.
+
 import { podTags } from "../../constraints/index.js";
 import { amountOf, resourcesOf, typesOf } from "../../core/model/resources/resources.js";
 import { clusterCapacityOf, findFitError } from "../fit.js";
@@ -11,6 +22,7 @@ import { missingNodes } from "./nodes.js";
 import { forEachOpenbRow, type OpenbRow } from "./openb-nodes.js";
 import { withAccount } from "./workload-of-log.js";
 
+/** The columns that every pod list has. Those of the times and `gpu_spec` are optional. */
 const header = ["name", "cpu_milli", "memory_mib", "num_gpu", "gpu_milli"];
 const timeColumns = ["creation_time", "scheduled_time", "deletion_time"];
 const mebibyte = 2 ** 20;
@@ -32,10 +44,12 @@ export function readOpenb(
 ): WorkloadRead {
   if (nodes === undefined) return { ok: false, message: missingNodes("the trace's node list") };
   const capacity = clusterCapacityOf(nodes);
+  // The node affinity for each value of `gpu_spec`, built once and shared by its pods.
   const tags = new Map<string, Tags>();
   const ids = new UniqueNames("#");
   const tally = new RowTally();
   const jobs: Job[] = [];
+  // The latest time in the list, in seconds. It stays 0 if the list has no times.
   let logEnd = 0;
   let rows = 0;
   // The first pass builds no job, so a list that is too long is refused before it fills the heap.
@@ -44,6 +58,7 @@ export function readOpenb(
     if (rows > maxJobs) throw new InputError(tooManyJobs);
     for (const name of timeColumns) if (text(name) !== "") logEnd = Math.max(logEnd, count(name));
   };
+  // The second pass adds the job of a row, unless it can never fit or requests nothing.
   const addJob = (row: OpenbRow): void => {
     const job = readPod(row, logEnd, (models) => tags.getOrInsertComputed(models, tagsFor));
     const size = jobSize(job);
@@ -55,6 +70,7 @@ export function readOpenb(
     else {
       const id = ids.take(job.id);
       if (id !== job.id) tally.adjust("repeated-id", row.line);
+      // A missing time is reported only in a list that has times.
       const lacks = (name: string): boolean => logEnd > 0 && row.text(name) === "";
       if (lacks("creation_time")) tally.adjust("before-log", row.line, gpuHours);
       else if (lacks("deletion_time")) tally.adjust("still-running", row.line, gpuHours);
@@ -63,6 +79,7 @@ export function readOpenb(
     }
   };
   return catchInputError(() => {
+    // The first pass gets a tally of its own, so that no row is counted twice.
     forEachOpenbRow(text, header, new RowTally(), scanRow);
     forEachOpenbRow(text, header, tally, addJob);
     return withAccount(workloadOf(jobs, nodes), tally);
@@ -71,7 +88,14 @@ export function readOpenb(
 
 type Tags = Readonly<Record<string, string>>;
 
-/** @param logEnd  the latest time in the list, in seconds; 0 if it has no times */
+/**
+ * Builds the job of a row. It runs from its scheduled time, or else its creation, until its
+ * deletion. A pod without a creation time arrives at 0, and one without a deletion time ends with
+ * the list.
+ *
+ * @param logEnd  the latest time in the list, in seconds; 0 if it has no times
+ * @param tagsOf  returns the tags that restrict a pod to the GPU models of its `gpu_spec`
+ */
 function readPod(
   { line, text, count }: OpenbRow,
   logEnd: number,
@@ -104,7 +128,11 @@ function readPod(
   };
 }
 
-/** @param models  joined by bars */
+/**
+ * Returns the tags for a node affinity that allows only these GPU models.
+ *
+ * @param models  their names, joined by `|`
+ */
 function tagsFor(models: string): Tags {
   const allowed = { key: modelLabel, operator: "In", values: [...new Set(models.split("|"))] };
   return podTags({
@@ -120,6 +148,9 @@ function tagsFor(models: string): Tags {
   });
 }
 
+/**
+ * Builds a workload with one FIFO queue, which packs pods onto the nodes whose GPUs are fullest.
+ */
 function workloadOf(jobs: readonly Job[], nodes: readonly NodePlan[]): Workload {
   const queues = [{ name: "pods", applicationSortPolicy: "fifo" }] as const;
   const root = { name: "root", parent: true, submitAcl: "*", queues };
@@ -131,6 +162,7 @@ function workloadOf(jobs: readonly Job[], nodes: readonly NodePlan[]): Workload 
     nodes,
     jobs,
     resource: "gpu",
+    // A request for part of a GPU must fit on a single GPU.
     devices: "gpu",
   };
 }

@@ -11,9 +11,9 @@ interface Overlap {
 }
 
 /**
- * Slurm keeps the jobs of all partitions of a tier in one order, whereas sibling queues take turns.
- * So where the queues of a log are partitions that compete for nodes, one more leaf schedules the
- * jobs of them all.
+ * Adds one leaf for each set of queues that are Slurm partitions of one tier with common nodes.
+ * That leaf schedules the jobs of them all, because Slurm keeps such jobs in one order, whereas
+ * sibling queues would take turns.
  *
  * @param paths  the full path of each logged queue
  */

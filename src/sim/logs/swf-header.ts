@@ -29,7 +29,10 @@ export function readHeader(text: string): Header {
   return { title: `jobs of ${escapeControls(owner)}`, originAt, nodes: nodesOf(values) };
 }
 
-/** The first nodes get the remainder of the processors. */
+/**
+ * Divides the header's processors evenly over its nodes, or returns an error message. The first
+ * nodes get the remainder.
+ */
 function nodesOf(values: ReadonlyMap<string, string>): readonly NodePlan[] | string {
   const processors = countIn(values.get("MaxProcs") ?? values.get("MaxNodes"));
   const nodes = Math.min(countIn(values.get("MaxNodes")) || processors, processors);

@@ -22,7 +22,9 @@ export function readNumbers(text: string, from: number, to: number, into: Float6
   return into.length + 1;
 }
 
-/** Has a fast path for short integers. */
+/**
+ * Parses the number between two positions, with a fast path for short integers; NaN if it is none.
+ */
 function numberIn(text: string, from: number, to: number): number {
   const isNegative = text.charCodeAt(from) === minus;
   const start = isNegative ? from + 1 : from;

@@ -8,12 +8,15 @@ import { findSkipReason, SwfJobs } from "./swf-jobs.js";
 import { fieldsPerLine, readNumbers } from "./swf-line.js";
 import { workloadOf } from "./workload-of-log.js";
 
-/** Unlike `cut`, it keeps the header and copes with aligned columns. */
+/**
+ * The command that an error suggests for dropping extra fields. Unlike `cut`, it keeps the header
+ * and copes with aligned columns.
+ */
 const keepFields = "awk '!/^ *;/ && NF > 18 { NF = 18; $1 = $1 } 1' FILE";
 
 /** Overrides for the header of a log in Standard Workload Format (SWF). */
 export interface SwfOptions {
-  /** Default: the nodes of the header, with its processors as cores. */
+  /** The nodes of the cluster. Default: those of the header, with its processors as cores. */
   readonly nodes?: readonly NodePlan[] | undefined;
 }
 

@@ -1,3 +1,15 @@
+// Reads three kinds of Kubernetes object as queues: Volcano's Queue, KAI's Queue, and a
+// ResourceQuota, which becomes the queue of its namespace. Each reader adds to a `QueueSource`,
+// whose `omit` records a setting that ganger cannot express, for a warning.
+//
+// A queue in ganger has a maximum, a guarantee that other queues may borrow while it is idle, and a
+// weight for its fair share. For example, a KAI queue with a GPU `quota` of 8 and a `limit` of 16
+// gets the guarantee 8 and the maximum 16. Amounts are in base units: thousandths of a core for
+// `vcore`, and bytes for `memory`.
+//
+// The property `priority.policy: fence` hides the priorities of a queue's jobs from other queues,
+// so that only its `priority.offset` counts among them. A property that is `false` is left out.
+
 import * as z from "zod";
 import type { KubernetesObject } from "../../kubernetes/offline/read-objects.js";
 import {
@@ -9,6 +21,7 @@ import {
   withoutUnlimited,
 } from "./source.js";
 
+/** The fields that are read from the `spec` of a Volcano Queue. */
 const volcano = z
   .object({
     parent: z.string(),
@@ -24,7 +37,7 @@ const volcano = z
 /** Reads a Queue of Volcano. Throws `InputError`. */
 export function readVolcanoQueue(object: KubernetesObject, source: QueueSource): void {
   const [name, spec] = source.readSpec(object, volcano);
-  // Volcano maintains a root queue with the size of the cluster.
+  // Volcano maintains a root queue with the size of the cluster. ganger has a root of its own.
   if (name === "root") return;
   const reserved = readQuota(spec.guarantee?.resource, name);
   source.add({
@@ -35,12 +48,15 @@ export function readVolcanoQueue(object: KubernetesObject, source: QueueSource):
     max: mapAmounts(readQuota(spec.capability, name), (amount, type) =>
       amount === 0 && (type === "vcore" || type === "memory") ? undefined : amount,
     ),
+    // Volcano lends `deserved` and keeps `guarantee` idle. ganger has only the first kind of
+    // guarantee, so it takes the larger of the two.
     guaranteed: merge([readQuota(spec.deserved, name), reserved], Math.max),
     weight: spec.weight,
     properties: {
       // Volcano orders queues by their own priority, never by that of their jobs.
       "priority.policy": "fence",
       "priority.offset": Boolean(spec.priority) && `${spec.priority}`,
+      // `disabled` protects the queue's jobs from preemption.
       "preemption.policy": spec.reclaimable === false && "disabled",
     },
   });
@@ -50,7 +66,9 @@ export function readVolcanoQueue(object: KubernetesObject, source: QueueSource):
 }
 
 const amount = z.number().min(-1);
+/** KAI's settings for one resource. */
 const share = z.object({ quota: amount, limit: amount, overQuotaWeight: amount }).partial();
+/** The fields that are accepted in the `spec` of a KAI Queue. */
 const kai = z
   .object({
     displayName: z.string(),
@@ -59,7 +77,10 @@ const kai = z
   })
   .partial();
 
-/** KAI counts GPUs, millicores and megabytes. */
+/**
+ * For each of KAI's resources: its key, ganger's name for it, and the base units in one of KAI's.
+ * KAI counts GPUs, millicores and megabytes.
+ */
 const kaiUnits = [
   ["gpu", "nvidia.com/gpu", 1],
   ["cpu", "vcore", 1],
@@ -71,6 +92,8 @@ export function readKaiQueue(object: KubernetesObject, source: QueueSource): voi
   const [name, spec] = source.readSpec(object, kai);
   const { resources = {} } = spec;
   const [max, guaranteed]: [Record<string, number>, Record<string, number>] = [{}, {}];
+  // KAI has a weight per resource, and ganger one per queue. That of the GPUs counts, or else of
+  // the CPUs.
   const weight = (resources.gpu ?? resources.cpu)?.overQuotaWeight;
   for (const [key, type, unit] of kaiUnits) {
     const given = resources[key];
@@ -79,9 +102,13 @@ export function readKaiQueue(object: KubernetesObject, source: QueueSource): voi
       continue;
     }
     const { quota = 0 } = given;
+    // A limit that is 0 or missing is read as the quota. KAI's documentation allows the quota then,
+    // but its scheduler admits nothing, so the next line warns of the difference.
     const limit = given.limit || quota;
     // KAI's documentation then allows the quota, but its scheduler admits nothing.
     if (limit !== (given.limit ?? 0)) source.omit(`a ${key} limit of 0; the quota applies`, name);
+    // An unlimited quota guarantees the whole limit. If that is unlimited too, nothing is
+    // guaranteed.
     const deserved = quota < 0 ? limit : quota;
     if (limit >= 0) max[type] = Math.floor(limit * unit);
     if (deserved > 0) guaranteed[type] = Math.floor(deserved * unit);
@@ -100,6 +127,7 @@ export function readKaiQueue(object: KubernetesObject, source: QueueSource): voi
     guaranteed,
     weight,
     properties,
+    // As in KAI, the queue may preempt its siblings until it has its fair share.
     reclaimsFairShare: true,
   });
 }
@@ -107,13 +135,22 @@ export function readKaiQueue(object: KubernetesObject, source: QueueSource): voi
 const resourceQuota = z
   .object({ hard: quantities, scopes: z.unknown(), scopeSelector: z.unknown() })
   .partial();
+/**
+ * Matches the keys of a ResourceQuota that limit the requests or the number of pods, such as
+ * `requests.nvidia.com/gpu`, `cpu` or `count/pods`. One of its two groups captures the resource.
+ */
 const podResource =
   /^requests\.(?!storage$)(.+)|^(?:count\/)?(pods|cpu|memory|ephemeral-storage|hugepages-.+)$/;
 
-/** Reads a ResourceQuota. The lowest of a namespace's quotas applies. Throws `InputError`. */
+/**
+ * Reads a ResourceQuota as the maximum of its namespace's queue. If a namespace has several, the
+ * lowest amount of each resource applies. Throws `InputError`.
+ */
 export function readResourceQuota(object: KubernetesObject, source: QueueSource): void {
   const [, { hard = {}, ...scopes }] = source.readSpec(object, resourceQuota);
   const name = object.metadata?.namespace ?? "default";
+  // A queue's maximum covers all its pods, so a quota with scopes is not imported. A length of 2 is
+  // that of an empty `[]` or `{}`.
   if (Object.values(scopes).some((scope) => JSON.stringify(scope).length > 2)) {
     source.omit("a ResourceQuota for only some pods", name);
     return;
@@ -121,6 +158,8 @@ export function readResourceQuota(object: KubernetesObject, source: QueueSource)
   for (const [key, given] of Object.entries(hard)) {
     const type = podResource.exec(key)?.slice(1).find(Boolean);
     if (type === undefined) {
+      // Quotas on limits and on the number of jobs can hold work back, so they get a warning. Those
+      // on other objects, such as Secrets, do not.
       if (/^limits\.|^count\/.*jobs/.test(key)) source.omit(key, name);
       continue;
     }

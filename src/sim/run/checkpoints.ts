@@ -35,7 +35,10 @@ export class Checkpoints {
     return this.kept?.get(memberOf(pod)) ?? 0;
   }
 
-  /** Reports the checkpoints after a time, for as long as pods run. Source: K-33. */
+  /**
+   * Reports the job's checkpoints after a time to the scheduler, for as long as pods run. When it
+   * chooses victims, the scheduler counts the work that would be lost from the latest checkpoint.
+   */
   reportAfter(since: Millis): void {
     const { world, intervalMs } = this;
     if (this.isScheduled || intervalMs <= 0 || world.settings.profile !== "batch") return;
@@ -45,7 +48,7 @@ export class Checkpoints {
     world.schedule(Math.max(world.now + 1, Math.ceil(since + stepMs)), () => this.report());
   }
 
-  /** An application has one checkpoint, so it is the oldest of those of its pods. */
+  /** Reports the oldest of the pods' latest checkpoints, because an application has only one. */
   private report(): void {
     this.isScheduled = false;
     let at = Infinity;

@@ -13,6 +13,7 @@ const maxBatches = 20_000;
 
 /** Decides how many completions a pod runs in a row. */
 export class Batches {
+  /** The most completions in one batch. With 0 or 1, there are no batches. */
   readonly maxSize: number;
   /** Jobs that may not have ended, the newest first. */
   private arrivals: JobHistory<Job>[] = [];
@@ -27,6 +28,7 @@ export class Batches {
     this.arrivals = [history, ...this.arrivals.filter(({ outcome }) => outcome === "unfinished")];
   }
 
+  /** Returns how many completions a pod of the job `own` may run in a row from now. */
   sizeFor(own: JobHistory<Job>, completionMs: Millis, now: Millis): number {
     const other = this.arrivals.find((each) => each !== own && each.outcome === "unfinished");
     const ageMs = other ? now - Math.max(other.submittedAt, own.submittedAt) : Infinity;
@@ -36,13 +38,13 @@ export class Batches {
 
 /** The completions of one group, in one attempt. */
 export class Completions {
-  /** The run time of each. */
+  /** The run time of each completion. */
   readonly eachMs: Millis;
   /** The run time of the group if no pod waits. */
   readonly leastMs: Millis;
-  /** How many have no pod yet. */
+  /** How many completions have no pod yet. */
   left: number;
-  /** Null: its deadline is not running. */
+  /** When the group's deadline expires; null while the deadline is not running. */
   deadlineAt: Millis | null = null;
 
   constructor({ members, completions = members, runsForMs, deadlineMs = Infinity }: MemberPlan) {

@@ -18,7 +18,7 @@ export class FlavorMeter {
     this.flavorOf = flavorFinder(workload, settings);
   }
 
-  /** Undefined if there is nothing to tell apart. */
+  /** Creates a meter; undefined if the workload has neither flavors nor several GPU models. */
   static of(workload: Measured): FlavorMeter | undefined {
     if (flavorsOf(workload).flavors) return new FlavorMeter(workload, flavorsOf(workload));
     const models = new Set(workload.nodes.flatMap((node) => node.attributes?.[modelLabel] ?? []));

@@ -4,9 +4,11 @@ import type { Pods } from "../fake-pods.js";
 
 /** The environment that `checkHost` gives a shim. */
 export interface HostWorld {
+  /** The simulated clock. The shim must use it for all times and timers. */
   readonly clock: Required<Clock>;
   /** The only state that survives a crash. */
   readonly store: Store;
+  /** The fake pods that the shim starts and stops. */
   readonly pods: Pods;
 }
 
@@ -17,6 +19,7 @@ export interface HostWorld {
 export class HostProcess {
   /** The shim's environment. */
   readonly world: HostWorld;
+  /** How many more operations succeed; Infinity until a crash is planned. */
   private left = Number.POSITIVE_INFINITY;
 
   /** @param onPersisted called with each persisted call, before its response is delivered */
@@ -55,7 +58,11 @@ export class HostProcess {
     return this.left > 0;
   }
 
-  /** @param operations the number of operations that still succeed */
+  /**
+   * Plans a crash after this many further operations, unless an earlier one is planned.
+   *
+   * @param operations the number of operations that still succeed
+   */
   crashAfter(operations: number): void {
     this.left = Math.min(this.left, operations);
   }

@@ -58,7 +58,7 @@ export class Users {
     return [anApplication(id), anAsk(id, "a", "slots=1"), anAsk(id, "b", "slots=1")];
   }
 
-  /** The placeholders time out if the members arrive too late. */
+  /** Submits a gang with only its placeholders. They time out if its members arrive too late. */
   private submitGang(): readonly Request[] {
     const id = this.newId("gang");
     this.gathering.push(id);
@@ -69,6 +69,7 @@ export class Users {
     ];
   }
 
+  /** Asks for the members of the newest gang that lacks them, or else submits a gang. */
   private bringMembers(): readonly Request[] {
     const id = this.gathering.pop();
     if (id === undefined) return this.submitGang();

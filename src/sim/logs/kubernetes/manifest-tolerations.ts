@@ -1,13 +1,17 @@
 import type { Toleration } from "../../../constraints/constraints.js";
 import type { NewPod } from "../../../kubernetes/offline/workloads/workload.js";
 
-/** Every pod gets these. They delay its eviction, and do not open a failing node to it. */
+/**
+ * The tolerations that every pod gets. They delay its eviction, and do not open a failing node to
+ * it.
+ */
 const defaultKey = /^node\.kubernetes\.io\/(?:not-ready|unreachable)$/;
 
 /**
- * Webhooks add tolerations to pods, and not to their template. So a new pod gets those of its
- * workload's exported pods that share the most labels and containers with it: a worker those of
- * the workers, and not those of their launcher.
+ * Returns a function that gives a new pod the tolerations of its workload's exported pods, because
+ * webhooks add tolerations to pods and not to their template. The pods that share the most labels
+ * and containers with it count: a worker gets those of the workers, and not those of their
+ * launcher.
  */
 export function exportedTolerationsIn(
   pods: readonly NewPod[],
@@ -35,7 +39,7 @@ export function exportedTolerationsIn(
   };
 }
 
-/** Labels that number the replicas say nothing about their template. */
+/** Lists a pod's labels and container names, without the labels that only number the replicas. */
 function traitsOf({ metadata, spec }: NewPod): string[] {
   const labels = Object.entries(metadata?.labels ?? {}).filter(([key]) => !key.endsWith("index"));
   return [...labels.map(String), ...(spec?.containers ?? []).map(({ name }) => `${name}`)];

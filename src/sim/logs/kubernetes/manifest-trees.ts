@@ -19,9 +19,10 @@ export interface ApplicationPart extends Members {
 }
 
 /**
- * A simulated job has no optional groups. The minimum of a tree therefore becomes one job, with its
- * smallest groups. Further groups are left out, unless any one group would do: then each is a job.
- * The pods of a group without a minimum join the job as surplus members.
+ * Splits an application that is a tree of pod groups into parts that can be simulated. Any other
+ * application is one part. A simulated job has no optional groups, so the minimum of a tree becomes
+ * one job, with its smallest groups. Further groups are left out, unless any one group would do:
+ * then each is a job. The pods of a group without a minimum join the job as surplus members.
  */
 export function partsOf(book: ClusterBook, app: Application, warn: Report): ApplicationPart[] {
   const { id, submission } = app;

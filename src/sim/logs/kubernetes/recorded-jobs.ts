@@ -1,3 +1,22 @@
+// Turns the pods in a recording of ganger's Kubernetes scheduler into jobs, so that the same load
+// can be simulated with other queues or nodes.
+//
+// A recording shows a preempted job several times, because its controller creates new pods. The
+// simulator restarts preempted jobs itself, so these repetitions must become one job again:
+//
+// 1. The pods are grouped by application, the scheduler's unit for a job.
+// 2. An application's pods are split into attempts. In a gang, whose pods start together, an
+//    attempt is the pods that ran without a gap. Outside a gang, each pod is an attempt.
+// 3. A preempted attempt and the attempts that repeat it are joined into a run.
+// 4. Each run becomes a job, with the arrival of its first attempt and the run time of its last.
+//
+// For example, a gang arrives at 9:00, is preempted at 9:30, and runs again from 10:00 to 12:00. It
+// becomes one job that arrives at 9:00 and runs for 2 hours.
+//
+// A pod's `askedAt` is when the scheduler first saw it, and `placedAt` when it got a node.
+// `placedAt` is undefined if it never did, and `endedAt` if the pod still existed at the end of the
+// recording.
+
 import { optional } from "../../../core/base/optional.js";
 import type { Millis } from "../../../core/base/time.js";
 import { isGroupTree } from "../../../core/model/application/gang.js";
@@ -8,15 +27,15 @@ import type { RecordedPod } from "./recorded-pods.js";
 
 /** Pods that are simulated as one job. */
 interface Run {
-  /** Those of its first attempt, which give its arrival and its wait. */
+  /** The pods of the first attempt, which give the job's arrival and its wait. */
   readonly first: readonly RecordedPod[];
-  /** Those of its last attempt, which give its size and its run time. */
+  /** The pods of the last attempt, which give the job's size and its run time. */
   readonly last: readonly RecordedPod[];
-  /** The times from the end of one attempt until the next one asked. */
+  /** The times from the end of each preempted attempt until the pods of the next one appeared. */
   readonly backOffs: Millis[];
 }
 
-/** How pods become jobs. */
+/** The calendar times that a recording covers, and how to translate the constraints of its pods. */
 export interface RecordedPeriod {
   readonly startAt: Millis;
   readonly endAt: Millis;
@@ -27,10 +46,13 @@ export interface RecordedPeriod {
 /** What the pods of a recording amount to. */
 export interface RecordedJobs {
   readonly jobs: readonly Job[];
-  /** How many jobs waited, and how many ran, at the end. */
+  /** How many jobs were still waiting at the end of the recording. */
   readonly unstarted: number;
+  /** How many jobs were still running at the end of the recording. */
   readonly unfinished: number;
-  /** The applications whose optional pods are simulated as part of their minimum. */
+  /**
+   * The gangs that could start with fewer pods, but that wait for all of them in the simulation.
+   */
   readonly rigid: readonly string[];
   /** How long preempted pods took to stop, and their controllers to create them again. */
   readonly settings: Pick<SimulationSettings, "confirmDelay" | "backOff">;
@@ -40,12 +62,11 @@ export interface RecordedJobs {
 const defaultStopMs = 30_000;
 
 /**
- * The jobs of a recording. A pod outside a gang is a job of its own. The simulator restarts a
- * preempted job itself, so the attempts of one job are joined. A job that had not ended runs until
- * the end of the recording, and one that never started runs for the median time.
+ * Returns the jobs of a recording, in order of submission. A job that had not ended runs until the
+ * end of the recording, and one that never started runs for the median run time of the pods.
  */
 export function jobsOf(pods: Iterable<RecordedPod>, period: RecordedPeriod): RecordedJobs {
-  // A pod that was deleted while it was pending has asked for nothing that can be simulated.
+  // A pod that was deleted while it was pending is left out, since it has no run to simulate.
   const relevant = [...pods].filter(
     (pod) => pod.placedAt !== undefined || pod.endedAt === undefined,
   );
@@ -56,6 +77,7 @@ export function jobsOf(pods: Iterable<RecordedPod>, period: RecordedPeriod): Rec
     }),
   );
   const runs = byApplication.flatMap(({ runs }) => runs);
+  // The run times of the pods that ended without being preempted.
   const durations = relevant.flatMap(({ placedAt, endedAt, preemptedAt }) =>
     placedAt && endedAt && !preemptedAt ? endedAt - placedAt : [],
   );
@@ -68,6 +90,7 @@ export function jobsOf(pods: Iterable<RecordedPod>, period: RecordedPeriod): Rec
       ),
     )
     .sort((a, b) => a.submitAt - b.submitAt)
+    // With its first arrival as its sort key, a job keeps its queue position when it restarts.
     .map((job) => (keepsPosition ? { ...job, sortKey: job.submitAt } : job));
   const unstarted = runs.filter(({ last }) =>
     last.every(({ placedAt }) => placedAt === undefined),
@@ -78,13 +101,21 @@ export function jobsOf(pods: Iterable<RecordedPod>, period: RecordedPeriod): Rec
   return { jobs, unstarted, unfinished: open - unstarted, rigid, settings };
 }
 
-/** By task group. Empty if the declaration leaves open which pods are needed. */
+/**
+ * Returns how many pods the gang of these pods needs, by the name of each task group (role). Empty
+ * if they are no gang, or if the declaration leaves open which pods are needed: it has optional
+ * groups, or states its minimum as resources.
+ */
 function minimumsOf([pod]: readonly RecordedPod[]): Map<string | null, number> {
   const { gang } = pod ?? {};
   const isPlain = gang && !isGroupTree(gang) && gang.minResources === undefined;
   return new Map(isPlain ? gang.taskGroups.map(({ name, minMember }) => [name, minMember]) : []);
 }
 
+/**
+ * Whether a gang has optional pods that `minimumsOf` cannot identify. It has such pods if there are
+ * more than its minimum, or if they were not all placed at the same time.
+ */
 function staysRigid({ last }: Run): boolean {
   const { gang, placedAt } = last[0] ?? {};
   if (gang === undefined || minimumsOf(last).size > 0) return false;
@@ -92,7 +123,10 @@ function staysRigid({ last }: Run): boolean {
   return last.length > minimum || last.some((pod) => pod.placedAt !== placedAt);
 }
 
-/** Whether most preempted jobs kept their queue position, by their application or a sort key. */
+/**
+ * Whether most restarted jobs kept their position in the queue on the real cluster. A job did if
+ * its last attempt was still in the same application, or had an explicit sort key.
+ */
 function keptQueuePositions(runs: readonly Run[]): boolean {
   const restarted = runs.filter(({ first, last }) => first !== last);
   const kept = restarted.filter(
@@ -103,6 +137,10 @@ function keptQueuePositions(runs: readonly Run[]): boolean {
   return 2 * kept.length > restarted.length;
 }
 
+/**
+ * Returns the simulation's delays from the recording's medians: how long a preempted pod took to
+ * stop (`confirmDelay`), and how long until its replacement appeared (`backOff`).
+ */
 function delaysOf(pods: readonly RecordedPod[], runs: readonly Run[]): RecordedJobs["settings"] {
   const stops = pods.flatMap(({ preemptedAt, endedAt }) =>
     preemptedAt && endedAt ? endedAt - preemptedAt : [],
@@ -115,6 +153,9 @@ function delaysOf(pods: readonly RecordedPod[], runs: readonly Run[]): RecordedJ
   };
 }
 
+/**
+ * Returns the median, or the upper of the two middle values; undefined if empty. Sorts in place.
+ */
 function medianOf(values: Millis[]): Millis | undefined {
   return values.sort((a, b) => a - b)[values.length >> 1];
 }
@@ -123,7 +164,11 @@ function isGang(pods: readonly RecordedPod[]): boolean {
   return pods.some(({ submission }) => submission.gang !== undefined);
 }
 
-/** An attempt of a gang ends when none of its pods runs. Pending pods belong to the last one. */
+/**
+ * Splits the pods of a gang into attempts. A pod begins a new attempt if all earlier pods had ended
+ * when it was placed. Pods that were never placed come last: they join an attempt that is still
+ * running, or else form a new one.
+ */
 function attemptsOf(pods: readonly RecordedPod[]): RecordedPod[][] {
   const placedAtOf = ({ placedAt = Number.MAX_VALUE }: RecordedPod): Millis => placedAt;
   const attempts: RecordedPod[][] = [];
@@ -136,9 +181,13 @@ function attemptsOf(pods: readonly RecordedPod[]): RecordedPod[][] {
   return attempts;
 }
 
-/** An attempt that was preempted is continued by the next one that asked after it had started. */
+/**
+ * Joins attempts into runs. An attempt whose pods were all preempted is continued by the next
+ * attempt that appeared after it had started. Any other attempt begins a run of its own.
+ */
 function joinAttempts(attempts: readonly (readonly RecordedPod[])[]): Run[] {
   const runs: (Run & { last: Run["last"] })[] = [];
+  // The runs whose latest attempt was preempted, and that no attempt has continued yet.
   const preempted: typeof runs = [];
   for (const attempt of attempts) {
     const askedAt = attempt[0]?.askedAt ?? 0;
@@ -155,17 +204,22 @@ function joinAttempts(attempts: readonly (readonly RecordedPod[])[]): Run[] {
   return runs;
 }
 
+/** Builds the job of a run, as a list that is empty if the run has no pods. */
 function jobOf(id: string, { first, last }: Run, period: RecordedPeriod, medianMs: Millis): Job[] {
   const [pod] = first;
   if (pod === undefined) return [];
   const { queue, user, groups, tags, gang, runTimeLimitMs, style } = pod.submission;
   const { placedAt: startedAt } = pod;
-  // A gang is complete with its last member.
+  // A gang can start only once it is complete, so it arrives with the last of the pods that were
+  // placed first.
   const submitAt = first
     .filter(({ placedAt }) => placedAt === startedAt)
     .reduce((latest, { askedAt }) => Math.max(latest, askedAt), 0);
+  // The Kubernetes scheduler sets this tag to make the queues accept pods that already run. In the
+  // simulation, the job is submitted like any other.
   const { "application.create.force": _, ...kept } = tags;
-  // What ran when the recording began comes before what waited then.
+  // Jobs that ran when the recording began arrive at 0, and all others at 1 ms or later, so that
+  // the former get their nodes first. Their real waits are unknown.
   const wasRunning = startedAt === period.startAt;
   return [
     {
@@ -188,16 +242,23 @@ function jobOf(id: string, { first, last }: Run, period: RecordedPeriod, medianM
   ];
 }
 
-/** Equal pods form a group, as many as ran at once. Its run time preserves their resource hours. */
+/**
+ * Builds the task groups of an attempt. Pods with the same role, size and constraints form a group,
+ * with as many members as ran at once. The members share the pods' total run time, which preserves
+ * the resource hours: if one of 2 pods was replaced after an hour and all ended after 3, that is 2
+ * members of 3 hours.
+ */
 function groupsOf(
   attempt: readonly RecordedPod[],
   period: RecordedPeriod,
   medianMs: Millis,
 ): MemberPlan[] {
+  // Pending pods count only if no pod of the attempt was placed.
   const placed = attempt.filter(({ placedAt }) => placedAt !== undefined);
   const kinds = Map.groupBy(placed.length > 0 ? placed : attempt, ({ shape, size, pod }) =>
     JSON.stringify([shape.taskGroupName, size, pod?.constraints]),
   );
+  // One role can become several groups, so each takes what is left of the role's minimum.
   const lacking = minimumsOf(attempt);
   return [...kinds.values()].flatMap((pods, i) => {
     const [first] = pods;
@@ -226,13 +287,14 @@ function groupsOf(
   });
 }
 
-/** The most spans that overlap. */
+/** Returns the largest number of time spans that overlap, and at least 1. */
 function peakOf(spans: readonly (readonly [Millis, Millis])[]): number {
   const steps = spans
     .flatMap(([from, to]) => [
       { at: from, by: 1 },
       { at: to, by: -1 },
     ])
+    // At equal times, ends come before starts, so that a pod and its successor do not overlap.
     .sort((a, b) => a.at - b.at || a.by - b.by);
   let count = 0;
   let peak = 1;

@@ -23,7 +23,7 @@ export interface Replayed {
   readonly pods: readonly RecordedPod[];
   readonly first: SchedulerState;
   readonly last: SchedulerState;
-  /** At the end. */
+  /** The cluster at the end of the recording. */
   readonly cluster: RecordedCluster;
   /** Whether the queues were reloaded with another file. */
   readonly hasReloads: boolean;
@@ -112,7 +112,10 @@ function tolerates(constraints: Constraints | null | undefined, taints: readonly
   return refuseTaints(constraints ?? {}, { id: "", labels: {}, taints }) === undefined;
 }
 
-/** Pods of other schedulers are taken to stay. */
+/**
+ * Converts a node, less the capacity that the pods of other schedulers use. Those are taken to
+ * stay.
+ */
 function planOf({ id, total, occupied, attributes }: Node, taints: string): NodePlan {
   const capacity = excessOf(total, occupied);
   return { id, capacity, attributes: { ...attributes, [taintsKey]: taints } };

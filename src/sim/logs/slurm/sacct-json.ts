@@ -56,7 +56,10 @@ function valueAt(root: unknown, path: readonly string[]): unknown {
   return path.reduce((value, key) => (isPlainObject(value) ? value[key] : undefined), root);
 }
 
-/** Newer versions write a number as `{ set, infinite, number }`, and a state as a list. */
+/**
+ * Returns the value at a path as text; empty if it is unset or infinite. Newer versions of Slurm
+ * write a number as `{ set, infinite, number }`, and a state as a list.
+ */
 function textAt(root: unknown, ...path: readonly string[]): string {
   const value = valueAt(root, path);
   if (Array.isArray(value)) return textAt(value[0]);
