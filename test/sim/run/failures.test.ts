@@ -63,6 +63,21 @@ describe("a node that is lost", () => {
     ]);
   });
 
+  test("with the last pod of a gang that has timed out does not prevent its next attempt", () => {
+    // The gang times out at minute 4, and its placeholder on n2 is still terminating at minute 5.
+    const jobs = [
+      aJob("first", { size: { gpu: 2 } }),
+      aJob("gang", { members: 2, size: { gpu: 2 }, submitAt: 1, placeholderTimeoutMs: minutes(4) }),
+    ];
+    const faults = [{ nodeID: "n2", at: minutes(5), backAfterMs: minutes(1) }];
+    const { jobs: records } = simulate(aWorkload(jobs, { faults }), {
+      ...promptly,
+      startGate: "off",
+      confirmDelay: { min: 0, max: minutes(2) },
+    });
+    expect(records[1]?.outcome).toBe("done");
+  });
+
   test("and never comes back leaves a gang pending", () => {
     const jobs = [aJob("gang", { members: 4 }), aJob("b", { submitAt: minutes(20) })];
     const workload = aWorkload(jobs, { faults: fault(null) });
