@@ -45,6 +45,15 @@ test("each is named by a test", () => {
   expect(entries.map(({ id }) => id).filter((id) => !named.has(id))).toEqual([]);
 });
 
+test("comments in the source state the fact, and cite no rule", () => {
+  const citing = listFiles(join(root, "src")).flatMap((file) =>
+    (readFileSync(file, "utf8").match(/(?:\/\/|\*).*\b[ABCGIKLQSX]-\d{2,3}/g) ?? []).map(
+      (comment) => `${relative(root, file)}: ${comment}`,
+    ),
+  );
+  expect(citing).toEqual([]);
+});
+
 test("comments and stories cite rules in no other shape", () => {
   const other =
     /(?<![\w.-])[CDST]\d{1,2}\b(?![-.\w])|\b(?:gang|cycle|design)\.md\b|\bqueues\.md Q-/;
