@@ -2,8 +2,9 @@
 // drains or removes a node. Every request is checked before anything changes.
 //
 // Only a creation is answered, with an acceptance or a rejection. Any other request that is
-// invalid, or changes nothing, is listed as ignored in the response. A `refuse…` function returns
-// the reason for a rejection, or undefined if it finds none.
+// invalid, or changes nothing, is listed as ignored in the response, except that an unknown action
+// for a known node throws. A `refuse…` function returns the reason for a rejection, or undefined if
+// it finds none.
 //
 // A partition is a separate set of nodes with its own queues. A window is a time in which a node is
 // closed, for example for maintenance. A flavor is a kind of node, which its attributes determine.

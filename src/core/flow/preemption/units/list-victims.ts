@@ -1,3 +1,18 @@
+// A search for victims reads the running work of a leaf queue (one without children) from the
+// cheapest to the most expensive. Building that list for every search would be too slow, so this
+// file keeps it between searches. A change only marks its application, and `victimsIn` later
+// replaces the entries of the marked applications.
+//
+// The list is sorted by penalties, priority, surplus and then lost work. Lost work is a member's
+// `share` of the cluster times its run time `since` its start or last checkpoint. For example, a
+// task of 8 GPUs that is 10 minutes old is cheaper than one of 1 GPU that is 2 hours old, but an
+// hour later it is not. The list is therefore priced and sorted again whenever the time has
+// changed.
+//
+// A surplus member is one above its gang's minimum. A unit is what is evicted together: one member,
+// or a whole gang. An originator is a job's driver. A held place is capacity kept for a member that
+// is expected. A priority fence is a queue that hides its jobs' priorities from outside.
+
 import type { Millis } from "../../../base/time.js";
 import { keyedSum, totalOf } from "../../../index/asks/demand.js";
 import { isLive } from "../../../index/asks/member-status.js";
@@ -22,18 +37,21 @@ const maxEndedVictims = 32;
 /** The allocations of a leaf, roughly the cheapest first. Some may have ended at this instant. */
 export function victimsIn(partition: PartitionEntry, leaf: QueueEntry, now: Millis): VictimList {
   const { everywhere } = partition.nodeIndex;
+  // The entries refer to nodes by their position in `everywhere`, so a new one needs a new list.
   if (leaf.victims?.everywhere !== everywhere)
     leaf.victims = new VictimList(everywhere, [...leaf.applications].filter(usesNodes));
   const list = leaf.victims;
   if (list.changedGangs.size > 0) {
-    // A change to a gang reorders its members, unless none of them is left to evict.
+    // A change to a gang reorders its members, unless none of them is left to evict. A time of null
+    // forces an update.
     for (const { members } of list.changedGangs)
       if ([...members.values()].some(mayBeReclaimed)) list.at = null;
     list.changedGangs.clear();
   }
   if (list.at !== now) update(list, now);
   if (list.changed.size === 0) return list;
-  // Earlier victims gather at the front, where every search would pass them again.
+  // The mere end of a member causes no update until the time changes. The victims of earlier
+  // searches thus gather at the front, where every search would pass them again.
   const first = list.victims.findIndex(({ member }) => mayBeReclaimed(member));
   if (first > maxEndedVictims) {
     list.victims = list.victims.slice(first);
@@ -47,6 +65,7 @@ export function sortBehindFence(list: VictimList): readonly ListedVictim[] {
   const { victims } = list;
   const first = victims[0];
   const last = victims.at(-1);
+  // The fence hides only priorities and penalties. If those are all equal, the order is the same.
   if (first?.priority === last?.priority && first?.penalty === last?.penalty) return victims;
   list.behindFence ??= [...victims].sort(costOrderBehindFence);
   return list.behindFence;
@@ -81,9 +100,11 @@ function update(list: VictimList, now: Millis): void {
 function lostWorkOf({ member, share, since, isSurplus }: ListedVictim, now: Millis): number {
   if (!Number.isNaN(share)) return share * countedRunMs(since, now);
   const around = surplusAround(member);
+  // The place counts as surplus only if it was listed as such.
   return baseCostOf(member, isSurplus || !Number.isFinite(around) ? around : 0, now).lostWork;
 }
 
+/** Whether an application has any allocation or held place. */
 function usesNodes({ realCount, placeholderCount, heldPlaces }: ApplicationEntry): boolean {
   return realCount + placeholderCount > 0 || heldPlaces !== null;
 }
@@ -100,10 +121,13 @@ function listApplication(app: ApplicationEntry, now: Millis): ListedVictim[] {
     : gangState.tree
       ? surplusOfTree(gangState.tree)
       : new Set(gangState.listSurplus().flat());
+  // `whole` is the size of the unit if the gang can only be evicted as a whole.
   const live = gangState && totalOf([...members.values()].filter(isLive));
   const whole = live && keyedSum(live.types, live.amounts);
   return own.map((member) => {
     const { shape, size, status, node } = member;
+    // `around` is how many members its task group has above the minimum; infinite without one.
+    // `listed` is the same, but 0 for a gang's member that is not among the surplus ones.
     const around = surplusAround(member);
     const listed = surplus?.has(member) || !Number.isFinite(around) ? around : 0;
     const { penalty, priority, excess, isSurplus, lostWork, order } = baseCostOf(
@@ -122,6 +146,7 @@ function listApplication(app: ApplicationEntry, now: Millis): ListedVictim[] {
       member,
       ordinal: node?.ordinal ?? -1,
       size,
+      // Null: with surplus or nested task groups, the unit depends on the other victims.
       unitSize: surplus || gangState?.tree ? null : isWhole ? whole : size,
       // An originator counts only its own share, because the list is kept while its tasks end. A
       // held place loses no work per ms, which NaN marks.
