@@ -16,7 +16,7 @@ import { CollisionTree, dropLeaf, Leaf, type Leaves, leafFor, putLeaf } from "./
 
 /**
  * A trie or one of its subtrees. Iteration is by unsigned hash, then key, and never depends on the
- * order of insertion. The shape does so only where three or more keys have the same hash.
+ * order of insertion. That order affects the shape only where three or more keys have one hash.
  */
 export type Trie<Row> = Branch<Row> | Leaves<Row>;
 

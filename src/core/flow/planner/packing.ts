@@ -64,7 +64,11 @@ export class Packing {
   hasConditions = false;
   /** The work done so far, which budgets limit. A placement is one step, and scans add more. */
   steps = 0;
-  /** Whether the search was cut short, so that a failure proves nothing. */
+  /**
+   * Whether a budget, a size limit or `isGreedy` has cut the search short, so that a failure proves
+   * nothing. Under node filters, a failure without this mark is not always a proof either: see
+   * `searchPlacement`.
+   */
   isExhausted = false;
   private readonly dropLast = (): void => void this.placements.pop();
 

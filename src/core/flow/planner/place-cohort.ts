@@ -248,7 +248,7 @@ function placeSegments(
   const domains = [...fit.spread(scope, [...wider, ...keys])].map(([domain]) => domain);
   let at = 0;
   return cohort.parts.every((segment) => {
-    // Stay in a domain until a segment no longer fits there, and never go back to an earlier one.
+    // Stay in a domain until a segment no longer fits there, and then move on to the next.
     if (segment.anchors.length === 0) {
       for (let domain = domains[at]; domain !== undefined; domain = domains[++at]) {
         if (placeCohort(packing, segment, domain)) return true;

@@ -34,7 +34,8 @@ import { maxShapes } from "./tuning.js";
 
 /**
  * Why the planner found no placement, which tells the caller what change is worth a retry.
- * `isExhausted` means that the search gave up, so that the failure proves nothing.
+ * `isExhausted` means that the search gave up, so that the failure proves nothing. A failure at
+ * `host` may miss a placement even without that mark: see `searchPlacement`.
  */
 export type PlanFailure =
   /** Too few members of this size fit. */

@@ -33,6 +33,10 @@ export interface ScopedShape extends Shape {
 /**
  * Places all asks of some shapes in the packing's transaction, by backtracking. Returns false, with
  * nothing placed, if it finds no way. That is no proof if the packing is then marked as exhausted.
+ *
+ * Two other failures prove nothing either, but leave no such mark: a large problem does not
+ * backtrack within a shape that has never fitted (`arrange`), and only some orders of the shapes
+ * with affinity are tried (`run`).
  */
 export function searchPlacement(packing: Packing, scoped: readonly ScopedShape[]): boolean {
   if (scoped.length > maxShapes) return packing.giveUp();
@@ -111,7 +115,8 @@ class Backtracking {
 
   /**
    * Places all shapes, or none. A shape with affinity may need another to be placed before it, so
-   * several orders of such shapes are tried, each after and before the shapes without affinity.
+   * up to `maxShapeOrders` orders of such shapes are tried, each after and before the shapes
+   * without affinity. Reaching that limit does not mark the packing as exhausted.
    */
   run(shapes: readonly ScopedShape[]): boolean {
     const plain = shapes.filter(({ hasAffinity }) => !hasAffinity);
@@ -175,7 +180,8 @@ class Backtracking {
         continue;
       }
       // This is a dead end. A large problem backtracks only if the shape has fitted once: on many
-      // nodes, shuffling members that the host refuses next to each other is hopeless.
+      // nodes, shuffling members that the host refuses next to each other would take too long.
+      // Giving up for that reason does not mark the packing as exhausted.
       if (!(wasComplete || this.isSmall) || !packing.mayBacktrack(this.budget)) return false;
       // Drop this frame, undo the previous ask's placement, and rule out its node for that ask.
       for (const name of stack.pop()?.tried ?? []) tried.delete(name);

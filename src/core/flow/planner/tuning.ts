@@ -1,4 +1,5 @@
-// The limits of the gang planner. A search that reaches one reports `search-exhausted`.
+// The limits of the gang planner. A search that runs out of steps, or has too many shapes or
+// cohorts, gives the pending reason `search-exhausted`. Reaching `maxShapeOrders` does not.
 
 /** Up to this product of members and nodes, the budget is meant for an exhaustive search. */
 export const smallProblem = 128;

@@ -1,21 +1,22 @@
 // The greedy step of the search for preemption victims. It places a gang's asks (pending pods) one
-// by one, and where no node has space, it evicts the cheapest victims that make space on one node.
-// To clear a node or a domain means just that. Everything happens in a transaction, so options can
-// be tried, compared and rolled back. The caller later spares the victims that prove unnecessary.
+// by one. Where no node has space, it *clears* one, by evicting the cheapest victims that make room
+// there. Everything happens in a transaction, so options can be tried, compared and rolled back.
+// The caller later spares the victims that prove unnecessary. The search has three levels:
 //
-// - A domain is the nodes that share a topology label, such as a rack, and `scope` is the domain
-//   within which to look. A cohort is the asks that one topology request covers. Its parts are
-//   smaller cohorts: task groups, or segments of consecutive ranks. A shape is a set of equal asks.
-// - `victims` holds the victims chosen so far, and knows the candidates that the rules allow. A
-//   unit is what is evicted together, such as one task or a whole gang. A moved unit is evicted
-//   only if it can restart on another node.
-// - An offer is the units whose eviction lets one more ask onto a node. A clearing is the victims
-//   and placements of a whole trial, which can be applied again after its rollback.
+// 1. `clearCohort` chooses a *domain*, the nodes that share a topology label such as a rack. It
+//    does so for a *cohort*, the asks that one topology request covers, and again for each of its
+//    *parts*, such as task groups. Each trial yields a *clearing*: its victims and placements.
+// 2. `clearDomain` divides the asks into *shapes*, sets of equal asks, and orders those.
+// 3. `clearShape` takes the cheapest *offer* for each ask that finds no free node. An offer is the
+//    *units* whose eviction lets one more ask onto a node. A unit is what is evicted together, such
+//    as one task or a whole gang.
 //
-// `clearCohort` compares domains, `clearDomain` orders the shapes within one, and `clearShape`
-// takes an offer for each ask. For example, two members of 8 GPUs require one rack. Rack A has a
-// free node and one with an hour-old task, and rack B has two nodes with day-old tasks. Both are
-// tried, and A wins because it loses less work.
+// For example, two members of 8 GPUs require one rack. Rack A has a free node and one with an
+// hour-old task, and rack B has two nodes with day-old tasks. Both are tried, and A wins because it
+// loses less work.
+//
+// `victims` holds the units chosen so far, and knows the *candidates*, the members that the rules
+// allow as victims. Some units may only be *moved*: evicted if they can restart on another node.
 
 import { must } from "../../../base/fail.js";
 import { ascending } from "../../../base/order.js";
@@ -58,6 +59,7 @@ import { isMoved, type VictimUnit } from "./victim-unit.js";
  * them in the transaction. It keeps to few domains of a preferred level if that evicts no more.
  * Returns false, with nothing changed, if no domain can be cleared.
  *
+ * @param scope  the domain within which to look
  * @param compared  after how many domains that can be cleared the comparison stops
  */
 export function clearCohort(
@@ -106,7 +108,7 @@ export function clearCohort(
   const keys = keysDownTo(partition.topologyLevels, cohort.preferred);
   for (let depth = 1; depth <= keys.length; depth++) {
     const level = keys.slice(0, depth);
-    // Skip a level at which the allowed domains are already single domains.
+    // Skip a level that would not divide the allowed domains, as blocks do not divide a rack.
     if (level.every((key) => domains[0]?.labels.get(key) !== undefined)) continue;
     const parts = domains.flatMap((domain) => domain.domainsAt(level));
     const rated = sortByPotential(victims, parts, size);
@@ -204,6 +206,7 @@ function clearDomain(
   { asks, bounds }: Cohort,
   domain: Domain,
 ): boolean {
+  // The domain without labels is the whole cluster.
   const isEverywhere = domain.labels.size === 0;
   // Skip a domain that would be too small even if it were empty.
   if (!isEverywhere && !bounds.every((bound) => holdsWhenEmpty(domain.nodes, bound))) return false;
