@@ -1,3 +1,15 @@
+// Decides which members may be victims of preemption, and when. A member may be protected always,
+// as by `neverPreempt`, or during a minimum run time. Two limits also bound how fast victims are
+// evicted: `perCall` counts those of one call of `advance`, and `perQueueAndMinute` those of one
+// leaf queue. A limit of 0 means that there is none.
+//
+// A leaf's minute begins with its first eviction. For example, a leaf may lose 10 members a minute,
+// and has lost 8 since 12:00:20. For 2 more victims, `whenEvictable` answers `now`. For 5 it
+// answers `later`, which is from 12:01:20 on, and for 11 `never`.
+//
+// A held place is capacity that is kept for a member that has not asked yet. It can be a victim
+// too. A unit is the members that are evicted together, such as a whole gang.
+
 import type { Millis } from "../base/time.js";
 import type { ApplicationEntry, MemberEntry, QueueEntry } from "../index/entries.js";
 import { markQueueDirty, type View } from "./view.js";

@@ -3,9 +3,9 @@
 // *row* of numbers, with one *column* per resource. Each subtree stores the maximum of every
 // column, so a search skips a subtree in which some column is too small.
 //
-// For example, the rows are (CPUs, GPUs), and a subtree holds (8, 0) and (2, 1). Its maxima are (8,
-// 1). A search for (1, 2) skips it. A search for (4, 1) enters it, and finds nothing. So the result
-// is always that of a linear scan.
+// For example, the rows are (CPUs, GPUs), and a subtree holds (8, 0) and (2, 1), so its maxima are
+// (8, 1). A search for (1, 2) skips it. A search for (4, 1) enters it, but finds nothing. The
+// maxima only save work: the result is always that of a linear scan.
 //
 // Every allocation updates the tree, so it has no object per item. An item has a number, its
 // *slot*, which indexes parallel typed arrays. Slot 0 means "none": it is the child of a leaf, the

@@ -4,7 +4,8 @@
 // - `fresh`: it has not searched yet. It is due at `entitledAt`, usually after its queue's
 //   preemption delay.
 // - `awaitingRetry`: its search has failed. It is due again once the cluster has changed and the
-//   retry interval has passed since that search. This is YuniKorn's rule.
+//   retry interval has passed since that search. This list has the asks that require a node, and
+//   those that use YuniKorn's search for one ask on one node.
 // - `awaitingRound`: its search has failed, and it uses the gang planner's search. All such sets
 //   are reviewed together in a *round*, which is due by the same rule. A round skips the sets that
 //   cannot succeed, so a backlog costs little.
