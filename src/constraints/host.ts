@@ -10,7 +10,7 @@
 // share one `Conditions` object until a node is added, removed or relabelled.
 //
 // In a pod's compiled rules, `together` is its required pod affinity, `spread` its required
-// topology spread, and `preferences` its preferred pod terms.
+// topology spread, and `preferences` its preferred pod affinity, anti-affinity and spread.
 
 import type { Conditions } from "../core/contract/host.js";
 import type { Book, Pod } from "./book.js";
@@ -142,8 +142,9 @@ function keyOf(
 }
 
 /**
- * Builds the score of a node from preferred affinities and `PreferNoSchedule` taints. Returns
- * undefined if there are none, so that the core can stop at the first feasible node.
+ * Builds the score of a node from preferred affinities and spread, and from `PreferNoSchedule`
+ * taints. Returns undefined if there are none, so that the core can stop at the first feasible
+ * node.
  */
 function scoreBy(
   { constraints, preferences }: PodRules,

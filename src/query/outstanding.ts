@@ -92,7 +92,8 @@ export interface LeftOutAsk extends OutstandingAsk {
 /**
  * Lists the asks that more nodes would start: those that together fit every quota and limit below
  * root. The minimum of a gang counts whole or not at all. Call it after a response of `advance` in
- * which `more` is false. The result is ordered by partition, queue path, application and ask.
+ * which `more` is false. The result is ordered by partition and queue path, and within a queue in
+ * scheduling order.
  *
  * @param shapes  the available node types, preferred first. Default: any ask is taken to fit a new
  *   node, and no nodes are counted
@@ -195,8 +196,8 @@ class OutstandingPass {
       const holder = holderUnits.find(({ asks }) => asks.includes(originalOf(demand.first)));
       if (holder !== undefined) this.evaluate(holder);
     }
-    // Second come all units that are not surplus. Only a surplus unit has a `minimum`, which is the
-    // unit that must start before it.
+    // Second come all units that are not surplus. Only a surplus unit, which may also be a further
+    // optional group, has a `minimum`: the unit that must start before it.
     const verdicts = units.map((unit) => (unit.minimum ? undefined : this.evaluate(unit)));
     // Last come the surplus units, while the result is written in the original order.
     units.forEach((unit, i) => {

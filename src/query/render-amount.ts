@@ -54,8 +54,8 @@ export function count(number: number, noun: string): string {
 
 /**
  * Formats a fraction as "78 %". Only none is 0 % and only all is 100 %, so that rounding never
- * hides one job in a thousand: a share near either gets a decimal, or else reads "<0.1 %" or ">99.9
- * %".
+ * hides one job in a thousand: a share near either gets a decimal, or else reads "<0.1 %" or
+ * ">99.9 %".
  */
 export function renderPercent(part: number, decimals: 0 | 1 = 0): string {
   const text = (100 * part).toFixed(decimals);

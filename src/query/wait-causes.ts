@@ -1,3 +1,18 @@
+// This file sorts waiting jobs into a few causes, so that a report can say what the time in the
+// queue was lost to. Each cause points to another remedy:
+// - `quota`, `userLimit`: the maximum of a queue, or the limit of a user or group, is used up;
+// - `quotaAndCluster`, `userLimitAndCluster`: the same, but the cluster is full too, so a higher
+//   quota alone would gain nothing;
+// - `clusterFull`: the nodes that the job may use have too little free capacity in total;
+// - `fragmentation`: they have enough in total, but not where the job can use it;
+// - `reserved`: the job would fit, but the capacity is kept for other work.
+//
+// `causeOf` repeats the scheduler's attempt to place a job, and `causeOfFailure` classifies the
+// result. An ask is a request for one pod, and a demand is the asks that are placed in one step. An
+// ask set is the equivalent asks of one application, and an ask class is the ask sets of a leaf
+// queue that fail for the same reasons. A nomination is capacity that is kept for a job that has
+// preempted, and a held place is capacity that is kept for an expected member.
+
 import type { HostCallbacks } from "../core/contract/host.js";
 import { type Failure, isFailure } from "../core/flow/cycle/failure.js";
 import { tryDemand } from "../core/flow/cycle/try-demand.js";
@@ -59,6 +74,7 @@ export function findWaitCauses(
         let shared: MeasuredCause | undefined;
         for (const askSet of askSets) {
           const { submission, nominatedCount, heldPlaces } = askSet.app;
+          // An application with capacity of its own may wait for another cause than its class.
           const isTypical = nominatedCount === 0 && heldPlaces === null;
           const cause = (isTypical ? shared : undefined) ?? causeOf(view, askSet);
           if (isTypical) shared = cause;
@@ -76,6 +92,7 @@ export function findWaitCauses(
 function causeOf(view: View, askSet: AskSet): MeasuredCause {
   const { first } = askSet.asks;
   const eligibility = eligibilityOf(askSet);
+  // An ask that replaces a placeholder, or waits for pods to stop, has no cause of its own here.
   if (first === undefined || eligibility === "replacement") return "other";
   if (first.claim !== null && first.claim.releases.length > 0) return "other";
   const demand = likeliestVariant(
@@ -85,23 +102,30 @@ function causeOf(view: View, askSet: AskSet): MeasuredCause {
   const isPlain = askSet.app.nominatedCount === 0 && askSet.app.heldPlaces === null;
   const shortage = isPlain ? findDemandShortage(demand) : undefined;
   if (shortage !== undefined) return causeOfFailure(view, demand, shortage);
+  // The ask has reserved a node (a claim).
   if (eligibility === "claim") return causeAtNodes(view, demand);
+  // The empty list makes the attempt ignore the reservations of other jobs. If the demand then
+  // fits, it waits for one of those, or behind an earlier gang (`isGated`).
   const outcome = tryDemand(view, needsNodesAtOnce(demand) ? demand : demandOfAsk(first), []);
   if (isFailure(outcome)) return causeOfFailure(view, demand, outcome);
   return isGated(askSet) || askSet.app.partition.reservations.all.length > 0 ? "reserved" : "other";
 }
 
+/** Classifies a failed attempt by where it failed: at a quota, or at the nodes. */
 function causeOfFailure(view: View, demand: Demand, failure: Failure): MeasuredCause {
   switch (failure.at) {
     case "quota": {
       const { scope, resource } = failure;
+      // The queue starts one application, or one gang, at a time.
       if (resource === "start" || resource === "gang") return "other";
+      // A number is a resource type, and here the cluster as a whole lacks it.
       if (scope.isCluster && typeof resource === "number") return "clusterFull";
       const cluster = demand.app.scopes.filter(({ isCluster }) => isCluster);
       const isFull = findFull(cluster, demand.total) !== undefined || lacksNodes(view, demand);
       if (scope.kind === "queue") return isFull ? "quotaAndCluster" : "quota";
       return isFull ? "userLimitAndCluster" : "userLimit";
     }
+    // Too few nodes have capacity, the members do not fit together, or node filters refuse them.
     case "nodes":
     case "order":
     case "host":
@@ -115,7 +139,8 @@ function causeOfFailure(view: View, demand: Demand, failure: Failure): MeasuredC
 
 /**
  * Finds the cause for a demand that no node takes although the cluster has enough free capacity.
- * That capacity may be fragmented, or on nodes that the job must not use.
+ * That capacity may be fragmented, or on nodes that the job must not use. If the nodes are only
+ * closed for a time (a window), the cause is `other`.
  */
 function causeAtNodes(view: View, demand: Demand): MeasuredCause {
   if (describeWindows(view, demand) !== undefined) return "other";

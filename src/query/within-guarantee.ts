@@ -1,5 +1,12 @@
-// Which jobs wait although they fit the unused part of a guarantee? Such a job should start within
-// the preemption delay, so the metrics and the simulator measure how long it waits.
+// This file finds the jobs that wait although they fit the unused part of a guarantee, which is the
+// resources that a queue can count on. For example, a queue is guaranteed 16 GPUs and uses 8, and
+// its job of 8 waits. Such a job should start within the preemption delay, so the metrics and the
+// simulator measure how long it waits.
+//
+// A leaf is a queue in which jobs run. Its nearest guarantee is its own, or else that of the lowest
+// ancestor that has one. An ask is a request for one pod, and an ask class groups the equivalent
+// asks of a leaf. A demand is what starts in one step: one ask, or the minimum of a gang. It has
+// one variant for each flavor (kind of node, such as a GPU model) that it accepts.
 
 import { type Demand, demandOfAsk } from "../core/index/asks/demand.js";
 import { findGangDemand } from "../core/index/asks/eligibility.js";
@@ -64,7 +71,7 @@ export function findLeavesWithinGuarantee(
 function hasPendingFit(leaf: QueueEntry): boolean {
   if (leaf.pendingCount === 0) return false;
   const nearest = findUp(leaf, ({ guaranteed }) => guaranteed !== null);
-  // A job in backoff is in no class.
+  // A job in backoff, which is skipped for a time, is in no class, so then all jobs are checked.
   const apps =
     leaf.settings.backoff > 0
       ? [...leaf.applications]

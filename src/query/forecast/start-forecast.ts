@@ -17,10 +17,11 @@ export type StartForecast = {
       /** Null if there is no forecast. `reason` then says why. */
       readonly likelyAt: null;
       /**
-       * - `unknown-run-times`: it waits for work that has neither a limit nor a history to judge
-       *   by. - `never`: it does not start even after all other work has ended. - `timeout`: its
-       *   asks are dropped before it starts. - `not-reached`: the forecast has not got that far
-       *   within its budget.
+       * Why the job has no likely start:
+       * - `unknown-run-times`: it waits for work that has neither a limit nor a run history.
+       * - `never`: it does not start even after all other work has ended.
+       * - `timeout`: its asks are dropped before it starts.
+       * - `not-reached`: the forecast has not got that far within its budget.
        */
       readonly reason: "unknown-run-times" | "never" | "timeout" | "not-reached";
     }

@@ -279,9 +279,8 @@ class Reader {
   }
 
   /**
-   * Reads the literal after a backslash: a control character such as `
-   * `, or an ASCII character that stands for itself. Other letters and digits are invalid, which
-   * rules out backreferences.
+   * Reads the literal after a backslash: a control character such as `\n`, or an ASCII character
+   * that stands for itself. Other letters and digits are invalid, which rules out backreferences.
    */
   private readEscapedCharacter(): string {
     const character = this.next();

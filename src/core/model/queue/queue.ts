@@ -61,13 +61,15 @@ export interface BatchSettings {
   /**
    * `preemption.maxgraceperiod`: the longest, in ms, that this queue's victims may take to stop,
    * that its gangs may stay below their minimum, and that capacity is held for its expected
-   * members. Default: no cap.
+   * members. Default: no cap, but a dynamic queue has that of its parent.
    */
   readonly maxGracePeriodMs?: Millis;
   /**
    * `preemption.lostworkbudget`: how much of the cluster's capacity this queue's jobs may waste by
    * optional evictions, in percent. Optional are those for a fair share, for an older job and by
-   * consolidation. Default: 1.
+   * consolidation. The figure is multiplied by 0.8 for each level below root, so that a queue
+   * leaves some of its parent's budget to its siblings. Default: 1, but a dynamic queue has the
+   * figure of its parent.
    */
   readonly lostWorkPercent?: number;
   /**
