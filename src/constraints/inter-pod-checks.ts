@@ -1,3 +1,13 @@
+// Checks a node against the rules that relate a pod to other pods: pod affinity (`together`), pod
+// anti-affinity (`apart`) and topology spread.
+//
+// Each rule names a node label, its `topologyKey`. The nodes with one value of that label are a
+// domain, such as a zone. `TopologyCounts` counts the matching pods in each domain, and each check
+// here only looks up the count for a node's domain.
+//
+// For example, two zones have 3 and 2 matching pods, and a spread rule has `maxSkew: 1`. A further
+// matching pod is refused in the first zone, where it would make the difference 2.
+
 import type { Pod } from "./book.js";
 import type { DomainCounts } from "./domain-counts.js";
 import type { AffinityTerm, PodRules, WeightedTerm } from "./pod-rules.js";
@@ -39,7 +49,11 @@ export function checksOf(
   ];
 }
 
-/** Scores a node by preferred terms. Each term contributes at most its weight. */
+/**
+ * Scores a node by preferred terms. Each term contributes its weight in the domain with the most
+ * matching pods, and proportionally less in the others. For a node without the term's label, it
+ * contributes `elsewhere`.
+ */
 export function affinityScoreOf(
   preferences: readonly WeightedTerm[],
   topology: TopologyCounts,
@@ -55,6 +69,7 @@ export function affinityScoreOf(
     }, 0);
 }
 
+/** Refuses the domains that have a pod which this anti-affinity term matches. */
 function checkAntiAffinity(rule: AffinityTerm, topology: TopologyCounts): Check {
   const reason = `pod anti-affinity over ${rule.topologyKey}`;
   return refuseWhereAny(rule.topologyKey, countsOf(rule, topology), reason);
@@ -76,6 +91,7 @@ function checkExistingAntiAffinity(term: AffinityTerm, topology: TopologyCounts)
   );
 }
 
+/** Refuses the domains with a count above 0. A node without the label is in no domain. */
 function refuseWhereAny(topologyKey: string, domainCounts: DomainCounts, reason: string): Check {
   return ({ labels }) => {
     const value = labelOf(labels, topologyKey);
@@ -108,6 +124,7 @@ function checkSpread(pod: Pod, rule: Spread, topology: TopologyCounts): Check {
   // The counter knows only the domains that have pods. If any other exists, the minimum is 0.
   const isEverywhere = domainCounts.size >= Math.max(minDomains, topology.countDomains(rule));
   const fewest = isEverywhere ? domainCounts.fewest : 0;
+  // This is the most pods that a domain may have already. The pod counts too if it matches.
   const most = maxSkew + fewest - (pods.matches(pod) ? 1 : 0);
   return ({ labels }) => {
     const value = labelOf(labels, topologyKey);
@@ -116,6 +133,7 @@ function checkSpread(pod: Pod, rule: Spread, topology: TopologyCounts): Check {
   };
 }
 
+/** Counts the pods that a term matches, by domain. */
 function countsOf(rule: AffinityTerm, topology: TopologyCounts): DomainCounts {
   const { topologyKey, pods } = rule;
   return topology.domainCounts({
@@ -126,6 +144,7 @@ function countsOf(rule: AffinityTerm, topology: TopologyCounts): DomainCounts {
   });
 }
 
+/** Counts the pods of a spread rule by domain, on the nodes that the rule includes. */
 function spreadCountsOf(rule: Spread, topology: TopologyCounts): DomainCounts {
   const { topologyKey, pods, isCounted, text } = rule;
   return topology.domainCounts({

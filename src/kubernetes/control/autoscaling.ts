@@ -1,3 +1,14 @@
+// Connects the requests for new nodes to the API server. A gang is a job whose pods must start
+// together. For one that does not fit, the scheduler writes CapacityBuffers, which ask a cluster
+// autoscaler for spare capacity. Such a request is a scale-up. `ScaleUps` plans the buffers, and
+// `BufferWriter` writes them. This file lists them, and handles their failures.
+//
+// A new leader, which is the active replica of the scheduler, calls `adopt` once and then `refresh`
+// regularly. A successful list sets `canScaleUp` in the book, the cache of the cluster.
+//
+// If buffers cannot be listed, or those of a gang are refused, its pods are marked Unschedulable
+// instead, which is the usual signal for an autoscaler. A refusal lasts for `timeoutMs`.
+
 import type { Millis } from "../../core/base/time.js";
 import {
   applicationOfBuffer,
@@ -20,6 +31,7 @@ const relistMs = 15_000;
  */
 const maxUnreadyMs = 45_000;
 const defaultTimeoutMs = 15 * 60_000;
+/** The pause before each attempt at a new leader's first list. */
 const adoptionDelaysMs = [0, 200, 1000, 3000];
 
 type Failure = Pick<ApiError, "status" | "message">;
@@ -35,9 +47,11 @@ export class Autoscaling {
   readonly scaleUps: ScaleUps;
   readonly writer: BufferWriter;
   private readonly timeoutMs: Millis;
+  /** The HTTP statuses for which a warning has been logged. */
   private readonly warnedOf = new Set<number | null>();
   /** By the name of a buffer: since when it has been unready. */
   private unreadySince = new Map<string | undefined, Millis>();
+  /** When the buffers are next listed. 0: at once. */
   private relistAt: Millis = 0;
 
   constructor(
@@ -111,6 +125,10 @@ export class Autoscaling {
     }
   }
 
+  /**
+   * Handles a failed write of a buffer. A denial refuses the application's scale-up. Status 404 or
+   * 409 only shows that the last list is out of date, and any other failure is reported.
+   */
   private onWriteFault(fault: ApiError, applicationID: string): void {
     this.relistAt = 0;
     const isDenied = isWebhookDenial(fault) || [400, 403, 413, 422].includes(fault.status ?? 0);
@@ -121,6 +139,7 @@ export class Autoscaling {
     this.refuse(applicationID, "the API server", fault, Date.now());
   }
 
+  /** Stops an application's scale-up for `timeoutMs`, and records the reason. */
   private refuse(applicationID: string, by: string, fault: Failure, now: Millis): void {
     const reason = `${by} refused one: ${fault.message.trim()}`;
     this.scaleUps.refusals.set(applicationID, { until: now + this.timeoutMs, reason });

@@ -4,7 +4,8 @@
 //
 // Clock skew does not matter, because each candidate measures on its own clock. The leader stops
 // acting 10 s after it began its last successful renewal. Another candidate takes the lease only
-// after it has seen it unchanged for 15 s. So at least 5 s lie between two terms of leadership.
+// after it has seen it unchanged for 15 s. So at least 5 s lie between two leaders, unless the
+// first has stopped and released the lease.
 //
 // A long computation can block the leader's event loop. A backup, which runs on another thread,
 // then renews the lease under the same identity, and `isHeld` takes those renewals into account.

@@ -107,7 +107,7 @@ export class StatusThrottle {
 
   /**
    * @param perSecond  the sustained rate, in pods
-   * @param burstSize  the burst size
+   * @param burstSize  the most tokens that the bucket holds
    */
   constructor(
     private readonly perSecond: number,

@@ -4,8 +4,8 @@
 // the property that it stands for.
 //
 // The memory of a pod is its JVM heap plus an overhead. By default the overhead is 10 % of the
-// heap, or 40 % for Python and R, but at least 384 MiB. For example, a Scala executor with `memory:
-// 4g` requests 4,096 + 409 = 4,505 MiB. The defaults in this file are Spark's own.
+// heap, or 40 % for Python and R, but at least 384 MiB. For example, a Scala executor with a heap
+// of `4g` requests 4,096 + 409 = 4,505 MiB.
 
 import * as z from "zod";
 import { readQuantity } from "../../objects/parsing/read-quantity.js";
