@@ -4,8 +4,9 @@
 // bug in a script. So each step that affects more jobs needs more evidence:
 //
 // 1. After a quick failure, a device is chosen last.
-// 2. After three in a row (a *streak*), the hardware is *suspect*, and the failing sweep is
-//    *barred* from it. A *sweep* is one user's jobs whose commands differ only in numbers.
+// 2. After three in a row that are not all of one member or gang (a *streak*), the hardware is
+//    *suspect*, and the failing sweep is *barred* from it. A *sweep* is one user's jobs whose
+//    commands differ only in numbers.
 // 3. If a member that failed there then works on other hardware, the hardware is *quarantined*, and
 //    all jobs stay off it.
 //
@@ -103,7 +104,8 @@ export class Quarantine {
   recordExit(attempt: Attempt, failure: string | null): Hardware | undefined {
     const { machine, spec, placedAt, stopReason, isRetryable } = attempt;
     const { timers, withheld, partition } = this.context;
-    // An attempt that the pool has stopped, or that blames itself, says nothing about its hardware.
+    // An attempt that the pool has stopped, or that has thrown a `NonRetryableError`, says nothing
+    // about its hardware.
     if (this.isClosed || stopReason !== undefined || !isRetryable) return undefined;
     const ranMs = timers.now() - placedAt;
     if (failure === null) this.failing.recordSuccess(attempt);
@@ -111,7 +113,8 @@ export class Quarantine {
       this.recordWork(attempt, failure === null);
       return undefined;
     }
-    // A slower failure counts only on hardware that is suspect or quarantined already.
+    // A slower failure counts only on hardware that is suspect or quarantined already, which
+    // shows in a count of `pauses` above 0.
     const isLate = ranMs >= quickFailureMs && !this.failing.of(attempt).some((it) => it.pauses);
     // Ignore a machine that is closed for another reason, and a device that a process outside the
     // pool has occupied, which explains the failure.
@@ -142,8 +145,7 @@ export class Quarantine {
     const isIdle = this.context.partition()?.allocationCount === 0;
     for (const sweep of this.sweeps) {
       sweep.review(() => this.running);
-      // A bar ends with the sweep's last job. But during the first pause, jobs may still be
-      // arriving.
+      // A bar ends with the sweep's last job, except in the first pause: more may be arriving.
       const isNew = [...sweep.places.keys()].some(
         (it) => it.pauses === 1 && it.pause?.isDue === false,
       );

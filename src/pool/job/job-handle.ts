@@ -2,7 +2,7 @@
 // changes, and cancels or changes the job. A job has *members*, like pods, which are numbered by
 // *rank* from 0. Each run of a member is an *attempt*.
 //
-// The handle has no logic of its own. It forwards calls to the job's controller through
+// The handle has no state of its own. It forwards calls to the job's controller through
 // `HandleMethods`, and reads the state from a `StatusStream`. That is a linked list of status
 // changes, in which each link has a promise of the next. A change is appended only once it is
 // persisted. Each reader follows the list at its own pace, so even a slow `for await` sees waiting,

@@ -1,18 +1,18 @@
-// A command such as `wait prep` or `submit --after prep` can wait for a set of jobs: an array, or
-// the jobs of a name. This file decides which jobs a name means. The difficulty is a job that is
-// submitted after a failure of the same name. It may be the correction of that failure, which then
-// no longer counts, or it may be more work, as in a shell loop. The pool tells them apart by
-// whether the user knew of the failure.
+// A command such as `wait prep` or `submit --after prep` waits for the jobs of a name. This file
+// decides which jobs that means. The difficulty is a job that is submitted after a failure of the
+// same name. It may be the correction of that failure, which then no longer counts, or it may be
+// more work, as in a shell loop. The pool tells them apart by whether the user knew of the failure.
+// A job is *reported* once a command has shown its failure to its user, or the user has cancelled
+// it. `listAwaited` has an example.
 //
-// - An *array* is one submission of many *runs*, with ids such as `8a924b14bc_3`.
-// - A *submission* is a single job, or all runs of an array.
-// - A *group* is a set of one user's jobs of one name that ran beside each other, or followed an
-//   unreported failure within an hour. `retention.ts` assigns it.
-// - A *rerun* is a copy of a job that did not succeed. Any other job is an *original*.
-// - A job is *reported* once a command has shown its failure to its user, or the user has cancelled
-//   it.
-// - The *cause* of a failure is the submission that failed first. A job that fails because of its
-//   `after` has the cause of the job that it waited for.
+// A name is used again and again, so `retention.ts` divides its jobs into *groups*: one user's jobs
+// of that name that ran beside each other, or followed an unreported failure within an hour. Only
+// the current groups count. Within them, a *rerun* (a copy of a job that did not succeed) replaces
+// its *original*.
+//
+// One *submission* is a single job, or an *array* of many *runs* with ids such as `8a924b14bc_3`.
+// Failures can share a *cause*, the submission that failed first: the runs of an array do, and so
+// does a job that fails because it waited for one of them.
 
 import { quote, renderSome } from "../../query/render-amount.js";
 import type { JobController } from "../job/job-controller.js";

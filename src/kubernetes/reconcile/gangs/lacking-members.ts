@@ -119,8 +119,11 @@ function gapsOfGang(
 }
 
 /**
- * The gaps of a tree of groups: those in the groups that the tree needs, or that already have a
- * pod. There are none if the covered and succeeded pods make up a minimum.
+ * Lists the gaps of a tree of groups. There are none if the covered and succeeded pods make up a
+ * minimum. Otherwise `gapsIn` walks the tree, and `fill` lists what each group lacks.
+ *
+ * For example, a tree needs 2 of its 3 groups of 4 pods. Group A has 4 bound pods, B has 2 bound
+ * pods and a pending one, and C has none. The gaps are B's pending pod and a copy of a pod of B.
  */
 function gapsOfTree(
   book: ClusterBook,
@@ -130,6 +133,7 @@ function gapsOfTree(
   const covered = new Set([...successes, ...members.covered]);
   const pending = new Set(members.pending);
   const isCovered = (pod: PodFacts): boolean => covered.has(pod);
+  // `findMinimum` returns a string, which says what is missing, if there is no minimum.
   if (typeof findMinimum(root, isCovered) !== "string") return [];
   const exists = (pod: PodFacts): boolean => covered.has(pod) || pending.has(pod);
   const [first] = [...members.covered, ...members.pending];
@@ -153,11 +157,13 @@ function gapsOfTree(
   };
   const gapsIn = (group: GroupNode): readonly PodFacts[] => {
     const { pods, minMember, children, minGroups, minTotalMembers } = group;
+    // If the group needs only some of its children, those without any pod are left out.
     const needed = children.filter(
       (child) => minGroups >= children.length || podsWithin(child).some(exists),
     );
     const gaps = [...fill(pods, minMember), ...needed.flatMap(gapsIn)];
-    // A minimum for the whole subtree may require more than the minimums of its groups.
+    // A minimum for the whole subtree may require more than the minimums of its groups. The gaps
+    // found so far count towards it, so only those beyond their number are added.
     return [...gaps, ...fill(podsWithin(group), minTotalMembers, gaps.length).slice(gaps.length)];
   };
   const gaps = gapsIn(root);
