@@ -8,8 +8,18 @@ import { isPlainObject } from "./plain-object.js";
 
 /** An input for `advance`, or its validation errors. */
 export type DecodedInput =
-  | { readonly ok: true; readonly input: Input }
-  | { readonly ok: false; readonly issues: readonly Issue[] };
+  | {
+      /** The value is valid. */
+      readonly ok: true;
+      /** The frozen input, to pass to `advance`. */
+      readonly input: Input;
+    }
+  | {
+      /** The value is invalid. */
+      readonly ok: false;
+      /** What is wrong with it, and where. */
+      readonly issues: readonly Issue[];
+    };
 
 /** The input's outer object. Requests are decoded separately. */
 const frame = strict({

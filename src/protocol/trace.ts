@@ -56,8 +56,20 @@ export interface TraceIssue extends Issue {
 
 /** A decoded trace, or its validation errors. */
 export type DecodedTrace =
-  | { readonly ok: true; readonly header: TraceHeader; readonly lines: readonly TraceLine[] }
-  | { readonly ok: false; readonly issues: readonly TraceIssue[] };
+  | {
+      /** The header and all lines are valid. */
+      readonly ok: true;
+      /** The start options, from the first line. */
+      readonly header: TraceHeader;
+      /** The later lines, in order. */
+      readonly lines: readonly TraceLine[];
+    }
+  | {
+      /** The header or a line is invalid. */
+      readonly ok: false;
+      /** The errors, each with its line number. */
+      readonly issues: readonly TraceIssue[];
+    };
 
 /** A decoded value, or the errors that prevent it. They have no line number yet. */
 type Outcome<Value> = { readonly value: Value } | { readonly issues: readonly Issue[] };

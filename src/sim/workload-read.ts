@@ -4,6 +4,7 @@ import type { Workload } from "./workload.js";
 /** The result of a reader: a workload, or the first error in one line. */
 export type WorkloadRead =
   | {
+      /** The input could be read. */
       readonly ok: true;
       /** The queues, nodes and jobs that were read. */
       readonly workload: Workload;
@@ -14,4 +15,9 @@ export type WorkloadRead =
       /** Draws a scenario's distributions with another seed. Copies of this object lack it. */
       readonly withSeed?: (seed: number) => WorkloadRead;
     }
-  | { readonly ok: false; readonly message: string };
+  | {
+      /** The input cannot be simulated. */
+      readonly ok: false;
+      /** The first error, for people. */
+      readonly message: string;
+    };

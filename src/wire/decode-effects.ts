@@ -11,8 +11,18 @@ const schemas = {
 
 /** The effects in a response, or its validation errors. */
 export type DecodedEffects =
-  | { readonly ok: true; readonly effects: readonly HeardEffect[] }
-  | { readonly ok: false; readonly issues: readonly Issue[] };
+  | {
+      /** The response is valid. */
+      readonly ok: true;
+      /** Its effects, in the order in which to process them. */
+      readonly effects: readonly HeardEffect[];
+    }
+  | {
+      /** The response is malformed, and none of its effects is returned. */
+      readonly ok: false;
+      /** What is wrong with it, and where. */
+      readonly issues: readonly Issue[];
+    };
 
 /** Decodes a response of a YuniKorn core into effects, in processing order. Never throws. */
 export function decodeEffects(received: Received): DecodedEffects {

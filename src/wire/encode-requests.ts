@@ -14,8 +14,18 @@ import type { RequestEnvelope } from "./request-messages.js";
 
 /** The encoded messages, or the fields that YuniKorn's interface cannot express. */
 export type EncodedRequests =
-  | { readonly ok: true; readonly envelopes: readonly RequestEnvelope[] }
-  | { readonly ok: false; readonly issues: readonly Issue[] };
+  | {
+      /** All requests could be encoded. */
+      readonly ok: true;
+      /** The messages, in the order in which to send them. */
+      readonly envelopes: readonly RequestEnvelope[];
+    }
+  | {
+      /** A request cannot be encoded, and no message is returned. */
+      readonly ok: false;
+      /** What the interface cannot express, and where. */
+      readonly issues: readonly Issue[];
+    };
 
 /** Requests that go in one message. */
 interface Group {

@@ -1,3 +1,20 @@
+// The types of the messages that a *shim*, the program that connects a cluster to the scheduler,
+// sends in Apache YuniKorn's scheduler interface. They are that interface's protobuf messages as
+// JSON, with its field names. `RequestEnvelope`, at the end, is a whole message, and the other
+// types are its parts. Fields that are marked as an extension exist only in ganger.
+//
+// A shim registers nodes, submits an *application* (a job), and sends an *ask* for each task of it.
+// An ask that has a node is an *allocation*, and a *member* is either. The interface uses the type
+// `Allocation` for both. For example, this message asks for one GPU:
+//
+// { call: "allocation", message: { rmID: "rm", allocations: [{
+//     applicationID: "train", allocationKey: "worker-0",
+//     resourcePerAlloc: { resources: { gpu: { value: "1" } } } }] } }
+//
+// A *gang* is a set of members that must start together, in *task groups* by role. A *placeholder*
+// holds capacity until a real member replaces it. A *partition* is a separate set of nodes with its
+// own queues.
+
 import type { NodeAction } from "../core/contract/input.js";
 import type { TerminationType } from "../core/model/application/allocation.js";
 import type { PreemptionPolicy } from "../core/model/application/ask.js";
@@ -6,7 +23,7 @@ import type { GangSpec } from "../core/model/application/gang.js";
 /** An int64, which protobuf JSON encodes as a string. */
 export type Int64 = string;
 
-/** Amounts by type, in whole base units. */
+/** Amounts by resource type, in whole base units, such as bytes and thousandths of a core. */
 export interface Resource {
   /** The amount of each resource type, such as `{ memory: { value: "1024" } }`. */
   readonly resources: Readonly<Record<string, { readonly value: Int64 }>>;
@@ -24,12 +41,13 @@ export interface AddApplicationRequest {
   readonly ugi: { readonly user: string; readonly groups?: readonly string[] };
   /** Free key-value data, which placement rules can read. */
   readonly tags?: Readonly<Record<string, string>>;
-  /** The placeholder timeout, in ms. */
+  /** How long placeholders may hold capacity that no member uses, in ms. */
   readonly executionTimeoutMilliSeconds?: Int64;
   /** The total resources of a gang's placeholders. */
   readonly placeholderAsk?: Resource;
   /**
-   * Whether an incomplete gang fails at its timeout (`Hard`) or goes on without a gang (`Soft`).
+   * What follows a placeholder timeout: `Hard` fails the application, and `Soft` lets it continue
+   * without a gang.
    */
   readonly gangSchedulingStyle?: string;
   /** How long it may wait for its first allocation, in ms. An extension that YuniKorn lacks. */
@@ -94,7 +112,7 @@ export interface Allocation {
   readonly allocationTags?: Readonly<Record<string, string>>;
 }
 
-/** A release that a shim sends. */
+/** A release that a shim sends. Only a shim can use the type `SCHEDULING_FAILED_ON_RM`. */
 interface ShimRelease extends Omit<AllocationRelease, "terminationType"> {
   readonly terminationType: TerminationType | "SCHEDULING_FAILED_ON_RM";
 }
@@ -129,25 +147,44 @@ export interface NodeInfo {
   readonly schedulableResource?: Resource;
 }
 
-/** A message from a shim, with its call. Empty lists are omitted. */
+/**
+ * A message from a shim, with the call of the interface that carries it. Empty lists are omitted.
+ */
 export type RequestEnvelope =
   | {
+      /** The call that submits and removes applications. */
       readonly call: "application";
+      /** The content of the call. Submissions are applied before removals. */
       readonly message: {
+        /** The applications to submit. */
         readonly new?: readonly AddApplicationRequest[];
+        /** The applications to remove. */
         readonly remove?: readonly RemoveApplicationRequest[];
+        /** The id of the resource manager, which is the shim that sends the message. */
         readonly rmID: string;
       };
     }
   | {
+      /** The call that adds and releases asks and allocations. */
       readonly call: "allocation";
+      /** The content of the call. */
       readonly message: {
+        /** New asks, and allocations that already have a node. */
         readonly allocations?: readonly Allocation[];
+        /** The releases that the shim requests or confirms. */
         readonly releases?: { readonly allocationsToRelease: readonly ShimRelease[] };
+        /** The id of the resource manager, which is the shim that sends the message. */
         readonly rmID: string;
       };
     }
   | {
+      /** The call that adds, changes and removes nodes. */
       readonly call: "node";
-      readonly message: { readonly nodes?: readonly NodeInfo[]; readonly rmID: string };
+      /** The content of the call. */
+      readonly message: {
+        /** The actions on nodes, in order. */
+        readonly nodes?: readonly NodeInfo[];
+        /** The id of the resource manager, which is the shim that sends the message. */
+        readonly rmID: string;
+      };
     };

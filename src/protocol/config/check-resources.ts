@@ -57,11 +57,11 @@ function checkQueue(queue: QueueDraft, parent: Level | null, report: Report): Bo
   checkTemplate(queue, path, report);
   const level: Level = { path, place: queue.place, guaranteed, max, parent };
 
-  for (const check of ownChecks(level, queue)) runCheck(check, level, report); // 1. and 2.
-  const ofChildren = queue.queues.map((child) => checkQueue(child, level, report)); // 3.
+  for (const check of ownChecks(level, queue)) runCheck(check, level, report);
+  const ofChildren = queue.queues.map((child) => checkQueue(child, level, report));
   const childrenSum = sumOf(ofChildren);
-  for (const check of childrenChecks(level, childrenSum)) runCheck(check, level, report); // 4. and 5.
-  return effectiveGuarantee(level, childrenSum); // 6.
+  for (const check of childrenChecks(level, childrenSum)) runCheck(check, level, report);
+  return effectiveGuarantee(level, childrenSum);
 }
 
 /**

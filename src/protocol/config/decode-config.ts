@@ -22,14 +22,21 @@ import { readYaml } from "./yaml.js";
 /** A configuration, or all its errors in a fixed order. */
 export type DecodedConfig =
   | {
+      /** The file is valid, although it may have warnings. */
       readonly ok: true;
+      /** The partitions and queues, for `createState` or a `configure` request. */
       readonly config: SchedulerConfig;
-      /** The SHA-256 of the text; null if the source was an object. */
+      /** The SHA-256 of the text without its `checksum` entry; null if the source was an object. */
       readonly checksum: string | null;
       /** Probable mistakes that do not invalidate the file, in file order. */
       readonly warnings: readonly ConfigWarning[];
     }
-  | { readonly ok: false; readonly issues: readonly ConfigIssue[] };
+  | {
+      /** The file is invalid. */
+      readonly ok: false;
+      /** Its errors, each with a code and a position. */
+      readonly issues: readonly ConfigIssue[];
+    };
 
 /**
  * Parses and validates a queues.yaml in Apache YuniKorn's format, given as text or as the

@@ -33,8 +33,18 @@ const byKind: ReadonlyMap<unknown, z.ZodType<Request, unknown>> = new Map(Object
 
 /** A list of requests, or its errors. */
 export type DecodedRequests =
-  | { readonly ok: true; readonly requests: readonly Request[] }
-  | { readonly ok: false; readonly issues: readonly Issue[] };
+  | {
+      /** All requests are valid. */
+      readonly ok: true;
+      /** The requests, in the order in which to apply them. */
+      readonly requests: readonly Request[];
+    }
+  | {
+      /** The input is invalid, and none of its requests is returned. */
+      readonly ok: false;
+      /** What is wrong with it, and where. */
+      readonly issues: readonly Issue[];
+    };
 
 /** Decodes requests one by one, stopping after too many errors. */
 export function decodeRequests(value: unknown, path: string): DecodedRequests {

@@ -1,7 +1,7 @@
 // Implements the setting `quotas=shared`, which shows what a cluster would gain if queues lent each
 // other their idle quota. Each queue's maximum becomes a guarantee: the queue may use more while
-// capacity is idle, and may preempt borrowers to get its guarantee back. For example, `max: { gpu:
-// 8 }` becomes `guaranteed: { gpu: 8 }` without a maximum.
+// capacity is idle, and may preempt borrowers to get its guarantee back. For example,
+// `max: { gpu: 8 }` becomes `guaranteed: { gpu: 8 }` without a maximum.
 //
 // Each converted queue also gets a priority fence, which hides the priorities of its jobs from
 // other queues. Without it, a borrower with a higher priority could not be preempted.

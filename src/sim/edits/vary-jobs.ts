@@ -1,9 +1,20 @@
+// Makes variants of a *workload*, the jobs and nodes of a simulation, by changing the times of its
+// jobs. `scaleLoad` makes them arrive faster or slower. `perturb` adds a little seeded noise: it
+// draws a delay and a run-time factor for each job, corrects them in `keepChains`, and applies
+// them.
+//
+// A *chain* is a series of jobs that a user submitted each as the one before it ended. Noise must
+// not make them overlap. For example, if A ends at 10:00 and B is submitted at 10:01, delaying A by
+// 4 minutes and B by 1 would make B wait for A. So B gets the delay of A.
+
 import type { Millis } from "../../core/base/time.js";
 import { defaultUsers } from "../logs/job-log.js";
 import { Random } from "../random.js";
 import { type Job, type MemberPlan, runTimeOf, type Workload } from "../workload.js";
 
+/** The longest delay of a submission, in any workload. */
 const longestDelayMs: Millis = 300_000;
+/** The largest relative change of a run time, in either direction. */
 const runTimeSpread = 0.001;
 
 /** The perturbation of one job. */
@@ -11,7 +22,9 @@ interface Shift {
   readonly job: Job;
   /** Its end in the log, or without a wait if the log records none. */
   readonly endAt: Millis;
+  /** How much later it is submitted. */
   delayMs: Millis;
+  /** What its run time is multiplied by. */
   factor: number;
 }
 
@@ -27,6 +40,7 @@ interface Shift {
  */
 export function perturb(workload: Workload, seed: number): Workload {
   const maxDelayMs = maxDelayOf(workload.jobs);
+  // The delay for each submission time, so that simultaneous jobs get the same one.
   const delays = new Map<Millis, Millis>();
   const shifts = workload.jobs.map((job): Shift => {
     const random = new Random(seedFor(job.id, seed));
@@ -39,6 +53,7 @@ export function perturb(workload: Workload, seed: number): Workload {
   });
   const byUser = new Map<string, Shift[]>();
   for (const shift of shifts) byUser.getOrInsertComputed(shift.job.user, () => []).push(shift);
+  // A default user stands for all jobs whose real user the log does not name.
   for (const [user, own] of byUser) keepChains(own, maxDelayMs, defaultUsers.has(user));
   const jobs = shifts.map(({ job, delayMs, factor }): Job => {
     const groups = job.groups.map((group) => stretch(group, factor, job.runTimeLimitMs));
@@ -55,21 +70,27 @@ export function perturb(workload: Workload, seed: number): Workload {
  * otherwise all jobs of a busy log would move as one
  */
 function keepChains(shifts: Shift[], maxDelayMs: Millis, isAnonymous: boolean): void {
+  // The most that a job's run time can grow.
   const spreadOf = ({ job }: Shift): Millis => Math.ceil(runTimeSpread * runTimeOf(job));
   const newEndOf = ({ job, endAt, delayMs, factor }: Shift): Millis =>
     endAt + delayMs + (factor - 1) * runTimeOf(job);
+  // The jobs that have not ended by the present submission, with the earliest end last.
   const running = [...shifts].sort((a, b) => b.endAt - a.endAt);
+  // The jobs that a chain can continue from. For a named user, the last has the latest new end.
   const ended: Shift[] = [];
   let previous: Shift | undefined;
   for (const shift of shifts.sort((a, b) => a.job.submitAt - b.job.submitAt)) {
     const { submitAt } = shift.job;
     for (let next = running.at(-1); next && next.endAt <= submitAt; next = running.at(-1)) {
       running.pop();
+      // A job that a longer run time could carry past this submission keeps its run time.
       if (next.endAt + spreadOf(next) > submitAt) next.factor = 1;
       const last = ended.at(-1);
       if (isAnonymous || !last || newEndOf(next) > newEndOf(last)) ended.push(next);
     }
     const before = isAnonymous ? ended.pop() : ended.at(-1);
+    // Simultaneous submissions stay together. Any other job takes the delay of the job before it,
+    // if that could otherwise end after its submission.
     if (previous?.job.submitAt === submitAt) shift.delayMs = previous.delayMs;
     else if (before && before.endAt + spreadOf(before) + maxDelayMs > submitAt) {
       shift.delayMs = before.delayMs;
@@ -106,6 +127,10 @@ export function arrivalsOf(jobs: readonly Job[]): { first: Millis; last: Millis 
   return { first, last };
 }
 
+/**
+ * The longest delay: 5 minutes, but at most 1 % of the arrival period and 10 % of the mean run
+ * time.
+ */
 function maxDelayOf(jobs: readonly Job[]): Millis {
   const total = jobs.reduce((sum, { groups }) => sum + (groups[0]?.runsForMs ?? 0), 0);
   return Math.floor(

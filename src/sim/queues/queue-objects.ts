@@ -103,9 +103,8 @@ export function readKaiQueue(object: KubernetesObject, source: QueueSource): voi
     }
     const { quota = 0 } = given;
     // A limit that is 0 or missing is read as the quota. KAI's documentation allows the quota then,
-    // but its scheduler admits nothing, so the next line warns of the difference.
+    // but its scheduler admits nothing, so the difference gets a warning.
     const limit = given.limit || quota;
-    // KAI's documentation then allows the quota, but its scheduler admits nothing.
     if (limit !== (given.limit ?? 0)) source.omit(`a ${key} limit of 0; the quota applies`, name);
     // An unlimited quota guarantees the whole limit. If that is unlimited too, nothing is
     // guaranteed.

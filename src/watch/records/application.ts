@@ -88,7 +88,7 @@ export interface TaskGroupRecord {
   readonly timedout?: number;
 }
 
-/** Selects applications. An absent field matches all. */
+/** Selects the applications of one partition. An absent queue or id matches all. */
 export interface ApplicationFilter {
   /** The partition to list. If it is absent or empty, that is `default`. */
   readonly partitionName?: string;

@@ -51,7 +51,9 @@ export interface QueueRecord {
   readonly isLeaf?: boolean;
   /** True for a configured queue, absent for a dynamic one. */
   readonly isManaged?: boolean;
-  /** The settings that have no field of their own here, as `properties` of queues.yaml. */
+  /**
+   * Its settings for preemption, backoff and fair share, named as in `properties` of queues.yaml.
+   */
   readonly properties?: Readonly<Record<string, string>>;
   /** The path of its parent; absent for root. */
   readonly parent?: string;
