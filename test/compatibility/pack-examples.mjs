@@ -15,6 +15,8 @@ const singlePrograms = [
 ];
 const examples = [];
 for (const page of ["README.md", ...docs.filter((name) => name.endsWith(".md")).sort()]) {
+  // The tutorial's files import each other, so none of them runs alone.
+  if (page === "docs/tutorial.md") continue;
   const blocks = [...read(page).matchAll(/^```(\w+)\n(.*?)^```$/gms)];
   if (singlePrograms.includes(page)) {
     const [code, text] = ["ts", "text"].map((wanted) =>
@@ -25,8 +27,7 @@ for (const page of ["README.md", ...docs.filter((name) => name.endsWith(".md")).
   }
   for (const [i, [, language, code]] of blocks.entries()) {
     const [, next, text] = blocks[i + 1] ?? [];
-    const isProgram = language === (page === "README.md" ? "js" : "ts");
-    if (isProgram && next === "text") examples.push({ page, code, output: text.trimEnd() });
+    if (language === "ts" && next === "text") examples.push({ page, code, output: text.trimEnd() });
   }
 }
 for (const page of JSON.parse(read("typedoc.json")).entryPoints) {

@@ -1,8 +1,9 @@
 import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import ts from "typescript";
 import { expect, test } from "vitest";
 import { readPage } from "../support/markdown.js";
+import { filesOfPage } from "../support/page-files.js";
 import { runExample } from "../support/run-example.js";
 import { slow } from "../support/tiers.js";
 
@@ -43,12 +44,6 @@ const manual = [
     }),
   ),
 );
-/** Only type-checked here: testing.test.ts waits for their asynchronous output. */
-const shims = readPage("guides/testing.md").sections.flatMap(({ title, blocks }) =>
-  blocks
-    .filter(({ language }) => language === "ts")
-    .map(({ text: code }) => ({ title: `guides/testing.md: ${title}`, code, output: undefined })),
-);
 const joinBlocks = (page: string, language: string) =>
   readPage(page)
     .sections.flatMap(({ blocks }) => blocks.filter((block) => block.language === language))
@@ -59,7 +54,7 @@ const programs = wholePages.map((title) => ({
   code: joinBlocks(title, "ts"),
   output: joinBlocks(title, "text"),
 }));
-const examples = [...modules, ...manual, ...shims, ...programs];
+const examples = [...modules, ...manual, ...programs];
 
 test("every entry point is in the API reference, with an example", () => {
   const exported = Object.keys(JSON.parse(read("package.json")).exports)
@@ -76,7 +71,57 @@ test.each(examples.filter(({ output }) => output !== undefined))(
   },
 );
 
+/** Every block of code on these pages is TypeScript that Node runs as it is. */
+const typeScriptPages = [
+  "../README.md",
+  "tutorial.md",
+  "guides/embedding.md",
+  "guides/job-pool.md",
+  "guides/persistence.md",
+  "guides/placeholder-gangs.md",
+  "guides/pool-from-a-program.md",
+  "guides/testing.md",
+];
+
+test.each(typeScriptPages)("%s has no code that escapes the type check", (page) => {
+  const languages = readPage(page).text.match(/(?<=^ *```)\w+/gm);
+  const others = ["sh", "console", "text", "json"];
+  expect(new Set(languages?.filter((name) => !others.includes(name)))).toEqual(new Set(["ts"]));
+});
+
 test("all examples type-check", slow, () => {
+  const files = new Map<string, { title: string; code: string }>();
+  for (const [i, example] of examples.entries()) files.set(join(root, `example-${i}.ts`), example);
+  expect(findTypeErrors(files, {})).toEqual([]);
+});
+
+test("the programs for Node type-check, with only the syntax that Node can erase", slow, () => {
+  const files = new Map<string, { title: string; code: string }>();
+  for (const [i, page] of typeScriptPages.entries()) {
+    const isOneProgram = wholePages.includes(page);
+    const ofPage = isOneProgram
+      ? new Map([["program.ts", { code: joinBlocks(page, "ts") }]])
+      : filesOfPage(page);
+    for (const [name, { code }] of ofPage)
+      files.set(join(root, `page-${i}`, name), { title: `${page}: ${name}`, code });
+  }
+  for (const name of readdirSync(join(root, "docs/examples/pool"))) {
+    const path = `docs/examples/pool/${name}`;
+    files.set(join(root, path), { title: path, code: read(path) });
+  }
+  const forNode = {
+    allowImportingTsExtensions: true,
+    erasableSyntaxOnly: true,
+    verbatimModuleSyntax: true,
+  };
+  expect(findTypeErrors(files, forNode)).toEqual([]);
+});
+
+/** Checks files, which need not be on the disk, with `strict` against the source of the package. */
+function findTypeErrors(
+  files: ReadonlyMap<string, { title: string; code: string }>,
+  moreOptions: ts.CompilerOptions,
+): string[] {
   const options: ts.CompilerOptions = {
     target: ts.ScriptTarget.ES2022,
     module: ts.ModuleKind.Preserve,
@@ -84,15 +129,18 @@ test("all examples type-check", slow, () => {
     lib: ["lib.es2025.d.ts"],
     strict: true,
     types: ["node"],
+    ...moreOptions,
   };
-  const files = new Map(examples.map((example, i) => [join(root, `example-${i}.ts`), example]));
   const host = ts.createCompilerHost(options);
+  const folders = new Set([...files.keys()].map((path) => dirname(path)));
   host.readFile = (path) => files.get(path)?.code ?? ts.sys.readFile(path);
+  host.fileExists = (path) => files.has(path) || ts.sys.fileExists(path);
+  host.directoryExists = (path) => folders.has(path) || ts.sys.directoryExists(path);
   const program = ts.createProgram([...files.keys()], options, host);
-  const errors = [...files].flatMap(([path, { title }]) =>
-    program
-      .getSemanticDiagnostics(program.getSourceFile(path))
-      .map(({ messageText }) => `${title}: ${ts.flattenDiagnosticMessageText(messageText, " ")}`),
-  );
-  expect(errors).toEqual([]);
-});
+  return [...files].flatMap(([path, { title }]) => {
+    const file = program.getSourceFile(path);
+    return [...program.getSyntacticDiagnostics(file), ...program.getSemanticDiagnostics(file)].map(
+      ({ messageText }) => `${title}: ${ts.flattenDiagnosticMessageText(messageText, " ")}`,
+    );
+  });
+}

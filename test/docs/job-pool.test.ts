@@ -2,19 +2,12 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, test } from "vitest";
-import type { Member, Pool } from "../../src/host/index.js";
+import { openCommands } from "../../docs/examples/pool/commands.js";
+import { openThreads } from "../../docs/examples/pool/threads.js";
+import { runProcess } from "../../docs/examples/pool/training.js";
 import { machinesOf, open, queuesOf, each as wholeMachine } from "../pool/machines.js";
 import { Folder } from "../support/folder.js";
 import { slow } from "../support/tiers.js";
-
-const examples = join(import.meta.dirname, "../..", "docs", "examples", "pool");
-const { openCommands }: { openCommands: (folder: string, cores: number) => Promise<Pool> } =
-  await import(join(examples, "commands.mjs"));
-const { openThreads }: { openThreads: (cores: number) => Promise<Pool> } = await import(
-  join(examples, "threads.mjs")
-);
-const { runProcess }: { runProcess: (member: Member<unknown>, ms: number) => Promise<void> } =
-  await import(join(examples, "training.mjs"));
 
 const folder = new Folder();
 const each = { vcore: 1 };

@@ -20,3 +20,14 @@ test("the example runs, and its store is replayed as the page shows", () => {
   const withoutTime = (text: string) => text.replaceAll(/\d{4}-[\d-]+T[\d:.]+Z/g, "then");
   expect(withoutTime(ganger("replay", path).stdout)).toBe(withoutTime(shown.join("\n")));
 });
+
+test("notes are read at the next start, and the example deletes its note", () => {
+  const path = join(folder.path, "jobs.db");
+  const example = blockIn(sectionNamed(page, "Notes"), "ts").replaceAll("jobs.db", path);
+  const shown = ["undefined", '{"command":"train.sh"}'];
+  expect(example.match(/(?<=; \/\/ ).*/g)).toEqual(shown);
+  const printsUndefined = example.replaceAll(/console\.log\((.*)\);/g, "console.log(String($1));");
+  expect(runExample(printsUndefined)).toEqual(shown);
+  // The second run would begin with the note if the first had left it.
+  expect(runExample(printsUndefined)).toEqual(shown);
+});

@@ -19,7 +19,7 @@ function blocks(page: string, language: string): string[] {
 
 describe("the README", () => {
   test("shows the output of its first program", () => {
-    const [program] = blocks(readme, "js");
+    const [program] = blocks(readme, "ts");
     expect(`${runExample(program).join("\n")}\n`).toBe(blocks(readme, "text")[0]);
   });
 

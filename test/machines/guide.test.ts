@@ -6,10 +6,11 @@ import { Program } from "./program.js";
 import { startPostgres, startRedis } from "./servers.mjs";
 
 const project = new Folder();
+project.file("package.json", '{ "type": "module" }');
 mkdirSync(join(project.path, "node_modules"));
 symlinkSync(resolve("."), join(project.path, "node_modules/ganger"));
 const page = readFileSync("docs/guides/pool-from-a-program.md", "utf8");
-for (const [, code, name] of page.matchAll(/```js\n(\/\/ (\S+)\n.*?)```/gs))
+for (const [, code, name] of page.matchAll(/```ts\n(\/\/ (\S+)\n.*?)```/gs))
   project.file(name, code);
 const [, shown] = /```text\n(.*?)```/s.exec(page) ?? [];
 
@@ -20,12 +21,12 @@ test.each(["postgres", "redis"])("the guide's programs run on %s, and fail over"
     return new Program(words, { cwd: project.path, env });
   };
   servers.push(postgres, redis);
-  const leader = start("scheduler.mjs");
+  const leader = start("scheduler.ts");
   await expect.poll(() => leader.output).toBe("leading\n");
-  const standby = start("scheduler.mjs");
-  const agents = ["a", "b", "c"].map((name) => start("agent.mjs", name));
+  const standby = start("scheduler.ts");
+  const agents = ["a", "b", "c"].map((name) => start("agent.ts", name));
   for (const next of [standby, undefined]) {
-    const submit = start("submit.mjs");
+    const submit = start("submit.ts");
     expect(await submit.exited, submit.output).toBe(0);
     const machinesInOrder = submit.output.replace(/(?<= on )[abc]\b/g, "_");
     expect(machinesInOrder).toContain(shown.replace(/(?<= on )[abc]\b/g, "_").replace(/^.*\n/, ""));

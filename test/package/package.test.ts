@@ -1,17 +1,19 @@
 import { spawnSync } from "node:child_process";
-import { readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join, resolve } from "node:path";
 import { checkPackage, createPackageFromTarballData } from "@arethetypeswrong/core";
 import { filterProblems } from "@arethetypeswrong/core/problems";
 import { publint } from "publint";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { tutorialFiles } from "../support/tutorial.js";
+import { blockIn, readPage, sectionNamed } from "../support/markdown.js";
+import { filesOfPage } from "../support/page-files.js";
 import { type Installed, install } from "./install.js";
 import { addRuntimes, startWorkerd, traceOn } from "./runtimes.js";
 
 /** Made of an optional package, and good for nothing without it. */
 const arbitraries = "ganger/testing/arbitraries";
+const tsc = createRequire(import.meta.url).resolve("typescript/bin/tsc");
 
 let installed: Installed;
 beforeAll(() => {
@@ -53,15 +55,31 @@ test("what runs in a browser compiles without the types of Node", () => {
   expect(compile(modules, options)).toBe("");
 });
 
-test("the tutorial's programs print what it shows, and its tests pass", () => {
-  const files = tutorialFiles();
-  for (const [name, { code }] of files) writeFileSync(join(installed.folder, name), code);
+test("the tutorial's programs type-check, print what it shows, and pass their tests", () => {
+  const files = filesOfPage("tutorial.md");
+  const folder = join(installed.folder, "tutorial");
+  mkdirSync(folder);
+  for (const [name, { code }] of files) writeFileSync(join(folder, name), code);
+  const tsconfig = blockIn(sectionNamed(readPage("tutorial.md"), "Install"), "json");
+  writeFileSync(join(folder, "tsconfig.json"), tsconfig);
   const node = (...words: string[]) =>
-    spawnSync(process.execPath, words, { cwd: installed.folder, encoding: "utf8" });
-  for (const name of ["exchange.mjs", "main.mjs"])
+    spawnSync(process.execPath, words, { cwd: folder, encoding: "utf8" });
+  expect(node(tsc)).toMatchObject({ status: 0, stdout: "" });
+  for (const name of ["exchange.ts", "main.ts"])
     expect(node(name)).toMatchObject({ status: 0, stderr: "", stdout: files.get(name)?.output });
-  const { stdout } = node("--test", "--test-reporter=tap", "shim.test.mjs");
-  expect(stdout).toContain("# pass 2\n# fail 0\n");
+  expect(node("--test", "--test-reporter=tap").stdout).toContain("# pass 2\n# fail 0\n");
+});
+
+test("Node runs the README's program as it is", () => {
+  const [{ code, output }] = filesOfPage("../README.md").values();
+  expect(runTypeScript(code)).toBe(output);
+});
+
+test("the first program of docs/guides/job-pool.md runs its job", () => {
+  const [{ code }] = filesOfPage("guides/job-pool.md").values();
+  const printed = runTypeScript(code);
+  expect(printed.match(/^member \d runs train\.sh on m[12]$/gm)).toHaveLength(4);
+  expect(printed).toContain("succeeded all members succeeded");
 });
 
 test("each module can be imported without optional packages", () => {
@@ -103,16 +121,21 @@ test("the installed command writes the report of a built-in workload", () => {
   );
 });
 
-/** Compiles and runs the program below a heading of the embedding guide. */
-function runEmbedded(heading: string) {
-  const [, section] = readFileSync("docs/guides/embedding.md", "utf8").split(`## ${heading}`);
-  const [, example = ""] = /```ts\n(.*?)```/s.exec(section) ?? [];
-  writeFileSync(join(installed.folder, "shim.ts"), example);
-  expect(compile(["./shim.js"], { module: "nodenext", types: ["node"], noEmit: false })).toBe("");
+/** Runs a program with Node in the project, and returns what it prints. */
+function runTypeScript(code: string): string {
+  writeFileSync(join(installed.folder, "example.ts"), code);
   const options = { cwd: installed.folder, encoding: "utf8", timeout: 100_000 } as const;
-  const { status, stdout, stderr } = spawnSync(process.execPath, ["shim.js"], options);
+  const { status, stdout, stderr } = spawnSync(process.execPath, ["example.ts"], options);
   expect([status, stderr]).toEqual([0, ""]);
-  return stdout.trimEnd().split("\n");
+  return stdout;
+}
+
+/** Runs and type-checks the program below a heading of the embedding guide. */
+function runEmbedded(heading: string): string[] {
+  const code = blockIn(sectionNamed(readPage("guides/embedding.md"), heading), "ts");
+  const printed = runTypeScript(code);
+  expect(compile(["./example.js"], { module: "nodenext", types: ["node"] })).toBe("");
+  return printed.trimEnd().split("\n");
 }
 
 test("the service of docs/guides/embedding.md is updated without a gap, beside two gangs", () => {
@@ -177,7 +200,6 @@ function compile(modules: readonly string[], options: object): string {
   };
   const project = { compilerOptions, files: ["program.ts"] };
   writeFileSync(join(folder, "tsconfig.json"), JSON.stringify(project));
-  const tsc = createRequire(import.meta.url).resolve("typescript/bin/tsc");
   const { stdout, error } = spawnSync(process.execPath, [tsc], { cwd: folder, encoding: "utf8" });
   if (error !== undefined) throw error;
   return stdout;

@@ -1,34 +1,31 @@
 // Runs a launcher and two workers as child processes, which start and stop together:
 //
-//   node docs/examples/pool/training.mjs python3 train.py
+//   node docs/examples/pool/training.ts python3 train.py
 import { spawn } from "node:child_process";
-import { pathToFileURL } from "node:url";
-import { NonRetryableError, openPool } from "ganger/host";
+import { type Member, NonRetryableError, openPool } from "ganger/host";
 
 /**
  * Runs a member's command. It settles only after the process has exited, because the pool then
  * gives its resources to the next job. A command that has children must pass SIGTERM on to them.
  */
-export async function runProcess(member, killAfterMs = 10_000) {
-  const {
-    data: [command, ...args],
-    signal,
-  } = member;
+export async function runProcess(member: Member<string[]>, killAfterMs = 10_000): Promise<void> {
+  const { data, signal } = member;
+  const [command, ...args] = data;
   const env = {
     ...process.env,
     ROLE: member.taskGroup,
-    RANK: member.index,
-    WORLD_SIZE: member.members,
+    RANK: String(member.index),
+    WORLD_SIZE: String(member.members),
     MASTER_ADDR: member.peers[0],
   };
   const child = spawn(command, args, { env, stdio: "inherit" });
-  let timer;
+  let timer: NodeJS.Timeout | undefined;
   const stop = () => {
     child.kill("SIGTERM");
     timer = setTimeout(() => child.kill("SIGKILL"), killAfterMs);
   };
   signal.addEventListener("abort", stop);
-  let cause;
+  let cause: NodeJS.ErrnoException | undefined;
   child.on("error", (error) => {
     cause = error;
   });
@@ -40,7 +37,7 @@ export async function runProcess(member, killAfterMs = 10_000) {
     throw new Error(`exit ${child.signalCode ?? child.exitCode}`, { cause });
 }
 
-if (import.meta.url === pathToFileURL(process.argv[1] ?? "").href) {
+if (import.meta.main) {
   const machines = [{ name: "localhost", capacity: { vcore: 5, memory: "4Gi" } }];
   const pool = await openPool({ machines, start: runProcess });
   const job = await pool.submit({

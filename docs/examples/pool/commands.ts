@@ -1,15 +1,14 @@
 // Runs commands on this computer, one per core. They keep running if this program is killed, and
 // its next run reconnects to them:
 //
-//   node docs/examples/pool/commands.mjs runs "make all" "sleep 60; date"
+//   node docs/examples/pool/commands.ts runs "make all" "sleep 60; date"
 import { spawn } from "node:child_process";
 import { mkdirSync, readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { argv } from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
-import { pathToFileURL } from "node:url";
-import { notRunning, openPool } from "ganger/host";
+import { type Member, notRunning, openPool, type Pool } from "ganger/host";
 import { sqliteStore } from "ganger/sqlite";
 
 /**
@@ -20,14 +19,17 @@ const script = `set -C; echo $$ > "$0.pid" || exit
   set +C; sh -c "$1" > "$0.log" 2>&1; echo $? > "$0.tmp"; mv "$0.tmp" "$0.end"`;
 
 /** A pool of one machine, this one, whose members are commands: `{ data: "make all" }`. */
-export function openCommands(folder, cores = availableParallelism()) {
+export function openCommands(
+  folder: string,
+  cores = availableParallelism(),
+): Promise<Pool<string>> {
   mkdirSync(folder, { recursive: true });
-  const pathOf = ({ key }) => join(folder, key);
-  return openPool({
+  const pathOf = ({ key }: Member<string>) => join(folder, key);
+  return openPool<string>({
     machines: [{ name: "here", capacity: { vcore: cores } }],
     store: sqliteStore(join(folder, "pool.db")),
     start: async (member) => {
-      const options = { detached: true, stdio: "ignore" };
+      const options = { detached: true, stdio: "ignore" } as const;
       const shell = spawn("sh", ["-c", script, pathOf(member), member.data], options);
       await new Promise((resolve, reject) => shell.on("spawn", resolve).on("error", reject));
       shell.unref();
@@ -41,7 +43,7 @@ export function openCommands(folder, cores = availableParallelism()) {
 }
 
 /** Resolves when a command succeeds; rejects when it fails or was killed. */
-async function watch(path, signal) {
+async function watch(path: string, signal: AbortSignal): Promise<void> {
   for (let lost = 0; lost < 20;) {
     const end = read(`${path}.end`);
     if (end === "0") return;
@@ -55,7 +57,7 @@ async function watch(path, signal) {
 }
 
 /** Signals a process group. Returns false if it no longer exists. */
-function signalGroup(pid, signal) {
+function signalGroup(pid: number, signal: NodeJS.Signals | 0): boolean {
   try {
     return process.kill(-pid, signal);
   } catch {
@@ -63,7 +65,7 @@ function signalGroup(pid, signal) {
   }
 }
 
-function read(path) {
+function read(path: string): string | undefined {
   try {
     return readFileSync(path, "utf8").trim();
   } catch {
@@ -71,7 +73,7 @@ function read(path) {
   }
 }
 
-if (import.meta.url === pathToFileURL(argv[1] ?? "").href) {
+if (import.meta.main) {
   const [folder = "runs", ...commands] = argv.slice(2);
   const pool = await openCommands(folder);
   for (const data of commands) await pool.submit({ each: { vcore: 1 }, data });
