@@ -218,7 +218,7 @@ function firstJobLine(outcome: string, first: string | null): string[] {
   return first === null ? [] : [`              first ${outcome}: ${first}`];
 }
 
-/** The most further queues whose first rejection is listed. */
+/** After the first rejection, those of at most this many other queues are listed. */
 const maxRejections = 4;
 
 /** Renders the first rejection of a few more queues, and counts the queues that are left out. */

@@ -105,7 +105,7 @@ class AtomicSink implements Sink {
   }
 }
 
-/** Copies the mode and owner if it may: only root can give a file away, and not on all systems. */
+/** Copies the mode and the owner, and ignores a refusal: only root may give a file away. */
 function copyPermissions({ mode, uid, gid }: fs.Stats, descriptor: number): void {
   try {
     fs.fchmodSync(descriptor, mode);

@@ -1,5 +1,10 @@
 // Writes a changed value back into its YAML text, where `Document.toString` would reformat every
-// line. Items are patched from last to first, so that the offsets of the earlier ones stay valid.
+// line. `patch` walks the parsed text and the wanted value together, and edits the text only where
+// they differ. For example, raising a maximum in `{ gpu: 8 } # ours` replaces only the 8.
+//
+// Each parsed node has its offsets in the original text (`range`). Items are patched from last to
+// first, so that the offsets of the earlier ones stay valid. A list or map is either in flow style,
+// as in `[a, b]`, or a block, with one entry per line.
 
 import { isMap, isSeq, type ParsedNode, parse, parseDocument, stringify } from "yaml";
 
@@ -12,19 +17,24 @@ import { isMap, isSeq, type ParsedNode, parse, parseDocument, stringify } from "
 export function patchYaml(source: string, wanted: unknown): string | undefined {
   const document = parseDocument(source, { merge: true });
   let text = source;
+  // Replaces a part of the edited text. Without `insert`, it deletes that part.
   const splice = (from: number, to: number, insert = ""): void => {
     text = text.slice(0, from) + insert + text.slice(to);
   };
-  // The range of a block ends with a line break.
+  // The offset after a node's last character. The range of a block also includes a line break.
   const endOf = ({ range }: ParsedNode): number => source.slice(0, range[1]).trimEnd().length;
+  // The end of a node's last line, which is after any comment on that line.
   const lineEndOf = (node: ParsedNode): number => `${source}\n`.indexOf("\n", endOf(node));
+  // A line break, and the indentation of a block's entries.
   const newLineIn = ({ range: [start] }: ParsedNode): string =>
     "\n".padEnd(start - source.lastIndexOf("\n", start));
+  // Adds an entry to a list or a map, behind the node `after`.
   const insert = (parent: ParsedNode & { flow?: boolean }, after: ParsedNode, entry: string) => {
     if (parent.flow) return splice(endOf(after), endOf(after), `, ${entry}`);
     const line = newLineIn(parent) + (isSeq(parent) ? "- " : "") + entry;
     splice(lineEndOf(after), lineEndOf(after), line);
   };
+  // Deletes an item of a list. In a block, that deletes its lines, from its dash on.
   const remove = (list: ParsedNode & { flow?: boolean }, item: ParsedNode): void => {
     const [start, end] = item.range;
     if (!list.flow)
@@ -34,11 +44,14 @@ export function patchYaml(source: string, wanted: unknown): string | undefined {
     if (commaAfter) splice(start, end + commaAfter);
     else splice(source.slice(0, start).replace(/,\s*$/, "").length, end);
   };
+  // Edits the text of a node so that it has `value`.
   const patch = (node: ParsedNode, value: unknown): void => {
     const old = node.toJS(document);
     if (isSame(old, value)) return;
     if (isSeq<ParsedNode>(node) && Array.isArray(value) && old.length > 0) {
-      // Items are added after the first one that differs, or removed from it on.
+      // `first` is the first item that differs, or else the last. If the list grows, the `extra`
+      // items are added after that one. If it shrinks, `-extra` items are removed from that one on.
+      // All other items are patched with their counterparts in `value`.
       const last = old.length - 1;
       const first = node.items.findIndex((_, i) => i === last || !isSame(old[i], value[i]));
       const extra = value.length - old.length;
@@ -52,6 +65,7 @@ export function patchYaml(source: string, wanted: unknown): string | undefined {
     const fields = new Map(Object.entries(value ?? {}));
     const pairs = isMap(node) ? node.items.toReversed() : [];
     const last = pairs[0]?.value;
+    // A scalar, an alias, an empty list or map, and a map that loses a key are replaced whole.
     if (!isMap(node) || !last || Object.keys(old).some((key) => !fields.has(key)))
       return splice(node.range[0], endOf(node), inline(value));
     // A key that the map lacks, or inherits through a merge key, is added at its end.
@@ -65,6 +79,7 @@ export function patchYaml(source: string, wanted: unknown): string | undefined {
   return isSame(parse(text, { merge: true }), wanted) ? text : undefined;
 }
 
+/** Writes a value in flow style, without wrapping long lines. */
 function inline(value: unknown): string {
   return stringify(value, { collectionStyle: "flow", lineWidth: 0 }).trimEnd();
 }

@@ -19,8 +19,8 @@ export interface Change extends Difference {
 export const negligibleMs: Millis = 60_000;
 
 /**
- * Measures how a class of jobs changes from one setting to another. Returns undefined if no job of
- * the class started under one of the two.
+ * Measures how a class of jobs changes from one setting to another. Returns undefined if one of the
+ * two has no figure for the class, as when none of its jobs started or finished.
  */
 export function findChange(
   from: Contender,

@@ -34,13 +34,13 @@ import {
   runMeasures,
 } from "./measures.js";
 
-/** What switching from one setting to another does to delays. */
+/** What switching from one setting to another does to delays. Lists have the largest first. */
 interface Assessment {
   /** The change for all jobs; undefined if one of the settings has no delay to compare. */
   readonly overall: Change | undefined;
   /** The sizes and queues whose delay falls by a minute or more, unless that is insignificant. */
   readonly gains: readonly Change[];
-  /** Those whose delay rises likewise. All three lists have the largest change first. */
+  /** The sizes and queues whose delay rises by a minute or more, unless that is insignificant. */
   readonly losses: readonly Change[];
   /** Losses that are not significant, but too large to ignore. */
   readonly risks: readonly Change[];
