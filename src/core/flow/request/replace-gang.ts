@@ -12,8 +12,7 @@
 // kept for the replacement of the fourth. If the minimum is lowered to 3, that place is freed.
 //
 // A gang is degraded while losses keep it below its minimum, and may be released whole after a
-// grace period. It is growing if it is below a raised minimum instead. Members above the minimum
-// are surplus. A gang whose task groups are nested is a tree.
+// grace period. It is growing if it is below a raised minimum instead.
 
 import { closesNode } from "../../index/asks/claim-target.js";
 import { findGangDemand } from "../../index/asks/eligibility.js";
@@ -57,14 +56,16 @@ export function replaceGang(
   const staysUndeclared = (app.submission.gang ?? submission.gang) === undefined;
   const isRegrouped =
     moves.size > 0 || topologyTextOf(app.submission.gang) !== topologyTextOf(submission.gang);
-  // A gang that is still growing from an earlier update keeps the minimum from before that one.
-  const needed = old?.formerMinimum ?? listNeeded(app);
+  // The keys of the running members that the old minimum needs, for `keepFormerMinimum`. A gang
+  // that is still growing from an earlier update keeps the list from before that one.
+  const formerlyNeeded = old?.formerMinimum ?? listNeeded(app);
   endSplitReplacements(moves);
   // The declaration is withdrawn, so the application no longer waits or degrades as a gang.
   if (submission.gang === undefined && !staysUndeclared) {
     cancelGangWait(app);
     endDegradation(app);
   }
+  // Step 1. `redeclare` keeps the members out of the indexes while the callback runs.
   redeclare(app, () => {
     app.submission = submission;
     for (const [member, name] of moves) moveToGroup(member, name);
@@ -74,11 +75,13 @@ export function replaceGang(
     clearTimer(partition, "asks", submission.id);
     app.gangState = newGangState(view.names, app);
   });
+  // Step 2.
   if (old !== null && !staysUndeclared) carryOver(view, app, old, before);
-  keepFormerMinimum(app, needed);
+  keepFormerMinimum(app, formerlyNeeded);
+  // Step 3.
   endInvalidClaims(app, isRegrouped);
-  // `emptyCluster` caches what would fit the empty cluster. For a tree it does so by application,
-  // so the answers about the old declaration must go.
+  // The rest drops cached answers. `emptyCluster` caches what would fit the empty cluster. For a
+  // tree, a gang whose task groups are nested, it does so by application and not by size.
   if (app.gangState?.tree !== undefined) partition.emptyCluster = null;
   app.gangState?.markChanged();
   // The new declaration may turn its members into victims, so failed searches for victims run
@@ -97,6 +100,7 @@ function endSplitReplacements(moves: Moves): void {
   const groupOf = (member: MemberEntry): string | null | undefined =>
     moves.has(member) ? moves.get(member) : member.shape.taskGroupName;
   for (const member of moves.keys()) {
+    // The ask has the claim in `claim`. Its placeholder, one of `releases`, in `releasedFor`.
     const claim = member.claim ?? member.releasedFor;
     if (claim?.kind !== "replacement") continue;
     if (claim.releases.some((each) => groupOf(each) !== groupOf(claim.ask))) endClaim(claim);
@@ -124,9 +128,11 @@ function carryOver(view: View, app: ApplicationEntry, old: GangState, before: Su
   const { gangState: gang } = app;
   if (gang === null) return;
   gang.lostTo = old.lostTo;
-  // A gang that only waited for added members, and has lost none, has used no grace period.
+  // `lostTo` is the cause of a loss, or null. A gang that only waited for added members
+  // (`growsTogether`), and has lost none, has used no grace period.
   gang.degradedSince = before.gang?.growsTogether && old.lostTo === null ? null : old.degradedSince;
   gang.startedAt = old.startedAt;
+  // In a tree, each task group has a record of its own, which is copied by name.
   gang.tree?.restore({ degradedGroups: old.tree?.status.degradedGroups ?? [] });
   for (const { name, hasLost } of old.tree?.root.listSubtree() ?? []) {
     const group = gang.tree?.find(name);
@@ -135,17 +141,21 @@ function carryOver(view: View, app: ApplicationEntry, old: GangState, before: Su
   trackDegradation(view, app);
   const byGroup = Map.groupBy(heldPlacesOf(app, "replacement"), ({ shape }) => shape.taskGroupName);
   for (const [name, places] of byGroup) {
-    // Members that joined within `minResources` have raised the old minimum above the declared one,
-    // and will raise the new one too. So the new minimum must be below both to count as lowered.
+    // The minimum in force may exceed the declared one. For example, a group declares 1, and three
+    // more members join within the gang's `minResources`, which makes it 4. They will raise the new
+    // minimum too, so declaring 1 again lowers nothing. The new minimum must be below both.
     const declared = before.gang?.taskGroups.find((each) => each.name === name)?.minMember;
-    if (gang.minimumOf(name) < Math.min(old.minimumOf(name), declared ?? Number.POSITIVE_INFINITY))
-      // The group keeps one place for each member that it still lacks, which is its negative
-      // surplus.
-      releaseHeldPlaces(view, places.slice(Math.max(0, -gang.surplusOf(name))));
+    const isLowered =
+      gang.minimumOf(name) < Math.min(old.minimumOf(name), declared ?? Number.POSITIVE_INFINITY);
+    if (!isLowered) continue;
+    // The surplus is the members above the minimum, so a negative one counts those that the group
+    // lacks. The group keeps one place for each of them.
+    const lacking = Math.max(0, -gang.surplusOf(name));
+    releaseHeldPlaces(view, places.slice(lacking));
   }
 }
 
-/** The keys of the running members that are not surplus. */
+/** The keys of the running members that the gang's minimum needs, which is all but its surplus. */
 function listNeeded({ gangState: gang, members }: ApplicationEntry): readonly string[] {
   if (gang === null) return [];
   const surplus = new Set(new GangLosses().listSurplus(gang));
@@ -154,14 +164,16 @@ function listNeeded({ gangState: gang, members }: ApplicationEntry): readonly st
 }
 
 /**
- * Records which members a growing gang needed before the update. To grow, a gang may evict its own
- * surplus, but must spare the members that only this update has made surplus, by raising one
- * minimum and lowering another. Nothing is recorded if there can be no such members.
+ * Records which members a growing gang needed before the update, so that its growth spares them.
+ * For example, an update raises the minimum of group a, and lowers that of group b, whose running
+ * members become surplus. To grow, a gang may evict its own surplus, but it must not evict these.
+ * Nothing is recorded (undefined) if all of `former` are sure to stay needed.
  */
 function keepFormerMinimum(app: ApplicationEntry, former: readonly string[]): void {
   if (!app.gangState?.isGrowing) return;
   const needed = new Set(listNeeded(app));
-  // Under a `minTotalMembers`, the new members themselves may make running ones surplus.
+  // Under a `minTotalMembers` (`hasTotals`), the new members themselves may make running ones
+  // surplus, so none is sure to stay needed.
   const staysNeeded = !app.gangState.tree?.hasTotals && former.every((key) => needed.has(key));
   app.gangState.formerMinimum = staysNeeded ? undefined : former;
 }
@@ -174,17 +186,19 @@ function keepFormerMinimum(app: ApplicationEntry, former: readonly string[]): vo
 function endInvalidClaims(app: ApplicationEntry, isRegrouped: boolean): void {
   const { gangState: gang, members } = app;
   if (gang === null) return;
-  // Asks that start together, or under a topology request (`scopes`), cannot use a node that one of
-  // them has reserved alone. An ask that can only run on that node keeps it.
+  // 1. An ask may have taken a whole node for itself (`closesNode`). That is of no use if the asks
+  // must now start together, or under a topology request (`scopes`), or as a tree. An ask that can
+  // only run on that node keeps it.
   if (gang.needsAllOrNothing || gang.scopes || gang.tree) {
     for (const { claim, shape } of members.values())
       if (claim !== null && closesNode(claim) && shape.requiredNode === null) endClaim(claim);
   }
   if (app.nominatedCount === 0) return;
-  // The nominated nodes were planned for other topology domains.
+  // 2. Under a topology request, regrouping ends all nominations, because their nodes were chosen
+  // for other racks or zones.
   if (isRegrouped && gang.scopes !== undefined) return endNominations(members.values());
-  // Only the asks that the gang now needs to start keep their nominations. Those of a tree are
-  // checked elsewhere, after every change.
+  // 3. Only the asks that the gang now needs in order to start (its demand) keep their nominations.
+  // Those of a tree are checked elsewhere, after every change.
   const demand = gang.tree === undefined ? findGangDemand(app) : undefined;
   if (demand === undefined) return;
   const needed = new Set(demand.asks);
