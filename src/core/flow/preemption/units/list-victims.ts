@@ -9,14 +9,19 @@
 // hour later it is not. The list is therefore priced and sorted again whenever the time has
 // changed.
 //
-// A surplus member is one above its gang's minimum. A unit is what is evicted together: one member,
-// or a whole gang. An originator is a job's driver. A held place is capacity kept for a member that
-// is expected. A priority fence is a queue that hides its jobs' priorities from outside.
+// A surplus member is one above its gang's minimum. A penalty is a reason to spare a member, such
+// as being its job's driver. A unit is what is evicted together: one member, or a whole gang. A
+// held place is capacity kept for a member that is expected. It can be a victim too.
 
 import type { Millis } from "../../../base/time.js";
 import { keyedSum, totalOf } from "../../../index/asks/demand.js";
 import { isLive } from "../../../index/asks/member-status.js";
-import type { ApplicationEntry, PartitionEntry, QueueEntry } from "../../../index/entries.js";
+import type {
+  ApplicationEntry,
+  MemberEntry,
+  PartitionEntry,
+  QueueEntry,
+} from "../../../index/entries.js";
 import { type ListedVictim, VictimList } from "../../../index/preemption/victim-list.js";
 import { unsavedSince } from "../../../ledger/entitlement/lost-work-budget.js";
 import { mayBeReclaimed } from "../../../ledger/evictions.js";
@@ -31,27 +36,32 @@ import {
   turnEndsAt,
 } from "./victim-cost.js";
 
-/** Once more ended victims than this lead a list, they are cut off. */
+/** If a list begins with more members than this that have ended, they are cut off. */
 const maxEndedVictims = 32;
 
-/** The allocations of a leaf, roughly the cheapest first. Some may have ended at this instant. */
+/**
+ * Brings a leaf's list of victims up to date and returns it, roughly the cheapest first. Members
+ * that have ended at this very instant may still be in it.
+ */
 export function victimsIn(partition: PartitionEntry, leaf: QueueEntry, now: Millis): VictimList {
   const { everywhere } = partition.nodeIndex;
-  // The entries refer to nodes by their position in `everywhere`, so a new one needs a new list.
+  // 1. `everywhere` holds all nodes, and the entries refer to a node by its index there. If it has
+  // been replaced, the list is built anew.
   if (leaf.victims?.everywhere !== everywhere)
     leaf.victims = new VictimList(everywhere, [...leaf.applications].filter(usesNodes));
   const list = leaf.victims;
   if (list.changedGangs.size > 0) {
-    // A change to a gang reorders its members, unless none of them is left to evict. A time of null
-    // forces an update.
+    // 2. A change to a gang reorders its members, unless none is left that `mayBeReclaimed`, that
+    // is, evicted. `at` is the time for which the list is sorted, so null forces the update below.
     for (const { members } of list.changedGangs)
       if ([...members.values()].some(mayBeReclaimed)) list.at = null;
     list.changedGangs.clear();
   }
   if (list.at !== now) update(list, now);
+  // `changed` holds the marked applications, and `update` empties it.
   if (list.changed.size === 0) return list;
-  // The mere end of a member causes no update until the time changes. The victims of earlier
-  // searches thus gather at the front, where every search would pass them again.
+  // 3. Suppose that 100 searches run at one instant, and each evicts the cheapest member. The end
+  // of a member forces no update, so every search would pass all earlier victims. Cut those off.
   const first = list.victims.findIndex(({ member }) => mayBeReclaimed(member));
   if (first > maxEndedVictims) {
     list.victims = list.victims.slice(first);
@@ -60,7 +70,10 @@ export function victimsIn(partition: PartitionEntry, leaf: QueueEntry, now: Mill
   return list;
 }
 
-/** The victims of a list in the order that counts outside a priority fence. */
+/**
+ * The victims of a list as seen from outside a priority fence, which is a queue that hides its
+ * jobs' priorities. The result is cached in `behindFence`, where null means "not sorted yet".
+ */
 export function sortBehindFence(list: VictimList): readonly ListedVictim[] {
   const { victims } = list;
   const first = victims[0];
@@ -89,6 +102,7 @@ function update(list: VictimList, now: Millis): void {
   const victims = list.victims.filter(({ isReplaced }) => !isReplaced).concat(added.flat());
   for (const victim of victims) victim.lostWork = lostWorkOf(victim, now);
   list.victims = victims.sort(costOrderInLeaf);
+  // Collect the distinct sizes of the units, by which a search can rule out the whole leaf.
   if (changed.size > 0)
     list.unitSizes = [...new Map(victims.map(({ unitSize: size }) => [size?.key, size])).values()];
   list.at = now;
@@ -99,8 +113,9 @@ function update(list: VictimList, now: Millis): void {
 /** The work that a listed victim would lose now. Its `share` is NaN if it is a held place. */
 function lostWorkOf({ member, share, since, isSurplus }: ListedVictim, now: Millis): number {
   if (!Number.isNaN(share)) return share * countedRunMs(since, now);
+  // `around` is how many members its task group has above the minimum; infinite without a minimum.
   const around = surplusAround(member);
-  // The place counts as surplus only if it was listed as such.
+  // A place that was not listed as surplus is priced with a surplus of 0, as one its gang needs.
   return baseCostOf(member, isSurplus || !Number.isFinite(around) ? around : 0, now).lostWork;
 }
 
@@ -114,11 +129,11 @@ function listApplication(app: ApplicationEntry, now: Millis): ListedVictim[] {
   const { members, gangState, heldPlaces } = app;
   if (!usesNodes(app)) return [];
   const own = [...members.values(), ...(heldPlaces?.keys() ?? [])].filter(mayBeReclaimed);
-  // Any member could go as surplus, but only as many as exceed the minimum. The youngest are listed
-  // as the surplus ones.
-  const surplus = !gangState?.hasSurplus
-    ? undefined
-    : gangState.tree
+  // A gang runs 5 members and needs 4. Any one could go, but only the youngest is listed as
+  // surplus. Undefined: there is no surplus. A `tree` is a gang whose task groups are nested.
+  let surplus: ReadonlySet<MemberEntry> | undefined;
+  if (gangState?.hasSurplus)
+    surplus = gangState.tree
       ? surplusOfTree(gangState.tree)
       : new Set(gangState.listSurplus().flat());
   // `whole` is the size of the unit if the gang can only be evicted as a whole.
@@ -135,7 +150,15 @@ function listApplication(app: ApplicationEntry, now: Millis): ListedVictim[] {
       listed,
       now,
     );
+    // With `disruption: "gang"`, the loss of a member that the minimum needs ends the whole gang.
     const isWhole = gangState?.disruption === "gang" && around <= 0 && status !== "held";
+    // The share of the cluster whose work is lost. NaN marks a held place, which runs nothing. A
+    // driver (`originator`) counts only its own share, because the list is kept while its tasks
+    // end.
+    let share: number;
+    if (status === "held") share = Number.NaN;
+    else if (shape.originator && !isWhole) share = shareOf(size, app.partition.total);
+    else share = lostShareOf(member, listed);
     return {
       penalty,
       priority,
@@ -148,14 +171,7 @@ function listApplication(app: ApplicationEntry, now: Millis): ListedVictim[] {
       size,
       // Null: with surplus or nested task groups, the unit depends on the other victims.
       unitSize: surplus || gangState?.tree ? null : isWhole ? whole : size,
-      // An originator counts only its own share, because the list is kept while its tasks end. A
-      // held place loses no work per ms, which NaN marks.
-      share:
-        status === "held"
-          ? Number.NaN
-          : shape.originator && !isWhole
-            ? shareOf(size, app.partition.total)
-            : lostShareOf(member, listed),
+      share,
       since: unsavedSince(member),
       turnEndsAt: turnEndsAt(member),
       isReplaced: false,

@@ -75,6 +75,8 @@ export class OtherPreemptors {
         packing.place(ask, node);
         nodeOf.set(ask, node);
       }
+      // A gang with a topology request counts only if these nodes meet it, say by being in one
+      // rack.
       return !other.app.gangState?.topologyKey || keepsDomains(partition, cohortOf(other), nodeOf);
     };
     const checkpoint = transaction.checkpoint();
@@ -98,6 +100,7 @@ export class OtherPreemptors {
     const checkpoint = transaction.checkpoint();
     const admitted = new Set<ApplicationEntry>();
     let sum = 0;
+    // Adds a demand to the sum, and charges it to the limits of its queues, user and group.
     const admit = ({ app, total }: Demand): void => {
       sum += shareOf(total, app.partition.total);
       for (const scope of app.scopes) {
@@ -127,6 +130,9 @@ export class OtherPreemptors {
   /**
    * Passes each waiting demand to `admits` once, until `isDone`. Those that were submitted just
    * after the searching demand come first.
+   *
+   * @param admits  adds a demand to the sum; false if the demand does not count
+   * @param isDone  true once the sum is large enough
    */
   private visitWaiting(admits: (other: Demand) => boolean, isDone: () => boolean): void {
     const { app, asks, first } = baseOf(this.demand);
@@ -134,15 +140,20 @@ export class OtherPreemptors {
     // A job also counts if it may preempt only within one more preemption delay, because a batch of
     // jobs is submitted over some seconds.
     const dueBy = this.victims.view.now + app.queue.settings.preemptionDelay;
+    // The asks that have been visited, because the lists below overlap.
     const seen = new Set(asks);
     // Admits the demands of a set up to the first that fails, and returns whether any was admitted.
     const admitsAny = (set: PreemptorSet<MemberEntry> | null): boolean => {
+      // `entitledAt` is when the set may first preempt. Null stands for an ask that may not
+      // preempt.
       if (set === null || set.entitledAt > dueBy) return false;
       // This gang has already preempted, and waits for its victims.
       if (set.app.nominatedCount > 0 && set.app.gangState !== null) return false;
       let isAny = false;
       for (const ask of set.asks) {
         if (seen.has(ask)) continue;
+        // The rest of the set is skipped at an ask that has capacity kept for it (`claim`), that
+        // has no demand ready to preempt, or whose demand was visited through another ask.
         const other = ask.claim === null && !isDone() ? findPreemptingDemand(ask) : undefined;
         if (other === undefined || seen.has(other.first)) break;
         for (const member of other.asks) seen.add(member);
@@ -151,15 +162,20 @@ export class OtherPreemptors {
       }
       return isAny;
     };
-    // First come the sets that have not searched yet: those from ours on, and then all. Then come
-    // those whose search has failed: the ones that equal ours, and then all.
+    // Four lists are read in turn:
+    // 1. The "fresh" sets, which have not searched for victims yet, from the demand's own set on.
+    // 2. All fresh sets.
+    // 3. The sets whose search has failed, and whose demands equal this one (its class).
+    // 4. All sets whose search has failed.
     const fresh = [queue.listFresh(first.preemptorSet), queue.listFresh()];
     for (const list of [...fresh, preemptorClasses.from(first), queue.listFailed()]) {
       // A list is left after many misses in a row, so that a long backlog is not read to its end.
       let passed = 0;
       for (const each of list) {
         if (isDone()) return;
-        if (admitsAny("ask" in each ? each.ask.preemptorSet : each)) passed = 0;
+        // The third list yields an ask for each set, and the other lists the sets themselves.
+        const set = "ask" in each ? each.ask.preemptorSet : each;
+        if (admitsAny(set)) passed = 0;
         else if (++passed === maxPassedPreemptors) break;
       }
     }
@@ -177,12 +193,16 @@ export class OtherPreemptors {
     if (leaf === from)
       return leaf.settings.preemptsWithinQueue === true && priority > victimPriority;
     const { view, rules } = this.victims;
-    // A fair share counts only while the queue has budget left for the work that evictions waste.
+    // Against another queue, the demand must fit its guarantee, or keep its branch of the queue
+    // tree within its fair share. The latter counts only while its queue has budget left for the
+    // work that evictions waste.
     const isEntitled =
       isGuaranteedAgainst(other, from) ||
       (budgetRefilledAt(leaf) <= view.now &&
         rules.fairShares?.staysWithin(topOfBranch(leaf, from), other.total) === true);
     if (!isEntitled) return false;
+    // Priority offsets and fences between the two queues decide the highest priority that it may
+    // evict there. Minus infinity: the victim's queue is out of its reach.
     const key = `${priority} ${leaf.path} ${from.path}`;
     const highest =
       this.highestPriorities.get(key) ??

@@ -59,11 +59,13 @@ function planWithinLimits(
   nodesTried: boolean,
 ): Eviction | NoEviction {
   const { ask } = rules;
+  // `mayCover` is false if no guarantee of the ask's queues could cover the ask.
   if (!rules.mayCover) return "guarantee";
   // Only the leaf queues above their guarantee have victims.
   const victimQueues = [...victimQueuesOf(ask)].filter(([leaf]) => rules.isOver(leaf));
   const candidates = new Candidates(view, ask, new Map(victimQueues));
   const plan = chooseVictims(view, rules, candidates, nodesTried);
+  // If a candidate was skipped only for its minimum run time, a later search may succeed.
   if (typeof plan === "string") return candidates.isAnyTooYoung ? "later" : plan;
   const when = whenEvictable(view, plan.victims);
   if (when === "now") return plan;
@@ -79,7 +81,7 @@ function chooseVictims(
   nodesTried: boolean,
 ): Eviction | NoEviction {
   const { ask } = rules;
-  // If only a quota has blocked the ask, a node may be free without any eviction.
+  // Step 1. If only a quota has blocked the ask, a node may be free without any eviction.
   const target =
     (nodesTried ? undefined : findFreeNode(view, ask)) ?? findNodeVictims(view, rules, candidates);
   if (target === undefined) return "no-help";
@@ -91,6 +93,7 @@ function chooseVictims(
 /** Finds the node that an ask would get if it had enough headroom; undefined if none is free. */
 function findFreeNode(view: View, ask: MemberEntry): NodeVictims | undefined {
   const node = pickNode(ask.app.partition.nodeIndex, ask, nodeFilterOf(view, ask));
+  // `pickNode` has applied the node filters of the host, the program that embeds the scheduler.
   return node === undefined ? undefined : { node, victims: [], spare: [], isHostAccepted: true };
 }
 
@@ -108,10 +111,13 @@ function completeVictims(
   for (const victim of victims) transaction.countUsage(victim, -1);
   const others = findQuotaVictims(rules, victims, candidates);
   for (const other of others) transaction.countUsage(other, -1);
+  // The ask must fit below its queues' maximums, within their guarantee (`covers`), and on the
+  // node.
   const isEnough = (): boolean =>
     hasHeadroom(rules) && rules.covers(ask.size) && fitsOn(node, ask.size);
   if (!isEnough()) return undefined;
-  // The host's node filters have accepted the ask with exactly these victims gone, so all must go.
+  // Step 3: `neededVictims` keeps those without which `isEnough` fails. If the host's filters have
+  // accepted the node with exactly its victims gone, all of those must go.
   if (isHostAccepted) return [...victims, ...neededVictims(transaction, others, isEnough)];
   return neededVictims(transaction, [...victims, ...others], isEnough);
 }
@@ -127,6 +133,7 @@ function findQuotaVictims(
   const checkpoint = transaction.checkpoint();
   const victims: MemberEntry[] = [];
   for (const candidate of candidates.everywhere) {
+    // A candidate helps if it holds a resource type of which the ask lacks headroom.
     const helps = relieves(candidate, ask, (type) => leastHeadroom(rules.path, type));
     // `transfer` evicts the candidate tentatively, if the guarantees of both queues allow that.
     if (!helps || chosen.includes(candidate) || !rules.transfer(candidate)) continue;
