@@ -174,12 +174,15 @@ export class OrderedList<T extends Keys, Keys = T> {
     let low = 0;
     let high = chunk.length;
     // Neighbours are often changed in a row, such as the members of a gang. So the hint is tried
-    // first. The four cases: the result is before the hint, at it, at the chunk's end, or in
-    // between.
+    // first, which either gives the result or narrows the binary search.
     const hint = Math.min(this.hint, high);
+    // The result is before the hint.
     if (hint > 0 && !this.isBefore(chunk[hint - 1], item)) high = hint - 1;
+    // It is at the hint.
     else if (hint === high || !this.isBefore(chunk[hint], item)) return hint;
+    // It is at the chunk's end.
     else if (this.isBefore(chunk[high - 1], item)) return high;
+    // It is between the hint and the end.
     else low = hint + 1;
     while (low < high) {
       const middle = (low + high) >>> 1;

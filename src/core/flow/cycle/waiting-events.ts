@@ -26,6 +26,10 @@ import type { SchedulerState } from "../../model/state.js";
 import { nodeFilterOf } from "../member/node-filter.js";
 import { tallyRefusals } from "../member/tally-refusals.js";
 
+/** The last argument of `block.emit`, which says whether the ask is blocked now. */
+const blockHasBegun = true;
+const blockHasEnded = false;
+
 /**
  * Returns the tracker with the blocks that exist at the start of a call. If the previous call left
  * none, it is built from the state, so that events depend only on the old and the new state.
@@ -46,7 +50,7 @@ export function emitUnblockedEvent(view: View, ask: MemberEntry): void {
   const { blocked } = view.tracker ?? {};
   if (blocked === undefined || blocked.size === 0) return;
   for (const block of quotaBlocks) {
-    if (blocked.delete(keyOf(block, ask))) block.emit(view, ask, false);
+    if (blocked.delete(keyOf(block, ask))) block.emit(view, ask, blockHasEnded);
   }
 }
 
@@ -58,15 +62,18 @@ export function emitUnblockedEvent(view: View, ask: MemberEntry): void {
  */
 export function emitWaitingEvents(view: View, tracker: BlockTracker, before: SchedulerState): void {
   const { partitions, index } = view;
-  // Usually only the changed queues are read. But a reload of the configuration may change any
-  // queue, and leaves an index without this tracker. All queues are then read again.
+  // 1. Choose the representatives again, usually only in the queues that have changed. But a reload
+  // of the configuration may change any queue. It builds a new index (the cache beside the state),
+  // in which `delete` finds no tracker. All representatives are then cleared and chosen anew.
   const isIndexKept = index.blockTrackers.delete(before);
   const cleared = isIndexKept ? [] : tracker.clear();
   const leaves = isIndexKept ? tracker.findChanged(partitions) : allQueuesOf(partitions);
   const { previous, current } = refreshTracked(tracker, partitions, leaves);
+  // 2. Compare the blocks of the former representatives with those of the present ones.
   const former = inArrivalOrder([...cleared, ...previous]);
   reportBlocked(view, tracker.blocked, former, findBlocked(current));
-  // Without node filters, there are no refusals to report.
+  // 3. Report refusals by node filters, if the caller has given any. Check the representatives of
+  // step 1, and those in other queues for which a new period of 15 s may have begun.
   if (view.host.predicate === undefined && view.host.conditionsOf === undefined) return;
   const due = new Set([...current, ...tracker.findDue(before.now, view.now)]);
   for (const ask of inArrivalOrder(due))
@@ -93,11 +100,11 @@ function reportBlocked(
       reported.delete(key);
       // An ask that has gone, or is still blocked but no longer a representative, gets no event.
       const ask = findAgain(view, old);
-      if (ask !== undefined && !block.isBlocked(ask)) block.emit(view, ask, false);
+      if (ask !== undefined && !block.isBlocked(ask)) block.emit(view, ask, blockHasEnded);
     }
   }
   for (const [key, { block, ask }] of blockedNow) {
-    if (!reported.has(key)) block.emit(view, ask, true);
+    if (!reported.has(key)) block.emit(view, ask, blockHasBegun);
     reported.add(key);
   }
 }
@@ -109,7 +116,8 @@ function refreshTracked(
   leaves: Iterable<QueueEntry>,
 ): { readonly previous: readonly MemberEntry[]; readonly current: readonly MemberEntry[] } {
   for (const partition of partitions) {
-    // Cached filter results from earlier calls must not affect events.
+    // Asks that a node filter has refused were set aside. Sort them back among the others, because
+    // cached filter results from earlier calls must not affect events.
     requeueFiltered(partition);
     reindexMarked(partition);
   }
@@ -140,6 +148,8 @@ function findRepresentatives(leaf: QueueEntry): ReadonlyMap<string, MemberEntry>
       eligibilityOf(askSet) === "gang"
         ? `gang ${gangDemandOf(askSet).key}`
         : `${size.key} on ${requiredNode}`;
+    // The flags hold the facts about a job that decide whether its asks may be tried. `limitKey`
+    // is equal for jobs under the same user and group limits.
     const kind = `${need} ${app.eligibilityFlags} ${app.limitKey}`;
     const known = byKind.get(kind);
     if (known === undefined || leaf.order(askSet, known) < 0) byKind.set(kind, askSet);
@@ -156,6 +166,8 @@ function findRepresentatives(leaf: QueueEntry): ReadonlyMap<string, MemberEntry>
 function isEligible(askSet: AskSet): boolean {
   const eligibility = eligibilityOf(askSet);
   if (askSet.app.partition.state === "Stopped") return false;
+  // The ask is placed alone, or on a node set aside for it (`claim`), or with its gang. A gang that
+  // waits in the line of unstarted gangs (the start gate) is left out.
   return (
     eligibility === "placement" ||
     eligibility === "claim" ||
@@ -202,6 +214,7 @@ function findAgain(view: View, { app, shape }: MemberEntry): MemberEntry | undef
 /** Whether an ask is new, or has entered a new reporting period since the last call. */
 function isDue({ shape }: MemberEntry, before: SchedulerState, now: Millis): boolean {
   const periodAt = (at: Millis) => Math.floor((at - shape.createdAt) / period);
+  // Asks are numbered as they arrive, and `before.sequence` is the last number before this call.
   return shape.arrival > before.sequence || periodAt(now) > periodAt(before.now);
 }
 
