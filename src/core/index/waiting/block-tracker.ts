@@ -33,7 +33,10 @@ const byValue = inOrder<Pick<Mark, "value" | "arrival">>(
   ascending(({ arrival }) => arrival),
 );
 
-/** Asks sorted by a number, such as how much they need of one resource. */
+/**
+ * Asks sorted by a number. The scale of a quota sorts them by how much they need of one resource.
+ * One further scale, `phases`, sorts them by when their periodic event is due.
+ */
 class Scale {
   private readonly marks = new OrderedList<Mark, Pick<Mark, "value" | "arrival">>(byValue);
 
@@ -77,12 +80,16 @@ export class BlockTracker {
   private readonly trackedAsks = new Map<QueueEntry, ReadonlyMap<string, TrackedAsk>>();
   /** By quota scope and resource, the tracked asks by how much they need. */
   private readonly scales = new WeakMap<QuotaScope, Map<BlockingResource, Scale>>();
-  /** The tracked asks by their creation time modulo `period`, which is when their periods begin. */
+  /**
+   * The tracked asks by their phase: their creation time modulo `period`. An ask that was created
+   * at 47 s has the phase 2 s, so its periods begin at 62 s, 77 s and so on.
+   */
   private readonly phases = new Scale();
 
   /**
-   * Finds the leaves in which an ask may have become blocked or unblocked in this call, and records
-   * the present headrooms for the next. Call it before the commit, which clears the dirty entries.
+   * Finds the leaves in which an ask may have become blocked or unblocked in this call of the
+   * scheduler, and records the present headrooms for the next. It reads `dirty`, the lists of what
+   * has changed in this call, so it must run before the commit clears them.
    */
   findChanged(partitions: readonly PartitionEntry[]): ReadonlySet<QueueEntry> {
     const leaves = new Set<QueueEntry>();
@@ -108,10 +115,10 @@ export class BlockTracker {
   }
 
   /**
-   * Replaces a leaf's tracked asks and returns the previous ones. An ask that stays keeps its
-   * marks.
+   * Replaces a leaf's tracked asks, and returns all that were tracked before. An ask that stays
+   * keeps its marks.
    *
-   * @param asks  the first ask for each key of equivalent asks
+   * @param asks  by the key that equivalent asks share (`kind`), the first of them
    */
   replace(leaf: QueueEntry, asks: ReadonlyMap<string, MemberEntry>): readonly MemberEntry[] {
     const before = this.trackedAsks.get(leaf) ?? new Map<string, TrackedAsk>();
@@ -149,17 +156,21 @@ export class BlockTracker {
   /** Puts an ask on the scale of phases and on those of its quotas, and returns its marks. */
   private addMarks(ask: MemberEntry): readonly Mark[] {
     const { app, shape } = ask;
-    // An ask that starts together with its gang needs headroom for the whole gang.
+    // If the ask must start in one step with its gang, it needs headroom for the whole gang.
+    // `findUngatedGang` finds such a gang, unless a separate check (the start gate) decides its
+    // start.
     const size = findUngatedGang(ask)?.total ?? ask.size;
     const marks = [this.phases.add(ask, shape.createdAt % period)];
     for (const scope of app.scopes) {
       // A change in the ask's own leaf causes a check anyway.
       if (scope === app.queue) continue;
       size.types.forEach((type, i) => {
+        // A type without a maximum cannot block the ask.
         if (!Number.isFinite(maximumAt(scope, type))) return;
         marks.push(this.scaleAt(scope, type).add(ask, size.amounts[i] ?? 0));
       });
-      // An application that has not started, or holds no slot yet, may lack one.
+      // An application may lack a slot if it has not started (`Accepted`), or holds none (not
+      // `counted`). It needs none if it is exempt (`sharesSlot`), or if the scope has no limit (0).
       const mayNeedSlot = app.life.state === "Accepted" || !app.life.counted;
       const needsSlot = mayNeedSlot && !app.sharesSlot && scope.maxApplications > 0;
       if (needsSlot) marks.push(this.scaleAt(scope, "slot").add(ask, 1));
