@@ -7,8 +7,9 @@
 // and has lost 8 since 12:00:20. For 2 more victims, `whenEvictable` answers `now`. For 5 it
 // answers `later`, which is from 12:01:20 on, and for 11 `never`.
 //
-// A held place is capacity that is kept for a member that has not asked yet. It can be a victim
-// too. A unit is the members that are evicted together, such as a whole gang.
+// A member is one pod of a job. A held place (status `held`) is capacity that is kept for a member
+// that has not asked yet, and can be a victim too. `advance` is the scheduler's entry point, and
+// `view.evicted` counts the victims of its current call.
 
 import type { Millis } from "../base/time.js";
 import type { ApplicationEntry, MemberEntry, QueueEntry } from "../index/entries.js";
@@ -22,12 +23,13 @@ export function whenEvictable(
   view: View,
   victims: readonly MemberEntry[],
 ): "now" | "later" | "never" {
+  // Waiting resets both counts to 0. Victims that exceed a limit even then are never allowed.
   if (!isWithin(view, victims, 0, () => 0)) return "never";
   const isNow = isWithin(view, victims, view.evicted, (leaf) => countAt(leaf, view.now));
   return isNow ? "now" : "later";
 }
 
-/** The subset of a leaf's victims that the eviction limits allow now. */
+/** The first of a leaf's victims that are past their minimum run time, up to the limits. */
 export function evictableNow(
   view: View,
   leaf: QueueEntry,
@@ -66,7 +68,10 @@ function isWithin(
   );
 }
 
-/** Whether a member is allocated, preemptible, not terminating, and has no required node. */
+/**
+ * Whether a member is allocated, not terminating (`released` is null), not tied to one node like a
+ * pod of a DaemonSet, and not marked `neverPreempt`.
+ */
 export function mayBeEvicted({ status, released, shape }: MemberEntry): boolean {
   return (
     status === "allocated" &&
@@ -82,14 +87,16 @@ export function hasRunEnough(view: View, member: MemberEntry): boolean {
 }
 
 /**
- * When the minimum run time of a member ends; 0 if it has none. A gang that is evicted whole has
- * one for all its members and held places, or each replacement would protect it anew.
+ * When the minimum run time of a member ends; 0 if it is not protected at all.
  */
 export function protectedUntil({ app, placedAt, status }: MemberEntry): Millis {
   const runMs = minimumRunOf(app);
   if (runMs === 0) return 0;
-  const unit = app.gangState?.disruption === "gang" ? app.gangState : undefined;
-  const startedAt = unit?.startedAt ?? (status === "held" ? null : placedAt);
+  // A gang with `disruption: "gang"` is evicted whole, so its time counts from the gang's start.
+  // Otherwise each replaced member would protect the whole gang anew.
+  const wholeGang = app.gangState?.disruption === "gang" ? app.gangState : undefined;
+  // Without a start of the gang, the member's own counts. A held place has none: null.
+  const startedAt = wholeGang?.startedAt ?? (status === "held" ? null : placedAt);
   return startedAt === null ? 0 : startedAt + runMs;
 }
 
@@ -108,6 +115,7 @@ export function countEvictions(view: View, victims: readonly MemberEntry[]): voi
   for (const { app } of victims) {
     const { queue, partition } = app;
     const count = countAt(queue, view.now);
+    // A count of 0 means that no minute is running, so this eviction begins one.
     const since = count === 0 ? view.now : (queue.evictions?.since ?? view.now);
     queue.evictions = { since, count: count + 1 };
     markQueueDirty(partition, queue);
@@ -130,12 +138,12 @@ export function isFirstEviction(view: View, leaf: QueueEntry): boolean {
   return !(countsCall && view.evicted > 0) && countAt(leaf, view.now) === 0;
 }
 
-/** The victims that the shim has to stop. Held places end at once, and count against no limit. */
+/** The victims that have a pod to stop. Held places end at once, and count against no limit. */
 export function allocationsIn(victims: readonly MemberEntry[]): MemberEntry[] {
   return victims.filter(({ status }) => status === "allocated");
 }
 
-/** Like `mayBeEvicted`, but for a search by units, which can also take a held place. */
+/** Like `mayBeEvicted`, but also true for a held place that is not marked `neverPreempt`. */
 export function mayBeReclaimed(member: MemberEntry): boolean {
   return member.status === "held"
     ? member.shape.preemptionPolicy.neverPreempt !== true

@@ -60,9 +60,10 @@ function* replacementsMatch(partition: Checked, profile: Profile): Iterable<stri
     if (claim.kind !== "takeover") continue;
     for (const flaw of flawsOfReplacement(app, ask, claim))
       yield `I-11 ${app.id} ${ask.key} ${flaw}`;
-    // A profile that chooses the node only when the release is confirmed has none until then.
-    const isNodeOpen = claim.nodeID === null && !claim.counted;
-    if (choosesNodeEarly ? hasValidTargetNode(app, claim) : isNodeOpen) continue;
+    // The ask's node is chosen either before the placeholder is released, or when that release is
+    // confirmed. In the second case it has no node yet, and is not `counted` in a node's usage.
+    const hasNoNode = claim.nodeID === null && !claim.counted;
+    if (choosesNodeEarly ? hasValidTargetNode(app, claim) : hasNoNode) continue;
     yield `I-11 ${app.id} ${ask.key} is bound for ${claim.nodeID}, counted: ${claim.counted}`;
   }
 }
@@ -171,8 +172,9 @@ function isLarger(ask: Ask, placeholder: Allocation): boolean {
 }
 
 /**
- * Whether a replacement has a target node, and is counted in that node's usage exactly if it is not
- * the placeholder's node. On its own node, the placeholder still holds the capacity.
+ * Whether a replacement has a target node, and is counted there correctly. On the placeholder's
+ * node it must not be `counted`, because the placeholder still holds the capacity. On any other
+ * node it must be, because nothing else holds it.
  */
 function hasValidTargetNode(app: Application, { nodeID, counted, releases }: Claim): boolean {
   const placeholder = app.allocations.get(releases[0]?.allocationKey ?? "");
@@ -186,8 +188,8 @@ function hasValidTargetNode(app: Application, { nodeID, counted, releases }: Cla
  * null if no release is pending.
  */
 function flawOfRelease({ released, makesRoomFor, shape }: Allocation): string | undefined {
-  // The core never requests `STOPPED_BY_RM`. That type is valid only for an allocation that was
-  // reported to the core as already stopping.
+  // The core never requests the next two types. `STOPPED_BY_RM` means that the program around the
+  // core has stopped the pod, so it is valid only for one reported as stopping (`stopsAt`).
   const isStopping = shape.stopsAt !== undefined;
   if ((released === "STOPPED_BY_RM" && !isStopping) || released === "UNKNOWN_TERMINATION_TYPE") {
     return `waits for a confirmation of ${released}`;

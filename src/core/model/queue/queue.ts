@@ -223,9 +223,10 @@ export interface Queue {
    */
   readonly pastUsage?: readonly PastUsage[];
   /**
-   * When a leaf was last served, for aging: a job that waits long enough after `at` is *aged*, and
-   * reserves capacity ahead of fair shares. `agedApplication` is the aged job that now runs.
-   * Absent: since the leaf was last empty, it has not started its first job while another waited.
+   * Keeps a leaf with a small fair share from waiting for ever. `at` is when the leaf was last
+   * served, as by starting its first job while another waited. A job that waits long enough after
+   * `at` is *aged*, and reserves capacity ahead of fair shares. `agedApplication` is the aged job
+   * that now runs. Absent: the leaf has not been served since it was last empty.
    * @hidden
    */
   readonly served?: { readonly at: Millis; readonly agedApplication?: string };
