@@ -10,8 +10,7 @@
 //   have 20 free between them. `remainderFits` checks that.
 //
 // A member's `shape` is its description: key, task group, tags and so on. The host, the program
-// that embeds the scheduler, derives the member's node filter from it. A flavor is a kind of node,
-// such as a GPU model.
+// that embeds the scheduler, derives the member's node filter from it, such as selectors.
 
 import { frozenCopy } from "../../base/frozen-copy.js";
 import type { Demand } from "../../index/asks/demand.js";
@@ -42,6 +41,7 @@ export function withAssumedMembers(
   keepsTags = false,
 ): Demand | undefined {
   if (remainder === undefined) return undefined;
+  // How many asks of this size fit into the remainder.
   const copiesOf = ({ size }: MemberEntry): number =>
     slotsIn((type) => amountIn(remainder, type), size);
   // The model is the last ask whose size divides the remainder exactly, in every resource type.
@@ -56,6 +56,8 @@ export function withAssumedMembers(
   const shape = remainderShapeOf(model, keepsTags);
   const assumed = Array.from({ length: copiesOf(model) }, () => expectedAsk({ ...model, shape }));
   const whole = demandOfGang(app, [...asks, ...assumed]);
+  // Each bound says that so many members of one size must fit. If even the empty nodes fail that,
+  // the real workers must have another size.
   return whole.bounds.every((bound) => holdsWhenEmpty(app.partition.nodes.values(), bound))
     ? whole
     : undefined;
@@ -95,30 +97,36 @@ export function expectedAsk({
 }
 
 /**
- * Returns a test for the nodes that may hold a remainder that only has to fit in sum. These are the
- * nodes of the demand's flavor that the host accepts for a member without tags. If even their whole
- * capacity is too small, the real workers must have other filters, such as tolerations. Then every
- * node of the flavor counts unless a maintenance or booking window closes it, provided that the
- * application lacks the tag `ganger/strictRemainder`.
+ * Returns a test for the nodes that may hold a remainder that only has to fit in sum. The workers
+ * do not exist yet, so their node filters have to be guessed.
  */
 export function remainderFilterOf(view: View, demand: Demand): (node: NodeEntry) => boolean {
   const { app, first, remainder } = demand;
+  // 1. A flavor is a kind of node, such as a GPU model. If the remainder uses a resource that has
+  // flavors, it must stay in the flavor of the demand. If `flavor` is undefined, every node passes.
   const flavor =
     remainder && app.partition.flavors.appliesTo(remainder) ? demand.flavor : undefined;
-  // Without a flavor, every node passes.
   const isInFlavor = (node: NodeEntry): boolean => node.flavor === (flavor ?? node.flavor);
   if (remainder === undefined || !hasHostFilter(view)) return isInFlavor;
-  const shape = remainderShapeOf(first, false);
+  // 2. Guess that the workers are like the first ask, but without tags, and ask the host about
+  // them.
+  const keepsTags = false;
+  const shape = remainderShapeOf(first, keepsTags);
   const { refuse } = nodeFilterOf(view, expectedAsk({ app, shape, size: first.size }));
   const accepted = [...app.partition.nodes.values()].filter(
     (node) => isInFlavor(node) && !refuse(node),
   );
   // Compare ids, because a plan for the empty cluster works on copies of the nodes.
   const ids = new Set(accepted.map(({ id }) => id));
-  return isRemainderStrict(demand) || holdsInSum(accepted, remainder, capacityOf)
-    ? ({ id }) => ids.has(id)
-    : (node) =>
-        isInFlavor(node) && !isClosed(node, app.queue.path, view.span ?? spanOf(app, view.now));
+  // The guess stands if those nodes would be large enough when empty, or if the application insists
+  // on it with the tag `ganger/strictRemainder`.
+  if (isRemainderStrict(demand) || holdsInSum(accepted, remainder, capacityOf))
+    return ({ id }) => ids.has(id);
+  // 3. The workers could never fit those nodes, so they must have other filters, such as
+  // tolerations. Accept every node of the flavor, unless maintenance or a booking closes it during
+  // the span in which the job would run.
+  return (node) =>
+    isInFlavor(node) && !isClosed(node, app.queue.path, view.span ?? spanOf(app, view.now));
 }
 
 /**
@@ -135,13 +143,13 @@ export function remainderFits(
 ): boolean {
   const { remainder } = demand;
   if (remainder === undefined) return true;
+  // An open node is schedulable, and not reserved by an ask.
   const open = [...nodes.everywhere.nodes].filter(isOpen);
   const usable = open.filter(remainderFilterOf(view, demand));
-  // Asks that ignored their filters may sit on the remainder's nodes, although they would really
-  // run elsewhere. So only the size of those nodes counts, and the free capacity of all nodes.
-  return isHypothetical
-    ? holdsInSum(usable, remainder, capacityOf) && holdsInSum(open, remainder, freeOn)
-    : holdsInSum(usable, remainder, freeOn);
+  if (!isHypothetical) return holdsInSum(usable, remainder, freeOn);
+  // Asks that ignored their filters may sit on the usable nodes, although they would really run
+  // elsewhere. So those nodes only have to be large enough, and the free capacity may be anywhere.
+  return holdsInSum(usable, remainder, capacityOf) && holdsInSum(open, remainder, freeOn);
 }
 
 function capacityOf({ total }: NodeEntry, type: number): number {

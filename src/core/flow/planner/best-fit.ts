@@ -9,7 +9,6 @@
 //   segments: runs of consecutive ranks that must each share a domain.
 // - Needs and capacities are counted in units. A unit is a segment if the cohort has segments, and
 //   otherwise one member of its most frequent size.
-// - A score is a node preference of the host, the program that embeds the scheduler.
 //
 // At each level, the largest domains are filled first, and what is left goes to the tightest domain
 // that holds it. For example, 10 members meet racks with capacity for 8, 6 and 3. The first rack
@@ -31,7 +30,7 @@ interface Bin<Item> {
   readonly capacity: number;
 }
 
-/** A domain costs this many of the next narrower level, so that wider levels decide first. */
+/** In `costOf`, one more block costs as much as this many racks, so wider levels decide first. */
 const levelWeight = 4096;
 
 /** Rates and orders the domains for one cohort, by the capacity that is free in the transaction. */
@@ -42,6 +41,7 @@ export class BestFit {
   private readonly sample: MemberEntry;
   /** Whether free capacity alone decides, so that the node pool's own slot counts can be used. */
   private readonly isPlain: boolean;
+  /** Whether the host, the program that embeds the scheduler, scores nodes. Higher is better. */
   private readonly hasScore: boolean;
   private readonly capacities = new Map<Domain, number>();
 
@@ -51,12 +51,15 @@ export class BestFit {
     private readonly cohort: Cohort,
     private readonly near: readonly NodeEntry[],
   ) {
+    // The first of `bounds` has the most frequent size among the asks. If the cohort has
+    // segments, `parts` are those segments.
     const { asks, bounds, segment, parts } = cohort;
     this.sample = must(
       asks.find(({ size }) => size.key === bounds[0]?.size.key),
       "the first bound is a member's size",
     );
     const filter = packing.filterFor(this.sample);
+    // `limitOn` is a limit of members per node, and `anyNode` the filter that accepts every node.
     this.isPlain = packing.options.limitOn === undefined && filter === anyNode;
     this.hasScore = filter.score !== undefined;
     this.need = segment === undefined ? unitsIn(cohort, this.sample.size) : parts.length;
@@ -69,7 +72,10 @@ export class BestFit {
     return this.capacities.getOrInsertComputed(domain, () => this.countUnits(domain));
   }
 
-  /** Sums the host's scores of the best places for `need` members in a domain; 0 without scores. */
+  /**
+   * Rates a domain by the host's scores; 0 without scores. It fills the best nodes with `need`
+   * members, and adds up the score of each member's node.
+   */
   scoreOf(domain: Domain, need: number = this.cohort.asks.length): number {
     if (!this.hasScore) return 0;
     let total = 0;
@@ -88,6 +94,7 @@ export class BestFit {
   costOf(scope: Domain, keys: readonly string[], need: number = this.need): number {
     const [key, ...narrower] = keys;
     if (key === undefined) return 0;
+    // The narrowest level has the weight 1, and each wider one `levelWeight` times as much.
     const weight = narrower.reduce((product) => product * levelWeight, 1);
     let cost = 0;
     let left = need;
@@ -126,13 +133,15 @@ export class BestFit {
   nodesOf(scope: Domain, keys: readonly string[]): readonly NodeEntry[] {
     const nodes: NodeEntry[] = [];
     for (const [domain, share] of this.spread(scope, keys)) {
+      // A domain that takes nothing needs no order. A node has no narrower level, so it costs 0.
       const sorted =
         share === 0
           ? domain.nodes
           : sortForFilling(this.binsOf(domain), share, () => 0).map(({ item }) => item);
       for (const node of this.bestScoreFirst(sorted)) nodes.push(node);
     }
-    // Without a preferred level, closeness is only a default, and the host's preferences win.
+    // So far, scores have ordered only the nodes within each domain. If the cohort prefers no
+    // level, closeness is only a default, so the scores reorder the whole list.
     return this.cohort.preferred === undefined ? this.bestScoreFirst(nodes) : nodes;
   }
 
@@ -149,11 +158,12 @@ export class BestFit {
   }
 
   /**
-   * Splits a scope by the level `key`, and sorts the parts in the order in which `need` units fill
-   * them. Domains that the gang already uses come first, then new ones, and last the nodes without
-   * the label.
+   * Splits a scope by the level `key`, and sorts the subdomains in the order in which `need` units
+   * fill them. Domains that the gang already uses come first, then new ones, and last the nodes
+   * without the label.
    *
-   * @param narrower  the levels below `key`, whose cost decides which part takes the last units
+   * @param narrower  the levels below `key`, whose cost decides which subdomain takes the last
+   * units
    */
   private orderSubdomains(
     scope: Domain,
@@ -161,16 +171,18 @@ export class BestFit {
     narrower: readonly string[],
     need: number,
   ): Bin<Domain>[] {
-    const parts = scope.split(key);
+    const subdomains = scope.split(key);
     // Nothing is to be placed here, so counting the capacities would be wasted.
-    if (need === 0) return parts.map((item) => ({ item, capacity: 0 }));
-    const bins = parts.map((item) => ({ item, capacity: this.capacityOf(item) }));
+    if (need === 0) return subdomains.map((item) => ({ item, capacity: 0 }));
+    const bins = subdomains.map((item) => ({ item, capacity: this.capacityOf(item) }));
     if (bins.length === 1) return bins;
+    // Find the subdomains that contain a `near` node. `path` lists the levels that identify one.
     const path = [...scope.labels.keys(), key];
     const used = new Set(this.near.map((node) => scope.findPart(path, node)));
     const tiers = Map.groupBy(bins, ({ item }) =>
       item.labels.get(key) === undefined ? "unlabelled" : used.has(item) ? "used" : "new",
     );
+    // Each tier is sorted for the units that the tiers before it leave over.
     let left = need;
     const ordered: Bin<Domain>[] = [];
     for (const tier of ["used", "new", "unlabelled"] as const) {
@@ -179,8 +191,8 @@ export class BestFit {
       const sorted = sortForFilling(
         inTier,
         left,
-        (part, share) => this.costOf(part, narrower, share),
-        (part, share) => this.scoreOf(part, share),
+        (subdomain, share) => this.costOf(subdomain, narrower, share),
+        (subdomain, share) => this.scoreOf(subdomain, share),
       );
       for (const bin of sorted) {
         left -= bin.capacity;
@@ -217,8 +229,12 @@ export class BestFit {
   }
 }
 
-/** How many members of one size the asks of a cohort amount to, rounded up. */
+/**
+ * How many members of one size the asks of a cohort amount to, rounded up. Four workers of 8 GPUs
+ * and a launcher of 1 GPU amount to five workers.
+ */
 function unitsIn({ asks, bounds }: Cohort, size: Sum): number {
+  // A single bound means that all asks have the same size.
   if (bounds.length === 1) return asks.length;
   const total = totalOf(asks);
   return Math.max(
@@ -231,6 +247,8 @@ function unitsIn({ asks, bounds }: Cohort, size: Sum): number {
  * Sorts bins in place, largest first. Then it finds the point at which one bin can hold the rest of
  * `need`, and moves the best such bin there: the one with the lowest cost, then the highest score,
  * then the least capacity. For a need of 10, capacities of 8, 6 and 3 become 8, 3 and 6.
+ *
+ * @param costOf  rates a bin for the `share` of the need that it would take, as `scoreOf` does
  */
 function sortForFilling<Item>(
   bins: Bin<Item>[],
@@ -254,12 +272,13 @@ function sortForFilling<Item>(
     if (bin === undefined || bin.capacity < left) break;
     const cost = costOf(bin.item, left);
     const score = scoreOf(bin.item, left);
-    if (
+    // The first difference decides: a lower cost, then a higher score, then less capacity.
+    const isBetter =
       best === undefined ||
-      (cost - best.cost || best.score - score || bin.capacity - best.capacity) < 0
-    )
-      best = { at, cost, score, capacity: bin.capacity };
+      (cost - best.cost || best.score - score || bin.capacity - best.capacity) < 0;
+    if (isBetter) best = { at, cost, score, capacity: bin.capacity };
   }
+  // Move the best bin forward, to just after the completely filled ones.
   if (best !== undefined) bins.splice(filled, 0, ...bins.splice(best.at, 1));
   return bins;
 }

@@ -1,8 +1,10 @@
 // Chooses the task groups with which a gang starts, if it needs only some of them. The groups of
-// such a gang form a tree. A subgang is a group, or the root, that has to start in one step. A
-// choice says how many asks (pending pods) each group within it contributes, and a demand is those
-// asks. A trial is the caller's test of a demand: whether it fits now, can reserve nodes, or can
-// preempt.
+// such a gang form a tree, so in this file a `node` is a group, and never a machine.
+//
+// - A subgang is a group, or the root, that has to start in one step.
+// - A choice says how many asks (pending pods) each group within the subgang contributes. Its
+//   demand is those asks.
+// - A trial is the caller's test of a demand, such as whether it fits now.
 //
 // The search learns from failures. The smallest choice is tried first. If it fails, so does every
 // choice that contains it, and bisection finds the shortest prefix of its groups that already
@@ -14,10 +16,7 @@
 // solution lacks c or b. Without c, the smallest choice is {b, d}, and that fits.
 //
 // The usual cost is one trial. After a failure it is one more per kind of group, and a logarithmic
-// number per conflict. Equal siblings, called twins, are only ever chosen in order, so k of n twins
-// have one conflict at most. In general the problem is NP-hard, and a budget bounds the search.
-//
-// In this file, `node` is a group of the tree, and never a machine.
+// number per conflict. In general the problem is NP-hard, and a budget bounds the search.
 
 import type { Demand } from "../../index/asks/demand.js";
 import type { GroupNode } from "../../index/asks/tree/group-node.js";
@@ -58,7 +57,8 @@ export type ChoiceOutcome = Demand | "none" | "exhausted";
  * @param first  the demand of the smallest choice
  */
 export function searchChoices(view: View, first: Demand, trial: Trial): ChoiceOutcome {
-  if (trial.succeeds(first, true)) return first;
+  const isWhole = true;
+  if (trial.succeeds(first, isWhole)) return first;
   const { subgang } = first;
   if (subgang === undefined || !hasAlternatives(first)) return "none";
   return new ChoiceSearch(view, first, subgang, trial).run();
@@ -73,12 +73,13 @@ const groupsPerTrial = 256;
 class ChoiceSearch {
   /** Computes the smallest choice within the limits, without looking at any machine. */
   private readonly chooser: Chooser;
+  /** The cache of the getter `twins`. */
   private knownTwins: Twins | undefined;
   /** By group, the most asks that it may contribute in the present branch of the search. */
   private readonly limits = new Map<GroupNode, number>();
   /**
-   * By group, the number of asks below which the present branch need not limit it, because other
-   * branches cover those choices.
+   * By group, the number of asks that the present branch may take for granted. Solutions with fewer
+   * belong to another branch, so this one never sets a limit below the floor. Absent: 0.
    */
   private readonly floors = new Map<GroupNode, number>();
   /** The keys of the whole choices that have been tried, so that none is tried twice. */
@@ -117,12 +118,16 @@ class ChoiceSearch {
     return this.search() ?? outcome;
   }
 
-  /** The equal groups of the subgang. They are found on first use, which reads every ask. */
+  /**
+   * Knows which groups are equal. Equal siblings, called twins, are only ever chosen in order,
+   * which saves trying equivalent choices. They are found on first use, which reads every ask.
+   */
   private get twins(): Twins {
     this.knownTwins ??= new Twins(this.view, this.first.app, this.subgang);
     return this.knownTwins;
   }
 
+  /** The most asks that a group may contribute: its limit, or else all that it has available. */
   private readonly limitOf = (node: GroupNode): number => this.limits.get(node) ?? node.available;
 
   /**
@@ -131,6 +136,7 @@ class ChoiceSearch {
   private isRuledOut(): boolean {
     const { chooser, subgang, trial } = this;
     if (trial.rulesOut === undefined) return false;
+    // The smallest amount of one resource type with which any choice satisfies the subgang.
     const leastOf = (type: number): number =>
       chooser.listLeast(({ size }) => amountIn(size, type), this.limitOf).get(subgang) ?? 0;
     const least = this.first.total.types.map((type) => [type, leastOf(type)] as const);
@@ -148,42 +154,51 @@ class ChoiceSearch {
    * share one trial.
    */
   private ruleOutSingleGroups(): void {
-    const verdicts = new Map<number, boolean>();
+    const succeedsByKind = new Map<number, boolean>();
     for (const node of this.chooser.nodes) {
+      // `missing` is how many members the group lacks for its minimum.
       const count = Math.max(1, node.missing);
       if (node.available < count) continue;
       const kind = this.twins.kindOf(node);
       // Spend only half of the budget here, and keep the rest for whole choices.
-      if (!verdicts.has(kind) && 2 * this.trialsLeft > this.trial.budget)
-        verdicts.set(kind, this.tryPart(new Map([[node, count]])));
-      if (verdicts.get(kind) === false) this.limits.set(node, 0);
+      if (!succeedsByKind.has(kind) && 2 * this.trialsLeft > this.trial.budget)
+        succeedsByKind.set(kind, this.tryPart(new Map([[node, count]])));
+      // A kind that was not tried, for lack of budget, has no entry and gets no limit.
+      if (succeedsByKind.get(kind) === false) this.limits.set(node, 0);
     }
   }
 
   /**
    * Tries the smallest choice within the limits. If that fails, it recurses once for each group of
    * the conflict, with fewer asks allowed in that group. Returns undefined if no branch succeeds.
+   *
+   * For example, the conflict is 2 asks of a and 3 of b. The first branch limits b to 2, and gives
+   * a the floor 2. The second branch limits a to 1. Together they cover every solution, and the
+   * floor keeps the first from repeating the work of the second.
    */
   private search(): Demand | undefined {
     const { chooser, limits, floors } = this;
+    // 1. Try the smallest choice. There is none if the limits leave too few asks for the subgang.
     this.trialsLeft -= chooser.nodes.length / groupsPerTrial;
     const choice = chooser.choose(this.limitOf, this.twins.twinOf);
     if (choice === undefined) return undefined;
     const found = this.tryWhole(choice);
     if (found !== undefined) return found;
+    // 2. Raise the floor of each group in the conflict to its count, and remember the outer floors.
     const conflict = this.findConflict(choice);
     const outerFloors = conflict.map(([node]) => floors.get(node) ?? 0);
     conflict.forEach(([node, count], i) => {
       floors.set(node, Math.max(outerFloors[i] ?? 0, count));
     });
-    // Limit the groups from the last to the first. Each branch covers the solutions that have fewer
-    // asks in its group, but keep the asks of the groups before it, whose floors are still raised.
+    // 3. Branch on each group, from the last to the first. Its own floor goes back to the outer
+    // one, while those of the groups before it are still raised.
     for (const [i, [node, count]] of [...conflict.entries()].reverse()) {
       const floor = outerFloors[i] ?? 0;
       const limit = this.limitOf(node);
       floors.set(node, floor);
+      // A limit below the floor belongs to another branch. Without budget, only restore the floors.
       if (count <= floor || this.trialsLeft <= 0) continue;
-      // Fewer asks than a group lacks for its minimum are useless, so it is then left out.
+      // Allow one ask fewer. If the group then cannot reach its minimum, leave it out altogether.
       limits.set(node, count - 1 < node.missing ? 0 : count - 1);
       const next = this.search();
       if (next !== undefined) return next;
@@ -207,11 +222,12 @@ class ChoiceSearch {
       else shortestFailing = middle;
     }
     const conflict = new Map(entries.slice(0, shortestFailing));
-    // A group without children never gets more asks than its earlier twin. So a branch that limits
-    // the later twin also covers the solutions that a limit on the earlier one would find.
+    // Drop groups that need no branch of their own. Suppose that a and b are twins without
+    // children, with 2 asks each. As the later twin, b never gets more asks than a. So a solution
+    // with fewer than 2 in a also has fewer in b, and the branch that limits b finds it.
     for (const [node, count] of [...conflict]) {
-      const twin = node.children.length === 0 ? this.twins.twinOf(node) : undefined;
-      if (twin !== undefined && (conflict.get(twin) ?? 0) <= count) conflict.delete(twin);
+      const earlier = node.children.length === 0 ? this.twins.twinOf(node) : undefined;
+      if (earlier !== undefined && (conflict.get(earlier) ?? 0) <= count) conflict.delete(earlier);
     }
     return [...conflict];
   }

@@ -4,8 +4,8 @@
 // - A level is a node label such as `block` or `rack`, and a domain is the nodes that share its
 //   value. A request can require or prefer that its members share one domain of a level. It can
 //   also divide them into segments: runs of consecutive ranks that must each share a domain.
-// - A gang and each of its task groups may have a request, and requests nest. A `TopologyScope` is
-//   the task groups that one request covers.
+// - A gang and each of its task groups may have a request, and requests nest. A scope is the task
+//   groups that one request covers, and its children are the scopes nested in it.
 // - A cohort is the asks of a demand that one request covers, or that form one segment.
 //
 // For example, a gang of 8 requires one block, with segments of 4 that each require a rack. Its
@@ -53,25 +53,30 @@ export interface Cohort {
 export function cohortOf(demand: Demand, withRunning = true): Cohort {
   const { app, asks, leaving } = demand;
   const { gangState } = app;
+  // Without scopes, the gang has no topology request.
   if (gangState?.scopes === undefined) return cohortWith(asks, {}, []);
-  // `leaving` members are about to be moved to other nodes, so they fix no domain.
+  // 1. Collect the running members and the asks by task group, in rank order. A live member is one
+  // that was not asked to stop. `leaving` members are about to be moved, so they fix no domain.
   const running =
     withRunning && gangState.live > 0
       ? [...app.members.values()].filter((member) => isLive(member) && !leaving?.has(member))
       : [];
   const byGroup = Map.groupBy([...running, ...asks], ({ shape }) => shape.taskGroupName);
   for (const members of byGroup.values()) members.sort(rankOrder);
-  // Find the scopes that contain an ask. A gang may have thousands, and asks in only one of them.
+  // 2. Mark the scope of each ask, and all scopes around it. Only those get a cohort: a gang may
+  // have thousands of scopes, and asks in only one of them.
   const scopesWithAsks = new Set<TopologyScope>();
   for (const { shape } of asks) {
     let scope = gangState.scopes.byGroup.get(shape.taskGroupName ?? "");
     for (; scope !== undefined && !scopesWithAsks.has(scope); scope = scope.parent)
       scopesWithAsks.add(scope);
   }
+  // Members that are expected back, such as retries, fix a domain too. These are their nodes.
   const expected = withRunning ? expectedBeside(demand) : undefined;
   const membersOf = ({ name }: GangTaskGroup): MemberEntry[] => byGroup.get(name) ?? [];
-  // Builds the cohort of some task groups, as a list that is empty if they have no ask. Unless
-  // `parts` are given, its parts are the segments of the request.
+  // 3. Build the tree with two functions. The first builds the cohort of some task groups. It
+  // returns a list of that one cohort, or an empty list if the groups have no ask. Unless `parts`
+  // are given, the cohort's parts are the segments of the request.
   const cohortOfGroups = (
     groups: readonly GangTaskGroup[],
     request: TopologyRequest,
@@ -82,7 +87,9 @@ export function cohortOf(demand: Demand, withRunning = true): Cohort {
     if (!members.some(needsNode)) return [];
     const cohort = cohortWith(members, request, parts ?? segmentsOf(groups, membersOf, request));
     const { tree } = gangState;
-    // If the groups form a tree, the surplus is all their available asks less the cohort's own.
+    // Count the pending asks that do not start with this demand. Most gangs know that number for
+    // each group. A gang whose groups form a `tree` chooses how many asks each group contributes,
+    // so there it is all asks that could start (`available`), less the cohort's own.
     const surplus = groups.reduce(
       (sum, { name }) => sum + (tree?.find(name)?.available ?? gangState.pendingSurplusOf(name)),
       tree === undefined ? 0 : -cohort.asks.length,
@@ -92,8 +99,9 @@ export function cohortOf(demand: Demand, withRunning = true): Cohort {
       : cohort.anchors;
     return [{ ...cohort, anchors, surplus: withRunning ? Math.max(0, surplus) : 0 }];
   };
-  // Builds the cohort of a scope. If it has inner scopes, its parts are their cohorts, and one for
-  // its own task groups. Parts with a required level or segments go first, and then larger ones.
+  // The second function builds the cohort of a scope, again as a list of one or none. If the scope
+  // has children, the parts are their cohorts, and one for the scope's own task groups. Parts with
+  // a required level or segments go first, because they have fewer options, and then larger ones.
   const cohortOfScope = (scope: TopologyScope): Cohort[] => {
     const { groups, children, request } = scope;
     if (children.length === 0) return cohortOfGroups(groups, request);
@@ -107,20 +115,23 @@ export function cohortOf(demand: Demand, withRunning = true): Cohort {
     const { segment: _, ...whole } = request;
     return cohortOfGroups(groupsWithin(scope), whole, parts);
   };
-  // An ask outside the task groups is no member of the gang.
+  // The list is empty if no ask belongs to a task group. Such asks have no topology request.
   return cohortOfScope(gangState.scopes.root)[0] ?? cohortWith(asks, {}, []);
 }
 
 /**
- * Returns, by task group, the nodes on which capacity is held for members that are expected back,
- * such as retries. It applies to a subgang: a group of a gang that starts separately from the other
- * groups. Those nodes fix its domains as running members do, or the expected members could no
- * longer take their places. Returns undefined for any other demand, and for a subgang whose own
- * asks have held places or nodes assigned to them.
+ * Returns, by task group, the nodes on which capacity is held for members that are expected back.
+ *
+ * Suppose that a gang requires one rack, and that its groups start separately, each as a `subgang`.
+ * The members of one group have failed, and places are held in their rack for the retries. If a
+ * second group now started in another rack, the retries could no longer use their places. So those
+ * nodes fix the domain, as running members do. Returns undefined if this does not apply.
  */
 function expectedBeside(demand: Demand): ReadonlyMap<string | null, NodeEntry[]> | undefined {
   const { app, asks, subgang } = demand;
   if (subgang === undefined || app.heldPlaces === null) return undefined;
+  // The demand has capacity of its own: held places that match its asks, or a node that an ask has
+  // claimed, for example by preempting there.
   if (matchHeldPlaces(demand).size > 0 || asks.some(({ claim }) => claim !== null))
     return undefined;
   const places = placesOfMembers(app);
@@ -172,9 +183,10 @@ export function keepsDomains(
   const keys = required === undefined ? [] : keysDownTo(partition.topologyLevels, required);
   const anchor = findAnchor(anchors, keys);
   const nodes = asks.flatMap((ask) => nodeOf.get(ask) ?? []);
-  const model = (anchor ?? nodes[0])?.attributes;
+  // Every node must have the same labels as the anchor or, without one, as the first node.
+  const reference = (anchor ?? nodes[0])?.attributes;
   return (
-    nodes.every(({ attributes }) => keys.every((key) => attributes[key] === model?.[key])) &&
+    nodes.every(({ attributes }) => keys.every((key) => attributes[key] === reference?.[key])) &&
     parts.every((part) => keepsDomains(partition, part, nodeOf))
   );
 }
@@ -188,8 +200,9 @@ export function keepsDomains(
 function findAnchor(anchors: readonly NodeEntry[], keys: readonly string[]): NodeEntry | undefined {
   const level = keys.at(-1) ?? "";
   const nodes = anchors.filter(({ attributes }) => attributes[level] !== undefined);
-  const model = nodes[0]?.attributes;
-  if (nodes.every(({ attributes }) => keys.every((key) => attributes[key] === model?.[key])))
+  // Usually all anchors are in one domain, and any of them will do.
+  const reference = nodes[0]?.attributes;
+  if (nodes.every(({ attributes }) => keys.every((key) => attributes[key] === reference?.[key])))
     return nodes[0];
   const byDomain = Map.groupBy(
     [...new Set(nodes)].sort(ascending(({ id }) => id)),
@@ -198,6 +211,7 @@ function findAnchor(anchors: readonly NodeEntry[], keys: readonly string[]): Nod
   return [...byDomain.values()].reduce((a, b) => (b.length > a.length ? b : a))[0];
 }
 
+/** Whether a member is one of the asks to be placed, rather than a running member. */
 function needsNode({ status }: MemberEntry): boolean {
   return status !== "allocated";
 }
@@ -223,8 +237,9 @@ function cohortWith(
 /**
  * Divides the members of some task groups into segments, and returns a cohort for each segment that
  * has an ask; none if the request has no segments. The minimums of the groups are numbered in one
- * run, so a segment may span two groups. A group's members above its minimum form segments of their
- * own. Segments with running members come first, because they have no choice of domain.
+ * run, so a segment may span two groups: with segments of 4, a leader and the first three workers
+ * form the first one. A group's members above its minimum form segments of their own. Segments with
+ * running members come first, because they have no choice of domain.
  *
  * @param membersOf  the running and pending members of a group, in rank order
  */
@@ -234,13 +249,16 @@ function segmentsOf(
   { segment, preferred }: TopologyRequest,
 ): Cohort[] {
   if (segment === undefined) return [];
+  // A segment is identified by a number within the minimums, and by a text with the group's name
+  // above them. `offset` is the sum of the minimums of the earlier groups.
   const segmentOf = new Map<MemberEntry, number | string>();
   let offset = 0;
   for (const group of groups) {
     const members = membersOf(group);
     const { name, minMember } = group;
     members.forEach((member, i) => {
-      // If members are missing, the index in the list would close the gaps, so the rank counts.
+      // With ranks 0, 1 and 3 of four members, the index would put rank 3 at position 2. So while
+      // members are missing, the rank is the position.
       const position = members.length < minMember ? (member.shape.rank ?? i) : i;
       segmentOf.set(
         member,

@@ -10,8 +10,7 @@
 // The planner works on shapes: sets of asks with equal sizes and equal filters. A gang of one
 // launcher and 64 workers has two shapes, so a search need not try the workers in different orders.
 // A node has as many slots for a shape as it can take asks of it: 8 free GPUs are 2 slots for asks
-// of 3. The field `shape` of a single ask is something else: its description, with key, tags and
-// task group.
+// of 3.
 
 import { compare } from "../../base/order.js";
 import type { MemberEntry, NodeEntry } from "../../index/entries.js";
@@ -66,10 +65,10 @@ export class Packing {
   steps = 0;
   /**
    * Whether a budget, a size limit or `isGreedy` has cut the search short, so that a failure proves
-   * nothing. Under node filters, a failure without this mark is not always a proof either: see
-   * `searchPlacement`.
+   * nothing. Under node filters, the search also leaves out some orders of asks without setting it.
    */
   isExhausted = false;
+  /** Undoes the record of a placement. One function serves all, which saves a closure for each. */
   private readonly dropLast = (): void => void this.placements.pop();
 
   constructor(
@@ -106,7 +105,10 @@ export class Packing {
     return false;
   }
 
-  /** Returns an ask's node filter. It is valid until the next placement or request for a filter. */
+  /**
+   * Returns an ask's node filter, and sets `hasConditions` unless it accepts every node. The filter
+   * is valid until the next placement or request for a filter.
+   */
   filterFor(ask: MemberEntry): NodeFilter {
     const filter = this.options.isHypothetical ? anyNode : nodeFilterOf(this.view, ask);
     this.hasConditions ||= filter !== anyNode;
@@ -115,10 +117,12 @@ export class Packing {
 
   /** Returns how many asks like this one a node has capacity for. Node filters are not applied. */
   slotsFor({ size, shape }: MemberEntry, node: NodeEntry): number {
-    // An ask that requires a node has no slot on any other.
+    // `ask.shape` is no `Shape`, but the description of one ask: its key, tags, required node and
+    // so on. An ask that requires a node has no slot on any other.
     if ((shape.requiredNode ?? node.id) !== node.id) return 0;
-    // A search for victims counts terminating pods as gone, but removes them only from the nodes
-    // that it needs. A node where that is still deferred shows outdated capacity, and is not used.
+    // Preemption plans as if terminating pods were gone. To save time, it removes them from a node
+    // only when it needs that node. Until then the node is `deferred`: its free capacity is
+    // outdated, so it is not used.
     if (this.transaction.deferred?.has(node)) return 0;
     const slots = slotsOn(node, size);
     const { limitOn } = this.options;
@@ -138,6 +142,7 @@ export class Packing {
    */
   pick(ask: MemberEntry, filter: NodeFilter): NodeEntry | undefined {
     const { nodes } = this.transaction;
+    // Without a score, the first accepting node in the order of the policy is the best.
     if (filter.score === undefined)
       return nodes.firstFit(ask.size, (node) => this.accepts(ask, filter, node));
     return pickNode(nodes, ask, {
@@ -150,33 +155,37 @@ export class Packing {
   /**
    * Groups asks into shapes, and sorts them by the size of one ask, largest first.
    *
-   * @param keepsOrder  adds an ask only to the latest shape of its size, so that asks of one size
-   * stay in rank order even if their filters alternate
+   * @param keepsOrder  whether asks of one size must stay in their order. Three such asks with the
+   * filters A, B and A then form three shapes, and otherwise two.
    */
   shapesOf(asks: readonly MemberEntry[], keepsOrder = false): Shape[] {
     const all: Shape[] = [];
-    const shapes = new Map<string, GrowingShape>();
+    const latestByName = new Map<string, GrowingShape>();
     let last: GrowingShape | undefined;
     for (const ask of asks) {
       const { key, hasAffinity } = this.filterFor(ask);
       const { requiredNode, taskGroupName, tags } = ask.shape;
-      // A filter without a key may treat every ask differently, so each ask is a shape of its own.
-      // With many asks that is too costly, and those of one task group with equal tags count as
-      // alike.
+      // 1. Describe the ask's conditions as a text, which is empty if it has none. Equal filters
+      // have equal keys. A filter without a key may treat every ask differently, so the ask's own
+      // unique key is used, and it gets a shape of its own. With many asks that is too costly, and
+      // those of one task group with equal tags count as alike.
       const filterKey =
         key ??
         (asks.length > maxDistinctAsks ? JSON.stringify([taskGroupName, tags]) : ask.shape.key);
       const conditions = requiredNode === null ? filterKey : `${filterKey} on ${requiredNode}`;
+      // 2. Find the shape that the ask might join. With `keepsOrder`, the name is the size alone,
+      // so only the latest shape of that size is found.
       const name = keepsOrder || conditions === "" ? ask.size.key : `${ask.size.key} ${conditions}`;
-      // Most asks are like the one before, which saves hashing a long name.
+      // Most asks are like the one before. `last` is then right already, which saves a lookup.
       if (last?.conditions !== conditions || last.first.size.key !== ask.size.key)
-        last = shapes.get(name);
+        last = latestByName.get(name);
+      // 3. Join that shape if its conditions are equal, and otherwise start a new one.
       if (last?.conditions === conditions) {
         last.asks.push(ask);
         continue;
       }
       last = { asks: [ask], first: ask, hasAffinity, conditions };
-      shapes.set(name, last);
+      latestByName.set(name, last);
       all.push(last);
     }
     const { total } = this.transaction.partition;

@@ -5,7 +5,6 @@
 // - A cohort is the asks (pending pods) that one request covers. It may require or prefer a level.
 //   Its parts are smaller cohorts: task groups with requests of their own, or segments, which are
 //   runs of consecutive ranks. Its anchors are the nodes of its running members.
-// - Its bounds are necessary conditions of the form "`count` members of `size` must fit".
 // - A `Packing` makes tentative placements in a transaction, and counts the steps of the search.
 //
 // 1. `requiredDomains` lists the domains of the required level that counting does not rule out.
@@ -41,6 +40,7 @@ export function placeCohort(
   scope: Domain,
   near: readonly NodeEntry[] = cohort.anchors,
 ): boolean {
+  // `fit` rates domains for this cohort: their free capacity, and how widely it would spread there.
   const fit = new BestFit(packing, cohort, near);
   for (const allowed of requiredDomains(packing, cohort, scope, fit)) {
     for (const domain of candidateDomains(packing, cohort, allowed, fit, near.length > 0)) {
@@ -51,7 +51,9 @@ export function placeCohort(
 }
 
 /**
- * Whether a domain's free capacity meets the bounds of a cohort. True does not prove that it fits.
+ * Whether a domain's free capacity meets the bounds of a cohort. Each bound is a necessary
+ * condition of the form "`count` members of `size` must fit", so true does not prove that the
+ * cohort fits.
  */
 export function mayHold(
   { nodes }: Pick<Transaction, "nodes">,
@@ -75,8 +77,8 @@ export function listHolding(
 
 /**
  * Like `listHolding`, but a domain must also contain, by counting, the required domains of all
- * parts. Equal parts are counted together: two racks with three free nodes and one hold one segment
- * of two nodes, but not two such segments.
+ * parts. For example, a block has three free nodes in one rack and one in another. That is enough
+ * nodes for two segments of two nodes, but only one such segment finds a rack.
  */
 export function listHoldingParts(
   transaction: Transaction,
@@ -84,14 +86,16 @@ export function listHoldingParts(
   scope: Domain,
 ): Domain[] {
   const kinds = [...Map.groupBy(cohort.parts, kindOfPart).values()];
+  // Whether a domain holds all the parts of one kind. They are equal, so the first stands for all.
   const holdsAll = (same: readonly Cohort[], domain: Domain): boolean => {
     const part = must(same[0], "a kind has a part");
+    // How many times the part fits into one domain of its own required level.
     const copiesIn = (inner: Domain): number =>
       Math.min(
         ...part.bounds.map(({ size, count }) => transaction.nodes.countSlots(size, inner) / count),
       );
-    const inner = listHoldingParts(transaction, part, domain);
-    return inner.reduce((sum, each) => sum + Math.floor(copiesIn(each)), 0) >= same.length;
+    const holding = listHoldingParts(transaction, part, domain);
+    return holding.reduce((sum, each) => sum + Math.floor(copiesIn(each)), 0) >= same.length;
   };
   return listHolding(transaction, cohort, scope).filter((domain) =>
     kinds.every((same) => holdsAll(same, domain)),
@@ -107,8 +111,9 @@ function kindOfPart(part: Cohort): Cohort | string {
 }
 
 /**
- * Lists the domains of `listHolding` in tiers, the best tier first. The surplus members of an
- * elastic gang must later join the same domain, so domains that also hold more of them come first.
+ * Lists the domains of `listHolding` in tiers, the best tier first. An elastic gang may start with
+ * 4 members and have a `surplus` of 4 more, which must later join the same rack. Racks that hold
+ * all 8 then form the first tier, those that hold 7 the next, and so on.
  */
 function requiredDomains(
   { transaction }: Packing,
@@ -141,8 +146,9 @@ function* candidateDomains(
   const holds = (domain: Domain): boolean => mayHold(transaction, cohort, domain);
   const keys = preferredKeys(packing, cohort);
   const tried = new Set<Domain>();
-  // Depth 0 stands for the allowed domains. An anchored cohort starts there, because it should fill
-  // the racks of its placed members before it takes a new rack that holds all the rest.
+  // With the keys block and rack, depth 2 tries single racks, depth 1 single blocks, and depth 0
+  // the allowed domains. An anchored cohort starts at 0, because it should fill the racks of its
+  // placed members before it takes a new rack that holds all the rest.
   for (let depth = isAnchored ? 0 : keys.length; depth >= 0; depth--) {
     const level =
       depth === 0 ? allowed : allowed.flatMap((domain) => domain.domainsAt(keys.slice(0, depth)));
@@ -193,7 +199,8 @@ function placeInside(packing: Packing, cohort: Cohort, domain: Domain, fit: Best
   );
   if (isPlaced) return true;
   // The parts were placed one by one, so an early part may have taken the only domain that suits a
-  // later one. That cannot happen among equal, whole segments, or with a single task group.
+  // later one. That cannot happen with a single task group, or among equal segments: all of them
+  // whole, with one size of ask, no running member and the same node filters (one "shape").
   const areSegmentsEqual =
     segment !== undefined &&
     asks.length % segment.size === 0 &&
@@ -201,7 +208,10 @@ function placeInside(packing: Packing, cohort: Cohort, domain: Domain, fit: Best
     anchors.length === 0 &&
     packing.shapesOf(asks).length === 1;
   if (areSegmentsEqual || (parts.length === 1 && segment === undefined)) return false;
+  // With too many parts, trying all combinations would take too long. `giveUp` returns false, and
+  // records that this failure proves nothing.
   if (countLeaves(cohort) > maxJointCohorts) return packing.giveUp();
+  // Every part still needs a domain within this one, and no asks have one yet.
   return assignDomains(
     packing,
     parts.map((part) => [part, domain]),
@@ -243,7 +253,8 @@ function placeSegments(
 ): boolean {
   const keys = keysDownTo(packing.transaction.partition.topologyLevels, level);
   const preferred = preferredKeys(packing, cohort);
-  // A preferred level that is wider than that of the segments decides the order first.
+  // Order the domains of `level`, such as racks. If the cohort prefers a wider level, such as the
+  // block, then `preferred` ends above `level`, and the racks are ordered block by block.
   const wider = preferred.includes(level) ? [] : preferred;
   const domains = [...fit.spread(scope, [...wider, ...keys])].map(([domain]) => domain);
   let at = 0;
@@ -254,7 +265,9 @@ function placeSegments(
         if (placeCohort(packing, segment, domain)) return true;
       }
     }
-    // An anchored segment goes to the domain of its anchors. Any other may still fit a skipped one.
+    // Two kinds of segment get here, and may use the whole scope. One with running members must
+    // join their domain. One that has reached the end of the list may still fit a domain passed
+    // earlier.
     return placeCohort(packing, segment, scope);
   });
 }
@@ -292,6 +305,7 @@ function assignDomains(
     const parts = cohort.parts.map((part) => [part, domain] as const);
     const assigned = [...shapes, ...own.map((shape) => ({ ...shape, nodes }))];
     if (assignDomains(packing, [...parts, ...rest], assigned)) return true;
+    // This domain has failed. Try the next one only while the budget lasts.
     if (!packing.mayBacktrack(jointBudget)) break;
   }
   return false;

@@ -12,8 +12,7 @@
 // never proves that a demand cannot fit. See docs/internals/planner.md.
 //
 // The host is the program that embeds the scheduler. Its node filters, or conditions, handle
-// selectors, affinity and the like. A window is a time in which a node is closed or booked. The
-// remainder of a demand is the part of its gang's `minResources` that has no asks yet.
+// selectors, affinity and the like. A window is a time in which a node is closed or booked.
 
 import type { Demand } from "../../index/asks/demand.js";
 import type { NodeEntry } from "../../index/entries.js";
@@ -56,27 +55,32 @@ export function planPlacement(
   demand: Demand,
   options: PlanOptions = {},
 ): readonly Placement[] | PlanFailure {
-  // If possible, plan the remainder as further members. They have empty keys, and are left out of
+  // 1. A demand may have a remainder: the part of its gang's `minResources` that has no asks yet.
+  // If possible, plan it as further, assumed members. Those have empty keys, and are left out of
   // the result.
   const whole = withAssumedMembers(demand);
   if (whole !== undefined) {
     const plan = planPlacement(view, transaction, whole, options);
     return isPlan(plan) ? plan.filter(({ ask }) => ask.shape.key !== "") : plan;
   }
+  // 2. Fail early if counting shows too few slots: on all nodes, or on those that windows leave
+  // open. No start of another job helps against a window, hence `neverRequeue`.
   const short = findShortBound(transaction.nodes, demand);
   if (short !== undefined) return short;
   if (!options.isHypothetical && lacksOpenNodes(view, transaction.nodes, demand))
     return { at: "host", requeueHint: neverRequeue, isExhausted: false };
   const { gangState } = demand.app;
   const packing = new Packing(view, transaction, options);
-  // A shortcut for equal members that each fill a node. It yields undefined if it does not apply.
+  // 3. Try a shortcut for equal members that each fill a node. It yields undefined if it does not
+  // apply, and too few placements if the nodes run out.
   const direct =
     view.shortcuts.onePerNode && isPlain(view, demand, options)
       ? packOnePerNode(packing, demand)
       : undefined;
   if (direct !== undefined)
     return direct.length === demand.asks.length ? direct : { at: "nodes", size: demand.first.size };
-  // Place the asks tentatively, check the remainder beside them, and undo it all.
+  // 4. Place the asks tentatively, check that any remainder fits in sum beside them, and undo it
+  // all. A gang has a `topologyKey` if it has a topology request.
   const checkpoint = transaction.checkpoint();
   let isPlaced: boolean;
   if (gangState?.topologyKey) {
@@ -85,45 +89,53 @@ export function planPlacement(
   } else if (isMixedOnly(view, demand, options)) isPlaced = packMixed(packing, demand);
   else isPlaced = pack(packing, demand.asks);
   const placements = [...packing.placements];
-  const isWhole = isPlaced && remainderFits(view, transaction, demand, options.isHypothetical);
+  const fitsWithRemainder =
+    isPlaced && remainderFits(view, transaction, demand, options.isHypothetical);
   transaction.rollback(checkpoint);
-  if (isPlaced) return isWhole ? placements : { at: "order" };
-  // Name the cause. `nodes` is the most specific one, and says that only more slots of one size can
-  // help. That is not certain for mixed sizes, after giving up, or if running members fix the
-  // domain.
+  if (isPlaced) return fitsWithRemainder ? placements : { at: "order" };
+  // 5. Name the cause of the failure. If a filter has refused a node with free capacity, it is
+  // `host`.
   const { refusals, isExhausted } = packing;
   if (refusals.size > 0)
     return { at: "host", requeueHint: anyOf([...refusals.values()]), isExhausted };
+  // `nodes` promises that only more slots of one size can help. That is not certain for mixed sizes
+  // (several bounds), after giving up, or if running (`live`) members fix the topology domain.
   const isAnchored = Boolean(gangState?.topologyKey && gangState.live > 0);
   if (demand.bounds.length > 1 || isExhausted || isAnchored) return { at: "order", isExhausted };
   return { at: "nodes", size: demand.first.size };
 }
 
 /**
- * Whether counting proves that windows leave too few slots for a demand that starts now. This is
- * only a shortcut, so false is always safe. Nodes stand idle before a window, and the search would
- * otherwise visit each of them for every waiting job.
+ * Whether counting proves that windows leave too few slots for a demand that starts now. Before a
+ * maintenance window, many nodes stand idle because no job would end in time, and the search would
+ * visit each of them for every waiting job. This is only a shortcut, so false is always safe.
  */
 function lacksOpenNodes(view: View, nodes: NodePool<NodeEntry>, demand: Demand): boolean {
   const { app, asks, bounds } = demand;
   const { windows, nodes: all } = app.partition;
-  // Counting pays only if over a quarter of the nodes have a window. It would be wrong for an
-  // application with held places (capacity kept for it), which it may take until a window starts.
-  if (windows.nodes.size * 4 <= all.size || app.heldPlaces !== null) return false;
+  // Counting pays only if over a quarter of the nodes have a window.
+  if (windows.nodes.size * 4 <= all.size) return false;
+  // An application may use its held places, the capacity that is kept for it, until a window
+  // starts. The count below would miss those.
+  if (app.heldPlaces !== null) return false;
   if (!view.shortcuts.openSlots) return false;
-  // The job needs its nodes from `from` to `until`. A window that evicts counts only if it starts
-  // before `likelyUntil`, the end that is predicted for the job.
+  // The job needs its nodes from `from` until its run-time limit, `until`. It is predicted to end
+  // at `likelyUntil`, which may be earlier.
   const span = view.span ?? spanOf(app, view.now);
   const { from, until, likelyUntil = until } = span;
+  // The count applies only to a start now, and only if some window begins before the limit.
   if (from !== view.now || !windows.startsBefore(until)) return false;
   // An ask that requires a node ignores windows.
   if (asks.some(({ shape }) => shape.requiredNode !== null)) return false;
+  // List the nodes with the time at which each next closes to this queue, the latest first.
   const closings = windows.listClosings(nodes.everywhere.nodes, app.queue.path, from);
   return bounds.some(({ size, count }) => {
     let slots = 0;
     for (const { node, closesAt } of closings) {
-      // The nodes that close last come first, so after one that closes too early all the rest do.
+      // A node that closes before the predicted end is of no use, and neither are those after it.
       if (closesAt < likelyUntil || slots >= count) break;
+      // A node that closes after the limit is usable. One that closes between the predicted end and
+      // the limit is usable only if its window evicts jobs, which `isClosed` tests.
       if (closesAt >= until || !isClosed(node, app.queue.path, span)) slots += slotsOn(node, size);
     }
     return slots < count;

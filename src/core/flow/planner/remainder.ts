@@ -54,22 +54,24 @@ export function spreadRemainder(
 ): PlannedHold[] {
   const { app, asks, remainder, first } = demand;
   if (remainder === undefined) return [];
+  // `hold` says why the places are held, and until when.
   const hold = holdUntil("remainder", view.now + Math.min(graceCapOf(app.queue), durationMs));
   const preferred = largestFirst(app, remainder, placements);
-  // Plan assumed members, first with the tags, and so the node filters, of the ask that they copy,
-  // and then without them. They follow the real asks in the list.
+  // 1. Plan assumed members: copies of an ask whose size divides the remainder. They first keep the
+  // tags of that ask, from which its node filters come. If those do not fit, they go without.
   for (const keepsTags of [true, false]) {
+    // The assumed members follow the real asks in the list. Undefined: none can be assumed.
     const assumed = withAssumedMembers(demand, keepsTags)?.asks.slice(asks.length);
-    const plan =
-      assumed &&
-      planPlacement(view, new Transaction(app.partition), demandOfGang(app, assumed), {
-        preferred,
-      });
-    if (plan && isPlan(plan))
+    if (assumed === undefined) continue;
+    const transaction = new Transaction(app.partition);
+    const plan = planPlacement(view, transaction, demandOfGang(app, assumed), { preferred });
+    if (isPlan(plan))
       return plan.map(({ ask: { shape, size }, node }) => ({ app, shape, size, node, hold }));
   }
-  // No such members fit, so hold pieces of any size on the nodes that the remainder may use.
-  const shape = remainderShapeOf(first, false);
+  // 2. No such members fit, so hold pieces of any size on the nodes that the remainder may use. The
+  // pieces take their description (`shape`) from the first ask, without its tags.
+  const keepsTags = false;
+  const shape = remainderShapeOf(first, keepsTags);
   return [...splitRemainder(remainder, preferred.filter(remainderFilterOf(view, demand)))].map(
     ([node, piece]) => ({
       app,
@@ -92,7 +94,8 @@ function largestFirst(
   placements: readonly Placement[],
 ): NodeEntry[] {
   const { topology } = app.submission.gang ?? {};
-  // Without a topology request, no node has the label "", so all count as one domain.
+  // The level is a node label, such as `rack`. Without a topology request it is "", which no node
+  // has, so all nodes count as one domain.
   const level = topology?.required ?? topology?.preferred ?? "";
   const domain = placements[0]?.node.attributes[level];
   return app.partition.nodeIndex
@@ -130,12 +133,15 @@ function splitRemainder(remainder: Sum, nodes: readonly NodeEntry[]): Map<NodeEn
     for (const isProportional of [true, false]) {
       for (const node of nodes) {
         const piece = pieces.get(node) ?? [];
+        // Take no more than is left to place, than the node still has free, and, in the first pass,
+        // than the node's fraction of the whole amount, rounded to the nearest integer.
         const taken = Math.min(
           left,
           freeOn(node, type) - (piece[type] ?? 0),
           isProportional ? Math.floor(fractionOn(node, remainder) * whole + 0.5) : left,
         );
         if (taken <= 0) continue;
+        // Add the amount to the node's piece.
         shift(piece, type, taken);
         pieces.set(node, piece);
         left -= taken;
@@ -175,15 +181,17 @@ export function restoreRemainder(
 ): void {
   const live = [...app.members.values()].filter(isLive).sort(ascending(({ order }) => order));
   const remainder = view.names.sizeOf(resources);
-  // The cluster's own total is no quota here: free capacity is checked on the nodes.
+  // `scopes` are the limits that the application counts against. One of them is the cluster's
+  // total, which is left out here, because free capacity is checked on the nodes.
   const quotas = app.scopes.filter(({ isCluster }) => !isCluster);
   if (live.length === 0) return;
   const placements = live.flatMap((ask) => (ask.node === null ? [] : { ask, node: ask.node }));
-  // There is one variant for each flavor (kind of node) that the gang accepts. Of those within the
-  // quotas, take the first whose nodes have enough free capacity, or else the first.
+  // Treat the running members as a demand with this remainder. It has one variant for each flavor
+  // (kind of node) that the gang accepts. Keep the variants for which no quota is full.
   const allowed = variantsOf({ ...demandOfGang(app, live), remainder }).filter(
     (each) => findFull(quotas, each.remainder ?? remainder) === undefined,
   );
+  // Prefer a variant whose nodes have enough free capacity. Failing that, hold what is free.
   const demand =
     allowed.find((each) => remainderFits(view, new Transaction(app.partition), each)) ?? allowed[0];
   if (demand === undefined) return;

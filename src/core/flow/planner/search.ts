@@ -25,7 +25,7 @@ import { affinityDomains } from "./affinity-domains.js";
 import type { Packing, Shape } from "./packing.js";
 import { exhaustiveBudget, maxShapeOrders, maxShapes, smallProblem } from "./tuning.js";
 
-/** A shape and the nodes that it may use. */
+/** A shape (its `asks`, of which `first` stands for all) and the nodes that it may use. */
 export interface ScopedShape extends Shape {
   readonly nodes: readonly NodeEntry[];
 }
@@ -47,20 +47,21 @@ export function searchPlacement(packing: Packing, scoped: readonly ScopedShape[]
   const members = shapes.reduce((sum, { asks }) => sum + asks.length, 0);
   const isSmall = members * nodes.length <= smallProblem;
   // If only capacity matters and all shapes may use the same nodes, then nodes with equal usable
-  // capacity can be exchanged, and a failure on one holds for the rest.
+  // capacity can be exchanged, and a failure on one holds for the rest. That needs asks without
+  // node filters (`hasConditions`) or a required node, and no limit of asks per node (`limitOn`).
   const isSymmetric =
     !packing.hasConditions &&
     packing.options.limitOn === undefined &&
     scoped.every(
       (shape) => shape.nodes === scoped[0]?.nodes && shape.first.shape.requiredNode === null,
     );
+  // The search tries only one of the nodes that share a name. Without symmetry, each has its own.
+  const nameOf = isSymmetric
+    ? usableCapacityFor(scoped.map(({ first }) => first.size))
+    : ({ id }: NodeEntry): string => id;
   // The budget of a small problem is meant to try everything. A large one gets far less.
-  const search = new Backtracking(
-    packing,
-    isSmall ? exhaustiveBudget : 2000 + 4 * members,
-    isSmall,
-    isSymmetric ? usableCapacityFor(scoped.map(({ first }) => first.size)) : ({ id }) => id,
-  );
+  const budget = isSmall ? exhaustiveBudget : 2000 + 4 * members;
+  const search = new Backtracking(packing, budget, isSmall, nameOf);
   // A large problem could spend its budget in one zone. So first try, one by one, each set of nodes
   // to which affinity would confine the gang.
   if (!isSmall) {
@@ -95,7 +96,10 @@ interface Frame {
   at: number;
   /** The state of the transaction before the ask was placed. */
   readonly checkpoint: number;
-  /** The names of the nodes on which the ask has failed. Later asks of its shape skip them too. */
+  /**
+   * The names (`nameOf`) of the nodes on which the ask has been placed without leading to a
+   * solution. Later asks of its shape skip them too, because the asks are interchangeable.
+   */
   readonly tried: string[];
 }
 
@@ -125,6 +129,7 @@ class Backtracking {
     let tries = 0;
     for (const order of orders) {
       if (this.solve([...plain, ...order])) return true;
+      // The opposite order differs only if there are shapes of both kinds.
       if (plain.length > 0 && order.length > 0 && this.solve([...order, ...plain])) return true;
       if (++tries === maxShapeOrders) break;
     }
@@ -154,7 +159,11 @@ class Backtracking {
   /**
    * Tries each distribution of a shape over its nodes until the remaining shapes fit as well. On
    * failure the caller rolls back. It keeps a stack, with one frame for each placed ask and one for
-   * the next, instead of recursing for each ask.
+   * the next, instead of recursing for each ask. Each turn of the loop does one of two things:
+   *
+   * 1. It goes forward: it places the next ask or, after the last one, the remaining shapes.
+   * 2. If that fails, it goes back: it undoes the latest placement, so that the next turn tries
+   *    another node for that ask.
    */
   private arrange(shape: ScopedShape, rest: readonly ScopedShape[]): boolean {
     const { packing } = this;
@@ -162,13 +171,13 @@ class Backtracking {
     // The union of `tried` over all frames on the stack.
     const tried = new Set<string>();
     const stack: Frame[] = [{ at: 0, checkpoint: packing.transaction.checkpoint(), tried: [] }];
-    let wasComplete = false;
+    let hasFitted = false;
     for (let frame = stack.at(-1); frame !== undefined; frame = stack.at(-1)) {
       const ask = shape.asks[stack.length - 1];
       // Past the last ask, the whole shape is placed.
       if (ask === undefined) {
         if (this.solve(rest)) return true;
-        wasComplete = true;
+        hasFitted = true;
       } else if (this.placeNext(ask, slots, frame, tried)) {
         stack.push({
           // Equal asks take slots in ascending order, so that no distribution is tried twice. Under
@@ -179,13 +188,15 @@ class Backtracking {
         });
         continue;
       }
-      // This is a dead end. A large problem backtracks only if the shape has fitted once: on many
-      // nodes, shuffling members that the host refuses next to each other would take too long.
-      // Giving up for that reason does not mark the packing as exhausted.
-      if (!(wasComplete || this.isSmall) || !packing.mayBacktrack(this.budget)) return false;
+      // This is a dead end. Suppose that the shape has never fitted as a whole, as when its members
+      // have anti-affinity to each other. Shuffling them over many nodes would take too long, so a
+      // large problem fails here, without marking the packing as exhausted.
+      if (!hasFitted && !this.isSmall) return false;
+      if (!packing.mayBacktrack(this.budget)) return false;
       // Drop this frame, undo the previous ask's placement, and rule out its node for that ask.
       for (const name of stack.pop()?.tried ?? []) tried.delete(name);
       const previous = stack.at(-1);
+      // The first ask has no node left to try, so every distribution has failed.
       if (previous === undefined) break;
       packing.transaction.rollback(previous.checkpoint);
       const name = this.nameOf(must(slots[previous.at], "a placed member has a slot"));
@@ -229,11 +240,13 @@ class Backtracking {
     const later = rest.map((shape) => ({ size: shape.first.size, nodes: new Set(shape.nodes) }));
     const slots: { node: NodeEntry; loss: number }[] = [];
     for (const node of nodes) {
-      const local = later.filter((other) => other.nodes.has(node));
+      const competing = later.filter((other) => other.nodes.has(node));
+      // Counts the slots that the remaining shapes keep on this node beside `placed` asks of this
+      // one.
       const slotsLeftAfter = (placed: number): number => {
         const free = (type: number): number =>
           freeOn(node, type) - placed * amountIn(first.size, type);
-        return local.reduce((sum, { size }) => sum + slotsIn(free, size), 0);
+        return competing.reduce((sum, { size }) => sum + slotsIn(free, size), 0);
       };
       const count = Math.min(asks.length, this.packing.slotsFor(first, node));
       for (let placed = 0, loss = 0; placed < count; placed++) {
@@ -246,7 +259,10 @@ class Backtracking {
   }
 }
 
-/** Yields all orders of some items. Each item is first in one order before any is first in two. */
+/**
+ * Yields all orders of some items, rotations first: abc, bca, cab, acb and so on. A caller that
+ * stops early has then tried as many different first items as possible.
+ */
 function* permutationsOf<Item>(items: readonly Item[]): Generator<readonly Item[]> {
   if (items.length < 2) return yield items;
   for (const tail of permutationsOf(items.slice(1))) {
@@ -263,6 +279,7 @@ export function usableCapacityFor(sizes: readonly Sum[]): (node: NodeEntry) => s
   const types = [...new Set(sizes.flatMap((size) => size.types))];
   return (node) => {
     const slots = sizes.map((size) => slotsOn(node, size));
+    // The most that the members could use of a resource type, if each size took all its slots.
     const usable = (type: number): number =>
       sizes.reduce((sum, size, i) => sum + (slots[i] ?? 0) * amountIn(size, type), 0);
     return types.map((type) => Math.max(0, Math.min(freeOn(node, type), usable(type)))).join();

@@ -12,9 +12,7 @@
 // the other rules are off. `mayLeafHaveRule` dismisses them all with one test. `mayHaveRule` tests
 // one ask, and `hasNothingToTake` also looks at whether there is any victim.
 //
-// A demand has one variant for each flavor (kind of node) that it accepts. It has alternatives if
-// its gang could also start with other task groups. `Divisions` caches fair shares, and the answers
-// of this file, while nothing changes.
+// `Divisions` caches the queues' fair shares, and the answers of this file, while nothing changes.
 
 import type { Demand } from "../../../index/asks/demand.js";
 import { hasAlternatives } from "../../../index/asks/tree/subgang-demand.js";
@@ -47,21 +45,25 @@ import { leafKeyOf } from "./equal-leaves.js";
  */
 export function mayHaveRule(ask: MemberEntry, divisions: Divisions): boolean {
   const { app, shape } = ask;
-  // Asks that require a node, and those under YuniKorn's own search, follow other rules.
+  // This file knows only the rules of gang preemption. An ask that requires a node follows other
+  // rules, as does one that uses YuniKorn's search instead, so neither is ruled out.
   if (shape.requiredNode !== null || !usesGangPreemption(app)) return true;
-  if (app.queue.settings.preemptsWithinQueue || mayHaveOtherRule(ask)) return true;
-  // The test of the whole leaf does not cover a gang whose task groups form a tree.
+  // Preempting within the leaf needs no unused share. Nor does consolidating, and capacity that is
+  // set aside for the application makes its queue look fuller than it is.
+  if (app.queue.settings.preemptsWithinQueue || mayPreemptAboveShare(ask)) return true;
+  // Only reclaiming is left. Try the cached test of the whole leaf first. It does not cover a gang
+  // whose task groups form a tree.
   if (!app.gangState?.tree && !mayLeafReclaim(app.queue, divisions)) return false;
   const demand = findPreemptingDemand(ask);
-  // The ask waits for something other than resources, or has already preempted.
+  // There is no such demand if the ask waits for something other than resources, or has already
+  // preempted.
   if (demand === undefined) return false;
-  return (
-    // Other task groups may be entitled where these are not. A guarantor is a queue whose unused
-    // guarantee covers the demand.
-    hasAlternatives(demand) ||
-    variantsOf(demand).some(
-      (each) => findGuarantor(each) !== undefined || mayReclaimFairShare(each, divisions),
-    )
+  // The gang could also start with other task groups, which may be entitled where these are not.
+  if (hasAlternatives(demand)) return true;
+  // A demand has one variant for each flavor (kind of node) that it accepts, and any one is enough.
+  // A guarantor is a queue whose unused guarantee covers the variant.
+  return variantsOf(demand).some(
+    (each) => findGuarantor(each) !== undefined || mayReclaimFairShare(each, divisions),
   );
 }
 
@@ -75,6 +77,7 @@ export function mayLeafHaveRule(
   leaf: QueueEntry,
   divisions: Divisions,
 ): boolean {
+  // Nothing is ruled out under YuniKorn's search, or if any job may consolidate.
   if (!usesGangPreemption(partition) || partition.consolidatesAlways) return true;
   return leaf.settings.preemptsWithinQueue === true || mayLeafReclaim(leaf, divisions);
 }
@@ -86,15 +89,17 @@ export function mayLeafHaveRule(
  */
 export function hasNothingToTake(view: View, ask: MemberEntry, divisions: Divisions): boolean {
   const demand = findPreemptingDemand(ask);
-  if (demand === undefined || mayHaveOtherRule(ask)) return false;
+  if (demand === undefined || mayPreemptAboveShare(ask)) return false;
   return variantsOf(demand).every((each) => findsNothing(view, each, divisions));
 }
 
 /**
- * Does the test of `hasNothingToTake` for one variant. A demand within a guarantee always searches.
+ * Does the test of `hasNothingToTake` for one variant. Each `return false` is a reason why the
+ * search has to run.
  */
 function findsNothing(view: View, demand: Demand, divisions: Divisions): boolean {
   const { partition, queue } = demand.app;
+  // A demand within a guarantee always searches.
   if (findGuarantor(demand) !== undefined) return false;
   // The queue has used up its budget for the work that evictions may waste. The search must run all
   // the same, because only a failed search arms the timer that retries when the budget is refilled.
@@ -113,6 +118,7 @@ function reachesOtherLeaf(view: View, demand: Demand, divisions: Divisions): boo
   const key = `${leafKeyOf(demand, view.now)} ${lowestPriorityOf(demand)} ${demand.key}`;
   const known = view.shortcuts.sharedSearches ? divisions.reachesOtherLeaf.get(key) : undefined;
   if (known !== undefined) return known;
+  // Find the leaves that the demand may take from without a guarantor; undefined: no rule applies.
   const leaves = victimRulesFor(view, demand, undefined, divisions)?.leaves;
   // `leaves` may include the demand's own leaf, which does not count.
   const answer = leaves !== undefined && leaves.size > Number(leaves.has(demand.app.queue));
@@ -128,8 +134,10 @@ function mayGainInLeaf({ now }: View, demand: Demand, { lowestPriorities }: Divi
   const { partition, queue } = demand.app;
   // Comparing priorities says nothing about eviction by age, or about other task groups.
   if (queue.settings.preemptsNewer || hasAlternatives(demand)) return true;
+  // Pods are terminating, and the leaf or an ancestor has a guarantee that they may free.
   if (partition.ends.releasing.size > 0 && findUp(queue, (each) => each.guaranteed !== null))
     return true;
+  // The lowest priority among the leaf's evictable members; infinite if it has none.
   const lowest = lowestPriorities.getOrInsertComputed(queue, () =>
     victimsIn(partition, queue, now).victims.reduce(
       (least, { member }) =>
@@ -138,7 +146,8 @@ function mayGainInLeaf({ now }: View, demand: Demand, { lowestPriorities }: Divi
     ),
   );
   // A victim needs a lower priority. An equal one is enough for a member above its gang's minimum.
-  return lowest < lowestPriorityOf(demand) + Number(queue.surplusGangs.size > 0);
+  const hasSurplusMembers = queue.surplusGangs.size > 0;
+  return lowest < lowestPriorityOf(demand) + (hasSurplusMembers ? 1 : 0);
 }
 
 /**
@@ -147,11 +156,13 @@ function mayGainInLeaf({ now }: View, demand: Demand, { lowestPriorities }: Divi
  */
 function lacksSlotsAfterReleases(view: View, demand: Demand): boolean {
   const { partition } = demand.app;
-  // These are copies of the nodes with releases in progress, as they will be afterwards.
+  // These are copies of the nodes with releases in progress, as they will be afterwards. The
+  // `original` of a copy is the node as it is now. A slot is space for one member.
   const { nodes } = releaseForecastOf(partition, view.now);
   return demand.bounds.some(({ size, count }) => {
     // Subtract the slots that the releases add. The slots that are free now must cover the rest.
     let missing = count;
+    // `firstFit` serves as a loop over the nodes that fit. It ends when the callback returns true.
     nodes.firstFit(size, (node) => {
       missing -= slotsOn(node, size) - slotsOn(node.original, size);
       return missing <= 0;
@@ -161,13 +172,14 @@ function lacksSlotsAfterReleases(view: View, demand: Demand): boolean {
 }
 
 /**
- * Whether an ask may preempt in other queues even if its own seems to use more than its share: some
- * of that usage is only set aside for the ask's application, or the ask may consolidate. Moves free
- * nothing in sum, so consolidation needs enough free capacity in total.
+ * Whether an ask may preempt in other queues even if its own seems to use more than its share.
  */
-function mayHaveOtherRule(ask: MemberEntry): boolean {
+function mayPreemptAboveShare(ask: MemberEntry): boolean {
   const { app } = ask;
+  // Some of the queue's usage is only set aside for this application, so the real usage is lower.
   if (hasCapacitySetAside(app)) return true;
+  // Consolidation needs no share. But moves free nothing in sum, so the cluster must have enough
+  // free capacity in total, unless the gang could start with other task groups.
   const demand = app.partition.consolidatesAlways ? findPreemptingDemand(ask) : undefined;
   return demand !== undefined && (hasAlternatives(demand) || fitsInSum(demand));
 }

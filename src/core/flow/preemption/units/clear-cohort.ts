@@ -1,22 +1,20 @@
 // The greedy step of the search for preemption victims. It places a gang's asks (pending pods) one
 // by one. Where no node has space, it *clears* one, by evicting the cheapest victims that make room
 // there. Everything happens in a transaction, so options can be tried, compared and rolled back.
-// The caller later spares the victims that prove unnecessary. The search has three levels:
+// The caller later spares the victims that prove unnecessary.
 //
-// 1. `clearCohort` chooses a *domain*, the nodes that share a topology label such as a rack. It
-//    does so for a *cohort*, the asks that one topology request covers, and again for each of its
-//    *parts*, such as task groups. Each trial yields a *clearing*: its victims and placements.
-// 2. `clearDomain` divides the asks into *shapes*, sets of equal asks, and orders those.
-// 3. `clearShape` takes the cheapest *offer* for each ask that finds no free node. An offer is the
-//    *units* whose eviction lets one more ask onto a node. A unit is what is evicted together, such
-//    as one task or a whole gang.
+// - A domain is the nodes that share a topology label, such as a rack.
+// - A cohort is the asks that one topology request covers. It may have parts, such as task groups,
+//   which are cohorts themselves.
+// - A unit is what is evicted together, such as one task or a whole gang. `victims` holds the units
+//   chosen so far, and `packing` the placements.
+// - A clearing is the result of one trial: its victims and its placements. `findClearing` tries
+//   several options and returns the cheapest, rolled back. `applyClearing` then carries it out.
 //
-// For example, two members of 8 GPUs require one rack. Rack A has a free node and one with an
-// hour-old task, and rack B has two nodes with day-old tasks. Both are tried, and A wins because it
-// loses less work.
-//
-// `victims` holds the units chosen so far, and knows the *candidates*, the members that the rules
-// allow as victims. Some units may only be *moved*: evicted if they can restart on another node.
+// `clearCohort` chooses the domain, `clearDomain` orders the asks within it, and `clearShape` finds
+// a node for each. For example, two members of 8 GPUs require one rack. Rack A has a free node and
+// one with an hour-old task, and rack B has two nodes with day-old tasks. Both are tried, and A
+// wins because it loses less work.
 
 import { must } from "../../../base/fail.js";
 import { ascending } from "../../../base/order.js";
@@ -70,7 +68,8 @@ export function clearCohort(
   compared = Number.POSITIVE_INFINITY,
 ): boolean {
   const { partition, nodes } = packing.transaction;
-  // The first bound has the most frequent member size, and how many members need at least that.
+  // 1. Order the domains that the cohort may use, by how many members fit there now. Its first
+  // bound has the most frequent member size, and the `count` of members that need at least that.
   const bound = must(cohort.bounds[0], "a cohort has a bound");
   const { size } = bound;
   const emptiest = nodes.sortByFreeSlots(allowedDomains(partition, cohort, scope), size);
@@ -80,7 +79,9 @@ export function clearCohort(
     ? rankDomains(victims, emptiest, bound, usableBy(victims, cohort))
     : undefined;
   const domains = estimates === undefined ? emptiest : [...estimates.keys()];
-  // Each part compares domains of its own, so with segments or many parts each compares only a few.
+  // 2. Define the trial of one domain. Each part of the cohort chooses a domain of its own within
+  // it. With many parts, or with segments (runs of ranks that must stay together), that multiplies
+  // the work, so each part then compares only a few domains.
   const hasFewParts = cohort.segment === undefined && cohort.parts.length < manyGroups;
   const comparedPerPart = hasFewParts ? Number.POSITIVE_INFINITY : comparedPartDomains;
   const clear = (domain: Domain): boolean =>
@@ -91,38 +92,37 @@ export function clearCohort(
   // With a single domain and no preferred level, there is nothing to compare.
   if (only !== undefined && other === undefined && cohort.preferred === undefined)
     return packing.transaction.attempt(() => clear(only));
-  let best = findClearing(
-    victims,
-    packing,
-    domains,
-    hasManyDomains ? maxTriedEstimates : compared,
-    clear,
-    undefined,
-    estimates,
-  );
+  // 3. Find the cheapest domain, at any cost.
+  const toCompare = hasManyDomains ? maxTriedEstimates : compared;
+  const noCostLimit = undefined;
+  let best = findClearing(victims, packing, domains, toCompare, clear, noCostLimit, estimates);
   if (best === undefined || cohort.preferred === undefined || cohort.asks.length === 1)
     return applyClearing(victims, packing, best);
-  // Now try to narrow the result, level by level down to the preferred one. A narrower clearing
-  // replaces `best` only if its victims are no larger and no better protected than these.
+  // 4. The cohort prefers a level, such as the rack. Try to narrow the result, first to one block
+  // and then to one rack. A preference justifies no further harm, so a narrower clearing replaces
+  // `best` only if it is affordable: its victims are no larger and no better protected than these.
   const isAffordable = costsAtMost(best, partition.total);
   const keys = keysDownTo(partition.topologyLevels, cohort.preferred);
   for (let depth = 1; depth <= keys.length; depth++) {
     const level = keys.slice(0, depth);
     // Skip a level that would not divide the allowed domains, as blocks do not divide a rack.
     if (level.every((key) => domains[0]?.labels.get(key) !== undefined)) continue;
-    const parts = domains.flatMap((domain) => domain.domainsAt(level));
-    const rated = sortByPotential(victims, parts, size);
+    const subdomains = domains.flatMap((domain) => domain.domainsAt(level));
+    const rated = sortByPotential(victims, subdomains, size);
     const largest = rated.map(({ domain }) => domain);
-    // Only a domain that would hold all members without its candidates is worth a trial.
-    const sufficient = rated.filter(({ potential }) => potential >= bound.count).length;
+    // A domain's potential is how many members would fit if every allowed victim were evicted. Only
+    // the domains whose potential covers the cohort are worth a trial, and they are first in the
+    // list.
+    const sufficientCount = rated.filter(({ potential }) => potential >= bound.count).length;
     const single = findClearing(
       victims,
       packing,
-      largest.slice(0, Math.min(sufficient, comparedPreferredDomains)),
+      largest.slice(0, Math.min(sufficientCount, comparedPreferredDomains)),
       compared,
       clear,
       isAffordable,
     );
+    // If no single domain will do, try to span fewer of them. Failing that too, keep `best`.
     best = single ?? findInFewest(victims, packing, cohort, best, largest, isAffordable) ?? best;
   }
   return applyClearing(victims, packing, best);
@@ -147,12 +147,13 @@ function findInFewest(
   // Stay within the domain that `known` has chosen.
   const allowed = new Set(known.option.nodes);
   const used = new Set(known.placements.map(({ node }) => node));
-  const parts = largest.filter(({ nodes }) => nodes.some((node) => allowed.has(node)));
-  const { length: spanned } = parts.filter(({ nodes }) => nodes.some((node) => used.has(node)));
+  const subdomains = largest.filter(({ nodes }) => nodes.some((node) => allowed.has(node)));
+  // This many of them have a placement of `known`, and that is the number to beat.
+  const spanned = subdomains.filter(({ nodes }) => nodes.some((node) => used.has(node))).length;
   // From 8 domains on, the count grows in larger steps, which bounds the number of trials.
   for (let count = 2; count < spanned; count += 1 + Math.floor(count / 8)) {
-    const nodes = parts.slice(0, count).flatMap((part) => part.nodes);
-    const union = new DomainOf(nodes, must(parts[0], "a placement has a domain").labels);
+    const nodes = subdomains.slice(0, count).flatMap((each) => each.nodes);
+    const union = new DomainOf(nodes, must(subdomains[0], "a placement has a domain").labels);
     const found = findClearing(
       victims,
       packing,
@@ -171,13 +172,12 @@ export function usableBy({ view }: VictimSet, { asks }: Cohort): (node: NodeEntr
   const all = asks.map((ask) => nodeFilterOf(view, ask));
   // Filters with equal keys give equal answers, so one of each is enough.
   const filters = [...new Map(all.map((filter) => [filter.key ?? filter, filter])).values()];
-  return (node) =>
-    filters.some((filter) => !filter.ignoresMembers || filter.refuse(node) === undefined);
+  return (node) => filters.some((filter) => mayEverAccept(filter, node));
 }
 
 /**
  * Sorts domains by their potential, highest first: how many members of a size would fit if all
- * candidates were evicted. Of equal ones, that in which more members fit now comes first.
+ * allowed victims were evicted. Of equal ones, that in which more members fit now comes first.
  */
 function sortByPotential(
   victims: VictimSet,
@@ -210,12 +210,17 @@ function clearDomain(
   const isEverywhere = domain.labels.size === 0;
   // Skip a domain that would be too small even if it were empty.
   if (!isEverywhere && !bounds.every((bound) => holdsWhenEmpty(domain.nodes, bound))) return false;
+  // A shape is a set of asks with equal sizes and node filters. If there are filters
+  // ("conditions"), the shape with the least choice goes first, so that the rest do not take its
+  // nodes.
   const shapes = packing.shapesOf(asks);
   if (shapes.length > 1 && packing.hasConditions) sortByAcceptedNodes(packing, shapes, domain);
-  const all = isEverywhere ? undefined : domain.nodes;
-  const clear = (near?: ReadonlySet<NodeEntry>): boolean =>
+  // `clearShape` takes undefined for the whole cluster.
+  const domainNodes = isEverywhere ? undefined : domain.nodes;
+  // Clears nodes for all shapes. If a region is given, the shapes with pod affinity stay within it.
+  const clear = (region?: ReadonlySet<NodeEntry>): boolean =>
     shapes.every((shape) =>
-      clearShape(victims, packing, shape, near && shape.hasAffinity ? [...near] : all),
+      clearShape(victims, packing, shape, region && shape.hasAffinity ? [...region] : domainNodes),
     );
   // Pod affinity may confine the gang to a region, such as the zone of its first member. Compare
   // all regions, and clear without one if there is none or none works.
@@ -232,6 +237,7 @@ function sortByAcceptedNodes(packing: Packing, shapes: Shape[], { nodes }: Domai
   const counts = new Map(
     shapes.map((shape) => {
       const { refuse } = packing.filterFor(shape.first);
+      // A count of 0 becomes one more than any other count can be.
       return [shape, nodes.filter((node) => refuse(node) === undefined).length || nodes.length + 1];
     }),
   );
@@ -239,8 +245,9 @@ function sortByAcceptedNodes(packing: Packing, shapes: Shape[], { nodes }: Domai
 }
 
 /**
- * Places each ask of a shape on a node with free capacity, or else evicts the cheapest offer for
- * it. Returns false if an ask gets neither, and the caller then rolls back.
+ * Places each ask of a shape on a node with free capacity, or else takes the cheapest offer for it.
+ * An offer is a node, and the units whose eviction lets one more ask onto it. Returns false if an
+ * ask gets neither, and the caller then rolls back.
  *
  * @param only  the nodes to use; undefined: all
  */
@@ -253,7 +260,9 @@ function clearShape(
   const allowed = only && new Set(only);
   // A stack of the nodes that may have a free slot. Evictions add the nodes that they free.
   const mayHaveSpace = only?.filter((node) => fitsOn(node, first.size)) ?? [];
+  // The offers are built when the first ask finds no free node, so undefined means that none has.
   let offers: NodeOffers | undefined;
+  // The nodes whose offers have proven impossible, which `findViableOffer` skips for later asks.
   const rejected = new Set<NodeEntry>();
   const findFree = (ask: MemberEntry): NodeEntry | undefined => {
     const filter = packing.filterFor(ask);
@@ -268,14 +277,15 @@ function clearShape(
   return asks.every((ask) => {
     let node = findFree(ask);
     if (node === undefined) {
-      // The arguments are the nodes, how many of their offers are compared at a time, and a cheap
-      // estimate of an offer. All nodes are compared within a domain, or if the fewest victims are
-      // wanted; otherwise only the most promising ones.
+      // In the whole cluster, only the offers of the most promising nodes are compared. All are
+      // compared within a domain, or if the rules want the fewest victims.
+      const comparesAll = only !== undefined || victims.rules.minimizesCount;
+      // The arguments are the nodes, how many offers to compare at a time, and a cheap estimate of
+      // a node's offer, which is undefined if the ask's filter refuses the node whatever is
+      // evicted.
       offers ??= new NodeOffers(
         only?.map((node) => ({ node })) ?? promisingNodes(victims, first.size),
-        only || victims.rules.minimizesCount
-          ? Number.POSITIVE_INFINITY
-          : comparedNodes + asks.length,
+        comparesAll ? Number.POSITIVE_INFINITY : comparedNodes + asks.length,
         (each) =>
           mayEverAccept(packing.filterFor(first), each)
             ? estimateOffer(victims, each, first.size)
@@ -287,7 +297,8 @@ function clearShape(
         victims.evict(unit);
         // An evicted gang also frees other nodes, which later asks can use.
         for (const { node: freed } of unit.members)
-          if (freed !== null && allowed?.has(freed) !== false) mayHaveSpace.push(freed);
+          if (freed !== null && (allowed === undefined || allowed.has(freed)))
+            mayHaveSpace.push(freed);
       }
       node = offer.node;
     }
@@ -297,9 +308,10 @@ function clearShape(
 }
 
 /**
- * Finds the cheapest offer for an ask after which every moved victim still has a new node, and
- * changes nothing. Returns undefined if there is none, or after `maxRejectedMoves` nodes have
- * failed.
+ * Finds the cheapest offer for an ask that can be carried out, and changes nothing. Some units may
+ * only be *moved*: evicted if they can restart on another node. An offer with such a unit is tried
+ * out, and rejected if a moved victim gets no new node. Returns undefined if no offer is left, or
+ * after `maxRejectedMoves` rejections.
  *
  * @param rejected  the nodes whose moved victims found no new node; this function adds to it
  */
@@ -311,18 +323,21 @@ function findViableOffer(
   rejected: Set<NodeEntry>,
 ): Offer | undefined {
   const { transaction } = packing;
+  // Whether the evictions so far are enough: the ask has the capacity, its filter accepts the node,
+  // and the host (the program that embeds the scheduler) agrees to the victims.
   const fits = (node: NodeEntry): boolean =>
     fitsOn(node, ask.size) &&
     packing.accepts(ask, packing.filterFor(ask), node) &&
     hostApproves(victims, ask, node);
   while (rejected.size < maxRejectedMoves) {
     const offer = offers.findCheapest((node) =>
+      // Only a schedulable, unreserved node that would be large enough when empty makes an offer.
       isOpen(node) && couldHold(node, ask.size) && !rejected.has(node)
         ? findOffer(victims, node, ask.size, () => fits(node))
         : undefined,
     );
     // Without an offer, or without a move in it, there is nothing more to check.
-    if (!offer?.units.some(isMoved)) return offer;
+    if (offer === undefined || !offer.units.some(isMoved)) return offer;
     const checkpoint = transaction.checkpoint();
     for (const unit of offer.units) victims.evict(unit);
     transaction.allocate(ask, offer.node);
@@ -348,12 +363,14 @@ export function clearForMoved(victims: VictimSet): readonly Placement[] | undefi
       .map(({ app }) => app),
   );
   // A move must not cause another move, nor evict a member of a gang that is being moved.
-  const isReclaimed = (unit: VictimUnit): boolean =>
+  const mayMakeRoom = (unit: VictimUnit): boolean =>
     !isMoved(unit) && !(unit.app.gangState && moving.has(unit.app));
+  // `relocate` uses free capacity first, and calls this function for moved asks that find none.
   return relocate(victims, (demand) => {
+    // These rules allow nothing but moves, so there is no victim to make room with.
     if (victims.rules.moves === "only") return undefined;
     const packing = new Packing(view, transaction);
-    const isCleared = victims.only(isReclaimed, () =>
+    const isCleared = victims.only(mayMakeRoom, () =>
       clearCohort(victims, packing, cohortOf(demand), transaction.nodes.everywhere),
     );
     return isCleared ? packing.placements : undefined;
