@@ -7,8 +7,9 @@
 // or an allocation) of 2 GPUs also uses 2 of it from the moment it has such a node. Stored usage
 // and outgoing messages never show a charge, and fair shares are measured in the resource itself.
 //
-// Resource types are numbered by `TypeNames`. `Amounts` is an array by type number, a `Sum` lists
-// types and their amounts side by side, and a `Size` is the `Sum` of one member with a key.
+// Resource types are numbered by `TypeNames`. `Amounts` is an array by type number, and a `Sum`
+// lists types and their amounts side by side. A `Size` is the `Sum` of one member, with a `key`
+// that is equal for sizes that the scheduler may treat alike.
 
 import {
   type FlavorSettings,
@@ -67,6 +68,7 @@ export class Flavors {
     this.isEmpty = this.names.length === 0;
     for (const name of settings.flavorResources ?? []) {
       const resource = types.numberOf(name);
+      // `flavorType` builds a name such as `gpu@fast`, and `derive` gives it a new type number.
       const charges = [...this.names, noFlavor].map((each) => types.derive(flavorType(name, each)));
       this.charges.set(resource, charges);
       for (const charge of charges) {
@@ -123,25 +125,33 @@ export class Flavors {
   }
 
   /**
-   * Returns the size of a member with its charges in a flavor. The result is cached.
+   * Returns the size of a member in a flavor. The result is cached. For a request of `gpu: 2`:
+   * - With the flavor `fast`, the size is `gpu: 2, gpu@fast: 2`.
+   * - While no flavor is chosen, it stays `gpu: 2`. Its field `wanted` then has the charges of
+   *   every flavor that the member accepts, which is what it adds to the pending totals of its
+   *   queues.
    *
-   * @param flavor  undefined while none is chosen. The size then has no charges, but its key names
-   *   the accepted flavors, so that asks with different lists are not taken to be equal
+   * A size without a flavor resource is returned as it is.
+   *
+   * @param flavor  undefined while none is chosen
    * @param accepted  the flavors that the member accepts; absent: all
    */
   sizeIn(size: Size, flavor: string | undefined, accepted?: readonly string[]): Size {
     if (!this.appliesTo(size)) return size;
     // The size may already have the charges of another flavor, so start from the plain request.
     const requested = requestedOf(size);
+    // `choice` is the key in the cache: `fast` for a chosen flavor, or a list such as
+    // `[fast,slow]`.
     const choice = flavor ?? `[${accepted ?? ""}]`;
     const sizes = this.sizes.get(requested) ?? new Map<string, Size>();
     const known = sizes.get(choice);
     if (known !== undefined) return known;
+    // Without a flavor, the list goes into the key, so that asks with different lists are not taken
+    // to be equal.
     const { types, amounts, key } =
       flavor === undefined
         ? { ...requested, key: requested.key + choice }
         : this.charge(requested, [flavor]);
-    // Until a flavor is chosen, `wanted` has the charges of every flavor that the member accepts.
     const wanted =
       flavor === undefined ? this.charge(requested, accepted ?? this.names) : undefined;
     const sized = {
@@ -180,16 +190,19 @@ export class Flavors {
   }
 
   /**
-   * Converts a queue's guarantee. One that names a flavor of a resource guarantees 0 of its other
-   * flavors. For example, 4 of `gpu@fast` and 2 of `gpu@slow` leave a third flavor with 0, and sum
-   * to 6 of `gpu`.
+   * Converts a queue's guarantee to arrays by type number, once as given and once with the flavors
+   * added up. For example, 4 of `gpu@fast` and 2 of `gpu@slow` add up to 6 of `gpu`.
    */
   guaranteeOf(quota: Quota | null): Guarantee {
     const guaranteed = this.quotaOf(quota);
     let summedGuarantee = guaranteed;
     for (const [resource, charges] of this.charges) {
+      // Skip a resource for which the guarantee names no flavor.
       if (!guaranteed || charges.every((charge) => guaranteed[charge] === undefined)) continue;
+      // A guarantee that names some flavors of a resource guarantees 0 of the rest.
       for (const charge of charges) guaranteed[charge] ??= 0;
+      // The sum goes into a copy, in which the charges are undefined, so `guaranteed` stays as it
+      // is.
       summedGuarantee = this.withoutCharges(summedGuarantee ?? [], undefined);
       summedGuarantee[resource] = charges.reduce(
         (sum, charge) => sum + (guaranteed[charge] ?? 0),
@@ -221,6 +234,8 @@ export function isGuaranteedByFlavor(
   { guaranteed, summedGuarantee }: Guarantee,
   resource: number,
 ): boolean {
+  // The two are the same object if no flavor is named. Otherwise, `gpu` is guaranteed by flavor if
+  // only the summed form has an amount for it.
   return (
     guaranteed !== summedGuarantee &&
     guaranteed?.[resource] === undefined &&

@@ -2,14 +2,14 @@
 // GPUs of the flavor `fast` as a further resource type, `gpu@fast`, which is called a *charge*.
 //
 // A *demand* is a list of pending asks that are allocated in one step. A pending ask has no flavor
-// yet, so its demand cannot be checked against quotas or nodes. It has one *variant* per flavor
-// instead: a demand whose asks are *stand-ins* for the real ones, with the charges of that flavor
-// in their sizes. For example, an ask for 2 GPUs that accepts `fast` and `slow` has one variant
-// with 2 `gpu@fast`, and one with 2 `gpu@slow`.
+// yet, so its demand cannot be checked against quotas or nodes. This file builds one *variant* of
+// the demand per flavor instead. For example, an ask for 2 GPUs that accepts `fast` and `slow` has
+// one variant with 2 `gpu@fast`, and one with 2 `gpu@slow`. The asks of a variant are *stand-ins*:
+// temporary copies of the real asks, with the charges in their sizes. The scheduler tries the
+// variants, and applies its decision to the real asks.
 //
-// Starts, reservations and searches for victims each try the variants. Stand-ins are in no index,
-// so a decision is applied to their originals. All members of a gang take the same flavor, except
-// for those that list exactly one, which is their *own* flavor.
+// All members of a gang take the same flavor, with one exception. A member that accepts exactly one
+// flavor always takes that, its *own flavor* (`ownFlavorOf`), whatever the rest of its gang takes.
 
 import { optional } from "../../base/optional.js";
 import { ownFlavorOf } from "../../model/application/ask.js";
@@ -24,7 +24,10 @@ import { type Demand, demandOfAsk, demandOfGang, totalOf, withRemainder } from "
  */
 export function needsFlavor({ app, base, sizes, remainder }: Demand): boolean {
   const { flavors } = app.partition;
+  // Only a variant has a `base`, which is the demand that it was built from.
   if (flavors.isEmpty || base !== undefined) return false;
+  // A size has `wanted` while it needs a resource with flavors and has no flavor yet. `remainder`
+  // is the part of a gang's `minResources` without asks so far, such as a driver's executors.
   return (
     sizes.some(({ wanted }) => wanted) || (remainder !== undefined && flavors.appliesTo(remainder))
   );
@@ -46,13 +49,18 @@ export function originalOf(ask: MemberEntry): MemberEntry {
  */
 export function variantsOf(demand: Demand): readonly Demand[] {
   if (!needsFlavor(demand)) return [demand];
-  const { accepted, isExempt } = choicesOf(demand);
-  const fixed = isExempt ? [] : fixedFlavorsOf(demand.app);
+  const { accepted, hasOnlyOwnFlavors } = choicesOf(demand);
+  // A gang that already runs on `fast` nodes must add its next members there too, unless these all
+  // have their own flavor. An empty `fixed` means that any accepted flavor will do.
+  const fixed = hasOnlyOwnFlavors ? [] : fixedFlavorsOf(demand.app);
   const allowed = fixed.length === 0 ? accepted : accepted.filter((name) => fixed.includes(name));
   return (allowed.length > 0 ? allowed : [noFlavor]).map((name) => variantIn(demand, name));
 }
 
-/** The variant of a demand in one flavor, acceptable or not. */
+/**
+ * Returns the variant of a demand in one flavor, whether or not its asks accept that flavor.
+ * Without a flavor, or if the demand needs none, it returns the demand itself.
+ */
 export function variantIn(demand: Demand, flavor: string | undefined): Demand {
   if (flavor === undefined || !needsFlavor(demand)) return demand;
   const { variants } = choicesOf(demand);
@@ -60,12 +68,17 @@ export function variantIn(demand: Demand, flavor: string | undefined): Demand {
 }
 
 /**
- * The flavors to which a gang is tied, because it runs, has preempted or holds capacity there. They
- * differ only after nodes were relabelled.
+ * Lists the flavors that the next members of a gang must take, because the gang already uses them.
+ * Empty if it is free to choose, or is no gang. The entries are normally all equal, and differ only
+ * after nodes were relabelled.
  */
 export function fixedFlavorsOf({ gangState, heldPlaces }: ApplicationEntry): string[] {
   if (gangState === null) return [];
+  // These are the flavors of members that run or have preempted, less those with their own flavor.
   const fixed = [...(gangState.flavors?.keys() ?? [])];
+  // A held place is capacity that is kept for a member that has not asked yet. It ties the gang to
+  // its flavor as that member would, so not if that is the member's own flavor. A place for the
+  // gang's remainder always ties it.
   for (const [{ size, shape }, { purpose }] of heldPlaces ?? [])
     if (size.flavor !== undefined && (purpose === "remainder" || ownFlavorOf(shape) === undefined))
       fixed.push(size.flavor);
@@ -76,12 +89,14 @@ export function fixedFlavorsOf({ gangState, heldPlaces }: ApplicationEntry): str
 export interface FlavorChoices {
   /** The demand for which they were computed. A copy of that demand must compute its own. */
   readonly demand: Demand;
+  /** The flavors that it may take, best first. */
   readonly accepted: readonly string[];
   /**
-   * Whether each of its asks has its own flavor, so that the rest of its gang does not tie it to
-   * one.
+   * Whether each ask that needs a flavor has its own, so that the flavor of the gang does not
+   * matter.
    */
-  readonly isExempt: boolean;
+  readonly hasOnlyOwnFlavors: boolean;
+  /** The variants that have been built so far, by flavor. */
   readonly variants: Map<string, Demand>;
 }
 
@@ -91,23 +106,25 @@ export interface FlavorChoices {
 function choicesOf(demand: Demand): FlavorChoices {
   if (demand.choices?.demand === demand) return demand.choices;
   const { names } = demand.app.partition.flavors;
-  // `users` need a resource that has flavors. Those of them that are `bound` share one flavor.
-  const users = demand.asks.filter(({ size }) => size.requested !== undefined);
-  const bound = users.filter(({ shape }) => ownFlavorOf(shape) === undefined);
-  // If none is bound, one ask names the variant, and decides for the rest of `minResources`.
-  const deciding = bound.length > 0 ? bound : [users.at(-1) ?? demand.first];
+  // 1. Find the asks that must agree on one flavor. Only a size that needs a resource with flavors
+  // has `requested`, so a driver without GPUs has no say.
+  const flavored = demand.asks.filter(({ size }) => size.requested !== undefined);
+  const sharing = flavored.filter(({ shape }) => ownFlavorOf(shape) === undefined);
+  // If there are none, the variant still needs a flavor, in which any remainder is charged. A
+  // single ask then decides.
+  const deciding = sharing.length > 0 ? sharing : [flavored.at(-1) ?? demand.first];
+  // 2. Keep the flavors that all of them accept, in the order of the first list. An ask without a
+  // list accepts all `names`, which are the flavors of the partition.
   const lists = deciding.flatMap(({ shape: { flavors } }) => (flavors ? [flavors] : []));
   const accepted = [...lists, names].reduce((common, list) =>
     common.filter((name) => list.includes(name)),
   );
-  const isExempt = bound.length === 0 && lists[0]?.length === 1;
-  demand.choices = { demand, accepted, isExempt, variants: new Map() };
+  const hasOnlyOwnFlavors = sharing.length === 0 && lists[0]?.length === 1;
+  demand.choices = { demand, accepted, hasOnlyOwnFlavors, variants: new Map() };
   return demand.choices;
 }
 
-/**
- * Builds a variant. The part of `minResources` that has no asks yet is charged to the flavor too.
- */
+/** Builds the variant of a demand in a flavor, by replacing each ask with its stand-in. */
 function newVariant(base: Demand, flavor: string): Demand {
   const { app, subgang, remainder } = base;
   if (!base.isGang)
@@ -116,14 +133,17 @@ function newVariant(base: Demand, flavor: string): Demand {
     app,
     base.asks.map((ask) => standIn(ask, flavor)),
   );
+  // The remainder gets the charges of the flavor too. `withRemainder` takes the total that the
+  // demand must reach, which is that of the asks plus the remainder.
   const rest = remainder && app.partition.flavors.charge(remainder, [flavor]);
   const whole = rest ? withRemainder(gang, totalOf([{ size: gang.total }, { size: rest }])) : gang;
+  // `subgang` names the part of a gang with nested groups that these asks start.
   return Object.assign(whole, { base, flavor }, optional("subgang", subgang));
 }
 
 /**
- * Creates the stand-in of an ask for a flavor. A member that has a node or a claim is returned as
- * it is.
+ * Creates the stand-in of an ask for a flavor. A member that is no longer pending needs none, and
+ * is returned as it is. So is an ask with a claim, which is capacity that is kept for it on a node.
  */
 export function standIn(original: MemberEntry, flavor: string): MemberEntry {
   const { app, shape, size, status, claim } = original;
@@ -134,6 +154,7 @@ export function standIn(original: MemberEntry, flavor: string): MemberEntry {
     app.partition.flavors.sizeIn(size, ownFlavorOf(shape) ?? flavor),
   );
   ask.status = status;
+  // Node filters see `asked`, so they get the same object for both.
   ask.asked = original.asked;
   ask.standsIn = { original, flavor };
   return ask;
@@ -142,5 +163,7 @@ export function standIn(original: MemberEntry, flavor: string): MemberEntry {
 /** Whether the cluster has any nodes in the flavor of a variant. */
 export function hasNodes({ app, total, flavor = noFlavor }: Demand): boolean {
   const { flavors } = app.partition;
+  // The cluster has capacity of `gpu@fast` only if it has a `fast` node with GPUs. A type without
+  // flavors has no charge, and the index -1 then finds no capacity.
   return total.types.some((type) => flavors.capacity[flavors.findCharge(type, flavor) ?? -1]);
 }

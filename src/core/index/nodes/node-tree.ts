@@ -11,8 +11,16 @@
 // *slot*, which indexes parallel typed arrays. Slot 0 means "none": it is the child of a leaf, the
 // parent of the root, and the result of a failed search.
 //
+// A search may be limited to a *subset* of the items, such as the nodes that a filter accepts. Idle
+// nodes that it refuses, such as tainted ones, have room, so the maxima cannot skip them. A subset
+// that is searched often is therefore *marked*: it gets one bit, which is set in each of its items
+// and in each subtree that has one. A search skips a subtree without that bit.
+//
 // The public methods come first. They are followed by the search, by linking and unlinking, and by
 // the rotations that keep the tree balanced.
+
+/** Stands for the bit of a subset that is not marked. A search with it skips no item. */
+const noMark = 0;
 
 /** For tests: the items of a subtree, and its stored maxima (`best`). */
 export interface Subtree<T> {
@@ -53,8 +61,8 @@ export class NodeTree<T extends { readonly id: string }> {
   /** The subsets that are marked in the tree, each with its bit. */
   private readonly subsets = new Map<Subset<T>, number>();
   /**
-   * How many items searches have visited in vain since the last marking, because their subset was
-   * not marked.
+   * How many items searches have visited only to find them outside an unmarked subset. It starts
+   * again at 0 whenever a subset is marked.
    */
   private unmarkedVisits = 0;
 
@@ -93,7 +101,7 @@ export class NodeTree<T extends { readonly id: string }> {
   insert(item: T, score: number, row: Float64Array): number {
     const slot = this.freeSlots.pop() ?? this.freshSlot();
     this.items[slot] = item;
-    // The new item has no marks, so the marks of all subsets are void.
+    // The new item has no marks, although it may be in a marked subset. So forget all marks.
     if (this.subsets.size > 0) this.subsets.clear();
     this.write(slot, score, row);
     this.link(slot);
@@ -129,16 +137,16 @@ export class NodeTree<T extends { readonly id: string }> {
    * @param within  the only items to consider
    */
   find(need: Float64Array, accepts: (item: T) => boolean, within?: Subset<T>): T | undefined {
-    // A marked subset prunes the search. Any other is tested item by item.
-    const bit = within === undefined ? 0 : this.bitOf(within);
-    if (within === undefined || bit !== 0)
+    const bit = within === undefined ? noMark : this.markIfWorthwhile(within);
+    if (within === undefined || bit !== noMark)
       return this.items[this.seek(this.root, need, accepts, bit)];
+    // The subset is not marked, so test it item by item, and count what that wastes.
     const acceptsWithin = (item: T): boolean => {
       if (within.has(item)) return accepts(item);
       this.unmarkedVisits += 1;
       return false;
     };
-    return this.items[this.seek(this.root, need, acceptsWithin, 0)];
+    return this.items[this.seek(this.root, need, acceptsWithin, noMark)];
   }
 
   /** The maximum of a column over all items. */
@@ -171,14 +179,15 @@ export class NodeTree<T extends { readonly id: string }> {
   }
 
   /**
-   * Returns the bit that marks a subset in the tree, or 0 if it is not marked. Idle nodes that a
-   * filter refuses, such as tainted ones, are neighbours in the order, so marks let a search skip
-   * them by the subtree. Marking reads all items, so a subset is marked only once searches have
-   * visited as many in vain.
+   * Returns the bit of a subset, and first marks the subset if that has become worthwhile. Marking
+   * reads all items, so it waits until searches have wasted as many visits. Until then, the result
+   * is `noMark`.
    */
-  private bitOf(subset: Subset<T>): number {
+  private markIfWorthwhile(subset: Subset<T>): number {
     const known = this.subsets.get(subset);
-    if (known !== undefined || this.unmarkedVisits < this.items.length) return known ?? 0;
+    if (known !== undefined) return known;
+    if (this.unmarkedVisits < this.items.length) return noMark;
+    // If all bits are taken, forget all subsets. `mark` overwrites what a reused bit has left.
     if (this.subsets.size === maxSubsets) this.subsets.clear();
     const bit = 1 << this.subsets.size;
     this.subsets.set(subset, bit);
@@ -205,7 +214,7 @@ export class NodeTree<T extends { readonly id: string }> {
    * Returns the first slot of a subtree whose row reaches `need` and whose item is accepted; 0 if
    * there is none.
    *
-   * @param bit  the mark that the item must have; 0 allows every item
+   * @param bit  the mark that the item must have; `noMark` allows every item
    */
   private seek(
     slot: number,
@@ -213,8 +222,10 @@ export class NodeTree<T extends { readonly id: string }> {
     accepts: (item: T) => boolean,
     bit: number,
   ): number {
+    // 1. Skip a subtree that is empty, has no item with the mark, or has too little in some column.
     if (slot === 0 || ((this.anyBits[slot] ?? 0) & bit) !== bit) return 0;
     if (!reaches(this.maxima, slot * this.columns, this.columns, need)) return 0;
+    // 2. Search in order: the left subtree, the item itself, and then the right subtree.
     const earlier = this.seek(this.left[slot] ?? 0, need, accepts, bit);
     if (earlier !== 0) return earlier;
     if (
@@ -280,6 +291,7 @@ export class NodeTree<T extends { readonly id: string }> {
     if (above === 0) this.root = slot;
     else if (goesRight) this.right[above] = slot;
     else this.left[above] = slot;
+    // In the ring, a right leaf comes directly after its parent, and a left leaf directly before.
     if (goesRight) this.join(above, slot, this.next[above] ?? 0);
     else this.join(this.previous[above] ?? 0, slot, above);
     return above;
@@ -293,12 +305,14 @@ export class NodeTree<T extends { readonly id: string }> {
     this.previous[after] = slot;
   }
 
-  /** Takes a slot out; where it has two children, the next one in order takes its place. */
+  /** Takes a slot out of the tree and the ring. */
   private unlink(slot: number): void {
     const before = this.previous[slot] ?? 0;
     const after = this.next[slot] ?? 0;
     if (this.left[slot] === 0 || this.right[slot] === 0) this.takeOut(slot);
     else {
+      // The slot has two children. The next item in order then has no left child, so it is easy to
+      // take out, and it moves into the place of the slot.
       this.takeOut(after);
       this.replaceWith(slot, after);
     }
@@ -322,7 +336,8 @@ export class NodeTree<T extends { readonly id: string }> {
     this.parent[left] = slot;
     this.parent[right] = slot;
     this.replaceChild(this.parent[old] ?? 0, old, slot);
-    // Keep the old values, so that changes are detected on the way up.
+    // `repairUpwards` stops where a subtree is unchanged. So `slot` first takes over the values
+    // that the ancestors were computed from, which are those of `old`.
     this.heights[slot] = this.heights[old] ?? 0;
     this.anyBits[slot] = this.anyBits[old] ?? 0;
     const { columns } = this;
@@ -330,10 +345,15 @@ export class NodeTree<T extends { readonly id: string }> {
     this.repairUpwards(slot);
   }
 
-  /** Rotates a slot above its parent. */
+  /**
+   * Rotates a slot above its parent, and keeps the order. A left child gets its parent as its right
+   * child, and its former right subtree (`between`) becomes the left one of that parent. For a
+   * right child, the sides are swapped.
+   */
   private rotateUp(slot: number): void {
     const above = this.parent[slot] ?? 0;
     const isLeft = this.left[above] === slot;
+    // `near` has the child links of the side on which the slot hangs, and `far` those of the other.
     const near = isLeft ? this.left : this.right;
     const far = isLeft ? this.right : this.left;
     const between = far[slot] ?? 0;

@@ -3,8 +3,9 @@
 // read-only views instead: a *site* for a node, and an `AskedMember` for an ask or allocation. The
 // views are built on first use, and cached until their subject changes.
 //
-// A host may keep counts of its own, such as pods per zone. So the views of a partition also list
-// the sites whose members have changed, and the host need not read every node in each call.
+// A host may keep counts of its own, such as pods per zone, and should not have to read every node
+// in each call to the core. So its callbacks also get a `PartitionSites`, which lists the sites
+// whose members have changed. If a pod is placed on one of 5,000 nodes, the host recounts that one.
 
 import { optional } from "../../base/optional.js";
 import { ascending } from "../../base/order.js";
@@ -15,15 +16,17 @@ import type { NodeID } from "../../model/node/node.js";
 import type { Size } from "../../model/resources/amounts.js";
 import type { Resources } from "../../model/resources/resources.js";
 
-/** The fields of a member that host callbacks see. */
+/** The fields of a member (an ask or an allocation) from which its view is built. */
 export interface HostMember {
+  /** What was declared about it, such as its key and its priority. */
   shape: MemberShape;
   size: Size;
   devices: DeviceAssignment | undefined;
-  /** Its cached form for host callbacks. */
+  /** The cache of its view; null until a callback needs it. */
   asked: AskedMember | null;
 }
 
+/** A member with the link to its partition, in which changes are listed. */
 interface PlacedMember extends HostMember {
   readonly app: { readonly partition: HostPartition };
 }
@@ -34,6 +37,7 @@ interface SiteSource extends Pick<Site, "id" | "attributes"> {
   readonly members: Set<HostMember>;
 }
 
+/** A node of the index, with its view. */
 interface HostNode extends SiteSource {
   readonly site: NodeSite;
 }
@@ -41,6 +45,7 @@ interface HostNode extends SiteSource {
 interface HostPartition {
   readonly name: string;
   readonly nodes: ReadonlyMap<NodeID, HostNode>;
+  /** Null until a callback needs it. Until then, no changes are listed. */
   sites: PartitionSites | null;
 }
 
@@ -48,6 +53,7 @@ interface HostPartition {
 export class NodeSite implements Site {
   readonly id: NodeID;
   readonly attributes: Readonly<Record<string, string>>;
+  /** The cache of `members`; null until it is read, and after a change. */
   private list: readonly AskedMember[] | null = null;
 
   constructor(private readonly node: SiteSource) {
@@ -81,7 +87,10 @@ export class PartitionSites implements Sites {
   /** Whether it has been passed to the host. */
   isSeen = false;
 
-  /** @param changedBefore  the `changed` of the object that this one follows */
+  /**
+   * @param changedBefore  the array `changed` of the previous object. A host that has read that
+   *   very array to its end has missed no change. Any other host must read `all` again.
+   */
   constructor(
     readonly partitionName: string,
     private readonly nodes: ReadonlyMap<NodeID, HostNode>,
@@ -89,8 +98,11 @@ export class PartitionSites implements Sites {
   ) {}
 
   /**
-   * Returns the object for the next call. One that the host has not seen stays in use, so that a
-   * call without filters loses no changes, unless it lists more changes than there are nodes.
+   * Returns the object for the next call to the core. That is normally a new one, with no changes.
+   *
+   * If no callback ran in this call, the host has not seen the changes, so this object stays in
+   * use. But once it lists more changes than there are nodes, it is replaced all the same. The host
+   * then reads all nodes, which is cheaper.
    */
   forNextCall(): PartitionSites {
     if (!this.isSeen && this.changed.length <= this.nodes.size) return this;
@@ -102,7 +114,10 @@ export class PartitionSites implements Sites {
   }
 }
 
-/** A member as passed to host callbacks. */
+/**
+ * Returns the view of a member. The cached one is replaced if its resources or devices have
+ * changed.
+ */
 export function askedMember(member: HostMember): AskedMember {
   const { resources } = member.size;
   if (member.asked?.resources !== resources || member.asked.devices !== member.devices) {
@@ -113,7 +128,7 @@ export function askedMember(member: HostMember): AskedMember {
   return member.asked;
 }
 
-/** A partition's nodes for host callbacks, cached for this call. */
+/** Returns a partition's nodes for a host callback, and records that the host has seen them. */
 export function sitesOf(partition: HostPartition): Sites {
   partition.sites ??= new PartitionSites(partition.name, partition.nodes);
   partition.sites.isSeen = true;
@@ -131,7 +146,7 @@ export function leaveNode(member: PlacedMember, node: HostNode): void {
   if (node.members.delete(member)) markSiteChanged(member.app.partition, node);
 }
 
-/** Tells the host that the members of a node have changed. */
+/** Drops the cached member list of a node's site, and lists the site as changed for the host. */
 export function markSiteChanged({ sites }: HostPartition, { site }: HostNode): void {
   site.renew();
   sites?.changed.push(site);

@@ -1,8 +1,8 @@
 // A *window* is a time in which a node is closed, as for maintenance, or booked for some queues,
-// like a Slurm reservation. A member may only start on a node if its *span*, the time for which it
-// will need the node, overlaps no window that excludes its leaf queue. For example, a node closes
-// from 12:00 to 14:00. At 10:00, a job with a limit of two hours may start there, and one with
-// three hours has to wait until 14:00.
+// like a Slurm reservation. A pod may only start on a node if its *span*, the time for which it
+// will need the node, overlaps no window that excludes its queue. For example, a node closes from
+// 12:00 to 14:00. At 10:00, a job with a limit of two hours may start there, and one with three
+// hours has to wait until 14:00. A `leaf` is the path of a job's queue, such as `root.ml.training`.
 //
 // This file first has that test for one window and one node. `NodeWindows` then answers questions
 // about all windows of a partition, above all when a blocked job could start (`findEnd`).
@@ -12,14 +12,11 @@ import type { Millis } from "../../base/time.js";
 import { endOfWindow, type NodeWindow } from "../../model/node/window.js";
 import { isBelow } from "../../model/queue/tree.js";
 
-/** The time for which a member needs its node. It may end exactly when a window starts. */
+/** The time for which a pod needs its node. It may end exactly when a window starts. */
 export interface Span {
   readonly from: Millis;
   readonly until: Millis;
-  /**
-   * An earlier, predicted end of work without a time limit. It counts in place of `until` against a
-   * window with `evict`, because such a window evicts the work if the prediction is wrong.
-   */
+  /** For work without a time limit: its predicted end, which is earlier than `until`. */
   readonly likelyUntil?: Millis | undefined;
 }
 
@@ -33,6 +30,8 @@ export interface WindowedNode {
  * window is not booked for that leaf or a queue above it.
  */
 export function excludes(window: NodeWindow, leaf: string, span: Span): boolean {
+  // Most windows leave running work alone, so work must surely end before they start. A window with
+  // `evict` preempts what still runs, so a predicted end is good enough for it.
   const { from, until, likelyUntil = until } = span;
   return (
     window.startAt < (window.evict ? likelyUntil : until) &&
@@ -57,7 +56,7 @@ interface Closing<N> {
   readonly closesAt: Millis;
 }
 
-/** After this many trials, `findEnd` tries only the last end. */
+/** Bounds the cost of `findEnd`. After this many tests, it skips to the last end of all windows. */
 const maxTrials = 64;
 
 /** The nodes of a partition that have windows, and the times at which these start and end. */
@@ -70,8 +69,8 @@ export class NodeWindows<N extends WindowedNode> {
     readonly queues: string[];
   } | null = null;
   /**
-   * The cache of `listClosings`, for one array of nodes and until the next window ends. Leaves with
-   * the same bookings share a list.
+   * The cache of `listClosings`; null after a change. It is valid for one array of nodes, and until
+   * the next window ends. Leaves for which the same windows are booked share a list.
    */
   private closings: {
     readonly nodes: readonly N[];
@@ -107,8 +106,8 @@ export class NodeWindows<N extends WindowedNode> {
   }
 
   /**
-   * Lists nodes with the time at which each next closes to a leaf, the latest first. For a node
-   * that is closed now, that time has passed.
+   * Lists nodes with the time at which each next closes to a leaf. The node that stays open longest
+   * comes first. For a node that is closed now, the time is in the past.
    */
   listClosings(nodes: readonly N[], leaf: string, now: Millis): readonly Closing<N>[] {
     if (this.closings?.nodes !== nodes || now >= this.closings.expiresAt) {
@@ -137,17 +136,20 @@ export class NodeWindows<N extends WindowedNode> {
   }
 
   /**
-   * Finds the first end of a window at which a span fits, if it is postponed to start then. Returns
-   * undefined if there is none.
+   * Finds when a job that windows block could start. Nodes only open when a window ends, so the
+   * result is the first end at which `fits` accepts the job's span, postponed to start then.
+   * Undefined if there is none.
    *
-   * A rolling upgrade has thousands of ends, so each trial tests a *run* of consecutive ones. It
-   * tests the time that all their postponed spans share, from the last start to the first finish.
-   * For a span of 5 hours and the ends 10:00, 11:00 and 12:00, that is 12:00 to 15:00. If that does
-   * not fit, no end of the run does. This also holds if the finish lies before the start: such a
-   * span overlaps only the windows that cover the whole gap.
+   * A rolling upgrade has thousands of ends, so one test covers a *run* of consecutive ends. Take a
+   * job of 5 hours, and the ends 10:00, 11:00 and 12:00. Whichever it starts at, it needs its nodes
+   * from 12:00 to 15:00. If that shared time does not fit, all three ends are ruled out.
    *
-   * @param fits  tests a span. It also gets the end that follows the run, which is infinite after
-   *   the last.
+   * For a job of 1 hour, the shared time runs backwards, from 12:00 to 11:00. The test is still
+   * right: such a span overlaps only a window that covers all of 11:00 to 12:00, and that window
+   * blocks each of the three starts.
+   *
+   * @param fits  tests a span. Its second argument is the first end after the run, or infinite if
+   *   there is none.
    */
   findEnd(
     { from, until, likelyUntil = until }: Span,
@@ -159,6 +161,7 @@ export class NodeWindows<N extends WindowedNode> {
     for (let first = 0, length = 1, trials = 0; first < ends.length; trials++) {
       if (trials === maxTrials) first = ends.length - 1;
       const next = Math.min(first + length, ends.length);
+      // The shared time goes from the last start of the run to the finish after its first start.
       const delayMs = endAt(first) - from;
       const span = {
         from: endAt(next - 1),
@@ -166,12 +169,16 @@ export class NodeWindows<N extends WindowedNode> {
         likelyUntil: likelyUntil + delayMs,
       };
       if (!fits(span, endAt(next))) {
-        // The whole run is ruled out. Go on with a longer one.
+        // The whole run is ruled out. Go on behind it, with a longer one.
         first = next;
         length *= 2;
-      } else if (next === first + 1) return span.from;
-      // The run may contain the answer. Try its first quarter.
-      else length = Math.ceil((next - first) / 4);
+      } else if (next === first + 1) {
+        // The run is a single end, so the test was exact.
+        return span.from;
+      } else {
+        // The run may contain the answer. Try its first quarter.
+        length = Math.ceil((next - first) / 4);
+      }
     }
     return undefined;
   }

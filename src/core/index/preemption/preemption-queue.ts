@@ -1,21 +1,18 @@
 // A search for victims is costly, and on a full cluster most searches fail. This file decides when
-// each *preemptor*, a pending ask that may preempt, searches. Equivalent asks of one application
-// form a *preemptor set*, of which only the first ask searches. A set is in one of three lists:
+// each *preemptor*, a pending ask (pod) that may preempt, searches. A failed search is repeated
+// only after the cluster has changed and a retry interval has passed. For example, a search fails
+// at 100 s, and the interval is 15 s. If an allocation ends at 105 s, the next search is due at
+// 115 s. If nothing changes, there is none.
+//
+// Equivalent asks of one application form a *preemptor set*, of which only the first ask searches.
+// A set is in one of three lists:
 // - `fresh`: it has not searched yet. It is due at `entitledAt`, usually after its queue's
 //   preemption delay.
-// - `awaitingRetry`: its search has failed. It is due again once the cluster has changed and the
-//   retry interval has passed since that search. This list has the asks that require a node, and
-//   those that use YuniKorn's search for one ask on one node.
-// - `awaitingRound`: its search has failed, and it uses the gang planner's search. All such sets
-//   are reviewed together in a *round*, which is due by the same rule. A round skips the sets that
-//   cannot succeed, so a backlog costs little.
-//
-// For example, a search fails at 100 s, and the retry interval is 15 s. If an allocation ends at
-// 105 s, the set is due at 115 s. If nothing changes, it never searches again.
-//
-// The queue also lists the *nominees*, which have preempted and wait for their victims to stop. And
-// it keeps the due times of two searches that repair gangs below their minimum: one among gangs
-// that block each other (a deadlock), and one among a gang's own surplus members.
+// - `awaitingRetry`: its search has failed, and it has a due time of its own. This is for the
+//   simple searches, for one ask on one node.
+// - `awaitingRound`: its search has failed, and is of the costlier kind that can place whole gangs.
+//   All such sets become due together, in a *round*. The caller skips the sets that cannot succeed,
+//   so a backlog costs little.
 //
 // In this file, `M` is the type of an ask.
 
@@ -42,7 +39,7 @@ export interface Preemptor<M extends Preemptor<M>> {
 /** The policy by which the preemption queue admits, orders and groups asks. */
 export interface PreemptorRules<M> {
   mayPreempt(ask: M): boolean;
-  /** Whether it has preempted, and waits for its victims. */
+  /** Whether it is a *nominee*: it has preempted, and waits for its victims to stop. */
   isNominee(ask: M): boolean;
   /** Whether its failed search is repeated in a round, rather than on its own timer. */
   retriesInRounds(ask: M): boolean;
@@ -92,7 +89,7 @@ interface DueSearch<M> {
   readonly ask: M;
 }
 
-/** The preemptor sets that have changed, and the applications whose rank has. */
+/** The preemptor sets that have changed, and the applications whose place in their queue has. */
 interface Changes<M extends Preemptor<M>> {
   readonly sets: Set<PreemptorSet<M>>;
   readonly reranked: Set<M["app"]>;
@@ -104,15 +101,22 @@ export class PreemptionQueue<M extends Preemptor<M>> {
   changedAt: Millis;
   /** When the last round took place; 0 while no preemptor waits for one. */
   retriedAt: Millis;
-  /** When gangs that block each other may next search for victims; 0: at once. */
+  /**
+   * Two gangs that both lack members may each have the nodes that the other needs. A separate
+   * search resolves such a deadlock. This is when it may next run; 0: at once.
+   */
   deadlockSearchAt: Millis;
-  /** When degraded gangs next search their own surplus members; undefined: at once. */
+  /**
+   * A gang may lack members in one task group, and have more than its minimum in another. A
+   * separate search tests whether evicting that surplus would make it whole. This tells when it
+   * next runs; undefined: at once.
+   */
   surplusSearch: SurplusSearch | undefined;
-  /** Whether nodes or allocations changed since the last `recordChange`. */
+  /** Callers set this when nodes or allocations change. `recordChange` reads and clears it. */
   hasChanged = false;
   /**
-   * The changes for `DuePreemptors`, a sorted cache of the due sets. Null while no such cache reads
-   * them.
+   * Collects changes for a cache outside this file, which keeps the due sets sorted and calls
+   * `takeChanges`. Null while there is no such cache.
    */
   changes: Changes<M> | null = null;
   /** The asks that wait for their victims, the oldest claim first. */
@@ -146,15 +150,17 @@ export class PreemptionQueue<M extends Preemptor<M>> {
   }
 
   /**
-   * Turns `hasChanged` into the time of a change, so that failed searches become due again. Times
-   * that no preemptor needs any more are reset to 0.
+   * If the cluster has changed (`hasChanged`), records `now` as the time of that change, so that
+   * failed searches of every kind become due again.
    */
   recordChange(now: Millis): void {
+    // 1. The searches of preemptor sets. A time is reset to 0 once no set waits that would read it.
     if (this.awaitingRound.size === 0) this.retriedAt = 0;
     if (this.awaitingRetry.size + this.awaitingRound.size === 0) this.changedAt = 0;
     else if (this.hasChanged) this.changedAt = now;
+    // 2. The search for a deadlock.
     if (this.hasChanged) this.resumeDeadlockSearch(now);
-    // A change also brings the search among surplus members forward, to the end of its pause.
+    // 3. The search among surplus members. It moves up to `pausedUntil`, its earliest allowed time.
     const { surplusSearch: search } = this;
     if (this.hasChanged && search !== undefined && search.dueAt > search.pausedUntil)
       this.surplusSearch = Object.freeze({ ...search, dueAt: search.pausedUntil });
@@ -162,15 +168,19 @@ export class PreemptionQueue<M extends Preemptor<M>> {
   }
 
   /**
-   * Brings the next search for a deadlock forward to the end of the present period. That search
-   * reads all gangs below their minimum, so changes cause only one in each period.
+   * Brings the next search for a deadlock forward, to the next multiple of five minutes. That
+   * search reads all gangs below their minimum, so any number of changes before then cause only
+   * one.
    */
   resumeDeadlockSearch(now: Millis): void {
     const periodEnd = now - (now % deadlockPeriodMs) + deadlockPeriodMs;
     this.deadlockSearchAt = Math.min(this.deadlockSearchAt, periodEnd);
   }
 
-  /** Lets one gang search its surplus members again at once. */
+  /**
+   * Lets one gang search its surplus members again at once, by adding its application id to
+   * `changed`. While `surplusSearch` is undefined, all gangs may do so anyway.
+   */
   resumeSurplusSearch(id: string): void {
     const { surplusSearch: search } = this;
     if (search !== undefined && !search.changed.includes(id))
@@ -186,17 +196,23 @@ export class PreemptionQueue<M extends Preemptor<M>> {
    * a round.
    */
   get roundAt(): Millis {
+    // The list is sorted by the time of the failed search, so its first set has the oldest.
     const soughtAt = this.awaitingRound.first?.soughtAt ?? Number.POSITIVE_INFINITY;
     const lastAt = Math.max(soughtAt, this.retriedAt);
     return lastAt <= this.changedAt ? this.retryAt(lastAt) : Number.POSITIVE_INFINITY;
   }
 
-  /** Whether a preemptor's search failed before `now`, and the cluster has changed since. */
+  /**
+   * Whether a preemptor's search failed before `now`, and the cluster has changed at that time or
+   * later. The retry interval is not checked here.
+   */
   mayRetry({ soughtAt }: M, now: Millis): boolean {
     return soughtAt !== null && soughtAt <= Math.min(this.changedAt, now - 1);
   }
 
-  /** Adds a pending ask, if it can preempt or has done so. */
+  /**
+   * Adds a pending ask to the nominees if it is one, and to its preemptor set if it may preempt.
+   */
   enter(ask: M): void {
     if (this.rules.isNominee(ask)) this.nominees.insert(ask);
     if (!this.rules.mayPreempt(ask)) return;
@@ -220,9 +236,10 @@ export class PreemptionQueue<M extends Preemptor<M>> {
   }
 
   /**
-   * Reindexes a pending ask.
+   * Takes an ask out, and adds it again if it is still pending.
    *
-   * @param change  updates its sort keys; absent if only its eligibility has changed
+   * @param change  updates its sort keys in between; absent if only its right to preempt has
+   *   changed
    */
   reindex(ask: M, change: () => void = () => {}): void {
     this.leave(ask);
@@ -230,24 +247,26 @@ export class PreemptionQueue<M extends Preemptor<M>> {
     if (ask.status === "pending") this.enter(ask);
   }
 
-  /** Records when a preemptor's search failed; null: it is due again. */
+  /** Records when a preemptor's search failed. Null makes it count as one that has not searched. */
   setSoughtAt(ask: M, at: Millis | null): void {
-    const set = (): void => {
+    const change = (): void => {
       ask.soughtAt = at;
     };
-    if (ask.preemptorSet === null) this.reindex(ask, set);
-    else this.updateSet(ask.preemptorSet, set);
+    if (ask.preemptorSet === null) this.reindex(ask, change);
+    else this.updateSet(ask.preemptorSet, change);
   }
 
   /**
    * Lists the first ask of each set that may search now, except for the sets that wait for a round.
    *
-   * @param after  leaves out the first searches that were already due at this time
+   * @param after  a time at which the caller has listed them before. Fresh sets that were already
+   *   due then are left out.
    */
   due(now: Millis, after: Millis = Number.NEGATIVE_INFINITY): readonly M[] {
     const due: M[] = [];
     for (const searches of [this.firstSearches(after), this.retries()]) {
       for (const { at, ask } of searches) {
+        // Both lists are sorted by time, so the rest is not due either.
         if (at > now) break;
         due.push(ask);
       }
@@ -259,6 +278,7 @@ export class PreemptionQueue<M extends Preemptor<M>> {
   isDue({ first, entitledAt, soughtAt }: PreemptorSet<M>, now: Millis): boolean {
     if (first === undefined) return false;
     if (soughtAt === null) return entitledAt <= now;
+    // Its search has failed. A round has a due time of its own, `roundAt`.
     if (this.rules.retriesInRounds(first)) return false;
     return soughtAt <= this.changedAt && this.retryAt(soughtAt) <= now;
   }
@@ -294,6 +314,7 @@ export class PreemptionQueue<M extends Preemptor<M>> {
 
   /** Yields the sets that have not searched yet and become due after a time, the earliest first. */
   private *firstSearches(after: Millis): Generator<DueSearch<M>> {
+    // No set has so high an arrival number, so the list starts behind all that are due at `after`.
     for (const { first, entitledAt } of this.fresh.from({
       entitledAt: after,
       arrival: Number.MAX_VALUE,
@@ -320,13 +341,15 @@ export class PreemptionQueue<M extends Preemptor<M>> {
    */
   private *retries(): Generator<DueSearch<M>> {
     for (const { first, soughtAt } of this.awaitingRetry) {
+      // From the first set that searched after the last change on, none has seen a change.
       if (first === undefined || soughtAt === null || soughtAt > this.changedAt) return;
       yield { at: this.retryAt(soughtAt), ask: first };
     }
   }
 
   /**
-   * When a failed search may be repeated. That is at least 1 ms later, or a call would never end.
+   * When a failed search may be repeated. That is at least 1 ms later, even with an interval of 0.
+   * Otherwise it would be due again at once, and the scheduler would loop.
    */
   private retryAt(soughtAt: Millis): Millis {
     return soughtAt + Math.max(1, this.retryMs);
@@ -338,10 +361,13 @@ export class PreemptionQueue<M extends Preemptor<M>> {
    */
   private updateSet(preemptorSet: PreemptorSet<M>, change: () => void): void {
     this.changes?.sets.add(preemptorSet);
+    // Take the set out while it has its old sort keys. Only after a failed search can it be in
+    // `classes`.
     if (preemptorSet.asks.size > 0) this.listOf(preemptorSet).remove(preemptorSet);
     if (preemptorSet.soughtAt !== null) this.classes.delete(preemptorSet);
     change();
     preemptorSet.refresh();
+    // Put it back under its new keys.
     if (this.listOf(preemptorSet) === this.awaitingRound) this.classes.add(preemptorSet);
     if (preemptorSet.asks.size > 0) this.listOf(preemptorSet).insert(preemptorSet);
   }

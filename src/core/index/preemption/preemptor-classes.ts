@@ -1,11 +1,14 @@
-// Failed searches for victims are retried together, in a *round*. A backlog often has many equal
-// jobs, and if the first finds no victims, the others would not either. This file groups them into
-// *preemptor classes*, so that a round retries only the first few of each. For example, 500 waiting
+// Failed searches for preemption victims are retried together, in a *round*. A backlog often has
+// many equal jobs, and if the first finds no victims, the rest would not either. This file groups
+// them into *classes*, so that a round retries only the first few of each. For example, 500 waiting
 // jobs of one leaf queue that each need 8 GPUs at the same priority form one class.
 //
-// The items of a class are *preemptor sets*: the equivalent pending asks of one application. A
-// set's *demand* is the list of asks that must start together with its first ask. Sets are
-// classified lazily: a change only marks the application, and the next reader sorts its sets again.
+// What is classified is a *preemptor set*: the equivalent pending asks (pods) of one application.
+// Two sets share a class if they search for equal *demands*. A demand is the list of asks that must
+// start together, which is the minimum of a gang or a single ask.
+//
+// Sets are classified lazily. A change only marks the application, and the next call of `list` or
+// `from` classifies its sets again.
 
 import { must } from "../../base/fail.js";
 import { OrderedList } from "../../base/ordered-list.js";
@@ -18,10 +21,17 @@ import type { PreemptorSet } from "./preemption-queue.js";
 /** The first ask of a preemptor set, with the keys by which it was sorted into its class. */
 export interface Classified {
   readonly ask: MemberEntry;
-  /** The key of its class. If it is comparable to no other set, the ask itself is the key. */
+  /**
+   * The key of its class. A set that cannot be compared has the ask itself as its key, and so is
+   * alone in its class.
+   */
   readonly key: string | MemberEntry;
-  /** Null if it requires a node, or its search depends on the rest of its application. */
+  /**
+   * The leaf queue under which `list` finds it. Null if it cannot be compared, or requires a
+   * particular node. It is then always listed.
+   */
   readonly leaf: QueueEntry | null;
+  /** The sort keys within a class: the application's place in its leaf, then the ask's arrival. */
   readonly rank: ApplicationRank;
   readonly arrival: number;
 }
@@ -30,8 +40,9 @@ export interface Classified {
 export type PreemptorClass = OrderedList<Classified>;
 
 /**
- * The preemptor sets that wait for a round, by class. Classes follow from the rows alone, so they
- * ignore node filters. Read them only after the applications have been reindexed.
+ * The preemptor sets that wait for a round, by class. Classes ignore the node filters of the
+ * program that embeds the scheduler, so the caller must compare those itself. Read classes only
+ * after the applications have been reindexed, which updates their ranks.
  */
 export class PreemptorClasses {
   private readonly byKey = new Map<Classified["key"], PreemptorClass>();
@@ -50,11 +61,12 @@ export class PreemptorClasses {
     this.changed.add(set.app);
   }
 
-  /** Removes a set, if it was added. */
+  /** Removes a set, if it was added. With its last set, the application is forgotten too. */
   delete(set: PreemptorSet<MemberEntry>): void {
     const sets = this.setsOf.get(set.app);
     this.takeOut(sets?.get(set) ?? null);
-    if (!sets?.delete(set) || sets.size > 0) return;
+    if (!sets?.delete(set)) return;
+    if (sets.size > 0) return;
     this.setsOf.delete(set.app);
     this.changed.delete(set.app);
   }
@@ -75,7 +87,10 @@ export class PreemptorClasses {
     );
   }
 
-  /** Lists the class of an ask from its position on; nothing if it is comparable to no other. */
+  /**
+   * Lists the sets of an ask's class, from the ask's own place in the order to the end. The list is
+   * empty if the ask cannot be compared.
+   */
   from(ask: MemberEntry): Iterable<Classified> {
     const entry = classify(ask);
     if (entry.key === ask) return [];
@@ -103,7 +118,10 @@ export class PreemptorClasses {
     this.changed.clear();
   }
 
-  /** Removes an entry from its class, and deletes the class if it is then empty. */
+  /**
+   * Removes an entry from its class, and deletes the class if it is then empty. Null, for a set
+   * that is not classified yet, does nothing.
+   */
   private takeOut(entry: Classified | null): void {
     if (entry === null) return;
     const list = this.byKey.get(entry.key);
@@ -120,33 +138,41 @@ export class PreemptorClasses {
 function classify(ask: MemberEntry): Classified {
   const rank = must(ask.app.rank ?? undefined, "a pending application has a rank");
   const demand = findComparableDemand(ask);
-  const isPlain = demand?.asks.every(({ shape }) => shape.requiredNode === null);
-  const leaf = isPlain ? ask.app.queue : null;
+  const mayUseAnyNode = demand?.asks.every(({ shape }) => shape.requiredNode === null);
+  const leaf = mayUseAnyNode ? ask.app.queue : null;
   return { ask, leaf, rank, arrival: ask.shape.arrival, key: demand ? keyOf(demand) : ask };
 }
 
 /**
- * The demand for which an ask would search. Undefined if the search also depends on the rest of its
- * application, such as running members or capacity that is kept for it.
+ * Returns the demand for which an ask would search. Undefined if the ask cannot be compared,
+ * because more than that demand decides whether its search succeeds.
  */
 function findComparableDemand(ask: MemberEntry): Demand | undefined {
   const { app, shape, claim } = ask;
+  // The application already has capacity: running members or placeholders, asks that have preempted
+  // (`nominatedCount`), or capacity that is kept for members yet to come (`heldPlaces`).
   if (app.realCount + app.placeholderCount + app.nominatedCount > 0 || app.heldPlaces !== null)
     return undefined;
+  // Capacity is kept for the ask itself (`claim`), or its gang has nested or optional groups
+  // (`tree`), or the gang waits in a line of unstarted gangs that start in order (`usesStartGate`).
   if (claim !== null || app.gangState?.tree || usesStartGate(app)) return undefined;
   const { placeholder, taskGroupName: group } = shape;
+  // The demand is that of the gang, if one is ready to start. Otherwise it is that of the ask, if
+  // the ask may be placed alone (`placement`). `fresh` says that the ask has no claim.
   const eligibility = eligibilityOf({ app, placeholder, group, reservationStatus: "fresh" });
   return findGangDemand(app) ?? (eligibility === "placement" ? demandOfAsk(ask) : undefined);
 }
 
-/**
- * The key of a class: the leaf, the demand's rights to preempt, the application's state and limits,
- * and what the demand needs of the nodes.
- */
+/** Builds the key of a class, from everything that must be equal for two searches to end alike. */
 function keyOf(demand: Demand): string {
   const { app, asks, priority, isGang, key } = demand;
+  // `priority` is the highest among the demand's asks.
   const lowest = asks.reduce((least, { shape }) => Math.min(least, shape.priority), priority);
+  // A confined ask may only run within the guarantee of its queue.
   const confined = asks.some(isConfined) ? asks.map(isConfined) : "";
+  // `tier` tells whether the application repairs a gang, or adds members above its minimum.
   const rights = `${lowest} ${priority} ${mayPreemptOthers(demand)} ${confined} ${app.rank?.tier}`;
+  // `eligibilityFlags` encodes the application's state, `limitKey` its user and group limits, and
+  // `key` what the demand needs of the nodes.
   return `${app.queue.path} ${rights} ${app.eligibilityFlags} ${app.limitKey} ${isGang} ${key}`;
 }

@@ -4,6 +4,10 @@
 // if it has `minMember` members of its own, `minGroups` satisfied children, and `minTotalMembers`
 // members in itself and its satisfied descendants.
 //
+// An *ask* is a pending member. Each task group is a `GroupNode`, which is no cluster node. Its
+// `asks` are those that could add a member, `available` is their number, and `missing` is how many
+// members it lacks for its `minMember`.
+//
 // The choice is greedy. `choose` first takes every ask. `trim` then goes down the tree, and leaves
 // out each group that is not needed, the largest first, and after that single asks. So no ask of
 // the result can be spared, although a smaller choice may exist.
@@ -33,14 +37,18 @@ export class Chooser {
     readonly subgang: GroupNode,
   ) {
     this.nodes = subgang.listSubtree();
+    // To leave out the largest groups first, each group needs a weight. `totals` is what all asks
+    // of the subgang need together, by resource type.
     const totals: Amounts = [];
     for (const { asks } of this.nodes) for (const { size } of asks) addTo(totals, size);
-    // An ask weighs its dominant share of what all asks need. One that has preempted (a nomination)
-    // weighs nothing, because capacity is already kept for it.
+    // An ask weighs its largest fraction of these totals: with 8 of 32 GPUs and 1 of 100 CPUs, it
+    // weighs 0.25. An ask with a nomination has preempted, and capacity is already kept for it. It
+    // weighs nothing, so that it tends to stay in the choice.
     const weightOf = ({ size, claim }: MemberEntry): number =>
       claim?.kind === "nomination"
         ? 0
         : Math.max(0, ...size.types.map((type, i) => (size.amounts[i] ?? 0) / (totals[type] || 1)));
+    // A group weighs the least that it takes to satisfy it.
     const weights = this.listLeast(weightOf, (node) => node.available);
     for (const node of this.nodes) {
       // Two infinite weights give NaN, which counts as a tie.
@@ -55,8 +63,9 @@ export class Chooser {
    * Takes every ask within the limits, and then leaves out what is not needed, the largest first.
    *
    * @param limitOf  how many asks a group may contribute; by default, all that could add a member
-   * @param twinOf  an equal, earlier sibling of a group. Equal groups are interchangeable, so they
-   *   are only chosen in order, which spares the caller equivalent choices.
+   * @param twinOf  returns a group's *twin*, an equal sibling that was declared before it, if any.
+   *   With three equal replicas, choosing the second alone is no different from choosing the first.
+   *   So a group never goes ahead of its twin, and the caller does not try the same thing twice.
    * @returns undefined if no choice within the limits satisfies the subgang
    */
   choose(
@@ -64,8 +73,10 @@ export class Chooser {
     twinOf?: (node: GroupNode) => GroupNode | undefined,
   ): Choice | undefined {
     const draft = new Draft(this.tree, this.subgang);
+    // 1. Give each group as many asks as it may have. A twin is filled before the later sibling.
     const fill = (node: GroupNode): void => {
       const twin = node === this.subgang ? undefined : twinOf?.(node);
+      // If the limits leave the twin unsatisfied, this group and its descendants get nothing.
       if (twin !== undefined && !draft.tallies.isSatisfied(twin)) return;
       // A group without children gets no more asks than its twin.
       const most =
@@ -75,6 +86,7 @@ export class Chooser {
     };
     fill(this.subgang);
     if (!draft.tallies.isSatisfied(this.subgang)) return undefined;
+    // 2. Leave out what is not needed, and return the groups that still contribute.
     this.trim(draft, this.subgang);
     return new Map(
       this.nodes.flatMap((node) => (draft.get(node) > 0 ? [[node, draft.get(node)] as const] : [])),
@@ -83,7 +95,12 @@ export class Chooser {
 
   /**
    * Computes, for each group, a lower bound on the total weight of the asks that would satisfy it.
+   * For example, a group lacks 2 members whose asks weigh 1 each, and needs one of two children
+   * with the bounds 3 and 5. Its bound is 1 + 1 + 3.
+   *
    * The bound is infinite if the limits leave it too few asks for `minMember` or `minGroups`.
+   *
+   * @param limitOf  how many of its asks a group may use
    */
   listLeast(
     weightOf: (ask: MemberEntry) => number,
@@ -99,24 +116,27 @@ export class Chooser {
       const { children, missing, minGroups } = node;
       const own = node.asks.slice(0, limitOf(node)).map(weightOf);
       const ofChildren = children.map((child) => least.get(child) ?? 0);
+      // 1. The bound from `minMember` and `minGroups`: the asks for the group's own missing
+      // members, and its lightest children.
       const parts = [...own.slice(0, missing), ...ofChildren.sort(byValue).slice(0, minGroups)];
+      const byParts =
+        parts.length < missing + minGroups ? impossible : parts.reduce((a, b) => a + b, 0);
+      // 2. The bound from `minTotalMembers`: each member that the subtree lacks for it weighs at
+      // least as much as the subtree's lightest ask.
       const lightestAsk = [
         ...own,
         ...children.map((child) => lightest.get(child) ?? impossible),
       ].reduce((a, b) => Math.min(a, b), impossible);
-      const count = children.reduce(
+      const present = children.reduce(
         (sum, child) => sum + (presentWithin.get(child) ?? 0),
         node.running.size + node.succeeded,
       );
-      // One bound adds up the group's own missing members and its `minGroups` lightest children.
-      const byParts =
-        parts.length < missing + minGroups ? impossible : parts.reduce((a, b) => a + b, 0);
-      // The other fills `minTotalMembers` with copies of the lightest ask.
       const byTotal =
-        count < node.minTotalMembers ? (node.minTotalMembers - count) * lightestAsk : 0;
+        present < node.minTotalMembers ? (node.minTotalMembers - present) * lightestAsk : 0;
+      // 3. Both bounds hold, so the larger one counts.
       least.set(node, Math.max(byParts, byTotal));
       lightest.set(node, lightestAsk);
-      presentWithin.set(node, count);
+      presentWithin.set(node, present);
     }
     return least;
   }
@@ -162,8 +182,8 @@ class Draft {
   }
 
   /**
-   * Leaves out all asks of some groups, if `parent` and its ancestors stay satisfied. Otherwise it
-   * changes nothing, and returns false.
+   * Leaves out all asks of some groups and returns true, if `parent` and its ancestors stay
+   * satisfied without them. Otherwise it changes nothing, and returns false.
    */
   tryWithout(nodes: readonly GroupNode[], parent: GroupNode): boolean {
     const before = nodes.map((node) => [node, this.get(node)] as const);
