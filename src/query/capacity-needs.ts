@@ -150,6 +150,7 @@ export function capacityNeeds(
       const app = partition.applications.get(applicationID);
       if (app === undefined) continue;
       const demands = wantsNodes ? selectDemands(demandsByApp.get(app) ?? []) : [];
+      // `placesFor` lists the held places whose capacity a demand may use.
       const takenPlaces = new Set(demands.flatMap(placesFor));
       needs.set(applicationID, {
         demands: demands.map((demand) => describeDemand(view, demand)),
@@ -194,7 +195,8 @@ export function slotsByNode(
  *   in its domains.
  */
 function selectDemands(demands: readonly Demand[]): readonly Demand[] {
-  // `live` counts the running members. `topologyKey` is empty without a topology request.
+  // All demands belong to one application. `live` counts the running members of its gang, and
+  // `topologyKey` is empty without a topology request.
   const { live = 0, topologyKey } = demands[0]?.app.gangState ?? {};
   const gangDemands = demands.filter(({ isGang }) => isGang);
   if (gangDemands.length > 0) return gangDemands.slice(0, live > 0 ? maxDemands : 1);
@@ -209,7 +211,8 @@ function describeDemand(view: View, demand: Demand): NodeDemand {
   const describeAsk = (ask: MemberEntry) =>
     members.getOrInsertComputed(ask, () => describeMember(ask));
   // A cohort is the planner's form of a `DomainGroup`. Its anchors are the nodes of its running
-  // members, which leave at most one domain of a required level allowed.
+  // members, which leave at most one domain of a required level allowed. Any node of that domain
+  // has the attributes that identify it, so the first is taken.
   const describeGroup = (cohort: Cohort): DomainGroup => ({
     asks: cohort.asks.map(describeAsk),
     levels: cohort.required ? keysDownTo(partition.topologyLevels, cohort.required) : [],
@@ -229,6 +232,7 @@ function describeDemand(view: View, demand: Demand): NodeDemand {
     subgang: demand.subgang?.name ?? "",
     group: describeGroup(cohortOf(demand)),
     first: describeAsk(demand.first),
+    // What `minResources` has beyond the sum of the asks.
     remainder: demand.remainder && excessOf(submission.gang?.minResources ?? {}, sumOf(asked)),
     closedNodes: [...partition.nodes.values()]
       .filter((node) => node.windows && refuse(node))
@@ -262,6 +266,8 @@ function isWithinQuota({ app, size }: MemberEntry): boolean {
   // The recovery queue takes the applications that must be accepted although no placement rule
   // gives them a queue. No nodes are kept for those.
   if (app.queue.path === recoveryPath) return false;
+  // A scope is a queue, user or group, and its headroom is negative if it is over its maximum. The
+  // maximum of the root (`isCluster`) is only the size of the cluster, and so is no quota.
   const quotas = app.scopes.filter(({ max, isCluster }) => max !== null && !isCluster);
   return quotas.every((scope) => size.types.every((type) => headroomAt(scope, type) >= 0));
 }

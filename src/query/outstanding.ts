@@ -184,22 +184,27 @@ class OutstandingPass {
   /** Evaluates all units, and undoes the trial placements afterwards. */
   run(): Outstanding {
     const { name: partitionName, queues } = this.partition;
+    // 1. List the units, leaf by leaf. `unitsOf` already gives a unit its reason (`because`) if new
+    //    nodes would not help it even alone. In a stopped queue, that is the reason of all units.
     const leaves = [...queues.values()].filter(({ applications }) => applications.size > 0);
     const units = leaves.sort(byPath).flatMap((leaf) => {
       const because = whyStopped(this.partition, leaf);
       const inLeaf = unitsOf(leaf, this.chooseGroups);
       return because === undefined ? inLeaf : inLeaf.map(({ asks }): Unit => ({ asks, because }));
     });
-    // The order of evaluation decides which units get the quota. First come the holders.
+    // 2. Evaluate the holders, in the order of their reservations, because the units that are
+    //    evaluated first get the quota. A reservation may name a copy of an ask in one flavor, and
+    //    `originalOf` gives the ask itself.
     const holderUnits = units.filter(({ asks }) => asks[0]?.app.reservation);
     for (const { demand } of this.partition.reservations.all) {
       const holder = holderUnits.find(({ asks }) => asks.includes(originalOf(demand.first)));
       if (holder !== undefined) this.evaluate(holder);
     }
-    // Second come all units that are not surplus. Only a surplus unit, which may also be a further
-    // optional group, has a `minimum`: the unit that must start before it.
+    // 3. Evaluate all units that are not surplus. Only a surplus unit, which may also be a further
+    //    optional group, has a `minimum`: the unit that must start before it. Its entry in
+    //    `verdicts` is never read. A holder gets its remembered verdict, and takes no quota again.
     const verdicts = units.map((unit) => (unit.minimum ? undefined : this.evaluate(unit)));
-    // Last come the surplus units, while the result is written in the original order.
+    // 4. Evaluate the surplus units, and write all results in the order of step 1.
     units.forEach((unit, i) => {
       this.addToResult(unit.asks, unit.minimum ? this.evaluate(unit) : verdicts[i]);
     });
@@ -217,17 +222,22 @@ class OutstandingPass {
    */
   private readonly chooseGroups = (first: Demand): Demand => {
     const { view, newNodes } = this;
-    // A gang that has preempted for these groups keeps them.
+    // A nomination is a node that is kept for an ask while its victims stop. A gang that has
+    // preempted for these groups keeps them. `hasAlternatives` is false if there is no choice.
     const isNominated = first.asks.some(({ claim }) => claim?.kind === "nomination");
     if (isNominated || !hasAlternatives(first)) return first;
     const succeeds = (demand: Demand): boolean => {
+      // A demand that has yet to get a flavor succeeds if it does in any one.
       if (needsFlavor(demand)) return variantsOf(demand).some(succeeds);
       // New nodes can remove a shortage of the cluster, but not one of a queue, user or group.
       if (findDemandShortage(demand)?.scope.isCluster === false) return false;
+      // Without shapes, any demand is taken to fit. `[]` ignores reservations. The rollback loses
+      // no other placement, because groups are chosen before any unit is evaluated.
       const isPlaced = newNodes?.place(demand, []) ?? true;
       newNodes?.rollback();
       return isPlaced;
     };
+    // The likeliest choice is the one that is closest to its start on the existing nodes.
     const likeliest = likeliestChoice(view, first).demand;
     if (succeeds(likeliest)) return likeliest;
     const found = searchChoices(view, first, { budget: maxCostlyTrials, succeeds });
@@ -250,11 +260,13 @@ class OutstandingPass {
    */
   private evaluate(unit: Unit): LeftOutReason | undefined {
     const app = unit.asks[0]?.app;
-    // Only the units of holders and gangs are evaluated more than once, so no other is remembered.
+    // `run` visits a holder twice, and each surplus unit visits its gang's minimum again. Any other
+    // unit is evaluated only once, so its verdict need not be remembered.
     if (!app?.gangState && !app?.reservation) return unit.because ?? this.tryUnit(unit);
     return this.verdicts.getOrInsertComputed(unit, () => {
       const minimumVerdict = unit.minimum && this.evaluate(unit.minimum);
-      // Preemption frees nodes only for the minimum. The surplus waits for that minimum to start.
+      // The minimum has preempted, and waits for its victims to stop (`nominated`). That frees no
+      // nodes for the surplus, whose reason is therefore that it waits for its own application.
       if (minimumVerdict?.kind === "nominated") return { kind: "own-application" };
       return unit.because ?? minimumVerdict ?? this.tryUnit(unit);
     });
@@ -266,10 +278,12 @@ class OutstandingPass {
    */
   private tryUnit({ asks: [first], minimum, demand: chosen }: Unit): LeftOutReason | undefined {
     if (first === undefined) return undefined;
-    // A surplus member is tried alone. Any other ask is tried with the minimum of its gang, if any.
+    // A unit with optional groups brings its `chosen` demand. Otherwise, a surplus member is tried
+    // alone (`demandOfAsk`), and any other ask with the minimum of its gang, if it has one.
     const demand =
       chosen ?? (minimum === undefined ? demandFor(this.view, first) : demandOfAsk(first));
     let reason: LeftOutReason | undefined;
+    // `demandFor` may have picked a flavor. `baseOf` undoes that, so that all are considered.
     for (const variant of this.variantsToTry(baseOf(demand))) {
       const variantReason = this.tryVariant(variant);
       if (variantReason === undefined) return undefined;
@@ -289,8 +303,9 @@ class OutstandingPass {
     const likely = all.filter((each) => {
       // Surplus members join their minimum in its flavor.
       if (planned) return each.flavor === planned;
-      // `otherFlavor` stands for nodes that match no configured flavor. Without shapes, new nodes
-      // are taken to be like those that exist, so it counts only if such nodes exist.
+      // `otherFlavor` stands for nodes that match no configured flavor. With shapes (`newNodes`),
+      // every flavor is tried. Without them, new nodes are taken to be like those that exist, so
+      // `otherFlavor` is tried only if such nodes exist.
       return this.newNodes || each.flavor !== otherFlavor || hasNodes(each);
     });
     return likely.length > 0 ? likely : all;
@@ -302,22 +317,28 @@ class OutstandingPass {
    */
   private tryVariant(demand: Demand): LeftOutReason | undefined {
     const { first, flavor } = demand;
-    // No node can be added if the demand accepts no flavor, or the shim no longer requests this
-    // one.
+    // 1. No node can be added if the demand accepts no flavor, or if the shim has stopped
+    //    requesting nodes of this flavor for the application.
     if (flavor === noFlavor || this.isWithdrawn?.(demand.app.submission.id, flavor))
       return { kind: "no-shape" };
+    // 2. List the reservations that the demand could delay. One whose holder has already passed
+    //    does not count, because the quota and nodes of that holder are already taken.
     const blocking = blockingReservations(this.view, demand).filter(
       (entry) => !this.servedReservations.has(entry),
     );
-    // Find a queue, user or group that has too little quota left, has the rest reserved for a
-    // holder, or has no application slot. Slots count only with `isWithdrawn`, and `takeSlots`
-    // takes them if they are free.
+    // 3. Find a queue, user or group that blocks the demand, in one of three ways:
     const full =
+      // Too little quota is left after the units that have passed.
       this.usage.findFull(first.app, demand.total) ??
+      // The quota that is left is reserved for a holder.
       findReservedHeadroom(demand, blocking)?.scope ??
+      // No application slot is free. Only callers that pass `isWithdrawn` count slots. If the slots
+      // are free, `takeSlots` takes them and returns undefined.
       (this.isWithdrawn && this.usage.takeSlots(first.app));
     if (full) return { kind: "held", at: accountName(full) };
+    // 4. If shapes are offered, place the demand on existing or new nodes.
     if (this.newNodes?.place(demand, blocking) === false) return { kind: "no-shape" };
+    // 5. The demand has passed. Record what it takes from the units after it.
     this.demands.push(demand);
     this.usage.take(first.app, demand.total);
     if (demand.isGang && flavor !== undefined) this.plannedFlavors.set(first.app, flavor);

@@ -71,10 +71,12 @@ export function findWaitCauses(
     for (const leaf of findPartition(view, undefined)?.queues.values() ?? []) {
       if (leaf.pendingCount === 0) continue;
       for (const { askSets } of leaf.askClasses.values()) {
+        // The cause of the first typical ask set of this class, which the other typical ones reuse.
         let shared: MeasuredCause | undefined;
         for (const askSet of askSets) {
           const { submission, nominatedCount, heldPlaces } = askSet.app;
-          // An application with capacity of its own may wait for another cause than its class.
+          // An application with a nomination or a held place has capacity that the rest of its
+          // class cannot use. It may wait for another cause, so it neither reads nor sets `shared`.
           const isTypical = nominatedCount === 0 && heldPlaces === null;
           const cause = (isTypical ? shared : undefined) ?? causeOf(view, askSet);
           if (isTypical) shared = cause;
@@ -92,22 +94,29 @@ export function findWaitCauses(
 function causeOf(view: View, askSet: AskSet): MeasuredCause {
   const { first } = askSet.asks;
   const eligibility = eligibilityOf(askSet);
-  // An ask that replaces a placeholder, or waits for pods to stop, has no cause of its own here.
+  // 1. The eligibility tells how the asks may be scheduled. An ask that replaces a placeholder
+  //    already has its capacity. So has one with a claim (a node that is kept for it) that only
+  //    waits for pods to stop there (`releases`).
   if (first === undefined || eligibility === "replacement") return "other";
   if (first.claim !== null && first.claim.releases.length > 0) return "other";
+  // Judge the gang's minimum, or the ask alone, on the kind of node that it is likeliest to get.
   const demand = likeliestVariant(
     view,
     eligibility === "gang" ? demandOf(askSet) : demandOfAsk(first),
   );
+  // 2. Check the quotas and the cluster's total. The check is skipped for an application with a
+  //    nomination or a held place, which may use capacity that is already set aside for it.
   const isPlain = askSet.app.nominatedCount === 0 && askSet.app.heldPlaces === null;
   const shortage = isPlain ? findDemandShortage(demand) : undefined;
   if (shortage !== undefined) return causeOfFailure(view, demand, shortage);
-  // The ask has reserved a node (a claim).
+  // 3. The ask has reserved a node and waits for space there, so it lacks nodes.
   if (eligibility === "claim") return causeAtNodes(view, demand);
-  // The empty list makes the attempt ignore the reservations of other jobs. If the demand then
-  // fits, it waits for one of those, or behind an earlier gang (`isGated`).
+  // 4. Try to place it. A gang that may start member by member (not `needsNodesAtOnce`) needs a
+  //    node only for its first ask. `[]` makes the attempt ignore the reservations of other jobs.
   const outcome = tryDemand(view, needsNodesAtOnce(demand) ? demand : demandOfAsk(first), []);
   if (isFailure(outcome)) return causeOfFailure(view, demand, outcome);
+  // 5. It would fit. So it waits for a reservation, if there is one, or behind an earlier gang, if
+  //    the gangs of its queue start in order (`isGated`).
   return isGated(askSet) || askSet.app.partition.reservations.all.length > 0 ? "reserved" : "other";
 }
 
@@ -120,6 +129,9 @@ function causeOfFailure(view: View, demand: Demand, failure: Failure): MeasuredC
       if (resource === "start" || resource === "gang") return "other";
       // A number is a resource type, and here the cluster as a whole lacks it.
       if (scope.isCluster && typeof resource === "number") return "clusterFull";
+      // What is left is the quota or limit of a queue, user or group (the `scope`). A higher one
+      // would gain nothing if the cluster, or the nodes that the job may use, lack the capacity
+      // too.
       const cluster = demand.app.scopes.filter(({ isCluster }) => isCluster);
       const isFull = findFull(cluster, demand.total) !== undefined || lacksNodes(view, demand);
       if (scope.kind === "queue") return isFull ? "quotaAndCluster" : "quota";
@@ -129,6 +141,8 @@ function causeOfFailure(view: View, demand: Demand, failure: Failure): MeasuredC
     case "nodes":
     case "order":
     case "host":
+      // Each call returns a reason only if the demand would fit in capacity that is kept for other
+      // work: on nodes that single asks have reserved, or in held places.
       return (describeClaimedNodes(view, demand.first) ?? describeHeld(view, demand))
         ? "reserved"
         : causeAtNodes(view, demand);
@@ -149,6 +163,8 @@ function causeAtNodes(view: View, demand: Demand): MeasuredCause {
 
 /** Whether the nodes that pass the host's filter have too little free capacity in total. */
 function lacksNodes(view: View, demand: Demand): boolean {
+  // The host, which is the program around the scheduler, may have no node filters such as
+  // selectors. Every node then passes, and the cluster's total is checked elsewhere.
   if (view.host.conditionsOf === undefined) return false;
   const nodes = [...eligibleNodes(view, demand)];
   const isShort = (type: number): boolean =>

@@ -51,6 +51,7 @@ export function findApplicationToStop(
   ask: MemberEntry,
   consumers: readonly ApplicationEntry[],
 ): ApplicationEntry | undefined {
+  // `attempt` tries to place the ask, and returns undefined if it fits.
   const failure = attempt(view, ask);
   if (failure === undefined) return undefined;
   // Applications are compared by the resource of the ask that the nodes lack most.
@@ -92,12 +93,14 @@ function candidatesToStop(
   consumers: readonly ApplicationEntry[],
   smallestFirst: Order<ApplicationEntry>,
 ): readonly ApplicationEntry[] {
+  // `firstOf(list, order, n, test)` returns the first n items in that order that pass the test.
   if (failure.at === "quota") {
     return firstOf(consumers, smallestFirst, maxTries, (other) => freesEnoughQuota(other, failure));
   }
   if (isWithGang(ask)) {
-    // Small applications rarely free enough for a gang. So after the smallest come those in the
-    // domain that is closest to holding the gang, and then the largest.
+    // Small applications rarely free enough for a gang. So three lists are tried in turn: the
+    // smallest, the smallest in the domain that is closest to holding the gang (`domainToGrow`),
+    // and the largest. The last is reversed, so that it too begins with its smallest.
     const largest = firstOf(consumers, (a, b) => smallestFirst(b, a), maxTries).reverse();
     return [
       ...new Set([

@@ -67,22 +67,27 @@ export function describeReservation(
 ): NonNullable<Obstacle["reservation"]> {
   const { row, nodes, startAt } = entry;
   const awaited: MemberEntry[] = [];
-  // A stale plan is about to be made again, and a plan without nodes reserves only quota or a slot.
+  // 1. Begin with the stored plan (`row`). It is not firm if it is stale, and so about to be made
+  //    again, or if it has no nodes, and so reserves only quota or an application slot.
   let isFirm = row.isFirm && !row.isStale && nodes.size > 0;
-  // Visit the running members by their expected ends, up to the start.
+  // 2. Collect the allocations that the holder waits for, among all that are expected to end by its
+  //    start. `at` is the expected end, the earliest first.
   for (const { at, member } of entry.app.partition.ends.inOrder(row)) {
     if (at > startAt) break;
     if (entry.waitsFor(member)) awaited.push(member);
-    // A window evicts this member before its own limit. It then asks again, and may outrank the
-    // holder or preempt on its nodes.
+    // `limitOf` is the declared limit, or the time until a window evicts the member if that is
+    // shorter. So this member ends by an eviction, before its work is done. It then asks again, and
+    // may outrank the holder or preempt on its nodes.
     if (at === member.evictsAt && limitOf(member) !== member.app.submission.runTimeLimitMs)
       isFirm = false;
   }
-  // A member that has overrun its limit may end at any time. One that is already stopping is fine.
+  // 3. The start is not firm either if an awaited member has overrun its limit, because its end is
+  //    then unknown. One that is already stopping (not `isLive`) is fine.
   const isWithinLimit = (member: MemberEntry): boolean =>
     !isLive(member) || member.placedAt + (limitOf(member) ?? 0) >= now;
-  // The running members of the holder's own gang, while that is below its minimum, wait for the
-  // holder. They will not end first, so a start that counts on their end is unknown.
+  // 4. Suppose that a gang has lost a member, and the holder is its replacement. The running
+  //    members of that gang (peers) wait for the holder, and will not end first. So a start that
+  //    counts on their end is unknown, like one whose time has already come.
   const isPeer = (member: MemberEntry): boolean =>
     member.app === entry.app && isLive(member) && member.app.gangState?.isBelowMinimum === true;
   const isKnown = startAt > now && !awaited.some(isPeer);
@@ -103,8 +108,10 @@ export function describeReserved(
   { reservation, scope }: Reserved,
 ): Obstacle {
   const { applicationID } = reservation.row;
-  // A holder ignores the limits of users whose overruns have postponed it, so no shorter limit
-  // would help them. It may also refuse a new driver, whose workers would postpone it again.
+  // Say whether a shorter run-time limit would let the demand start. It would not if jobs of its
+  // user, or of many users, have overrun their limits and so postponed the holder: the holder then
+  // `distrusts` the limit. Such a holder may even deny its spare capacity to a driver (the first
+  // pod of a job, as in Spark), whose workers would postpone it again.
   const backfill = distrusts(reservation, demand.app)
     ? {
         isLimitDistrusted: true as const,
@@ -127,8 +134,10 @@ export function describeReserved(
 function findBackfillEnd(view: View, demand: Demand): Millis | undefined {
   if (!view.profile.choices.backfill || isService(demand.app.submission)) return undefined;
   const blocking = blockingReservations(view, demand);
-  // Each reservation's `backfillUntil` is a candidate, the latest first. With such an end, the
-  // demand has to fit only beside the reservations that would still block it.
+  // A reservation lets a job pass that ends by its `backfillUntil`. Each such time is a candidate,
+  // the latest first. With reservations at 15:00 and 14:00, a demand that ends by 15:00 passes the
+  // first, but still has to fit beside the second, which is then in `earlier`. That list also has
+  // the holders that accept no limit of this job.
   return blocking.find(({ backfillUntil }) => {
     const earlier = blocking.filter((other) => blocksLimit(other, demand.app, backfillUntil));
     return backfillUntil > view.now && !isFailure(tryDemand(view, demand, earlier));
@@ -161,11 +170,15 @@ export function whyNoReservation(
   needsNodes: boolean,
 ): Partial<Explanation> {
   if (demand.app.reservation !== null) return {};
+  // 1. Reservations are denied for a time: paused after one made no progress, or suspended after
+  //    other work kept passing one. Null if neither applies.
   const suspension = findSuspension(view, demand);
+  // 2. Allocations without an expected end are in the way. They are listed in order of placement.
   const endless = listEndless(view, demand, needsNodes).sort(ascending(({ order }) => order));
-  // Whether an otherwise empty node holds fewer members of the demand beside this allocation. A
-  // small service, such as a DNS server, often runs on a node without being in the way, so it is
-  // blamed only if no allocation displaces a member.
+  // 3. Choose the services to blame among them. A small one, such as a DNS server, often runs on a
+  //    node without being in the way. So if some allocations displace a member, only those count.
+  //    An allocation does so if its node, otherwise empty, holds fewer members (`slotsIn`) of one
+  //    of the demand's sizes (`bounds`) with it than without it.
   const displacesMember = ({ node, size }: MemberEntry): boolean =>
     demand.bounds.some((bound) => {
       const total = (type: number): number => node?.total[type] ?? 0;
@@ -191,18 +204,23 @@ export function whyNoReservation(
  */
 function listEndless(view: View, demand: Demand, needsNodes: boolean): MemberEntry[] {
   const { app, total } = demand;
+  // 1. The cause is another if the demand could not reserve anyway. A gang may reserve if all its
+  //    members need nodes at once, and a single ask if backfill is on.
   const mayReserve = demand.isGang ? needsNodesAtOnce(demand) : view.profile.choices.backfill;
-  // The cause is another if the demand may not reserve, has already preempted, or has not waited
-  // long enough (is not starving) to reserve against work without limits.
+  // Nor does a job reserve that has already preempted (`nominatedCount`). Against work without
+  // limits, it reserves only after a long wait (`isStarving`).
   if (!mayReserve || app.nominatedCount > 0 || !isStarving(view, demand)) return [];
+  // 2. It is also another if the demand lacks neither nodes nor quota, or would not fit even an
+  //    empty cluster (`isInfeasible`). `scopes` are the quotas that it lacks.
   const { scopes } = findShortScopes(demand);
   const needsQuota = scopes.length > 0;
   if (!(needsNodes || needsQuota) || isInfeasible(view, demand)) return [];
   // The horizon is the assumptions under which ends are predicted, such as how long to wait for
   // work without a limit.
   const horizon = horizonFor(view, demand);
-  // Work on any node can free quota, but only work on the nodes that the demand may use frees
-  // those.
+  // 3. List the allocations of other jobs that have no expected end, and use a resource type that
+  //    the demand needs. If it lacks quota, those count that are charged to such a quota, on any
+  //    node. Otherwise those count that run on the nodes which it may use.
   const nodes = needsQuota ? app.partition.nodes.values() : eligibleNodes(view, demand);
   const endless = [...nodes].flatMap(({ members }) =>
     [...members].filter(
@@ -215,7 +233,7 @@ function listEndless(view: View, demand: Demand, needsNodes: boolean): MemberEnt
     ),
   );
   if (endless.length === 0) return [];
-  // If a start can be planned despite these allocations, they are not to blame.
+  // 4. If a start can be planned despite these allocations, they are not to blame.
   const start = needsQuota
     ? forecastQuota(demand, scopes, horizon)
     : forecastNodes(view, demand, horizon);

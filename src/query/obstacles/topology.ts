@@ -88,14 +88,16 @@ export function domainToGrow(
   const cohort = cohortOf(demand);
   const levels = requiredLevels(cohort);
   if (levels.length === 0) return undefined;
-  // Copy the attributes from `near`, or else from the closest domain. If counting finds no
-  // shortage, prefer the nodes of running members to any other.
+  // Choose the nodes from which to copy the attributes. Without `near`, they are those of the
+  // domain that comes closest to holding the demand now (`false`: not as if idle). The search finds
+  // none if counting proves no shortage. Any node then serves, those of running members first.
   const nodes = near
     ? [near]
     : (new DomainSearch(view, partition, false).find(cohort)?.domain.nodes ?? [
         ...cohort.anchors,
         ...partition.nodeIndex.everywhere.nodes,
       ]);
+  // Prefer a node that has a value for every required level.
   const exampleNode =
     nodes.find(({ attributes }) => levels.every((key) => attributes[key] !== undefined)) ??
     nodes[0];
@@ -103,6 +105,7 @@ export function domainToGrow(
   const labels = levels
     .flatMap((level) => keysDownTo(partition.topologyLevels, level))
     .flatMap((key) => {
+      // If the node lacks the attribute, a required level gets "new", and one above it is left out.
       const value = exampleNode?.attributes[key] ?? (levels.includes(key) ? "new" : undefined);
       return value === undefined ? [] : [[key, value] as const];
     });
@@ -153,10 +156,12 @@ class DomainSearch {
         .sort((a, b) => b.fits - a.fits);
       return best && best.fits < asks.length ? { level, ...best, members: asks.length } : undefined;
     };
+    // 1. All members must be in one domain of the level `required`.
     const closestForAll = required === undefined ? undefined : closest(required, countIn);
     if (closestForAll !== undefined) return closestForAll;
-    // If all segments are full-sized, only whole ones count: with segments of 4, a rack with 7
-    // slots holds 4 members.
+    // 2. Each segment must be in one domain of its own level. The `parts` are then the segments. If
+    //    all are full-sized, only whole ones count: with segments of 4, a rack with 7 slots holds 4
+    //    members. `domainsAt` splits a domain into those racks.
     if (segment !== undefined && parts.every((part) => part.asks.length === segment.size)) {
       const keys = keysDownTo(this.partition.topologyLevels, segment.required);
       const inSegments = closest(segment.required, (domain) =>
@@ -166,6 +171,7 @@ class DomainSearch {
       );
       return inSegments && { ...inSegments, segmentSize: segment.size };
     }
+    // 3. Each part may have requirements of its own.
     for (const part of parts) {
       const found = this.find(part);
       if (found !== undefined) return found;
@@ -189,10 +195,11 @@ class DomainSearch {
       // Each bound says that `count` members need at least `size`.
       for (const { size, count } of bounds)
         missing = Math.max(missing, count - this.countSlots(size, domain));
+      // The asks of each shape must fit on those nodes of the domain that their filters accept.
       for (const { first, asks: alike, hasAffinity } of shapes) {
         const filter = nodeFilterOf(view, first);
         // With pod affinity, a node that refuses now may accept later, so its refusal proves
-        // nothing.
+        // nothing. `anyNode` is the filter that refuses no node.
         if (hasAffinity || filter === anyNode) continue;
         const accepted = domain.nodes.filter((node) => filter.refuse(node) === undefined);
         missing = Math.max(

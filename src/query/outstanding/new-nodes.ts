@@ -92,17 +92,25 @@ export class NewNodes {
   place(demand: Demand, blocking: readonly ReservationEntry[]): boolean {
     const { view, transaction, minimums } = this;
     const { app, isGang } = demand;
-    // Choose the domain for new nodes. If earlier placements of the gang have fixed a domain, the
-    // demand is also confined to it on existing nodes.
+    // 1. Choose the domain for new nodes: where the demand lacks least, or that of the node `near`.
+    //    `domain` is undefined if the demand requires none. Earlier demands of the gang may have
+    //    decided it: `near` is a node of the same task group, and `fixed` is the attributes that
+    //    the enclosing groups of a subgang have got.
     const { near, fixed } = findSharedDomain(demand, minimums.get(app) ?? []);
     const domainForNewNodes = domainToGrow(view, demand, near);
     const domain = domainForNewNodes && { ...domainForNewNodes, ...fixed };
+    // Suppose that a gang requires one rack, and its minimum was placed in rack 2. A surplus member
+    // must then use rack 2 on existing nodes too. Without `near` or `fixed`, `confinedTo` is
+    // undefined, and the planner chooses among the domains.
     const confinedTo = fixed ?? (near && domain);
-    // Without any blocking reservation, the minimum is Infinity, which means no limit.
+    // A node takes no member outside that domain, and otherwise as many as delay no reservation. If
+    // no reservation blocks the demand, `Math.min()` is Infinity, which means no limit.
     const limitOn: NodeLimit = (node, size) =>
       confinedTo && !isInDomain(node, confinedTo)
         ? 0
         : Math.min(...blocking.map((entry) => entry.spareSlotsOn(node, size)));
+    // Runs the planner on the nodes so far, and takes no capacity. Undefined: the demand does not
+    // fit.
     const plan = (): readonly Placement[] | undefined => {
       const outcome = planPlacement(
         view,
@@ -112,19 +120,24 @@ export class NewNodes {
       );
       return isPlan(outcome) ? outcome : undefined;
     };
-    // Placing ask by ask can neither keep a domain nor make space for a remainder.
+    // 2. Choose the method. Placing ask by ask can neither keep a domain nor make space for a
+    //    remainder, so such a demand gets its new nodes as a whole.
     const growsWhole = domain !== undefined || demand.remainder !== undefined;
-    // It may also miss a packing on the existing nodes, if members differ in size (several bounds)
-    // or have node filters. So the planner tries those demands before any node is added.
+    // Placing ask by ask may also miss a packing on the existing nodes, if members differ in size
+    // (several `bounds`) or have node filters, such as selectors. So the planner tries those
+    // demands too before any node is added.
     const needsPlanner = growsWhole || demand.bounds.length > 1 || (isGang && hasHostFilter(view));
     let placements = needsPlanner ? plan() : undefined;
+    // 3. If the planner has failed or was not needed, place the demand with new nodes: ask by ask,
+    //    which also takes the capacity, or else as a whole.
     if (placements === undefined && !growsWhole) return this.placeOneByOne(demand, limitOn);
     if (placements === undefined) {
       const hasGrown = this.grow(demand, domain, () => plan() !== undefined);
       if (hasGrown) placements = plan();
     }
     if (placements === undefined) return false;
-    // Take the capacity, also that of the remainder, so that later demands cannot use it.
+    // 4. Take the planned capacity, so that later demands cannot use it. The remainder is spread
+    //    over nodes in pieces, each of which is allocated like an ask.
     for (const { ask, node } of placements) transaction.allocate(ask, node);
     for (const place of spreadRemainder(view, demand, placements))
       transaction.allocate(expectedAsk(place), place.node);
@@ -157,6 +170,7 @@ export class NewNodes {
     const checkpoint = this.transaction.checkpoint();
     let best: { shape: NodeShape; count: number; add: () => void } | undefined;
     for (const { shape, total } of this.shapes) {
+      // Once a shape has helped, only shapes of the same capacity may still replace it.
       if (best !== undefined && !isSame(shape.resources, best.shape.resources)) continue;
       const labels = Object.entries(closest ?? {}).map(
         ([key, value]) => [key, shape.attributes?.[key] ?? value] as const,
@@ -165,6 +179,7 @@ export class NewNodes {
         this.addNode(shape, closest && Object.freeze(Object.fromEntries(labels)));
       const count = addFewestNodes(
         this.transaction,
+        // The most nodes to try. To replace the best shape, this one must need fewer.
         best ? best.count - 1 : maxNodesFor(demand, total),
         add,
         fits,
@@ -199,6 +214,7 @@ export class NewNodes {
    */
   private findNode(ask: MemberEntry, limitOn: NodeLimit): NodeEntry | undefined {
     const filter = nodeFilterOf(this.view, ask);
+    // Returns why a node cannot take the ask, or undefined if it can.
     const refuse = (node: NodeEntry): string | undefined =>
       limitOn(node, ask.size) > 0 ? filter.refuse(node) : "reserved";
     const existing = pickNode(this.partition.nodeIndex, ask, { ...filter, refuse });
@@ -236,11 +252,13 @@ function findSharedDomain(
   { app, first, subgang }: Demand,
   planned: readonly Placement[],
 ): { readonly near?: NodeEntry | undefined; readonly fixed?: AddedNode["domain"] } {
+  // The demand is not nested in another group, so only its own task group matters.
   if (subgang?.parent === undefined) {
     const { taskGroupName } = first.shape;
     return { near: planned.find(({ ask }) => ask.shape.taskGroupName === taskGroupName)?.node };
   }
   const { tree } = app.gangState ?? {};
+  // Visit each ancestor of the subgang that requires a level, such as `rack`.
   const labels = subgang.parent.listPath().flatMap((group) => {
     // The root of the tree has its topology request in the gang's declaration.
     const level = (group.parent ? group.declared : app.submission.gang)?.topology?.required;
@@ -249,6 +267,7 @@ function findSharedDomain(
     const { attributes = {} } =
       planned.find(({ ask }) => tree?.find(ask.shape.taskGroupName)?.listPath().includes(group))
         ?.node ?? {};
+    // Keep the attributes of that level and of those above it, such as the rack and its zone.
     return Object.entries(attributes).filter(([key]) =>
       keysDownTo(app.partition.topologyLevels, level).includes(key),
     );

@@ -93,6 +93,7 @@ function listTreeUnits(askSets: readonly AskSet[], units: Unit[], choose: Choose
   };
   // Adds the unit of a subgang, and the units that can follow it. `minimum` has to start before it.
   const addSubgang = (first: Demand, minimum?: Unit): void => {
+    // 1. Choose the optional groups with which the subgang starts. Their asks are one unit.
     const demand = choose(first);
     const unit = add({
       asks: [...demand.asks].sort(memberOrder),
@@ -101,8 +102,12 @@ function listTreeUnits(askSets: readonly AskSet[], units: Unit[], choose: Choose
       ...optional("minimum", minimum),
     });
     const { app, subgang } = demand;
-    // `present` counts the members that run or have succeeded, and `possible` also the pending
-    // ones. `started` has the chosen groups and their ancestors.
+    // 2. Walk down from the subgang, and add the asks that this start leaves pending. Suppose that
+    //    it needs one of the groups A and B, and A was chosen. The asks of A above its minimum are
+    //    then surplus members, and B is a further subgang.
+    // `isSatisfied` tells whether a group has its minimum: `present` counts the members that run or
+    // have succeeded, and `possible` also the pending ones. `started` has the chosen groups and
+    // their ancestors.
     const { present, possible } = treeOf(app);
     const started = new Set([...choiceOf(demand).keys()].flatMap((group) => group.listPath()));
     const addRest = (group: GroupNode): void => {
@@ -119,6 +124,7 @@ function listTreeUnits(askSets: readonly AskSet[], units: Unit[], choose: Choose
     };
     if (subgang !== undefined) addRest(subgang);
   };
+  // Begin with the subgangs that wait to start. All ask sets belong to the same application.
   for (const first of askSets[0] ? listSubgangDemands(askSets[0].app) : []) addSubgang(first);
   // The asks that are still not listed are units of their own. One that needs a gang has no
   // complete group, so it waits for its application.
@@ -144,8 +150,9 @@ function findDemandReason(demand: Demand): LeftOutReason | undefined {
  */
 function listUnits(askSets: readonly AskSet[], units: Unit[]): void {
   const appUnits: Unit[] = [];
-  // Find the asks that start as a gang. Until a gang with placeholders (asks that keep capacity for
-  // its future members) has passed the start gate, those are its placeholders.
+  // Find the asks that start as a gang. Some gangs first send placeholders, which are asks that
+  // keep capacity for their future members. Until such a gang is admitted (`isBeforeGate`), its
+  // placeholders are the asks that start together.
   const gang = askSets.filter((askSet) =>
     isBeforeGate(askSet.app) ? askSet.placeholder : eligibilityOf(askSet) === "gang",
   );
@@ -159,6 +166,7 @@ function listUnits(askSets: readonly AskSet[], units: Unit[]): void {
     for (const ask of all)
       if (!needed.has(ask)) appUnits.push({ asks: [ask], because: undefined, minimum });
   }
+  // Each ask outside the gang is a unit of its own.
   for (const askSet of askSets) {
     if (first !== undefined && gang.includes(askSet)) continue;
     const because = findReason(askSet);
@@ -177,9 +185,12 @@ function byFirstAsk({ asks: [a] }: Unit, { asks: [b] }: Unit): number {
 function findReason(askSet: AskSet): LeftOutReason | undefined {
   const { requiredNode: nodeID } = askSet;
   const eligibility = eligibilityOf(askSet);
+  // Any other eligibility means that the asks are not looking for a node now. For example, they are
+  // to replace placeholders, or wait for the rest of their gang to be submitted.
   if (eligibility !== "placement" && eligibility !== "paused" && eligibility !== "gang") {
     return { kind: "own-application" };
   }
+  // Preemption already frees the nodes: for a gang, only if it does so for all of its minimum.
   const isNominated =
     eligibility === "gang"
       ? demandOf(askSet).asks.every(({ claim }) => claim?.kind === "nomination")
