@@ -93,6 +93,8 @@ export function prefersFreeMachine(
 ): boolean {
   if (avoidance === undefined || partition === undefined) return false;
   const { machines, required }: Avoidance = JSON.parse(avoidance);
+  // A free machine is open, suits the job (`accepts`), is not that of the last failure, holds no
+  // place of the job, and has room for a member beside its allocations and withheld devices.
   const isFree = ({ id, schedulable, total, allocated, occupied, attributes }: Node): boolean =>
     schedulable &&
     accepts(spec, attributes, partition) &&
@@ -106,7 +108,10 @@ export function prefersFreeMachine(
 }
 
 /**
- * Whether the machines outside `avoided` would hold the members if they were idle.
+ * Whether the machines outside `avoided` would hold the members if they were idle. It adds up the
+ * slots of each domain, node by node, until one domain has enough. Only whole segments count: with
+ * segments of 4, two racks with 6 slots each hold 8 members. A job without a topology has one
+ * domain, and segments of 1.
  *
  * @param isAllOpen  also counts unschedulable machines and withheld devices
  */
@@ -117,7 +122,8 @@ export function fitsElsewhere(
   isAllOpen = false,
 ): boolean {
   const { required, segment } = spec.topology ?? {};
-  // A replacement is confined to its segment's domain, which only the scheduler knows.
+  // While its peers run, a replacement must return to its segment's domain. Only the scheduler
+  // knows which that is, so assume that it does not fit.
   if (segment !== undefined && runningOn.length > 0) return false;
   // Running members have fixed the gang's domain. Without any, every domain is a candidate.
   const sibling = partition.nodes.get(runningOn[0] ?? "");
@@ -130,6 +136,7 @@ export function fitsElsewhere(
   for (const node of partition.nodes.rows()) {
     const domain = domainOf(node, required, partition);
     const segmentDomain = domainOf(node, segment?.required, partition);
+    // Skip a node that lacks a topology label, or lies outside the domain that the gang has fixed.
     if (domain === undefined || segmentDomain === undefined || (gangDomain ?? domain) !== domain)
       continue;
     const isSelected = accepts(spec, node.attributes, partition);
@@ -138,6 +145,8 @@ export function fitsElsewhere(
     const nodeSlots = isUsable
       ? countSlots(isAllOpen ? node.total : sizeOf(node), spec.each)
       : runningOn.filter((id) => id === node.id).length;
+    // Add the slots left over from earlier nodes of this segment domain. Those that now form whole
+    // segments become usable, and the rest are left over for its next node.
     const slots = nodeSlots + (leftoverSlots.get(domain + segmentDomain) ?? 0);
     const usable = (usableSlots.get(domain) ?? 0) + slots - (slots % segmentSize);
     if (usable >= members) return true;

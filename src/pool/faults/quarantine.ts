@@ -19,7 +19,7 @@
 // succeeds on GPU 0, so GPU 3 is quarantined.
 //
 // `recordExit` takes in the evidence, `review` lifts what has lost its reason, and `publish` tells
-// the scheduler. An *attempt* is one run of one member, and an *ask* is the request for one.
+// the scheduler. A member is like a pod, an attempt is one run of it, and an ask requests a run.
 
 import { tagWithSweep } from "../job/job-asks.js";
 import type { JobContext } from "../job/job-context.js";
@@ -50,8 +50,13 @@ const proofMs = 10 * 60_000;
 
 /** Keeps jobs off the devices and machines on which they keep failing. */
 export class Quarantine {
+  /**
+   * The `Hardware` records: one for each device or machine that has failed since anything worked on
+   * it. In a record, `pause` is the current pause, and is absent during a trial. `pauses` counts
+   * the pauses so far, and is above 0 only for suspect or quarantined hardware.
+   */
   private readonly failing = new FailingPlaces();
-  /** The sweeps that are barred from some hardware. */
+  /** The barred sweeps. The `places` of each are the hardware that it must stay off. */
   private readonly sweeps = new Set<BarredSweep>();
   /** The attempts that have failed a trial, and so have used no retry. */
   private readonly failedTrials = new WeakSet<Attempt>();
@@ -108,28 +113,32 @@ export class Quarantine {
     // about its hardware.
     if (this.isClosed || stopReason !== undefined || !isRetryable) return undefined;
     const ranMs = timers.now() - placedAt;
+    // 1. A success, or a long run even if it ends in a failure, shows that the hardware works.
     if (failure === null) this.failing.recordSuccess(attempt);
     if (failure === null || ranMs >= workedMs) {
       this.recordWork(attempt, failure === null);
       return undefined;
     }
-    // A slower failure counts only on hardware that is suspect or quarantined already, which
-    // shows in a count of `pauses` above 0.
+    // 2. Ignore a failure that says too little. One that was not quick counts only if some of its
+    //    hardware is suspect or quarantined already.
     const isLate = ranMs >= quickFailureMs && !this.failing.of(attempt).some((it) => it.pauses);
-    // Ignore a machine that is closed for another reason, and a device that a process outside the
-    // pool has occupied, which explains the failure.
+    // Also ignore a machine that is closed for another reason than its quarantine, and a device
+    // that a process outside the pool has occupied, which explains the failure.
     const isOpen = partition()?.nodes.get(machine)?.schedulable || this.machines.has(machine);
     if (isLate || !isOpen || withheld.isOccupied(attempt)) return undefined;
     const jobs = new Set(this.failedJobs.get(machine)).add(spec.number);
     this.failedJobs.set(machine, [...jobs].slice(-2));
-    // Record the failure, and bar the sweep where that is called for. `before` has the member's
-    // earlier failures, and `tried` the hardware on which this attempt was a trial.
+    // 3. Record the failure on each of the attempt's devices, and let `bar` bar the sweep where
+    //    that is called for. `tried` is the hardware on which this attempt was a trial. `before`
+    //    has, by hardware, the member's previous failure there.
     const before = this.failing.failuresOf(attempt);
     const tried = this.failing
       .recordFailure(attempt, failure)
       .filter((it) => this.bar(it, attempt));
     this.publish(machine);
-    // A member is not excused twice in a row on the same hardware, so that every job ends.
+    // 4. Excuse the failed trial, unless the previous failure of this member on that hardware was
+    //    excused too: otherwise a job might never end. Without a previous failure, the lookup falls
+    //    back to `attempt`, which is not in `failedTrials` yet, and so is excused.
     const hardware = tried.find((it) => !this.failedTrials.has(before.get(it) ?? attempt));
     if (hardware) this.failedTrials.add(attempt);
     return hardware;
@@ -143,19 +152,25 @@ export class Quarantine {
     const restricted = [...this.failing.byName.values()].filter(({ pauses }) => pauses > 0);
     if (this.isClosed || restricted.length === 0) return;
     const isIdle = this.context.partition()?.allocationCount === 0;
+    // 1. End the bars. `sweep.review` first gives a sweep back the hardware that it has no reason
+    //    to avoid, or cannot do without.
     for (const sweep of this.sweeps) {
       sweep.review(() => this.running);
-      // A bar ends with the sweep's last job, except in the first pause: more may be arriving.
+      // A bar lasts while the sweep has an active job (`goesOnWith`). It also lasts through the
+      // first pause of any of its hardware (`isNew`), because more of the sweep's jobs may be
+      // arriving.
       const isNew = [...sweep.places.keys()].some(
         (it) => it.pauses === 1 && it.pause?.isDue === false,
       );
       const goesOn = isNew || this.someJob((it) => sweep.goesOnWith(it));
       if (isIdle || !goesOn || sweep.places.size === 0) this.sweeps.delete(sweep);
     }
+    // 2. End the pauses. Hardware from which no sweep is barred any more is no longer suspect.
     for (const hardware of restricted) {
       if (!hardware.isQuarantined && this.sweepsBarredFrom(hardware).length === 0)
         hardware.pauses = 0;
-      // In a quarantine, a pause lasts until a job waits that can be the trial.
+      // A pause is over when its timer has fired (`pause.isDue`), or when nothing runs. In a
+      // quarantine it also lasts until a job waits that can be the trial.
       const isDue =
         (hardware.pause?.isDue || isIdle) && (!hardware.isQuarantined || this.hasBacklog);
       if (isDue || hardware.pauses === 0) this.endPause(hardware);
@@ -176,6 +191,7 @@ export class Quarantine {
     this.failedJobs.delete(machine);
     for (const [name, success] of this.failing.lastSuccesses)
       if (success.machine === machine) this.failing.lastSuccesses.delete(name);
+    // The record of the machine itself is always dropped, and those of its devices unless `closed`.
     for (const hardware of this.failing.on(machine))
       if (why !== "closed" || !hardware.device) this.drop(hardware, why === "resumed");
     this.publish(machine);
@@ -193,14 +209,16 @@ export class Quarantine {
    */
   private bar(hardware: Hardware, attempt: Attempt): boolean {
     const { spec } = attempt;
-    // Ignore the failures from well before this job's submission. Tries that a person submits one
-    // after another put no backlog at risk.
+    // 1. Require a streak, unless the hardware is quarantined already. Failures that ended more
+    //    than `backlogMs` before this job was submitted do not count: a person who submits one try
+    //    after another puts no backlog at risk.
     const recent = hardware.failures.filter(
       ({ endedAt = 0 }) => endedAt >= spec.submittedAt - backlogMs,
     );
     if (!hardware.isQuarantined && !isStreak(recent)) return false;
-    // If three different sweeps of this user have failed here, bar all of the user's jobs. Their id
-    // is a prefix of the id of each sweep.
+    // 2. Choose what to bar: the job's sweep, or all jobs of its user if three (`suspectAt`)
+    //    different sweeps of that user have failed here. The id for all of a user's jobs is a
+    //    prefix of the id of each sweep, so `startsWith` finds an existing bar of either kind.
     const own = recent.filter((it) => it.spec.user === spec.user).map((it) => sweepOf(it.spec));
     const id = new Set(own).size >= suspectAt ? allSweepsOf(spec) : sweepOf(spec);
     const sweep =
@@ -208,17 +226,19 @@ export class Quarantine {
       new BarredSweep(id, spec, this.context, this.failing);
     sweep.lastFailed = spec;
     sweep.error = hardware.error;
+    // 3. Add the bar. The review removes it from `places` again if the script is the likelier
+    //    cause, or if the job fits nowhere else. Quarantined hardware pauses even then.
     if (!sweep.places.has(hardware)) sweep.places.set(hardware, attempt);
-    // The review takes the bar back if the script is the likelier cause, or if the job fits nowhere
-    // else.
     sweep.review(() => this.running);
     if (hardware.isQuarantined || sweep.places.has(hardware)) this.startPause(hardware);
     if (!sweep.places.has(hardware)) return false;
+    // 4. For a newly barred sweep, send its waiting asks again, with the tag that keeps them off.
     if (!this.sweeps.has(sweep)) {
       this.sweeps.add(sweep);
       for (const job of this.activeJobs()) if (sweep.includes(job.spec)) tagWithSweep(job);
     }
-    // The failures that raised the suspicion are no trials. A later one is, if other jobs wait too.
+    // 5. In a quarantine, each failure is a failed trial. On suspect hardware, the first three
+    //    raised the suspicion, and are no trials. A later one is, if other jobs are waiting.
     return hardware.isQuarantined || (recent.length > suspectAt && this.hasBacklog);
   }
 
@@ -240,16 +260,22 @@ export class Quarantine {
    */
   private recordWork(attempt: Attempt, isProof: boolean): void {
     const { machine, spec, key, placedAt, endedAt } = attempt;
+    // The attempt may still be running. Only one that has ended resets the failed jobs of its
+    // machine.
     if (endedAt !== undefined) this.failedJobs.delete(machine);
     for (const hardware of this.failing.of(attempt)) {
-      // A member that was running all along does not show that new ones can start.
+      // Suspect or quarantined hardware is not cleared by a member that started before all the
+      // failures there, because that does not show that new members can start.
       if (hardware.pauses > 0 && hardware.failures.every((it) => it.placedAt > placedAt)) continue;
       this.drop(hardware, true);
       this.publish(machine);
     }
     if (!isProof) return;
+    // The member works here, so the hardware on which it failed earlier was to blame. Quarantine
+    // that hardware, if it has a streak and is not quarantined yet.
     for (const [hardware, failed] of this.failing.failuresOf(attempt)) {
-      // A gang shares its failures, but only the rank that failed there proves anything.
+      // A gang's failures include those of all its ranks (`indexOf`), but only the rank that failed
+      // there proves anything.
       if (
         hardware.isQuarantined ||
         !isStreak(hardware.failures) ||
@@ -257,6 +283,7 @@ export class Quarantine {
       )
         continue;
       this.endPause(hardware);
+      // With `pauses` at 1, the first pause of the quarantine lasts one minute.
       Object.assign(hardware, { isQuarantined: true, pauses: 1 });
       this.startPause(hardware);
       this.publish(hardware.machine);
@@ -328,6 +355,8 @@ export class Quarantine {
    * a quarantined machine for the length of each pause.
    */
   private publish(machine: string): void {
+    // A device is marked from its first failure, so that it is chosen last. A whole machine is
+    // marked only once it is suspect or quarantined.
     const failing = this.failing.on(machine).filter(({ device, pauses }) => device || pauses > 0);
     this.context.withheld.setSuspects(
       machine,
@@ -352,9 +381,11 @@ export class Quarantine {
     const { device = wholeMachine, failures, isQuarantined, pause, pauses } = hardware;
     const why = `jobs keep failing on it at once, most recently ${failures.at(-1)?.spec.id}`;
     if (isQuarantined && pause) return { ...device, cause: "quarantined", why };
+    // The tag with `true` is that of the members that have failed before, and `false` of the rest.
     const barred = this.sweepsBarredFrom(hardware).flatMap(({ id }) =>
       pause ? [sweepTagOf(id, true), sweepTagOf(id, false)] : sweepTagOf(id, true),
     );
+    // Without a `why`, the mark only makes the device the last choice, and users do not see it.
     return { ...device, cause: "suspect", barred, ...(pauses > 0 && { why }) };
   }
 

@@ -61,7 +61,8 @@ async function cancel(job: JobController): Promise<boolean> {
   let isApplied = false;
   outbox.whenIdle(() => {
     isApplied = !job.isClosed;
-    // The user knows that this job will not succeed, so a later job of its name can correct it.
+    // Record that the user knows that this job will not succeed. A later job of the same name then
+    // counts as its correction, for commands that wait for that name.
     if (isApplied) noteReported(job);
     job.stop({ state: "cancelled", why: "it was cancelled" });
   });
@@ -144,6 +145,8 @@ export function reportCheckpoint(
   { spec, context, attempts }: JobController,
   attempt: Attempt,
 ): void {
+  // Only the `batch` profile takes such updates (`canUpdate`). An attempt that has ended is
+  // ignored.
   if (!context.canUpdate || attempts.get(attempt.key) !== attempt) return;
   attempt.checkpointAt = context.timers.now();
   let checkpointAt = Infinity;
@@ -154,8 +157,9 @@ export function reportCheckpoint(
 
 /** Finds the doubt that keeps a waiting job off some hardware; undefined if there is none. */
 function findDoubt({ spec, context, application }: JobController): Doubt | undefined {
-  // Quarantined hardware is known to be broken, so it is no doubt. A device of a resource that the
-  // job does not use is no reason for its wait.
+  // List the hardware (`places`) that the job's sweep must stay off: devices, or whole machines,
+  // which have no `device`. Leave out quarantined hardware, which is known to be broken and so is
+  // no doubt, and devices of a resource that the job does not use.
   const places = context.quarantine
     .barring(spec)
     .flatMap((sweep) => [...sweep.places.keys()].map((it) => ({ ...it, error: sweep.error })))
@@ -163,6 +167,7 @@ function findDoubt({ spec, context, application }: JobController): Doubt | undef
       ({ isQuarantined, device }) =>
         !isQuarantined && (!device || taskGroupsOf(spec).some(({ each }) => each[device.resource])),
     );
+  // A job without asks waits for no hardware.
   if (!places[0] || !application?.asks.size) return undefined;
   const { device, error, machine } = places[0];
   const names = renderSome([...new Set(places.map(({ name }) => name))], 2);
@@ -175,9 +180,11 @@ function renderWhy(job: JobController): string {
   const { spec, progress, attempts, retries } = job;
   const { state, why } = job.statuses.latest.change;
   const { crashGuard, timers, pendingReason } = job.context;
+  // 1. The job waits for the jobs in its `after`.
   const awaited = job.context.dependencies.awaitedBy(job).map(quote);
   if (awaited.length > 0) return `waiting for ${renderSome(awaited, 5)} to succeed`;
-  // A running gang that waits for the replacement of a member is explained like a waiting job.
+  // 2. The job waits for capacity or for a retry. So does a running gang that is not stopping
+  //    (`ending` is null) and has fewer attempts than unfinished members.
   const lacksMember =
     state === "running" && spec.gang && progress.ending === null && attempts.size < job.remaining;
   if (state === "waiting" || lacksMember) {
@@ -186,6 +193,7 @@ function renderWhy(job: JobController): string {
     // This is Infinity if no member is in backoff.
     const backoffMs = Math.max(0, (retries?.nextDueAt ?? Infinity) - timers.now());
     const backoff = backoffMs < Infinity && `next retry in ${renderDuration(backoffMs)}`;
+    // `closed` names the machines and devices that take no work. `reasons` drops what is falsy.
     const closed = job.context.outOfService();
     const needsClosed = closed.length > 0 && needsClosedCapacity(job);
     const reasons = [
@@ -197,7 +205,7 @@ function renderWhy(job: JobController): string {
     ];
     return reasons.filter(Boolean).join("; ") || "waiting to be scheduled";
   }
-  // The job runs or has ended. Name a member that is slow to stop, or whose machine is silent.
+  // 3. The job runs or has ended. Name a member that is slow to stop, or whose machine is silent.
   const stopping = [...attempts.values()].find(({ stopReason }) => stopReason !== undefined);
   if (stopping !== undefined) {
     const cause = progress.ending?.why ?? stopping.stopReason?.why;
@@ -211,7 +219,8 @@ function renderWhy(job: JobController): string {
   const silent = findUnreachable(job);
   if (silent !== undefined)
     return `member ${indexOf(silent.key)} is on the unreachable ${quote(silent.machine)}, and restarts if that machine is removed`;
-  // After repeated crashes of the pool's process, the crash guard delays the restart of some jobs.
+  // 4. Otherwise the last change gives the reason, unless the job's restart is being delayed
+  //    (`isHolding`) to find out which job keeps crashing the pool's process.
   if (!crashGuard.isHolding(spec.id)) return why;
   return "the host crashed repeatedly, so recovered jobs are restarted in turn";
 }
@@ -238,6 +247,7 @@ function explain(job: JobController): string | undefined {
         .join(" ")
     );
   }
+  // A running job has something to explain only if some of its members still wait.
   const pending = application?.asks.size && context.explain(spec.id);
   return state === "running" && pending ? `${why}. ${pending}` : undefined;
 }

@@ -45,26 +45,34 @@ export function retry(job: JobController, attempt: Attempt, failure: string): vo
   const failures = job.progress.failures + 1;
   job.update({ failures });
   const what = `member ${indexOf(key)} failed on ${machine}: ${failure}`;
+  // A lost machine can revoke this failure only if the whole job may then restart.
   const isProvisional = isRetryable && mayRestartWhole(job);
+  // 1. Without a retry, the job fails.
   if (failures > retries || !isRetryable) {
-    // Until its peers have stopped, one of them may turn out to be lost, which restarts the job.
+    // Until its peers have stopped, one of them may turn out to be lost, which restarts the job. So
+    // hold its places if a restart with a backoff of 0 would. `holdForRestart` makes the hold last
+    // until a dead machine would be noticed.
     const keepsCapacity = isProvisional && isWorthHolding(spec, 0, job.remaining);
     if (keepsCapacity) holdForRestart(job, [...job.attempts.values()]);
     context.outbox.send([keepsCapacity ? releaseForRetry(spec, key) : release(spec, key)]);
     return job.stop({ state: "failed", why: what, isProvisional, keepsCapacity });
   }
+  // 2. Choose the backoff, and whether the retry avoids this machine.
   const why = `${what} (retry ${failures} of ${retries})`;
   resetBackoff(job, [attempt]);
   const isEarly = context.timers.now() - attempt.placedAt < earlyMs;
-  // A job that has evicted other jobs, and fails by its own fault, *stays put*: it keeps its
-  // machines, or it would have to evict whichever job took them during its backoff. It may leave
-  // after its first failure, and when the machine may be to blame.
+  // A job has evicted other jobs to get its machines (`hasEvicted`), and then keeps crashing. If it
+  // gave the machines up for each backoff, it would evict again for each retry. So it *stays put*:
+  // it keeps them. It may leave after its first failure, and when the machine may be to blame for
+  // an early one.
   const mayLeave = failures === 1 || (isEarly && isMachineSuspect(job, attempt));
   const staysPut = !mayLeave && job.progress.hasEvicted === true;
   if (isEarly) job.update({ failedEarlyOn: machine });
   const backoffMs = job.getRetries().recordFailure(key, machine, staysPut);
-  // The retry would return to a held place. So none is held if a process outside the pool uses the
-  // device, if jobs like this one are barred from some hardware, or if a better machine is free.
+  // 3. Decide whether to hold the place. `isWorthHolding` says yes for a job that stays put, and
+  //    for most gangs with a short backoff. But the retry would return to a held place, so none is
+  //    held if it should go elsewhere: a process outside the pool uses its device, jobs like this
+  //    one keep failing on some hardware (`barring`), or a machine that it prefers is free.
   const keepsCapacity =
     isWorthHolding(spec, backoffMs, job.remaining, staysPut) &&
     !context.withheld.isOccupied(attempt) &&
@@ -75,6 +83,7 @@ export function retry(job: JobController, attempt: Attempt, failure: string): vo
       job.application?.held ?? [],
       context.partition(),
     );
+  // 4. Release the member. Then restart the whole job, or else only this member.
   if (keepsCapacity && restart === "all") holdForRestart(job, [...job.attempts.values()]);
   context.outbox.send([keepsCapacity ? releaseForRetry(spec, key) : release(spec, key)]);
   if (restart === "all")
@@ -90,8 +99,13 @@ export function retry(job: JobController, attempt: Attempt, failure: string): vo
 }
 
 /**
- * Whether the machine, rather than the job, may have caused an early failure. That is so for the
- * first early failure in a row, and for one that only repeats another member's on that machine.
+ * Whether the machine, rather than the job, may have caused an early failure. `failedEarlyOn` is
+ * the machine of the job's previous early failure, and is undefined if there was none since its
+ * last long run. The machine is suspect in two cases:
+ *
+ * - This is the first early failure in a row.
+ * - The previous one was on the same machine, but this member has not failed there before. One
+ *   broken machine explains both.
  */
 function isMachineSuspect({ progress, retries }: JobController, attempt: Attempt): boolean {
   const { key, machine } = attempt;
@@ -139,9 +153,13 @@ export function recordLoss(
 ): void {
   const { ending, failures } = job.progress;
   if (ending !== null) {
+    // The job is stopping already. If its ending is certain, the loss changes nothing. Otherwise
+    // revoke it: forget the failure history, give the retry back, and restart.
     if (!ending.isProvisional) return;
     job.retries?.clear();
-    // After a recovery, `remaining` lacks the members that have already stopped.
+    // Keep the places if the revoked ending did, or if a restart with a backoff of 0 would. The
+    // second test alone is not enough: after a restart of the pool, `remaining` lacks the members
+    // that have already stopped, as if they had succeeded.
     const keepsCapacity = ending.keepsCapacity || isWorthHolding(job.spec, 0, job.remaining);
     // A timeout has used no retry. A cancellation or timeout that came after the revoked ending
     // (`next`) applies in place of the restart.
@@ -180,6 +198,8 @@ function findRevocable(
   peers: readonly Attempt[],
 ): RecentFailure[] {
   const now = context.timers.now();
+  // A peer's machine may have died `noticeMs` before it was found silent, or before now if it has
+  // not been, but not before the peer was placed on it.
   const earliestDeathOf = ({ machine, placedAt }: Attempt): Millis =>
     Math.max(placedAt, (context.unreachableSince(machine) ?? now) - noticeMs);
   return (progress.recentFailures ?? []).filter(({ at, index }) =>

@@ -93,18 +93,20 @@ export function addApplication(spec: JobSpec, remaining?: readonly string[]): Ad
   if (!spec.gang) return request;
   const all = taskGroupsOf(spec);
   const isWhole = remaining === undefined || remaining.length === spec.members;
-  // Members that have succeeded do not run again, so count only the remaining ones of each group.
+  // Members that have succeeded do not run again, so `left` counts only the remaining ones of each
+  // group. `names` has the group of each remaining member, and is undefined if all remain.
   const names = isWhole ? undefined : remaining.map((key) => taskGroupOf(spec, indexOf(key)).name);
   const left = all.map((group) => ({
     ...group,
     members: names?.filter((name) => name === group.name).length ?? group.members,
   }));
+  // The `topology` field of the job or of a group; absent if it has none.
   const topologyOf = ({ topology }: Pick<JobSpec, "topology">): object | undefined =>
     optional("topology", topology && (isWhole ? topology : withoutSegments(topology)));
   return {
     ...request,
-    // The gang's total size. It creates no placeholders here, and only lets the scheduler reject a
-    // gang above the maximum of its queue.
+    // The gang's total size. Despite the field's name, it reserves nothing here, and only lets the
+    // scheduler reject a gang above the maximum of its queue.
     placeholderAsk: combineAmounts(left, (total, amount, members) => total + amount * members),
     gang: {
       taskGroups: left.map((group) => ({

@@ -131,6 +131,7 @@ export class MemberRecords {
     for (const [suffix, record] of [...stored].sort(([, a], [, b]) => byAttempt(a, b))) {
       this.storedSuffixes.set(record.key, suffix);
       this.set(record);
+      // The whole job has restarted since this success, so the member must run again.
       if (record.state === "succeeded" && roundOf(record.key) < round) this.supersede(record);
     }
   }
@@ -174,6 +175,7 @@ export class MemberRecords {
   recordSuccess(attempt: Attempt, isLast: boolean): void {
     const outcome = encodeResult(attempt.result, this.maxLength);
     if (outcome.error) this.context.warnings.report(outcome.error, ` (job "${this.spec.id}")`);
+    // The last argument says whether to store the record now.
     this.recordEnd(attempt, { state: "succeeded", ...outcome }, !isLast);
   }
 
@@ -230,6 +232,7 @@ export class MemberRecords {
       ...record,
       ...(error && { error: shorten(error, maxEarlierErrorLength) }),
     });
+    // Below the limit, `excess` is negative, and `splice` removes nothing.
     const excess = this.earlier.length - Math.max(maxEarlier, 10 * this.spec.members);
     for (const { key } of this.earlier.splice(0, excess)) this.deleteStored(key);
   }
@@ -268,6 +271,8 @@ export function encodeResult(
   if (value === undefined) return {};
   if (value instanceof WarnedResult)
     return { error: value.error, ...encodeResult(value.value, maxLength) };
+  // `tooLong` is thrown only to leave `JSON.stringify` early. `left` counts the characters that the
+  // result may still use.
   const tooLong = new RangeError();
   let left = maxLength;
   // This replacer for `JSON.stringify` subtracts a lower bound of each value's length, and gives up

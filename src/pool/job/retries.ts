@@ -72,15 +72,17 @@ export function isWorthHolding(
   unfinished: number,
   staysPut = false,
 ): boolean {
-  // Any job that stays put keeps its places, unless it restarts whole after a success (see below).
+  // 1. Any job that stays put keeps its places during a backoff that the hold outlasts. The
+  //    exception is a whole restart after a member has succeeded. The scheduler has then lowered
+  //    the number of members that start together, so the restart needs a new application (its
+  //    record of the job), and the places go with the old one.
   if (staysPut && backoffMs > 0 && backoffMs < defaultGracePeriodMs)
     return restart === "member" || unfinished === members;
+  // 2. Otherwise only gangs keep places.
   if (!gang) return false;
-  // A success lowers the number of members that the scheduler starts together. A whole restart then
-  // needs a new application (the scheduler's record of the job), and the places go with the old
-  // one.
+  // 3. A gang that restarts whole keeps them during a short backoff, with the same exception.
   if (restart === "all") return unfinished === members && backoffMs < longBackoffMs;
-  // Only the failed member restarts. Its peers wait for it, so hold its place if the hold lasts.
+  // 4. Only the failed member restarts. Its peers wait for it, so hold its place if the hold lasts.
   return members > 1 && backoffMs < defaultGracePeriodMs;
 }
 
@@ -125,6 +127,7 @@ export class Retries {
     for (const [scope, history] of failures) {
       this.failures.set(scope, history);
       const leftMs = (history.avoidUntil ?? now) - now;
+      // An avoidance lasts at most for the longest backoff plus `maxAvoidanceMs`.
       if (leftMs > 0)
         this.avoidFor(scope, Math.min(leftMs, this.clampDelay(leftMs) + maxAvoidanceMs));
     }
@@ -144,15 +147,19 @@ export class Retries {
     const earlier = this.failedMachines(key).filter((name) => name !== machine);
     const machines = [...earlier, machine].slice(-maxRememberedMachines);
     const { retryDelayMs = defaultDelayMs } = this.spec;
-    // The exponent is capped, so that the power stays finite.
+    // 1. The backoff. Its exponent is capped, so that the power stays finite. For a job that stays
+    //    put, `maxAvoidanceMs` merely supplies the cap of 3 minutes.
     const doubledMs = count === 1 ? 0 : retryDelayMs * 2 ** Math.min(count - 2, 32);
     const backoffMs = this.clampDelay(doubledMs, staysPut ? maxAvoidanceMs : maxDelayMs);
+    // 2. The avoidance, which counts from now, and so includes the backoff. If a gang's places may
+    //    be held, it ends early enough for the gang to return to them before the hold expires.
     const mayBeHeld = this.spec.gang && backoffMs < defaultGracePeriodMs;
     const maxMs = mayBeHeld ? maxHeldWaitMs : Infinity;
     const avoidMs = staysPut ? 0 : Math.min(backoffMs + maxAvoidanceMs, maxMs);
     const history = { count, machines, avoidUntil: this.context.timers.now() + avoidMs };
     this.failures.set(scope, history);
     this.context.outbox.persist(jobValue("failures", this.pathOf(scope), history));
+    // The avoidance concerns all asks of the job (undefined), or only this member's next attempt.
     this.avoidFor(scope, avoidMs, scope === wholeJob ? undefined : nextKey(key));
     return backoffMs;
   }
@@ -182,6 +189,7 @@ export class Retries {
   /** Cancels the avoidance timer of an independent member that has succeeded. */
   recordSuccess(key: string): void {
     const scope = this.scopeOf(key);
+    // The values of `avoidances` are functions that cancel the timer.
     if (scope !== wholeJob) this.avoidances.get(scope)?.();
   }
 

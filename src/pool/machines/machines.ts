@@ -86,8 +86,9 @@ export function decodeMachine(machine: Machine, warnings: Warnings): MachineSpec
   const error = windows === undefined ? undefined : findWindowsError(windows);
   if (error !== undefined) throw new RangeError(`${subject}: ${error}`);
   for (const window of windows ?? []) warnings.checkOptions("window", window, windowKeys);
-  // With the time 0, `keepWindows` drops no window as past. An empty list must stay a list, because
-  // it removes the windows, whereas undefined keeps them.
+  // `keepWindows` copies the list, and with the time 0 drops no window as past. It turns an empty
+  // list into undefined, which `?? []` undoes: `[]` removes the windows of a known machine, whereas
+  // undefined keeps them.
   const copied = windows && (keepWindows(windows, 0) ?? []);
   return { name, total, labels: labels && { ...labels }, windows: copied };
 }
@@ -136,6 +137,7 @@ export function nodeRequest(nodeID: string, action: NodeAction): NodeRequest {
  */
 export function capacityOf(partition: Partition | undefined): Capacity {
   const sorted = [...(partition?.nodes.rows() ?? [])].sort((a, b) => (a.id < b.id ? -1 : 1));
+  // By node, the sum of the places that are held on it.
   const held = new Map<string, Resources>();
   for (const app of partition?.applications.rows() ?? []) {
     for (const { nodeID, resources } of app.held ?? [])

@@ -158,6 +158,8 @@ export class WithheldDevices {
     occupied: readonly WithheldDevice[],
     labels?: Node["attributes"],
   ): void {
+    // Each device that is still occupied is deleted from `before`. One that was not in it is newly
+    // withheld, and those that are left in it are free again.
     const before = new Set(this.agentMarks(machine).map((device) => deviceName(machine, device)));
     for (const device of occupied) {
       const name = deviceName(machine, device);
@@ -172,6 +174,7 @@ export class WithheldDevices {
     this.marks.delete(machine);
   }
 
+  /** The marks from the agent. All have the cause `occupied`, also those for a missing driver. */
   private agentMarks(machine: string): DeviceMark[] {
     return this.marks.get(machine)?.filter(({ cause }) => cause === "occupied") ?? [];
   }
@@ -201,6 +204,7 @@ export class WithheldDevices {
     // A foreign allocation has no application id.
     const foreign = { applicationID: "", nodeID, allocationTags: { foreign: "static" } };
     for (const [allocationKey, { resource }] of listClosed()) {
+      // A device that was closed before has its foreign allocation already.
       if (before.delete(allocationKey)) continue;
       const resourcePerAlloc = resourcesOf([[resource, 1]]);
       outbox.send([{ kind: "allocation", ...foreign, allocationKey, resourcePerAlloc }]);

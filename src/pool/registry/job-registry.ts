@@ -80,6 +80,7 @@ export class JobRegistry {
       throw new RangeError(
         `the time limit exceeds this pool's maximum of ${renderDuration(maxRunTimeMs)}`,
       );
+    // A `runTimeLimitMs` of 0 stands for a job without a limit.
     if (spec.service && runTimeLimitMs === 0 && maxRunTimeMs < Infinity)
       throw new RangeError(
         `this pool ends every job after ${renderDuration(maxRunTimeMs)}, so a service must state a time limit`,
@@ -99,10 +100,11 @@ export class JobRegistry {
    * time.
    */
   recover(stored: readonly StoredJob[], now: Millis): void {
-    // Create all controllers. This maps a job's number to its group, which a rerun inherits.
+    // 1. Create all controllers. `groups` maps a job's number to its group, so that a rerun can
+    //    inherit the group of its original, whose number is its `copyOf`.
     const groups = new Map<number | undefined, number | undefined>();
     for (const { spec: read, progress } of stored) {
-      // Stores of 0.13.0 and earlier have no groups.
+      // Stores of 0.13.0 and earlier have no groups, so such a job gets one now, which is stored.
       const group =
         read.group ?? this.retention.findGroup({ ...read, group: groups.get(read.copyOf) });
       const spec = group === read.group ? read : { ...read, group };
@@ -110,23 +112,26 @@ export class JobRegistry {
       groups.set(spec.number, group);
       this.add(new JobController(spec, this.context, progress));
     }
-    // Retire the ended jobs in the order of their ends, which decides which are forgotten first.
+    // 2. Retire the ended jobs in the order of their ends, which decides which are forgotten first.
     const ended = [...this.active.values()].filter(({ progress }) => progress.endedAt !== null);
     ended.sort(({ progress: a }, { progress: b }) => Number(a.endedAt) - Number(b.endedAt));
     for (const job of ended) this.retire(job);
-    // The crash guard may have found the job that crashes the pool's process whenever it starts.
+    // 3. Load the crash records. They may show a job that crashes the pool's process whenever it
+    //    starts. That job, `crashingID`, fails in the last step.
     const crashingID = this.context.crashGuard.recover(
       stored.flatMap(({ spec, crashes }) => (crashes ? [[spec.id, crashes] as const] : [])),
     );
-    // Let the blocked jobs wait for those in their `after` again.
+    // 4. A *blocked* job waits for the jobs in its `after` to succeed. Register that wait again.
     for (const job of this.active.values()) {
       if (!job.progress.isBlocked) continue;
       // A job that is no longer active has succeeded, or this one would have failed with it.
       const awaited = job.spec.after?.flatMap((id) => this.active.get(id) ?? []) ?? [];
-      // A later job may have reused the id of a forgotten one.
+      // A job in `after` may have been forgotten, and a later job may have reused its id. That one
+      // has a higher number than the blocked job, and is not awaited.
       const earlier = awaited.filter(({ spec }) => spec.number < job.spec.number);
       this.context.dependencies.add(job, earlier);
     }
+    // 5. Continue the active jobs, and then fail the one that crashes the process.
     for (const job of stored) this.active.get(job.spec.id)?.recover(job, now);
     if (crashingID === undefined) return;
     const why = "the host crashed repeatedly, each time shortly after this job was started";
@@ -144,6 +149,7 @@ export class JobRegistry {
     switch (effect.kind) {
       case "newAllocation": {
         const { applicationID, allocationKey, nodeID, placeholder } = effect;
+        // A placeholder, which only a gang of an old store has, keeps capacity and runs nothing.
         const controller = placeholder ? undefined : this.active.get(applicationID);
         if (isRedelivery) return controller?.onAllocatedBeforeCrash(allocationKey);
         return controller?.onAllocated(allocationKey, nodeID);
@@ -181,13 +187,14 @@ export class JobRegistry {
   private handleRelease(released: Release, isRedelivery: boolean): void {
     const { applicationID: id, allocationKey: key, terminationType: type } = released;
     const controller = isRedelivery ? undefined : this.active.get(id);
-    // With these types the allocation is gone. With any other, the pool must confirm the release.
+    // With these two types the allocation is gone already; `STOPPED_BY_RM` is a release by the pool
+    // itself. With any other, the scheduler wants it back, and waits for the pool to confirm that.
     const isFinal = type === "STOPPED_BY_RM" || type === "UNKNOWN_TERMINATION_TYPE";
-    // A placeholder runs nothing, so its release is confirmed at once. Only an old job that
-    // `migrateJobs` had to skip has any. The keys of real members start with a digit.
+    // A placeholder, which only a gang of an old store has, runs nothing, so its release is
+    // confirmed at once. Its key starts with "p", and those of real members with a digit.
     const isPlaceholder = key.startsWith("p");
-    // Remember that a job has preempted, because it then tries to keep its machines for its
-    // retries.
+    // If this is a preemption, `preemptor` is the job that gets the capacity. Remember that it has
+    // evicted another, because it then tries to keep its machines for its retries.
     const preemptor = this.active.get(released.preemption?.ask?.applicationID ?? "");
     if (preemptor && !preemptor.progress.hasEvicted) preemptor.update({ hasEvicted: true });
     if (isFinal) controller?.onReleased(key);

@@ -51,7 +51,8 @@ export function isCancelled({ progress }: JobController): boolean {
  * @param own  one user's jobs, in submission order
  */
 export function listAwaited(name: string, own: readonly JobController[]): JobController[] {
-  // 1. Collect the groups. A negative group marks a job that found its group full.
+  // 1. Collect the jobs of the current groups: those of the active jobs, and that of the latest
+  //    job. A negative group marks a job that found its group full.
   const named = own.filter(({ spec }) => spec.name === name);
   const active = named.filter((job) => job.outcome === undefined && !isCancelled(job));
   const groups = new Set([...active, ...named.slice(-1)].map(({ spec }) => spec.group));
@@ -72,17 +73,20 @@ export function listAwaited(name: string, own: readonly JobController[]): JobCon
   const last = originals.at(-1);
   if (last === undefined) return latest;
   const reportedByCause = Map.groupBy(own.filter(isReported), causeOf);
-  // Whether the user learned of the cause of `job`'s failure before submitting `next`, through the
-  // report of any job with that cause: another run of the array, or a dependent job of any name.
+  // Whether the user knew why `job` failed when submitting `next`: some job with the same cause was
+  // reported between the two submissions. That may be `job` itself, another run of its array, or a
+  // job of any name that waited for it.
   const isCauseKnown = (job: JobController, next: JobController): boolean =>
     reportedByCause.get(causeOf(job))?.some((it) => isReportedBetween(it, job, next)) ?? false;
   // The latest original for each run index. Jobs outside arrays share the empty index.
   const lastRuns = new Map(originals.map((job) => [runIndexOf(job), job]));
+  // A job is corrected, and no longer counts, in either of two cases.
   const isCorrected = (job: JobController): boolean => {
-    // The job itself was reported before the last submission.
+    // a. The job itself was reported, and the user then made the last submission.
     if (submissionOf(job) !== submissionOf(last) && isReportedBetween(job, job, last)) return true;
-    // Otherwise a known cause is enough only if the same run was submitted again after it failed,
-    // because the runs of an array may have failed for different reasons.
+    // b. Only another job with its cause was reported. Runs of an array may fail for different
+    // reasons, so this is enough only if the same run was submitted again (`next`) after it failed.
+    // If it was not, `next` is of the job's own submission, and `hasFailedBefore` is false.
     const next = lastRuns.get(runIndexOf(job)) ?? job;
     return hasFailedBefore(job, next) && isCauseKnown(job, next);
   };

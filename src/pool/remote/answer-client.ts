@@ -119,6 +119,8 @@ function submit<Data>(pool: Pool<Data>, job: JobOptions<Data>): Promise<Job<Data
     : [job];
   // The options are not validated yet, so a group may be anything. `pool.submit` checks them.
   for (const group of groups) {
+    // A job is a gang unless it says otherwise. `findMisfit` returns why the members could not all
+    // run at once, or undefined if they could.
     const isHuge = job.gang !== false && (group?.members ?? 1) > maxWaitingMembers;
     const misfit = isHuge && findMisfit({ ...job, ...group }, pool.machines.statuses);
     if (misfit) throw tooManyMembers(misfit);

@@ -80,6 +80,7 @@ export class CrashGuard {
       this.sequence = Math.max(this.sequence, record.sequence);
       if (record.count >= failAt) cause = id;
     }
+    // With the cause found, no job is a suspect any more.
     if (cause !== undefined) this.clearAll();
     // A job whose members have survived the crash, or that waits for a machine again, never calls
     // `enter`. Its record is deleted after one probation.
@@ -133,6 +134,7 @@ export class CrashGuard {
     const previous = this.records.get(id) ?? { count: 0, sequence: 0 };
     const restart = { id, previous, admitted, admit, members: 0 };
     this.restarts.set(id, restart);
+    // The new count includes the start that follows, so a job without a record gets 1.
     if (previous.count === 0) this.startProbation(restart, 1);
     else {
       this.waiting.add(restart);
@@ -154,6 +156,9 @@ export class CrashGuard {
       await this.timers.nextTurn();
     }
     this.isAdmitting = false;
+    // All that still wait need isolation. Admit the next group only once the previous one has
+    // passed its probation: `clear` then calls this again. The job that was started last comes
+    // first.
     if (this.isolated.size > 0 || this.waiting.size === 0) return;
     const suspects = [...this.waiting].sort((a, b) => b.previous.sequence - a.previous.sequence);
     const group = suspects.slice(0, this.groupSize);

@@ -81,6 +81,7 @@ export class Outbox {
    * of events is kept.
    */
   collect(event: () => void, end: Promise<void>): void {
+    // Waiting pays only if the store blocks. An asynchronous one shares writes through `deferred`.
     if (!this.hasBlocked || this.writing !== undefined) return this.whenIdle(event);
     // The first event arranges the run of all.
     if (this.collected.push(event) === 1) void end.then(() => this.runCollected());
@@ -110,6 +111,7 @@ export class Outbox {
 
   /** Resolves when all events and requests so far are persisted; rejects if a call has failed. */
   async settled(): Promise<void> {
+    // Wait in turn for the deferred events, for the flush of what they add, and for its write.
     if (this.writing !== undefined) await new Promise<void>((resolve) => this.whenIdle(resolve));
     while (this.scheduledFlush !== undefined) await this.scheduledFlush;
     if (this.writing !== undefined) await this.writing;
@@ -152,8 +154,8 @@ export class Outbox {
     this.clear();
     if (this.error !== undefined) return;
     const isEmpty = requests.length === 0 && values.size === 0;
-    // With nothing to persist, the callbacks run at once, or else with those of the unanswered
-    // call.
+    // The callbacks wait until everything before them is persisted. With nothing to submit and no
+    // unanswered call, that is so already. Otherwise they join `inFlight`, which `confirm` runs.
     if (isEmpty && this.inFlight === undefined) return callbacks.forEach((run) => void run());
     this.inFlight = [...(this.inFlight ?? []), ...callbacks];
     if (isEmpty) return;
@@ -164,6 +166,8 @@ export class Outbox {
       throw error;
     }
     this.watchWrites();
+    // If there is a store and no write is pending after `submit`, the store has written
+    // synchronously.
     this.hasBlocked = this.hasStore && this.writing === undefined;
   }
 

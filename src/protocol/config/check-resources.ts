@@ -95,8 +95,9 @@ function ownChecks({ guaranteed, max, parent }: Level, queue: QueueDraft): Check
 
 /** The checks of the sum of the children's guarantees: rules 3 and 4 at the top of this file. */
 function childrenChecks(level: Level, childrenSum: Bounds): Check[] {
-  // A guarantee that names one flavor of a resource guarantees 0 of its other flavors. So a parent
-  // with only `gpu@fast` cannot have a child that is guaranteed `gpu@slow`.
+  // `flavored` has the resources of which the queue guarantees some flavor. It then guarantees 0 of
+  // their other flavors: a parent with only `gpu@fast` cannot have a child that is guaranteed
+  // `gpu@slow`. Any other type that the queue omits has no ceiling.
   const flavored = flavorSums(level.guaranteed);
   return [
     {
@@ -154,6 +155,7 @@ function flavorSums(bounds: Bounds): Bounds {
  * has to cover the guarantees of all its flavors together.
  */
 function withFlavorSums(bounds: Bounds): Bounds {
+  // The later entries win, so an amount that is stated replaces the sum.
   return new Map([...flavorSums(bounds), ...bounds]);
 }
 
