@@ -42,6 +42,9 @@ export function attachLimitHost(book: ClusterBook): ConditionsHost {
   };
   return {
     conditionsOf: (ask) => {
+      // `limits` has each node's limits by driver, and `limitedDrivers` the drivers with a limit on
+      // some node. The volumes of `requiredDrivers` may be used only on nodes that list their
+      // driver.
       const { limits, limitedDrivers } = book.storage.attachments;
       const { requiredDrivers } = book.storage;
       const pod = limits.size + requiredDrivers.size === 0 ? undefined : findFacts(ask);
@@ -94,6 +97,7 @@ export function refuseAttachments(
     const disk = findAttachedDisk(book, attachment);
     if (disk === undefined || has(used, disk)) continue;
     if (counted === "without victims") {
+      // The attachment is that of a pod that has already been preempted.
       if (storage.attachments.ofVictims.has(attachment.name)) continue;
       // A bound pod that is no neighbour is being tried as a victim.
       ofBoundPods ??= disksIn(book, boundPodsOn(book, nodeName));

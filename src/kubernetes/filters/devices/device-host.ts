@@ -50,10 +50,12 @@ export function deviceHost(book: ClusterBook): ConditionsHost {
         const expected = expectedClaimConditions(book, ask, (each) => isPresent(each, sites));
         return expected ?? placeholderConditions(book, ask);
       }
-      // The core gives an empty key to the parts of capacity that it holds in sum for future
-      // members.
+      // An ask with an empty key stands for a part of the capacity that a gang holds in sum for
+      // future members. It too needs devices for their expected claims.
       if (ask.key === "" && !inventory.isEmpty)
         return expectedClaimConditions(book, ask, (each) => isPresent(each, sites));
+      // Any other ask is a real pod. Its `needs` are its resolved claims; without them, any node
+      // will do.
       const pod = allNeeds.size === 0 ? undefined : findMember(book, ask);
       const needs = pod && allNeeds.get(pod);
       if (!pod || !needs) return null;
@@ -105,6 +107,7 @@ class DeviceFilter {
     const hasChoice = needs.claims.some(({ spec }) => spec.requests.some((all) => all.length > 1));
     const score = (site: Site): number => {
       const attempt = this.attemptOn(site);
+      // A string is a refusal. `rank` counts the preferred alternatives that were passed over.
       return typeof attempt === "string" ? 0 : scorePerRank * attempt.rank;
     };
     return {
@@ -133,13 +136,19 @@ class DeviceFilter {
     const { book, pod } = this;
     const node = book.nodes.get(site.id)?.facts;
     if (!node) return "the node is gone";
+    // `isFreed` tells which claims are about to give up their devices, and `held` has the devices
+    // of the node's held places.
     const isFreed = freedOn(book, site, this.isPresent);
     const held = heldOnSite(book, site);
+    // Case 1: the tentative pods of all nodes choose before this pod.
     if (this.dependsOnOtherNodes) return this.planEverywhere().tryPods([pod], node, isFreed, held);
+    // Otherwise only this node matters: its other tentative pods, and the nominees, which are pods
+    // that wait for victims of a preemption there. Case 2: it has neither.
     const others = this.othersOn(site);
     const nominees = this.nomineesBeside(others, site);
     if (others.length + nominees.length === 0)
       return this.emptyPlan.tryPods([pod], node, isFreed, held);
+    // Case 3: the pods outside its gang choose first, then the nominees, and then the gang.
     const plan = new DevicePlan(book);
     const isPeer = (other: Pod): boolean => batchOf(other) === batchOf(pod);
     const strangers = others.filter((other) => !isPeer(other));

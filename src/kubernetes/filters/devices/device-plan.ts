@@ -79,7 +79,7 @@ export class DevicePlan {
     held: readonly HeldDevices[],
   ): Attempt | string {
     const { holds, inventory } = this.book.devices;
-    // Sort the claims into those that need devices, each once, and those that already have them.
+    // 1. Sort the claims into those that need devices (`fresh`) and those that already have them.
     const fresh: ClaimNeed[] = [];
     const existing: ClaimNeed[] = [];
     for (const pod of pods) {
@@ -94,20 +94,26 @@ export class DevicePlan {
       }
     }
     const reused = existing.map(({ key }) => key);
-    // Which holds still occupy their devices? A freed one does not, unless a pod of this attempt or
-    // of the plan uses its claim. An abandoned one is also no obstacle to its own claim.
+    // 2. Decide which holds still occupy their devices.
+    // - An abandoned hold does until it is freed, except against a new attempt for its own claim.
+    // - Any other hold does until it is freed, and even then if a pod of this attempt or of this
+    //   plan uses its claim, because that claim will stay allocated.
     const isKept = (hold: Hold): boolean =>
       hold.state === "abandoned"
         ? !fresh.some(({ key }) => key === hold.key) && !isFreed(hold)
         : this.reused.has(hold.key) || reused.includes(hold.key) || !isFreed(hold);
     const taken = this.takenWith(held, pods, isKept);
+    // 3. An existing claim cannot be kept if its devices were already promised to another one.
     const contested = existing.find(({ key }) => this.isContested(key, node, isKept, taken));
     if (contested !== undefined)
       return `${contested.subject}: its devices are promised to another claim`;
+    // 4. Search for devices for the fresh claims, beside all that is in use.
     const usage: Usage = (device) => sharesOf(this.book, device, isKept, taken.get(device.id));
     const compiled = fresh.map((claim) => claim.compiled);
     const result = allocate(compiled, inventory.stockOn(node.name), usage);
-    // A costly claim gets only a short search, so its pod is tried again when it has a new budget.
+    // A result with a `reason` is a failure. A claim that has had too many long searches
+    // (`isCostly`) gets only a short one, which may miss a solution. The flag has its pod tried
+    // again in full later.
     if ("reason" in result && compiled.some(isCostly)) this.book.devices.awaitsSearchBudget = true;
     if ("reason" in result) return `${fresh[result.claim]?.subject}: ${result.reason}`;
     return { choices: result.choices, rank: result.rank, nodeName: node.name, fresh, reused };
@@ -162,9 +168,12 @@ export class DevicePlan {
   }
 
   /**
-   * Like `tryPods`, but avoids two kinds of device if it can: those that have yet to be freed, and
-   * those of a lost pod whose held place was just used up. The replacement that took the place may
-   * get its devices after these pods.
+   * Like `tryPods`, but prefers the devices that no other pod may want.
+   *
+   * For example, a gang has lost a pod that had GPU 0, and its replacement has just been placed on
+   * the node. GPU 0 is then no longer in `held`, but the replacement may choose its devices after
+   * these pods. So the first try avoids the devices of all lost pods, and a second only those in
+   * `held`.
    */
   choose(
     pods: readonly Pod[],
@@ -172,8 +181,7 @@ export class DevicePlan {
     isFreed: IsFreed,
     held: readonly HeldDevices[],
   ): Attempt | string {
-    // `lost` also has the pods whose places were used up. If there are none, a second try is the
-    // same.
+    // `lost` includes `held`. If it has nothing more, a second try would be the same as the first.
     const lost = lostOnNode(this.book, node.name);
     const attempt = this.preferFree(pods, node, isFreed, lost);
     const isFinal = typeof attempt !== "string" || lost.length === held.length;
@@ -297,6 +305,7 @@ function findExtendedClaim(
   { allocatable, allocatableWithoutDevices = allocatable }: NodeFacts,
 ): ClaimNeed | string | undefined {
   if (needs.extended.length === 0) return undefined;
+  // What the node offers as a plain amount, through a device plugin, needs no claim.
   const wanted = needs.extended.filter(([name]) => amountOf(allocatableWithoutDevices, name) === 0);
   if (wanted.length === 0) return undefined;
   const subject = `the claim for ${wanted.map(([name]) => quote(name)).join(" and ")}`;
@@ -325,6 +334,7 @@ function findExtendedClaim(
  */
 export function freedOn(book: ClusterBook, site: Site, isPresent: (pod: Pod) => boolean): IsFreed {
   const { devices, pods, now } = book;
+  // Whether the core has taken a placed pod (an `allocation`) off its node to try it as a victim.
   const isRemoved = (uid: string): boolean => {
     const pod = pods.get(uid);
     if (pod?.inCore.as !== "allocation") return false;
@@ -336,6 +346,8 @@ export function freedOn(book: ClusterBook, site: Site, isPresent: (pod: Pod) => 
     // after that time, its devices count as used again.
     const isEndExpected = now < (hold.endsBy ?? 0);
     const consumers = devices.consumersOf(hold);
+    // `consumers` are the UIDs of the claim's pods, and `hold.leaving` those that are being
+    // removed.
     if (consumers.length === 0) return isEndExpected;
     return consumers.every((uid) => (isEndExpected && hold.leaving?.has(uid)) || isRemoved(uid));
   };

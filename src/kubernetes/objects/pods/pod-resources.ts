@@ -159,6 +159,7 @@ function totalOf(pod: PodRequests, report: Report): Resources {
   const readLargest = (requests: Requests, subject: string): Resources =>
     requests.map((each) => readAmounts(each, subject, report)).reduce(largerOf, noResources);
   const overhead = readLargest([pod.overhead], "The overhead");
+  // For step 3: the pod-level amounts, as `overrides` for the resources that the spec names there.
   const [desired, ...granted] = pod.podLevel;
   // What the kubelet reports for the whole pod includes the overhead.
   const podLevel = largerOf(
@@ -168,6 +169,7 @@ function totalOf(pod: PodRequests, report: Report): Resources {
   const overrides = typesOf(readLargest([pod.declared], "The pod")).map(
     (type) => [type, amountOf(podLevel, type)] as const,
   );
+  // Steps 1 and 2. `running` is the sum of the containers that have started and keep running.
   let running = noResources;
   let peak = noResources;
   for (const { name, keepsRunning, requests } of pod.containers) {
@@ -175,6 +177,7 @@ function totalOf(pod: PodRequests, report: Report): Resources {
     peak = largerOf(peak, whileStarting);
     if (keepsRunning) running = whileStarting;
   }
+  // Steps 3 and 4. Of two entries for one resource, the later one applies.
   const resources = [overhead, onePod].reduce(
     plus,
     resourcesOf([...Object.entries(peak), ...overrides]),

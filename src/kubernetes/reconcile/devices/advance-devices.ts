@@ -50,9 +50,11 @@ export function advanceDevices(
   batch: Iterable<Placed>,
 ): Exclude<Progress, "blocked"> {
   const { needs, plans } = book.devices;
+  // `needs` has the pods that use devices, and `plans` those whose devices have been chosen.
   if (needs.size === 0) return "ready";
   const placed = [...batch].filter(([pod]) => needs.has(pod) || plans.has(pod));
   const unplanned = placed.filter(([pod]) => !plans.has(pod));
+  // Step 1. `planDevices` stores a plan for each pod, and returns false if it finds no devices.
   if (unplanned.length > 0 && !planDevices(book, unplanned)) return "failed";
   // In a dry run, no API server would confirm the writes.
   if (book.isOffline) return "ready";
@@ -126,6 +128,8 @@ class PodProgress {
    */
   check(): Progress {
     const { book, pod, plan } = this;
+    // Since its placement, the pod has become unschedulable, for example because a claim was
+    // deleted.
     if (book.devices.needs.get(pod)?.problem !== undefined) return "failed";
     plan.delay = undefined;
     let progress: Progress = "ready";
@@ -144,7 +148,9 @@ class PodProgress {
     // The claim has lost its devices, or has got other ones than were planned.
     if (!hold || !hasSameDevices(hold.allocation, claim.allocation)) return "failed";
     const isDone = isWritten(book, pod, claim);
-    // The devices are checked before the write is requested and after it shows, but not in between.
+    // Before the write is requested (`isSent`), the devices must be free, or it would allocate them
+    // twice. After it shows, they are checked again, because another scheduler may have written at
+    // the same time. In between, the claim only waits for the write.
     const availability = isDone || !plan.isSent ? this.checkAvailability(claim, hold) : "ready";
     if (availability !== "ready") return availability;
     if (isDone) return this.checkConditions(claim);
@@ -167,20 +173,25 @@ class PodProgress {
       allocation.devices.results.every((result) => {
         const id = deviceID(result);
         const device = stock.find((each) => each.id === id);
-        // A driver need not go on listing a device that is allocated.
+        // The node no longer lists the device. That is fine if the claim already shows it, because
+        // a driver need not go on listing an allocated device.
         if (device === undefined) return own.state === "observed";
         const isOther = (hold: Hold): boolean => hold.key !== key && counts(hold);
         const share = shareIn(result);
+        // Admin access takes nothing from other claims. Any other use needs room beside their
+        // shares.
         return result.adminAccess || hasRoom(device, share, (d) => sharesOf(book, d, isOther));
       });
+    // 1. The devices are free even if every other hold counts.
     if (fitsBeside(() => true)) return "ready";
-    // This test also collects the ending holds that are in the way.
+    // 2. Try again without the ending holds. As a side effect, `stays` collects those in `ending`.
     const stays = (hold: Hold): boolean => {
       if (book.devices.isEnding(hold, book.now)) ending.add(hold);
       return !ending.has(hold);
     };
     if (!fitsBeside(stays))
       return this.giveUp(`the devices for ${subject} are no longer available`);
+    // 3. Only ending holds are in the way. Check again when each of them should have ended.
     for (const { endsBy = book.now } of ending) this.wakeAt(endsBy);
     plan.delay = `waiting for other claims to release the devices for ${subject}`;
     return "blocked";

@@ -11,10 +11,8 @@
 //
 // The book is the shim's cache of the cluster, and claims are keyed by `namespace/name`. A pod is
 // *placed* once the scheduling core has chosen its node. Its *plan* lists the devices that were
-// chosen for it, until it is bound; a claim's `planners` are the pods whose plans include it. A
-// *hold* records that a claim has certain devices: `assumed` for a plan, `observed` once the claim
-// shows it, or `abandoned` if the plan has ended but its write may still arrive. An *extended*
-// claim is one that ganger creates for a plain request such as `nvidia.com/gpu: 1`.
+// chosen for it, until it is bound. A *hold* records that a claim has certain devices. It is
+// `assumed` while only a plan says so, and `observed` once the claim shows it.
 
 import type { ClusterBook } from "../../cache/cluster-book.js";
 import { hasSameDevices } from "../../cache/devices/holds.js";
@@ -34,6 +32,7 @@ export function unplaceOvertaken(book: ClusterBook, key: string): void {
   const { holds, planners, plans } = book.devices;
   const hold = holds.find(key);
   if (hold?.state !== "observed") return;
+  // A claim's `planners` are the pods whose plans include it.
   for (const pod of planners.get(key)) {
     const planned = plans.get(pod)?.claims.find((each) => each.key === key);
     if (planned && !hasSameDevices(planned.allocation, hold.allocation)) unplace(book, pod);
@@ -47,6 +46,7 @@ export function unplaceOvertaken(book: ClusterBook, key: string): void {
 export function dropEndedPlans(book: ClusterBook): void {
   const { plans, planners, holds, changed, leftovers } = book.devices;
   for (const [pod, { claims, isSent }] of plans) {
+    // The pod is still placed and waits for its binding, so its plan stays.
     if (isBinding(pod)) continue;
     plans.delete(pod);
     if (!pod.facts.hasEnded) changed.pods.add(pod);
@@ -54,11 +54,13 @@ export function dropEndedPlans(book: ClusterBook): void {
       planners.delete(key, pod);
       changed.claims.add(key);
       const hold = holds.find(key);
-      // The claim was written for a placement that has been given up, so it is released at once.
+      // The write was requested (`isSent`) and has arrived, but the pod has lost its node. The
+      // claim is then a leftover that is due at once.
       if (hold?.state === "observed" && isSent && isUnplaced(pod)) leftovers.set(key, book.now);
       // An assumed hold goes with the last plan that includes its claim.
       if (hold?.state !== "assumed" || planners.get(key).size > 0) continue;
       holds.remove(hold);
+      // The write may still arrive, so an `abandoned` hold keeps the devices back for a moment.
       if (isSent) holds.add({ ...hold, state: "abandoned", endsBy: book.now + writeInFlightMs });
     }
   }
@@ -67,10 +69,10 @@ export function dropEndedPlans(book: ClusterBook): void {
 }
 
 /**
- * Records which consumers of a claim will be removed from it without an eviction: by the
- * controller, or as leftovers. Pending pods can then count on its devices. This follows from the
- * objects alone, so it also holds for a write that arrives after its pod has lost its node, and for
- * a new leader.
+ * Records in `hold.leaving` which consumers of a claim (the pods in its `reservedFor`) will soon be
+ * removed from it without an eviction. Pending pods can then count on its devices. This follows
+ * from the objects alone, so it also holds for a write that arrives after its pod has lost its
+ * node, and for a new leader.
  */
 export function markLeavingConsumers(book: ClusterBook, key: string): void {
   const { devices, pods, isOffline, now } = book;
@@ -81,6 +83,9 @@ export function markLeavingConsumers(book: ClusterBook, key: string): void {
     const pod = pods.get(uid);
     // A dry run reads exported objects, which need not include the pods of every namespace.
     if (pod === undefined && isOffline) continue;
+    // A consumer is leaving if it is gone or done, so that Kubernetes's controller removes it, or
+    // if it has lost its node, so that `reviewLeftovers` does. Any other stays. For a newly leaving
+    // one, `mayFit` lets pending pods try again.
     if (pod && !isDone(pod) && !isUnplaced(pod)) hold.leaving?.delete(uid);
     else if (!hold.leaving?.has(uid)) {
       devices.expectRemoval(key, [uid], now);
@@ -108,12 +113,16 @@ export function reviewLeftovers(book: ClusterBook): void {
   }
   for (const [key, dueAt] of leftovers) {
     const claim = claims.get(key);
+    // The pods that keep the claim without a use for it; none if it is gone or is being released.
     const pods = claim && !releases.has(key) ? findUnplacedUsers(book, key, claim) : [];
     const [first] = pods;
-    // The claim is gone or is being released, or no pod keeps it without a use for it.
+    // Without such a pod, the claim is no leftover.
     if (claim === undefined || !first?.application) leftovers.delete(key);
+    // Its pod still has time to be placed there again, unless another claim needs the devices now.
     else if (book.now < dueAt && !isNeeded(book, key)) book.timers.add(first.application, dueAt);
-    // A claim that is allocated but reserved for no pod is cleared only if its pod finds no node.
+    // Release it if it has consumers, or is *extended*: created by ganger for a plain request such
+    // as `nvidia.com/gpu: 1`. Any other claim is allocated but reserved for no pod. Its pod may yet
+    // use that allocation, so it is cleared only if the pod finds no node.
     else if (claim.isExtended || claim.reservedFor.length > 0 || isBlocked(book, first))
       release(book, claim, first, pods);
   }
@@ -155,6 +164,8 @@ function isReleased(claim: DeviceClaim, uids: readonly string[]): boolean {
 /** Lists the pods of this scheduler for which a claim was written, and that have no use for it. */
 function findUnplacedUsers(book: ClusterBook, key: string, claim: DeviceClaim): readonly Pod[] {
   const { users, planners } = book.devices;
+  // Case 1: an extended claim belongs to one pod. That has no use for it if it is bound with
+  // another claim, or has no node. While the pod's plan includes the claim, it is in use.
   if (claim.isExtended) {
     const owner = book.pods.get(claim.ownerUID ?? "");
     if (!owner?.application || planners.get(key).has(owner)) return [];
@@ -163,9 +174,11 @@ function findUnplacedUsers(book: ClusterBook, key: string, claim: DeviceClaim): 
     return usesOtherClaim || isUnplaced(owner) ? [owner] : [];
   }
   const unplaced = (pods: Iterable<Pod>): Pod[] => [...pods].filter(isUnplaced);
+  // Case 2: of a claim's consumers, those without a node have no use for it.
   if (claim.reservedFor.length > 0)
     return unplaced(claim.reservedFor.flatMap(({ uid }) => book.pods.get(uid) ?? []));
-  // Without consumers, the allocation still ties the pods that name the claim to certain nodes.
+  // Case 3: the claim has no consumers, but its allocation still ties its `users`, the pods that
+  // name it, to certain nodes. It is left alone while a plan includes it.
   const isPinned = claim.allocation?.nodeSelector !== undefined && planners.get(key).size === 0;
   return isPinned ? unplaced(users.get(key)) : [];
 }
@@ -175,11 +188,14 @@ function findUnplacedUsers(book: ClusterBook, key: string, claim: DeviceClaim): 
  */
 function isUnplaced({ application, facts, inCore, releaseType }: Pod): boolean {
   const isPending = facts.nodeName === null && !facts.hasEnded && !facts.isLeaving;
+  // An `allocation` is a node in the core. `releaseType` is set once ganger is deleting the pod.
   return application !== null && isPending && inCore.as !== "allocation" && releaseType === null;
 }
 
 /** Whether the core has found no node for a pod, and is not preempting for it either. */
 function isBlocked({ partition }: ClusterBook, { application, facts }: Pod): boolean {
   const ask = partition?.applications.get(application?.id ?? "")?.asks.get(facts.uid);
+  // An ask is a pod that is pending in the core. Its `claim` is no ResourceClaim, but the core's
+  // note of a node that it is waiting for.
   return ask !== undefined && ask.claim?.kind !== "preemption";
 }

@@ -42,6 +42,7 @@ export function findNeeds(book: ClusterBook, pod: Pod, shared: SharedClaims): Po
   // `resources` may already include the devices of an earlier call, which must not count twice.
   const { devices, resources, resourcesWithoutDevices: own = resources } = pod.facts;
   const { classes } = book.devices.inventory;
+  // The pod's extended resources that a DeviceClass serves, each with the name of that class.
   const extended = typesOf(own).flatMap((type) => {
     const isRequested = devices?.extended?.some(({ amounts }) => amountOf(amounts, type) > 0);
     const className = isRequested ? classes.findServing(type) : undefined;
@@ -82,8 +83,12 @@ class NeedsBuilder {
    * claim is charged for them.
    */
   addClaim({ alias, name, isGenerated }: ClaimReference): void {
+    // 1. Find the claim, and check that the pod may use it. `isGenerated`: it is made from a
+    //    template.
     const { claims, inventory, holds, users } = this.book.devices;
-    // A generated name differs for each pod, so its alias lets equal pods have equal keys.
+    // The subject names the claim in messages and in the key. A generated name differs for each
+    // pod, so the `alias`, its name in the pod's spec, is used instead, and equal pods get equal
+    // keys.
     const subject = `ResourceClaim ${quote(isGenerated ? alias : (name ?? alias))}`;
     if (name === null) return this.refuse(`${subject} has not been created from its template yet`);
     const key = `${this.pod.facts.namespace}/${name}`;
@@ -93,23 +98,29 @@ class NeedsBuilder {
     if (this.claims.some((each) => each.key === key)) return;
     const fault = this.findFault(key, claim, isGenerated);
     if (fault !== undefined) this.refuse(`ResourceClaim ${quote(name)} ${fault}`);
+    // 2. Record the claim. `allocation` has its devices, if they are allocated or have been chosen.
     const allocation = holds.find(key)?.allocation;
-    // A string says why the claim's requests cannot be used. That matters only until it has
-    // devices.
+    // `compile` prepares the claim's requests for the search for devices, or returns why they
+    // cannot be used. A claim that already has devices needs no search, so an empty stand-in will
+    // do.
     const found = inventory.classes.compile(claim.spec);
     if (typeof found === "string" && !allocation) this.refuse(`${subject}: ${found}`);
     const compiled = typeof found === "string" ? { id: 0, requests: [], longSearches: 0 } : found;
     this.claims.push({ key, subject, spec: claim.spec, compiled, isGenerated });
     this.keyParts.push(subject, compiled.id);
-    // An allocated or shared claim restricts the pod in a way that equal requests do not.
+    // Two pods with equal requests can use different nodes if a claim is allocated, or is shared
+    // with other pods (`users`). So the key then also has this claim, its nodes, and the
+    // application that is charged for it.
     if (allocation || users.get(key).size > 1)
       this.keyParts.push(key, allocation?.nodeSelector, this.shared.findHolderID(key));
+    // 3. Charge its devices.
     if (!this.shared.isCharged(key, this.pod)) return;
     const charge = (amounts: Resources): void => {
       this.add(amounts);
       if (isGenerated) this.generated = plus(this.generated, amounts);
     };
-    // A request is a list of alternatives. Once the claim is allocated, its actual devices count.
+    // A request is a list of alternatives. Until the claim is allocated, the least that any of them
+    // takes is charged. After that, the devices that each alternative has actually got are.
     for (const request of claim.spec.requests) {
       if (allocation === undefined) charge(this.countUnallocated(request));
       else
@@ -139,7 +150,9 @@ class NeedsBuilder {
   build(extended: PodNeeds["extended"]): PodNeeds {
     const { claimsByPod, claims, releases } = this.book.devices;
     const { uid, devices } = this.pod.facts;
-    // An earlier attempt to bind the pod may have left a claim for its extended resources.
+    // ganger creates a claim for a pod's extended resources, and an earlier attempt to bind the pod
+    // may have left one. The pod waits while that is being released, and is tied to its nodes until
+    // then.
     if (extended.length > 0)
       for (const key of claimsByPod.get(uid)) {
         if (releases.has(key) || claims.get(key)?.isTerminating)

@@ -32,6 +32,8 @@ export function reconcileDevices(book: ClusterBook): void {
   const { changed, needs, users, claims, leftovers } = book.devices;
   // 1. Update the nodes' devices, and the index of which pods name which claims.
   reconcileInventory(book);
+  // `changed.workers`: the claims that a LeaderWorkerSet's future workers will have may have
+  // changed.
   if (changed.workers) reviewLeaders(book);
   for (const pod of changed.pods) indexPod(book, pod);
   reactToUnexpectedRemovals(book);
@@ -43,11 +45,14 @@ export function reconcileDevices(book: ClusterBook): void {
   for (const key of changed.claims) {
     const claim = claims.get(key);
     if (claim?.allocation) reportDuplicates(book, key);
+    // An extended claim is one that ganger has created for a plain request such as
+    // `nvidia.com/gpu`. It can be left over even without an allocation.
     if ((claim?.allocation || claim?.isExtended) && !leftovers.has(key))
       leftovers.set(key, book.now + leftoverGraceMs);
   }
   reviewLeftovers(book);
-  // 3. Count the devices of each changed pod, and of each pod whose claim has changed.
+  // 3. Count the devices of each changed pod, and of each pod that names (`users`) or owns a
+  //    changed claim.
   for (const key of changed.claims) for (const pod of users.get(key)) changed.pods.add(pod);
   for (const uid of changed.owners) {
     const owner = book.pods.get(uid);
@@ -55,8 +60,8 @@ export function reconcileDevices(book: ClusterBook): void {
   }
   const shared = new SharedClaims(book);
   for (const pod of changed.pods) if (!pod.facts.hasEnded) recount(book, pod, shared);
-  // 4. Let pending pods try again if devices may have become free without the core seeing a
-  // release.
+  // 4. The core retries pending pods when it sees a release. `mayFit` says that devices may have
+  //    become free without one, so the asks are sent again.
   renewSearchBudgets(book);
   if (changed.mayFit) {
     const asks = [...needs.keys()].filter(({ inCore }) => inCore.as === "ask");
@@ -75,8 +80,9 @@ const leftoverGraceMs = 5000;
 const searchBudgetPeriodMs = 60_000;
 
 /**
- * Once a minute, lets the pods whose searches for devices were cut short search in full again, so
- * that they are not pending for ever.
+ * Once a minute, gives the claims a new budget of long searches. Choosing devices can take long, so
+ * a claim that has had too many long searches (`isCostly`) gets only short ones. Those may miss a
+ * solution, and without a new budget its pod could be pending for ever.
  */
 function renewSearchBudgets(book: ClusterBook): void {
   const { devices, now } = book;
@@ -100,6 +106,8 @@ function reconcileInventory(book: ClusterBook): void {
   const { inventory, changed } = book.devices;
   // The result is undefined if nothing has changed.
   const refreshed = inventory.refresh();
+  // Even if no device has changed, a dirty node may have new facts, which lack its devices. So this
+  // returns early only in a cluster without devices.
   if (refreshed === undefined && inventory.isEmpty) return;
   const { nodes = [], affectsClaims = false } = refreshed ?? {};
   for (const name of nodes === "all" ? book.nodes.keys() : nodes) {
@@ -115,7 +123,8 @@ function reconcileInventory(book: ClusterBook): void {
   changed.workers ||= affectsClaims;
   if (!affectsClaims) return;
   for (const pod of book.pods.values()) if (pod.facts.devices) changed.pods.add(pod);
-  // Whether a placeholder gets a pod depends on the resources that devices serve.
+  // A placeholder, which holds capacity for a future gang member, gets no pod if devices serve one
+  // of its resources. So the waiting gangs with placeholders are reviewed.
   for (const app of book.applications.values())
     if (app.submission?.placeholders && !app.hasStarted) book.dirty.applications.add(app);
 }
@@ -160,6 +169,7 @@ function indexPod(book: ClusterBook, pod: Pod): void {
  * pod needs none of this, because its release in the core wakes the asks that wait for its devices.
  */
 function reactToUnexpectedRemovals({ devices: { changed }, pods }: ClusterBook): void {
+  // `changed.consumers` has the UIDs of the pods that were removed from a claim's `reservedFor`.
   for (const uid of changed.consumers) changed.mayFit ||= !pods.get(uid)?.facts.nodeName;
   changed.consumers.clear();
 }
@@ -193,6 +203,7 @@ function recount(book: ClusterBook, pod: Pod, shared: SharedClaims): void {
 function rememberHolds({ devices }: ClusterBook, pod: Pod): void {
   const keys = [...devices.claimsByPod.get(pod.facts.uid)];
   const holds = keys.flatMap((key) => devices.holds.find(key) ?? []);
+  // What was remembered of claims that no longer list the pod is kept.
   const earlier = devices.lastHolds.get(pod)?.filter(({ key }) => !keys.includes(key)) ?? [];
   if (holds.length > 0) devices.lastHolds.set(pod, [...earlier, ...holds]);
 }

@@ -48,6 +48,8 @@ interface Members {
 export function findLackingMembers(book: ClusterBook, app: Application): readonly PodFacts[] {
   const members = membersOf(book, app);
   const gaps = findGaps(book, app, members);
+  // `excess` is set if these gaps would take the namespace above its limit. Otherwise the call
+  // registers the gang as one that counts against that limit.
   const excess = admitAbsentMembers(book, app, gaps[0]?.namespace ?? "", gaps.length);
   return excess ? [] : assignToJobs(book, members, gaps);
 }
@@ -62,6 +64,7 @@ export function findGaps(
   members = membersOf(book, app),
 ): readonly PodFacts[] {
   const gang = findLastGang(book, app);
+  // Null: the application is no gang.
   if (gang === null) return [];
   // A string says why the declaration cannot be used, for example because the PodGroup is missing.
   if (typeof gang === "string")
@@ -73,7 +76,8 @@ export function findGaps(
 
 /** Divides the members of an application into the covered and the pending ones. */
 function membersOf(book: ClusterBook, app: Application): Members {
-  // `expected` lists the former pods whose places are held. One without `lostAt` was only moved.
+  // `expected` lists the former pods whose places are held. Only the lost ones count here. One
+  // without `lostAt` was evicted by the scheduler in order to move it to another node.
   const covered = [...(app.expected?.values() ?? [])].flatMap(({ facts, lostAt }) =>
     lostAt === undefined ? [] : facts,
   );
@@ -81,6 +85,7 @@ function membersOf(book: ClusterBook, app: Application): Members {
   for (const pod of app.members) {
     // A pod whose node is gone or unreachable holds no capacity that its gang could use.
     if (isStranded(book, pod)) continue;
+    // The pod is bound, or the scheduling core has chosen its node (an `allocation`).
     if (pod.facts.nodeName !== null || pod.inCore.as === "allocation") covered.push(pod.facts);
     else if (isSchedulable(book, pod)) pending.push(pod.facts);
   }
@@ -100,9 +105,14 @@ function gapsOfGang(
   { covered, pending }: Members,
 ): readonly PodFacts[] {
   const all = [...covered, ...pending];
+  // `pods` are the existing pods that belong to the minimum. Each shortfall says how many members a
+  // task group, or a role within it, is `missing`. `true` says that the gang has started, so that
+  // succeeded members lower its minimum.
   const { pods, shortfalls } = selectAmong(book, app, gang, all, true);
   const count = shortfalls.reduce((sum, { missing }) => sum + missing, 0);
+  // A result means that the namespace's limit is exceeded.
   if (admitAbsentMembers(book, app, all[0]?.namespace ?? "", count)) return [];
+  // Make up a pod for each missing member: a copy of a sibling if possible, or else of any pod.
   const missing = shortfalls.flatMap(({ group, role, missing }) => {
     const identity = { taskGroupName: group.name, ...(role && { role: role.name }) };
     const siblings = all.filter(
@@ -140,11 +150,13 @@ function gapsOfTree(
   // This pod stands for the members of a group without pods. Under another UID it is in no group,
   // and so in no group's topology domain.
   const anyPod = first && { ...first, uid: `${first.uid}/other` };
-  // Each of many subgroups may declare the largest minimum, so the limit is checked while listing.
+  // Each of many subgroups may declare a huge minimum, so the namespace's limit is checked while
+  // listing, with `listed` as the running total. Pending pods exist, so they do not use up the
+  // limit.
   const limit = absentLimitOf(book, first?.namespace ?? "") + pending.size;
   let listed = 0;
-  // Lists what `pods` lack to have `count` covered ones: the pending pods first, and then copies of
-  // a peer. `known` of those gaps have already been counted against the limit.
+  // Lists the gaps that keep `pods` from having `count` covered members: the pending pods first,
+  // and then copies of a peer. `known` says how many of them an earlier call has added to `listed`.
   const fill = (pods: readonly PodFacts[], count: number, known = 0): readonly PodFacts[] => {
     const lacking = count - pods.filter(isCovered).length;
     listed += Math.max(0, lacking - known);
@@ -155,6 +167,8 @@ function gapsOfTree(
       Math.max(0, lacking),
     );
   };
+  // Lists the gaps of a group and its descendants. A group needs `minMember` of its own pods,
+  // `minGroups` of its children, and `minTotalMembers` pods in its whole subtree.
   const gapsIn = (group: GroupNode): readonly PodFacts[] => {
     const { pods, minMember, children, minGroups, minTotalMembers } = group;
     // If the group needs only some of its children, those without any pod are left out.
@@ -181,20 +195,24 @@ function gapsOfWorkload(
 ): readonly PodFacts[] {
   const done = [...book.succeeded.get(app.id)].map(({ facts }) => facts);
   const all = [...covered, ...pending];
-  // A pending pod shows that its Job exists, but not its size: it may replace a pod that is
-  // counted.
+  // 1. Find the size of each Job. For a Job that is gone, its covered and succeeded pods are
+  //    counted instead. A pending pod is not, because it may replace one of those.
   const counts = Map.groupBy([...covered, ...done], jobKeyOf);
   const jobs = [...new Set([...all, ...done].map(jobKeyOf))];
   const known = jobs.flatMap((key) => book.jobs.get(key)?.size ?? []);
-  // A Job that is gone, or has no pods, is taken to be as large as the largest.
   const largest = jobs.reduce(
     (most, key) => Math.max(most, book.jobs.get(key)?.size ?? counts.get(key)?.length ?? 0),
     0,
   );
+  // 2. Add up the Jobs. A JobSet's label says how many it has, including those without pods. Each
+  //    Job of unknown size is taken to be as large as the largest.
   const jobCount = Math.max(jobs.length, Number(all[0]?.labels[operatorKeys.jobSetJobs]) || 0);
   const ofJobs = known.reduce((sum, size) => sum + size, (jobCount - known.length) * largest);
+  // 3. A LeaderWorkerSet's pods state `groupSize` instead. The gaps are the members of that size
+  //    that are neither covered nor done.
   const size = Math.min(all[0]?.groupSize ?? ofJobs, maxMembers);
   const count = Math.max(0, size - covered.length - done.length);
+  // A result means that the namespace's limit is exceeded.
   if (admitAbsentMembers(book, app, all[0]?.namespace ?? "", count)) return [];
   return [...pending, ...times(count, workerAmong(book, all, all, count))].slice(0, count);
 }
@@ -214,18 +232,22 @@ function workerAmong(
 ): PodFacts | undefined {
   const like = pods.find(({ isLeader }) => !isLeader) ?? pods[0];
   if (!like?.isLeader || count === 0) return like;
+  // Only a leader exists. The workers share what is left of `minResources`. If nothing is left,
+  // each is taken to be as large as the leader.
   const stated = findRoot(book, like)?.minResources ?? {};
   const rest = excessOf(stated, sumOf(present.map(({ resources }) => resources)));
   const share = isZero(rest) ? like.resources : shareOf(rest, count);
+  // Declared sizes leave out claimed devices, so those are added. The last argument has the amounts
+  // that are already settled.
   const { size: resources } = withClaimsOf(book, like, share, isZero(rest) ? share : stated);
   const { labels = {}, constraints = null } = guessWorker(book, like, resources, count);
   return { ...like, labels, constraints, resources, isLeader: undefined };
 }
 
 /**
- * Replaces gaps by pods of the Jobs that will fill them. A Job of known size says how many pods it
- * lacks, and those come first. What its JobSet lacks beyond that is in an unknown Job. Any other
- * gap stays only if the size of its Job is unknown, or it has none.
+ * Replaces gaps by pods of the Jobs that will fill them, and drops the gaps that no Job will fill.
+ * For example, a gang lacks 2 members, but its only Job has a size of 4 and 3 covered pods. That
+ * Job will create one pod, so one gap remains. The result is never longer than `gaps`.
  */
 function assignToJobs(
   { jobs }: ClusterBook,
@@ -241,12 +263,16 @@ function assignToJobs(
     return jobs.get(jobKeyOf(pod))?.size ?? share;
   };
   const coveredByJob = Map.groupBy(covered, jobKeyOf);
+  // 1. Each Job of known size will create the pods that it lacks, like one of its present pods.
   const retried = [...Map.groupBy([...pending, ...covered], jobKeyOf)].flatMap(([key, [like]]) => {
     const lacking = ((like && sizeOfJob(like)) ?? 0) - (coveredByJob.get(key)?.length ?? 0);
     return times(Math.min(lacking, gaps.length), like);
   });
   const isInJobSet = ({ labels }: PodFacts): boolean => operatorKeys.jobSet in labels;
+  // 2. Outside a JobSet, a gap without a Job of known size stays as it is: its controller may fill
+  //    it.
   const withoutJob = gaps.filter((pod) => !isInJobSet(pod) && sizeOfJob(pod) === undefined);
+  // 3. What a JobSet still lacks after step 1 must be in a Job that has no pods at present.
   const ofOtherJobs = gaps.filter(isInJobSet).map(inUnknownJob);
   return [...retried, ...withoutJob, ...ofOtherJobs].slice(0, gaps.length);
 }
