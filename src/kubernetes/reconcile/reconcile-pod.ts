@@ -37,22 +37,24 @@ export function reconcilePod(book: ClusterBook, pod: Pod): readonly Request[] {
   const { facts } = pod;
   if (facts.nodeName !== null) book.dirty.nodes.add(nodeOf(book, facts.nodeName));
   if (facts.isPlaceholder && !facts.hasEnded) adoptOrDelete(book, pod);
-  // A bound pod that is seen for the first time has `sent === facts`. So a new leader does not
-  // repeat the warnings of running pods.
+  // Warn of settings that have no effect, if the pod is pending or has changed. A bound pod that is
+  // seen for the first time has `sent === facts`, so a failover does not repeat its warnings.
   if (facts.nodeName === null || pod.sent !== facts) warnOfStraySettings(book, pod);
   const desired = desiredState(book, pod);
-  // A cordoned node is opened in the core while a pending pod tolerates the cordon. A privileged
-  // DaemonSet pod does not count, because the core places it on a cordoned node by itself.
+  // The core places nothing on a cordoned node, but a pod may tolerate the cordon. While such a pod
+  // is pending, the cordoned nodes are sent again as open. A privileged DaemonSet pod, which is
+  // tied to one node (`grantedNodeOf`), does not count: the core places it there despite a cordon.
   const isOrdinaryAsk = desired.as === "ask" && grantedNodeOf(book, facts) === null;
   const affectsCordons = book.cordons.track(pod, isOrdinaryAsk);
   if (affectsCordons) for (const node of book.cordons.nodes) book.dirty.nodes.add(node);
-  // A recording needs the edits of a bound pod's labels, although the core gets no request for
-  // them.
+  // `book.edits` is set while the scheduler is recorded for replay. The recording needs the edits
+  // of a bound pod's labels, although the core gets no request for them.
   if (book.edits && "nodeName" in desired && !isAlike(pod.sent, facts)) book.edits.addPod(pod);
   const requests = differenceTo(book, pod, desired);
   pod.isStale = false;
-  // If a pod is resized between its placement and its binding, `sent` keeps the old size. The core
-  // then learns the new one once the pod is bound.
+  // A pod is resized after the core has placed it (`inCore` has a node), but before it is bound (it
+  // is still desired as an ask). No request is sent then, so `sent` keeps the old size. The
+  // difference shows again, and is sent, once the pod is bound.
   const { resources } = pod.sent;
   const isResized =
     resources !== facts.resources && desired.as === "ask" && "nodeName" in pod.inCore;
@@ -69,13 +71,15 @@ function adoptOrDelete(book: ClusterBook, pod: Pod): void {
   const { application: app, facts } = pod;
   if (app === null || pod.releaseType !== null) return;
   const slot = app.submission?.placeholders?.get(facts.name);
-  // A slot has a `nodeName` from its placement until its pod appears. ganger creates no pod for a
-  // virtual slot, and no pending pod under the start gate `fit`. So if such a pod is pending, a
-  // tenant has copied the name and the marker.
+  // A tenant could copy the name and the marker of a placeholder pod. A slot has a `nodeName` from
+  // its placement until its pod appears. A pending pod for such a slot cannot be ganger's in two
+  // cases: a virtual slot never gets a pod, and with the setting `startGate: "fit"`, ganger creates
+  // the pod directly on its node.
   const isForged =
     slot?.nodeName !== undefined &&
     facts.nodeName === null &&
     (slot.isVirtual || book.settings.startGate === "fit");
+  // This is the pod that a placed slot was waiting for.
   if (slot?.nodeName !== undefined && !isForged) {
     recordPlacement(book, pod, slot.nodeName);
     delete slot.nodeName;
@@ -115,9 +119,10 @@ function desiredState(book: ClusterBook, pod: Pod): InCore {
   const isMember =
     application?.state === "open" && refusal === null && releaseType !== "STOPPED_BY_RM";
   if (nodeName !== null) {
-    // Its node does not exist.
+    // The pod is bound to a node that does not exist.
     if (nodeOf(book, nodeName).facts === null) return nothing;
-    // This is infinite, except for a terminating pod on an unreachable node.
+    // When the pod stops counting against its queue: never, unless it is stuck terminating on an
+    // unreachable node. Afterwards it only takes up that node.
     const chargedUntil = abandonedAt(book, pod);
     const isCharged = isMember && chargedUntil > book.now;
     if (isCharged && Number.isFinite(chargedUntil)) book.timers.add(application, chargedUntil);
@@ -163,8 +168,9 @@ function differenceTo(book: ClusterBook, pod: Pod, desired: InCore): readonly Re
       if (inCore.as === "nothing") return [ask(book, pod)];
       // The core does not update the flavors (kinds of node) of an ask, so the ask is replaced.
       if (hasStaleFlavors(book, pod)) return [release(pod), ask(book, pod)];
-      // Nor does it update the preemption policy. That of a pod which the previous leader nominated
-      // to a node changes once its victims are gone or overdue.
+      // Nor does it update the preemption policy. Before a failover, ganger may have evicted
+      // victims for this pod, which `book.nominated` then lists. The pod may not preempt again
+      // until they are gone or overdue. At that moment it is marked stale, and its ask is replaced.
       if (pod.isStale && book.nominated.get(facts.nominatedNodeName ?? "").has(pod))
         return [release(pod), ask(book, pod)];
       // Any other change is an update. A pod is stale if, for example, its volumes have changed.

@@ -88,14 +88,17 @@ export class SegmentWriter {
 
   /**
    * Whether the next segment should begin, because the calls are too long for a reader, or too
-   * large on disk. Both limits grow to twice the snapshot, so that snapshots take at most a third
-   * of the space. But the calls get at most half of the space that the snapshot leaves.
+   * large on disk.
    */
   get isFull(): boolean {
     const { start, calls, settings } = this;
+    // The calls normally get an eighth of the folder. Beside a large snapshot they get twice its
+    // size, so that snapshots take at most a third of the space.
     const limit = Math.max(settings.maxBytes / segmentsPerFolder, 2 * start.bytes);
     return (
+      // Too long for a reader. This limit also grows to twice the snapshot.
       calls.length + this.backlogLength > Math.max(minCallsLength, 2 * start.length) ||
+      // Too large on disk. The calls never get more than half of what the snapshot leaves.
       calls.bytes > Math.min(limit, (settings.maxBytes - start.bytes) / 2)
     );
   }

@@ -88,6 +88,7 @@ function applyChange(run: Source, change: Change, now: Millis): Input | undefine
     const added = `add-nodes=${change.count}x${capacity}`;
     const options = {
       ...log.options,
+      // "as-is" means no settings, like "".
       set: ["", "as-is"].includes(set) ? added : `${set}+${added}`,
     };
     return { text, log: { ...log, options } };
@@ -177,6 +178,8 @@ function quotaEntryOf(document: Document, at: AccountName): YAMLMap | undefined 
   const shared = findLimit(at.name) ?? findLimit("*");
   const list = queue?.get("limits");
   if (shared === undefined || !isSeq(list)) return undefined;
+  // One part means that the entry already covers `at` alone. Otherwise each part becomes a copy of
+  // the entry with its own users and groups, and `isOwn` marks the one for `at`.
   const parts = splitLimit({ users: [], groups: [], ...shared.toJSON() }, at);
   if (parts.length === 1) return shared;
   const entries = parts.map((part) => {
@@ -202,7 +205,8 @@ function findQueue(document: Document, path: string): YAMLMap | undefined {
   const embedded = document.get("queues");
   let found = findNamed(entriesOf(isMap(embedded) ? embedded : document, "partitions"), "default");
   for (const [depth, name] of path.split(".").entries()) {
-    // A file may omit the root queue, and list its children directly in the partition.
+    // A file may omit the root queue, and list its children directly in the partition. The
+    // partition then stands in for "root", unless the root itself is wanted (`path === name`).
     const fallback = depth === 0 && path !== name ? found : undefined;
     found = findNamed(entriesOf(found, "queues"), name) ?? fallback;
   }

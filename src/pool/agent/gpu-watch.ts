@@ -86,6 +86,7 @@ export class GpuWatch {
 
   /** Runs a member, and checks its GPUs before the pool can give them to the next. */
   async during({ devices }: SentMember, run: () => unknown): Promise<unknown> {
+    // The member's GPUs; none if the watch is off.
     const indexes = (this.count > 0 && devices["gpu"]) || [];
     for (const index of indexes) this.usedUntil.set(index, Infinity);
     try {
@@ -127,7 +128,8 @@ export class GpuWatch {
     const occupied = this.gpus.flatMap(([uuid, totalMiB], index): WithheldDevice[] => {
       const processes = byGpu.get(uuid) ?? [];
       const usedMiB = processes.reduce((sum, [, , mib]) => sum + (Number(mib) || 0), 0);
-      // The product is NaN if the GPU reports no total, and `defaultMiB` then applies.
+      // A GPU is free below a tenth of its memory, and always below `minMiB`. If it reports no
+      // total, the product is NaN, and `defaultMiB` takes its place.
       if (usedMiB < Math.max(minMiB, minShare * Number(totalMiB) || defaultMiB)) return [];
       const why = `it is in use outside the pool (process ${processes.map(([, pid]) => pid).join(", ")})`;
       return [{ resource: "gpu", index, cause: "occupied", why }];
@@ -142,6 +144,7 @@ export class GpuWatch {
   private onError({ code = 0, stdout = "", stderr = "" }): void {
     const output = `${stdout}\n${stderr}`.trim();
     const lost = output.match(lostGpus)?.join("; ");
+    // `this.gpus` is set once there has been a good answer.
     if (code === versionMismatch || (this.gpus && (lost || lossCodes.includes(code))))
       this.withholdAll(lost ?? output.split("\n")[0] ?? "");
   }

@@ -88,6 +88,7 @@ export class LogFiles {
       const read = await file
         ?.read(Buffer.allocUnsafe(pageBytes + 1), 0, pageBytes + 1, offset - start)
         .finally(() => file.close());
+      // The file is gone, or ends before the offset, so try the next.
       if (!read?.bytesRead) continue;
       const page = wholeCharacters(read.buffer.subarray(0, read.bytesRead), pageBytes);
       const hasMore = read.bytesRead > pageBytes || start !== starts.at(-1);

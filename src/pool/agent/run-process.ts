@@ -75,8 +75,9 @@ export async function runProcess(
 ): Promise<void> {
   const known = { command: true, env: true, cwd: true, killAfter: true } as const;
   warnings.checkOptions("runProcess", options, known);
-  // The job's `cwd` and `env` apply only to the job's own command. Variables such as PATH would
-  // otherwise let a job replace a command that the agent has chosen.
+  // `job` is set only if the job's own command runs, because its `cwd` and `env` apply only to
+  // that. Variables such as PATH would otherwise let a job replace a command that the agent has
+  // chosen.
   const job = options.command === undefined ? member : undefined;
   const { command = member.data as readonly string[], cwd = job?.cwd, killAfter = "10s" } = options;
   if (!isStringArray(command) || !command[0] || command.join().includes("\0"))

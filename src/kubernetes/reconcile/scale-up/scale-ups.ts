@@ -81,7 +81,10 @@ export class ScaleUps {
     for (const [name, since] of attempt.keptSince) this.idleNodes.keptSince.set(name, since);
   }
 
-  /** Whether a demand has been withdrawn, and so leaves its quota to the work behind it. */
+  /**
+   * Whether an application's demand in a flavor is withdrawn: it is in a backoff, or that flavor
+   * has timed out. Such a demand leaves its quota to the work behind it.
+   */
   readonly isWithdrawn: IsWithdrawn = (id, flavor) => {
     const { retryAt, failedFlavors = [] } = this.attempts.get(id) ?? {};
     return retryAt !== undefined || failedFlavors.includes(flavor ?? "");
@@ -98,22 +101,28 @@ export class ScaleUps {
     this.now = now;
     this.causes.clear();
     this.fallbacks.clear();
+    // 1. Forget the refusals and attempts that have ended.
     for (const [id, { until }] of this.refusals) if (until <= now) this.refusals.delete(id);
     for (const id of this.attempts.keys()) if (this.isOver(id)) this.attempts.delete(id);
     if (!book.canScaleUp) return undefined;
     this.idleNodes.update(book);
+    // 2. Find the pods that have a node but no binding yet, and the applications that want nodes.
     const placed = Map.groupBy([...book.bindings.keys()], ({ application }) => application);
-    // A window is a time in which nodes are closed. Unlike a pod, a buffer can avoid such nodes.
+    // `wantsNode` means that another node would let a pod run. A pod whose nodes are closed for a
+    // time (`window`) is included too, because a buffer, unlike a pod, can avoid those nodes.
     const lacking = waiting.filter(({ kind, wantsNode }) => wantsNode || kind === "window");
     const wanting = new Set(lacking.map(({ uid }) => book.pods.get(uid)?.application));
+    // Without a partition, the core has no queues to ask about.
     if (state.partitions.length === 0) return [];
     const apps = [...book.applications.values()];
-    // Ask the scheduling core for the demands and the held places of each application.
+    // 3. Ask the scheduling core for the demands and the held places of each application.
     const questions = apps.map(
       (app): CapacityQuestion => ({
         applicationID: app.id,
         // The first new nodes may change the pending reason, which must not end the request.
         wantsNodes: wanting.has(app) || this.attempts.get(app.id)?.withdrawAt !== undefined,
+        // Placeholders that hold capacity only in the core. To an autoscaler, their nodes look
+        // empty.
         virtualKeys: [...(app.submission?.placeholders?.values() ?? [])]
           .filter(({ isVirtual }) => isVirtual)
           .map(({ name }) => name),
@@ -121,6 +130,7 @@ export class ScaleUps {
       }),
     );
     const needs = capacityNeeds(state, questions, this.isWithdrawn, host);
+    // 4. Turn the answers into buffers, and count these by namespace.
     const counts = new Map<string, number>();
     return apps.flatMap((app) => {
       const buffers = this.buffersOf(app, needs.get(app.id), placed.has(app));
@@ -140,10 +150,12 @@ export class ScaleUps {
   explain(waiting: readonly WaitingPod[]): readonly WaitingPod[] {
     return waiting.map((each) => {
       const pod = this.shim.book.pods.get(each.uid);
+      // The attempt's reason applies only to a pod that is pending in the core (an "ask").
       const cause = pod?.inCore.as === "ask" && this.causes.get(pod.facts.applicationID);
       const note = pod && each.wantsNode && this.fallbacks.get(pod.facts.applicationID);
       if (!cause) return note ? { ...each, sentence: `${each.sentence}; ${note}` } : each;
-      // "Never" is true only of the present nodes, so that sentence is dropped.
+      // A reason of the kind `never` says that the pod can never run. That is true only of the
+      // present nodes, so its sentence is dropped.
       const detail = each.kind === "never" ? "" : `; ${each.sentence}`;
       return { ...each, ...cause, sentence: cause.sentence + detail };
     });
@@ -183,25 +195,32 @@ export class ScaleUps {
     isBinding: boolean,
   ): readonly Buffer[] {
     const { book } = this.shim;
+    // `places` are its held places and podless placeholders, and `placed` its pods that await
+    // binding.
     const { demands = [], holdsPlaces, places = [], placed = [] } = needs ?? {};
+    // Most applications need no nodes and have no capacity to keep.
     const isConcerned = demands.length > 0 || holdsPlaces || app.submission?.placeholders?.size;
     if (!isConcerned && !isBinding && !this.attempts.has(app.id)) return [];
     const refusal = this.refusals.get(app.id);
     if (refusal !== undefined) return this.fallBack(app, refusal.reason);
     if (findFirst(app, usesClaims)) return this.fallBack(app, "it uses ResourceClaims");
     const attempt = this.updateAttempt(app, demands[0]);
+    // Nodes are requested only while `withdrawAt` is set.
     const requested = attempt?.withdrawAt === undefined ? [] : demands;
-    // The pods of a requested demand already stand for the places that it will take.
+    // A requested demand may include the very member that a place is held for. That place is left
+    // out, or its capacity would be asked for twice.
     const kept = places.filter(({ isTakenByDemand }) => !isTakenByDemand || requested.length === 0);
     // These virtual pods keep existing nodes, and do not time out.
     const keepers = [...podsOfHeldPlaces(book, kept), ...podsOfBindings(book, placed)];
     if (attempt === undefined) return toBuffers(app.id, keepers, book.settings);
+    // The virtual pods that ask for new nodes, each tied to the rack or zone chosen for its gang.
     const all = requested.flatMap((each) => new DomainChoice(this.shim, each, attempt).listPods());
-    // Requests must not keep an empty node for long, so they avoid those that have idled.
+    // A waiting request keeps every empty node that suits it from being removed. To limit that
+    // cost, its pods avoid the nodes that have already idled for long.
     const pods = this.idleNodes.restrict(all, attempt, this.now);
     const cause = causeOf(attempt);
     if (cause !== undefined) this.causes.set(app.id, cause);
-    // The backoff is over, so the next plan sees the application's demand again.
+    // If the backoff is over, clear it, so that the next plan sees the application's demand again.
     if (this.now >= (attempt.retryAt ?? Infinity)) attempt.retryAt = undefined;
     const buffers = toBuffers(app.id, [...pods, ...keepers], book.settings);
     if (buffers.length === 0) buffers.push(...emptyBufferOf(app, book.settings));
@@ -218,12 +237,14 @@ export class ScaleUps {
     demand: NodeDemand | undefined,
   ): Attempt | undefined {
     const known = this.attempts.get(id);
-    // Nothing changes during a backoff, or while the application is not submitted. A new leader
-    // submits a gang with missing members only after a short wait for them.
+    // Nothing changes during a backoff, or while the application is not in the core ("open"). The
+    // latter happens after a failover, when a gang first waits briefly for its missing members.
     if (known?.retryAt !== undefined || state !== "open") return known;
     if (demand === undefined) {
-      // An attempt that has timed out before is kept, with its count of failures. Once every flavor
-      // has failed, the next plan begins with the first again.
+      // The request ends. An attempt that has never timed out is dropped. One that has is kept, so
+      // that its next backoff is longer. If it has failed flavors, the demand may be missing only
+      // because all have failed. So they are cleared, and a backoff that ends at once (`retryAt` is
+      // now) lets the next plan begin with the first flavor again.
       const retryAt = known?.failedFlavors.length ? this.now : undefined;
       if (known?.failures)
         Object.assign(known, { retryAt, withdrawAt: undefined, failedFlavors: [] });
@@ -252,6 +273,8 @@ export class ScaleUps {
   private timeOut(attempt: Attempt, { first, queue, flavor }: NodeDemand): void {
     const application = first.applicationID;
     const reason = `its nodes${renderDomains(attempt)} did not all arrive in time`;
+    // `domains` are the racks or zones that this request has chosen. If it has none, the list of
+    // failed ones starts afresh, and the flavor counts as failed instead.
     const tried = Object.values(attempt.domains);
     attempt.failedDomains =
       tried.length === 0 ? [] : [...attempt.failedDomains, ...tried].slice(-maxFailedDomains);

@@ -48,16 +48,18 @@ export function findTree(book: ClusterBook, app: Application): GroupTree | undef
   const top = members[0] && findRoot(book, members[0]);
   if (top === undefined || !hasChildren(top)) return undefined;
   const succeeded = [...book.succeeded.get(app.id)].map(({ facts }) => facts);
-  // These are lost pods whose capacity is held for their replacements. A subgroup that only its
-  // pods define must outlive them for that time.
+  // A pod has failed, and the core keeps its capacity for a replacement: it is "expected". A
+  // Volcano subgroup exists only through its pods, so the lost pod is included to keep it alive.
   const expected = [...(app.expected?.values() ?? [])].map(({ facts }) => facts);
   const pods = [...members, ...succeeded, ...expected];
   const current = members.filter(({ isLeaving }) => !isLeaving);
   const tree = buildTree(book, top, pods);
-  // A PodGroup can be reused, so only the succeeded pods of the present run count.
+  // A PodGroup can be reused, so only the succeeded pods of the present run count. `successesOfRun`
+  // picks them, given the pods that are not terminating and the size of the smallest possible run.
   const existing = successesOfRun(book, succeeded, current, smallestSizeOf(tree.root));
-  // A Job's status also counts successes whose pods are deleted. Each becomes a copy of a like pod,
-  // up to the number that the tree could need, and the tree is built again with them.
+  // A Job's status may count 3 successes whose pods have been garbage-collected. They must lower
+  // the minimums too. So 3 ended copies are made of another pod of that Job (`like`), but never
+  // more than the tree could need, and the tree is built again with them.
   const collected = findCollectedSuccesses(book, app, current).flatMap(([like, count]) =>
     Array.from({ length: Math.min(count, largestSizeOf(tree.root)) }, (_, i) => ({
       ...like,
@@ -89,8 +91,8 @@ function buildTree(
     const key = groupKey(namespace, name, format);
     groups.push(group);
     if (subgroups !== undefined) return subgroupTreeOf(group, subgroups, pods, warnings);
-    // A group with the basic policy declares no gang. It counts for its parent once one member
-    // runs.
+    // A PodGroup with the scheduling policy `basic` declares no gang, and counts for its parent
+    // once one member runs. For a composite, the minimum counts child groups instead of pods.
     const minimum = gang?.taskGroups[0]?.minMember ?? 1;
     const settings = { topology: gang?.topology, isWhole: gang?.disruption === "gang" };
     if (format !== "composite") return { ...leafOf(name, byGroup.get(key), minimum), ...settings };
@@ -117,10 +119,12 @@ function subgroupTreeOf(
   warnings: string[],
 ): GroupNode {
   const bySubgroup = Map.groupBy(pods, ({ subgroup }) => subgroup);
+  // `own` are the pods outside any subgroup. A pod's `role` is the name of its Volcano task.
   const own = bySubgroup.get(undefined) ?? [];
   const tasks = gang?.taskGroups[0]?.roles ?? [];
-  // A task whose pods are in subgroups cannot be a node of its own, as a pod is in only one. Its
-  // minimum goes to a policy that has exactly its pods, or else is ignored.
+  // 1. Handle the "divided" tasks, which have pods in subgroups. Such a task cannot be a node of
+  // its own, because a pod is in only one node. If a policy has exactly the task's pods, that
+  // policy takes over the task's minimum. Otherwise the minimum is ignored.
   const dividedTasks = new Set(pods.flatMap(({ subgroup, role }) => (subgroup ? [role] : [])));
   let policies = policyNodesOf(subgroups, bySubgroup);
   for (const task of tasks.filter((task) => dividedTasks.has(task.name))) {
@@ -137,10 +141,12 @@ function subgroupTreeOf(
       isTask(policy) ? { ...policy, minTotalMembers: task.minMember } : policy,
     );
   }
+  // With KAI, a pod outside the listed subgroups may have named one that does not exist.
   if (subgroups.listed.length > 0) warnings.push(...warnOfUnknownSubgroups(own));
+  // 2. Sort the pods outside any subgroup into leaves. Each undivided task gets one.
   const wholeTasks = tasks.filter((task) => !dividedTasks.has(task.name));
-  // The pods outside any subgroup are keyed by the name of their task. Without one, the key is true
-  // for a leader pod, which the gang needs, and false for any other.
+  // The key is the name of such a task. For a pod without one, it is `true` if the pod is the
+  // workload's leader, which the gang needs, and `false` for any other, which is optional.
   const byTask = Map.groupBy(own, ({ role, isLeader }) =>
     wholeTasks.some((task) => task.name === role) ? role : isLeader === true,
   );

@@ -7,9 +7,8 @@
 // pods. It is then declared with `minGroups: 2` and three task groups with `minMember: 4`. Once a
 // pod has succeeded, the minimum of its group is 3.
 //
-// A *domain* is a set of nodes, such as a rack, that a topology request keeps a group within. A
-// *pod set* is Kueue's name for the pods of one template, which may have a request of their own.
-// The book is the shim's cache of the cluster, and an application is one job in it.
+// A *domain* is a set of nodes, such as a rack, that a topology request keeps a group within. The
+// book is the shim's cache of the cluster, and an application is one job in it.
 
 import type { GangSpec, GangTaskGroup } from "../../../core/model/application/gang.js";
 import { noResources } from "../../../core/model/resources/resources.js";
@@ -30,8 +29,8 @@ import { type GroupTree, parentOf } from "./group-tree.js";
 import { countTreeStart, testOf } from "./tree-start.js";
 
 /**
- * Plans the submission of a tree of groups, or says why it must wait. A tree with a bound member
- * waits only for an unsupported group.
+ * Plans the submission of a tree of groups, or says why it must wait (`until: null`: until the
+ * cluster changes). A tree with a bound member waits only if one of its PodGroups is invalid.
  */
 export function planTree(
   book: ClusterBook,
@@ -40,22 +39,24 @@ export function planTree(
   tree: GroupTree,
   warn: Report,
 ): GangPlan | Wait {
+  // 1. Decide whether to wait. `unsupported` is the error text of an invalid PodGroup.
   const unsupported = tree.groups.find((group) => group.unsupported !== null)?.unsupported;
   if (unsupported) return { reason: unsupported, until: null };
   const hasStarted = hasBoundMember(book, app);
+  // A pod is present if it is bound or can be scheduled. `testOf` also accepts succeeded pods.
   const isPresent = testOf(book, tree, (pod) => isBound(book, pod) || isSchedulable(book, pod));
   const topology = tree.root.topology ?? gang.topology;
   const root = withPodSets({ ...tree.root, topology }, warn);
   if (!hasStarted) {
-    // A string says which members are missing.
+    // This is either the present pods that make up a minimum, or a text that says what is missing.
     const minimum = findMinimum(root, isPresent);
     if (typeof minimum === "string") return { reason: minimum, until: null, lacksMembers: true };
-    // The core should see the pods that are still being created before it chooses a domain for
-    // them.
+    // Suppose that 2 of 3 groups exist, and all must share a rack. The core could choose a rack
+    // that has no room for the third. So the tree waits briefly for further pods.
     const wait = fixesDomain(root, tree) ? waitForSurplus(book, app) : undefined;
     if (wait !== undefined) return wait;
   }
-  // A fault is a topology request that cannot be met.
+  // 2. Declare the task groups. A fault is a topology request that cannot be met.
   const faults = new Set<string>();
   const declared = declareTree(book, gang, root, {
     successes: tree.successes,
@@ -64,9 +65,11 @@ export function planTree(
     warn,
   });
   if (faults.size > 0 && !hasStarted) return { reason: [...faults].join("; "), until: null };
-  // Add the PodGroup's `minResources` and, after a failover, the capacity to hold for later
-  // members.
+  // 3. Provide for members that have no pod yet. `minResources` is the size that the PodGroup
+  // states for the whole gang, and `remainder` has the plan's other fields on such members: their
+  // likely constraints, and the capacity to set aside for them again after a failover.
   const { minResources, ...remainder } = planRemainder(book, app, gang, {
+    // `minResources` is passed on only if it exceeds `total`. With zero, any stated amount does.
     total: noResources,
     hasStarted,
     hasSuccesses: tree.successes.size > 0,
@@ -76,9 +79,13 @@ export function planTree(
     declaration: { ...declared.declaration, ...(minResources && { minResources }) },
     groupOf: ({ uid }) => declared.groupNames.get(uid) ?? null,
     isTree: true,
+    // The next three fields serve plain gangs, and are empty for a tree: the placeholders, the
+    // summed resources of the minimum, and the count of bound pods that have raised the minimum.
     slots: [],
     total: noResources,
     tiedSurplus: 0,
+    // How many more bindings complete the start. For a tree, no count can tell, so this is Infinity
+    // if the start is still to be completed, and otherwise 0.
     startSize: countTreeStart(book, app, tree),
     ...remainder,
   };
@@ -107,23 +114,32 @@ function declareTree(
 ): { readonly declaration: GangSpec; readonly groupNames: ReadonlyMap<string, string> } {
   const taskGroups: GangTaskGroup[] = [];
   const groupNames = new Map<string, string>();
+  // Counts the succeeded pods among these.
   const countDone = (pods: readonly PodFacts[]): number =>
     successes.size === 0 ? 0 : pods.filter((pod) => successes.has(pod)).length;
   // These are the fields that a task group and the gang as a whole have in common.
   const settingsOf = (group: GroupNode) => {
+    // A JobSet may ask for slices of pods that each share a domain, and leave their size open.
+    // `withSliceSize` fills it in, and `resolveTopology` translates the request for the core.
     const request = group.topology && withSliceSize(group.topology, podsWithin(group));
     const topology = resolveTopology(book, request, refuse, warn);
+    // The minimum of all pods in and below the group. 0 means that it has none, and stays 0.
     const minTotalMembers =
       group.minTotalMembers && group.minTotalMembers - countDone(podsWithin(group));
     return {
       ...(topology && { topology }),
+      // The sum means "or": `minGroups` is stated if the group needs children, or has any.
       ...(group.minGroups + group.children.length > 0 && { minGroups: group.minGroups }),
       ...(minTotalMembers > 0 && { minTotalMembers }),
     };
   };
+  // Appends the task group of a group, and then those of its descendants.
   const add = (group: GroupNode, parent: string | undefined): void => {
     const { name, pods, children, isWhole } = group;
-    // A group that has not started takes its full minimum if the pods are there.
+    // Successes normally lower the minimum, because those pods do not return. But suppose that a
+    // group needs 4, one pod has succeeded, and 4 others are pending while none is bound. The group
+    // then has its full number for a start (`isFull`), and keeps the minimum of 4. With 3, the core
+    // could start it without the fourth.
     const present = pods.filter((pod) => isPresent(pod) && !pod.hasEnded);
     const isFull = present.length >= group.minMember && present.every((pod) => !pod.nodeName);
     taskGroups.push({
@@ -131,20 +147,27 @@ function declareTree(
       minMember: Math.max(0, group.minMember - (isFull ? 0 : countDone(pods))),
       ...(parent && { parent }),
       ...settingsOf(group),
+      // `isWhole`: this group is preempted as a unit, even if the rest of the gang is not.
       ...(isWhole && { disruption: "gang" as const }),
     });
     for (const { uid } of pods) groupNames.set(uid, name);
     for (const child of children) add(child, name);
   };
-  // The root usually becomes the gang itself. But only a task group is preempted together with
-  // everything above its minimum, so the root of an indivisible gang becomes the gang's only child.
+  // The root usually becomes the gang itself. The exception is an *indivisible* gang, whose
+  // PodGroup demands that all its pods be preempted together, even those above the minimum. The
+  // core does that only for a task group. So the root becomes the only child of a nameless parent,
+  // which needs that 1 child and becomes the gang.
   const top = isIndivisible ? parentOf("", [root], 1) : root;
   for (const child of top.children) add(child, undefined);
   const settings = settingsOf(top);
-  // A segment is a fixed number of pods in one domain. Successes can leave any number behind.
+  // A topology request may divide pods into *segments* of, say, 4 pods in one domain. After a
+  // success, the minimum may no longer be a multiple of 4, so the core must accept a smaller one.
   const hasSegments = [settings, ...taskGroups].some(({ topology }) => topology?.segment);
   const declaration = {
     taskGroups,
+    // `disruption` says what is preempted as a unit: the `gang`, or each `member`. The core heeds a
+    // task group's own setting only in a gang with `member`. So an indivisible gang states
+    // `member`, and leaves it to its only child to keep the pods together.
     disruption: isIndivisible ? "member" : disruption,
     ...(gracePeriodMs && { gracePeriodMs }),
     ...(hasSegments && { allowPartialSegments: true }),
@@ -154,20 +177,25 @@ function declareTree(
 }
 
 /**
- * Gives the topology request of each Kueue pod set to the widest groups that have only its pods.
+ * Returns the tree with Kueue's topology requests added. A *pod set* is Kueue's name for the pods
+ * of one template, which may have such a request. It goes to the highest groups whose pods are all
+ * of that pod set.
  */
 function withPodSets(root: GroupNode, warn: Report): GroupNode {
+  // Despite its name, this has the pods of each pod set, in the whole tree.
   const sizes = Map.groupBy(podsWithin(root), ({ podSet }) => podSet?.name);
   const visit = (group: GroupNode): GroupNode => {
     const pods = podsWithin(group);
     const podSet = pods.find((pod) => pod.podSet !== undefined)?.podSet;
     if (podSet === undefined) return group;
-    // This group mixes pod sets, so only its descendants can get their requests.
+    // This group mixes pod sets, so only its descendants can get their requests. The pods that are
+    // directly in the group lose theirs, which deserves a warning.
     if (pods.some((pod) => pod.podSet?.name !== podSet.name)) {
       if (group.pods.some((pod) => pod.podSet !== undefined))
         warn(`Kueue's topology request is ignored in ${group.subject}: its pod sets differ.`);
       return { ...group, children: group.children.map(visit) };
     }
+    // The pod set also has pods outside this group, which may end up in another domain.
     if (podSet.topology.required && pods.length < (sizes.get(podSet.name)?.length ?? 0))
       warn(`The pod set ${quote(podSet.name)} gets a topology domain for each of its subgroups.`);
     // A group has only one request. If it has its own, a new parent carries that of the pod set.
@@ -184,8 +212,10 @@ function withPodSets(root: GroupNode, warn: Report): GroupNode {
 function fixesDomain(root: GroupNode, { groups }: GroupTree): boolean {
   // Volcano's policies derive subgroups from the labels of pods, so new pods can add subgroups.
   const mayGrow = groups.some(({ subgroups }) => subgroups?.policies.length);
+  // Whether a group, or one below it, has more children than it needs, so that some are optional.
   const isOpen = ({ children, minGroups }: GroupNode): boolean =>
     children.length > minGroups || children.some(isOpen);
+  // Only a parent can fix a domain for children. One without a request passes the question down.
   const fixes = (group: GroupNode): boolean =>
     group.children.length > 0 &&
     (group.topology ? mayGrow || isOpen(group) : group.children.some(fixes));
