@@ -73,9 +73,11 @@ export function whatIf(
   const questions = readObjects("explain", proposal.explain);
   if (advanceBy != null && !(Number.isSafeInteger(advanceBy) && advanceBy >= 0))
     throw argumentError("whatIf", "advanceBy", "a non-negative integer (ms)", advanceBy);
+  // The change as a list of requests. A new configuration is a request too, and comes first.
   const change = config === undefined ? requests : [configureTo(state, config), ...requests];
-  // Runs one side with the requests `sent`, and passes its result to `read`. It takes a callback
-  // because `tryCall` lends the state's index to the result only for that time.
+  // Runs one side with the requests `sent`, and passes its journal and final state to `read`.
+  // Queries on a state need its index, a cache that is costly to build. `tryCall` borrows that of
+  // `state` and gives it back afterwards, so queries on the final state must run inside `read`.
   const runSide = <Answer>(sent: readonly Request[], read: (side: Side) => Answer): Answer => {
     const journal = new Journal();
     if (advanceBy !== undefined)
@@ -94,6 +96,8 @@ export function whatIf(
   const without = runSide([], (side) => side);
   const outcome = { ...withChange.journal.comparedWith(without.journal), ...answers };
   return Object.freeze(
+    // If a node is updated, drained or removed, `withBacklog` adds the waiting jobs that this
+    // delays.
     requests.some(reducesNodes) ? withBacklog(outcome, withChange, without, host) : outcome,
   );
 }
@@ -133,7 +137,8 @@ function simulate(
     // No follow-up requests: the branch itself confirms the releases that the core asks for.
     return [];
   });
-  // Releases that were already in progress are confirmed first.
+  // A release, such as that of a preempted pod, is complete only when the host confirms it. Those
+  // already in progress are confirmed first. `settle` then sends the requests, at the present time.
   branch.settle([...missingConfirmations(state), ...requests], state.now);
   branch.passUntil(state.now + advanceBy);
   return branch.state;
@@ -165,7 +170,8 @@ function listPendingAsks(
 /** The first pending ask of an application with its reason; undefined if none is blocked. */
 function findPendingAsk(view: View, app: NamedApplication): WaitingAsk | undefined {
   const found = findAsk(view, app);
-  // An ask without an ask set is already replacing a placeholder, so it counts as not blocked.
+  // An ask set groups the equal asks that wait for capacity. An ask is in none if it is already
+  // replacing a placeholder, a dummy pod that has held its capacity. It then counts as not blocked.
   const obstacle = found?.askSet && obstacleOf(view, found.askSet, found.ask);
   if (!found || !obstacle) return undefined;
   const { key: allocationKey } = found.ask.shape;

@@ -71,7 +71,9 @@ export function findLeavesWithinGuarantee(
 function hasPendingFit(leaf: QueueEntry): boolean {
   if (leaf.pendingCount === 0) return false;
   const nearest = findUp(leaf, ({ guaranteed }) => guaranteed !== null);
-  // A job in backoff, which is skipped for a time, is in no class, so then all jobs are checked.
+  // The asks of a class are equivalent, so normally the first job of each class is enough. But a
+  // leaf can be set to back off, which means to skip for a time a job that has failed to fit. Such
+  // a job is in no class, so all jobs of such a leaf are checked.
   const apps =
     leaf.settings.backoff > 0
       ? [...leaf.applications]
@@ -94,7 +96,11 @@ function hasUnsubmittedFit(
   return Iterator.from(demands).some(({ total, acceptsFlavor }) => {
     const size = names.sizeOf(total);
     const accepted = flavors.names.filter(acceptsFlavor);
+    // A guarantee can name a flavor, so the size is tried once for each accepted one: `charge`
+    // turns `gpu: 2` into `gpu: 2, gpu@h100: 2`. Without flavors, only the plain size is tried.
     const sums = flavors.isEmpty ? [size] : accepted.map((name) => flavors.charge(size, [name]));
+    // A guarantee covers a size if it names one of its resources, and has enough left of each it
+    // names.
     return sums.some((sum) => covers(nearest, sum));
   });
 }
@@ -116,22 +122,28 @@ function mayWaitWithinGuarantee(queue: QueueEntry): boolean {
  */
 function waitsWithinGuarantee(app: ApplicationEntry, upTo = app.partition.root): boolean {
   if (app.pendingCount === 0) return false;
+  // A gang that has all the asks that it needs, and waits to start, is judged by its whole minimum.
   const gang = findGangDemand(app);
   if (gang !== undefined) return fitsGuarantee(gang, upTo);
+  // This gang must also start as a whole, but has no demand yet, as when some of its asks are
+  // missing.
   if (app.gangState?.needsAllOrNothing) return false;
+  // Any other job starts one pod at a time. An ask set has equal asks, so its first stands for all.
   return [...app.askSets.values()].some(
     ({ asks: { first } }) => first !== undefined && fitsGuarantee(demandOfAsk(first), upTo),
   );
 }
 
-/**
- * Whether some variant of a demand fits the unused guarantee of `upTo` or of a queue below it.
- * While its victims stop, a preemptor already counts as usage of its queue, so it adds nothing.
- */
+/** Whether some variant of a demand fits the unused guarantee of `upTo` or of a queue below it. */
 function fitsGuarantee(demand: Demand, upTo: QueueEntry): boolean {
   return variantsOf(demand).some((variant) => {
     const { types } = variant.total;
+    // A job with nominated asks has preempted other jobs, and waits for them to stop. It already
+    // counts as usage of its queue, and must not count twice. So it is tested with a size of zero,
+    // which is what the empty `amounts` means.
     const total = demand.app.nominatedCount > 0 ? { types, amounts: [] } : variant.total;
+    // The guarantor is the lowest queue, from the job's leaf upwards, whose guarantee has room for
+    // it.
     const guarantor = findGuarantor({ ...variant, total });
     return guarantor !== undefined && contains(upTo, guarantor);
   });

@@ -60,12 +60,15 @@ export function figureTables({ contenders, resource }: Comparison): ComparisonTa
       render: (mean) => mean?.toFixed(2) ?? "-",
     }),
   );
-  // For a job log, utilisation may be measured in the period that the log covers completely.
+  // A job log may list all jobs only for a part of its time, its window. Utilisation is then
+  // measured in that period. The first setting that has a window gives it; undefined if none has.
   const window = contenders.flatMap(({ runs }) => runs[0]?.utilisation.window ?? [])[0];
-  // Results of earlier releases measured another period than the window, which the title names, so
-  // they show no value.
+  // `headlineOf` is a run's main figure for utilisation, which is that of its window if it has one.
+  // A result file of an earlier release measured another period than the window that the title
+  // names, so it shows no value.
   const utilisation: Measure = (run) =>
     window !== undefined && isFromEarlierRelease(run) ? null : headlineOf(run.utilisation);
+  // A column such as "rejected" is left out if it is 0 or missing under every setting.
   const shown = runFigures(utilisation).filter(
     ({ measure, isAlwaysShown }) =>
       isAlwaysShown || contenders.some((each) => (meanOf(each, measure) ?? 0) > 0),
@@ -129,6 +132,7 @@ export function waitTable(contenders: readonly Contender[]): ComparisonTable[] {
 
 /** Builds the table of the share of each cause in the total wait under each setting. */
 export function causeTable(contenders: readonly Contender[]): ComparisonTable[] {
+  // The sum of all waits of a run; null if its result does not split them by cause.
   const total: Measure = (run) => (run.waitSplit ? waitIn(run) : null);
   // No job waited, or no result has its waits split by cause.
   if (!contenders.some((each) => meanOf(each, total))) return [];

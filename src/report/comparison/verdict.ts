@@ -66,7 +66,9 @@ export function findingsOf(comparison: Comparison): string[] {
   const describe = (other: Contender): string =>
     eligible.includes(other) ? describeRanked(base, other) : describeUnranked(base, other);
   const lines = contenders.filter((other) => other !== base).map(describe);
-  // Queue owners care about the step from the first setting, whether or not it is eligible.
+  // The owners of queues want to know what changes from the first setting that was listed. So
+  // losers and causes are measured against `first`, which differs from the baseline if it is not
+  // eligible.
   const [first = base, ...others] = contenders;
   const losers = others.flatMap((other) => worseOff(first, other));
   const causes = others.flatMap((other) => remainingCause(first, other));
@@ -90,11 +92,14 @@ export function findWinner({ contenders }: Comparison): Contender | undefined {
  * class is not enough, because among many classes some look significant by chance.
  */
 function beats(one: Contender, other: Contender): boolean {
+  // The effect of switching from `other` to `one`.
   const { overall, losses, risks } = assess(other, one);
-  // Unlike `isInsignificant`, `mayBeChance` is also true if there is no confidence interval.
+  // `mayBeChance` is true for an insignificant change, and also if there is no confidence interval,
+  // as with a single seed.
   if (overall === undefined || overall.mayBeChance || overall.isSmall) return false;
   // Spreading gangs over more topology domains, such as racks, counts as a loss too.
   if (domainChanges(other, one).some(({ before, after }) => after > before)) return false;
+  // The delay must fall, with no loss, no risk, and no queue that finishes fewer jobs.
   return overall.mean < 0 && losses.length + risks.length + finishFewer(other, one).length === 0;
 }
 
@@ -149,9 +154,12 @@ function remainingCause(from: Contender, to: Contender): string[] {
   const before = meanOf(from, meanWait) ?? 0;
   const after = meanOf(to, meanWait) ?? 0;
   const main = findMainCause(to.runs);
+  // No cause is known, or the mean wait is under a minute, and needs no explanation.
   if (main === undefined || after < negligibleMs) return [];
-  // A configured cause is a quota or a user limit, which more nodes do not relieve.
+  // A configured cause is a quota or a user limit, which more nodes do not relieve. `nodeChange` is
+  // a text such as `adds 2 nodes of 8 gpu`.
   const addsIdleNodes = isConfigured(main.cause) && to.nodeChange?.includes("adds") === true;
+  // The setting has removed over a quarter of the wait, so the rest is not explained.
   if (!addsIdleNodes && after < 0.75 * before) return [];
   // The setting `quotas=scaled` resizes quotas and limits with the cluster.
   const remedy =
@@ -184,7 +192,9 @@ function worseOff(from: Contender, to: Contender): string[] {
     const names = join(possible.map(renderChange));
     lines.push(`Possibly worse off under ${to.settings} (not significant): ${names}.`);
   }
-  // A queue that exists under only one of the settings cannot be judged.
+  // "No queue is worse off" needs proof. Every queue of `from` must have a figure under both
+  // settings, and the delays must be known, which they are not if work was lost and a result file
+  // of an earlier release does not say whose.
   const areAllJudged = changes.length > 0 && changes.length === queuesIn([from]).length;
   return lines.length === 0 && areAllJudged && !hasUnknownDelays([from, to])
     ? [`No queue is worse off under ${to.settings}.`]
@@ -200,7 +210,8 @@ function finishFewer(from: Contender, to: Contender): string[] {
     const undone = queueMeasure(path, ({ jobs, done }) =>
       done === undefined ? undefined : jobs - done,
     );
-    // The difference is rounded to one decimal. It is NaN if the results lack the count.
+    // How many more of the queue's jobs are left undone under `to`, rounded to one decimal. It is
+    // NaN if the results lack the count, and the queue is then not listed.
     const more = Number(differenceTo(from, to, undone)?.mean.toFixed(1));
     return more > 0 ? `queue ${queueNameIn([from], path)} (${count(more, "job")} fewer done)` : [];
   });
@@ -271,6 +282,7 @@ function describeUnranked(base: Contender, other: Contender): string {
 function conclusion(comparison: Comparison): string {
   const { contenders, seeds } = comparison;
   const [first, second] = eligibleOf(contenders);
+  // Only one setting is eligible, because it alone finishes the most jobs.
   if (second === undefined) return `Most jobs finished: ${first?.settings}.`;
   if (findCalibrationWarning(contenders) !== undefined) {
     return "No winner: the baseline does not reproduce the recorded waits.";

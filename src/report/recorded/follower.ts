@@ -78,6 +78,7 @@ export class Follower implements Scene {
       onStay: recorder.onStay,
     });
     this.sampler = new Sampler({ resource, jobs: [] });
+    // Here and below, `undefined` selects the default partition.
     const partition = findPartition(state, undefined);
     this.setNodes(partition);
     for (const app of partition?.applications.rows() ?? []) this.past.addExisting(app, beginsAt);
@@ -166,6 +167,7 @@ export class Follower implements Scene {
     this.sample(null);
     // The result gives the peak number of nodes, and the peak capacity.
     const { meter, most: nodes, capacity } = this.cluster;
+    // `worksSince` is null while a pod is pending or idle.
     const isRunning = ({ pods }: PastJob): boolean =>
       [...pods].some((pod) => pod.worksSince !== null);
     // If a job still runs, the measured period extends to the end of the recording.
@@ -205,8 +207,10 @@ export class Follower implements Scene {
     }));
     const meter = FlavorMeter.of({ config, nodes, resource });
     const { barJob, barNode, barLasts, barIdle, barAmount } = recorder.bars();
+    // Bar `i` has one entry in each array. Its pods were placed for `barLasts`, of which they were
+    // idle for `barIdle`, and their total size is `barAmount`.
     barJob.forEach((job, i) => {
-      // Work is the time that a bar's pods ran, multiplied by their size.
+      // Work is the time that they ran, multiplied by that size.
       const work = ((barLasts[i] ?? 0) - (barIdle[i] ?? 0)) * (barAmount[i] ?? 0);
       meter?.add(this.jobs[job]?.id ?? "", nodes[barNode[i] ?? 0]?.id ?? "", work);
     });
@@ -230,7 +234,7 @@ export class Follower implements Scene {
   }: NodeEvent): void {
     if (partitionName !== defaultPartition) return;
     if (detail === "NODE_DECOMISSION") this.cluster.remove(id);
-    // A node in a simulated outage stays absent, although it is registered.
+    // A node with `downLabel` is in a simulated outage, and stays absent although it is registered.
     if (findPartition(this.state, undefined)?.nodes.get(id)?.attributes[downLabel]) return;
     // An "add" event with another detail adds something to the node, such as an allocation.
     const isNew = change === "add" && detail === "DETAILS_NONE";

@@ -55,24 +55,31 @@ export function addNodes(workload: Workload, added: number | readonly NewNode[])
   let domainSizes: Record<string, number> = {};
   let batchStart = 0;
   const nodes = plans.map(({ capacity = {}, attributes = {}, model: named }, i): NodePlan => {
+    // Step 1: choose the model. `partitions` are the Slurm partitions that the new node names.
     const partitions = Object.keys(attributes).filter(isPartitionAttribute);
     const inPartitions = (node: NodePlan): boolean =>
       partitions.every((key) => node.attributes?.[key]);
-    // `hasGpus` looks only at the keys, so this is true for `gpu=0`.
+    // True for `gpu=0`: `hasGpus` looks only at the keys, so it holds until the zeros are removed.
     const wantsNoGpus = hasGpus(capacity) && !hasGpus(withoutZeros(capacity));
+    // Without a named model, it is the largest node in those partitions, and for `gpu=0` preferably
+    // one without GPUs. If no node is in them all, it is the largest node of the cluster.
     const model =
       named ??
       candidates.find((node) => inPartitions(node) && !(wantsNoGpus && hasGpus(node.capacity))) ??
       candidates.find(inPartitions) ??
       largest;
+    // Step 2: begin a new batch if the named model has changed.
     if (i === 0 || named !== plans[i - 1]?.model) {
       domainSizes = domainSizesOf(named ?? largest, workload);
       batchStart = i;
     }
-    // Partitions that the new node names replace those of its model.
+    // Step 3: build the labels. The model's are inherited, except for its partitions if the new
+    // node names its own.
     const inherited = Object.entries(model.attributes ?? {}).filter(
       ([key]) => partitions.length === 0 || !isPartitionAttribute(key),
     );
+    // The node's domain at each level, such as `{ rack: "rack-2" }`, from its position in the
+    // batch.
     const numbered = numbering.next(domainSizes, i - batchStart);
     // The prefix keeps a copy out of the existing domains, even if its attributes name one.
     const domains = Object.entries(numbered).map(([level, name]) => [
@@ -118,9 +125,12 @@ export function nodeFinder(workload: Workload): (group: MemberPlan) => NodePlan 
   // For each combination of flavors and constraints: one allowed node of each capacity.
   const known = new Map<string, NodePlan[]>();
   return ({ size, tags = {}, flavors }) => {
+    // The group's node selector and affinity are encoded as text in one of its tags.
     const text = constraintTagIn(tags);
     const kinds = known.getOrInsertComputed(`${flavors} ${text}`, () => {
       const constraints = readPod(text).constraints ?? {};
+      // A node is allowed if its labels meet the constraints (`refuseLabels` finds no objection),
+      // and if the group accepts its flavor. A group that lists no flavors accepts all.
       const allowed = nodes.filter(
         ({ id, attributes = {} }) =>
           !refuseLabels(constraints, { id, labels: labelsBy(id, attributes) }) &&
@@ -177,6 +187,7 @@ export function replaceNodes(workload: Workload, nodes: readonly NodePlan[]): Wo
  * they have the same numbers of each kind of node.
  */
 export function describeResize(before: Workload, after: Workload): string | undefined {
+  // For each kind of node, its number after the change minus its number before.
   const changes = new Map<string, number>();
   for (const kind of before.nodes.map(describeNode))
     changes.set(kind, (changes.get(kind) ?? 0) - 1);

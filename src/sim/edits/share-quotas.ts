@@ -55,6 +55,7 @@ export function shareWorkloadQuotas(workload: Workload): Workload | undefined {
     const config = shareQuotas(workload.config);
     return config && { ...workload, config };
   }
+  // Some tag was converted. `withDynamicProperties` gives the fence to all dynamic leaves.
   const partitions = shareConfig(workload.config).partitions.map((partition) => ({
     ...partition,
     root: withDynamicProperties(partition.root, fence),
@@ -95,7 +96,9 @@ export function warnOfExcessGuarantees(workload: Workload): string[] {
   const totalOf = ({ guaranteed, queues = [] }: QueueConfig): number =>
     sumFlavors(guaranteed)[resource] ?? queues.reduce((sum, queue) => sum + totalOf(queue), 0);
   const root = config.partitions.find(({ name }) => name === "default")?.root;
-  // `available` is what the queue has for its children; undefined if that has no bound.
+  // Returns the warnings for a queue and all below it. `available` is what the queue has for its
+  // children: its own guarantee, or for the root the cluster's capacity. Undefined: there is no
+  // bound.
   const check = (
     { queues = [] }: QueueConfig,
     path: string,
@@ -143,6 +146,8 @@ function shareQueue(original: QueueConfig): QueueConfig {
  */
 function shareTags(job: Job): Job {
   const { tags = {} } = job;
+  // Each tag is parsed into a quota, or null if it is unset. A quota has its amounts in the field
+  // `max`, even if it is a guarantee.
   const max = maximumOf(parseTagResources(findTag(tags, maxTag)));
   if (max === null) return job;
   const guaranteed = guaranteeOf(parseTagResources(findTag(tags, guaranteeTag)));
@@ -179,11 +184,14 @@ function toShared({
   const limits = Object.entries(max ?? {});
   const forbidden = limits.filter(([, amount]) => amount === 0);
   const positive = limits.filter(([, amount]) => amount > 0 && amount < unlimited);
-  // A resource may be guaranteed by flavor (a kind of node, as in `gpu@h100`) or as a whole
-  // (`gpu`), but not both. So a maximum on the whole is dropped if a flavor gets a guarantee.
+  // `added` is the maximums that become guarantees. A resource may be guaranteed by flavor (a kind
+  // of node, as in `gpu@h100`) or as a whole (`gpu`), but not both. So a maximum on `gpu` is
+  // dropped if `gpu@h100` is among `types`, the resources that have or get a guarantee.
   const types = [...positive.map(([type]) => type), ...Object.keys(guaranteed ?? {})];
   const added = positive.filter(([type]) => !types.some((each) => each.startsWith(`${type}@`)));
   if (positive.length === 0) return undefined;
+  // A queue imported from Kueue may be forbidden to preempt other queues, and so could not get its
+  // guarantee back. The default policy lifts that ban.
   const reclaims = properties?.[importedFence] && { "preemption.policy": "default" };
   return {
     max: forbidden.length === 0 ? null : Object.fromEntries(forbidden),

@@ -63,34 +63,43 @@ export function perturb(workload: Workload, seed: number): Workload {
 }
 
 /**
- * Gives a job the delay of the job of its user that had just ended. Independent delays would make
- * the two overlap, and so invent a wait.
+ * Corrects the `delayMs` and `factor` of one user's jobs in place, so that a job which was
+ * submitted just after another had ended still comes after it. Independent delays would make the
+ * two overlap, and so invent a wait. It visits the jobs in the order of their submission.
  *
  * @param isAnonymous  the jobs may be those of many users, so each end continues only one chain;
- * otherwise all jobs of a busy log would move as one
+ *   otherwise all jobs of a busy log would move as one
  */
 function keepChains(shifts: Shift[], maxDelayMs: Millis, isAnonymous: boolean): void {
   // The most that a job's run time can grow.
   const spreadOf = ({ job }: Shift): Millis => Math.ceil(runTimeSpread * runTimeOf(job));
+  // When a job ends after its delay and its change of run time.
   const newEndOf = ({ job, endAt, delayMs, factor }: Shift): Millis =>
     endAt + delayMs + (factor - 1) * runTimeOf(job);
-  // The jobs that have not ended by the present submission, with the earliest end last.
+  // The jobs that have not ended by the present submission, including those not yet submitted. The
+  // earliest end is last, where `pop` takes it.
   const running = [...shifts].sort((a, b) => b.endAt - a.endAt);
   // The jobs that a chain can continue from. For a named user, the last has the latest new end.
   const ended: Shift[] = [];
   let previous: Shift | undefined;
   for (const shift of shifts.sort((a, b) => a.job.submitAt - b.job.submitAt)) {
     const { submitAt } = shift.job;
+    // Step 1: take the jobs that have ended by this submission, in the log, out of `running`.
     for (let next = running.at(-1); next && next.endAt <= submitAt; next = running.at(-1)) {
       running.pop();
-      // A job that a longer run time could carry past this submission keeps its run time.
+      // This job ended so shortly before the submission that a longer run time could make the two
+      // overlap even with equal delays. So it keeps its run time.
       if (next.endAt + spreadOf(next) > submitAt) next.factor = 1;
       const last = ended.at(-1);
+      // For a named user, only the job that now ends last matters, so one that ends earlier is
+      // dropped. Among anonymous jobs, every end can continue a chain.
       if (isAnonymous || !last || newEndOf(next) > newEndOf(last)) ended.push(next);
     }
+    // Step 2: choose the job that this one may follow. An anonymous end is used up by that.
     const before = isAnonymous ? ended.pop() : ended.at(-1);
-    // Simultaneous submissions stay together. Any other job takes the delay of the job before it,
-    // if that could otherwise end after its submission.
+    // Step 3: simultaneous submissions stay together. Any other job takes the delay of `before` if
+    // that job, with the longest delay and run time, could end after this submission. Otherwise the
+    // two are too far apart to overlap, and the job keeps its own delay.
     if (previous?.job.submitAt === submitAt) shift.delayMs = previous.delayMs;
     else if (before && before.endAt + spreadOf(before) + maxDelayMs > submitAt) {
       shift.delayMs = before.delayMs;
@@ -141,6 +150,8 @@ function maxDelayOf(jobs: readonly Job[]): Millis {
 /** Multiplies a group's run time by `factor`. A job that finished within its limit still does. */
 function stretch(group: MemberPlan, factor: number, limitMs: Millis = 0): MemberPlan {
   const stretched = Math.round(group.runsForMs * factor);
+  // A job without a limit has `limitMs` 0, and is treated like one that exceeded it: it is not
+  // capped.
   const runsForMs = group.runsForMs <= limitMs ? Math.min(stretched, limitMs) : stretched;
   return { ...group, runsForMs };
 }

@@ -52,7 +52,9 @@ export function readOpenb(
   // The latest time in the list, in seconds. It stays 0 if the list has no times.
   let logEnd = 0;
   let rows = 0;
-  // The first pass builds no job, so a list that is too long is refused before it fills the heap.
+  // The first pass builds no job, so a list that is too long is refused before it fills the heap. A
+  // row's `text` reads a cell by its column's name, empty if it is missing, and `count` reads a
+  // number.
   const scanRow = ({ text, count }: OpenbRow): void => {
     rows += 1;
     if (rows > maxJobs) throw new InputError(tooManyJobs);
@@ -64,6 +66,7 @@ export function readOpenb(
     const size = jobSize(job);
     const runsForMs = job.groups[0]?.runsForMs ?? 0;
     const gpuHours = (amountOf(size, "gpu") * runsForMs) / 1000 / hour;
+    // Why the pod would not fit even the empty cluster; undefined if it would.
     const misfit = findFitError(job.id, job.groups, capacity);
     if (misfit !== undefined) tally.skip("too-large", `line ${row.line}: ${misfit}`, gpuHours);
     else if (typesOf(size).length === 0) tally.skip("no-resources", row.line);
@@ -74,6 +77,7 @@ export function readOpenb(
       const lacks = (name: string): boolean => logEnd > 0 && row.text(name) === "";
       if (lacks("creation_time")) tally.adjust("before-log", row.line, gpuHours);
       else if (lacks("deletion_time")) tally.adjust("still-running", row.line, gpuHours);
+      // `readPod` has raised a run time of zero or less to this minimum.
       if (runsForMs === minRunTimeMs) tally.adjust("zero-run-time", row.line, gpuHours);
       jobs.push({ ...job, id });
     }
@@ -108,6 +112,8 @@ function readPod(
     ["memory", count("memory_mib") * mebibyte],
     ["gpu", count("num_gpu") * count("gpu_milli")],
   ]);
+  // `logEnd` is also 0 if all times in the list are 0. A deletion time then shows that it has
+  // times.
   const hasTimes = logEnd > 0 || text("deletion_time") !== "";
   const created = text("creation_time") === "" ? 0 : count("creation_time");
   const deleted = text("deletion_time") === "" ? logEnd : count("deletion_time");

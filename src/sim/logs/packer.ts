@@ -38,6 +38,7 @@ interface Packed {
 
 /** Divides the requests of jobs into members that fit a set of nodes. Equal jobs share a result. */
 export class Packer {
+  /** The nodes' `total`, and their `kinds`: each distinct capacity with its number of `nodes`. */
   private readonly capacity: ClusterCapacity;
   /**
    * The results by request, and then by the `splitKey` of `pack`. Equal requests are one object.
@@ -58,8 +59,11 @@ export class Packer {
   /** Returns the task groups of a job; none if the nodes can never hold it. */
   pack(job: LoggedJob): readonly MemberPlan[] {
     const ofSize = this.cache.getOrInsertComputed(job.size, () => new Map<number, Packed>());
-    // One number identifies the rule: the number of members if it is positive, 0 for only a total,
-    // and `-1 - nodeCount` for a node count.
+    // Jobs of one size can still be divided differently, so the key also encodes what the log says:
+    // - rule 1: the number of members, which is positive (`job.members` is null for the other
+    //   rules);
+    // - rule 2: 0, since there is no node count;
+    // - rule 3: `-1 - nodeCount`, which is negative, such as -4 for 3 nodes.
     const splitKey = job.members ?? -1 - (job.nodeCount ?? -1);
     const { groups, tags, byRunTime } = ofSize.getOrInsertComputed(splitKey, () => {
       const groups = this.divide(job);
@@ -100,6 +104,8 @@ export class Packer {
     { members, nodeCount = 0 }: LoggedJob,
     groups: readonly MemberSeen[],
   ): MemberPlan["tags"] {
+    // No tag is added if the log gives the members itself (rule 1), shows no more than one node, or
+    // needs more nodes than there are.
     if (members !== null || nodeCount < 2 || !this.canSpread(groups)) return this.tags;
     // Members that each take over half of a node cannot share one anyway, and need no tag.
     const couldShare = this.capacity.kinds.some(({ capacity }) =>
@@ -117,6 +123,7 @@ export class Packer {
 
   /** Divides a request by the three rules at the top of this file. Empty if nothing fits. */
   private divide({ size, members, nodeCount }: LoggedJob): readonly MemberSeen[] {
+    // Rule 1: the log gives the members, and `size` is that of each.
     if (members !== null) {
       return this.findMisfit("", members, size) ? [] : [{ name: "worker", members, size }];
     }
@@ -125,14 +132,15 @@ export class Packer {
       .map((kind) => ({ ...kind, needed: nodesNeeded(size, kind.capacity) }))
       .filter(({ needed }) => Number.isFinite(needed))
       .sort((a, b) => a.needed - b.needed);
+    // Rule 2: `whole` is the first kind that has enough nodes to hold the total alone.
     const whole = kinds.find(({ needed, nodes }) => needed <= nodes);
     if (nodeCount === undefined && whole !== undefined) {
       // A whole node is taken only in the resources that the job requests.
       const node = resourcesOf(typesOf(size).map((type) => [type, amountOf(whole.capacity, type)]));
       return [{ name: "worker", members: whole.needed, size: whole.needed === 1 ? size : node }];
     }
-    // Each kind of node suggests a number of members: the nodes needed, or the logged count if
-    // higher.
+    // Rule 3, and rule 2 without such a kind. Each kind of node suggests a number of members: the
+    // nodes needed, or the logged count if that is higher.
     const counts = kinds.map(({ needed }) => Math.max(needed, nodeCount ?? 0));
     // If none of those fits, 2, 4 and 8 times as many are tried, since smaller members can fill
     // nodes of mixed sizes.
@@ -165,10 +173,13 @@ function splitEvenly(total: Resources, count: number): MemberSeen[] {
     const amount = amountOf(total, type);
     // Whole cores stay whole. A core is 1000 `vcore`.
     const step = type === "vcore" && amount % 1000 === 0 ? 1000 : 1;
+    // Memory is rounded up to a multiple of `count`, so that it has no extras.
     const steps = type === "memory" ? Math.ceil(amount / count) * count : amount / step;
     return { type, step, least: Math.floor(steps / count), extras: steps % count };
   });
-  // A new group begins at each member index at which some resource drops by a step.
+  // A new group begins at each member index at which some resource drops by a step. For 100 cores
+  // on 3 members, `least` is 33 and `extras` is 1, so groups begin at 0 (34 cores) and at 1 (33
+  // cores).
   const starts = [...new Set([0, ...shares.map(({ extras }) => extras)])].sort((a, b) => a - b);
   return starts
     .map((from, at) => ({

@@ -90,6 +90,7 @@ export function stackChart(host: HTMLElement, plan: StackPlan, charts: ChartCont
 function stack(layers: readonly Layer[], values: readonly Float64Array[]): Float64Array[] {
   let top = new Float64Array(values[0]?.length ?? 0);
   return layers.map(({ isCapped }, layer) => {
+    // The values of the first line come right after those of the layers.
     const cap = isCapped ? values[layers.length] : undefined;
     top = top.map((below, i) => {
       const sum = below + (values[layer]?.[i] ?? 0);

@@ -61,6 +61,7 @@ function drawWaits(box: HTMLElement, classes: readonly WaitClass[], theme: Theme
     (_, i) => (maxX * i) / (pointsPerCurve - 1),
   );
   const drawn = classes.slice(0, dashes.length);
+  // The y values of each curve. `10 ** x` converts x back to seconds.
   const curves = drawn.map((each) =>
     xs.map((x) => 100 * startedWithin(each, Math.round(10 ** x * second))),
   );
@@ -77,6 +78,8 @@ function drawWaits(box: HTMLElement, classes: readonly WaitClass[], theme: Theme
     else chart.setSize({ width: plot.clientWidth, height });
   });
   resize.observe(plot);
+  // A new theme changes only colours: uPlot keeps its paths (`false`), and renews the axes
+  // (`true`).
   theme.onChange(() => chart.redraw(false, true));
 }
 

@@ -63,7 +63,7 @@ export class NodeChart {
     this.listen();
   }
 
-  /** Redraws after a colour change. */
+  /** Redraws after a colour change. Here and below, `false` lets uPlot reuse its cached paths. */
   redraw(): void {
     this.chart.redraw(false);
   }
@@ -172,9 +172,12 @@ export class NodeChart {
     const rowsPerPixel = (rows.bottom - rows.top) / height;
     const at = from + (clientX - left) * msPerPixel;
     const row = rows.top + (clientY - top) * rowsPerPixel;
-    // Where rows are too thin to aim at (the slack covers half a row or more), the bars of the
-    // selected job take precedence over their neighbours.
+    // With thousands of nodes, a row is too thin to aim at: the slack covers half a row or more. A
+    // bar of the selected job that is within the slack then takes precedence over the bar exactly
+    // under the pointer. With thicker rows, `selected` is empty, and only `barAt` decides.
     const selected = slackPixels * rowsPerPixel < 0.5 ? [] : barsOfJob(bars, this.selection.job);
+    // Whether the middle of a bar's row is within the slack, and the bar lasts over the pointer's
+    // time.
     const isNear = (bar: number): boolean =>
       Math.abs(nodeOf(bars, bar) + 0.5 - row) <= slackPixels * rowsPerPixel &&
       (bars.from[bar] ?? 0) <= at &&
@@ -240,6 +243,7 @@ export class NodeChart {
     const lines = describeBar(this.data, this.bars, bar);
     const { clientWidth, clientHeight } = this.chart.over;
     const xOf = (at = 0) => (clientWidth * (at - view.from)) / (view.to - view.from);
+    // The bottom edge of the bar's row, as a fraction of the plot's height.
     const y = (nodeOf(this.bars, bar) + 1 - this.rows.top) / (this.rows.bottom - this.rows.top);
     this.tooltip.show(
       lines,

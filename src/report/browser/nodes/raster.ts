@@ -82,6 +82,8 @@ function stripsOf(raster: Raster, viewport: Viewport, { nodes, lanes }: NodeBars
   const strips: Strip[] = [];
   let current: { node: number; lane: number; first: number; end: number } | undefined;
   for (let y = 0; y < raster.height; y++) {
+    // The centre of this line, in rows. Its whole part is the node, and its fraction gives the
+    // lane.
     const at = viewport.top + (y + 0.5) / row;
     const node = Math.floor(at);
     // The lanes share the height of the row without its gap.
@@ -113,14 +115,19 @@ function paintStrip(
   const { from, worksFrom, to, taken, job } = bars;
   const xOf = (instant: number) => pixelAt(raster, viewport, instant);
   const end = bars.starts[strip.node + 1] ?? 0;
+  // The x up to which earlier bars have painted this strip.
   let paintedUntil = 0;
+  // The node's bars are consecutive up to `end`. `firstAt` skips those that end before the
+  // viewport.
   for (let bar = firstAt(bars, strip.node, viewport.from); bar < end; bar++) {
     const begins = from[bar] ?? 0;
     if (begins > viewport.to) break;
     // `taken` is the bit mask of the lanes that a bar covers.
     if ((((taken[bar] ?? 0) >>> strip.lane) & 1) === 0) continue;
     const right = xOf(to[bar] ?? 0);
+    // Earlier bars have painted all pixels of this one.
     if (right < paintedUntil) continue;
+    // A bar is idle from `begins` to `runsFrom`, and runs from then until its end.
     const runsFrom = worksFrom[bar] ?? 0;
     const runningX = xOf(runsFrom);
     const colour = paint[job[bar] ?? 0] ?? 0;
@@ -132,8 +139,9 @@ function paintStrip(
     // The pods never ran, as with a placeholder, so the bar has no solid part.
     if (runsFrom >= (to[bar] ?? 0)) continue;
     const start = Math.max(paintedUntil, runningX);
-    // A wide bar ends one pixel early, which separates it from the next. A narrow one gets at least
-    // one pixel, unless an earlier bar has painted that.
+    // The solid part. If it is wider than 4 CSS pixels, it ends one pixel early, which separates it
+    // from the next bar. A narrower one gets at least one pixel, unless an earlier bar has painted
+    // that.
     const stop = right - start > 4 * raster.ratio ? right - 1 : Math.max(right, runningX + 1);
     fill(raster, strip, start, stop, solid[colour] ?? 0);
     paintedUntil = Math.max(paintedUntil, right, stop);

@@ -70,6 +70,7 @@ export function jobsOf(pods: Iterable<RecordedPod>, period: RecordedPeriod): Rec
   const relevant = [...pods].filter(
     (pod) => pod.placedAt !== undefined || pod.endedAt === undefined,
   );
+  // Steps 1 to 3: the runs of each application.
   const byApplication = [...Map.groupBy(relevant, ({ shape }) => shape.applicationID)].map(
     ([id, own]) => ({
       id,
@@ -81,8 +82,10 @@ export function jobsOf(pods: Iterable<RecordedPod>, period: RecordedPeriod): Rec
   const durations = relevant.flatMap(({ placedAt, endedAt, preemptedAt }) =>
     placedAt && endedAt && !preemptedAt ? endedAt - placedAt : [],
   );
+  // The run time of jobs that never started. If no pod ended, it is the length of the recording.
   const medianMs = medianOf(durations) ?? period.endAt - period.startAt;
   const keepsPosition = keptQueuePositions(runs);
+  // Step 4. The runs of an application `train` that has several are named `train#1`, `train#2`, ...
   const jobs = byApplication
     .flatMap(({ id, runs }) =>
       runs.flatMap((run, i) =>
@@ -95,6 +98,7 @@ export function jobsOf(pods: Iterable<RecordedPod>, period: RecordedPeriod): Rec
   const unstarted = runs.filter(({ last }) =>
     last.every(({ placedAt }) => placedAt === undefined),
   ).length;
+  // The runs with a pod that still existed at the end. They include the unstarted ones.
   const open = runs.filter(({ last }) => last.some(({ endedAt }) => endedAt === undefined)).length;
   const rigid = byApplication.flatMap(({ id, runs }) => (runs.some(staysRigid) ? id : []));
   const settings = delaysOf(relevant, runs);
@@ -113,19 +117,24 @@ function minimumsOf([pod]: readonly RecordedPod[]): Map<string | null, number> {
 }
 
 /**
- * Whether a gang has optional pods that `minimumsOf` cannot identify. It has such pods if there are
- * more than its minimum, or if they were not all placed at the same time.
+ * Whether a gang could start with fewer pods on the real cluster, but must wait for all of them in
+ * the simulation, because `minimumsOf` cannot tell which of its pods are optional.
  */
 function staysRigid({ last }: Run): boolean {
   const { gang, placedAt } = last[0] ?? {};
+  // It is no gang, or its minimums are known and can be simulated.
   if (gang === undefined || minimumsOf(last).size > 0) return false;
+  // `sizeOf` is the sum of the minimums of the gang's roles.
   const minimum = Math.max(sizeOf(gang), gang.minTotalMembers ?? 0);
+  // Either shows that some pods were optional: there are more than the minimum, or some were placed
+  // at another time than the first.
   return last.length > minimum || last.some((pod) => pod.placedAt !== placedAt);
 }
 
 /**
- * Whether most restarted jobs kept their position in the queue on the real cluster. A job did if
- * its last attempt was still in the same application, or had an explicit sort key.
+ * Whether most restarted jobs kept their position in the queue on the real cluster. A queue orders
+ * applications by the time of their submission (`addedAt`), or by a `sortKey` that replaces it. So
+ * a job kept its position if its last attempt has the `addedAt` of its first, or has a sort key.
  */
 function keptQueuePositions(runs: readonly Run[]): boolean {
   const restarted = runs.filter(({ first, last }) => first !== last);
@@ -172,6 +181,7 @@ function isGang(pods: readonly RecordedPod[]): boolean {
 function attemptsOf(pods: readonly RecordedPod[]): RecordedPod[][] {
   const placedAtOf = ({ placedAt = Number.MAX_VALUE }: RecordedPod): Millis => placedAt;
   const attempts: RecordedPod[][] = [];
+  // The latest end of the pods so far; Infinity if one of them never ended.
   let endAt = Number.NEGATIVE_INFINITY;
   for (const pod of [...pods].sort((a, b) => placedAtOf(a) - placedAtOf(b))) {
     if (placedAtOf(pod) >= endAt) attempts.push([]);
@@ -191,11 +201,16 @@ function joinAttempts(attempts: readonly (readonly RecordedPod[])[]): Run[] {
   const preempted: typeof runs = [];
   for (const attempt of attempts) {
     const askedAt = attempt[0]?.askedAt ?? 0;
+    // Finds the first preempted run that this attempt can repeat: one with a pod that was placed
+    // before this attempt appeared. An attempt that appeared earlier cannot be that pod's
+    // replacement. The default makes the test false for a pod that was never placed.
     const at = preempted.findIndex(({ last }) =>
       last.some(({ placedAt = askedAt }) => placedAt < askedAt),
     );
     const [earlier] = at < 0 ? [] : preempted.splice(at, 1);
     const run = earlier ?? { first: attempt, last: attempt, backOffs: [] };
+    // A repetition adds a back-off: the time from the end of the preempted attempt until it
+    // appeared.
     if (earlier === undefined) runs.push(run);
     else run.backOffs.push(Math.max(0, askedAt - (run.last.at(-1)?.endedAt ?? askedAt)));
     run.last = attempt;
@@ -258,11 +273,15 @@ function groupsOf(
   const kinds = Map.groupBy(placed.length > 0 ? placed : attempt, ({ shape, size, pod }) =>
     JSON.stringify([shape.taskGroupName, size, pod?.constraints]),
   );
-  // One role can become several groups, so each takes what is left of the role's minimum.
+  // The part of each role's minimum that no group has taken yet. One role can become several
+  // groups: with a minimum of 6 and two groups of 4, the first needs all 4 members, and the second
+  // needs 2.
   const lacking = minimumsOf(attempt);
   return [...kinds.values()].flatMap((pods, i) => {
     const [first] = pods;
     if (first === undefined) return [];
+    // The start and end of each pod's run, at least 1 ms apart. Pods that were never placed all get
+    // the same span of the median length, so that each counts as a member.
     const spans = pods.map(({ placedAt, endedAt = period.endAt }) =>
       placedAt === undefined
         ? ([0, medianMs] as const)
@@ -272,6 +291,7 @@ function groupsOf(
     const totalMs = spans.reduce((sum, [from, to]) => sum + to - from, 0);
     const { taskGroups = [] } = first.submission.gang ?? {};
     const { topology } = taskGroups.find(({ name }) => name === first.shape.taskGroupName) ?? {};
+    // Infinity: no minimum is known. The group then states none, and so needs all its members.
     const minMember = lacking.get(first.shape.taskGroupName) ?? Infinity;
     lacking.set(first.shape.taskGroupName, Math.max(0, minMember - members));
     return {
