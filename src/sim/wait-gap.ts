@@ -64,10 +64,13 @@ export function calibratedFrom({ jobs, window }: Pick<RunRecord, "jobs" | "windo
  */
 export function findCalibrationNote({ rows, jobs, config }: Workload): string | undefined {
   if (rows === undefined || jobs.some((job) => job.recordedWaitMs !== undefined)) return undefined;
+  // Whether a queue or one below it has a quota, a guarantee or a user limit. A `template` has the
+  // settings of the queues that are created below it at run time.
   const isLimited = (queue: QueueConfig): boolean =>
     [queue, queue.template].some(
       (each) => each?.max ?? each?.guaranteed ?? each?.maxApplications,
     ) || Boolean(queue.limits?.length || queue.queues?.some(isLimited));
+  // A job's tags can also give a quota to the queue that is created for it.
   const hasQuotaTag = ({ tags = {} }: Job): boolean =>
     [maxTag, guaranteeTag, "namespace.resourcemaxapps"].some((name) => findTag(tags, name));
   const note = "The workload has no recorded waits to check these figures against.";
@@ -97,6 +100,7 @@ export function findGapCause(
   for (const job of workload.jobs) {
     if (job.recordedWaitMs === undefined) continue;
     const { submittedAt = 0, startedAt = null } = records.get(job.id) ?? {};
+    // The simulated wait. It is 0 for a job that never started, which stays out of `runs`.
     const waitMs = (startedAt ?? submittedAt) - submittedAt;
     const startAt = job.submitAt + job.recordedWaitMs;
     const excessMs = job.recordedWaitMs - waitMs;
@@ -118,8 +122,10 @@ export function findGapCause(
   // Longer simulated waits have one known cause: the log used clearly more than these nodes have.
   if (simulatedMs > recordedMs)
     return peak > 1.05 ? `missing nodes or oversubscription, since ${usage}` : undefined;
+  // From here on, the recorded waits are the longer ones: causes 2 and 3 of the list at the top.
   const cause = findMissingLoad(workload, runs) ?? findConstraint(workload, runs);
-  // The real cluster was at times nearly full, so its usage does not point to idle nodes.
+  // If the real cluster was at times nearly full, nothing suggests that nodes were unavailable.
+  // Otherwise the low usage is mentioned: beside another cause, or alone as cause 4.
   if (peak > 0.8) return cause;
   if (cause !== undefined) return `${cause}; ${usage}`;
   // If the log names no users, all jobs have a default user, and user limits cannot be ruled out.
@@ -128,8 +134,9 @@ export function findGapCause(
 }
 
 /**
- * Describes load that the log omits, or returns undefined. That is either GPU requests, or the jobs
- * from before the export window, if the listed jobs of that time have at least half of the excess.
+ * Describes load that the real cluster had but the log omits, or returns undefined. There are two
+ * signs: the nodes have GPUs that no job requests, or the jobs from before the export window have
+ * at least half of the excess. Those jobs waited for others that the log does not list.
  */
 function findMissingLoad(workload: Workload, runs: readonly RecordedRun[]): string | undefined {
   if (hasUnrequestedGpus(workload))

@@ -97,6 +97,7 @@ export function readKaiQueue(object: KubernetesObject, source: QueueSource): voi
   const weight = (resources.gpu ?? resources.cpu)?.overQuotaWeight;
   for (const [key, type, unit] of kaiUnits) {
     const given = resources[key];
+    // KAI forbids a resource that the queue does not list. The import leaves it unlimited.
     if (given === undefined) {
       source.omit(`the default limit of 0 for ${key}, which is left unlimited`, name);
       continue;
@@ -106,14 +107,15 @@ export function readKaiQueue(object: KubernetesObject, source: QueueSource): voi
     // but its scheduler admits nothing, so the difference gets a warning.
     const limit = given.limit || quota;
     if (limit !== (given.limit ?? 0)) source.omit(`a ${key} limit of 0; the quota applies`, name);
-    // An unlimited quota guarantees the whole limit. If that is unlimited too, nothing is
-    // guaranteed.
+    // `deserved` is the guarantee. An unlimited quota (-1) guarantees the whole limit. If that is
+    // unlimited too, `deserved` is negative, and nothing is guaranteed.
     const deserved = quota < 0 ? limit : quota;
     if (limit >= 0) max[type] = Math.floor(limit * unit);
     if (deserved > 0) guaranteed[type] = Math.floor(deserved * unit);
     if (key === "gpu" && deserved < 0) source.omit("an unlimited GPU quota as a guarantee", name);
     if (key === "gpu" && (limit % 1 || quota % 1)) source.omit("fractions of a GPU", name);
-    // Nothing is over an unlimited quota, so its weight has no effect.
+    // Warns if this resource has another weight than the one that the queue gets. The weight
+    // divides only what is used beyond the quota, so it does not matter if the quota is unlimited.
     if (quota >= 0 && (given.overQuotaWeight ?? weight) !== weight)
       source.omit(`a ${key} overQuotaWeight other than that of GPUs`, name);
   }
