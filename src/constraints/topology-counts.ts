@@ -111,10 +111,12 @@ export class TopologyCounts {
   /** Brings the copy up to date. Call it before each node filter is built. */
   update(sites: Sites): void {
     const { changed } = sites;
+    // Put back the placeholder that `leaveOut` has removed from its node for the previous filter.
     if (this.leftOutSite !== undefined) this.readNode(this.leftOutSite);
     this.leftOutSite = undefined;
     // A new object means a new call of the core, and the book can change only between calls.
     if (sites !== this.sites) this.catchUp(sites);
+    // Read the nodes that this call has changed since the last update.
     for (; this.sitesRead < changed.length; this.sitesRead++)
       this.readNode(changed[this.sitesRead]);
     if (this.log.length > maxLogLength) this.log = [];
@@ -173,10 +175,13 @@ export class TopologyCounts {
     const before = this.sites?.changed;
     this.sites = sites;
     const { version } = this.namespaces.refresh();
-    // Other namespace labels can change which pods a query matches, on any node.
+    // Other namespace labels can change which pods a query matches, on any node. A new `log` makes
+    // each counter recount all nodes.
     if (version !== this.namespacesVersion) this.log = [];
     this.namespacesVersion = version;
-    // The log of the previous call is complete only if this call names it as its predecessor.
+    // Each call names the `changed` list of the call before it, as `changedBefore`. If that is the
+    // list that this copy was following, reading its rest is enough. Otherwise a call was missed,
+    // nodes came or went, or this is the first call, and all nodes must be compared.
     if (before === undefined || before !== sites.changedBefore) this.rescan(sites);
     else {
       for (const site of new Set(before.slice(this.sitesRead))) this.readNode(site);
@@ -194,9 +199,11 @@ export class TopologyCounts {
     const log = book[bookChanges]?.log();
     this.bookLog = log;
     this.bookRead = log?.length ?? 0;
+    // The same log as last time: take its new entries, and the nodes whose changes it may miss.
     if (log && log === bookLog) return new Set([...log.slice(bookRead), ...this.unloggedNodes]);
-    // The book has no log, or has replaced it. Any node may then have changed, unless the book
-    // gives only pods and those are not tracked.
+    // The book has no log, or has replaced it, so any node may have changed. That matters if the
+    // book supplies something that can change: tracked pods, the labels and taints of nodes
+    // (`nodeOf`), or pods that the core does not know (`othersOn`).
     return this.isTrackingPods || book.nodeOf || book.othersOn ? this.nodes.keys() : [];
   }
 
@@ -231,17 +238,22 @@ export class TopologyCounts {
     const machine = this.book.nodeOf?.(id) ?? null;
     const others = this.othersOn(id);
     const known = this.nodes.get(id);
+    // Step 1: `covers` says whether the book's log will name this node when a member's pod changes.
+    // A node with a member that is not covered must be read again in every call of the core.
     const changes = this.book[bookChanges];
     if (changes && this.isTrackingPods) {
       if (members.every((each) => changes.covers(each, id))) this.unloggedNodes.delete(id);
       else this.unloggedNodes.add(id);
     }
+    // Step 2: keep the copy if its four sources are the same objects. If pods are tracked, the book
+    // must also still give the same pod for each member.
     const isSame =
       known?.source.site === site &&
       known.source.members === members &&
       known.source.others === others &&
       known.source.machine === machine;
     if (isSame && (!this.isTrackingPods || this.hasSamePods(known))) return;
+    // Step 3: build the new copy. A member for which the book has no pod is left out.
     const pods = members
       .map((member) => this.book.podOf(member))
       .filter((pod) => pod != null)

@@ -99,6 +99,8 @@ export class Journal {
       hasChanges && calls.length >= longRecovery
         ? countSoundCalls(start, calls.slice(0, deliveredCount))
         : 0;
+    // `applyChanges` returns undefined if the changes are unusable. Its last argument is the
+    // expected result, which it returns itself if the two are equal.
     const patched = applyChanges(start, changes.slice(0, soundCount), start);
     const base = patched ?? start;
     const patchedCount = patched === undefined ? 0 : soundCount;
@@ -122,8 +124,13 @@ export class Journal {
     checkSettings(state);
     this.callsSinceSnapshot = calls.length;
     this.isDelivered = undelivered.length === 0;
-    // Step 4: a snapshot is needed unless a short replay has given exactly the final state. New
-    // settings and an upgrade of old rows make `state` another object too.
+    // Step 4: decide whether a snapshot is needed. In the order of the terms, it is if:
+    // - the store has none;
+    // - the journal is long, which slows down each start;
+    // - the recorded changes are missing or unusable;
+    // - the final state is not that of the replay, because the recorded changes, new settings or an
+    //   upgrade of old rows have made it another object;
+    // - this version would have decided a call differently than the one that recorded it.
     this.needsSnapshot =
       pieces === null ||
       calls.length >= longRecovery ||

@@ -51,7 +51,10 @@ export class Autoscaling {
   private readonly warnedOf = new Set<number | null>();
   /** By the name of a buffer: since when it has been unready. */
   private unreadySince = new Map<string | undefined, Millis>();
-  /** When the buffers are next listed. 0: at once. */
+  /**
+   * When the buffers are next listed. It is 0, which means at once, after a failed write, and until
+   * a first list has succeeded or has shown that buffers are unavailable.
+   */
   private relistAt: Millis = 0;
 
   constructor(
@@ -71,19 +74,32 @@ export class Autoscaling {
    */
   async adopt(signal: AbortSignal): Promise<void> {
     for (const ms of adoptionDelaysMs) {
+      // `refresh` sets `relistAt` above 0 once it has a definite answer: the list, or that buffers
+      // are unavailable. After a passing failure, such as a timeout, it is still 0.
       if (this.relistAt > 0 || signal.aborted) return;
       await pauseFor(ms, signal);
       await this.refresh(Date.now());
     }
   }
 
-  /** Lists the buffers if that is due. The first list adopts those of the previous leader. */
+  /**
+   * Lists the buffers if that is due, and gives up those that stay unready. It also sets
+   * `book.canScaleUp`, which says whether the latest definite answer was a list.
+   */
   async refresh(now: Millis): Promise<void> {
     const { book } = this.shim;
+    // A list is due in two cases, and otherwise this returns:
+    // - `relistAt` has come.
+    // - Buffers are available, and an unwanted one awaits its deletion (`isCleaningUp`). The writer
+    //   deletes it when its status shows it as empty, and only a list brings that status.
     if (now < this.relistAt && !(book.canScaleUp && this.writer.isCleaningUp)) return;
     try {
       const buffers = await this.writer.list();
+      // Adopt the buffers only if `canScaleUp` is still false: this is the leader's first list, or
+      // the first since buffers were unavailable. Otherwise `scaleUps` knows them already.
       for (const buffer of book.canScaleUp ? [] : buffers) {
+        // The attempt is the progress of a scale-up, which is saved in an annotation of its
+        // buffers.
         const attempt = readAttempt(buffer);
         if (attempt !== undefined) this.scaleUps.adopt(applicationOfBuffer(buffer), attempt);
       }
@@ -91,6 +107,8 @@ export class Autoscaling {
       this.giveUpUnready(buffers, now);
     } catch (fault) {
       if (!(fault instanceof ApiError)) throw fault;
+      // Unavailable means status 403 or 404: the permission or the API is missing. Any other
+      // failure leaves `relistAt` as it is, so the next call tries again.
       if (!isUnavailable(fault)) return this.listener.onFault(fault);
       book.canScaleUp = false;
       this.warnOnce(
@@ -113,9 +131,12 @@ export class Autoscaling {
    * template to admission control in a dry run, which may be denied.
    */
   private giveUpUnready(buffers: readonly BufferObject[], now: Millis): void {
+    // The map is built anew, which forgets the buffers that have become ready or are gone.
     const before = this.unreadySince;
     this.unreadySince = new Map();
     for (const buffer of buffers) {
+      // The autoscaler's reason for `ReadyForProvisioning: False`; undefined if it gives no such
+      // condition, or the buffer requests nothing.
       const message = findUnreadiness(buffer);
       if (message === undefined) continue;
       const since = before.get(buffer.metadata.name) ?? now;
@@ -126,14 +147,17 @@ export class Autoscaling {
   }
 
   /**
-   * Handles a failed write of a buffer. A denial refuses the application's scale-up. Status 404 or
-   * 409 only shows that the last list is out of date, and any other failure is reported.
+   * Handles a failed write of a buffer. If the API server has denied it, the application (the gang)
+   * loses its scale-up. Other failures are at most reported, as the writer tries again.
    */
   private onWriteFault(fault: ApiError, applicationID: string): void {
+    // The last list may be out of date, so list again at once.
     this.relistAt = 0;
+    // Denied: a webhook has said no, or the request is malformed, forbidden, too large or invalid.
     const isDenied = isWebhookDenial(fault) || [400, 403, 413, 422].includes(fault.status ?? 0);
+    // Unless a webhook chose them, 404 and 409 only confirm that the list is out of date.
     if (!isDenied && (fault.status === 404 || fault.status === 409)) return;
-    // The gang is about to be deleted with its namespace.
+    // The namespace is being deleted, and the gang with it, so there is nothing to report.
     if (fault.message.includes("because it is being terminated")) return;
     if (!isDenied) return this.listener.onFault(fault);
     this.refuse(applicationID, "the API server", fault, Date.now());

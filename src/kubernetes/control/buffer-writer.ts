@@ -87,6 +87,7 @@ export class BufferWriter {
     const path = `/apis/${apiVersion}/capacitybuffers?labelSelector=${selector}`;
     return this.mutex.take(async () => {
       const items = (await this.api.request<Page<BufferObject>>("GET", path)).items ?? [];
+      // Drop the buffers that are gone. The rest keep their `hasTemplate` and `unwantedSince`.
       this.stored = new Map(
         items.map((object) => [
           keyOf(object.metadata),
@@ -127,6 +128,7 @@ export class BufferWriter {
     for (const buffer of wanted) this.wanted.delete(keyOf(buffer));
     if (wanted.length + this.storedOf(applicationID).length === 0) return undefined;
     const signal = AbortSignal.timeout(maxWithdrawalMs);
+    // The race ends the wait on time even if a request hangs, or the mutex is taken.
     const emptied = this.scaleToZero(applicationID, signal);
     return Promise.race([emptied, pauseFor(maxWithdrawalMs, signal)]);
   }
@@ -148,6 +150,7 @@ export class BufferWriter {
     const taken: Buffer[] = [];
     for (const key of this.due) {
       this.due.delete(key);
+      // A key that was queued under an earlier plan may no longer be wanted.
       const buffer = this.wanted.get(key);
       if (buffer) taken.push(buffer);
       if (taken.length === maxWritesPerCall) break;
@@ -166,10 +169,13 @@ export class BufferWriter {
   }
 
   /**
-   * Caps the plan at the present sizes, for each application whose old buffers the autoscaler still
-   * counts: their shrinking has failed, or the status of an unwanted one does not show it yet.
+   * Keeps an application's buffers from growing while the autoscaler still counts its old ones. It
+   * does so by capping `wanted` at the present sizes, until the next plan replaces it.
    */
   private deferGrowth(): void {
+    // A gang's plan changes from buffer A to buffer B. If B grew while the autoscaler still counts
+    // A, it would add nodes for both. A is such an old buffer if the patch that shrinks it has
+    // failed (it is still excessive), or if it is unwanted and its status lags behind that patch.
     const old = [...this.stored].filter(
       ([key, each]) =>
         this.isExcessive(each) || (!this.wanted.has(key) && isShrinking(each.object)),
@@ -205,11 +211,13 @@ export class BufferWriter {
       ? undefined
       : (stored.unwantedSince ?? now);
     if (stored.unwantedSince === undefined) return false;
-    // Karpenter writes the first of these reasons, and Cluster Autoscaler the second.
+    // The autoscaler has confirmed that the buffer is empty. Karpenter writes the first of these
+    // reasons, and Cluster Autoscaler the second.
     const isConfirmed = ["BufferEmpty", "BufferIsEmpty"].some((each) =>
       hasReason(stored.object, each),
     );
-    // Without a status, no autoscaler has acted on the buffer.
+    // Without a status, no autoscaler has acted on the buffer, so there is nothing to confirm.
+    // After `lingerMs`, the buffer is deleted unconfirmed.
     return isConfirmed || !status || now >= stored.unwantedSince + lingerMs;
   }
 
@@ -241,7 +249,8 @@ export class BufferWriter {
     };
     const path = `/api/v1/namespaces/${buffer.namespace}/podtemplates`;
     await this.api.request("POST", path, body).catch((fault: ApiError) => {
-      // The previous leader may have created it. But a conflict on a quota has this status too.
+      // A template that exists already is no failure: the previous leader may have created it. The
+      // message is checked too, because a conflict on a ResourceQuota also has status 409.
       if (fault.status !== 409 || !fault.message.endsWith("already exists")) throw fault;
     });
     stored.hasTemplate = true;

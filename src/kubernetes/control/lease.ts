@@ -79,6 +79,8 @@ export class Lease {
   /** Whether this process is the leader. Check it before each write. */
   get isHeld(): boolean {
     const now = this.clock.now();
+    // First apply the renewals that the backup has made meanwhile, the oldest first. Each began at
+    // `now - ageMs`.
     const takeAgeMs = () => this.options.backup?.takeRenewalAgeMs();
     for (let ageMs = takeAgeMs(); ageMs !== undefined; ageMs = takeAgeMs()) {
       // The backup's write has changed the resource version.

@@ -59,12 +59,14 @@ export class PodGroupStatusWriter {
     }
     const writes: Promise<void>[] = [];
     for (const [key, group] of book.podGroups) {
-      // A native PodGroup has no `format`. Those of other schedulers have no such condition.
+      // Only native groups (no `format`) and composite ones have this condition. The other formats
+      // are the PodGroups of other schedulers, such as Volcano.
       if (group.format !== undefined && group.format !== "composite") continue;
-      // The status already names the present minimum as bound.
+      // `reachedMinimum` is the number in the message of the group's observed condition. If it is
+      // the present minimum, there is nothing more to write.
       if (group.reachedMinimum === minimumOf(group)) continue;
       const condition = conditionOf(book, group, reasons);
-      // A True condition never becomes False again.
+      // `isScheduled`: the observed condition is True. It never becomes False again.
       if (group.isScheduled && condition?.status !== "True") continue;
       if (condition === undefined || !this.isDue(key, condition, now)) continue;
       writes.push(this.write(key, group, condition, now));
@@ -76,9 +78,12 @@ export class PodGroupStatusWriter {
   /** Whether a condition must be written now, given what this writer has last sent. */
   private isDue(key: string, { status, message }: Condition, now: Millis): boolean {
     const last = this.written.get(key);
-    // The first condition, or a new status, is written at once, but False never follows True.
+    // Case 1: this is the first condition, or its status differs from the last. It is written at
+    // once, unless the last was True, which False never follows.
     if (last?.status !== status) return last?.status !== "True";
-    // A new minimum is written at once too. A new pending reason, or a retry, waits.
+    // Case 2: the status is the same, so only a new message is written. For True, that means a new
+    // minimum, which is written at once. A new pending reason waits for `rewriteMs`, and so does
+    // the retry of a failed write, which has left an empty `last.message`.
     const hasOtherMinimum = status === "True" && last.message !== "";
     return last.message !== message && (hasOtherMinimum || now - last.at >= rewriteMs);
   }
@@ -94,7 +99,8 @@ export class PodGroupStatusWriter {
     const last = this.written.get(key);
     const isComposite = group.format === "composite";
     const plural = isComposite ? "compositepodgroups" : "podgroups";
-    // The status is new, or its last write has failed. A mere new message keeps the old time.
+    // `lastTransitionTime` is set if the status is new, or if its last write has failed (the empty
+    // message). A mere new message keeps the old time, as does a group that is already True.
     const isTransition = last?.status !== condition.status || last.message === "";
     const conditions = [
       {
@@ -160,8 +166,9 @@ function conditionOf(
     const child = book.podGroups.get(key);
     // The depth is limited because the groups may name each other as parents in a cycle.
     if (child === undefined || depth >= maxGroupDepth) return undefined;
-    // A child's True condition counts for the parent's first minimum. It outlives the child's pods,
-    // so for a later minimum those pods are counted.
+    // A child's condition stays True after its pods are gone. It is trusted only until the parent
+    // is True for the first time. When the parent's minimum is raised later, the child's present
+    // pods are counted instead.
     return child.isScheduled && !group.isScheduled
       ? scheduled
       : conditionOf(book, child, reasons, depth + 1);

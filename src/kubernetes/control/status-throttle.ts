@@ -179,6 +179,8 @@ class FirstItems<Item> {
   offer(item: Item): void {
     const { items, order, count } = this;
     const last = items.at(-1);
+    // The list is full, and the item does not precede its last one. A full list without a last item
+    // has a `count` of 0.
     if (items.length >= count && (last === undefined || order(last, item) <= 0)) return;
     const at = items.findIndex((other) => order(item, other) < 0);
     items.splice(at < 0 ? items.length : at, 0, item);

@@ -106,12 +106,15 @@ export class ClassIndex {
     for (const own of classes) {
       // The combinations of classes that occur among the devices of this class.
       const ownSets = combinations.filter((names) => names.includes(own.name));
-      // A class that is in all of them contains every device of this one.
+      // A class that is in all of them contains every device of this one. With the combinations
+      // `a100,gpu` and `gpu`, that is so of `gpu` for `a100`, but not the reverse. A class without
+      // devices has no combinations, and counts as contained in none.
       const enclosingNames = classes
         .filter(({ name }) => ownSets.length > 0 && ownSets.every((names) => names.includes(name)))
         .flatMap(({ extendedResourceName }) => extendedResourceName || []);
       this.charges.set(own.name, [...new Set([resourceNameOf(own), ...enclosingNames])]);
-      // If several classes have the same extended resource name, the newest serves it.
+      // If several classes have the same extended resource name, the newest serves it, which is the
+      // first in `classes`. The name is served only if one of those classes has a device.
       const newest = classes.find((each) => resourceNameOf(each) === resourceNameOf(own)) ?? own;
       if (own.extendedResourceName && ownSets.length > 0)
         this.classByExtendedName.set(own.extendedResourceName, newest.name);

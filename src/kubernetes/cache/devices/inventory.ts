@@ -90,11 +90,14 @@ export class Inventory {
   refresh(): Refreshed | undefined {
     const { classes, changedPools, hasChangedClasses } = this;
     if (changedPools.size === 0 && !hasChangedClasses) return undefined;
-    // Other classes select other devices. The changed pools are classified when they are rebuilt.
+    // Step 1: after a change of the classes, work out anew which of them select each device. The
+    // changed pools are left out here, because `rebuild` does that for them.
     if (hasChangedClasses) {
       classes.reset();
       for (const [id, pool] of this.pools) if (!changedPools.has(id)) classes.add(pool);
     }
+    // Step 2: rebuild the changed pools. One that names its nodes affects only those. A network
+    // pool, like a changed class, may affect any node.
     const nodes = new Set<string>();
     let affectsAllNodes = hasChangedClasses;
     for (const id of changedPools) {
@@ -111,6 +114,8 @@ export class Inventory {
         }
       }
     }
+    // Step 3: update what is derived from all pools. `deriveNames` recomputes under which resource
+    // names the devices of each class are counted, and returns whether that has changed.
     if (affectsAllNodes)
       this.networkClasses = new Set(
         [...this.networkPools].flatMap((pool) => classes.namesIn(pool)),
@@ -170,6 +175,7 @@ export class Inventory {
     // The given node may be an earlier result, whose counts must not be added twice.
     const base = given.allocatableWithoutDevices ?? given.allocatable;
     const counts = this.classes.count(stock.devices, amountOf(base, "pods"));
+    // With no devices to add, and no earlier counts to take out, the node stays the same object.
     const node =
       isZero(counts) && base === given.allocatable
         ? given
