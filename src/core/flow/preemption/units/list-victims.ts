@@ -42,6 +42,12 @@ const maxEndedVictims = 32;
 /**
  * Brings a leaf's list of victims up to date and returns it, roughly the cheapest first. Members
  * that have ended at this very instant may still be in it.
+ *
+ * Between two calls, the rest of the scheduler leaves three kinds of marks on the list:
+ * - `changed` has every application whose entries are out of date. This alone forces no update.
+ * - `changedGangs` has those of them whose gang has changed, for example by losing a member.
+ * - `at` is the time for which the list is sorted. A change that may add or reorder victims sets it
+ *   to null, which forces an update.
  */
 export function victimsIn(partition: PartitionEntry, leaf: QueueEntry, now: Millis): VictimList {
   const { everywhere } = partition.nodeIndex;
@@ -51,19 +57,22 @@ export function victimsIn(partition: PartitionEntry, leaf: QueueEntry, now: Mill
     leaf.victims = new VictimList(everywhere, [...leaf.applications].filter(usesNodes));
   const list = leaf.victims;
   if (list.changedGangs.size > 0) {
-    // 2. A change to a gang reorders its members, unless none is left that `mayBeReclaimed`, that
-    // is, evicted. `at` is the time for which the list is sorted, so null forces the update below.
+    // 2. A gang that has lost one member may have no surplus left, so its other members cost more.
+    // Force an update then. A gang that was evicted whole needs none: it has no member left that
+    // could be evicted (`mayBeReclaimed`), and so nothing to reorder.
     for (const { members } of list.changedGangs)
       if ([...members.values()].some(mayBeReclaimed)) list.at = null;
     list.changedGangs.clear();
   }
+  // Update if the time has moved on, or if null forces it. This also empties `changed`.
   if (list.at !== now) update(list, now);
-  // `changed` holds the marked applications, and `update` empties it.
+  // Without marked applications the list is exact. With some, it may contain ended members.
   if (list.changed.size === 0) return list;
   // 3. Suppose that 100 searches run at one instant, and each evicts the cheapest member. The end
   // of a member forces no update, so every search would pass all earlier victims. Cut those off.
   const first = list.victims.findIndex(({ member }) => mayBeReclaimed(member));
   if (first > maxEndedVictims) {
+    // Also drop `behindFence`, a cached copy of the list in another order.
     list.victims = list.victims.slice(first);
     list.behindFence = null;
   }
@@ -92,13 +101,14 @@ function update(list: VictimList, now: Millis): void {
   const { byApplication, changed } = list;
   const added: (readonly ListedVictim[])[] = [];
   for (const app of changed) {
+    // Flag the application's old entries, so that one pass below can remove them all.
     for (const victim of byApplication.get(app) ?? []) victim.isReplaced = true;
     const own = app.isRemoved ? [] : listApplication(app, now);
     if (own.length > 0) byApplication.set(app, own);
     else byApplication.delete(app);
     added.push(own);
   }
-  // A search may still be reading the old array.
+  // Build a new array, because a search may still be reading the old one.
   const victims = list.victims.filter(({ isReplaced }) => !isReplaced).concat(added.flat());
   for (const victim of victims) victim.lostWork = lostWorkOf(victim, now);
   list.victims = victims.sort(costOrderInLeaf);
@@ -110,12 +120,16 @@ function update(list: VictimList, now: Millis): void {
   changed.clear();
 }
 
-/** The work that a listed victim would lose now. Its `share` is NaN if it is a held place. */
+/**
+ * The work that a listed victim would lose now.
+ */
 function lostWorkOf({ member, share, since, isSurplus }: ListedVictim, now: Millis): number {
+  // A running member has a real `share`. NaN stands for a held place.
   if (!Number.isNaN(share)) return share * countedRunMs(since, now);
   // `around` is how many members its task group has above the minimum; infinite without a minimum.
   const around = surplusAround(member);
-  // A place that was not listed as surplus is priced with a surplus of 0, as one its gang needs.
+  // A held place runs nothing, so it is free unless its gang needs it. Pass the real `around` for a
+  // place that is listed as surplus or has no minimum. Otherwise pass 0, which means "needed".
   return baseCostOf(member, isSurplus || !Number.isFinite(around) ? around : 0, now).lostWork;
 }
 
@@ -142,9 +156,14 @@ function listApplication(app: ApplicationEntry, now: Millis): ListedVictim[] {
   return own.map((member) => {
     const { shape, size, status, node } = member;
     // `around` is how many members its task group has above the minimum; infinite without one.
-    // `listed` is the same, but 0 for a gang's member that is not among the surplus ones.
     const around = surplusAround(member);
+    // The surplus with which the member is priced. In the gang of 5 that needs 4, `around` is 1 for
+    // all five. The youngest keeps that 1, and the other four get 0, which means "needed". A member
+    // without a minimum keeps its infinite value.
     const listed = surplus?.has(member) || !Number.isFinite(around) ? around : 0;
+    // These fields are the sort key. `excess`, how far the queue is above its guarantee, is always
+    // 0 here, and each search computes its own. `order` is the order of allocation, and breaks
+    // ties.
     const { penalty, priority, excess, isSurplus, lostWork, order } = baseCostOf(
       member,
       listed,
@@ -152,12 +171,14 @@ function listApplication(app: ApplicationEntry, now: Millis): ListedVictim[] {
     );
     // With `disruption: "gang"`, the loss of a member that the minimum needs ends the whole gang.
     const isWhole = gangState?.disruption === "gang" && around <= 0 && status !== "held";
-    // The share of the cluster whose work is lost. NaN marks a held place, which runs nothing. A
-    // driver (`originator`) counts only its own share, because the list is kept while its tasks
-    // end.
+    // `share` is the part of the cluster whose work is lost with this member.
     let share: number;
+    // A held place runs nothing. NaN tells `lostWorkOf` to price it separately.
     if (status === "held") share = Number.NaN;
+    // A driver (`originator`) takes its whole job with it. But the job shrinks as its tasks end,
+    // while this entry is kept. So only the driver's own share is stored.
     else if (shape.originator && !isWhole) share = shareOf(size, app.partition.total);
+    // Any other member loses its own share, or that of its gang if the gang cannot run without it.
     else share = lostShareOf(member, listed);
     return {
       penalty,
@@ -167,12 +188,18 @@ function listApplication(app: ApplicationEntry, now: Millis): ListedVictim[] {
       lostWork,
       order,
       member,
+      // The index of its node; -1 for a held place that has no node.
       ordinal: node?.ordinal ?? -1,
       size,
-      // Null: with surplus or nested task groups, the unit depends on the other victims.
+      // The size of what is evicted with this member:
+      // - Null (unknown) if the gang has surplus or nested groups. The other victims then decide.
+      // - Else the whole gang, if it ends with this member.
+      // - Else the member alone.
       unitSize: surplus || gangState?.tree ? null : isWhole ? whole : size,
       share,
       since: unsavedSince(member),
+      // When the member has run for as long as it had waited. Until then, it may be protected from
+      // evictions for a fair share.
       turnEndsAt: turnEndsAt(member),
       isReplaced: false,
     };

@@ -57,7 +57,8 @@ export class OtherPreemptors {
   startingAfter(units: readonly VictimUnit[], placements: readonly Placement[]): number {
     const { view, transaction } = this.victims;
     const { partition } = transaction;
-    // The largest unit stands for all when it is asked whether a job may evict them.
+    // A waiting job counts only if it may evict these units. To save time, that is checked for the
+    // largest unit only.
     const [largest] = [...units].sort(descending(shareOfUnit));
     if (largest === undefined) return shareOf(this.demand.total, partition.total);
     const nodes = [
@@ -144,17 +145,19 @@ export class OtherPreemptors {
     const seen = new Set(asks);
     // Admits the demands of a set up to the first that fails, and returns whether any was admitted.
     const admitsAny = (set: PreemptorSet<MemberEntry> | null): boolean => {
-      // `entitledAt` is when the set may first preempt. Null stands for an ask that may not
-      // preempt.
+      // A null set belongs to an ask that may not preempt. `entitledAt` is when a set may first do
+      // so.
       if (set === null || set.entitledAt > dueBy) return false;
       // This gang has already preempted, and waits for its victims.
       if (set.app.nominatedCount > 0 && set.app.gangState !== null) return false;
       let isAny = false;
       for (const ask of set.asks) {
         if (seen.has(ask)) continue;
-        // The rest of the set is skipped at an ask that has capacity kept for it (`claim`), that
-        // has no demand ready to preempt, or whose demand was visited through another ask.
+        // An ask with a `claim` already has capacity kept for it, and needs none of the victim's.
+        // `findPreemptingDemand` is undefined if the ask is not ready to preempt.
         const other = ask.claim === null && !isDone() ? findPreemptingDemand(ask) : undefined;
+        // The asks of a set are alike, so stop at the first that does not count. Also stop at a
+        // gang that was visited through another of its asks.
         if (other === undefined || seen.has(other.first)) break;
         for (const member of other.asks) seen.add(member);
         if (!admits(other)) break;
@@ -193,11 +196,12 @@ export class OtherPreemptors {
     if (leaf === from)
       return leaf.settings.preemptsWithinQueue === true && priority > victimPriority;
     const { view, rules } = this.victims;
-    // Against another queue, the demand must fit its guarantee, or keep its branch of the queue
-    // tree within its fair share. The latter counts only while its queue has budget left for the
-    // work that evictions waste.
+    // Against another queue, the demand needs one of two rights.
     const isEntitled =
+      // It fits a guarantee that applies against the victim's queue.
       isGuaranteedAgainst(other, from) ||
+      // Or its branch of the queue tree stays within its fair share. Such evictions pause while
+      // they have wasted too much work, until the queue's budget is refilled.
       (budgetRefilledAt(leaf) <= view.now &&
         rules.fairShares?.staysWithin(topOfBranch(leaf, from), other.total) === true);
     if (!isEntitled) return false;
