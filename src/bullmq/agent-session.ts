@@ -116,7 +116,9 @@ export class AgentSession {
       await session.endpoint.open();
       if (previous !== undefined) {
         // Report the end of the last session, so that the scheduler need not wait for its timeout.
-        // The database may have lost that registration; if it has not, adding it does nothing.
+        // The report is a heartbeat, which needs that session's registration. The database may have
+        // lost it, so it is added again, which does nothing if it exists. `hasJoined` keeps the
+        // scheduler from taking it for a new agent.
         await register(previous, { machine, hasJoined: true });
         await session.beat("expired", previous);
       }
@@ -149,8 +151,10 @@ export class AgentSession {
     if (this.isEnding) return this.ended;
     this.isEnding = true;
     clearTimeout(this.expiry);
-    // An agent that is closed keeps renewing its lease, because its members may need long to stop.
+    // An expired session stops its heartbeats at once. A closed one keeps sending them, and so
+    // renews its lease, until its members have stopped, which may take long.
     if (last === "expired") this.heartbeats.abort();
+    // `atMost(ms, promise)` waits for the promise, but no longer than that.
     await Promise.all([atMost(2000, this.endpoint.close()), this.members.stopAll(why)]);
     this.heartbeats.abort();
     // A heartbeat that is still on its way would overwrite the final one.
@@ -163,6 +167,8 @@ export class AgentSession {
   /** Answers a request of the scheduler. An ending session does nothing for it. */
   private handle(request: AgentRequest): unknown {
     const { members, settings } = this;
+    // A `key` names one run of a member. `port` reserves the port on which a gang's first member
+    // listens, and `gpus` waits for a report of unusable GPUs that is newer than number `after`.
     const handlers: Handlers<AgentRequest, AgentReplies> = {
       ping: () => undefined,
       port: ({ key }) => members.reservePort(key),
@@ -172,13 +178,14 @@ export class AgentSession {
       gpus: ({ after }) => settings.gpus.after(after),
       wait: async ({ key }) => {
         const outcome = await members.wait(key);
-        // The member may have been killed because the lease ran out. This ends the session first,
-        // so that the outcome is not sent.
+        // The member may have been killed because the lease ran out, which must not count as its
+        // failure. `checkLease` then ends the session, and the closed endpoint sends no outcome.
         this.checkLease();
         return { ...outcome, gpus: settings.gpus.report };
       },
     };
-    // After the process was suspended, a request can arrive before the lease's timer has fired.
+    // After the process was suspended, a request can arrive before the lease's timer has fired, so
+    // the lease is checked first. `dispatch` calls the handler for the request's kind.
     return this.checkLease() ? dispatch(handlers, request) : undefined;
   }
 
@@ -204,6 +211,7 @@ export class AgentSession {
       this.expiry = setTimeout(() => this.watchLease(), this.lease.remainingMs);
   }
 
+  /** Ends the session as "expired" and warns the user, unless it is ending already. */
   private expire(why: string): void {
     if (this.isEnding) return;
     void this.end("expired", why);
@@ -232,6 +240,7 @@ export class AgentSession {
     }
   }
 
+  /** Writes one heartbeat into a registration, by default that of this session. */
   private beat(heartbeat: Heartbeat, address = this.address): Promise<void> {
     return this.database.machines.updateJobProgress(address, heartbeat);
   }

@@ -219,6 +219,7 @@ function autoscalingOf(
   timeout: string | undefined,
 ): KubernetesArguments["autoscaling"] {
   const timeoutMs = durationOption("scale-up-timeout", timeout);
+  // Without the option, autoscaling is either on with the default timeout, or off (undefined).
   if (timeoutMs === undefined) return isOn ? { timeoutMs } : undefined;
   if (!isOn) throw new UsageError("--scale-up-timeout needs --autoscaling");
   if (timeoutMs >= 1000) return { timeoutMs };
@@ -228,6 +229,7 @@ function autoscalingOf(
 /** Parses `--pod-start-timeout`: 0 for "off" or a zero duration, and undefined if it is absent. */
 function podStartTimeoutOf(text: string | undefined): number | undefined {
   const timeoutMs = text === "off" ? 0 : durationOption("pod-start-timeout", text);
+  // Undefined (the default) and 0 (off) are valid. Any other timeout must be at least a second.
   if (!timeoutMs || timeoutMs >= 1000) return timeoutMs;
   throw new UsageError(`--pod-start-timeout must be at least 1s or off, not '${text}'`);
 }
@@ -281,6 +283,7 @@ function reportCommand(
   texts: OptionValues,
 ): Command {
   const [file = ""] = positionals;
+  // `settings` are all options with a value except `--out`.
   const { out = "report.html", ...settings } = Object.fromEntries(texts);
   // For a workload, `report --out FILE` does what `simulate --report FILE` does.
   const values = new Map(Object.entries({ ...settings, report: out }));

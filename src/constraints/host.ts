@@ -47,7 +47,9 @@ export function constraintsHost(book: Book = podsInTags()): ConditionsHost {
     // `sites` are the nodes of the partition, each with the members that the core has placed on it.
     conditionsOf: (ask, sites, replaced) => {
       const pod = book.podOf(ask);
+      // An ask for which the book has no pod has no constraints.
       if (pod === null) return null;
+      // `unsupported` is the book's reason why this pod cannot be scheduled on any node.
       if (pod.unsupported != null) return refuseAll(pod.unsupported);
       const { partitionName } = sites;
       const topology = byPartition.getOrInsertComputed(
@@ -59,10 +61,12 @@ export function constraintsHost(book: Book = podsInTags()): ConditionsHost {
       // Changes to the labels of placed pods are tracked only once some pod depends on them.
       if (hasPodRules) topology.trackPods();
       topology.update(sites);
-      // An ask that replaces a placeholder (a pod that keeps its capacity) must not conflict with
-      // that placeholder. Leaving it out costs a recount, so that is skipped if other pods do not
-      // matter.
+      // Other pods matter if this pod has rules about them, if a placed pod has an anti-affinity,
+      // or if this pod needs host ports.
       const dependsOnPods = hasPodRules || topology.pods.hasAntiAffinities || pod.hostPorts != null;
+      // A placeholder is a pod that keeps capacity for a later one. If this ask replaces a
+      // placeholder (`replaced`), it must not conflict with it, so the placeholder is left out of
+      // the counts. That costs a recount, and is therefore done only if other pods matter.
       if (replaced !== null && dependsOnPods) topology.leaveOut(replaced.member, replaced.site);
       return conditionsOf(pod, rules, topology, book);
     },
@@ -88,25 +92,32 @@ function conditionsOf(
   const termsAgainstPod = topology.pods.antiAffinitiesAgainst(pod);
   const hasNoInterPodTerms = termsAgainstPod.length === 0 && !hasInterPodRules(rules);
   const ports = pod.hostPorts ?? [];
-  // `tainted` counts the nodes with a taint, which concern even a pod without constraints.
+  // Shortcut 1: any node will do. No rule links this pod to other pods, no node has a taint
+  // (`tainted` counts those), and the pod has no host port, node selector or node affinity.
   if (hasNoInterPodTerms && topology.tainted + ports.length === 0 && !choosesNodes(constraints))
     return null;
-  // Conditions that read only labels and taints can be shared by all pods with equal rules.
+  // Shortcut 2: the conditions read only the labels and taints of nodes, and not the pods on them
+  // (their "members"). All pods with equal rules (`rules.text`) can then share one object.
   const ignoresMembers = hasNoInterPodTerms && ports.length === 0;
   const shared = ignoresMembers && topology.sharedConditions.get(rules.text);
   if (shared) return shared;
-  // The checks against other pods are costly, so they are built when the first node passes the
-  // rest.
+  // Otherwise, build the filter, which returns why a node is refused, or undefined. It first tests
+  // labels, taints and ports. The `checks` against other pods are costly, so they are built only
+  // when a node first passes those tests.
   let checks: readonly Check[] | undefined;
   const refuse = (node: NodeInfo) => {
     const reason = refuseNode(constraints, node) ?? refusePorts(ports, node.pods);
+    // The node is refused already, or there is nothing more to check.
     if (reason !== undefined || hasNoInterPodTerms) return reason;
     checks ??= checksOf(pod, rules, termsAgainstPod, topology);
     return firstAnswer(checks, (check) => check(node));
   };
+  // Whether other pods matter only through this pod's own affinity and spread rules: no placed pod
+  // has an anti-affinity against it, and it has no host port that one could occupy.
   const hasOnlyOwnRules = termsAgainstPod.length + ports.length === 0;
   const conditions: Conditions = {
     key: keyOf(rules, termsAgainstPod, ports),
+    // Says which placements of other pods could make a refused node acceptable.
     heeds: requeueHintOf([...together, ...spread], book),
     ignoresMembers,
     refuse: ({ id }) => {
@@ -115,9 +126,13 @@ function conditionsOf(
     },
     score: scoreBy(rules, topology),
   };
-  // The core may keep the filter's answers between calls under this key, but only while no placed
-  // pod can affect them. `nodesVersion` changes with the nodes, their labels and their taints.
+  // With a cache key, the core keeps the filter's answers between calls. This key changes with the
+  // nodes, their labels and their taints (`nodesVersion`), and with the pod's rules about nodes
+  // (`nodesText`), but not when pods are placed.
   const cacheKey = `${topology.nodesVersion} ${rules.nodesText}`;
+  // The callback therefore gives out the key only while no placed pod can affect an answer: the pod
+  // has only its own rules, none of them is a required affinity (`together`), and its anti-affinity
+  // and spread match no placed pod yet (`countsAnyPod`). Undefined forbids caching.
   const cacheable = new CacheableConditions(conditions, () =>
     hasOnlyOwnRules && together.length === 0 && !countsAnyPod(rules, topology)
       ? cacheKey
@@ -129,8 +144,9 @@ function conditionsOf(
 }
 
 /**
- * Builds the key that is equal for pods which every node treats alike. Its parts are JSON, which
- * has no line breaks, so those can separate them. Quoting them again for each member is slow.
+ * Builds a key that is equal for pods which every node treats alike, so that the core need not try
+ * the rest once one is unschedulable. The parts are JSON texts. They are joined with line breaks,
+ * which JSON lacks, because encoding them again for each pod would be slow.
  */
 function keyOf(
   rules: PodRules,
@@ -152,6 +168,8 @@ function scoreBy(
 ): Conditions["score"] {
   const { nodeAffinity } = constraints.affinity ?? {};
   const preferred = nodeAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? [];
+  // There is no preference about pods, none about nodes, and no node with such a taint
+  // (`softTainted` counts those).
   if (preferences.length + preferred.length + topology.softTainted === 0) return undefined;
   let affinityScore: ((node: NodeInfo) => number) | undefined;
   return ({ id }) => {

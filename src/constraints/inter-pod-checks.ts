@@ -20,7 +20,10 @@ export type Check = (node: NodeInfo) => string | undefined;
 
 /** Whether any placed pod matches a required anti-affinity term or spread rule of a pod. */
 export function countsAnyPod({ apart, spread }: PodRules, topology: TopologyCounts): boolean {
-  // Thousands of waiting gangs would otherwise each create a counter, and evict those in use.
+  // A cheap test comes first. `pods` is the rule's selector, and `pods.label` a label that all its
+  // matches have. If no node has a pod with that label, nothing matches. The exact test creates a
+  // counter in a cache of limited size, where thousands of waiting gangs would displace those in
+  // use. A counter's `size` is the number of domains with a matching pod.
   const mayMatch = ({ pods }: AffinityTerm | Spread) =>
     topology.pods.nodesWith(pods.label).size > 0;
   return (
@@ -52,7 +55,7 @@ export function checksOf(
 /**
  * Scores a node by preferred terms. Each term contributes its weight in the domain with the most
  * matching pods, and proportionally less in the others. For a node without the term's label, it
- * contributes `elsewhere`.
+ * contributes its `elsewhere`: 0 for an affinity, and a penalty for a preferred spread.
  */
 export function affinityScoreOf(
   preferences: readonly WeightedTerm[],
@@ -63,6 +66,7 @@ export function affinityScoreOf(
     counters.reduce((sum, { topologyKey, weight, elsewhere, domainCounts }) => {
       const value = labelOf(labels, topologyKey);
       if (value === undefined) return sum + elsewhere;
+      // `most` is the count of the fullest domain, so 0 means that no pod matches anywhere.
       return domainCounts.most === 0
         ? sum
         : sum + (weight * domainCounts.at(value)) / domainCounts.most;
@@ -78,6 +82,8 @@ function checkAntiAffinity(rule: AffinityTerm, topology: TopologyCounts): Check 
 /** Refuses the domains in which a placed pod has this anti-affinity term. */
 function checkExistingAntiAffinity(term: AffinityTerm, topology: TopologyCounts): Check {
   const { topologyKey, text } = term;
+  // This describes a counter: `text` is its cache key, `valueAt` gives a node's domain, `counts`
+  // selects the pods, and `findNodes` lists the nodes that may have such pods.
   const domainCounts = topology.domainCounts({
     text: `ban ${text}`,
     valueAt: ({ labels }) => labelOf(labels, topologyKey),
@@ -105,10 +111,13 @@ function refuseWhereAny(topologyKey: string, domainCounts: DomainCounts, reason:
  */
 function checkAffinity(pod: Pod, terms: readonly AffinityTerm[], topology: TopologyCounts): Check {
   const counters = terms.map((term) => ({ ...term, domainCounts: countsOf(term, topology) }));
+  // The pod is such a first one if no placed pod matches any term, and it matches them all itself.
   const isFirst =
     counters.every(({ domainCounts }) => domainCounts.most === 0) &&
     terms.every(({ pods }) => pods.matches(pod));
   return ({ labels }) => {
+    // A term fails on a node without its label, even for a first pod. For any other pod, it also
+    // fails if the node's domain has no matching pod.
     const lacking = counters.find(({ topologyKey, domainCounts }) => {
       const value = labelOf(labels, topologyKey);
       return value === undefined || (!isFirst && domainCounts.at(value) === 0);
@@ -121,7 +130,9 @@ function checkAffinity(pod: Pod, terms: readonly AffinityTerm[], topology: Topol
 function checkSpread(pod: Pod, rule: Spread, topology: TopologyCounts): Check {
   const { topologyKey, pods, maxSkew, minDomains } = rule;
   const domainCounts = spreadCountsOf(rule, topology);
-  // The counter knows only the domains that have pods. If any other exists, the minimum is 0.
+  // Find the count of the emptiest domain. The counter knows only the domains that have matching
+  // pods (`size` of them), so its `fewest` is right only if those are all domains. Otherwise the
+  // minimum is 0. As in Kubernetes, it is also 0 while there are fewer than `minDomains` domains.
   const isEverywhere = domainCounts.size >= Math.max(minDomains, topology.countDomains(rule));
   const fewest = isEverywhere ? domainCounts.fewest : 0;
   // This is the most pods that a domain may have already. The pod counts too if it matches.

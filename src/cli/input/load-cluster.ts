@@ -67,6 +67,7 @@ export function buildCluster(
     ...options,
     localQueues,
   });
+  // `source` is set only if the queues are imported from another scheduler.
   const unmatched = read.source ? warnOfDynamicQueues(cluster) : [];
   return { ok: true, cluster, warnings: [...read.warnings, ...cluster.warnings, ...unmatched] };
 }
@@ -76,7 +77,8 @@ export function buildCluster(
  * scheduler creates a queue without a quota for such jobs.
  */
 function warnOfDynamicQueues({ shim }: OfflineCluster): string[] {
-  // A leaf is a queue that takes jobs. It is `managed` if the configuration declares it.
+  // `shim.state` is the scheduler's state. Keep the queues that take jobs (leaves), were created on
+  // demand (are not `managed` by the configuration), and have no quota (`max`).
   const paths = shim.state.partitions
     .flatMap(({ queues }) => [...queues.rows()])
     .flatMap(({ path, settings: it }) => (it.kind !== "leaf" || it.managed || it.max ? [] : path));
@@ -189,6 +191,7 @@ function withAdvice<FileError extends LoadError>(
   file: string,
   command: string,
 ): FileError {
+  // An error without `message` is a list of issues in the file's content, and so needs no advice.
   if (!("message" in error) || existsSync(file)) return error;
   const advice = `make it by: kubectl ${command} -o yaml > ${file}`;
   return { ...error, message: `${error.message}; ${advice}` };

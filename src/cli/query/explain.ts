@@ -81,9 +81,10 @@ function explainAll(
   const explained = withStarts(context, statuses, runTime).map((status): Explained => {
     const { applicationID, outcome } = status;
     const found = outcome === "waits" ? explain(state, { applicationID }, host) : undefined;
-    // A state that was rebuilt from a recording knows nothing of volumes and devices. If it shows
-    // no obstacle although a reason was recorded, the explanation is dropped, and the status gives
-    // that reason.
+    // A pod may have waited for a volume or a device, of which a state rebuilt from a recording
+    // knows nothing. `explain` then finds nothing in its way (`obstacle` is null), although the
+    // recording has a pending reason. That misleading explanation is dropped, and the status gives
+    // the recorded reason.
     const isHidden = found?.obstacle === null && context.recorded?.reasons.has(applicationID);
     return { ...status, explanation: isHidden ? null : (found ?? null) };
   });
@@ -101,6 +102,7 @@ function withStarts(
   statuses: readonly ApplicationStatus[],
   runTime: Millis | undefined,
 ): StatusWithStart[] {
+  // `delaysBinding` is true for a wait for a volume or a device.
   const isForeseeable = ({ outcome, pods }: ApplicationStatus): boolean =>
     outcome === "waits" &&
     !(context.recorded && pods.some(({ waitsFor }) => waitsFor && delaysBinding(waitsFor.kind)));
@@ -122,6 +124,7 @@ function overview(
   // With `isSurplus`, a job runs with its minimum and only further pods wait. It counts as running.
   const pending = notRunning.filter(({ isSurplus }) => !isSurplus).length;
   const running = count(statuses.length - pending, "application");
+  // Two likely mistakes get advice: the export has no pods at all, or none for this scheduler.
   if (cluster?.pods.length === 0) {
     return ["There are no pods. Export them with: kubectl get pods --all-namespaces -o yaml"];
   }

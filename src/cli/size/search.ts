@@ -70,16 +70,22 @@ const neighbours = [-3, -2, -1, 1];
 
 /** Bisects with seed 1, and then repeats the search near that answer with all seeds. */
 export async function findSize(range: SizeRange, target: Target, seeds: number): Promise<Sizing> {
+  // Step 1: search with one seed, at first tolerating no undone job. A first step of `present`
+  // nodes doubles the cluster.
   const single = new Search(range, target, 1, 0);
   const first = await single.run(range.present, range.present);
   if (first === null) return { nodes: null, curve: single.curve };
+  // Step 2: `meets` is called for its side effect, which adds the size to `single.curve`.
   for (const nodes of neighbours.map((offset) => first + offset))
     if (nodes >= range.least && nodes <= range.most) await single.meets(nodes);
-  // If a size misses the target although a smaller one meets it, the user is told.
+  // `meets` is the smallest size that meets the target, and `misses` a larger one that does not, if
+  // any. The user is told of such a pair.
   const meets = single.curve.find((point) => point.meets)?.nodes ?? first;
   const misses = single.curve.find((point) => !point.meets && point.nodes > meets)?.nodes;
+  // Step 3: search with all seeds from the first answer, with a first step of one node.
   const several = new Search(range, target, seeds, single.tolerated);
   const nodes = await several.run(first, 1);
+  // For a size that both searches have tried, the point with all seeds wins.
   const bySize = new Map([...single.curve, ...several.curve].map((point) => [point.nodes, point]));
   return {
     nodes,
@@ -144,30 +150,41 @@ class Search {
 
   /**
    * Grows the cluster from `start` until it meets the target, and returns that size. The steps
-   * quadruple, but a step at most doubles the cluster. If a doubling gains nothing or the largest
-   * size is reached, the last size is judged again with its undone jobs tolerated, and the result
-   * is null if it still misses the target.
+   * quadruple, but a step at most doubles the cluster.
+   * Growth may never meet the target, as when a quota is the limit. So it ends once a doubling
+   * gains nothing, or at the largest size. That size is then judged again with its undone jobs
+   * tolerated, and the result is null if it still misses the target.
    */
   private async findEnough(start: number, firstStep: number): Promise<number | null> {
     const { least, most, widest, measure } = this.range;
     let before = start;
     let nodes = start;
     for (let step = firstStep; !(await this.meets(nodes)); step *= 4) {
+      // `nodes` has missed the target. Compare its runs (`now`) with those of the previous size, to
+      // decide whether to grow further. Both have been simulated already.
       const oldRuns = await measure(before, this.seeds);
       const now = await measure(nodes, this.seeds);
-      // A waiting gang gains nothing from small nodes until there is one for each member.
+      // Whether a lack of nodes may be the trouble: some jobs are undone, or the main cause of the
+      // waits is a full cluster, either alone or together with a quota (`clusterFullToo`).
       const { cause, clusterFullToo } = findMainCause(now) ?? {};
       const mayLackNodes = meanOver(now, undoneOf) > 0 || cause === "clusterFull" || clusterFullToo;
-      // The cluster has doubled, the mean delay has fallen by less than 1 ms, as many jobs are
-      // undone as before, and no gang can still be short of nodes.
+      // Growth is futile if all four hold:
+      // 1. The last step has doubled the cluster.
+      // 2. The mean delay has fallen by less than 1 ms.
+      // 3. As many jobs are undone as before.
+      // 4. No gang can still be short of nodes. A gang of 64 pods that each need a node gains
+      //    nothing from 8 nodes becoming 16, and yet would start on 64. This is ruled out once the
+      //    cluster exceeds the smallest size by a node for each pod of the widest job, or if
+      //    nothing points to a lack of nodes.
       const gainsNothing =
         nodes === 2 * before &&
         meanOver(now, meanDelayOf) > meanOver(oldRuns, meanDelayOf) - 1 &&
         meanOver(now, undoneOf) === meanOver(oldRuns, undoneOf) &&
         (nodes - least >= widest || !mayLackNodes);
       if (gainsNothing || nodes === most) {
-        // More nodes will not finish the undone jobs, which may exceed a quota. They are tolerated,
-        // unless no job has started at all (`wait` is null).
+        // More nodes will not finish the undone jobs, which may exceed a quota, so from now on that
+        // many are tolerated. That requires that some job has started (`wait` is null if none has),
+        // or a cluster that runs nothing would meet the target.
         if (now.some(({ wait }) => wait !== null)) this.tolerated = meanOver(now, undoneOf);
         return (await this.meets(nodes)) ? nodes : null;
       }
@@ -197,7 +214,9 @@ function pointOf(nodes: number, runs: readonly Metrics[], target: Target): Point
     });
   const all = runs.flatMap(({ queues = [] }) => queues);
   const paths = new Set(all.map(({ queue }) => queue));
+  // The queue with the worst statistic. Without `perQueue` it is undefined, which means all jobs.
   const [queue] = target.perQueue ? [...paths].sort((a, b) => statisticOf(b) - statisticOf(a)) : [];
+  // The delay less the wait for the first start is the time that was lost later.
   const interruptedMs = Math.round(statisticOf(queue) - statisticOf(queue, "wait"));
   return {
     nodes,
