@@ -25,11 +25,12 @@ export function whenEvictable(
 ): "now" | "later" | "never" {
   // Waiting resets both counts to 0. Victims that exceed a limit even then are never allowed.
   if (!isWithin(view, victims, 0, () => 0)) return "never";
+  // Otherwise they are allowed now if they also fit beside the victims that were counted so far.
   const isNow = isWithin(view, victims, view.evicted, (leaf) => countAt(leaf, view.now));
   return isNow ? "now" : "later";
 }
 
-/** The first of a leaf's victims that are past their minimum run time, up to the limits. */
+/** Those of a leaf's victims that have had their minimum run time; as many as the limits allow. */
 export function evictableNow(
   view: View,
   leaf: QueueEntry,
@@ -95,7 +96,8 @@ export function protectedUntil({ app, placedAt, status }: MemberEntry): Millis {
   // A gang with `disruption: "gang"` is evicted whole, so its time counts from the gang's start.
   // Otherwise each replaced member would protect the whole gang anew.
   const wholeGang = app.gangState?.disruption === "gang" ? app.gangState : undefined;
-  // Without a start of the gang, the member's own counts. A held place has none: null.
+  // Any other member counts from its own start. A held place has not started (null), and so is not
+  // protected.
   const startedAt = wholeGang?.startedAt ?? (status === "held" ? null : placedAt);
   return startedAt === null ? 0 : startedAt + runMs;
 }
@@ -134,6 +136,7 @@ export function evictionWindowEndOf({ evictions }: QueueEntry): Millis {
 
 /** Whether nothing counts against the eviction limits yet, in this call or in a leaf. */
 export function isFirstEviction(view: View, leaf: QueueEntry): boolean {
+  // The victims of this call matter only if there is a limit per call.
   const countsCall = view.profile.evictions.perCall > 0;
   return !(countsCall && view.evicted > 0) && countAt(leaf, view.now) === 0;
 }

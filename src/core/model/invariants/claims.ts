@@ -60,8 +60,10 @@ function* replacementsMatch(partition: Checked, profile: Profile): Iterable<stri
     if (claim.kind !== "takeover") continue;
     for (const flaw of flawsOfReplacement(app, ask, claim))
       yield `I-11 ${app.id} ${ask.key} ${flaw}`;
-    // The ask's node is chosen either before the placeholder is released, or when that release is
-    // confirmed. In the second case it has no node yet, and is not `counted` in a node's usage.
+    // The profile says when the ask's node is chosen:
+    // - Early, before the placeholder is released. The claim must then have a valid node.
+    // - Late, when that release is confirmed. The claim must then have no node yet, and the ask
+    //   must not be `counted` in any node's usage.
     const hasNoNode = claim.nodeID === null && !claim.counted;
     if (choosesNodeEarly ? hasValidTargetNode(app, claim) : hasNoNode) continue;
     yield `I-11 ${app.id} ${ask.key} is bound for ${claim.nodeID}, counted: ${claim.counted}`;
@@ -82,7 +84,8 @@ function* reservationsMatch(partition: Checked): Iterable<string> {
       yield `C-256 ${app.id} ${ask.key} keeps no room`;
       continue;
     }
-    // A nominated claim keeps only the size of its ask, so a node may have several.
+    // A `nominated` claim sets aside only the size of its ask, so a node may have several. Any
+    // other claim keeps the whole node.
     if (claim.nominated) continue;
     const other = reservedOn.get(nodeID);
     reservedOn.set(nodeID, ask);
@@ -188,8 +191,9 @@ function hasValidTargetNode(app: Application, { nodeID, counted, releases }: Cla
  * null if no release is pending.
  */
 function flawOfRelease({ released, makesRoomFor, shape }: Allocation): string | undefined {
-  // The core never requests the next two types. `STOPPED_BY_RM` means that the program around the
-  // core has stopped the pod, so it is valid only for one reported as stopping (`stopsAt`).
+  // The core never requests `UNKNOWN_TERMINATION_TYPE` or `STOPPED_BY_RM`. The first is therefore
+  // always wrong. The second means that the program around the core is stopping the pod, and is
+  // right only if that program has reported so (`stopsAt` is set).
   const isStopping = shape.stopsAt !== undefined;
   if ((released === "STOPPED_BY_RM" && !isStopping) || released === "UNKNOWN_TERMINATION_TYPE") {
     return `waits for a confirmation of ${released}`;
