@@ -102,11 +102,13 @@ export function expectedAsk({
  */
 export function remainderFilterOf(view: View, demand: Demand): (node: NodeEntry) => boolean {
   const { app, first, remainder } = demand;
-  // 1. A flavor is a kind of node, such as a GPU model. If the remainder uses a resource that has
-  // flavors, it must stay in the flavor of the demand. If `flavor` is undefined, every node passes.
+  // 1. A flavor is a kind of node, such as a GPU model. If the remainder includes GPUs and the gang
+  // starts on model A, the remainder must be on model A too. If it uses no such resource, `flavor`
+  // is undefined, and every node passes.
   const flavor =
     remainder && app.partition.flavors.appliesTo(remainder) ? demand.flavor : undefined;
   const isInFlavor = (node: NodeEntry): boolean => node.flavor === (flavor ?? node.flavor);
+  // Without node filters, there is nothing to guess.
   if (remainder === undefined || !hasHostFilter(view)) return isInFlavor;
   // 2. Guess that the workers are like the first ask, but without tags, and ask the host about
   // them.
@@ -146,9 +148,11 @@ export function remainderFits(
   // An open node is schedulable, and not reserved by an ask.
   const open = [...nodes.everywhere.nodes].filter(isOpen);
   const usable = open.filter(remainderFilterOf(view, demand));
+  // The normal case: the usable nodes must have the remainder free.
   if (!isHypothetical) return holdsInSum(usable, remainder, freeOn);
-  // Asks that ignored their filters may sit on the usable nodes, although they would really run
-  // elsewhere. So those nodes only have to be large enough, and the free capacity may be anywhere.
+  // Suppose that the leader, placed without its filters, has landed on a node meant for the
+  // workers. It would really run elsewhere, so that must not cause a failure. The usable nodes then
+  // only have to be large enough when empty, and the free capacity may be on any node.
   return holdsInSum(usable, remainder, capacityOf) && holdsInSum(open, remainder, freeOn);
 }
 

@@ -51,8 +51,8 @@ export class BestFit {
     private readonly cohort: Cohort,
     private readonly near: readonly NodeEntry[],
   ) {
-    // The first of `bounds` has the most frequent size among the asks. If the cohort has
-    // segments, `parts` are those segments.
+    // A bound says that `count` members of `size` must fit, and the first has the most frequent
+    // size.
     const { asks, bounds, segment, parts } = cohort;
     this.sample = must(
       asks.find(({ size }) => size.key === bounds[0]?.size.key),
@@ -62,6 +62,7 @@ export class BestFit {
     // `limitOn` is a limit of members per node, and `anyNode` the filter that accepts every node.
     this.isPlain = packing.options.limitOn === undefined && filter === anyNode;
     this.hasScore = filter.score !== undefined;
+    // If the cohort has segments, `parts` are those segments.
     this.need = segment === undefined ? unitsIn(cohort, this.sample.size) : parts.length;
   }
 
@@ -94,14 +95,17 @@ export class BestFit {
   costOf(scope: Domain, keys: readonly string[], need: number = this.need): number {
     const [key, ...narrower] = keys;
     if (key === undefined) return 0;
-    // The narrowest level has the weight 1, and each wider one `levelWeight` times as much.
+    // The narrowest level has the weight 1, and each wider one `levelWeight` times as much. So 3
+    // racks in 2 blocks cost 2 * 4096 + 3.
     const weight = narrower.reduce((product) => product * levelWeight, 1);
     let cost = 0;
     let left = need;
     for (const { item, capacity } of this.orderSubdomains(scope, key, narrower, need)) {
       if (left <= 0) break;
       const share = Math.min(left, capacity);
-      // Nodes without the label are in no common domain, so each unit there counts as one domain.
+      // A subdomain counts as 1, plus the cost within it. The exception is the subdomain that
+      // collects the nodes without the label. They may be far apart, so each unit there counts as
+      // 1.
       cost +=
         weight * (item.labels.get(key) === undefined ? share : 1) +
         this.costOf(item, narrower, share);
@@ -120,6 +124,7 @@ export class BestFit {
     need: number = this.need,
   ): Generator<readonly [Domain, number]> {
     const [key, ...narrower] = keys;
+    // No level is left, so the scope is itself a domain of the last level.
     if (key === undefined) return yield [scope, need];
     let left = need;
     for (const { item, capacity } of this.orderSubdomains(scope, key, narrower, need)) {
@@ -176,7 +181,9 @@ export class BestFit {
     if (need === 0) return subdomains.map((item) => ({ item, capacity: 0 }));
     const bins = subdomains.map((item) => ({ item, capacity: this.capacityOf(item) }));
     if (bins.length === 1) return bins;
-    // Find the subdomains that contain a `near` node. `path` lists the levels that identify one.
+    // Find the subdomains that the gang already uses: those with a `near` node. Rack names may
+    // repeat between blocks, so `findPart` looks up a node's subdomain by the whole `path` of
+    // levels.
     const path = [...scope.labels.keys(), key];
     const used = new Set(this.near.map((node) => scope.findPart(path, node)));
     const tiers = Map.groupBy(bins, ({ item }) =>
@@ -206,6 +213,8 @@ export class BestFit {
   private countUnits(domain: Domain): number {
     const { segment } = this.cohort;
     if (segment === undefined) return this.countMembers(domain);
+    // For example, segments of 4 require a rack. Two racks with space for 7 and 5 members hold two
+    // segments, not three.
     const keys = keysDownTo(this.packing.transaction.partition.topologyLevels, segment.required);
     return domain
       .domainsAt(keys)
@@ -256,8 +265,9 @@ function sortForFilling<Item>(
   costOf: (item: Item, share: number) => number,
   scoreOf: (item: Item, share: number) => number = () => 0,
 ): Bin<Item>[] {
+  // 1. Sort the largest first, and equal ones by their scores.
   bins.sort((a, b) => b.capacity - a.capacity || scoreOf(b.item, need) - scoreOf(a.item, need));
-  // Count the bins that are filled completely, and find what is left for the last one.
+  // 2. Count the bins that are filled completely, and find what is left for the last one.
   let filled = 0;
   let left = need;
   for (const { capacity } of bins) {
@@ -265,7 +275,8 @@ function sortForFilling<Item>(
     filled += 1;
     left -= capacity;
   }
-  // Of the following bins, choose the best that holds all that is left.
+  // 3. Of the following bins, choose the best that holds all that is left. They are sorted, so the
+  // first that is too small ends the search.
   let best: { at: number; cost: number; score: number; capacity: number } | undefined;
   for (let at = filled; left > 0; at++) {
     const bin = bins[at];
@@ -278,7 +289,7 @@ function sortForFilling<Item>(
       (cost - best.cost || best.score - score || bin.capacity - best.capacity) < 0;
     if (isBetter) best = { at, cost, score, capacity: bin.capacity };
   }
-  // Move the best bin forward, to just after the completely filled ones.
+  // 4. Move the best bin forward, to just after the completely filled ones.
   if (best !== undefined) bins.splice(filled, 0, ...bins.splice(best.at, 1));
   return bins;
 }

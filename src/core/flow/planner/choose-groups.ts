@@ -60,6 +60,7 @@ export function searchChoices(view: View, first: Demand, trial: Trial): ChoiceOu
   const isWhole = true;
   if (trial.succeeds(first, isWhole)) return first;
   const { subgang } = first;
+  // The first choice has failed, and there is no other.
   if (subgang === undefined || !hasAlternatives(first)) return "none";
   return new ChoiceSearch(view, first, subgang, trial).run();
 }
@@ -78,8 +79,8 @@ class ChoiceSearch {
   /** By group, the most asks that it may contribute in the present branch of the search. */
   private readonly limits = new Map<GroupNode, number>();
   /**
-   * By group, the number of asks that the present branch may take for granted. Solutions with fewer
-   * belong to another branch, so this one never sets a limit below the floor. Absent: 0.
+   * By group, the number of asks that every solution of the present branch has at least. Solutions
+   * with fewer belong to another branch, as the example at `search` shows. Absent: 0.
    */
   private readonly floors = new Map<GroupNode, number>();
   /** The keys of the whole choices that have been tried, so that none is tried twice. */
@@ -108,7 +109,9 @@ class ChoiceSearch {
     // Check again, because without the groups just ruled out a choice may need more resources.
     const found = this.isRuledOut() ? undefined : this.search();
     if (found !== undefined) return found;
+    // With budget left over, the search has covered every choice.
     const outcome = this.trialsLeft > 0 ? "none" : "exhausted";
+    // `hasAffinity` says whether any ask of the subgang has pod affinity.
     if (!this.twins.hasAffinity) return outcome;
     // Under pod affinity a group may fit only beside another, so the failure of a part has proven
     // nothing. Forget what was learned, and try a few more whole choices.
@@ -156,9 +159,11 @@ class ChoiceSearch {
   private ruleOutSingleGroups(): void {
     const succeedsByKind = new Map<number, boolean>();
     for (const node of this.chooser.nodes) {
-      // `missing` is how many members the group lacks for its minimum.
+      // `missing` is how many members the group lacks for its minimum. Try at least one ask.
       const count = Math.max(1, node.missing);
+      // The group has too few pending asks to be chosen, so it needs no trial.
       if (node.available < count) continue;
+      // Equal groups have the same kind.
       const kind = this.twins.kindOf(node);
       // Spend only half of the budget here, and keep the rest for whole choices.
       if (!succeedsByKind.has(kind) && 2 * this.trialsLeft > this.trial.budget)
@@ -172,9 +177,12 @@ class ChoiceSearch {
    * Tries the smallest choice within the limits. If that fails, it recurses once for each group of
    * the conflict, with fewer asks allowed in that group. Returns undefined if no branch succeeds.
    *
-   * For example, the conflict is 2 asks of a and 3 of b. The first branch limits b to 2, and gives
-   * a the floor 2. The second branch limits a to 1. Together they cover every solution, and the
-   * floor keeps the first from repeating the work of the second.
+   * For example, 2 asks of a and 3 of b fail together. Every solution is then in one of two
+   * branches:
+   * - It has at least 2 of a (a floor), and so at most 2 of b (a limit).
+   * - It has at most 1 of a (a limit).
+   *
+   * The floor keeps the first branch from limiting group a to 1, which would repeat the second.
    */
   private search(): Demand | undefined {
     const { chooser, limits, floors } = this;
@@ -184,24 +192,27 @@ class ChoiceSearch {
     if (choice === undefined) return undefined;
     const found = this.tryWhole(choice);
     if (found !== undefined) return found;
-    // 2. Raise the floor of each group in the conflict to its count, and remember the outer floors.
+    // 2. Raise the floor of each group in the conflict to its count: in the example, a to 2 and b
+    // to 3. `outerFloors` are the floors that the caller had set, which step 3 restores.
     const conflict = this.findConflict(choice);
     const outerFloors = conflict.map(([node]) => floors.get(node) ?? 0);
     conflict.forEach(([node, count], i) => {
       floors.set(node, Math.max(outerFloors[i] ?? 0, count));
     });
-    // 3. Branch on each group, from the last to the first. Its own floor goes back to the outer
-    // one, while those of the groups before it are still raised.
+    // 3. Branch on each group, from the last to the first. In the example, b gets its old floor
+    // back and is limited, while a still has the raised floor. Then it is the turn of a.
     for (const [i, [node, count]] of [...conflict.entries()].reverse()) {
       const floor = outerFloors[i] ?? 0;
       const limit = this.limitOf(node);
       floors.set(node, floor);
-      // A limit below the floor belongs to another branch. Without budget, only restore the floors.
+      // Skip the branch if the new limit, `count - 1`, would be below the floor, or if the budget
+      // is spent. The loop goes on all the same, to restore the other floors.
       if (count <= floor || this.trialsLeft <= 0) continue;
       // Allow one ask fewer. If the group then cannot reach its minimum, leave it out altogether.
       limits.set(node, count - 1 < node.missing ? 0 : count - 1);
       const next = this.search();
       if (next !== undefined) return next;
+      // The branch has failed, so restore the limit.
       limits.set(node, limit);
     }
     return undefined;
@@ -222,10 +233,12 @@ class ChoiceSearch {
       else shortestFailing = middle;
     }
     const conflict = new Map(entries.slice(0, shortestFailing));
-    // Drop groups that need no branch of their own. Suppose that a and b are twins without
-    // children, with 2 asks each. As the later twin, b never gets more asks than a. So a solution
-    // with fewer than 2 in a also has fewer in b, and the branch that limits b finds it.
+    // Drop groups that need no branch of their own. Suppose that a and b are twins without child
+    // groups, with 2 asks each. Twins are chosen in order, so b never gets more asks than a. A
+    // solution with fewer than 2 in a thus also has fewer in b, and the branch that limits b finds
+    // it.
     for (const [node, count] of [...conflict]) {
+      // `twinOf` returns the twin before this group, here a for b; undefined if there is none.
       const earlier = node.children.length === 0 ? this.twins.twinOf(node) : undefined;
       if (earlier !== undefined && (conflict.get(earlier) ?? 0) <= count) conflict.delete(earlier);
     }

@@ -48,7 +48,13 @@ export interface Cohort {
  * Builds the tree of cohorts for a demand, with one cohort for each topology scope that has asks.
  * Without a topology request, the result is a single cohort that requires nothing.
  *
- * @param withRunning  false to ignore running, expected and surplus members, as on an empty cluster
+ * Besides the asks, three kinds of member affect the choice of a domain:
+ * - Running members. Their nodes become anchors.
+ * - Expected members, such as the retry of a failed pod, for which capacity is held on a node.
+ *   Those nodes can become anchors too.
+ * - Surplus members: pending asks that will start later, and must then join the same domain.
+ *
+ * @param withRunning  false to ignore all three kinds, as on an empty cluster
  */
 export function cohortOf(demand: Demand, withRunning = true): Cohort {
   const { app, asks, leaving } = demand;
@@ -71,12 +77,12 @@ export function cohortOf(demand: Demand, withRunning = true): Cohort {
     for (; scope !== undefined && !scopesWithAsks.has(scope); scope = scope.parent)
       scopesWithAsks.add(scope);
   }
-  // Members that are expected back, such as retries, fix a domain too. These are their nodes.
+  // The nodes of the expected members, by task group; undefined if they fix no domain.
   const expected = withRunning ? expectedBeside(demand) : undefined;
   const membersOf = ({ name }: GangTaskGroup): MemberEntry[] => byGroup.get(name) ?? [];
-  // 3. Build the tree with two functions. The first builds the cohort of some task groups. It
-  // returns a list of that one cohort, or an empty list if the groups have no ask. Unless `parts`
-  // are given, the cohort's parts are the segments of the request.
+  // 3. `cohortOfGroups` builds the cohort of some task groups. It returns a list of that one
+  // cohort, or an empty list if the groups have no ask. Unless `parts` are given, the cohort's
+  // parts are the segments of the request.
   const cohortOfGroups = (
     groups: readonly GangTaskGroup[],
     request: TopologyRequest,
@@ -86,12 +92,13 @@ export function cohortOf(demand: Demand, withRunning = true): Cohort {
     for (const group of groups) for (const member of membersOf(group)) members.push(member);
     if (!members.some(needsNode)) return [];
     const cohort = cohortWith(members, request, parts ?? segmentsOf(groups, membersOf, request));
+    // A gang has a `tree` if its task groups are nested, and it may start with only some of them.
     const { tree } = gangState;
-    // Count the pending asks that do not start with this demand. Most gangs know that number for
-    // each group. A gang whose groups form a `tree` chooses how many asks each group contributes,
-    // so there it is all asks that could start (`available`), less the cohort's own.
+    // Count the surplus. For example, a group has 6 pending asks and starts with 4, which leaves 2.
     const surplus = groups.reduce(
+      // Without a tree, `pendingSurplusOf` gives the 2. With a tree, `available` gives all 6.
       (sum, { name }) => sum + (tree?.find(name)?.available ?? gangState.pendingSurplusOf(name)),
+      // So with a tree, the sum starts at -4, for the asks that start now.
       tree === undefined ? 0 : -cohort.asks.length,
     );
     const anchors = expected
@@ -99,16 +106,19 @@ export function cohortOf(demand: Demand, withRunning = true): Cohort {
       : cohort.anchors;
     return [{ ...cohort, anchors, surplus: withRunning ? Math.max(0, surplus) : 0 }];
   };
-  // The second function builds the cohort of a scope, again as a list of one or none. If the scope
-  // has children, the parts are their cohorts, and one for the scope's own task groups. Parts with
-  // a required level or segments go first, because they have fewer options, and then larger ones.
+  // 4. `cohortOfScope` builds the cohort of a scope, again as a list of one or none.
   const cohortOfScope = (scope: TopologyScope): Cohort[] => {
     const { groups, children, request } = scope;
     if (children.length === 0) return cohortOfGroups(groups, request);
+    // The scope has children, so its cohort has parts.
     const parts = [
+      // One part is for the scope's own task groups. It inherits the request without the required
+      // level, which the enclosing cohort enforces.
       ...cohortOfGroups(groups, inheritedFrom(scope)),
+      // Each child with asks is a further part.
       ...children.filter((child) => scopesWithAsks.has(child)).flatMap(cohortOfScope),
     ].sort(
+      // Confined parts go first, because they have fewer options. Then larger parts go first.
       (a, b) => Number(isConfined(b)) - Number(isConfined(a)) || b.asks.length - a.asks.length,
     );
     // Segments belong to the parts, which have inherited them.
@@ -130,8 +140,8 @@ export function cohortOf(demand: Demand, withRunning = true): Cohort {
 function expectedBeside(demand: Demand): ReadonlyMap<string | null, NodeEntry[]> | undefined {
   const { app, asks, subgang } = demand;
   if (subgang === undefined || app.heldPlaces === null) return undefined;
-  // The demand has capacity of its own: held places that match its asks, or a node that an ask has
-  // claimed, for example by preempting there.
+  // It does not apply if capacity is already set aside for this demand itself: held places that
+  // match its asks, or a node that an ask has claimed, for example by preempting there.
   if (matchHeldPlaces(demand).size > 0 || asks.some(({ claim }) => claim !== null))
     return undefined;
   const places = placesOfMembers(app);
@@ -236,10 +246,15 @@ function cohortWith(
 
 /**
  * Divides the members of some task groups into segments, and returns a cohort for each segment that
- * has an ask; none if the request has no segments. The minimums of the groups are numbered in one
- * run, so a segment may span two groups: with segments of 4, a leader and the first three workers
- * form the first one. A group's members above its minimum form segments of their own. Segments with
- * running members come first, because they have no choice of domain.
+ * has an ask; none if the request has no segments.
+ *
+ * For example, segments of 4 divide 1 leader and 11 workers, of which 7 are the minimum:
+ * - The minimums of all groups are numbered in one run. The leader and workers 0 to 2 form segment
+ *   0, and workers 3 to 6 form segment 1.
+ * - A group's members above its minimum form segments of their own. Workers 7 to 10 form the
+ *   segment "workers 0".
+ *
+ * Segments with running members come first, because they have no choice of domain.
  *
  * @param membersOf  the running and pending members of a group, in rank order
  */
@@ -249,16 +264,16 @@ function segmentsOf(
   { segment, preferred }: TopologyRequest,
 ): Cohort[] {
   if (segment === undefined) return [];
-  // A segment is identified by a number within the minimums, and by a text with the group's name
-  // above them. `offset` is the sum of the minimums of the earlier groups.
+  // Maps each member to the name of its segment, such as 1 or "workers 0".
   const segmentOf = new Map<MemberEntry, number | string>();
+  // The sum of the minimums of the earlier groups.
   let offset = 0;
   for (const group of groups) {
     const members = membersOf(group);
     const { name, minMember } = group;
     members.forEach((member, i) => {
-      // With ranks 0, 1 and 3 of four members, the index would put rank 3 at position 2. So while
-      // members are missing, the rank is the position.
+      // A member's position in its group is normally its index. But if rank 2 of four is missing,
+      // rank 3 would slip to position 2. So while members are missing, the rank is the position.
       const position = members.length < minMember ? (member.shape.rank ?? i) : i;
       segmentOf.set(
         member,

@@ -120,9 +120,9 @@ export class Packing {
     // `ask.shape` is no `Shape`, but the description of one ask: its key, tags, required node and
     // so on. An ask that requires a node has no slot on any other.
     if ((shape.requiredNode ?? node.id) !== node.id) return 0;
-    // Preemption plans as if terminating pods were gone. To save time, it removes them from a node
-    // only when it needs that node. Until then the node is `deferred`: its free capacity is
-    // outdated, so it is not used.
+    // A search for preemption victims plans as if terminating pods were gone. To save time, it
+    // removes them from a node only when it needs that node. Until then the node is `deferred`. Its
+    // free capacity is outdated, so it gets no slots.
     if (this.transaction.deferred?.has(node)) return 0;
     const slots = slotsOn(node, size);
     const { limitOn } = this.options;
@@ -165,16 +165,20 @@ export class Packing {
     for (const ask of asks) {
       const { key, hasAffinity } = this.filterFor(ask);
       const { requiredNode, taskGroupName, tags } = ask.shape;
-      // 1. Describe the ask's conditions as a text, which is empty if it has none. Equal filters
-      // have equal keys. A filter without a key may treat every ask differently, so the ask's own
-      // unique key is used, and it gets a shape of its own. With many asks that is too costly, and
-      // those of one task group with equal tags count as alike.
+      // 1. Describe the ask's conditions as a text, which is empty if it has none. There are three
+      // cases:
+      // - The filter has a key. Equal filters have equal keys, so that is the text.
+      // - It has no key, and so may treat every ask differently. The text is then the ask's unique
+      //   `ask.shape.key`, which gives the ask a shape of its own.
+      // - It has no key, but there are many asks. So many shapes would make the search too slow, so
+      //   asks of one task group with equal tags count as alike.
       const filterKey =
         key ??
         (asks.length > maxDistinctAsks ? JSON.stringify([taskGroupName, tags]) : ask.shape.key);
       const conditions = requiredNode === null ? filterKey : `${filterKey} on ${requiredNode}`;
-      // 2. Find the shape that the ask might join. With `keepsOrder`, the name is the size alone,
-      // so only the latest shape of that size is found.
+      // 2. Find the shape that the ask might join, by a name made of its size and its conditions.
+      // With `keepsOrder`, the name is the size alone. In the example, the second A then finds the
+      // shape of B, cannot join it, and starts a third shape.
       const name = keepsOrder || conditions === "" ? ask.size.key : `${ask.size.key} ${conditions}`;
       // Most asks are like the one before. `last` is then right already, which saves a lookup.
       if (last?.conditions !== conditions || last.first.size.key !== ask.size.key)

@@ -42,6 +42,7 @@ export function placeCohort(
 ): boolean {
   // `fit` rates domains for this cohort: their free capacity, and how widely it would spread there.
   const fit = new BestFit(packing, cohort, near);
+  // `allowed` is one tier of equally suitable domains. Most cohorts have just one tier.
   for (const allowed of requiredDomains(packing, cohort, scope, fit)) {
     for (const domain of candidateDomains(packing, cohort, allowed, fit, near.length > 0)) {
       if (placeInside(packing, cohort, domain, fit)) return true;
@@ -85,6 +86,7 @@ export function listHoldingParts(
   cohort: Cohort,
   scope: Domain,
 ): Domain[] {
+  // Group the parts into kinds: sets of parts with the same required level and the same bounds.
   const kinds = [...Map.groupBy(cohort.parts, kindOfPart).values()];
   // Whether a domain holds all the parts of one kind. They are equal, so the first stands for all.
   const holdsAll = (same: readonly Cohort[], domain: Domain): boolean => {
@@ -94,6 +96,7 @@ export function listHoldingParts(
       Math.min(
         ...part.bounds.map(({ size, count }) => transaction.nodes.countSlots(size, inner) / count),
       );
+    // Add up the whole copies over the part's possible domains. Each part of the kind needs one.
     const holding = listHoldingParts(transaction, part, domain);
     return holding.reduce((sum, each) => sum + Math.floor(copiesIn(each)), 0) >= same.length;
   };
@@ -145,6 +148,7 @@ function* candidateDomains(
   const { transaction } = packing;
   const holds = (domain: Domain): boolean => mayHold(transaction, cohort, domain);
   const keys = preferredKeys(packing, cohort);
+  // Two depths can yield the same domain, which is tried only once.
   const tried = new Set<Domain>();
   // With the keys block and rack, depth 2 tries single racks, depth 1 single blocks, and depth 0
   // the allowed domains. An anchored cohort starts at 0, because it should fill the racks of its
@@ -154,6 +158,7 @@ function* candidateDomains(
       depth === 0 ? allowed : allowed.flatMap((domain) => domain.domainsAt(keys.slice(0, depth)));
     const domains = level.filter((domain) => !tried.has(domain) && holds(domain));
     for (const domain of domains) tried.add(domain);
+    // Rating a domain is costly, and a single one needs no order.
     if (domains.length < 2) {
       yield* domains;
       continue;
@@ -165,13 +170,16 @@ function* candidateDomains(
         score: fit.scoreOf(domain),
         cost: fit.costOf(domain, keys.slice(depth)),
       }))
-      // Domains that hold the whole need come first. Then those win in which the cohort spans the
-      // fewest narrower domains, then those that the node scores prefer, and then the tightest.
+      // The first difference decides.
       .sort(
         (a, b) =>
+          // Domains that hold the whole cohort come first.
           Number(a.capacity < fit.need) - Number(b.capacity < fit.need) ||
+          // Then those in which it spans the fewest narrower domains.
           a.cost - b.cost ||
+          // Then those whose nodes have the best scores.
           b.score - a.score ||
+          // Then the tightest, which leaves the large ones free for later jobs.
           a.capacity - b.capacity,
       )
       .map(({ domain }) => domain);
@@ -183,7 +191,13 @@ function preferredKeys({ transaction }: Packing, { preferred }: Cohort): readonl
   return preferred === undefined ? [] : keysDownTo(transaction.partition.topologyLevels, preferred);
 }
 
-/** Places a cohort within one domain. Returns false, with nothing placed, if it does not fit. */
+/**
+ * Places a cohort within one domain. Returns false, with nothing placed, if it does not fit.
+ * 1. A cohort without parts is packed directly onto the domain's nodes.
+ * 2. Otherwise its parts are placed one after another, each in its own best domain.
+ * 3. That can fail needlessly: part A takes rack 1, the only rack that suits part B. So, where it
+ *    could help, all combinations of domains are tried.
+ */
 function placeInside(packing: Packing, cohort: Cohort, domain: Domain, fit: BestFit): boolean {
   const { parts, segment, asks, bounds, anchors } = cohort;
   if (parts.length === 0) {
@@ -192,26 +206,30 @@ function placeInside(packing: Packing, cohort: Cohort, domain: Domain, fit: Best
     const keys = cohort.preferred === undefined ? topologyLevels : preferredKeys(packing, cohort);
     return pack(packing, asks, fit.nodesOf(domain, keys));
   }
+  // Step 2. `attempt` undoes the placements if its function returns false.
   const isPlaced = packing.transaction.attempt(() =>
     segment === undefined
       ? placeGroups(packing, cohort, domain)
       : placeSegments(packing, cohort, segment.required, domain, fit),
   );
   if (isPlaced) return true;
-  // The parts were placed one by one, so an early part may have taken the only domain that suits a
-  // later one. That cannot happen with a single task group, or among equal segments: all of them
-  // whole, with one size of ask, no running member and the same node filters (one "shape").
+  // Step 3 cannot help if the parts are equal segments, because swapping them changes nothing.
   const areSegmentsEqual =
     segment !== undefined &&
+    // No segment is shorter than the rest.
     asks.length % segment.size === 0 &&
+    // All asks have one size.
     bounds.length === 1 &&
+    // No running member ties a segment to a domain.
     anchors.length === 0 &&
+    // All asks have the same node filters, and so form one "shape".
     packing.shapesOf(asks).length === 1;
+  // Nor can it help a single task group, which has already tried all its domains.
   if (areSegmentsEqual || (parts.length === 1 && segment === undefined)) return false;
   // With too many parts, trying all combinations would take too long. `giveUp` returns false, and
   // records that this failure proves nothing.
   if (countLeaves(cohort) > maxJointCohorts) return packing.giveUp();
-  // Every part still needs a domain within this one, and no asks have one yet.
+  // Start with every part unassigned, and with `[]` for the asks that have a domain.
   return assignDomains(
     packing,
     parts.map((part) => [part, domain]),
@@ -231,7 +249,8 @@ function placeGroups(
   domain: Domain,
 ): boolean {
   return parts.every((part) => {
-    // A part with the same preferred level as the whole stays near all members placed so far.
+    // Suppose that the gang and this part both prefer a rack. The part should then join the racks
+    // of all members placed so far. Otherwise it only stays near its own running members.
     const isShared = preferred !== undefined && part.preferred === preferred;
     const near = isShared
       ? [...anchors, ...packing.placements.map(({ node }) => node)]
@@ -253,10 +272,12 @@ function placeSegments(
 ): boolean {
   const keys = keysDownTo(packing.transaction.partition.topologyLevels, level);
   const preferred = preferredKeys(packing, cohort);
-  // Order the domains of `level`, such as racks. If the cohort prefers a wider level, such as the
-  // block, then `preferred` ends above `level`, and the racks are ordered block by block.
+  // List the domains of `level`, such as racks, in the order of filling. If the cohort prefers a
+  // wider level, such as the block, order them block by block. If `preferred` includes `level`, the
+  // preference is no wider, and `keys` alone give the order.
   const wider = preferred.includes(level) ? [] : preferred;
   const domains = [...fit.spread(scope, [...wider, ...keys])].map(([domain]) => domain);
+  // The domain that is being filled. All segments share this index, so it only moves forward.
   let at = 0;
   return cohort.parts.every((segment) => {
     // Stay in a domain until a segment no longer fits there, and then move on to the next.
@@ -289,19 +310,23 @@ function assignDomains(
   if (next === undefined) return searchPlacement(packing, shapes);
   const [cohort, scope] = next;
   const { transaction } = packing;
-  // A cohort with parts leaves its asks to them.
+  // A cohort with parts leaves its asks to them. Otherwise its asks form shapes: sets of equal
+  // asks.
   const own = cohort.parts.length > 0 ? [] : packing.shapesOf(cohort.asks);
   for (const domain of allowedDomains(transaction.partition, cohort, scope)) {
     const { nodes } = domain;
     if (!mayHold(transaction, cohort, domain)) continue;
-    // The domain must also hold the asks of the earlier cohorts that have chosen it.
+    // Earlier cohorts may have chosen this domain too, and their shapes then have the same `nodes`.
+    // Nothing is placed yet, so count their asks together with this cohort's.
     const sharing = [
       ...cohort.asks,
       ...shapes.flatMap((shape) => (shape.nodes === nodes ? shape.asks : [])),
     ];
-    // Charge the budget for the check: one step, and one more per eight asks or nodes.
+    // Charge the budget for that count. The divisor is a rough weight: eight asks or nodes per
+    // step.
     packing.steps += 1 + Math.floor((sharing.length + nodes.length) / 8);
     if (!mayHold(transaction, { bounds: boundsOf(sharing) }, domain)) continue;
+    // Take this domain. The cohort's own parts choose next, within it, and then the other cohorts.
     const parts = cohort.parts.map((part) => [part, domain] as const);
     const assigned = [...shapes, ...own.map((shape) => ({ ...shape, nodes }))];
     if (assignDomains(packing, [...parts, ...rest], assigned)) return true;

@@ -56,17 +56,20 @@ export function planPlacement(
   options: PlanOptions = {},
 ): readonly Placement[] | PlanFailure {
   // 1. A demand may have a remainder: the part of its gang's `minResources` that has no asks yet.
-  // If possible, plan it as further, assumed members. Those have empty keys, and are left out of
-  // the result.
+  // With a leader of 8 GPUs and `minResources` of 32, `whole` adds three assumed members of 8. It
+  // is undefined if there is no remainder, or no such members can be assumed.
   const whole = withAssumedMembers(demand);
   if (whole !== undefined) {
     const plan = planPlacement(view, transaction, whole, options);
+    // An empty key marks an assumed member. Only the real asks belong in the result.
     return isPlan(plan) ? plan.filter(({ ask }) => ask.shape.key !== "") : plan;
   }
   // 2. Fail early if counting shows too few slots: on all nodes, or on those that windows leave
-  // open. No start of another job helps against a window, hence `neverRequeue`.
+  // open.
   const short = findShortBound(transaction.nodes, demand);
   if (short !== undefined) return short;
+  // A hypothetical plan is for the empty cluster, and ignores filters, windows and running members.
+  // `neverRequeue` says that no start of another job is worth a retry, since none opens a window.
   if (!options.isHypothetical && lacksOpenNodes(view, transaction.nodes, demand))
     return { at: "host", requeueHint: neverRequeue, isExhausted: false };
   const { gangState } = demand.app;
@@ -79,8 +82,8 @@ export function planPlacement(
       : undefined;
   if (direct !== undefined)
     return direct.length === demand.asks.length ? direct : { at: "nodes", size: demand.first.size };
-  // 4. Place the asks tentatively, check that any remainder fits in sum beside them, and undo it
-  // all. A gang has a `topologyKey` if it has a topology request.
+  // 4. Place the asks tentatively, and undo that afterwards. A gang has a `topologyKey` if it has a
+  // topology request. Its cohort is its asks, arranged by the requests that cover them.
   const checkpoint = transaction.checkpoint();
   let isPlaced: boolean;
   if (gangState?.topologyKey) {
@@ -89,6 +92,7 @@ export function planPlacement(
   } else if (isMixedOnly(view, demand, options)) isPlaced = packMixed(packing, demand);
   else isPlaced = pack(packing, demand.asks);
   const placements = [...packing.placements];
+  // A remainder that step 1 could not turn into members must fit in sum beside the placed asks.
   const fitsWithRemainder =
     isPlaced && remainderFits(view, transaction, demand, options.isHypothetical);
   transaction.rollback(checkpoint);
@@ -98,8 +102,11 @@ export function planPlacement(
   const { refusals, isExhausted } = packing;
   if (refusals.size > 0)
     return { at: "host", requeueHint: anyOf([...refusals.values()]), isExhausted };
-  // `nodes` promises that only more slots of one size can help. That is not certain for mixed sizes
-  // (several bounds), after giving up, or if running (`live`) members fix the topology domain.
+  // Otherwise choose between `nodes` and `order`. After `nodes`, the caller retries only when more
+  // members of that size fit. That could miss a chance in three cases, which therefore get `order`:
+  // - The members have several sizes, and so the demand has several `bounds`.
+  // - The search gave up.
+  // - The gang is anchored: its running (`live`) members tie it to one topology domain.
   const isAnchored = Boolean(gangState?.topologyKey && gangState.live > 0);
   if (demand.bounds.length > 1 || isExhausted || isAnchored) return { at: "order", isExhausted };
   return { at: "nodes", size: demand.first.size };
@@ -113,14 +120,17 @@ export function planPlacement(
 function lacksOpenNodes(view: View, nodes: NodePool<NodeEntry>, demand: Demand): boolean {
   const { app, asks, bounds } = demand;
   const { windows, nodes: all } = app.partition;
-  // Counting pays only if over a quarter of the nodes have a window.
+  // With few windows, the count would rarely prove anything. A quarter of the nodes is a rough
+  // threshold, which affects only speed.
   if (windows.nodes.size * 4 <= all.size) return false;
   // An application may use its held places, the capacity that is kept for it, until a window
   // starts. The count below would miss those.
   if (app.heldPlaces !== null) return false;
+  // This switch turns the shortcut off.
   if (!view.shortcuts.openSlots) return false;
   // The job needs its nodes from `from` until its run-time limit, `until`. It is predicted to end
-  // at `likelyUntil`, which may be earlier.
+  // at `likelyUntil`, which may be earlier. `view.span` is set if the caller plans for another
+  // time.
   const span = view.span ?? spanOf(app, view.now);
   const { from, until, likelyUntil = until } = span;
   // The count applies only to a start now, and only if some window begins before the limit.
@@ -135,7 +145,8 @@ function lacksOpenNodes(view: View, nodes: NodePool<NodeEntry>, demand: Demand):
       // A node that closes before the predicted end is of no use, and neither are those after it.
       if (closesAt < likelyUntil || slots >= count) break;
       // A node that closes after the limit is usable. One that closes between the predicted end and
-      // the limit is usable only if its window evicts jobs, which `isClosed` tests.
+      // the limit is usable only if its window may evict a job that overruns. `isClosed` tests
+      // that.
       if (closesAt >= until || !isClosed(node, app.queue.path, span)) slots += slotsOn(node, size);
     }
     return slots < count;
@@ -187,7 +198,8 @@ export function conditionsKeyOf(view: View, { asks }: Demand): string | undefine
   for (const [i, ask] of asks.entries()) {
     const { key } = nodeFilterOf(view, ask);
     if (key === undefined) return undefined;
-    // A run of asks with one key is written once. The length keeps adjacent keys apart.
+    // Write a key only where it changes, with the index of that ask. The length shows where the key
+    // ends, so that different lists cannot give the same text.
     if (key !== last) text += `${i} ${key.length} ${key}`;
     last = key;
   }

@@ -57,8 +57,9 @@ export function spreadRemainder(
   // `hold` says why the places are held, and until when.
   const hold = holdUntil("remainder", view.now + Math.min(graceCapOf(app.queue), durationMs));
   const preferred = largestFirst(app, remainder, placements);
-  // 1. Plan assumed members: copies of an ask whose size divides the remainder. They first keep the
-  // tags of that ask, from which its node filters come. If those do not fit, they go without.
+  // 1. Plan assumed members: copies of an ask whose size divides the remainder. An ask's tags
+  // determine its node filters, such as selectors. First assume that the workers have the same
+  // tags. If they do not fit that way, try them without tags.
   for (const keepsTags of [true, false]) {
     // The assumed members follow the real asks in the list. Undefined: none can be assumed.
     const assumed = withAssumedMembers(demand, keepsTags)?.asks.slice(asks.length);
@@ -103,6 +104,7 @@ function largestFirst(
     .filter(isOpen)
     .sort(
       inOrder(
+        // 0 for a node in the gang's domain, and 1 for any other.
         ascending(({ attributes }) => Number(attributes[level] !== domain)),
         descending((node) => fractionOn(node, remainder)),
       ),
@@ -133,11 +135,14 @@ function splitRemainder(remainder: Sum, nodes: readonly NodeEntry[]): Map<NodeEn
     for (const isProportional of [true, false]) {
       for (const node of nodes) {
         const piece = pieces.get(node) ?? [];
-        // Take no more than is left to place, than the node still has free, and, in the first pass,
-        // than the node's fraction of the whole amount, rounded to the nearest integer.
+        // Take the least of three amounts.
         const taken = Math.min(
+          // What is left to place.
           left,
+          // What the node still has free beside its piece.
           freeOn(node, type) - (piece[type] ?? 0),
+          // In the first pass, the node's fraction, rounded. A node that has a third of the GPUs
+          // free takes only a third of the CPUs, however many it has.
           isProportional ? Math.floor(fractionOn(node, remainder) * whole + 0.5) : left,
         );
         if (taken <= 0) continue;
@@ -187,7 +192,8 @@ export function restoreRemainder(
   if (live.length === 0) return;
   const placements = live.flatMap((ask) => (ask.node === null ? [] : { ask, node: ask.node }));
   // Treat the running members as a demand with this remainder. It has one variant for each flavor
-  // (kind of node) that the gang accepts. Keep the variants for which no quota is full.
+  // (kind of node) that the gang accepts. Keep those whose remainder fits all quotas: `findFull`
+  // returns a quota that lacks the headroom.
   const allowed = variantsOf({ ...demandOfGang(app, live), remainder }).filter(
     (each) => findFull(quotas, each.remainder ?? remainder) === undefined,
   );

@@ -45,25 +45,31 @@ export function searchPlacement(packing: Packing, scoped: readonly ScopedShape[]
     .sort((a, b) => a.nodes.length - b.nodes.length);
   const nodes = [...new Set(shapes.flatMap((shape) => shape.nodes))];
   const members = shapes.reduce((sum, { asks }) => sum + asks.length, 0);
+  // A small problem is searched exhaustively. A large one gets a small budget, and takes shortcuts.
   const isSmall = members * nodes.length <= smallProblem;
-  // If only capacity matters and all shapes may use the same nodes, then nodes with equal usable
-  // capacity can be exchanged, and a failure on one holds for the rest. That needs asks without
-  // node filters (`hasConditions`) or a required node, and no limit of asks per node (`limitOn`).
+  // Suppose that 100 nodes are all empty and equal. If an ask leads to a failure on one, trying the
+  // other 99 is a waste. But that holds only if nothing except capacity tells the nodes apart:
   const isSymmetric =
+    // No ask has a node filter.
     !packing.hasConditions &&
+    // The caller has set no limit of asks per node.
     packing.options.limitOn === undefined &&
+    // All shapes may use the same nodes, and none requires a particular one.
     scoped.every(
       (shape) => shape.nodes === scoped[0]?.nodes && shape.first.shape.requiredNode === null,
     );
-  // The search tries only one of the nodes that share a name. Without symmetry, each has its own.
+  // The search tries only one of the nodes that share a name. With symmetry, a node's name is the
+  // free capacity that these asks could use. Without it, the name is the node's unique id.
   const nameOf = isSymmetric
     ? usableCapacityFor(scoped.map(({ first }) => first.size))
     : ({ id }: NodeEntry): string => id;
-  // The budget of a small problem is meant to try everything. A large one gets far less.
+  // A placement is one step. So a large problem may place each member four times, plus a fixed
+  // allowance. The numbers only bound the time spent.
   const budget = isSmall ? exhaustiveBudget : 2000 + 4 * members;
   const search = new Backtracking(packing, budget, isSmall, nameOf);
-  // A large problem could spend its budget in one zone. So first try, one by one, each set of nodes
-  // to which affinity would confine the gang.
+  // Suppose that affinity keeps the gang in the zone of its first member. A large problem could
+  // spend its whole budget in a zone that is too small. So first try each such zone (`domain`) by
+  // itself, with the shapes that have affinity confined to it.
   if (!isSmall) {
     for (const domain of affinityDomains(packing, shapes, nodes)) {
       const confined = shapes.map((shape) =>
@@ -174,7 +180,7 @@ class Backtracking {
     let hasFitted = false;
     for (let frame = stack.at(-1); frame !== undefined; frame = stack.at(-1)) {
       const ask = shape.asks[stack.length - 1];
-      // Past the last ask, the whole shape is placed.
+      // Past the last ask, the whole shape is placed. If the rest does not fit, go back below.
       if (ask === undefined) {
         if (this.solve(rest)) return true;
         hasFitted = true;
@@ -188,16 +194,17 @@ class Backtracking {
         });
         continue;
       }
-      // This is a dead end. Suppose that the shape has never fitted as a whole, as when its members
-      // have anti-affinity to each other. Shuffling them over many nodes would take too long, so a
-      // large problem fails here, without marking the packing as exhausted.
+      // This is a dead end. Suppose that 50 members each need a node of their own, and only 49
+      // nodes accept them. The shape then never fits as a whole, and shuffling its members would
+      // only waste time. So a large problem goes back only if the shape has fitted at least once.
       if (!hasFitted && !this.isSmall) return false;
       if (!packing.mayBacktrack(this.budget)) return false;
-      // Drop this frame, undo the previous ask's placement, and rule out its node for that ask.
+      // Go back. Drop this frame, and forget the nodes that it had ruled out.
       for (const name of stack.pop()?.tried ?? []) tried.delete(name);
       const previous = stack.at(-1);
       // The first ask has no node left to try, so every distribution has failed.
       if (previous === undefined) break;
+      // Undo the previous ask's placement, and rule out its node. The next turn tries another.
       packing.transaction.rollback(previous.checkpoint);
       const name = this.nameOf(must(slots[previous.at], "a placed member has a slot"));
       previous.tried.push(name);
@@ -240,6 +247,7 @@ class Backtracking {
     const later = rest.map((shape) => ({ size: shape.first.size, nodes: new Set(shape.nodes) }));
     const slots: { node: NodeEntry; loss: number }[] = [];
     for (const node of nodes) {
+      // The remaining shapes that may use this node too.
       const competing = later.filter((other) => other.nodes.has(node));
       // Counts the slots that the remaining shapes keep on this node beside `placed` asks of this
       // one.
@@ -250,7 +258,8 @@ class Backtracking {
       };
       const count = Math.min(asks.length, this.packing.slotsFor(first, node));
       for (let placed = 0, loss = 0; placed < count; placed++) {
-        // A node's later slot can only be taken after its earlier ones, so its loss is no lower.
+        // A node's second slot can only be taken after its first. `max` keeps the losses from
+        // falling, so that the sort below keeps that order.
         loss = Math.max(loss, slotsLeftAfter(placed) - slotsLeftAfter(placed + 1));
         slots.push({ node, loss });
       }

@@ -45,20 +45,21 @@ import { leafKeyOf } from "./equal-leaves.js";
  */
 export function mayHaveRule(ask: MemberEntry, divisions: Divisions): boolean {
   const { app, shape } = ask;
-  // This file knows only the rules of gang preemption. An ask that requires a node follows other
-  // rules, as does one that uses YuniKorn's search instead, so neither is ruled out.
+  // This file knows only the rules of gang preemption. Two kinds of ask follow other rules, and so
+  // cannot be ruled out: one that requires a node, and one under YuniKorn's preemption algorithm.
   if (shape.requiredNode !== null || !usesGangPreemption(app)) return true;
-  // Preempting within the leaf needs no unused share. Nor does consolidating, and capacity that is
-  // set aside for the application makes its queue look fuller than it is.
+  // Some preemption is possible even if the queue has used up its share: that within the leaf, and
+  // the two cases of `mayPreemptAboveShare`.
   if (app.queue.settings.preemptsWithinQueue || mayPreemptAboveShare(ask)) return true;
-  // Only reclaiming is left. Try the cached test of the whole leaf first. It does not cover a gang
-  // whose task groups form a tree.
+  // Only reclaiming is left. Try the cached test of the whole leaf first. That test is not valid
+  // for a gang with a `tree`: nested task groups, of which it may need only some.
   if (!app.gangState?.tree && !mayLeafReclaim(app.queue, divisions)) return false;
   const demand = findPreemptingDemand(ask);
   // There is no such demand if the ask waits for something other than resources, or has already
   // preempted.
   if (demand === undefined) return false;
-  // The gang could also start with other task groups, which may be entitled where these are not.
+  // A gang that needs either group a or group b has alternatives. The demand covers only one
+  // choice, and the other may fit the queue's unused share where this one does not.
   if (hasAlternatives(demand)) return true;
   // A demand has one variant for each flavor (kind of node) that it accepts, and any one is enough.
   // A guarantor is a queue whose unused guarantee covers the variant.
@@ -89,6 +90,7 @@ export function mayLeafHaveRule(
  */
 export function hasNothingToTake(view: View, ask: MemberEntry, divisions: Divisions): boolean {
   const demand = findPreemptingDemand(ask);
+  // The tests below do not cover these two cases, so the answer is that the search may succeed.
   if (demand === undefined || mayPreemptAboveShare(ask)) return false;
   return variantsOf(demand).every((each) => findsNothing(view, each, divisions));
 }
@@ -99,14 +101,18 @@ export function hasNothingToTake(view: View, ask: MemberEntry, divisions: Divisi
  */
 function findsNothing(view: View, demand: Demand, divisions: Divisions): boolean {
   const { partition, queue } = demand.app;
-  // A demand within a guarantee always searches.
+  // A guarantor is a queue whose unused guarantee covers the demand. The tests below know only
+  // about fair shares and priorities, so such a demand always searches.
   if (findGuarantor(demand) !== undefined) return false;
-  // The queue has used up its budget for the work that evictions may waste. The search must run all
-  // the same, because only a failed search arms the timer that retries when the budget is refilled.
+  // A queue has a budget for the work that evictions may waste. A refill time in the future means
+  // that it is used up. The search must run all the same, because only a failed search arms the
+  // timer that retries at that time.
   if (budgetRefilledAt(queue) > view.now) return false;
+  // There may be a victim in the demand's own leaf, or else in another one.
   if (queue.settings.preemptsWithinQueue && mayGainInLeaf(view, demand, divisions)) return false;
   if (reachesOtherLeaf(view, demand, divisions)) return false;
-  // There is no victim, but a search also succeeds if the pods that are terminating free enough.
+  // There is no victim, but a search also succeeds if the terminating pods (`releasing`) free
+  // enough. So it is bound to fail if there are none, or if they free too little.
   return partition.ends.releasing.size === 0 || lacksSlotsAfterReleases(view, demand);
 }
 
@@ -115,10 +121,12 @@ function findsNothing(view: View, demand: Demand, divisions: Divisions): boolean
  * sibling queues, so equal demands of equal leaves share the answer.
  */
 function reachesOtherLeaf(view: View, demand: Demand, divisions: Divisions): boolean {
+  // Equal leaves have the same `leafKeyOf`. The switch `sharedSearches` turns the cache on.
   const key = `${leafKeyOf(demand, view.now)} ${lowestPriorityOf(demand)} ${demand.key}`;
   const known = view.shortcuts.sharedSearches ? divisions.reachesOtherLeaf.get(key) : undefined;
   if (known !== undefined) return known;
-  // Find the leaves that the demand may take from without a guarantor; undefined: no rule applies.
+  // Find the leaves that the demand may take from. The argument `undefined` says that it has no
+  // guarantor. The result is undefined if no rule applies.
   const leaves = victimRulesFor(view, demand, undefined, divisions)?.leaves;
   // `leaves` may include the demand's own leaf, which does not count.
   const answer = leaves !== undefined && leaves.size > Number(leaves.has(demand.app.queue));
@@ -132,9 +140,11 @@ function reachesOtherLeaf(view: View, demand: Demand, divisions: Divisions): boo
  */
 function mayGainInLeaf({ now }: View, demand: Demand, { lowestPriorities }: Divisions): boolean {
   const { partition, queue } = demand.app;
-  // Comparing priorities says nothing about eviction by age, or about other task groups.
+  // The comparison of priorities below proves nothing in two cases: the leaf also evicts newer
+  // jobs, or the gang could start with other task groups.
   if (queue.settings.preemptsNewer || hasAlternatives(demand)) return true;
-  // Pods are terminating, and the leaf or an ancestor has a guarantee that they may free.
+  // Pods are terminating, and the leaf or an ancestor has a guarantee. Once they are gone, the
+  // demand may be within that guarantee.
   if (partition.ends.releasing.size > 0 && findUp(queue, (each) => each.guaranteed !== null))
     return true;
   // The lowest priority among the leaf's evictable members; infinite if it has none.
@@ -145,7 +155,9 @@ function mayGainInLeaf({ now }: View, demand: Demand, { lowestPriorities }: Divi
       Number.POSITIVE_INFINITY,
     ),
   );
-  // A victim needs a lower priority. An equal one is enough for a member above its gang's minimum.
+  // A victim needs a lower priority than every ask of the demand. An equal one is enough for a
+  // surplus member, one above its gang's minimum. So if the leaf has any, the `+ 1` turns `<` into
+  // `<=`.
   const hasSurplusMembers = queue.surplusGangs.size > 0;
   return lowest < lowestPriorityOf(demand) + (hasSurplusMembers ? 1 : 0);
 }
@@ -156,17 +168,20 @@ function mayGainInLeaf({ now }: View, demand: Demand, { lowestPriorities }: Divi
  */
 function lacksSlotsAfterReleases(view: View, demand: Demand): boolean {
   const { partition } = demand.app;
-  // These are copies of the nodes with releases in progress, as they will be afterwards. The
-  // `original` of a copy is the node as it is now. A slot is space for one member.
+  // A slot is space for one member. For example, 5 members must fit, and the releases add 2 slots.
+  // The demand then lacks slots unless 3 are free already.
+  // `nodes` are copies of the nodes with releases in progress, as they will be afterwards. The
+  // `original` of a copy is the node as it is now.
   const { nodes } = releaseForecastOf(partition, view.now);
   return demand.bounds.some(({ size, count }) => {
-    // Subtract the slots that the releases add. The slots that are free now must cover the rest.
+    // Subtract the slots that the releases add.
     let missing = count;
     // `firstFit` serves as a loop over the nodes that fit. It ends when the callback returns true.
     nodes.firstFit(size, (node) => {
       missing -= slotsOn(node, size) - slotsOn(node.original, size);
       return missing <= 0;
     });
+    // The slots that are free now, in the whole partition, must cover the rest.
     return missing > 0 && !partition.nodeIndex.holds(size, missing);
   });
 }
@@ -178,9 +193,10 @@ function mayPreemptAboveShare(ask: MemberEntry): boolean {
   const { app } = ask;
   // Some of the queue's usage is only set aside for this application, so the real usage is lower.
   if (hasCapacitySetAside(app)) return true;
-  // Consolidation needs no share. But moves free nothing in sum, so the cluster must have enough
-  // free capacity in total, unless the gang could start with other task groups.
+  // Consolidation needs no share. With `consolidatesAlways`, any job may use it.
   const demand = app.partition.consolidatesAlways ? findPreemptingDemand(ask) : undefined;
+  // Moves only rearrange free capacity, so the cluster must have enough in total (`fitsInSum`). A
+  // gang that could start with other task groups may need less, and is not ruled out.
   return demand !== undefined && (hasAlternatives(demand) || fitsInSum(demand));
 }
 

@@ -68,20 +68,22 @@ export function clearCohort(
   compared = Number.POSITIVE_INFINITY,
 ): boolean {
   const { partition, nodes } = packing.transaction;
-  // 1. Order the domains that the cohort may use, by how many members fit there now. Its first
-  // bound has the most frequent member size, and the `count` of members that need at least that.
+  // 1. Order the domains that the cohort may use, by how many members fit there now. A bound says
+  // that `count` members of `size` must fit. The first bound has the most frequent size.
   const bound = must(cohort.bounds[0], "a cohort has a bound");
   const { size } = bound;
   const emptiest = nodes.sortByFreeSlots(allowedDomains(partition, cohort, scope), size);
-  // Trying a domain is costly. Where there are many, they are tried in the order of an estimate.
+  // Trying a domain is costly. So where there are many, estimate the cost of each one's victims,
+  // and try the cheapest first. `rankDomains` leaves out those where evictions cannot make enough
+  // room.
   const hasManyDomains = Math.min(emptiest.length, compared) > maxComparedDomains;
   const estimates = hasManyDomains
     ? rankDomains(victims, emptiest, bound, usableBy(victims, cohort))
     : undefined;
   const domains = estimates === undefined ? emptiest : [...estimates.keys()];
-  // 2. Define the trial of one domain. Each part of the cohort chooses a domain of its own within
-  // it. With many parts, or with segments (runs of ranks that must stay together), that multiplies
-  // the work, so each part then compares only a few domains.
+  // 2. Define `clear`, the trial of one domain. Each part of the cohort chooses a domain of its own
+  // within it, which multiplies the work. So if there are many parts, each compares only a few
+  // domains. The same holds if the parts are segments: runs of ranks that must stay together.
   const hasFewParts = cohort.segment === undefined && cohort.parts.length < manyGroups;
   const comparedPerPart = hasFewParts ? Number.POSITIVE_INFINITY : comparedPartDomains;
   const clear = (domain: Domain): boolean =>
@@ -92,27 +94,33 @@ export function clearCohort(
   // With a single domain and no preferred level, there is nothing to compare.
   if (only !== undefined && other === undefined && cohort.preferred === undefined)
     return packing.transaction.attempt(() => clear(only));
-  // 3. Find the cheapest domain, at any cost.
+  // 3. Find the cheapest domain, at any cost. With estimates, the search stops as soon as the next
+  // estimate is no cheaper than the best result.
   const toCompare = hasManyDomains ? maxTriedEstimates : compared;
   const noCostLimit = undefined;
   let best = findClearing(victims, packing, domains, toCompare, clear, noCostLimit, estimates);
+  // Finish here if no domain works (`applyClearing` then returns false), or if there is nothing to
+  // bring closer together.
   if (best === undefined || cohort.preferred === undefined || cohort.asks.length === 1)
     return applyClearing(victims, packing, best);
-  // 4. The cohort prefers a level, such as the rack. Try to narrow the result, first to one block
-  // and then to one rack. A preference justifies no further harm, so a narrower clearing replaces
-  // `best` only if it is affordable: its victims are no larger and no better protected than these.
+  // 4. The cohort prefers a level, such as the rack, and `best` may be spread over many racks. Try
+  // to narrow it, first to one block and then to one rack. A mere preference justifies no further
+  // harm. So a narrower clearing must be affordable: its victims are no larger in total, and no
+  // better protected against eviction, than those of step 3.
   const isAffordable = costsAtMost(best, partition.total);
+  // The node labels from the widest level down to the preferred one, such as block and rack.
   const keys = keysDownTo(partition.topologyLevels, cohort.preferred);
   for (let depth = 1; depth <= keys.length; depth++) {
     const level = keys.slice(0, depth);
-    // Skip a level that would not divide the allowed domains, as blocks do not divide a rack.
+    // Skip a level that already defines the allowed domains. If the cohort requires one block,
+    // every result is within one block.
     if (level.every((key) => domains[0]?.labels.get(key) !== undefined)) continue;
     const subdomains = domains.flatMap((domain) => domain.domainsAt(level));
+    // A domain's potential is how many members would fit if every allowed victim were evicted.
+    // `rated` and `largest` list the highest potential first.
     const rated = sortByPotential(victims, subdomains, size);
     const largest = rated.map(({ domain }) => domain);
-    // A domain's potential is how many members would fit if every allowed victim were evicted. Only
-    // the domains whose potential covers the cohort are worth a trial, and they are first in the
-    // list.
+    // Only a domain whose potential covers the cohort is worth a trial. Try the first few of those.
     const sufficientCount = rated.filter(({ potential }) => potential >= bound.count).length;
     const single = findClearing(
       victims,
@@ -143,6 +151,7 @@ function findInFewest(
   largest: readonly Domain[],
   isAffordable: Affordable,
 ): Clearing<Domain> | undefined {
+  // The trial below, `clearDomain`, would ignore the topology requests of the parts.
   if (cohort.parts.length > 0) return undefined;
   // Stay within the domain that `known` has chosen.
   const allowed = new Set(known.option.nodes);
@@ -153,6 +162,8 @@ function findInFewest(
   // From 8 domains on, the count grows in larger steps, which bounds the number of trials.
   for (let count = 2; count < spanned; count += 1 + Math.floor(count / 8)) {
     const nodes = subdomains.slice(0, count).flatMap((each) => each.nodes);
+    // Treat these nodes as one domain. It borrows the labels of the first, because `clearDomain`
+    // takes a domain without labels for the whole cluster.
     const union = new DomainOf(nodes, must(subdomains[0], "a placement has a domain").labels);
     const found = findClearing(
       victims,
@@ -169,8 +180,10 @@ function findInFewest(
 
 /** Returns a test that is false for a node that every ask refuses, whatever is evicted there. */
 export function usableBy({ view }: VictimSet, { asks }: Cohort): (node: NodeEntry) => boolean {
+  // A node filter holds an ask's selectors, affinity and the like.
   const all = asks.map((ask) => nodeFilterOf(view, ask));
-  // Filters with equal keys give equal answers, so one of each is enough.
+  // Filters with equal keys give equal answers, so one of each is enough. A filter without a key
+  // equals no other.
   const filters = [...new Map(all.map((filter) => [filter.key ?? filter, filter])).values()];
   return (node) => filters.some((filter) => mayEverAccept(filter, node));
 }
@@ -222,10 +235,12 @@ function clearDomain(
     shapes.every((shape) =>
       clearShape(victims, packing, shape, region && shape.hasAffinity ? [...region] : domainNodes),
     );
-  // Pod affinity may confine the gang to a region, such as the zone of its first member. Compare
-  // all regions, and clear without one if there is none or none works.
+  // Required pod affinity may confine the gang to a region, such as the zone of its first member.
+  // The cheapest node for that member may lie in a costly zone, so compare whole regions. The list
+  // is empty without affinity, and a single ask needs no such comparison.
   const regions = asks.length === 1 ? [] : [...affinityDomains(packing, shapes, domain.nodes)];
   const best = findClearing(victims, packing, regions, Number.POSITIVE_INFINITY, clear);
+  // If there is no region, or none works, clear without one.
   return applyClearing(victims, packing, best) || clear();
 }
 
@@ -245,9 +260,13 @@ function sortByAcceptedNodes(packing: Packing, shapes: Shape[], { nodes }: Domai
 }
 
 /**
- * Places each ask of a shape on a node with free capacity, or else takes the cheapest offer for it.
- * An offer is a node, and the units whose eviction lets one more ask onto it. Returns false if an
- * ask gets neither, and the caller then rolls back.
+ * Places the asks of a shape one by one. Each ask goes through these steps:
+ * 1. It takes a node with free capacity, if there is one (`findFree`).
+ * 2. Otherwise it takes the cheapest offer. An offer is a node, and the units whose eviction lets
+ *    one more ask onto it.
+ * 3. The offer's units are evicted. That may free space for the following asks too.
+ *
+ * Returns false if an ask gets no node, and the caller then rolls back.
  *
  * @param only  the nodes to use; undefined: all
  */
@@ -258,15 +277,17 @@ function clearShape(
   only: readonly NodeEntry[] | undefined,
 ): boolean {
   const allowed = only && new Set(only);
-  // A stack of the nodes that may have a free slot. Evictions add the nodes that they free.
+  // A stack of the nodes that may have space for an ask. Evictions add the nodes that they free.
+  // For the whole cluster it starts empty, because `packing.pick` finds the free nodes there.
   const mayHaveSpace = only?.filter((node) => fitsOn(node, first.size)) ?? [];
-  // The offers are built when the first ask finds no free node, so undefined means that none has.
+  // The offers are built when an ask first finds no free node.
   let offers: NodeOffers | undefined;
   // The nodes whose offers have proven impossible, which `findViableOffer` skips for later asks.
   const rejected = new Set<NodeEntry>();
   const findFree = (ask: MemberEntry): NodeEntry | undefined => {
     const filter = packing.filterFor(ask);
-    // Search the whole cluster until that first fails. After that, only freed nodes can have space.
+    // Without `offers`, every ask so far has found a free node, so search the whole cluster again.
+    // Once that search has failed, only the nodes on the stack can have space.
     if (only === undefined && offers === undefined) return packing.pick(ask, filter);
     for (let node = mayHaveSpace.at(-1); node !== undefined; node = mayHaveSpace.at(-1)) {
       if (packing.accepts(ask, filter, node)) return node;
@@ -277,15 +298,15 @@ function clearShape(
   return asks.every((ask) => {
     let node = findFree(ask);
     if (node === undefined) {
-      // In the whole cluster, only the offers of the most promising nodes are compared. All are
-      // compared within a domain, or if the rules want the fewest victims.
+      // Comparing the offers of a whole cluster is slow, so only a limited number are compared
+      // there. All are compared within a domain, or if the rules want the fewest victims.
       const comparesAll = only !== undefined || victims.rules.minimizesCount;
-      // The arguments are the nodes, how many offers to compare at a time, and a cheap estimate of
-      // a node's offer, which is undefined if the ask's filter refuses the node whatever is
-      // evicted.
       offers ??= new NodeOffers(
+        // The nodes: those of `only`, or else the cluster's, the most promising first.
         only?.map((node) => ({ node })) ?? promisingNodes(victims, first.size),
+        // How many offers to compare at a time. A larger gang needs more to choose from.
         comparesAll ? Number.POSITIVE_INFINITY : comparedNodes + asks.length,
+        // A cheap estimate of a node's offer. Undefined: no eviction can make the node usable.
         (each) =>
           mayEverAccept(packing.filterFor(first), each)
             ? estimateOffer(victims, each, first.size)
@@ -338,6 +359,8 @@ function findViableOffer(
     );
     // Without an offer, or without a move in it, there is nothing more to check.
     if (offer === undefined || !offer.units.some(isMoved)) return offer;
+    // Try the offer out: evict, place the ask, look for the moved victims' new nodes, and undo it
+    // all.
     const checkpoint = transaction.checkpoint();
     for (const unit of offer.units) victims.evict(unit);
     transaction.allocate(ask, offer.node);
@@ -356,6 +379,7 @@ function findViableOffer(
  */
 export function clearForMoved(victims: VictimSet): readonly Placement[] | undefined {
   const { view, transaction } = victims;
+  // The applications that have a moved victim.
   const moving = new Set(
     victims
       .chosen()
@@ -367,9 +391,10 @@ export function clearForMoved(victims: VictimSet): readonly Placement[] | undefi
     !isMoved(unit) && !(unit.app.gangState && moving.has(unit.app));
   // `relocate` uses free capacity first, and calls this function for moved asks that find none.
   return relocate(victims, (demand) => {
-    // These rules allow nothing but moves, so there is no victim to make room with.
+    // Under `moves: "only"` every victim must be moved, so `mayMakeRoom` would accept none.
     if (victims.rules.moves === "only") return undefined;
     const packing = new Packing(view, transaction);
+    // Clear nodes for the moved asks (`demand`), with only the victims that `mayMakeRoom` accepts.
     const isCleared = victims.only(mayMakeRoom, () =>
       clearCohort(victims, packing, cohortOf(demand), transaction.nodes.everywhere),
     );
