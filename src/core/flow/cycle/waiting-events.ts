@@ -62,10 +62,11 @@ export function emitUnblockedEvent(view: View, ask: MemberEntry): void {
  */
 export function emitWaitingEvents(view: View, tracker: BlockTracker, before: SchedulerState): void {
   const { partitions, index } = view;
-  // 1. Choose the representatives again, usually only in the queues that have changed. But a reload
-  // of the configuration may change any queue. It builds a new index (the cache beside the state),
-  // in which `delete` finds no tracker. All representatives are then cleared and chosen anew.
+  // Unfile the tracker from the old state, because it is about to change. `delete` returns false if
+  // this call has reloaded the configuration, which builds a new `index` (the cache) without it.
   const isIndexKept = index.blockTrackers.delete(before);
+  // 1. Choose the representatives again in the queues that have changed. A reload may have changed
+  // any queue, so all representatives are then `cleared` and chosen anew.
   const cleared = isIndexKept ? [] : tracker.clear();
   const leaves = isIndexKept ? tracker.findChanged(partitions) : allQueuesOf(partitions);
   const { previous, current } = refreshTracked(tracker, partitions, leaves);
@@ -96,6 +97,7 @@ function reportBlocked(
   for (const old of previous) {
     for (const block of quotaBlocks) {
       const key = keyOf(block, old);
+      // Look only at blocks that were reported, and that no representative has now.
       if (blockedNow.has(key) || !reported.has(key)) continue;
       reported.delete(key);
       // An ask that has gone, or is still blocked but no longer a representative, gets no event.
@@ -144,6 +146,7 @@ function findRepresentatives(leaf: QueueEntry): ReadonlyMap<string, MemberEntry>
     const { first: askSet } = askSets;
     if (askSet === undefined || !isEligible(askSet)) continue;
     const { app, size, requiredNode } = askSet;
+    // What must fit: the sizes of a whole gang, or one ask's size with its required node, if any.
     const need =
       eligibilityOf(askSet) === "gang"
         ? `gang ${gangDemandOf(askSet).key}`
@@ -206,6 +209,7 @@ function keyOf({ of, name }: QuotaBlock, { app, shape }: MemberEntry): string {
 
 /** Finds the same ask after a reload rebuilt the entries, if it is still pending. */
 function findAgain(view: View, { app, shape }: MemberEntry): MemberEntry | undefined {
+  // A reload keeps each ask's `shape` object, so a new ask that reuses the key has another one.
   const { applications } = findPartition(view, app.partition.name) ?? app.partition;
   const ask = applications.get(app.submission.id)?.members.get(shape.key);
   return ask?.shape === shape && ask.status === "pending" ? ask : undefined;
@@ -225,6 +229,7 @@ function isDue({ shape }: MemberEntry, before: SchedulerState, now: Millis): boo
 function emitRefusalEvents(view: View, ask: MemberEntry): void {
   const { nodeIndex } = ask.app.partition;
   if (!nodeIndex.holds(ask.size, 1)) return;
+  // `refuse` returns the filter's reason against a node, or undefined if it accepts the node.
   const { refuse } = nodeFilterOf(view, ask);
   if (nodeIndex.anyFit(ask.size, (node) => refuse(node) === undefined)) return;
   const refusals = [...tallyRefusals(view, ask)].sort(ascending(({ reason }) => reason));
