@@ -141,9 +141,10 @@ export class BlockTracker {
 
   /** Lists the asks for which a new period began later than `after`, and no later than `now`. */
   *findDue(after: Millis, now: Millis): Generator<MemberEntry> {
+    // Convert both times to phases. From 46 s to 50 s, the phases above 1 s and up to 5 s are due.
     const start = after % period;
     const end = now % period;
-    // A lower bound is exclusive, so -1 includes the phase 0.
+    // After a whole period, every ask is due. A lower bound is exclusive, so -1 includes phase 0.
     if (now - after >= period) yield* this.phases.between(-1, period);
     else if (start <= end) yield* this.phases.between(start, end);
     else {
@@ -156,9 +157,9 @@ export class BlockTracker {
   /** Puts an ask on the scale of phases and on those of its quotas, and returns its marks. */
   private addMarks(ask: MemberEntry): readonly Mark[] {
     const { app, shape } = ask;
-    // If the ask must start in one step with its gang, it needs headroom for the whole gang.
-    // `findUngatedGang` finds such a gang, unless a separate check (the start gate) decides its
-    // start.
+    // If the ask must start in one step with its gang, it needs headroom for the whole gang, which
+    // `findUngatedGang` returns. It returns nothing for a single ask, or for a gang that waits in a
+    // separate line of unstarted gangs. The size of the ask itself counts then.
     const size = findUngatedGang(ask)?.total ?? ask.size;
     const marks = [this.phases.add(ask, shape.createdAt % period)];
     for (const scope of app.scopes) {
@@ -169,9 +170,10 @@ export class BlockTracker {
         if (!Number.isFinite(maximumAt(scope, type))) return;
         marks.push(this.scaleAt(scope, type).add(ask, size.amounts[i] ?? 0));
       });
-      // An application may lack a slot if it has not started (`Accepted`), or holds none (not
-      // `counted`). It needs none if it is exempt (`sharesSlot`), or if the scope has no limit (0).
+      // Under `maxapplications`, the ask may also be blocked for want of a slot. That can happen if
+      // its application has not started (`Accepted`), or holds no slot (not `counted`).
       const mayNeedSlot = app.life.state === "Accepted" || !app.life.counted;
+      // `sharesSlot` exempts an application from the limit. A limit of 0 means that there is none.
       const needsSlot = mayNeedSlot && !app.sharesSlot && scope.maxApplications > 0;
       if (needsSlot) marks.push(this.scaleAt(scope, "slot").add(ask, 1));
     }
