@@ -66,6 +66,7 @@ export class Flavors {
   ) {
     this.names = flavorNamesOf(settings);
     this.isEmpty = this.names.length === 0;
+    // A *flavor resource* is one that is counted per flavor, such as `gpu`. Create its charges.
     for (const name of settings.flavorResources ?? []) {
       const resource = types.numberOf(name);
       // `flavorType` builds a name such as `gpu@fast`, and `derive` gives it a new type number.
@@ -140,18 +141,20 @@ export class Flavors {
     if (!this.appliesTo(size)) return size;
     // The size may already have the charges of another flavor, so start from the plain request.
     const requested = requestedOf(size);
-    // `choice` is the key in the cache: `fast` for a chosen flavor, or a list such as
-    // `[fast,slow]`.
+    // 1. Look in the cache. `choice` is the key: `fast` for a chosen flavor. Without one, it is the
+    // accepted list, such as `[fast,slow]`, or `[]` if all flavors are accepted.
     const choice = flavor ?? `[${accepted ?? ""}]`;
     const sizes = this.sizes.get(requested) ?? new Map<string, Size>();
     const known = sizes.get(choice);
     if (known !== undefined) return known;
-    // Without a flavor, the list goes into the key, so that asks with different lists are not taken
-    // to be equal.
+    // 2. Build the size. With a flavor, it gets that flavor's charges. Without one, the amounts
+    // stay and the list joins the key. An ask for `[fast]` may fail where one for `[slow]` fits, so
+    // the scheduler must not treat the two alike.
     const { types, amounts, key } =
       flavor === undefined
         ? { ...requested, key: requested.key + choice }
         : this.charge(requested, [flavor]);
+    // `wanted` is, for example, `gpu: 2, gpu@fast: 2, gpu@slow: 2`, as the ask may take either.
     const wanted =
       flavor === undefined ? this.charge(requested, accepted ?? this.names) : undefined;
     const sized = {
@@ -195,14 +198,14 @@ export class Flavors {
    */
   guaranteeOf(quota: Quota | null): Guarantee {
     const guaranteed = this.quotaOf(quota);
+    // Both stay one object unless a flavor is named. `isGuaranteedByFlavor` relies on that.
     let summedGuarantee = guaranteed;
     for (const [resource, charges] of this.charges) {
       // Skip a resource for which the guarantee names no flavor.
       if (!guaranteed || charges.every((charge) => guaranteed[charge] === undefined)) continue;
       // A guarantee that names some flavors of a resource guarantees 0 of the rest.
       for (const charge of charges) guaranteed[charge] ??= 0;
-      // The sum goes into a copy, in which the charges are undefined, so `guaranteed` stays as it
-      // is.
+      // The summed form is a copy that has `gpu: 6`, and undefined for `gpu@fast` and `gpu@slow`.
       summedGuarantee = this.withoutCharges(summedGuarantee ?? [], undefined);
       summedGuarantee[resource] = charges.reduce(
         (sum, charge) => sum + (guaranteed[charge] ?? 0),

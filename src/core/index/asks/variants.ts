@@ -26,8 +26,10 @@ export function needsFlavor({ app, base, sizes, remainder }: Demand): boolean {
   const { flavors } = app.partition;
   // Only a variant has a `base`, which is the demand that it was built from.
   if (flavors.isEmpty || base !== undefined) return false;
-  // A size has `wanted` while it needs a resource with flavors and has no flavor yet. `remainder`
-  // is the part of a gang's `minResources` without asks so far, such as a driver's executors.
+  // There are two ways to need a flavor:
+  // - An ask needs a resource with flavors, and has no flavor yet. Only then is `wanted` set.
+  // - The *remainder* needs such a resource. That is what a gang has declared in `minResources`,
+  //   but has no asks for yet, such as the GPUs of the executors that a Spark driver will start.
   return (
     sizes.some(({ wanted }) => wanted) || (remainder !== undefined && flavors.appliesTo(remainder))
   );
@@ -50,9 +52,10 @@ export function originalOf(ask: MemberEntry): MemberEntry {
 export function variantsOf(demand: Demand): readonly Demand[] {
   if (!needsFlavor(demand)) return [demand];
   const { accepted, hasOnlyOwnFlavors } = choicesOf(demand);
-  // A gang that already runs on `fast` nodes must add its next members there too, unless these all
-  // have their own flavor. An empty `fixed` means that any accepted flavor will do.
+  // A gang that already runs on `fast` nodes must add its next members there too, so `fixed` is
+  // `["fast"]`. Asks that all have their own flavor are exempt.
   const fixed = hasOnlyOwnFlavors ? [] : fixedFlavorsOf(demand.app);
+  // An empty `fixed` means that any accepted flavor will do.
   const allowed = fixed.length === 0 ? accepted : accepted.filter((name) => fixed.includes(name));
   return (allowed.length > 0 ? allowed : [noFlavor]).map((name) => variantIn(demand, name));
 }
@@ -74,11 +77,12 @@ export function variantIn(demand: Demand, flavor: string | undefined): Demand {
  */
 export function fixedFlavorsOf({ gangState, heldPlaces }: ApplicationEntry): string[] {
   if (gangState === null) return [];
-  // These are the flavors of members that run or have preempted, less those with their own flavor.
+  // 1. `gangState.flavors` has the flavors of the members that run, or have preempted. It leaves
+  // out members with their own flavor, because these do not bind the gang.
   const fixed = [...(gangState.flavors?.keys() ?? [])];
-  // A held place is capacity that is kept for a member that has not asked yet. It ties the gang to
-  // its flavor as that member would, so not if that is the member's own flavor. A place for the
-  // gang's remainder always ties it.
+  // 2. A *held place* is capacity that is kept on a node for a member that has not asked yet. A
+  // place that has a flavor binds the gang in two cases: it is kept for the gang's remainder, or it
+  // is kept for a member that shares the gang's flavor, because it has no own flavor.
   for (const [{ size, shape }, { purpose }] of heldPlaces ?? [])
     if (size.flavor !== undefined && (purpose === "remainder" || ownFlavorOf(shape) === undefined))
       fixed.push(size.flavor);
@@ -104,14 +108,17 @@ export interface FlavorChoices {
  * Finds the flavors that a demand accepts, in order of preference, and caches them on the demand.
  */
 function choicesOf(demand: Demand): FlavorChoices {
+  // A demand that was copied with `...` still has the cache of its original, which does not count.
   if (demand.choices?.demand === demand) return demand.choices;
   const { names } = demand.app.partition.flavors;
   // 1. Find the asks that must agree on one flavor. Only a size that needs a resource with flavors
   // has `requested`, so a driver without GPUs has no say.
   const flavored = demand.asks.filter(({ size }) => size.requested !== undefined);
+  // Of those, the asks without their own flavor share that of the gang.
   const sharing = flavored.filter(({ shape }) => ownFlavorOf(shape) === undefined);
-  // If there are none, the variant still needs a flavor, in which any remainder is charged. A
-  // single ask then decides.
+  // If no ask shares it, the variant still needs a flavor, in which any remainder is charged. The
+  // last ask with its own flavor then decides. If only the remainder needs a flavor, the demand's
+  // first ask does.
   const deciding = sharing.length > 0 ? sharing : [flavored.at(-1) ?? demand.first];
   // 2. Keep the flavors that all of them accept, in the order of the first list. An ask without a
   // list accepts all `names`, which are the flavors of the partition.
@@ -119,6 +126,8 @@ function choicesOf(demand: Demand): FlavorChoices {
   const accepted = [...lists, names].reduce((common, list) =>
     common.filter((name) => list.includes(name)),
   );
+  // Without sharing asks, `lists` has at most the list of the one deciding ask. A list of length 1
+  // is an own flavor.
   const hasOnlyOwnFlavors = sharing.length === 0 && lists[0]?.length === 1;
   demand.choices = { demand, accepted, hasOnlyOwnFlavors, variants: new Map() };
   return demand.choices;
@@ -163,7 +172,8 @@ export function standIn(original: MemberEntry, flavor: string): MemberEntry {
 /** Whether the cluster has any nodes in the flavor of a variant. */
 export function hasNodes({ app, total, flavor = noFlavor }: Demand): boolean {
   const { flavors } = app.partition;
-  // The cluster has capacity of `gpu@fast` only if it has a `fast` node with GPUs. A type without
-  // flavors has no charge, and the index -1 then finds no capacity.
+  // For each type that the variant needs, such as `gpu`, look up the cluster's capacity of its
+  // charge, `gpu@fast`. That is above 0 only if a `fast` node has GPUs. A type without flavors has
+  // no charge. The index -1 then gives undefined, which counts as no capacity.
   return total.types.some((type) => flavors.capacity[flavors.findCharge(type, flavor) ?? -1]);
 }

@@ -76,7 +76,8 @@ export class NodeTree<T extends { readonly id: string }> {
     this.columns = columns;
     this.rows = new Float64Array(firstCapacity * columns);
     this.maxima = new Float64Array(firstCapacity * columns);
-    // Slot 0 is the empty subtree. Like an item that is never found, it has -1 in its first column.
+    // A search needs at least 0 in each column, so -1 in the first column means "never found". Slot
+    // 0, the empty subtree, has that value too, so that it does not raise the maximum of a parent.
     this.maxima[0] = -1;
   }
 
@@ -138,6 +139,7 @@ export class NodeTree<T extends { readonly id: string }> {
    */
   find(need: Float64Array, accepts: (item: T) => boolean, within?: Subset<T>): T | undefined {
     const bit = within === undefined ? noMark : this.markIfWorthwhile(within);
+    // With no subset, or with a marked one, `seek` can do all the work.
     if (within === undefined || bit !== noMark)
       return this.items[this.seek(this.root, need, accepts, bit)];
     // The subset is not marked, so test it item by item, and count what that wastes.
@@ -186,6 +188,7 @@ export class NodeTree<T extends { readonly id: string }> {
   private markIfWorthwhile(subset: Subset<T>): number {
     const known = this.subsets.get(subset);
     if (known !== undefined) return known;
+    // `items.length` is about what marking would cost. Less than that has been wasted so far.
     if (this.unmarkedVisits < this.items.length) return noMark;
     // If all bits are taken, forget all subsets. `mark` overwrites what a reused bit has left.
     if (this.subsets.size === maxSubsets) this.subsets.clear();
@@ -200,6 +203,7 @@ export class NodeTree<T extends { readonly id: string }> {
   private mark(slot: number, subset: Subset<T>, bit: number): number {
     const item = this.items[slot];
     if (item === undefined) return 0;
+    // Clear the bit, which an earlier subset may have used, and set it if the item is in this one.
     const own = ((this.ownBits[slot] ?? 0) & ~bit) | (subset.has(item) ? bit : 0);
     const any =
       own |
@@ -223,6 +227,7 @@ export class NodeTree<T extends { readonly id: string }> {
     bit: number,
   ): number {
     // 1. Skip a subtree that is empty, has no item with the mark, or has too little in some column.
+    // `noMark` is 0, so with it `(bits & bit) === bit` always holds, here and below.
     if (slot === 0 || ((this.anyBits[slot] ?? 0) & bit) !== bit) return 0;
     if (!reaches(this.maxima, slot * this.columns, this.columns, need)) return 0;
     // 2. Search in order: the left subtree, the item itself, and then the right subtree.
@@ -382,6 +387,8 @@ export class NodeTree<T extends { readonly id: string }> {
     let at = slot;
     while (at !== 0) {
       const balance = this.balanceOf(at);
+      // If one side is two levels higher, rotate. That also recomputes the slots that it moves.
+      // Otherwise recompute this slot, and stop if `recompute` reports no change.
       if (balance > 1) at = this.rebalance(at, this.left, this.right);
       else if (balance < -1) at = this.rebalance(at, this.right, this.left);
       else if (!this.recompute(at)) return;
@@ -405,6 +412,9 @@ export class NodeTree<T extends { readonly id: string }> {
     const { heights } = this;
     const child = near[slot] ?? 0;
     const inner = far[child] ?? 0;
+    // `child` is the root of the high side. `inner` is its child towards the middle of the subtree,
+    // and `near[child]` the outer one. If the outer one is at least as high, one rotation is
+    // enough.
     if ((heights[inner] ?? 0) <= (heights[near[child] ?? 0] ?? 0)) {
       this.rotateUp(child);
       return child;
@@ -421,6 +431,8 @@ export class NodeTree<T extends { readonly id: string }> {
    */
   private recompute(slot: number): boolean {
     const { rows, maxima, columns, heights, anyBits } = this;
+    // `at`, `left` and `right` are offsets in `rows` and `maxima`: where the columns of the slot
+    // and of its two children begin.
     const at = slot * columns;
     const leftSlot = this.left[slot] ?? 0;
     const rightSlot = this.right[slot] ?? 0;

@@ -88,8 +88,11 @@ export class PartitionSites implements Sites {
   isSeen = false;
 
   /**
-   * @param changedBefore  the array `changed` of the previous object. A host that has read that
-   *   very array to its end has missed no change. Any other host must read `all` again.
+   * Each call to the core normally has a new object, which links to the list of the one before.
+   *
+   * @param changedBefore  the array `changed` of the previous object; absent in the first. The host
+   *   compares it by identity with the array that it last read. If they are the same, it has missed
+   *   no list, and only recounts the changed sites. Otherwise it must read `all` again.
    */
   constructor(
     readonly partitionName: string,
@@ -120,6 +123,7 @@ export class PartitionSites implements Sites {
  */
 export function askedMember(member: HostMember): AskedMember {
   const { resources } = member.size;
+  // The first test also holds if there is no cached view yet.
   if (member.asked?.resources !== resources || member.asked.devices !== member.devices) {
     member.asked = Object.freeze(
       Object.assign({}, member.shape, { resources }, optional("devices", member.devices)),

@@ -34,8 +34,11 @@ export function excludes(window: NodeWindow, leaf: string, span: Span): boolean 
   // `evict` preempts what still runs, so a predicted end is good enough for it.
   const { from, until, likelyUntil = until } = span;
   return (
+    // The window starts before the work ends,
     window.startAt < (window.evict ? likelyUntil : until) &&
+    // and ends after the work starts,
     from < endOfWindow(window) &&
+    // and is not booked for this work. A window without `queues` is closed to all.
     !window.queues?.some((path) => isBelow(leaf, path))
   );
 }
@@ -110,11 +113,14 @@ export class NodeWindows<N extends WindowedNode> {
    * comes first. For a node that is closed now, the time is in the past.
    */
   listClosings(nodes: readonly N[], leaf: string, now: Millis): readonly Closing<N>[] {
+    // Start a new cache for another array of nodes, or once a window has ended, because the next
+    // closing of that window's node is then a later one.
     if (this.closings?.nodes !== nodes || now >= this.closings.expiresAt) {
       const [expiresAt = Number.POSITIVE_INFINITY] = this.listAfter(now, "ends");
       this.closings = { nodes, expiresAt, byBookings: new Map() };
     }
     const key = this.bookingsOf(leaf);
+    // An endless span overlaps every window that has not ended yet.
     const future = { from: now, until: Number.POSITIVE_INFINITY };
     const closingOf = (node: N): Closing<N> => {
       let closesAt = future.until;
@@ -148,8 +154,11 @@ export class NodeWindows<N extends WindowedNode> {
    * right: such a span overlaps only a window that covers all of 11:00 to 12:00, and that window
    * blocks each of the three starts.
    *
+   * The run doubles after each failed test, and shrinks after each success, until a single end
+   * fits.
+   *
    * @param fits  tests a span. Its second argument is the first end after the run, or infinite if
-   *   there is none.
+   *   there is none. With it, a caller can ask whether busy nodes become free before that end.
    */
   findEnd(
     { from, until, likelyUntil = until }: Span,
@@ -159,9 +168,11 @@ export class NodeWindows<N extends WindowedNode> {
     const endAt = (i: number): Millis => ends[i] ?? Number.POSITIVE_INFINITY;
     // The run is `ends[first]` up to, but without, `ends[next]`.
     for (let first = 0, length = 1, trials = 0; first < ends.length; trials++) {
+      // The tests are used up. Try only the last end, although an earlier one might have fitted.
       if (trials === maxTrials) first = ends.length - 1;
       const next = Math.min(first + length, ends.length);
-      // The shared time goes from the last start of the run to the finish after its first start.
+      // Build the shared time. It begins at the last end of the run (12:00 in the example). It
+      // lasts until the job would finish if it were delayed to the first end (10:00 + 5 hours).
       const delayMs = endAt(first) - from;
       const span = {
         from: endAt(next - 1),

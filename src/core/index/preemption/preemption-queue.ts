@@ -14,6 +14,9 @@
 //   All such sets become due together, in a *round*. The caller skips the sets that cannot succeed,
 //   so a backlog costs little.
 //
+// The queue also keeps the due times of two special searches for gangs that lack members, because
+// the same changes make them due: `deadlockSearchAt` and `surplusSearch`.
+//
 // In this file, `M` is the type of an ask.
 
 import type { Order } from "../../base/order.js";
@@ -30,7 +33,7 @@ export interface Preemptor<M extends Preemptor<M>> {
   status: MemberStatus;
   /** The capacity that is kept for it, such as the node on which it has preempted; null: none. */
   readonly claim: { readonly madeAt: Millis } | null;
-  /** When its last search for victims failed; null: never. */
+  /** When it last sought victims and found none; null: never. */
   soughtAt: Millis | null;
   /** Its preemptor set, if it may preempt. */
   preemptorSet: PreemptorSet<M> | null;
@@ -89,7 +92,7 @@ interface DueSearch<M> {
   readonly ask: M;
 }
 
-/** The preemptor sets that have changed, and the applications whose place in their queue has. */
+/** The preemptor sets that have changed, and the applications that have moved in their queue. */
 interface Changes<M extends Preemptor<M>> {
   readonly sets: Set<PreemptorSet<M>>;
   readonly reranked: Set<M["app"]>;
@@ -154,13 +157,16 @@ export class PreemptionQueue<M extends Preemptor<M>> {
    * failed searches of every kind become due again.
    */
   recordChange(now: Millis): void {
-    // 1. The searches of preemptor sets. A time is reset to 0 once no set waits that would read it.
+    // 1. The searches of preemptor sets. With no set waiting for a round, forget the last round.
     if (this.awaitingRound.size === 0) this.retriedAt = 0;
+    // Only a set whose search has failed waits for a change. With no such set, forget the last one.
     if (this.awaitingRetry.size + this.awaitingRound.size === 0) this.changedAt = 0;
     else if (this.hasChanged) this.changedAt = now;
     // 2. The search for a deadlock.
     if (this.hasChanged) this.resumeDeadlockSearch(now);
-    // 3. The search among surplus members. It moves up to `pausedUntil`, its earliest allowed time.
+    // 3. The search among surplus members is planned for `dueAt`. A change brings it forward to
+    // `pausedUntil`, the end of the pause after the last search. If `search` is undefined, it is
+    // due already.
     const { surplusSearch: search } = this;
     if (this.hasChanged && search !== undefined && search.dueAt > search.pausedUntil)
       this.surplusSearch = Object.freeze({ ...search, dueAt: search.pausedUntil });
@@ -199,6 +205,7 @@ export class PreemptionQueue<M extends Preemptor<M>> {
     // The list is sorted by the time of the failed search, so its first set has the oldest.
     const soughtAt = this.awaitingRound.first?.soughtAt ?? Number.POSITIVE_INFINITY;
     const lastAt = Math.max(soughtAt, this.retriedAt);
+    // `lastAt <= changedAt` means that the cluster has changed since, so a retry may succeed.
     return lastAt <= this.changedAt ? this.retryAt(lastAt) : Number.POSITIVE_INFINITY;
   }
 
@@ -207,6 +214,7 @@ export class PreemptionQueue<M extends Preemptor<M>> {
    * later. The retry interval is not checked here.
    */
   mayRetry({ soughtAt }: M, now: Millis): boolean {
+    // Times are whole milliseconds, so `<= now - 1` means "before now".
     return soughtAt !== null && soughtAt <= Math.min(this.changedAt, now - 1);
   }
 
@@ -252,6 +260,8 @@ export class PreemptionQueue<M extends Preemptor<M>> {
     const change = (): void => {
       ask.soughtAt = at;
     };
+    // An ask in a set stays in it, and only the set moves to another list. An ask without a set is
+    // entered anew, so it joins one if it may preempt now.
     if (ask.preemptorSet === null) this.reindex(ask, change);
     else this.updateSet(ask.preemptorSet, change);
   }
@@ -276,10 +286,13 @@ export class PreemptionQueue<M extends Preemptor<M>> {
 
   /** Whether `due` lists the first ask of a set. */
   isDue({ first, entitledAt, soughtAt }: PreemptorSet<M>, now: Millis): boolean {
+    // The set is empty.
     if (first === undefined) return false;
+    // It is in `fresh`.
     if (soughtAt === null) return entitledAt <= now;
-    // Its search has failed. A round has a due time of its own, `roundAt`.
+    // It is in `awaitingRound`. `due` never lists these sets, which search together at `roundAt`.
     if (this.rules.retriesInRounds(first)) return false;
+    // It is in `awaitingRetry`, and needs both a change since its search and the retry interval.
     return soughtAt <= this.changedAt && this.retryAt(soughtAt) <= now;
   }
 
@@ -304,6 +317,7 @@ export class PreemptionQueue<M extends Preemptor<M>> {
     if (this.fresh.size + this.awaitingRetry.size === 0) return next;
     for (const searches of [this.firstSearches(now), this.retries()]) {
       for (const { at } of searches) {
+        // Each list is sorted by time, so its first entry after `now` is the only one that counts.
         if (at <= now) continue;
         next = Math.min(next, at);
         break;
@@ -314,7 +328,8 @@ export class PreemptionQueue<M extends Preemptor<M>> {
 
   /** Yields the sets that have not searched yet and become due after a time, the earliest first. */
   private *firstSearches(after: Millis): Generator<DueSearch<M>> {
-    // No set has so high an arrival number, so the list starts behind all that are due at `after`.
+    // `from` starts at a position in the order (entitledAt, arrival). The largest possible arrival
+    // puts that position behind all sets that become due exactly at `after`.
     for (const { first, entitledAt } of this.fresh.from({
       entitledAt: after,
       arrival: Number.MAX_VALUE,
@@ -341,7 +356,8 @@ export class PreemptionQueue<M extends Preemptor<M>> {
    */
   private *retries(): Generator<DueSearch<M>> {
     for (const { first, soughtAt } of this.awaitingRetry) {
-      // From the first set that searched after the last change on, none has seen a change.
+      // This set searched after the last change. So did all behind it, as the list is sorted by the
+      // time of the search. The first two tests only narrow the types.
       if (first === undefined || soughtAt === null || soughtAt > this.changedAt) return;
       yield { at: this.retryAt(soughtAt), ask: first };
     }
@@ -361,13 +377,14 @@ export class PreemptionQueue<M extends Preemptor<M>> {
    */
   private updateSet(preemptorSet: PreemptorSet<M>, change: () => void): void {
     this.changes?.sets.add(preemptorSet);
-    // Take the set out while it has its old sort keys. Only after a failed search can it be in
-    // `classes`.
+    // 1. Take the set out of its list, which can only find it by its old sort keys. A set whose
+    // search has failed may also be in `classes`, which groups the sets that wait for a round.
     if (preemptorSet.asks.size > 0) this.listOf(preemptorSet).remove(preemptorSet);
     if (preemptorSet.soughtAt !== null) this.classes.delete(preemptorSet);
+    // 2. Apply the change, and copy the new keys from its first ask.
     change();
     preemptorSet.refresh();
-    // Put it back under its new keys.
+    // 3. Put it back under those keys.
     if (this.listOf(preemptorSet) === this.awaitingRound) this.classes.add(preemptorSet);
     if (preemptorSet.asks.size > 0) this.listOf(preemptorSet).insert(preemptorSet);
   }

@@ -7,6 +7,9 @@
 // Two sets share a class if they search for equal *demands*. A demand is the list of asks that must
 // start together, which is the minimum of a gang or a single ask.
 //
+// Some sets *cannot be compared*, because more than their demand decides their search, as for a job
+// that already has running pods. Each of these is alone in its class.
+//
 // Sets are classified lazily. A change only marks the application, and the next call of `list` or
 // `from` classifies its sets again.
 
@@ -27,8 +30,8 @@ export interface Classified {
    */
   readonly key: string | MemberEntry;
   /**
-   * The leaf queue under which `list` finds it. Null if it cannot be compared, or requires a
-   * particular node. It is then always listed.
+   * Its leaf queue, by which `list` skips all classes of a queue at once. Null means "never skip":
+   * the set cannot be compared, or requires a particular node.
    */
   readonly leaf: QueueEntry | null;
   /** The sort keys within a class: the application's place in its leaf, then the ask's arrival. */
@@ -57,6 +60,7 @@ export class PreemptorClasses {
 
   /** Adds a set whose search has failed. */
   add(set: PreemptorSet<MemberEntry>): void {
+    // Null: the set gets its class in the next `classifyChanged`.
     this.setsOf.set(set.app, (this.setsOf.get(set.app) ?? new Map()).set(set, null));
     this.changed.add(set.app);
   }
@@ -93,6 +97,7 @@ export class PreemptorClasses {
    */
   from(ask: MemberEntry): Iterable<Classified> {
     const entry = classify(ask);
+    // An ask that cannot be compared is its own key.
     if (entry.key === ask) return [];
     this.classifyChanged();
     return this.byKey.get(entry.key)?.from(entry) ?? [];
@@ -138,6 +143,8 @@ export class PreemptorClasses {
 function classify(ask: MemberEntry): Classified {
   const rank = must(ask.app.rank ?? undefined, "a pending application has a rank");
   const demand = findComparableDemand(ask);
+  // Without a comparable demand, `mayUseAnyNode` is undefined, so `leaf` is null, and the ask
+  // itself is the key.
   const mayUseAnyNode = demand?.asks.every(({ shape }) => shape.requiredNode === null);
   const leaf = mayUseAnyNode ? ask.app.queue : null;
   return { ask, leaf, rank, arrival: ask.shape.arrival, key: demand ? keyOf(demand) : ask };
@@ -149,16 +156,20 @@ function classify(ask: MemberEntry): Classified {
  */
 function findComparableDemand(ask: MemberEntry): Demand | undefined {
   const { app, shape, claim } = ask;
-  // The application already has capacity: running members or placeholders, asks that have preempted
-  // (`nominatedCount`), or capacity that is kept for members yet to come (`heldPlaces`).
+  // 1. Rule out an application that already has capacity, as an equal job without it starts from
+  // another position. That capacity may be running members or placeholders, what its asks have won
+  // by preemption (`nominatedCount`), or what is kept for members yet to come (`heldPlaces`).
   if (app.realCount + app.placeholderCount + app.nominatedCount > 0 || app.heldPlaces !== null)
     return undefined;
-  // Capacity is kept for the ask itself (`claim`), or its gang has nested or optional groups
-  // (`tree`), or the gang waits in a line of unstarted gangs that start in order (`usesStartGate`).
+  // 2. Rule out three more cases that the demand does not show:
+  // - `claim`: capacity is kept for the ask itself, such as a reserved node.
+  // - `tree`: its gang has nested or optional groups, so it may start with other sets of asks.
+  // - `usesStartGate`: its gang waits in a line of unstarted gangs that must start in order.
   if (claim !== null || app.gangState?.tree || usesStartGate(app)) return undefined;
   const { placeholder, taskGroupName: group } = shape;
-  // The demand is that of the gang, if one is ready to start. Otherwise it is that of the ask, if
-  // the ask may be placed alone (`placement`). `fresh` says that the ask has no claim.
+  // 3. Take the demand of the gang, if it has all the asks that it needs to start. Otherwise take
+  // that of the ask, if it may be placed alone, for which `eligibilityOf` answers "placement". The
+  // status "fresh" tells that function that the ask has no claim, as step 2 has made sure.
   const eligibility = eligibilityOf({ app, placeholder, group, reservationStatus: "fresh" });
   return findGangDemand(app) ?? (eligibility === "placement" ? demandOfAsk(ask) : undefined);
 }
@@ -166,9 +177,10 @@ function findComparableDemand(ask: MemberEntry): Demand | undefined {
 /** Builds the key of a class, from everything that must be equal for two searches to end alike. */
 function keyOf(demand: Demand): string {
   const { app, asks, priority, isGang, key } = demand;
-  // `priority` is the highest among the demand's asks.
+  // `priority` is the highest among the demand's asks. The key has the lowest too.
   const lowest = asks.reduce((least, { shape }) => Math.min(least, shape.priority), priority);
-  // A confined ask may only run within the guarantee of its queue.
+  // A confined ask may only run within the guarantee of its queue, because it is never preempted.
+  // The key lists which asks are confined, or has "" in the usual case that none is.
   const confined = asks.some(isConfined) ? asks.map(isConfined) : "";
   // `tier` tells whether the application repairs a gang, or adds members above its minimum.
   const rights = `${lowest} ${priority} ${mayPreemptOthers(demand)} ${confined} ${app.rank?.tier}`;

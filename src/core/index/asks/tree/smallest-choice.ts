@@ -32,23 +32,27 @@ export class Chooser {
   /** The children of each group in the order in which they are left out. */
   private readonly largestFirst = new Map<GroupNode, readonly GroupNode[]>();
 
+  /**
+   * Decides the order in which groups are left out. Asks need several resource types, so their size
+   * is first reduced to one number, their *weight*.
+   */
   constructor(
     readonly tree: GroupTree,
     readonly subgang: GroupNode,
   ) {
     this.nodes = subgang.listSubtree();
-    // To leave out the largest groups first, each group needs a weight. `totals` is what all asks
-    // of the subgang need together, by resource type.
+    // 1. Add up what all asks of the subgang need, by resource type.
     const totals: Amounts = [];
     for (const { asks } of this.nodes) for (const { size } of asks) addTo(totals, size);
-    // An ask weighs its largest fraction of these totals: with 8 of 32 GPUs and 1 of 100 CPUs, it
-    // weighs 0.25. An ask with a nomination has preempted, and capacity is already kept for it. It
-    // weighs nothing, so that it tends to stay in the choice.
+    // 2. An ask weighs its largest fraction of these totals: with 8 of 32 GPUs and 1 of 100 CPUs,
+    // it weighs 0.25. An ask with a nomination has preempted, and capacity is already kept for it.
+    // It weighs nothing, so that it tends to stay in the choice.
     const weightOf = ({ size, claim }: MemberEntry): number =>
       claim?.kind === "nomination"
         ? 0
         : Math.max(0, ...size.types.map((type, i) => (size.amounts[i] ?? 0) / (totals[type] || 1)));
-    // A group weighs the least that it takes to satisfy it.
+    // 3. A group weighs the least that it takes to satisfy it. That is infinite if it has too few
+    // asks, so such a group is left out first.
     const weights = this.listLeast(weightOf, (node) => node.available);
     for (const node of this.nodes) {
       // Two infinite weights give NaN, which counts as a tie.
@@ -64,8 +68,9 @@ export class Chooser {
    *
    * @param limitOf  how many asks a group may contribute; by default, all that could add a member
    * @param twinOf  returns a group's *twin*, an equal sibling that was declared before it, if any.
-   *   With three equal replicas, choosing the second alone is no different from choosing the first.
-   *   So a group never goes ahead of its twin, and the caller does not try the same thing twice.
+   *   Take the equal replicas a and b, where a is the twin of b. If a does not fit the nodes, the
+   *   caller lowers its limit. Choosing b instead would fail in the same way. So a limit on a also
+   *   holds b back.
    * @returns undefined if no choice within the limits satisfies the subgang
    */
   choose(
@@ -75,10 +80,12 @@ export class Chooser {
     const draft = new Draft(this.tree, this.subgang);
     // 1. Give each group as many asks as it may have. A twin is filled before the later sibling.
     const fill = (node: GroupNode): void => {
+      // The siblings of the subgang are not part of this choice, so it has no twin here.
       const twin = node === this.subgang ? undefined : twinOf?.(node);
       // If the limits leave the twin unsatisfied, this group and its descendants get nothing.
       if (twin !== undefined && !draft.tallies.isSatisfied(twin)) return;
-      // A group without children gets no more asks than its twin.
+      // A group that has a twin and no children gets at most as many asks as that twin got. Any
+      // other group may use all its available asks.
       const most =
         twin === undefined || node.children.length > 0 ? node.available : draft.get(twin);
       draft.set(node, Math.min(node.available, most, limitOf(node)));
@@ -114,11 +121,13 @@ export class Chooser {
     // Children come before their parents here.
     for (const node of [...this.nodes].reverse()) {
       const { children, missing, minGroups } = node;
+      // The weights of the asks that the group may use, and the bounds of its children.
       const own = node.asks.slice(0, limitOf(node)).map(weightOf);
       const ofChildren = children.map((child) => least.get(child) ?? 0);
       // 1. The bound from `minMember` and `minGroups`: the asks for the group's own missing
       // members, and its lightest children.
       const parts = [...own.slice(0, missing), ...ofChildren.sort(byValue).slice(0, minGroups)];
+      // Fewer parts than needed means that the group has too few asks or too few children.
       const byParts =
         parts.length < missing + minGroups ? impossible : parts.reduce((a, b) => a + b, 0);
       // 2. The bound from `minTotalMembers`: each member that the subtree lacks for it weighs at
@@ -199,6 +208,7 @@ class Draft {
    */
   dropSurplus(node: GroupNode): void {
     const most = this.get(node);
+    // Count upwards, and keep the first number that is enough. `most`, the present one, always is.
     for (let count = node.missing; count <= most; count++) {
       this.set(node, count);
       if (this.isSatisfiedFrom(node)) return;
