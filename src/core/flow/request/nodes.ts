@@ -80,6 +80,7 @@ export function applyNode(view: View, request: NodeRequest): void {
  */
 function createNode(view: View, request: NodeRequest): void {
   const partition = partitionFor(view, request.partitionName);
+  // A result with a `code` is a refusal, and not a partition.
   if ("code" in partition) return emitRejectedNode(view, request, partition);
   const refused = refuseNode(view, partition, request);
   if (refused !== undefined) return emitRejectedNode(view, request, refused);
@@ -91,7 +92,8 @@ export function acceptNode(view: View, partition: PartitionEntry, request: NodeR
   const { nodeID, action, existingAllocations = [] } = request;
   const total = copyOf(request.schedulableResource ?? noResources);
   const attributes = keepTags(request.attributes);
-  // Allocations of other schedulers are among the existing ones, which are added last.
+  // `foreign` is for the pods of other schedulers. It starts empty, and `recoverAll` below adds
+  // them together with the other existing allocations.
   const foreign = emptyTable<Resources>();
   // With CREATE_DRAIN, the node starts drained.
   const schedulable = action === "CREATE";
@@ -145,16 +147,18 @@ function updateNode(
   const reason = (why: Refusal): string => reasonFor(`node ${node.id}`, why);
   const refused = refuseWindows(partition, request);
   if (refused !== undefined) return ignore(view, request, "INVALID_WINDOW", reason(refused));
+  // Find out what would change. `keepWindows` gives the windows in the form that the node stores.
   const { schedulableResource: total = node.capacity, windows } = request;
   const hasNewWindows =
     windows !== undefined && !isSameData(keepWindows(windows, view.now), node.windows);
   const isResized = !isSame(node.capacity, total);
-  // Profiles that follow YuniKorn ignore the attributes of an update.
+  // Undefined: the attributes stay. Profiles that follow YuniKorn ignore those of an update.
   const attributes = partition.choices.updatesAttributes
     ? findNewAttributes(node, request)
     : undefined;
   if (!isResized && !hasNewWindows && attributes === undefined)
     return ignore(view, request, "NO_CHANGE");
+  // The capacity must not be negative, too large to count exactly, or of too many types.
   if (hasNegative(total))
     return ignore(view, request, "NEGATIVE_RESOURCES", reason(negativeCapacity(total)));
   if (!areExact(total)) return ignore(view, request, "QUANTITY_OVERFLOW", reason(inexact(total)));

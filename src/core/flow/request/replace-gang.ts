@@ -56,8 +56,8 @@ export function replaceGang(
   const staysUndeclared = (app.submission.gang ?? submission.gang) === undefined;
   const isRegrouped =
     moves.size > 0 || topologyTextOf(app.submission.gang) !== topologyTextOf(submission.gang);
-  // The keys of the running members that the old minimum needs, for `keepFormerMinimum`. A gang
-  // that is still growing from an earlier update keeps the list from before that one.
+  // Note which running members the old minimum needs, so that a growing gang does not evict them
+  // (see `keepFormerMinimum`). If an earlier update has left such a list, that one still applies.
   const formerlyNeeded = old?.formerMinimum ?? listNeeded(app);
   endSplitReplacements(moves);
   // The declaration is withdrawn, so the application no longer waits or degrades as a gang.
@@ -70,7 +70,8 @@ export function replaceGang(
     app.submission = submission;
     for (const [member, name] of moves) moveToGroup(member, name);
     if (staysUndeclared) return;
-    // The declaration replaces the announced size of the placeholders, and the wait for their asks.
+    // The application may have announced placeholders of a total size, and have a timer that waits
+    // for their asks. The declaration replaces both.
     dropAnnouncedSize(view, app);
     clearTimer(partition, "asks", submission.id);
     app.gangState = newGangState(view.names, app);
@@ -80,12 +81,13 @@ export function replaceGang(
   keepFormerMinimum(app, formerlyNeeded);
   // Step 3.
   endInvalidClaims(app, isRegrouped);
-  // The rest drops cached answers. `emptyCluster` caches what would fit the empty cluster. For a
-  // tree, a gang whose task groups are nested, it does so by application and not by size.
+  // The rest drops cached answers. `emptyCluster` caches what would fit the empty cluster. Most of
+  // its answers are stored by size, and stay true. Those for a tree (a gang with nested task
+  // groups) are stored by application, so they are outdated now.
   if (app.gangState?.tree !== undefined) partition.emptyCluster = null;
   app.gangState?.markChanged();
-  // The new declaration may turn its members into victims, so failed searches for victims run
-  // again.
+  // A lower minimum, for example, may let other jobs preempt some of the members. So the failed
+  // searches for victims run again, those of the whole partition and the gang's own.
   retryUnitSearches(partition);
   retryUnitSearches(app);
   markVictimsChanged(app, "order");
@@ -100,7 +102,8 @@ function endSplitReplacements(moves: Moves): void {
   const groupOf = (member: MemberEntry): string | null | undefined =>
     moves.has(member) ? moves.get(member) : member.shape.taskGroupName;
   for (const member of moves.keys()) {
-    // The ask has the claim in `claim`. Its placeholder, one of `releases`, in `releasedFor`.
+    // The moved member may be either side of a replacement. An ask has the claim in `claim`, and a
+    // placeholder has it in `releasedFor`. The claim lists its placeholders in `releases`.
     const claim = member.claim ?? member.releasedFor;
     if (claim?.kind !== "replacement") continue;
     if (claim.releases.some((each) => groupOf(each) !== groupOf(claim.ask))) endClaim(claim);
@@ -128,8 +131,8 @@ function carryOver(view: View, app: ApplicationEntry, old: GangState, before: Su
   const { gangState: gang } = app;
   if (gang === null) return;
   gang.lostTo = old.lostTo;
-  // `lostTo` is the cause of a loss, or null. A gang that only waited for added members
-  // (`growsTogether`), and has lost none, has used no grace period.
+  // The grace period counts from `degradedSince`, and normally goes on. But a gang that only waited
+  // for added members (`growsTogether`), and has lost none (`lostTo` is null), has used none of it.
   gang.degradedSince = before.gang?.growsTogether && old.lostTo === null ? null : old.degradedSince;
   gang.startedAt = old.startedAt;
   // In a tree, each task group has a record of its own, which is copied by name.
@@ -139,11 +142,12 @@ function carryOver(view: View, app: ApplicationEntry, old: GangState, before: Su
     if (group !== undefined) group.hasLost = hasLost;
   }
   trackDegradation(view, app);
+  // Now free the places that are held for lost members, in each group whose minimum has fallen.
   const byGroup = Map.groupBy(heldPlacesOf(app, "replacement"), ({ shape }) => shape.taskGroupName);
   for (const [name, places] of byGroup) {
-    // The minimum in force may exceed the declared one. For example, a group declares 1, and three
-    // more members join within the gang's `minResources`, which makes it 4. They will raise the new
-    // minimum too, so declaring 1 again lowers nothing. The new minimum must be below both.
+    // The new minimum must be below the old one in force, and also below the old declared one. The
+    // two can differ. A group declares 1, and three more members join within the gang's
+    // `minResources`, so 4 is in force. An update that declares 1 again has lowered nothing.
     const declared = before.gang?.taskGroups.find((each) => each.name === name)?.minMember;
     const isLowered =
       gang.minimumOf(name) < Math.min(old.minimumOf(name), declared ?? Number.POSITIVE_INFINITY);
@@ -172,8 +176,8 @@ function listNeeded({ gangState: gang, members }: ApplicationEntry): readonly st
 function keepFormerMinimum(app: ApplicationEntry, former: readonly string[]): void {
   if (!app.gangState?.isGrowing) return;
   const needed = new Set(listNeeded(app));
-  // Under a `minTotalMembers` (`hasTotals`), the new members themselves may make running ones
-  // surplus, so none is sure to stay needed.
+  // A tree may need a number of members in total, from any of its groups (`hasTotals`). New members
+  // can then take the place of running ones in that total, so none is sure to stay needed.
   const staysNeeded = !app.gangState.tree?.hasTotals && former.every((key) => needed.has(key));
   app.gangState.formerMinimum = staysNeeded ? undefined : former;
 }
@@ -187,8 +191,8 @@ function endInvalidClaims(app: ApplicationEntry, isRegrouped: boolean): void {
   const { gangState: gang, members } = app;
   if (gang === null) return;
   // 1. An ask may have taken a whole node for itself (`closesNode`). That is of no use if the asks
-  // must now start together, or under a topology request (`scopes`), or as a tree. An ask that can
-  // only run on that node keeps it.
+  // must now start together, or under a topology request (the gang then has `scopes`), or as a
+  // tree. An ask that can only run on that node (`requiredNode`) keeps it.
   if (gang.needsAllOrNothing || gang.scopes || gang.tree) {
     for (const { claim, shape } of members.values())
       if (claim !== null && closesNode(claim) && shape.requiredNode === null) endClaim(claim);
@@ -198,7 +202,8 @@ function endInvalidClaims(app: ApplicationEntry, isRegrouped: boolean): void {
   // for other racks or zones.
   if (isRegrouped && gang.scopes !== undefined) return endNominations(members.values());
   // 3. Only the asks that the gang now needs in order to start (its demand) keep their nominations.
-  // Those of a tree are checked elsewhere, after every change.
+  // A tree is left alone, because its nominations are checked elsewhere, after every change. So is
+  // a gang that has no demand now.
   const demand = gang.tree === undefined ? findGangDemand(app) : undefined;
   if (demand === undefined) return;
   const needed = new Set(demand.asks);
