@@ -143,7 +143,7 @@ class DeviceFilter {
     // Case 1: the tentative pods of all nodes choose before this pod.
     if (this.dependsOnOtherNodes) return this.planEverywhere().tryPods([pod], node, isFreed, held);
     // Otherwise only this node matters: its other tentative pods, and the nominees, which are pods
-    // that wait for victims of a preemption there. Case 2: it has neither.
+    // that ganger's previous leader has nominated to it. Case 2: it has neither.
     const others = this.othersOn(site);
     const nominees = this.nomineesBeside(others, site);
     if (others.length + nominees.length === 0)
