@@ -45,7 +45,7 @@ export function retry(job: JobController, attempt: Attempt, failure: string): vo
   const failures = job.progress.failures + 1;
   job.update({ failures });
   const what = `member ${indexOf(key)} failed on ${machine}: ${failure}`;
-  // A lost machine can revoke this failure only if the whole job may then restart.
+  // If this failure stops the job, a lost machine can revoke it only if the whole job may restart.
   const isProvisional = isRetryable && mayRestartWhole(job);
   // 1. Without a retry, the job fails.
   if (failures > retries || !isRetryable) {
