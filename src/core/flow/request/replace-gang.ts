@@ -87,7 +87,8 @@ export function replaceGang(
   if (app.gangState?.tree !== undefined) partition.emptyCluster = null;
   app.gangState?.markChanged();
   // A lower minimum, for example, may let other jobs preempt some of the members. So the failed
-  // searches for victims run again, those of the whole partition and the gang's own.
+  // searches for victims run again. The first call does that if the profile preempts by gang, and
+  // the second also if only this application is a declared gang.
   retryUnitSearches(partition);
   retryUnitSearches(app);
   markVictimsChanged(app, "order");

@@ -77,8 +77,8 @@ export function variantIn(demand: Demand, flavor: string | undefined): Demand {
  */
 export function fixedFlavorsOf({ gangState, heldPlaces }: ApplicationEntry): string[] {
   if (gangState === null) return [];
-  // 1. `gangState.flavors` has the flavors of the members that run, or have preempted. It leaves
-  // out members with their own flavor, because these do not bind the gang.
+  // 1. `gangState.flavors` has the flavors of the members that run, or have a node kept for them.
+  // It leaves out members with their own flavor, because these do not bind the gang.
   const fixed = [...(gangState.flavors?.keys() ?? [])];
   // 2. A *held place* is capacity that is kept on a node for a member that has not asked yet. A
   // place that has a flavor binds the gang in two cases: it is kept for the gang's remainder, or it
@@ -163,7 +163,7 @@ export function standIn(original: MemberEntry, flavor: string): MemberEntry {
     app.partition.flavors.sizeIn(size, ownFlavorOf(shape) ?? flavor),
   );
   ask.status = status;
-  // Node filters see `asked`, so they get the same object for both.
+  // `asked` is the cached view for node filters. If the original has one, both share it.
   ask.asked = original.asked;
   ask.standsIn = { original, flavor };
   return ask;

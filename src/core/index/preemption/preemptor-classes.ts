@@ -4,8 +4,8 @@
 // jobs of one leaf queue that each need 8 GPUs at the same priority form one class.
 //
 // What is classified is a *preemptor set*: the equivalent pending asks (pods) of one application.
-// Two sets share a class if they search for equal *demands*. A demand is the list of asks that must
-// start together, which is the minimum of a gang or a single ask.
+// Two sets of a leaf share a class if they search for equal *demands*, with equal rights and
+// limits. A demand is the list of asks that must start together: a gang's minimum, or a single ask.
 //
 // Some sets *cannot be compared*, because more than their demand decides their search, as for a job
 // that already has running pods. Each of these is alone in its class.
