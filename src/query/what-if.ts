@@ -76,8 +76,9 @@ export function whatIf(
   // The change as a list of requests. A new configuration is a request too, and comes first.
   const change = config === undefined ? requests : [configureTo(state, config), ...requests];
   // Runs one side with the requests `sent`, and passes its journal and final state to `read`.
-  // Queries on a state need its index, a cache that is costly to build. `tryCall` borrows that of
-  // `state` and gives it back afterwards, so queries on the final state must run inside `read`.
+  // Queries on a state need its index, a cache that is costly to build. `tryCall` may lend that of
+  // `state` to the final state until `read` returns, so queries are cheapest inside `read`. A later
+  // one, as in `withBacklog` below, is still correct, but may have to build a new index.
   const runSide = <Answer>(sent: readonly Request[], read: (side: Side) => Answer): Answer => {
     const journal = new Journal();
     if (advanceBy !== undefined)
