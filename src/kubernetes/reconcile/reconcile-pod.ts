@@ -35,11 +35,13 @@ import { warnOfStraySettings } from "./reports/stray-warnings.js";
  */
 export function reconcilePod(book: ClusterBook, pod: Pod): readonly Request[] {
   const { facts } = pod;
+  // 1. Do the side jobs: review the pod's node, connect a placeholder pod, and give warnings.
   if (facts.nodeName !== null) book.dirty.nodes.add(nodeOf(book, facts.nodeName));
   if (facts.isPlaceholder && !facts.hasEnded) adoptOrDelete(book, pod);
   // Warn of settings that have no effect, if the pod is pending or has changed. A bound pod that is
   // seen for the first time has `sent === facts`, so a failover does not repeat its warnings.
   if (facts.nodeName === null || pod.sent !== facts) warnOfStraySettings(book, pod);
+  // 2. Decide how the core should know the pod.
   const desired = desiredState(book, pod);
   // The core places nothing on a cordoned node, but a pod may tolerate the cordon. While such a pod
   // is pending, the cordoned nodes are sent again as open. A privileged DaemonSet pod, which is
@@ -50,6 +52,7 @@ export function reconcilePod(book: ClusterBook, pod: Pod): readonly Request[] {
   // `book.edits` is set while the scheduler is recorded for replay. The recording needs the edits
   // of a bound pod's labels, although the core gets no request for them.
   if (book.edits && "nodeName" in desired && !isAlike(pod.sent, facts)) book.edits.addPod(pod);
+  // 3. Compute the requests, and record what the core knows once it has them.
   const requests = differenceTo(book, pod, desired);
   pod.isStale = false;
   // A pod is resized after the core has placed it (`inCore` has a node), but before it is bound (it
@@ -71,10 +74,11 @@ function adoptOrDelete(book: ClusterBook, pod: Pod): void {
   const { application: app, facts } = pod;
   if (app === null || pod.releaseType !== null) return;
   const slot = app.submission?.placeholders?.get(facts.name);
-  // A tenant could copy the name and the marker of a placeholder pod. A slot has a `nodeName` from
-  // its placement until its pod appears. A pending pod for such a slot cannot be ganger's in two
-  // cases: a virtual slot never gets a pod, and with the setting `startGate: "fit"`, ganger creates
-  // the pod directly on its node.
+  // `slot.nodeName` is set only from the slot's placement until its pod appears, so it means "this
+  // slot awaits its pod". A tenant could take that slot with a pod that copies the placeholder's
+  // name and marker. An unbound pod is certainly such a copy in two cases. A virtual slot exists
+  // only in the core, and never gets a pod. And with the setting `startGate: "fit"`, ganger creates
+  // the pod already bound to its node.
   const isForged =
     slot?.nodeName !== undefined &&
     facts.nodeName === null &&
@@ -168,9 +172,10 @@ function differenceTo(book: ClusterBook, pod: Pod, desired: InCore): readonly Re
       if (inCore.as === "nothing") return [ask(book, pod)];
       // The core does not update the flavors (kinds of node) of an ask, so the ask is replaced.
       if (hasStaleFlavors(book, pod)) return [release(pod), ask(book, pod)];
-      // Nor does it update the preemption policy. Before a failover, ganger may have evicted
-      // victims for this pod, which `book.nominated` then lists. The pod may not preempt again
-      // until they are gone or overdue. At that moment it is marked stale, and its ask is replaced.
+      // Before a failover, ganger had evicted victims for this pod, which `book.nominated` then
+      // lists. Its ask forbids further preemption until the victims are gone or overdue. At that
+      // moment the pod is marked stale. The core cannot update that policy either, so the ask is
+      // replaced.
       if (pod.isStale && book.nominated.get(facts.nominatedNodeName ?? "").has(pod))
         return [release(pod), ask(book, pod)];
       // Any other change is an update. A pod is stale if, for example, its volumes have changed.
@@ -180,6 +185,7 @@ function differenceTo(book: ClusterBook, pod: Pod, desired: InCore): readonly Re
       const isElsewhere = inCore.as === "allocation" && inCore.nodeName !== desired.nodeName;
       // A terminating member no longer counts for its gang, so the core must hear of it.
       const isStopping = facts.isLeaving && !sent.isLeaving && pod.application?.isGang;
+      // The core knows the pod on this node, and nothing that matters has changed.
       if (inCore.as === "allocation" && !isElsewhere && isSameSize && !isStopping) return [];
       const report = allocation(book, pod, desired.nodeName);
       return isElsewhere ? [release(pod), report] : [report];

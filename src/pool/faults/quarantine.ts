@@ -119,26 +119,30 @@ export class Quarantine {
       this.recordWork(attempt, failure === null);
       return undefined;
     }
-    // 2. Ignore a failure that says too little. One that was not quick counts only if some of its
-    //    hardware is suspect or quarantined already.
+    // 2. Ignore a failure that says too little. One that was not quick (`isLate`) counts only if
+    // some of its hardware is suspect or quarantined already, which `pauses` above 0 means.
     const isLate = ranMs >= quickFailureMs && !this.failing.of(attempt).some((it) => it.pauses);
-    // Also ignore a machine that is closed for another reason than its quarantine, and a device
-    // that a process outside the pool has occupied, which explains the failure.
+    // Also ignore a failure on a machine that takes no work (not `isOpen`), unless its own
+    // quarantine has closed it. And ignore one on a device that a process outside the pool has
+    // occupied, because that explains the failure.
     const isOpen = partition()?.nodes.get(machine)?.schedulable || this.machines.has(machine);
     if (isLate || !isOpen || withheld.isOccupied(attempt)) return undefined;
+    // Remember the last two jobs that have failed on this machine, for `preference`.
     const jobs = new Set(this.failedJobs.get(machine)).add(spec.number);
     this.failedJobs.set(machine, [...jobs].slice(-2));
-    // 3. Record the failure on each of the attempt's devices, and let `bar` bar the sweep where
-    //    that is called for. `tried` is the hardware on which this attempt was a trial. `before`
-    //    has, by hardware, the member's previous failure there.
+    // 3. Record the failure on each of the attempt's devices. `before` has, by hardware, the
+    // member's previous failure there. `bar` is no mere test: it bars the sweep where that is
+    // called for, and returns whether the attempt was a trial there. `tried` is the hardware on
+    // which it was.
     const before = this.failing.failuresOf(attempt);
     const tried = this.failing
       .recordFailure(attempt, failure)
       .filter((it) => this.bar(it, attempt));
     this.publish(machine);
-    // 4. Excuse the failed trial, unless the previous failure of this member on that hardware was
-    //    excused too: otherwise a job might never end. Without a previous failure, the lookup falls
-    //    back to `attempt`, which is not in `failedTrials` yet, and so is excused.
+    // 4. *Excuse* the failed trial, so that it uses no retry. `failedTrials` has the excused
+    // attempts. A member is never excused twice in a row on the same hardware, or a job with a bug
+    // might never end. Without a previous failure, the lookup falls back to `attempt`, which is not
+    // in the set yet, and so is excused.
     const hardware = tried.find((it) => !this.failedTrials.has(before.get(it) ?? attempt));
     if (hardware) this.failedTrials.add(attempt);
     return hardware;
@@ -149,6 +153,7 @@ export class Quarantine {
    * other hardware will become free, so no job is left waiting for any.
    */
   review(): void {
+    // The hardware that is suspect or quarantined.
     const restricted = [...this.failing.byName.values()].filter(({ pauses }) => pauses > 0);
     if (this.isClosed || restricted.length === 0) return;
     const isIdle = this.context.partition()?.allocationCount === 0;
@@ -156,16 +161,17 @@ export class Quarantine {
     //    to avoid, or cannot do without.
     for (const sweep of this.sweeps) {
       sweep.review(() => this.running);
-      // A bar lasts while the sweep has an active job (`goesOnWith`). It also lasts through the
+      // A bar goes on while the sweep has an active job (`goesOnWith`). It also goes on during the
       // first pause of any of its hardware (`isNew`), because more of the sweep's jobs may be
-      // arriving.
+      // arriving. It ends if the pool is idle, or if no hardware is left in `places`.
       const isNew = [...sweep.places.keys()].some(
         (it) => it.pauses === 1 && it.pause?.isDue === false,
       );
       const goesOn = isNew || this.someJob((it) => sweep.goesOnWith(it));
       if (isIdle || !goesOn || sweep.places.size === 0) this.sweeps.delete(sweep);
     }
-    // 2. End the pauses. Hardware from which no sweep is barred any more is no longer suspect.
+    // 2. End the pauses. Hardware from which no sweep is barred any more is no longer suspect,
+    // which `pauses = 0` records.
     for (const hardware of restricted) {
       if (!hardware.isQuarantined && this.sweepsBarredFrom(hardware).length === 0)
         hardware.pauses = 0;
@@ -231,6 +237,7 @@ export class Quarantine {
     if (!sweep.places.has(hardware)) sweep.places.set(hardware, attempt);
     sweep.review(() => this.running);
     if (hardware.isQuarantined || sweep.places.has(hardware)) this.startPause(hardware);
+    // The review has removed the bar, so the failure is put down to the job.
     if (!sweep.places.has(hardware)) return false;
     // 4. For a newly barred sweep, send its waiting asks again, with the tag that keeps them off.
     if (!this.sweeps.has(sweep)) {
@@ -301,6 +308,7 @@ export class Quarantine {
     if (hardware.pause) return;
     const { name, pauses, isQuarantined, error } = hardware;
     const minutes = isQuarantined ? Math.min(2 ** (pauses - 1), 30) : 1;
+    // The timer only marks the pause as due. `review` decides when it ends and the trial begins.
     const cancel = this.context.timers.after(pauses === 0 ? 10_000 : minutes * 60_000, () => {
       hardware.pause = { cancel, isDue: true };
       this.review();

@@ -236,11 +236,13 @@ function explain(job: JobController): string | undefined {
     const closed = context.outOfService().join("; ");
     if (closed && needsClosedCapacity(job))
       return `It ${needsClosedText} (${closed}). To unblock it, resume those machines or free those devices.`;
+    // With a doubt, `renderWhy` returns the text of that doubt.
     const doubt = findDoubt(job) && `It is ${renderWhy(job)}`;
     const reason = context.explain(spec.id);
     const start = context.startOf(spec.id);
     const forecast = start && renderForecast(start, context.timers.now());
     return (
+      // Without a reason from the scheduler, there is no explanation.
       reason &&
       [reason, closed && `Some capacity is out of service (${closed}).`, forecast, doubt]
         .filter(Boolean)

@@ -87,6 +87,7 @@ export class ScaleUps {
    */
   readonly isWithdrawn: IsWithdrawn = (id, flavor) => {
     const { retryAt, failedFlavors = [] } = this.attempts.get(id) ?? {};
+    // "" stands for a demand without a flavor.
     return retryAt !== undefined || failedFlavors.includes(flavor ?? "");
   };
 
@@ -152,6 +153,7 @@ export class ScaleUps {
       const pod = this.shim.book.pods.get(each.uid);
       // The attempt's reason applies only to a pod that is pending in the core (an "ask").
       const cause = pod?.inCore.as === "ask" && this.causes.get(pod.facts.applicationID);
+      // Why the gang has no buffer, if that is so, and the pod lacks a node.
       const note = pod && each.wantsNode && this.fallbacks.get(pod.facts.applicationID);
       if (!cause) return note ? { ...each, sentence: `${each.sentence}; ${note}` } : each;
       // A reason of the kind `never` says that the pod can never run. That is true only of the
@@ -178,7 +180,11 @@ export class ScaleUps {
     const app = applications.get(id);
     if (!canScaleUp || app === undefined) return true;
     const { withdrawAt = Infinity } = this.attempts.get(id) ?? {};
+    // The application is not in the core ("open"), although its request is long overdue. Without a
+    // request, the deadline is Infinity, and this never applies.
     if (app.state !== "open" && this.now >= withdrawAt + unsubmittedGraceMs) return true;
+    // An attempt stores how many members had nodes at its beginning. Another number means that
+    // members have started or ended since, so the attempt no longer describes what the gang lacks.
     const allocated = partition?.applications.get(id)?.allocations.size ?? 0;
     const isPending = findFirst(app, ({ nodeName }) => nodeName === null) !== undefined;
     return !isPending || allocated !== this.attempts.get(id)?.allocated;
@@ -195,8 +201,8 @@ export class ScaleUps {
     isBinding: boolean,
   ): readonly Buffer[] {
     const { book } = this.shim;
-    // `places` are its held places and podless placeholders, and `placed` its pods that await
-    // binding.
+    // Two lists with similar names: `places` are its held places and its placeholders without pods,
+    // and `placed` are its pods that have a node but await their binding.
     const { demands = [], holdsPlaces, places = [], placed = [] } = needs ?? {};
     // Most applications need no nodes and have no capacity to keep.
     const isConcerned = demands.length > 0 || holdsPlaces || app.submission?.placeholders?.size;
@@ -223,6 +229,7 @@ export class ScaleUps {
     // If the backoff is over, clear it, so that the next plan sees the application's demand again.
     if (this.now >= (attempt.retryAt ?? Infinity)) attempt.retryAt = undefined;
     const buffers = toBuffers(app.id, [...pods, ...keepers], book.settings);
+    // An attempt survives a failover only in a buffer, so there must be one even during a backoff.
     if (buffers.length === 0) buffers.push(...emptyBufferOf(app, book.settings));
     return buffers.map((each) => ({ ...each, attempt }));
   }
@@ -241,10 +248,12 @@ export class ScaleUps {
     // latter happens after a failover, when a gang first waits briefly for its missing members.
     if (known?.retryAt !== undefined || state !== "open") return known;
     if (demand === undefined) {
-      // The request ends. An attempt that has never timed out is dropped. One that has is kept, so
-      // that its next backoff is longer. If it has failed flavors, the demand may be missing only
-      // because all have failed. So they are cleared, and a backoff that ends at once (`retryAt` is
-      // now) lets the next plan begin with the first flavor again.
+      // More nodes would not help, so the request ends.
+      // - An attempt that has never timed out (no `failures`) is dropped.
+      // - One that has timed out is kept, so that its next backoff is longer.
+      // - If flavors have failed, the demand may be missing only because none is left to try. So
+      //   they are cleared. A backoff that ends at once (`retryAt` is now) then lets the next plan
+      //   begin with the first flavor again.
       const retryAt = known?.failedFlavors.length ? this.now : undefined;
       if (known?.failures)
         Object.assign(known, { retryAt, withdrawAt: undefined, failedFlavors: [] });
@@ -261,6 +270,7 @@ export class ScaleUps {
       keptSince: [],
     };
     this.attempts.set(id, attempt);
+    // Begin a request unless one is running, and withdraw one whose time is up.
     attempt.withdrawAt ??= this.now + this.timeoutMs;
     if (this.now >= attempt.withdrawAt) this.timeOut(attempt, demand);
     return attempt;
@@ -273,14 +283,17 @@ export class ScaleUps {
   private timeOut(attempt: Attempt, { first, queue, flavor }: NodeDemand): void {
     const application = first.applicationID;
     const reason = `its nodes${renderDomains(attempt)} did not all arrive in time`;
-    // `domains` are the racks or zones that this request has chosen. If it has none, the list of
-    // failed ones starts afresh, and the flavor counts as failed instead.
+    // `domains` are the racks or zones that this request has chosen, and they now count as failed.
+    // If it chose none, there was none to try. Its flavor then counts as failed instead, and the
+    // list of failed domains starts afresh.
     const tried = Object.values(attempt.domains);
     attempt.failedDomains =
       tried.length === 0 ? [] : [...attempt.failedDomains, ...tried].slice(-maxFailedDomains);
     if (tried.length === 0 && flavor !== undefined) attempt.failedFlavors.push(flavor);
-    // Gangs that have split the last nodes of a pool between them must not return together. So the
-    // backoff gets up to half a step more, by a hash that is the same under every leader.
+    // Two gangs each got half of the last nodes of a pool, and time out together. If they returned
+    // together, that would repeat. So each backoff gets a jitter: a 32-bit hash divided by 2^33,
+    // which is between 0 and 0.5 steps. A step is half a timeout. A hash is the same under every
+    // leader.
     const jitter = (hashOf(`${application} ${attempt.failures}`) >>> 0) / 2 ** 33;
     attempt.failures += 1;
     const steps = Math.min(attempt.failures, maxBackoffSteps) + jitter;
