@@ -51,13 +51,15 @@ export function replaceGang(
   moves: Moves,
 ): void {
   const { gangState: old, partition, submission: before } = app;
-  // An application without a declaration before and after, such as a gang that consists only of
-  // placeholders, keeps its gang state.
+  // True if the application has no declaration before or after, such as a gang that consists only
+  // of placeholders. It then keeps its gang state.
   const staysUndeclared = (app.submission.gang ?? submission.gang) === undefined;
+  // Whether members change their task group, or the gang asks for other racks or zones.
   const isRegrouped =
     moves.size > 0 || topologyTextOf(app.submission.gang) !== topologyTextOf(submission.gang);
-  // Note which running members the old minimum needs, so that a growing gang does not evict them
-  // (see `keepFormerMinimum`). If an earlier update has left such a list, that one still applies.
+  // A gang may evict its own members above the minimum in order to grow. It must not evict those
+  // that the old minimum needed, so list them now, for `keepFormerMinimum`. If an earlier update
+  // has left such a list, that one still applies.
   const formerlyNeeded = old?.formerMinimum ?? listNeeded(app);
   endSplitReplacements(moves);
   // The declaration is withdrawn, so the application no longer waits or degrades as a gang.
@@ -86,9 +88,9 @@ export function replaceGang(
   // groups) are stored by application, so they are outdated now.
   if (app.gangState?.tree !== undefined) partition.emptyCluster = null;
   app.gangState?.markChanged();
-  // A lower minimum, for example, may let other jobs preempt some of the members. So the failed
-  // searches for victims run again. The first call does that if the profile preempts by gang, and
-  // the second also if only this application is a declared gang.
+  // A lower minimum, for example, may let other jobs preempt some of the members. So let the failed
+  // searches for victims run again. Both calls do the same, under different conditions: the first
+  // if the profile preempts by gang, and the second also if this application is a declared gang.
   retryUnitSearches(partition);
   retryUnitSearches(app);
   markVictimsChanged(app, "order");
@@ -131,9 +133,11 @@ function moveToGroup(member: MemberEntry, taskGroupName: string | null): void {
 function carryOver(view: View, app: ApplicationEntry, old: GangState, before: Submission): void {
   const { gangState: gang } = app;
   if (gang === null) return;
+  // `lostTo` is the cause for which the gang has lost members that it needs; null if it has not.
   gang.lostTo = old.lostTo;
-  // The grace period counts from `degradedSince`, and normally goes on. But a gang that only waited
-  // for added members (`growsTogether`), and has lost none (`lostTo` is null), has used none of it.
+  // `degradedSince` is when the gang fell below its minimum. The grace period counts from then, and
+  // normally goes on. But the gang may have been below it only because an earlier update raised the
+  // minimum (`growsTogether`), without any loss. It has then used none of its grace period.
   gang.degradedSince = before.gang?.growsTogether && old.lostTo === null ? null : old.degradedSince;
   gang.startedAt = old.startedAt;
   // In a tree, each task group has a record of its own, which is copied by name.
@@ -142,13 +146,15 @@ function carryOver(view: View, app: ApplicationEntry, old: GangState, before: Su
     const group = gang.tree?.find(name);
     if (group !== undefined) group.hasLost = hasLost;
   }
+  // Update the list of degraded gangs and the grace timer from what was just copied.
   trackDegradation(view, app);
   // Now free the places that are held for lost members, in each group whose minimum has fallen.
   const byGroup = Map.groupBy(heldPlacesOf(app, "replacement"), ({ shape }) => shape.taskGroupName);
   for (const [name, places] of byGroup) {
-    // The new minimum must be below the old one in force, and also below the old declared one. The
-    // two can differ. A group declares 1, and three more members join within the gang's
-    // `minResources`, so 4 is in force. An update that declares 1 again has lowered nothing.
+    // A group has a declared minimum, and a minimum in force (`minimumOf`), which can be higher.
+    // For example, it declares 1, and three more members join within the capacity that the gang has
+    // announced (`minResources`), so 4 is in force. An update that declares 1 again has lowered
+    // nothing. So the new minimum must be below both old ones. Infinity: none was declared.
     const declared = before.gang?.taskGroups.find((each) => each.name === name)?.minMember;
     const isLowered =
       gang.minimumOf(name) < Math.min(old.minimumOf(name), declared ?? Number.POSITIVE_INFINITY);
