@@ -3,14 +3,12 @@
 // cluster. `tryPods` solves the claims of some pods on a node, and `assumePods` also keeps the
 // result, so that later attempts find those devices taken.
 //
-// - A hold is the allocation of one claim, which keeps its devices from other claims. It is
-//   `observed` if the claim shows it, `assumed` if it was chosen for a placed pod, and `abandoned`
-//   if that pod has lost its node but the write may still arrive.
-// - A hold is "freed" if its pods are gone or are being tried as victims. Its devices then count as
-//   free, although its claim is deallocated only later.
-// - `held` are the devices that lost gang members had, which are kept for their replacements.
+// - A hold records that one claim has certain devices, and so keeps them from other claims.
+// - A hold is "freed" if its pods are gone, or the scheduling core is trying them as victims of a
+//   preemption. Its devices then count as free, although its claim is deallocated only later.
+// - The parameter `held` means something else: the devices that lost gang members had, which are
+//   kept for their replacements.
 // - A share is the part of a device that one claim uses, which may be all of it.
-// - The rank of a solution counts the preferred alternatives that it passed over, so 0 is best.
 //
 // For example, a node has two GPUs, and a running pod has the first. A new pod gets the second. A
 // further pod fails, unless the scheduling core tries the running pod as a victim, which frees its
@@ -51,7 +49,8 @@ const unused: readonly Share[] = Object.freeze([]);
 
 /**
  * Returns what a pod is batched by: the application of its gang, or else the pod itself. The pods
- * of a batch have their claims solved together, and their bindings wait for each other.
+ * of a batch have their claims solved together, and their bindings wait for each other. Only the
+ * submission of a gang has a `plan`, which is unrelated to `DevicePlan`.
  */
 export function batchOf(pod: Pod): Application | Pod {
   return pod.application?.submission?.plan ? pod.application : pod;
@@ -70,7 +69,10 @@ export class DevicePlan {
 
   /**
    * Solves the claims of some pods together, or returns why that is impossible. The plan stays as
-   * it is.
+   * it is. A hold in the cache has one of three states:
+   * - `observed`: the claim shows the allocation.
+   * - `assumed`: the devices were chosen for a placed pod, and the claim does not show them yet.
+   * - `abandoned`: that pod has lost its node, but the write to the claim may still arrive.
    */
   tryPods(
     pods: readonly Pod[],
@@ -87,6 +89,7 @@ export class DevicePlan {
       if (typeof claims === "string") return claims;
       for (const claim of claims) {
         const known = holds.find(claim.key)?.allocation ?? this.chosen.get(claim.key);
+        // `reaches` tests whether this node matches the node selector of the allocation.
         if (known?.nodeSelector && !reaches(known, node))
           return `${claim.subject} is allocated on another node`;
         if (known !== undefined) existing.push(claim);
@@ -94,16 +97,17 @@ export class DevicePlan {
       }
     }
     const reused = existing.map(({ key }) => key);
-    // 2. Decide which holds still occupy their devices.
-    // - An abandoned hold does until it is freed, except against a new attempt for its own claim.
-    // - Any other hold does until it is freed, and even then if a pod of this attempt or of this
-    //   plan uses its claim, because that claim will stay allocated.
+    // 2. Decide which holds still occupy their devices (`isKept`). As a rule, those not freed do.
+    // - An abandoned hold does not block a new attempt for the very same claim.
+    // - A freed hold still counts if a pod of this attempt or plan uses its claim. That pod will
+    //   keep the claim allocated, even after its other pods are gone.
     const isKept = (hold: Hold): boolean =>
       hold.state === "abandoned"
         ? !fresh.some(({ key }) => key === hold.key) && !isFreed(hold)
         : this.reused.has(hold.key) || reused.includes(hold.key) || !isFreed(hold);
     const taken = this.takenWith(held, pods, isKept);
-    // 3. An existing claim cannot be kept if its devices were already promised to another one.
+    // 3. A claim may have lost its pods, and its devices may have been promised to another claim. A
+    //    new pod would keep it allocated, and so break that promise.
     const contested = existing.find(({ key }) => this.isContested(key, node, isKept, taken));
     if (contested !== undefined)
       return `${contested.subject}: its devices are promised to another claim`;
@@ -111,9 +115,9 @@ export class DevicePlan {
     const usage: Usage = (device) => sharesOf(this.book, device, isKept, taken.get(device.id));
     const compiled = fresh.map((claim) => claim.compiled);
     const result = allocate(compiled, inventory.stockOn(node.name), usage);
-    // A result with a `reason` is a failure. A claim that has had too many long searches
-    // (`isCostly`) gets only a short one, which may miss a solution. The flag has its pod tried
-    // again in full later.
+    // A result with a `reason` is a failure. It may be a false one: a claim that has had too many
+    // long searches (`isCostly`) gets only a short search. The flag has its pod tried in full
+    // later.
     if ("reason" in result && compiled.some(isCostly)) this.book.devices.awaitsSearchBudget = true;
     if ("reason" in result) return `${fresh[result.claim]?.subject}: ${result.reason}`;
     return { choices: result.choices, rank: result.rank, nodeName: node.name, fresh, reused };
@@ -131,9 +135,11 @@ export class DevicePlan {
   ): boolean {
     const { holds, inventory } = this.book.devices;
     const own = holds.find(key);
+    // Only an allocation that the claim already shows can be waiting for its release.
     if (own?.state !== "observed") return false;
     const isOther = (hold: Hold): boolean => hold.key !== key && isKept(hold);
     const usage: Usage = (device) => sharesOf(this.book, device, isOther, taken.get(device.id));
+    // The claim is contested if one of its shares no longer fits beside those of the other claims.
     return own.allocation.devices.results.some((result) => {
       const id = deviceID(result);
       const device = inventory.stockOn(node.name).devices.find((each) => each.id === id);
@@ -142,8 +148,9 @@ export class DevicePlan {
   }
 
   /**
-   * Returns the shares that this plan has given away, plus those that are kept for the lost members
-   * of other applications than those of `pods`.
+   * Returns the shares that this plan has given away, plus those that are kept for lost gang
+   * members (`held`). The applications of `pods` are exempt: a replacement may take its own gang's
+   * devices.
    */
   private takenWith(
     held: readonly HeldDevices[],
@@ -189,8 +196,10 @@ export class DevicePlan {
   }
 
   /**
-   * Solves the claims with devices that are free now. Uses those that have yet to be freed only if
-   * that is the sole solution, or one of a better rank.
+   * Solves the claims with devices that are free now, so that the pods need not wait. Uses freed
+   * devices only if that is the sole solution, or one of a better rank. A claim can list
+   * alternatives, such as "a large GPU, or else a small one". The rank counts those passed over, so
+   * 0 is best.
    */
   private preferFree(
     pods: readonly Pod[],
@@ -266,6 +275,7 @@ export function tentativePodsOn({ pods, devices }: ClusterBook, site: Site): rea
   const found: Pod[] = [];
   for (const { key } of site.members) {
     const pod = pods.get(key);
+    // `needs` has the pods that need devices, and `plans` those whose devices have been chosen.
     if (!pod || !devices.needs.has(pod) || devices.plans.has(pod)) continue;
     if (pod.facts.nodeName !== site.id && !pod.facts.isPlaceholder) found.push(pod);
   }
@@ -283,8 +293,9 @@ export function claimsOn(
   const extended = findExtendedClaim(book, pod, needs, node);
   if (typeof extended === "string") return extended;
   const claims = extended ? [...needs.claims, extended] : needs.claims;
-  // For a bound pod, the core asks where its replacement would fit if the pod were moved. That one
-  // would get new claims from the templates, so these get keys that have no allocation.
+  // For a bound pod, the core asks where its replacement would fit if the pod were moved. The
+  // replacement would get new claims in place of those made from templates (`isGenerated`). The
+  // suffix `/next` gives them keys that have no allocation, so that devices are sought anew.
   return pod.facts.nodeName === null
     ? claims
     : claims.map((claim) => (claim.isGenerated ? { ...claim, key: `${claim.key}/next` } : claim));
@@ -328,9 +339,12 @@ function findExtendedClaim(
 }
 
 /**
- * Returns the test of whether a hold is freed for an attempt on a node. It is if each of its pods
- * is about to be removed from the claim, or is missing from the core's nodes because the core is
- * trying it as a victim.
+ * Returns the test of whether a hold is freed for an attempt on a node. It is if each pod of its
+ * claim is leaving the claim anyway, or is being tried as a victim. The core tries a victim by
+ * taking it off its node for the moment.
+ *
+ * @param site  the node of the attempt, with the pods that the core has on it at this moment
+ * @param isPresent  whether a pod of another node is still on that node
  */
 export function freedOn(book: ClusterBook, site: Site, isPresent: (pod: Pod) => boolean): IsFreed {
   const { devices, pods, now } = book;
@@ -346,9 +360,9 @@ export function freedOn(book: ClusterBook, site: Site, isPresent: (pod: Pod) => 
     // after that time, its devices count as used again.
     const isEndExpected = now < (hold.endsBy ?? 0);
     const consumers = devices.consumersOf(hold);
-    // `consumers` are the UIDs of the claim's pods, and `hold.leaving` those that are being
-    // removed.
+    // `consumers` are the UIDs of the claim's pods. Without any, only its deallocation is awaited.
     if (consumers.length === 0) return isEndExpected;
+    // `hold.leaving` has the pods that are about to be removed from the claim.
     return consumers.every((uid) => (isEndExpected && hold.leaving?.has(uid)) || isRemoved(uid));
   };
 }

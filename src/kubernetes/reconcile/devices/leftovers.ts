@@ -49,6 +49,7 @@ export function dropEndedPlans(book: ClusterBook): void {
     // The pod is still placed and waits for its binding, so its plan stays.
     if (isBinding(pod)) continue;
     plans.delete(pod);
+    // `reconcile-devices.ts` counts the devices of the `changed` pods and claims again.
     if (!pod.facts.hasEnded) changed.pods.add(pod);
     for (const { key } of claims) {
       planners.delete(key, pod);
@@ -79,22 +80,27 @@ export function markLeavingConsumers(book: ClusterBook, key: string): void {
   const hold = devices.holds.find(key);
   if (hold?.state !== "observed") return;
   for (const { apiGroup, resource, uid } of devices.claims.get(key)?.reservedFor ?? []) {
+    // Skip a consumer that is not a pod.
     if (apiGroup || resource !== "pods") continue;
     const pod = pods.get(uid);
     // A dry run reads exported objects, which need not include the pods of every namespace.
     if (pod === undefined && isOffline) continue;
-    // A consumer is leaving if it is gone or done, so that Kubernetes's controller removes it, or
-    // if it has lost its node, so that `reviewLeftovers` does. Any other stays. For a newly leaving
-    // one, `mayFit` lets pending pods try again.
+    // A consumer is leaving if it is gone or done, because Kubernetes's controller then removes it.
+    // It is also leaving if it has lost its node, because `reviewLeftovers` then removes it. The
+    // first branch is for any other consumer, which stays.
     if (pod && !isDone(pod) && !isUnplaced(pod)) hold.leaving?.delete(uid);
     else if (!hold.leaving?.has(uid)) {
+      // Add the pod to `hold.leaving`. `mayFit` makes the pending pods try again.
       devices.expectRemoval(key, [uid], now);
       devices.changed.mayFit = true;
     }
   }
 }
 
-/** Whether the controller removes a pod from its claims. */
+/**
+ * Whether Kubernetes removes a pod from its claims: it has ended, or is being deleted while
+ * unbound.
+ */
 function isDone({ facts }: Pod): boolean {
   return facts.hasEnded || (facts.isLeaving && facts.nodeName === null);
 }
@@ -105,24 +111,28 @@ function isDone({ facts }: Pod): boolean {
  */
 export function reviewLeftovers(book: ClusterBook): void {
   const { claims, leftovers, releases, changed } = book.devices;
+  // 1. Forget each release that is complete: its claim is gone, or shows the release.
   for (const [key, uids] of releases) {
     const claim = claims.get(key);
     if (claim !== undefined && !isReleased(claim, uids)) continue;
     releases.delete(key);
     changed.claims.add(key);
   }
+  // 2. Drop, postpone or release each possible leftover.
   for (const [key, dueAt] of leftovers) {
     const claim = claims.get(key);
     // The pods that keep the claim without a use for it; none if it is gone or is being released.
     const pods = claim && !releases.has(key) ? findUnplacedUsers(book, key, claim) : [];
     const [first] = pods;
-    // Without such a pod, the claim is no leftover.
+    // Drop: without such a pod, the claim is no leftover.
     if (claim === undefined || !first?.application) leftovers.delete(key);
-    // Its pod still has time to be placed there again, unless another claim needs the devices now.
+    // Postpone: its pod may still be placed there again, and no other claim needs the devices now.
     else if (book.now < dueAt && !isNeeded(book, key)) book.timers.add(first.application, dueAt);
-    // Release it if it has consumers, or is *extended*: created by ganger for a plain request such
-    // as `nvidia.com/gpu: 1`. Any other claim is allocated but reserved for no pod. Its pod may yet
-    // use that allocation, so it is cleared only if the pod finds no node.
+    // Release, in three cases:
+    // - The claim is *extended*: ganger created it for a plain request such as `nvidia.com/gpu: 1`.
+    // - It is reserved for a pod that has lost its node.
+    // - It is allocated but reserved for no pod, and its pod finds no node. The allocation may be
+    //   what keeps that pod off other nodes. In any other case the pod may yet use it.
     else if (claim.isExtended || claim.reservedFor.length > 0 || isBlocked(book, first))
       release(book, claim, first, pods);
   }
@@ -164,8 +174,9 @@ function isReleased(claim: DeviceClaim, uids: readonly string[]): boolean {
 /** Lists the pods of this scheduler for which a claim was written, and that have no use for it. */
 function findUnplacedUsers(book: ClusterBook, key: string, claim: DeviceClaim): readonly Pod[] {
   const { users, planners } = book.devices;
-  // Case 1: an extended claim belongs to one pod. That has no use for it if it is bound with
-  // another claim, or has no node. While the pod's plan includes the claim, it is in use.
+  // Case 1: an extended claim belongs to one pod, its owner. The claim is in use while the owner's
+  // plan includes it. Otherwise it is unused if the owner has no node, or was bound with another
+  // extended claim.
   if (claim.isExtended) {
     const owner = book.pods.get(claim.ownerUID ?? "");
     if (!owner?.application || planners.get(key).has(owner)) return [];
@@ -195,7 +206,7 @@ function isUnplaced({ application, facts, inCore, releaseType }: Pod): boolean {
 /** Whether the core has found no node for a pod, and is not preempting for it either. */
 function isBlocked({ partition }: ClusterBook, { application, facts }: Pod): boolean {
   const ask = partition?.applications.get(application?.id ?? "")?.asks.get(facts.uid);
-  // An ask is a pod that is pending in the core. Its `claim` is no ResourceClaim, but the core's
-  // note of a node that it is waiting for.
+  // An ask is a pod that is pending in the core. `ask.claim` is unrelated to ResourceClaims. Its
+  // kind is `preemption` while the pod waits for its victims to leave a node.
   return ask !== undefined && ask.claim?.kind !== "preemption";
 }

@@ -27,7 +27,7 @@ import {
 import { claimKeysOf, findNeeds } from "./pod-needs.js";
 import { SharedClaims } from "./shared-claims.js";
 
-/** Adds the counts of devices to the nodes and pods that have changed, and undoes stale writes. */
+/** Adds the counts of devices to the changed nodes and pods, and releases the leftover claims. */
 export function reconcileDevices(book: ClusterBook): void {
   const { changed, needs, users, claims, leftovers } = book.devices;
   // 1. Update the nodes' devices, and the index of which pods name which claims.
@@ -37,16 +37,19 @@ export function reconcileDevices(book: ClusterBook): void {
   if (changed.workers) reviewLeaders(book);
   for (const pod of changed.pods) indexPod(book, pod);
   reactToUnexpectedRemovals(book);
-  // 2. Compare the changed claims with the plans, and release the leftovers. Any allocated claim
-  // may be one, so each gets a time at which that is checked.
+  // 2. Compare the changed claims with the plans, and release the leftovers.
+  // A pod loses its node if its claim now shows other devices than its plan has.
   for (const key of changed.claims) unplaceOvertaken(book, key);
+  // Forget the plans of the pods that are bound, gone or no longer placed.
   dropEndedPlans(book);
+  // Record which pods will soon leave their claims, so that pending pods can count on the devices.
   for (const key of changed.claims) markLeavingConsumers(book, key);
   for (const key of changed.claims) {
     const claim = claims.get(key);
     if (claim?.allocation) reportDuplicates(book, key);
-    // An extended claim is one that ganger has created for a plain request such as
-    // `nvidia.com/gpu`. It can be left over even without an allocation.
+    // Any allocated claim may be a leftover, so each gets a time at which that is checked. So does
+    // an extended claim, which ganger has created for a plain request such as `nvidia.com/gpu`.
+    // That can be left over even without an allocation.
     if ((claim?.allocation || claim?.isExtended) && !leftovers.has(key))
       leftovers.set(key, book.now + leftoverGraceMs);
   }
@@ -58,10 +61,12 @@ export function reconcileDevices(book: ClusterBook): void {
     const owner = book.pods.get(uid);
     if (owner !== undefined) changed.pods.add(owner);
   }
+  // `shared` decides which pod is charged for a claim that several pods use.
   const shared = new SharedClaims(book);
   for (const pod of changed.pods) if (!pod.facts.hasEnded) recount(book, pod, shared);
-  // 4. The core retries pending pods when it sees a release. `mayFit` says that devices may have
-  //    become free without one, so the asks are sent again.
+  // 4. Let the pending pods try again. The core does that by itself when a pod leaves a node, but
+  //    it cannot see devices that become free in other ways. `mayFit` says that this may have
+  //    happened.
   renewSearchBudgets(book);
   if (changed.mayFit) {
     const asks = [...needs.keys()].filter(({ inCore }) => inCore.as === "ask");
@@ -110,11 +115,13 @@ function reconcileInventory(book: ClusterBook): void {
   // returns early only in a cluster without devices.
   if (refreshed === undefined && inventory.isEmpty) return;
   const { nodes = [], affectsClaims = false } = refreshed ?? {};
+  // Drop what is cached about the nodes whose devices have changed, and mark them as dirty.
   for (const name of nodes === "all" ? book.nodes.keys() : nodes) {
     inventory.forget(name);
     const node = book.nodes.get(name);
     if (node !== undefined) book.dirty.nodes.add(node);
   }
+  // Add the counts to every dirty node. Null facts mean that it was deleted.
   for (const node of book.dirty.nodes) {
     if (node.facts === null) inventory.forget(node.name);
     else node.facts = inventory.withDevices(node.facts);
@@ -123,8 +130,9 @@ function reconcileInventory(book: ClusterBook): void {
   changed.workers ||= affectsClaims;
   if (!affectsClaims) return;
   for (const pod of book.pods.values()) if (pod.facts.devices) changed.pods.add(pod);
-  // A placeholder, which holds capacity for a future gang member, gets no pod if devices serve one
-  // of its resources. So the waiting gangs with placeholders are reviewed.
+  // A placeholder holds capacity for a future gang member, normally with a pod of its own. It gets
+  // no pod if one of its resources comes from devices, and that may just have changed. So the
+  // waiting gangs with placeholders are reviewed.
   for (const app of book.applications.values())
     if (app.submission?.placeholders && !app.hasStarted) book.dirty.applications.add(app);
 }
@@ -155,6 +163,7 @@ function indexPod(book: ClusterBook, pod: Pod): void {
   const after = hasEnded ? [] : claimKeysOf(pod);
   for (const key of before) users.delete(key, pod);
   for (const key of after) users.add(key, pod);
+  // `claimsByPod` has the claims that are reserved for this pod, or were created for it.
   for (const key of [...before, ...after, ...claimsByPod.get(uid)]) changed.claims.add(key);
   if (!hasEnded) return;
   needs.delete(pod);
@@ -183,6 +192,7 @@ function recount(book: ClusterBook, pod: Pod, shared: SharedClaims): void {
   if (needs === undefined) book.devices.needs.delete(pod);
   else book.devices.needs.set(pod, needs);
   if (facts.nodeName !== null) rememberHolds(book, pod);
+  // `own` is what the pod itself requests, and `resources` is that plus its devices.
   const own = facts.resourcesWithoutDevices ?? facts.resources;
   const resources = needs?.resources ?? own;
   if (!isSame(resources, facts.resources))
@@ -192,7 +202,8 @@ function recount(book: ClusterBook, pod: Pod, shared: SharedClaims): void {
   // A gang's plan includes the sizes of its pods.
   if (isResized && application?.isGang && old !== undefined) application.isStale = true;
   const isChanged = old?.key !== needs?.key || old?.problem !== needs?.problem;
-  // The pod's feasible nodes may have changed. That does not matter once it has been placed.
+  // `needs.key` sums up all that decides which nodes suit the claims, and `problem` says why none
+  // does. After a change of either, the pod asks again, unless its devices are already chosen.
   if (isChanged && !book.devices.plans.has(pod)) markStale(book, [pod]);
 }
 
@@ -215,6 +226,7 @@ function rememberHolds({ devices }: ClusterBook, pod: Pod): void {
 function reportDuplicates(book: ClusterBook, key: string): void {
   const { devices, now } = book;
   const own = devices.holds.find(key);
+  // A hold that `isEnding` is about to be deallocated, so its devices may rightly be given again.
   if (own === undefined || own.isReported || devices.isEnding(own, now)) return;
   for (const [id, hold] of devices.holds.rivalsOf(own)) {
     if (hold.state !== "observed" || devices.isEnding(hold, now)) continue;

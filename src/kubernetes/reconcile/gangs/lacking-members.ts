@@ -12,9 +12,9 @@
 // (`gapsOfTree`) or, without a usable PodGroup, from the workload (`gapsOfWorkload`).
 // `findLackingMembers` then keeps the gaps that a controller may fill, and assigns them to Jobs.
 //
-// A namespace may have only so many members without pods, because one small PodGroup can declare
-// 100,000. Above that limit, which `admitAbsentMembers` checks, no gaps are returned. A *leader* in
-// this file is a gang's head or launcher pod.
+// One small PodGroup can declare 100,000 members. So a namespace may have only so many members
+// without pods, and above that limit no gaps are returned. A *leader* in this file is a gang's head
+// or launcher pod.
 
 import { sumOf } from "../../../core/model/resources/amounts.js";
 import { excessOf, isZero } from "../../../core/model/resources/resources.js";
@@ -76,8 +76,8 @@ export function findGaps(
 
 /** Divides the members of an application into the covered and the pending ones. */
 function membersOf(book: ClusterBook, app: Application): Members {
-  // `expected` lists the former pods whose places are held. Only the lost ones count here. One
-  // without `lostAt` was evicted by the scheduler in order to move it to another node.
+  // `expected` lists the former pods whose places are held. Those with `lostAt` were lost, and
+  // count as covered. The rest were evicted in order to move to another node, and are left out.
   const covered = [...(app.expected?.values() ?? [])].flatMap(({ facts, lostAt }) =>
     lostAt === undefined ? [] : facts,
   );
@@ -95,8 +95,9 @@ function membersOf(book: ClusterBook, app: Application): Members {
 }
 
 /**
- * The gaps of a gang without subgroups: the pending pods of its minimum, and then a pod for each
- * member that a task group or role is short of.
+ * The gaps of a gang that is no tree: the pending pods of its minimum, and then a made-up pod for
+ * each member that is still missing. The minimum is given by task group, such as 1 head and 8
+ * workers. A task group can also have roles with minimums of their own.
  */
 function gapsOfGang(
   book: ClusterBook,
@@ -120,6 +121,7 @@ function gapsOfGang(
     );
     // Without a pod of the same task group and role, the group's declared size is the better guess.
     const isSized = siblings.length === 0 && !isZero(group.minResource);
+    // The siblings come first in the list, so that `workerAmong` prefers them as the model.
     const like = missing > 0 ? workerAmong(book, [...siblings, ...all], pods, count) : undefined;
     const size = isSized && { resources: { ...group.minResource, pods: 1 } };
     return times(missing, like && { ...like, ...identity, ...size });
@@ -129,8 +131,9 @@ function gapsOfGang(
 }
 
 /**
- * Lists the gaps of a tree of groups. There are none if the covered and succeeded pods make up a
- * minimum. Otherwise `gapsIn` walks the tree, and `fill` lists what each group lacks.
+ * Lists the gaps of a tree, which is a gang of nested groups that each have a minimum. There are
+ * none if the covered and succeeded pods make up the minimum of the whole tree. Otherwise `gapsIn`
+ * walks the tree, and `fill` lists what each group lacks.
  *
  * For example, a tree needs 2 of its 3 groups of 4 pods. Group A has 4 bound pods, B has 2 bound
  * pods and a pending one, and C has none. The gaps are B's pending pod and a copy of a pod of B.
@@ -147,8 +150,8 @@ function gapsOfTree(
   if (typeof findMinimum(root, isCovered) !== "string") return [];
   const exists = (pod: PodFacts): boolean => covered.has(pod) || pending.has(pod);
   const [first] = [...members.covered, ...members.pending];
-  // This pod stands for the members of a group without pods. Under another UID it is in no group,
-  // and so in no group's topology domain.
+  // `anyPod` is the model for the members of a group that has no pods. It gets a made-up UID, so
+  // that it belongs to no group. It would otherwise be tied to the rack or zone of `first`'s group.
   const anyPod = first && { ...first, uid: `${first.uid}/other` };
   // Each of many subgroups may declare a huge minimum, so the namespace's limit is checked while
   // listing, with `listed` as the running total. Pending pods exist, so they do not use up the
@@ -156,7 +159,7 @@ function gapsOfTree(
   const limit = absentLimitOf(book, first?.namespace ?? "") + pending.size;
   let listed = 0;
   // Lists the gaps that keep `pods` from having `count` covered members: the pending pods first,
-  // and then copies of a peer. `known` says how many of them an earlier call has added to `listed`.
+  // and then copies of a peer. `known` is how many of these gaps are in `listed` already.
   const fill = (pods: readonly PodFacts[], count: number, known = 0): readonly PodFacts[] => {
     const lacking = count - pods.filter(isCovered).length;
     listed += Math.max(0, lacking - known);
@@ -176,8 +179,8 @@ function gapsOfTree(
       (child) => minGroups >= children.length || podsWithin(child).some(exists),
     );
     const gaps = [...fill(pods, minMember), ...needed.flatMap(gapsIn)];
-    // A minimum for the whole subtree may require more than the minimums of its groups. The gaps
-    // found so far count towards it, so only those beyond their number are added.
+    // For example, two children need 2 pods each, but the subtree needs 6 in all. The gaps found so
+    // far count towards the 6, so only those beyond their number are added.
     return [...gaps, ...fill(podsWithin(group), minTotalMembers, gaps.length).slice(gaps.length)];
   };
   const gaps = gapsIn(root);
@@ -199,6 +202,7 @@ function gapsOfWorkload(
   //    counted instead. A pending pod is not, because it may replace one of those.
   const counts = Map.groupBy([...covered, ...done], jobKeyOf);
   const jobs = [...new Set([...all, ...done].map(jobKeyOf))];
+  // `known` has the sizes of the Jobs that still exist.
   const known = jobs.flatMap((key) => book.jobs.get(key)?.size ?? []);
   const largest = jobs.reduce(
     (most, key) => Math.max(most, book.jobs.get(key)?.size ?? counts.get(key)?.length ?? 0),
@@ -237,9 +241,10 @@ function workerAmong(
   const stated = findRoot(book, like)?.minResources ?? {};
   const rest = excessOf(stated, sumOf(present.map(({ resources }) => resources)));
   const share = isZero(rest) ? like.resources : shareOf(rest, count);
-  // Declared sizes leave out claimed devices, so those are added. The last argument has the amounts
-  // that are already settled.
+  // Declared sizes leave out the devices of ResourceClaims, so `withClaimsOf` adds them. Its last
+  // argument names the resources whose amounts must not be guessed from the leader's claims.
   const { size: resources } = withClaimsOf(book, like, share, isZero(rest) ? share : stated);
+  // A worker's labels and node constraints may differ from the leader's, so they are guessed too.
   const { labels = {}, constraints = null } = guessWorker(book, like, resources, count);
   return { ...like, labels, constraints, resources, isLeader: undefined };
 }
@@ -256,8 +261,8 @@ function assignToJobs(
 ): readonly PodFacts[] {
   if (gaps.length === 0) return gaps;
   const sizeOfJob = (pod: PodFacts): number | undefined => {
-    // If the Job cannot be read, the Jobs of a JobSet with `exclusive-topology` are taken to be
-    // equal.
+    // The result is undefined if the size is unknown. One guess is made for a Job that cannot be
+    // read: the Jobs of a JobSet with `exclusive-topology` (`isExclusive`) are taken to be equal.
     const jobCount = pod.isExclusive ? Number(pod.labels[operatorKeys.jobSetJobs]) : 0;
     const share = jobCount > 0 ? Math.ceil((covered.length + gaps.length) / jobCount) : undefined;
     return jobs.get(jobKeyOf(pod))?.size ?? share;
@@ -272,7 +277,8 @@ function assignToJobs(
   // 2. Outside a JobSet, a gap without a Job of known size stays as it is: its controller may fill
   //    it.
   const withoutJob = gaps.filter((pod) => !isInJobSet(pod) && sizeOfJob(pod) === undefined);
-  // 3. What a JobSet still lacks after step 1 must be in a Job that has no pods at present.
+  // 3. What a JobSet still lacks after step 1 must be in a Job that has no pods at present. All its
+  //    gaps are listed here, and the final `slice` drops as many as step 1 has accounted for.
   const ofOtherJobs = gaps.filter(isInJobSet).map(inUnknownJob);
   return [...retried, ...withoutJob, ...ofOtherJobs].slice(0, gaps.length);
 }
