@@ -92,15 +92,16 @@ export function cohortOf(demand: Demand, withRunning = true): Cohort {
     for (const group of groups) for (const member of membersOf(group)) members.push(member);
     if (!members.some(needsNode)) return [];
     const cohort = cohortWith(members, request, parts ?? segmentsOf(groups, membersOf, request));
-    // A gang has a `tree` if its task groups are nested, and it may start with only some of them.
-    const { tree } = gangState;
     // Count the surplus. For example, a group has 6 pending asks and starts with 4, which leaves 2.
+    // A gang with nested task groups has a `tree`, and keeps different counts:
+    // - Without a tree, `pendingSurplusOf` gives the 2 directly.
+    // - With a tree, `available` gives all 6. So the sum starts at -4, for the asks that start now.
+    const { tree } = gangState;
     const surplus = groups.reduce(
-      // Without a tree, `pendingSurplusOf` gives the 2. With a tree, `available` gives all 6.
       (sum, { name }) => sum + (tree?.find(name)?.available ?? gangState.pendingSurplusOf(name)),
-      // So with a tree, the sum starts at -4, for the asks that start now.
       tree === undefined ? 0 : -cohort.asks.length,
     );
+    // The nodes of expected members fix the domain, just as those of running members do.
     const anchors = expected
       ? [...cohort.anchors, ...groups.flatMap(({ name }) => expected.get(name) ?? [])]
       : cohort.anchors;
@@ -121,11 +122,13 @@ export function cohortOf(demand: Demand, withRunning = true): Cohort {
       // Confined parts go first, because they have fewer options. Then larger parts go first.
       (a, b) => Number(isConfined(b)) - Number(isConfined(a)) || b.asks.length - a.asks.length,
     );
-    // Segments belong to the parts, which have inherited them.
+    // The parts have inherited the request's segments, and divide their own asks into them. So the
+    // enclosing cohort gets the request without `segment`.
     const { segment: _, ...whole } = request;
     return cohortOfGroups(groupsWithin(scope), whole, parts);
   };
-  // The list is empty if no ask belongs to a task group. Such asks have no topology request.
+  // 5. Build the cohorts, from the outermost scope down. The list is empty if no ask belongs to a
+  // task group. Such asks have no topology request, and form one plain cohort.
   return cohortOfScope(gangState.scopes.root)[0] ?? cohortWith(asks, {}, []);
 }
 
@@ -239,6 +242,7 @@ function cohortWith(
 ): Cohort {
   const asks = members.filter(needsNode);
   const nodes = new Set<NodeEntry>();
+  // Collect the nodes of the running members, if there are any.
   if (asks.length < members.length) for (const { node } of members) if (node) nodes.add(node);
   const anchors = [...nodes];
   return { asks, bounds: boundsOf(asks), surplus: 0, anchors, required, preferred, segment, parts };
@@ -273,7 +277,8 @@ function segmentsOf(
     const { name, minMember } = group;
     members.forEach((member, i) => {
       // A member's position in its group is normally its index. But if rank 2 of four is missing,
-      // rank 3 would slip to position 2. So while members are missing, the rank is the position.
+      // rank 3 would slip to position 2, and perhaps into the wrong segment. So while the group has
+      // fewer members than its minimum, the rank is the position.
       const position = members.length < minMember ? (member.shape.rank ?? i) : i;
       segmentOf.set(
         member,

@@ -2,11 +2,11 @@
 // fit together. A demand is the asks that must start in one step, such as a gang's minimum. Starts,
 // reservations and preemption all use this planner, so that they cannot disagree.
 //
-// 1. It counts slots: how many members of a size each node can take. Too few prove a failure.
-// 2. If the gang has a topology request, it chooses domains such as racks (`place-cohort.ts`).
-// 3. It packs by first fit, the largest members first (`pack.ts`).
-// 4. It backtracks, but only for tight or constrained demands (`search.ts`). Members of 4, 3 and 3
-//    GPUs fit nodes of 6 and 4 only if the 4 goes to the smaller node.
+// - It counts slots: how many members of a size each node can take. Too few prove a failure.
+// - If the gang has a topology request, it chooses domains such as racks (`place-cohort.ts`).
+// - It packs by first fit, the largest members first (`pack.ts`).
+// - It backtracks, but only for tight or constrained demands (`search.ts`). Members of 4, 3 and 3
+//   GPUs fit nodes of 6 and 4 only if the 4 goes to the smaller node.
 //
 // First fit costs one node search per member, and `tuning.ts` bounds the rest. An exhausted budget
 // never proves that a demand cannot fit. See docs/internals/planner.md.
@@ -64,12 +64,12 @@ export function planPlacement(
     // An empty key marks an assumed member. Only the real asks belong in the result.
     return isPlan(plan) ? plan.filter(({ ask }) => ask.shape.key !== "") : plan;
   }
-  // 2. Fail early if counting shows too few slots: on all nodes, or on those that windows leave
-  // open.
+  // 2. Fail early if counting shows too few slots. First count on all nodes.
   const short = findShortBound(transaction.nodes, demand);
   if (short !== undefined) return short;
-  // A hypothetical plan is for the empty cluster, and ignores filters, windows and running members.
-  // `neverRequeue` says that no start of another job is worth a retry, since none opens a window.
+  // Then count on the nodes that windows leave open. A hypothetical plan skips this: it is for the
+  // empty cluster, and ignores filters, windows and running members. `neverRequeue` says that no
+  // start of another job is worth a retry, since none ends a window.
   if (!options.isHypothetical && lacksOpenNodes(view, transaction.nodes, demand))
     return { at: "host", requeueHint: neverRequeue, isExhausted: false };
   const { gangState } = demand.app;
@@ -82,11 +82,12 @@ export function planPlacement(
       : undefined;
   if (direct !== undefined)
     return direct.length === demand.asks.length ? direct : { at: "nodes", size: demand.first.size };
-  // 4. Place the asks tentatively, and undo that afterwards. A gang has a `topologyKey` if it has a
-  // topology request. Its cohort is its asks, arranged by the requests that cover them.
+  // 4. Place the asks tentatively, and undo that afterwards.
   const checkpoint = transaction.checkpoint();
   let isPlaced: boolean;
   if (gangState?.topologyKey) {
+    // The gang has a topology request. Its cohort is its asks, arranged by the requests that cover
+    // them. The second argument says whether its running members restrict the choice of domains.
     const cohort = cohortOf(demand, !options.isHypothetical);
     isPlaced = placeCohort(packing, cohort, transaction.nodes.everywhere);
   } else if (isMixedOnly(view, demand, options)) isPlaced = packMixed(packing, demand);
@@ -97,8 +98,8 @@ export function planPlacement(
     isPlaced && remainderFits(view, transaction, demand, options.isHypothetical);
   transaction.rollback(checkpoint);
   if (isPlaced) return fitsWithRemainder ? placements : { at: "order" };
-  // 5. Name the cause of the failure. If a filter has refused a node with free capacity, it is
-  // `host`.
+  // 5. Name the cause of the failure. It is `host` if a filter has refused a node with free
+  // capacity. A start that may change any of these `refusals` is then worth a retry (`anyOf`).
   const { refusals, isExhausted } = packing;
   if (refusals.size > 0)
     return { at: "host", requeueHint: anyOf([...refusals.values()]), isExhausted };
@@ -123,14 +124,14 @@ function lacksOpenNodes(view: View, nodes: NodePool<NodeEntry>, demand: Demand):
   // With few windows, the count would rarely prove anything. A quarter of the nodes is a rough
   // threshold, which affects only speed.
   if (windows.nodes.size * 4 <= all.size) return false;
-  // An application may use its held places, the capacity that is kept for it, until a window
-  // starts. The count below would miss those.
+  // A held place is capacity that is kept for one of the application's members. It may be used
+  // right until a window starts, so the count below could be too low. Null: there are none.
   if (app.heldPlaces !== null) return false;
   // This switch turns the shortcut off.
   if (!view.shortcuts.openSlots) return false;
-  // The job needs its nodes from `from` until its run-time limit, `until`. It is predicted to end
-  // at `likelyUntil`, which may be earlier. `view.span` is set if the caller plans for another
-  // time.
+  // The span is when the job needs its nodes. Say that it starts at 10:00 (`from`), is predicted to
+  // end at 12:00 (`likelyUntil`), and has a run-time limit at 18:00 (`until`). `view.span` is set
+  // if the caller plans for another time than now.
   const span = view.span ?? spanOf(app, view.now);
   const { from, until, likelyUntil = until } = span;
   // The count applies only to a start now, and only if some window begins before the limit.
@@ -142,11 +143,11 @@ function lacksOpenNodes(view: View, nodes: NodePool<NodeEntry>, demand: Demand):
   return bounds.some(({ size, count }) => {
     let slots = 0;
     for (const { node, closesAt } of closings) {
-      // A node that closes before the predicted end is of no use, and neither are those after it.
+      // A node that closes before 12:00 is of no use, and the rest of the list closes even sooner.
+      // Also stop once enough slots are found.
       if (closesAt < likelyUntil || slots >= count) break;
-      // A node that closes after the limit is usable. One that closes between the predicted end and
-      // the limit is usable only if its window may evict a job that overruns. `isClosed` tests
-      // that.
+      // A node that stays open until 18:00 is usable. One that closes at 15:00 is usable only if
+      // its window may evict a job that overruns its prediction. `isClosed` is then false.
       if (closesAt >= until || !isClosed(node, app.queue.path, span)) slots += slotsOn(node, size);
     }
     return slots < count;
@@ -170,7 +171,9 @@ function isMixedOnly(
   { limitOn, isHypothetical }: PlanOptions,
 ): boolean {
   const { length } = demand.sizes;
+  // `limitOn` is the caller's limit per node. `maxShapes` bounds the work for many sizes.
   if (length === 1 || length > maxShapes || limitOn !== undefined || isHypothetical) return false;
+  // The empty key means that no ask has a node filter.
   return conditionsKeyOf(view, demand) === "";
 }
 

@@ -53,9 +53,12 @@ import type { VictimSet } from "./victim-set.js";
 import { isMoved, type VictimUnit } from "./victim-unit.js";
 
 /**
- * Places a cohort in the domain, of those that it may use, whose victims are cheapest, and evicts
- * them in the transaction. It keeps to few domains of a preferred level if that evicts no more.
- * Returns false, with nothing changed, if no domain can be cleared.
+ * Places a cohort in the allowed domain whose victims are cheapest, and evicts them in the
+ * transaction. Returns false, with nothing changed, if no domain can be cleared.
+ *
+ * A cohort may require one level of the topology and prefer another. Say that it requires one block
+ * and prefers one rack. Steps 1 to 3 then find the cheapest block. Step 4 tries to keep the cohort
+ * within one rack, or at least within fewer racks, without evicting more.
  *
  * @param scope  the domain within which to look
  * @param compared  after how many domains that can be cleared the comparison stops
@@ -68,14 +71,13 @@ export function clearCohort(
   compared = Number.POSITIVE_INFINITY,
 ): boolean {
   const { partition, nodes } = packing.transaction;
-  // 1. Order the domains that the cohort may use, by how many members fit there now. A bound says
-  // that `count` members of `size` must fit. The first bound has the most frequent size.
+  // 1. Order the domains that the cohort may use, the emptiest first. They are measured by the
+  // cohort's most frequent size: `bound` says that `count` members of that `size` must fit.
   const bound = must(cohort.bounds[0], "a cohort has a bound");
   const { size } = bound;
   const emptiest = nodes.sortByFreeSlots(allowedDomains(partition, cohort, scope), size);
   // Trying a domain is costly. So where there are many, estimate the cost of each one's victims,
-  // and try the cheapest first. `rankDomains` leaves out those where evictions cannot make enough
-  // room.
+  // and try the cheapest first. `rankDomains` drops those where evictions cannot make enough room.
   const hasManyDomains = Math.min(emptiest.length, compared) > maxComparedDomains;
   const estimates = hasManyDomains
     ? rankDomains(victims, emptiest, bound, usableBy(victims, cohort))
@@ -91,7 +93,8 @@ export function clearCohort(
       ? cohort.parts.every((part) => clearCohort(victims, packing, part, domain, comparedPerPart))
       : clearDomain(victims, packing, cohort, domain);
   const [only, other] = domains;
-  // With a single domain and no preferred level, there is nothing to compare.
+  // With exactly one domain and no preferred level, there is nothing to compare. `attempt` keeps
+  // the trial's changes if it succeeds, and otherwise rolls them back.
   if (only !== undefined && other === undefined && cohort.preferred === undefined)
     return packing.transaction.attempt(() => clear(only));
   // 3. Find the cheapest domain, at any cost. With estimates, the search stops as soon as the next
@@ -99,8 +102,8 @@ export function clearCohort(
   const toCompare = hasManyDomains ? maxTriedEstimates : compared;
   const noCostLimit = undefined;
   let best = findClearing(victims, packing, domains, toCompare, clear, noCostLimit, estimates);
-  // Finish here if no domain works (`applyClearing` then returns false), or if there is nothing to
-  // bring closer together.
+  // Finish here if no domain works (`applyClearing` then returns false). Also finish if there is
+  // nothing to bring closer together: the cohort has no preference, or only one ask.
   if (best === undefined || cohort.preferred === undefined || cohort.asks.length === 1)
     return applyClearing(victims, packing, best);
   // 4. The cohort prefers a level, such as the rack, and `best` may be spread over many racks. Try
@@ -112,8 +115,8 @@ export function clearCohort(
   const keys = keysDownTo(partition.topologyLevels, cohort.preferred);
   for (let depth = 1; depth <= keys.length; depth++) {
     const level = keys.slice(0, depth);
-    // Skip a level that already defines the allowed domains. If the cohort requires one block,
-    // every result is within one block.
+    // If the cohort requires one block, every result is within one block already, so skip that
+    // level. This shows in the allowed domains: they then have a block label of their own.
     if (level.every((key) => domains[0]?.labels.get(key) !== undefined)) continue;
     const subdomains = domains.flatMap((domain) => domain.domainsAt(level));
     // A domain's potential is how many members would fit if every allowed victim were evicted.
@@ -121,6 +124,7 @@ export function clearCohort(
     const rated = sortByPotential(victims, subdomains, size);
     const largest = rated.map(({ domain }) => domain);
     // Only a domain whose potential covers the cohort is worth a trial. Try the first few of those.
+    // `single` is the cheapest affordable clearing within one of them, if there is any.
     const sufficientCount = rated.filter(({ potential }) => potential >= bound.count).length;
     const single = findClearing(
       victims,
@@ -153,7 +157,7 @@ function findInFewest(
 ): Clearing<Domain> | undefined {
   // The trial below, `clearDomain`, would ignore the topology requests of the parts.
   if (cohort.parts.length > 0) return undefined;
-  // Stay within the domain that `known` has chosen.
+  // Stay within the domain that `known` has chosen, which is its `option`.
   const allowed = new Set(known.option.nodes);
   const used = new Set(known.placements.map(({ node }) => node));
   const subdomains = largest.filter(({ nodes }) => nodes.some((node) => allowed.has(node)));
@@ -168,6 +172,7 @@ function findInFewest(
     const found = findClearing(
       victims,
       packing,
+      // There is one option to try, and so one result to compare.
       [union],
       1,
       () => clearDomain(victims, packing, cohort, union),
@@ -223,9 +228,9 @@ function clearDomain(
   const isEverywhere = domain.labels.size === 0;
   // Skip a domain that would be too small even if it were empty.
   if (!isEverywhere && !bounds.every((bound) => holdsWhenEmpty(domain.nodes, bound))) return false;
-  // A shape is a set of asks with equal sizes and node filters. If there are filters
-  // ("conditions"), the shape with the least choice goes first, so that the rest do not take its
-  // nodes.
+  // A shape is a set of asks with equal sizes and node filters, such as node selectors. If there
+  // are filters (`hasConditions`), the shape with the fewest possible nodes goes first. Otherwise
+  // another shape might take those nodes.
   const shapes = packing.shapesOf(asks);
   if (shapes.length > 1 && packing.hasConditions) sortByAcceptedNodes(packing, shapes, domain);
   // `clearShape` takes undefined for the whole cluster.
@@ -235,9 +240,10 @@ function clearDomain(
     shapes.every((shape) =>
       clearShape(victims, packing, shape, region && shape.hasAffinity ? [...region] : domainNodes),
     );
-  // Required pod affinity may confine the gang to a region, such as the zone of its first member.
-  // The cheapest node for that member may lie in a costly zone, so compare whole regions. The list
-  // is empty without affinity, and a single ask needs no such comparison.
+  // Say that the members must share a zone, by pod affinity. The first member's node then fixes the
+  // zone for all, but the cheapest node may lie in a zone whose other nodes are costly. So clear
+  // each zone (a region) as a whole, and compare all of them. The list is empty without affinity,
+  // and a single ask needs no such comparison.
   const regions = asks.length === 1 ? [] : [...affinityDomains(packing, shapes, domain.nodes)];
   const best = findClearing(victims, packing, regions, Number.POSITIVE_INFINITY, clear);
   // If there is no region, or none works, clear without one.
@@ -252,7 +258,7 @@ function sortByAcceptedNodes(packing: Packing, shapes: Shape[], { nodes }: Domai
   const counts = new Map(
     shapes.map((shape) => {
       const { refuse } = packing.filterFor(shape.first);
-      // A count of 0 becomes one more than any other count can be.
+      // `refuse` returns undefined for an accepted node. `||` turns a count of 0 into the largest.
       return [shape, nodes.filter((node) => refuse(node) === undefined).length || nodes.length + 1];
     }),
   );
@@ -286,8 +292,8 @@ function clearShape(
   const rejected = new Set<NodeEntry>();
   const findFree = (ask: MemberEntry): NodeEntry | undefined => {
     const filter = packing.filterFor(ask);
-    // Without `offers`, every ask so far has found a free node, so search the whole cluster again.
-    // Once that search has failed, only the nodes on the stack can have space.
+    // Search the whole cluster until that fails for the first time, which is when `offers` is set.
+    // From then on, and always within `only`, just the nodes on the stack can have space.
     if (only === undefined && offers === undefined) return packing.pick(ask, filter);
     for (let node = mayHaveSpace.at(-1); node !== undefined; node = mayHaveSpace.at(-1)) {
       if (packing.accepts(ask, filter, node)) return node;
@@ -296,10 +302,11 @@ function clearShape(
     return undefined;
   };
   return asks.every((ask) => {
+    // Step 1.
     let node = findFree(ask);
     if (node === undefined) {
-      // Comparing the offers of a whole cluster is slow, so only a limited number are compared
-      // there. All are compared within a domain, or if the rules want the fewest victims.
+      // Step 2. Comparing the offers of a whole cluster is slow, so only a limited number are
+      // compared there. All are compared within a domain, or if the rules want the fewest victims.
       const comparesAll = only !== undefined || victims.rules.minimizesCount;
       offers ??= new NodeOffers(
         // The nodes: those of `only`, or else the cluster's, the most promising first.
@@ -314,6 +321,7 @@ function clearShape(
       );
       const offer = findViableOffer(victims, packing, offers, ask, rejected);
       if (offer === undefined) return false;
+      // Step 3.
       for (const unit of offer.units) {
         victims.evict(unit);
         // An evicted gang also frees other nodes, which later asks can use.
@@ -359,8 +367,7 @@ function findViableOffer(
     );
     // Without an offer, or without a move in it, there is nothing more to check.
     if (offer === undefined || !offer.units.some(isMoved)) return offer;
-    // Try the offer out: evict, place the ask, look for the moved victims' new nodes, and undo it
-    // all.
+    // Try the offer out: evict, place the ask, find new nodes for the moved victims, and roll back.
     const checkpoint = transaction.checkpoint();
     for (const unit of offer.units) victims.evict(unit);
     transaction.allocate(ask, offer.node);
