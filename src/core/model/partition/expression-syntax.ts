@@ -108,7 +108,8 @@ class Reader {
   private readRepeat(piece: Piece): Piece {
     const bounds = this.readBounds();
     if (bounds === undefined) return piece;
-    this.skip("?"); // A lazy one matches the same texts.
+    // A `?` makes the repetition lazy, as in `a+?`. That matches the same texts, so it is ignored.
+    this.skip("?");
     // As in RE2, a repetition cannot be repeated without a group: `a**` and `a+{2}` are invalid.
     if (/^[*+?]$/.test(this.peek() ?? "") || this.readBounds() !== undefined) {
       throw new Malformed("nested repetition");
@@ -125,11 +126,13 @@ class Reader {
     if (this.skip("+")) return { least: 1, most: null };
     if (this.skip("?")) return { least: 0, most: 1 };
     // Only the next 30 characters are copied, which is ample for a count of at most `maxRepeats`.
+    // For `{2,5}`, `first` is "2", `comma` is "," and `last` is "5". An absent part is empty.
     const [all, first, comma, last] =
       /^\{([0-9]+)(,?)([0-9]*)\}/.exec(this.characters.slice(this.at, this.at + 30).join("")) ?? [];
     if (all === undefined || (comma === "" && last !== "")) return undefined;
     this.at += all.length;
     const least = Number(first);
+    // `{2}` is exactly 2, `{2,}` is 2 or more (null), and `{2,5}` is 2 to 5.
     let most: number | null = least;
     if (comma !== "") most = last === "" ? null : Number(last);
     if (Math.max(least, most ?? 0) > maxRepeats || (most !== null && most < least)) {
@@ -178,8 +181,10 @@ class Reader {
   private readGroup(): Piece {
     this.depth += 1;
     if (this.depth > maxDepth) throw new Malformed("nested too deeply");
+    // Save the flags, to restore them after the `)`.
     const { ignoresCase, dotMatchesNewline } = this;
-    // A bare `(?i)` has no content, and its flags stay in force for the enclosing group.
+    // `readGroupPrefix` consumes a name or flags, and is true only for a bare `(?i)`. That has no
+    // content, and its flags are not restored: they stay in force for the enclosing group.
     if (this.skip("?") && this.readGroupPrefix()) {
       this.depth -= 1;
       return { kind: "sequence", pieces: [] };
@@ -206,6 +211,7 @@ class Reader {
       this.at += named[0].length;
       return false;
     }
+    // In `(?i-s:`, `on` is "i", `off` is "s", and `end` is ":". In `(?i)`, `end` is ")".
     const [all, on = "", off = "", end] = /^([is]*)(?:-([is]+))?([:)])/.exec(rest) ?? [];
     if (all === undefined) throw new Malformed("unsupported group");
     this.at += all.length;
@@ -243,6 +249,7 @@ class Reader {
       this.at += named[0].length;
       return named[1] === "" ? test : (character) => !test(character);
     }
+    // An escape such as `\d`. `escapedClass` is undefined for a letter that names no class.
     const second = this.characters[this.at + 1] ?? "";
     const escaped = this.peek() === "\\" ? escapedClass(second) : undefined;
     if (escaped !== undefined) {
@@ -250,7 +257,8 @@ class Reader {
       return escaped;
     }
     const first = this.readClassCharacter();
-    // A `-` directly before the closing `]` is a literal, and makes no range.
+    // `within` tests for a range, and a single character is the range from itself to itself. A `-`
+    // directly before the closing `]` is a literal, and makes no range.
     if (this.peek() !== "-" || this.characters[this.at + 1] === "]") return within(first, first);
     this.next();
     const last = this.readClassCharacter();
@@ -267,6 +275,7 @@ class Reader {
   /** Reads what follows a backslash: a class such as `\d`, an anchor such as `\b`, or a literal. */
   private readEscape(): Piece {
     const next = this.peek() ?? "";
+    // At most one of these is defined: `test` for a class, and `edge` for an anchor.
     const test = escapedClass(next);
     const edge = escapedEdge(next);
     if (test !== undefined) {
