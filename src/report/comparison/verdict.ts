@@ -67,8 +67,8 @@ export function findingsOf(comparison: Comparison): string[] {
     eligible.includes(other) ? describeRanked(base, other) : describeUnranked(base, other);
   const lines = contenders.filter((other) => other !== base).map(describe);
   // The owners of queues want to know what changes from the first setting that was listed. So
-  // losers and causes are measured against `first`, which differs from the baseline if it is not
-  // eligible.
+  // losers and causes are measured against `first`, and not against `base`. The two are the same,
+  // unless the first setting finishes fewer jobs than another, and so is not eligible.
   const [first = base, ...others] = contenders;
   const losers = others.flatMap((other) => worseOff(first, other));
   const causes = others.flatMap((other) => remainingCause(first, other));
@@ -111,7 +111,9 @@ function assess(from: Contender, to: Contender): Assessment {
     .flatMap((jobs) => findChange(from, to, jobs) ?? [])
     .filter(({ mean }) => Math.abs(mean) >= negligibleMs)
     .sort((a, b) => Math.abs(b.mean) - Math.abs(a.mean));
-  // A rise is large if it exceeds both half of the former delay and the change for all jobs.
+  // With few seeds, even a serious loss can be insignificant. So a large rise counts as a risk, and
+  // keeps the setting from winning. Large means more than half of the former delay, and more than
+  // the change for all jobs: a queue goes from 10 to 30 minutes, while all jobs gain 5 on average.
   const isLarge = ({ mean, before }: Change): boolean =>
     mean > Math.max(before / 2, Math.abs(overall?.mean ?? 0));
   return {
@@ -147,8 +149,9 @@ function describeRanked(base: Contender, other: Contender): string {
 }
 
 /**
- * Returns a sentence on the main cause of the waits under `to`, or none. It is given if the setting
- * leaves at least 75 % of the mean wait, or if it adds nodes that quotas or limits keep idle.
+ * Tells a user why the setting `to` has helped less than hoped, by naming the main cause of the
+ * waits that remain. It returns that sentence if the setting leaves at least 75 % of the mean wait,
+ * or if it adds nodes while jobs mainly wait for quotas or limits. Otherwise the list is empty.
  */
 function remainingCause(from: Contender, to: Contender): string[] {
   const before = meanOf(from, meanWait) ?? 0;
@@ -161,7 +164,8 @@ function remainingCause(from: Contender, to: Contender): string[] {
   const addsIdleNodes = isConfigured(main.cause) && to.nodeChange?.includes("adds") === true;
   // The setting has removed over a quarter of the wait, so the rest is not explained.
   if (!addsIdleNodes && after < 0.75 * before) return [];
-  // The setting `quotas=scaled` resizes quotas and limits with the cluster.
+  // `quotas=scaled` resizes quotas and limits with the cluster. It is suggested unless the setting
+  // already says what to do with quotas.
   const remedy =
     addsIdleNodes && !to.settings.includes("quotas=")
       ? ` New nodes do not raise them; try ${to.settings}+quotas=scaled.`
@@ -192,9 +196,10 @@ function worseOff(from: Contender, to: Contender): string[] {
     const names = join(possible.map(renderChange));
     lines.push(`Possibly worse off under ${to.settings} (not significant): ${names}.`);
   }
-  // "No queue is worse off" needs proof. Every queue of `from` must have a figure under both
-  // settings, and the delays must be known, which they are not if work was lost and a result file
-  // of an earlier release does not say whose.
+  // Finding no loser does not yet prove that "No queue is worse off". That needs two more things:
+  // - Every queue has a figure under both settings (`areAllJudged`).
+  // - The delays are known. Lost work adds to a job's delay, but a result file of an earlier
+  //   release does not say which jobs lost it (`hasUnknownDelays`).
   const areAllJudged = changes.length > 0 && changes.length === queuesIn([from]).length;
   return lines.length === 0 && areAllJudged && !hasUnknownDelays([from, to])
     ? [`No queue is worse off under ${to.settings}.`]
@@ -204,7 +209,7 @@ function worseOff(from: Contender, to: Contender): string[] {
 /** Describes each queue that finishes fewer jobs under `to`, which its delays do not show. */
 function finishFewer(from: Contender, to: Contender): string[] {
   const paths = queuesIn([from]);
-  // A single queue would only repeat the total, by which settings are already eligible or not.
+  // With one queue, its count is the total, and the verdict reports a lower total elsewhere.
   if (paths.length < 2) return [];
   return paths.flatMap((path) => {
     const undone = queueMeasure(path, ({ jobs, done }) =>
