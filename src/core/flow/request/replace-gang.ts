@@ -51,8 +51,8 @@ export function replaceGang(
   moves: Moves,
 ): void {
   const { gangState: old, partition, submission: before } = app;
-  // True if the application has no declaration before or after, such as a gang that consists only
-  // of placeholders. It then keeps its gang state.
+  // True if the application has a declaration neither before nor after, such as a gang that
+  // consists only of placeholders. It then keeps its gang state.
   const staysUndeclared = (app.submission.gang ?? submission.gang) === undefined;
   // Whether members change their task group, or the gang asks for other racks or zones.
   const isRegrouped =
