@@ -172,10 +172,10 @@ function differenceTo(book: ClusterBook, pod: Pod, desired: InCore): readonly Re
       if (inCore.as === "nothing") return [ask(book, pod)];
       // The core does not update the flavors (kinds of node) of an ask, so the ask is replaced.
       if (hasStaleFlavors(book, pod)) return [release(pod), ask(book, pod)];
-      // Before a failover, ganger had evicted victims for this pod, which `book.nominated` then
-      // lists. Its ask forbids further preemption until the victims are gone or overdue. At that
-      // moment the pod is marked stale. The core cannot update that policy either, so the ask is
-      // replaced.
+      // Before a failover, ganger may have evicted victims for this pod, which `book.nominated`
+      // then lists. Its ask forbids further preemption until the victims are gone or overdue. At
+      // that moment the pod is marked stale. The core cannot update that policy either, so the ask
+      // is replaced.
       if (pod.isStale && book.nominated.get(facts.nominatedNodeName ?? "").has(pod))
         return [release(pod), ask(book, pod)];
       // Any other change is an update. A pod is stale if, for example, its volumes have changed.

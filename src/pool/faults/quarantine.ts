@@ -127,7 +127,7 @@ export class Quarantine {
     // occupied, because that explains the failure.
     const isOpen = partition()?.nodes.get(machine)?.schedulable || this.machines.has(machine);
     if (isLate || !isOpen || withheld.isOccupied(attempt)) return undefined;
-    // Remember the last two jobs that have failed on this machine, for `preference`.
+    // Remember up to two jobs that have lately failed on this machine, for `preference`.
     const jobs = new Set(this.failedJobs.get(machine)).add(spec.number);
     this.failedJobs.set(machine, [...jobs].slice(-2));
     // 3. Record the failure on each of the attempt's devices. `before` has, by hardware, the
@@ -140,9 +140,9 @@ export class Quarantine {
       .filter((it) => this.bar(it, attempt));
     this.publish(machine);
     // 4. *Excuse* the failed trial, so that it uses no retry. `failedTrials` has the excused
-    // attempts. A member is never excused twice in a row on the same hardware, or a job with a bug
-    // might never end. Without a previous failure, the lookup falls back to `attempt`, which is not
-    // in the set yet, and so is excused.
+    // attempts. The same hardware never excuses a member twice in a row, or a job with a bug might
+    // never end. Without a previous failure, the lookup falls back to `attempt`, which is not in
+    // the set yet, and so is excused.
     const hardware = tried.find((it) => !this.failedTrials.has(before.get(it) ?? attempt));
     if (hardware) this.failedTrials.add(attempt);
     return hardware;

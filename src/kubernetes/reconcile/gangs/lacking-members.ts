@@ -202,7 +202,7 @@ function gapsOfWorkload(
   //    counted instead. A pending pod is not, because it may replace one of those.
   const counts = Map.groupBy([...covered, ...done], jobKeyOf);
   const jobs = [...new Set([...all, ...done].map(jobKeyOf))];
-  // `known` has the sizes of the Jobs that still exist.
+  // `known` has the sizes of the Jobs that still exist and state their `parallelism`.
   const known = jobs.flatMap((key) => book.jobs.get(key)?.size ?? []);
   const largest = jobs.reduce(
     (most, key) => Math.max(most, book.jobs.get(key)?.size ?? counts.get(key)?.length ?? 0),
