@@ -112,14 +112,21 @@ export class LogFiles {
     for (const name of await readdir(this.folder)) {
       const folder = join(this.folder, name);
       if (!folderPattern.test(name) || this.writing.has(folder)) continue;
-      // The folder's time marks the end of the attempt. A process that was killed could not set it,
-      // so the times of the files count too.
-      const paths = [folder, ...(await readdir(folder)).map((file) => join(folder, file))];
-      const ages = await Promise.all(
-        paths.map(async (path) => Date.now() - (await stat(path)).mtimeMs),
-      );
-      if (Math.min(...ages) > this.keepMs) await rm(folder, { recursive: true });
+      await this.deleteIfOld(folder).catch((error: NodeJS.ErrnoException) => {
+        // A new attempt with the same key, or another clean-up, has deleted a file meanwhile.
+        if (error.code !== "ENOENT") throw error;
+      });
     }
+  }
+
+  private async deleteIfOld(folder: string): Promise<void> {
+    // The folder's time marks the end of the attempt. A process that was killed could not set it,
+    // so the times of the files count too.
+    const paths = [folder, ...(await readdir(folder)).map((file) => join(folder, file))];
+    const ages = await Promise.all(
+      paths.map(async (path) => Date.now() - (await stat(path)).mtimeMs),
+    );
+    if (Math.min(...ages) > this.keepMs) await rm(folder, { recursive: true });
   }
 }
 
