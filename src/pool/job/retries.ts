@@ -246,7 +246,8 @@ export class Retries {
     this.avoidances.get(scope)?.();
     // Two gangs can each hold the machines that the other waits for. `avoidingGangs` detects that,
     // and ends the wait through this callback.
-    if (gang && ms > 0) avoidingGangs.add(id, () => this.avoidFor(scope, 0));
+    const isInBackoff = (): boolean => this.backoffs.size > 0;
+    if (gang && ms > 0) avoidingGangs.add(id, { end: () => this.avoidFor(scope, 0), isInBackoff });
     const cancel = timers.after(ms, () => {
       this.avoidances.delete(scope);
       avoidingGangs.delete(id);
