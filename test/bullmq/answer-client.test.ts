@@ -1,7 +1,7 @@
 import { describe, expect, test, vi } from "vitest";
 import { answerClient } from "../../src/pool/remote/answer-client.js";
 import { MemoryStore } from "../../src/testing/index.js";
-import { delayed, each, open, pass, quiet } from "../pool/machines.js";
+import { delayed, each, open, quiet } from "../pool/machines.js";
 
 async function leader() {
   const { pool } = await open();
@@ -88,7 +88,7 @@ describe.each([
 
   test("a time limit that one run has passed changes no run", async () => {
     const { clock, askEach, takeWrites } = await withArray();
-    await pass(clock, 2000);
+    await clock.runTo(clock.now() + 2000);
     takeWrites();
     await expect(askEach({ kind: "time", limitMs: 1000 })).rejects.toThrow("has already run");
     expect(takeWrites()).toEqual([]);

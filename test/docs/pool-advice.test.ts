@@ -2,7 +2,7 @@
 
 import { expect, test } from "vitest";
 import { fairShareQueues } from "../../src/cli/pool/queue-file.js";
-import { each, machinesOf, minute, open, pass, queuesOf } from "../pool/machines.js";
+import { each, machinesOf, minute, open, queuesOf } from "../pool/machines.js";
 import { blockIn, readPage, sectionNamed } from "../support/markdown.js";
 
 async function submitMany(pool, count: number, options: object) {
@@ -25,7 +25,7 @@ test.each([
       await gang.cancel();
       await pool.rerun(gang.id, "copy");
     }
-    await pass(clock, 60 * minute);
+    await clock.runTo(clock.now() + 60 * minute);
     for (const key of machines.runningKeys) await machines.end(key.split(".")[0]);
     expect(pool.jobs.at(-1).state).toBe(state);
   },
@@ -41,11 +41,11 @@ test("the lending limit does not count jobs that ran before the move, and caps n
   const old = await submitMany(pool, 9, { ...gang, queue: "root.vision" });
   await pool.setQueues(blockIn(sectionNamed(page, "Lend only part of a guarantee"), "yaml"));
   await old[0].cancel();
-  await pass(clock, minute);
+  await clock.runTo(clock.now() + minute);
   expect(old[4].state).toBe("running");
   for (const job of old.reverse()) await job.cancel();
   const moved = await submitMany(pool, 4, { ...gang, queue: "root.others.vision" });
-  await pass(clock, minute);
+  await clock.runTo(clock.now() + minute);
   expect(moved.map(({ state }) => state)).toEqual(["running", "running", "running", "waiting"]);
 });
 
@@ -59,10 +59,10 @@ test.each([
     const { pool, clock, machines } = await open({ machines: machinesOf(9) });
     await pool.submit({ id: "train", each, members: 8, restart, retries });
     await submitMany(pool, 10, {});
-    await pass(clock, 60 * minute);
+    await clock.runTo(clock.now() + 60 * minute);
     const running = () => machines.runningKeys.filter((key) => key.startsWith("train."));
     await Promise.all(running().map(() => machines.end("train", "crash")));
-    await pass(clock, 5 * minute, 10);
+    await clock.runTo(clock.now() + 5 * minute);
     expect(running()).toHaveLength(count);
   },
 );

@@ -11,7 +11,7 @@ import { Cluster, guaranteed, minute, nodesOf, range, second } from "../batch/su
 import { configOf } from "../batch/support/shared-cluster.js";
 import * as make from "../kubernetes/support/objects.js";
 import { urgent, urgentCluster } from "../kubernetes/support/urgent-queue.js";
-import { open, pass } from "../pool/machines.js";
+import { open } from "../pool/machines.js";
 import { slow } from "../support/tiers.js";
 
 /** Ends each nomination as soon as it is made, so that the preemptor is nominated again. */
@@ -80,12 +80,12 @@ describe("with a planted loop", () => {
     const { pool, clock, warnings } = await open({ machines, queues: queueFile, start });
     await pool.submit(job("borrower", "a"));
     await pool.submit(job("owner", "b"));
-    await pass(clock, 31 * second);
+    await clock.runTo(clock.now() + 31 * second);
     await pool.submit(job("bystander", "b", { vcore: 1 }));
-    await pass(clock, second);
+    await clock.runTo(clock.now() + second);
     expect(warnings).toEqual([expect.stringMatching(diagnosis)]);
     stops[0]();
-    await pass(clock, second);
+    await clock.runTo(clock.now() + second);
     expect(started).toEqual(["borrower", "bystander", "owner"]);
   });
 

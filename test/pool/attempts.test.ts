@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { ExitError } from "../../src/pool/job/member-errors.js";
 import { ManualClock, MemoryStore } from "../../src/testing/index.js";
 import { slow } from "../support/tiers.js";
-import { each, machinesOf, minute, open, pass, two } from "./machines.js";
+import { each, machinesOf, minute, open, two } from "./machines.js";
 
 test.each([1, 2])(
   "an interrupted job of %i members keeps its attempts across restarts",
@@ -10,12 +10,12 @@ test.each([1, 2])(
     const store = new MemoryStore();
     const { pool, clock } = await open({ store, machines: two.slice(0, members) });
     await pool.submit({ id: "a", each, members });
-    await pass(clock, minute);
+    await clock.runTo(clock.now() + minute);
     await pool.removeMachine("m1");
-    await pass(clock, 10 * minute);
+    await clock.runTo(clock.now() + 10 * minute);
     await pool.close();
     const second = await open({ store, clock });
-    await pass(clock, minute);
+    await clock.runTo(clock.now() + minute);
     for (let n = 0; n < members; n++) await second.machines.end("a");
     await second.pool.close();
     const times = (from: number) => ({
@@ -74,7 +74,7 @@ test.each([120, 400 * 24 * 60])(
     const startedAt = clock.now();
     await pool.submit({ id: "a", each, runTimeLimit: "2h" });
     const next = await pool.submit({ each, gang: true });
-    await pass(time, 60 * minute, 6);
+    await time.runTo(time.now() + 60 * minute);
     await expect.poll(() => next.toJSON().forecast?.likelyAt).toBe(startedAt + 120 * minute);
     expect(next.why).toContain("2030-01-01 02:00");
     await pool.close();

@@ -2,17 +2,7 @@ import { describe, expect, test } from "vitest";
 import { jobRequests, type Member, machineRequest } from "../../src/host/index.js";
 import { MemoryStore } from "../../src/testing/index.js";
 import { encodeRequests } from "../../src/wire/index.js";
-import {
-  delayed,
-  each,
-  hang,
-  machinesOf,
-  minute,
-  open,
-  pass,
-  queuesOf,
-  quiet,
-} from "./machines.js";
+import { delayed, each, hang, machinesOf, minute, open, queuesOf, quiet } from "./machines.js";
 
 const hour = 60 * minute;
 const one = machinesOf(1);
@@ -73,11 +63,11 @@ describe("checkpointed", () => {
     const { pool, clock } = await open({ start, queues });
     for (const id of ["old", "young"]) {
       await pool.submit({ id, each });
-      await pass(clock, 2 * hour);
+      await clock.runTo(clock.now() + 2 * hour);
     }
     if (saves) members[0]?.checkpointed();
     await pool.submit({ each, priority: 1 });
-    await pass(clock, minute, 2);
+    await clock.runTo(clock.now() + minute);
     expect(members.filter(({ signal }) => signal.aborted).map(({ job }) => job)).toEqual([victim]);
   });
 
@@ -88,7 +78,7 @@ describe("checkpointed", () => {
     await quiet();
     const saved = [];
     for (const { checkpointed } of members) {
-      await pass(clock, hour);
+      await clock.runTo(clock.now() + hour);
       checkpointed();
       await quiet();
       saved.push(
@@ -124,9 +114,9 @@ describe("windows", () => {
     const { pool, clock, machines } = await open({ machines: one });
     const job = await pool.submit({ id: "a", each });
     await pool.setMachine(machine);
-    await pass(clock, hour);
+    await clock.runTo(clock.now() + hour);
     expect(job.state).toBe("waiting");
-    await pass(clock, hour);
+    await clock.runTo(clock.now() + hour);
     expect(machines.started).toEqual(["a/0.1@m1", "a/0.2@m1"]);
   });
 

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { Member } from "../../src/host/index.js";
 import { ManualClock, MemoryStore } from "../../src/testing/index.js";
 import { slow } from "../support/tiers.js";
-import { each, hang, killable, machinesOf, minute, open, pass, quiet } from "./machines.js";
+import { each, hang, killable, machinesOf, minute, open, quiet } from "./machines.js";
 
 /** Runs a host for ten minutes, or until a job named `fatal...` kills it `afterMs` into its run. */
 async function runHost(disk: MemoryStore, life: number, ids: readonly string[], afterMs: number) {
@@ -23,7 +23,7 @@ async function runHost(disk: MemoryStore, life: number, ids: readonly string[], 
   const { pool, warnings } = await open(options);
   await Promise.allSettled(ids.map((id) => pool.submit({ id, each })));
   for (const _ of ids) await quiet();
-  for (let step = 0; step < 10 && !hasCrashed; step++) await pass(clock, minute);
+  for (let step = 0; step < 10 && !hasCrashed; step++) await clock.runTo(clock.now() + minute);
   return { hasCrashed, pool, started, warnings };
 }
 
@@ -62,7 +62,7 @@ test.each(["late crashes", "interrupted series", "clean shutdowns", "attached me
       const { pool } = await open({ store, clock, ...attach });
       const job = await pool.submit({ id: "a", each });
       const isLate = kind === "late crashes" || (kind === "interrupted series" && life % 4 === 0);
-      await pass(clock, isLate ? minute : 0);
+      await clock.runTo(clock.now() + (isLate ? minute : 0));
       expect(job).toMatchObject({ state: "running", why: "resources were allocated" });
       if (kind === "clean shutdowns") await pool.close();
     }

@@ -3,7 +3,7 @@ import type { Member, PoolOptions } from "../../src/host/index.js";
 import { checkInvariants } from "../../src/index.js";
 import { ManualClock, MemoryStore } from "../../src/testing/index.js";
 import { slow, testMany } from "../support/tiers.js";
-import { delayed, minute, open, pass, quiet } from "./machines.js";
+import { delayed, minute, open, quiet } from "./machines.js";
 
 const occupied = (index: number) =>
   ({ resource: "gpu", index, cause: "occupied", why: "a notebook has it" }) as const;
@@ -41,7 +41,7 @@ async function lab(
   return {
     pool,
     warnings,
-    seconds: (n: number, steps = n) => pass(clock, n * 1000, steps),
+    seconds: (n: number) => clock.runTo(clock.now() + n * 1000),
     sweep: (length: number, options: object = {}, command = (n: number) => `train --seed ${n}`) =>
       Promise.all(
         Array.from({ length }, (_, n) => pool.submit({ each, data: command(n), ...options })),
@@ -89,8 +89,8 @@ describe("a GPU that fails every job", () => {
       failMs: 0,
     });
     await sweep(20, options, command);
-    await seconds(1, 10);
-    await seconds(7200, 60);
+    await seconds(1);
+    await seconds(7200);
     expect(inState("failed")).toBe(3);
     expect(inState("succeeded")).toBeGreaterThan(0);
   });
@@ -110,7 +110,7 @@ describe("a GPU that fails every job", () => {
       );
       const long = await sweep(held, { data: "long" });
       const runs = await sweep(12, options);
-      await seconds(20).then(() => seconds(600, 20));
+      await seconds(20).then(() => seconds(600));
       expect([inState("failed"), withheld().at(-1)]).toEqual([failed, "m1:3"]);
       expect(warnings.at(-1)).toMatch(/gpu 3 of "m1" is suspect.*CUDA error/);
       expect(runs.at(-1)?.why).toContain('gpu 3 of "m1"');
@@ -150,13 +150,13 @@ describe("a GPU that fails every job", () => {
     const [, beside] = await it.sweep(30);
     await it.seconds(15);
     // The run that failed its trial gets that GPU, and works there.
-    if (cause === "quarantined") await beside.cancel().then(() => it.seconds(20 * 60, 40));
+    if (cause === "quarantined") await beside.cancel().then(() => it.seconds(20 * 60));
     expect(it.pool.machines.statuses[0]?.withheld).toMatchObject([{ cause }]);
     await it.pool.setMachine({ name: "m1", capacity: { gpu: 4 }, labels: { rack: "r1" } });
     expect([it.withheld(), it.inState("running")]).toEqual([broken.splice(0), 3]);
     if (way === "reopenMachine") await it.pool.reopenMachine("m1");
     if (way === "a restart") it = await it.pool.close().then(() => lab({}, { store }));
-    await it.seconds(way === "a trial" ? 20 * 60 : 1, 20);
+    await it.seconds(way === "a trial" ? 20 * 60 : 1);
     expect([it.withheld(), it.inState("running")]).toEqual([[], 4]);
   });
 });
@@ -170,7 +170,7 @@ test.each([0, 1, 2])(
         failMs: retries ? 0 : 1000,
       });
       await sweep(4).then(() => seconds(5));
-      await sweep(long, { data: "long" }).then(() => seconds(120, 1));
+      await sweep(long, { data: "long" }).then(() => seconds(120));
       await sweep(20, { retries }, (n) => `typo --lr ${10 ** -n}`);
       await seconds(25);
       expect([inState("failed"), withheld()]).toEqual([20, []]);
@@ -187,7 +187,7 @@ test.each([1, 2, 3])("nor does one whose runs fail after uneven times (seed %i)"
   };
   const { sweep, seconds, inState, warnings, withheld } = await lab({ extraMs });
   await sweep(24, {}, (n) => `typo ${n}`);
-  await seconds(500, 100);
+  await seconds(500);
   expect([inState("failed"), withheld()]).toEqual([24, []]);
   expect(warnings.join()).not.toContain("quarantined");
 });
@@ -231,7 +231,7 @@ describe("a sweep that fails on the only free GPU", () => {
 
   test("tries a new run each time, since the first ones may be the only bad ones", async () => {
     const { runs, seconds } = await failingSweep();
-    await seconds(150, 30);
+    await seconds(150);
     expect(runs.slice(3, 7).map(({ attempts }) => attempts.length)).toEqual([1, 1, 1, 0]);
   });
 });
@@ -247,7 +247,7 @@ test(
       runMs: 60 * minute,
     });
     await sweep(40);
-    await seconds(600, 120);
+    await seconds(600);
     expect([inState("failed"), withheld().sort()]).toEqual([12, broken]);
     expect(warnings).toEqual(Array(4).fill(expect.stringContaining('of "m2" is suspect')));
   },
@@ -257,7 +257,7 @@ test("unrelated mistakes on the only free GPU all end, and leave it open", async
   const { sweep, seconds, inState, withheld } = await lab({ failMs: 0 });
   await sweep(3, { data: "long" });
   await sweep(4, {}, (n) => "typo".repeat(n + 1));
-  await seconds(300, 30);
+  await seconds(300);
   expect([inState("failed"), withheld()]).toEqual([4, []]);
 });
 

@@ -1,17 +1,7 @@
 import { expect, test } from "vitest";
 import { openPool } from "../../src/host/index.js";
 import { ManualClock, MemoryStore } from "../../src/testing/index.js";
-import {
-  each,
-  killable,
-  Machines,
-  machinesOf,
-  minute,
-  open,
-  pass,
-  queuesOf,
-  quiet,
-} from "./machines.js";
+import { each, killable, Machines, machinesOf, minute, open, queuesOf, quiet } from "./machines.js";
 
 const gangStarts = (started: string[]) => started.filter((name) => name.startsWith("gang/"));
 
@@ -32,12 +22,12 @@ test.each([
     const pool = await openPool({ machines: machinesOf(4), clock, start });
     await pool.submit({ id: "gang", members: 4, each, restart });
     for (let i = 0; i < 4; i++) await pool.submit({ id: `other${i}`, each });
-    await pass(clock, 30 * minute);
+    await clock.runTo(clock.now() + 30 * minute);
     const windows = [{ startAt: clock.now(), evict: true }];
     await pool.setMachine({ name: "m1", capacity: each, windows });
-    await pass(clock, 2 * minute, 12);
+    await clock.runTo(clock.now() + 2 * minute);
     await pool.removeMachine("m1");
-    await pass(clock, minutes * minute, 6);
+    await clock.runTo(clock.now() + minutes * minute);
     await pool.setMachine({ name: "m5", capacity: each });
     await quiet();
     expect(started).toContain("gang/m5");
@@ -53,7 +43,7 @@ test("K-14 a gang that a window has evicted keeps its machines across a restart 
   await pool.submit({ id: "gang", members: 4, each });
   await pool.submit({ id: "other", each });
   await pool.setMachine({ name: "m1", capacity: each, windows: [{ startAt: 0, evict: true }] });
-  await pass(clock, minute);
+  await clock.runTo(clock.now() + minute);
   dying.kill();
   const next = await open({ ...options, machines: undefined, store, clock });
   await next.pool.setMachine({ name: "m5", capacity: each });
@@ -75,7 +65,7 @@ test("B-59 gangs that return as new applications stop reclaiming from each other
     ["b", 5, 7],
   ])
     await pool.submit({ id: `j${gpu}`, queue: `root.${queue}`, members: 2, each: { gpu, vcore } });
-  await pass(clock, 20 * minute, 40);
+  await clock.runTo(clock.now() + 20 * minute);
   // The first start and four reclaims, each of two gangs of two.
   expect(machines.started).toHaveLength(20);
 });

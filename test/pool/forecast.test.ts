@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { renderJobs } from "../../src/cli/pool/tables.js";
 import { answerClient } from "../../src/pool/remote/answer-client.js";
 import { MemoryStore } from "../../src/testing/index.js";
-import { each, machinesOf, minute, open, pass } from "./machines.js";
+import { each, machinesOf, minute, open } from "./machines.js";
 
 /** Three jobs have run for an hour each, in a pool that has since been closed and opened again. */
 async function reopened() {
@@ -10,7 +10,7 @@ async function reopened() {
   const first = await open({ store, machines: machinesOf(1) });
   for (const id of ["p1", "p2", "p3"]) {
     await first.pool.submit({ id, each });
-    await pass(first.clock, 60 * minute);
+    await first.clock.runTo(first.clock.now() + 60 * minute);
     await first.machines.end(id);
   }
   await first.pool.close();
@@ -24,7 +24,7 @@ test("a waiting job has a likely start from the history before a restart", async
   const { pool, clock } = await reopened();
   const running = await pool.submit({ each });
   const { id } = await pool.submit({ id: "mine", each, members: 2, gang: false });
-  await pass(clock, 10 * minute);
+  await clock.runTo(clock.now() + 10 * minute);
   const ask = (request) => answerClient(pool, request, () => Promise.reject());
   const jobs = JSON.parse(JSON.stringify(await ask({ kind: "list", filter: { limit: 2 } })));
   expect(jobs[1].forecast.likelyAt).toBe(clock.now() + 50 * minute);
@@ -51,9 +51,9 @@ test("the durations of an explanation count from the present, and asking changes
   const { pool, clock } = await open({ machines: [{ name: "m", capacity: { gpu: 8 } }] });
   await pool.submit({ each: { gpu: 4 }, runTimeLimit: "10h" });
   const wide = await pool.submit({ each: { gpu: 8 }, runTimeLimit: "1h" });
-  await pass(clock, 10 * minute);
+  await clock.runTo(clock.now() + 10 * minute);
   const small = await pool.submit({ each: { gpu: 4 }, runTimeLimit: "20h" });
-  await pass(clock, 440 * minute);
+  await clock.runTo(clock.now() + 440 * minute);
   const { state } = pool.scheduler;
   expect(clock.now() - state.now).toBeGreaterThan(420 * minute);
   expect(wide.explain()).toContain("a start expected within 2h 30m");

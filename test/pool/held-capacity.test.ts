@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { jobRequests } from "../../src/host/index.js";
 import { ManualClock, MemoryStore } from "../../src/testing/index.js";
-import { each, killable, machinesOf, minute, open, pass, queuesOf, quiet } from "./machines.js";
+import { each, killable, machinesOf, minute, open, queuesOf, quiet } from "./machines.js";
 
 describe.each(["all", "member"] as const)("a failed gang with restart: %s", (restart) => {
   async function contested(retryDelay: string, options = {}) {
@@ -18,7 +18,7 @@ describe.each(["all", "member"] as const)("a failed gang with restart: %s", (res
     const { machines, clock, job, warnings } = await contested("20s");
     for (let failure = 0; failure < 3; failure++) {
       await machines.end("a.0", "exit 1");
-      await pass(clock, minute, 6);
+      await clock.runTo(clock.now() + minute);
       expect(jobsOn(machines)).toEqual(["a", "a"]);
     }
     for (const _ of [0, 1]) await machines.end("a");
@@ -42,7 +42,7 @@ describe.each(["all", "member"] as const)("a failed gang with restart: %s", (res
   test("returns to its machine if the others stay busy", async () => {
     const { machines, clock } = await contested("1s", { machines: machinesOf(3) });
     await machines.end("a.0", "exit 1");
-    await pass(clock, 3 * minute, 3);
+    await clock.runTo(clock.now() + 3 * minute);
     expect(jobsOn(machines)).toEqual(["a", "a", "rival"]);
   });
 
@@ -51,7 +51,7 @@ describe.each(["all", "member"] as const)("a failed gang with restart: %s", (res
     for (const id of ["a", "b"]) await pool.submit({ id, members: 2, each, retries: 9, restart });
     await quiet();
     for (const member of ["a.0", "b.0"]) await machines.end(member, "exit 1");
-    await pass(clock, 1000, 2);
+    await clock.runTo(clock.now() + 1000);
     expect(jobsOn(machines)).toEqual(["a", "a", "b", "b"]);
   });
 
@@ -65,7 +65,7 @@ describe.each(["all", "member"] as const)("a failed gang with restart: %s", (res
       dying.kill();
       const clock = new ManualClock(1000 + down * minute);
       const next = await open({ store, clock });
-      await pass(clock, minute, 3);
+      await clock.runTo(clock.now() + minute);
       if (down === 0) expect(jobsOn(next.machines)).toEqual(["a", "a"]);
       for (const id of ["rival", "rival", "a", "a"]) await next.machines.end(id);
       expect(next.pool.job("a")?.state).toBe("succeeded");
@@ -93,7 +93,7 @@ describe("consolidation", () => {
     clock.moveTo(clock.now() + minute);
     if (hasRival)
       await pool.submit({ id: "rival", queue: "root.b", each: { gpu: 4 }, priority: 5 });
-    await pass(clock, 10 * minute, 2);
+    await clock.runTo(clock.now() + 10 * minute);
     return machines.started.slice(before).sort();
   }
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { Member } from "../../src/host/index.js";
 import { MemoryStore } from "../../src/testing/index.js";
 import { slow } from "../support/tiers.js";
-import { each, hang, machinesOf, minute, open, pass, queuesOf, quiet } from "./machines.js";
+import { each, hang, machinesOf, minute, open, queuesOf, quiet } from "./machines.js";
 
 describe("selector", () => {
   const labelled = ["x86", "arm", "x86"].map((arch, i) => ({
@@ -57,7 +57,7 @@ describe("devices", () => {
     const { pool, clock } = await open({ machines: gpus, queues });
     const low = await pool.submit({ queue: "root.a", members: 2, gang: false, each: { gpu: 2 } });
     const owner = await pool.submit({ queue: "root.b", each: { gpu: 2 } });
-    await pass(clock, 20 * minute, 4);
+    await clock.runTo(clock.now() + 20 * minute);
     const running = [...low.members, ...owner.members].filter(({ state }) => state === "running");
     expect(owner.state).toBe("running");
     expect(running.flatMap(({ devices }) => devices?.["gpu"]).sort()).toEqual([0, 1, 2, 3]);
@@ -86,7 +86,7 @@ test.each([
   const job = await pool.submit({ id: "a", queue: "root.a", members: 2, each, ...options });
   await quiet();
   await act({ pool, machines, job });
-  await pass(clock, 20 * minute, 4);
+  await clock.runTo(clock.now() + 20 * minute);
   expect(signals[0]?.reason).toBeInstanceOf(Error);
   expect(signals[0]?.reason.kind).toBe(kind);
 });
@@ -205,7 +205,7 @@ describe("after", () => {
     await expect(pool.submit({ each, after: ["a"], queue: "root.typo" })).rejects.toThrow();
     await (await pool.submit({ each, after: ["a"] })).cancel();
     await pool.submit({ each, after: ["a"], deadline: "1m" });
-    await pass(clock, minute);
+    await clock.runTo(clock.now() + minute);
     await machines.end("a");
     expect(pool.jobs.map(({ state }) => state)).toEqual(["succeeded", "cancelled", "failed"]);
     expect((await pool.submit({ each, after: ["a"] })).state).toBe("running");

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { openPool, type Store } from "../../src/host/index.js";
 import { ManualClock, MemoryStore } from "../../src/testing/index.js";
-import { each, hang, killable, Machines, machinesOf, minute, open, pass } from "./machines.js";
+import { each, hang, killable, Machines, machinesOf, minute, open } from "./machines.js";
 
 const [array, copy] = ["0123456789", "abcdefabcd"];
 const hosts = machinesOf(8).map((machine) => ({ ...machine, labels: { host: "b" } }));
@@ -15,7 +15,7 @@ async function lab(keepEnded = 100) {
   const it = {
     store,
     pool: await open(),
-    pass: (ms = 1000) => pass(clock, ms),
+    pass: (ms = 1000) => clock.runTo(clock.now() + ms),
     async submit(id: string, more = {}) {
       await it.pool.submit({ id, name: "prep", data: id, each, ...more });
       await it.pass();

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { NonRetryableError } from "../../src/host/index.js";
 import { MemoryStore } from "../../src/testing/index.js";
-import { each, hang, machinesOf, minute, open, pass, quiet } from "./machines.js";
+import { each, hang, machinesOf, minute, open, quiet } from "./machines.js";
 
 /** Rank 0 of a gang has failed, and rank 1 does not answer. */
 async function afterPeerFailure(options = {}, error = new Error("connection reset")) {
@@ -48,7 +48,7 @@ describe("a peer fails before its gang's machine is removed", () => {
     async (retries) => {
       const { pool, clock, job, lose, runs } = await afterPeerFailure({ retries });
       await pool.updateAgents({ unreachable: [runs[1].machine] });
-      await pass(clock, 30 * minute, 15);
+      await clock.runTo(clock.now() + 30 * minute);
       expect([runs.length, job.why]).toEqual([2, expect.stringContaining("on the unreachable")]);
       await lose();
       expect(job.members).toMatchObject(Array(2).fill({ state: "running", attempt: 2 }));
@@ -82,9 +82,9 @@ describe("a gang whose members restart alone", () => {
     ["long after the failure", 2 * minute, 0, false],
   ])("a machine is removed %s, by the next leader", async (_, aliveMs, silentMs, isRevoked) => {
     const { pool, clock, lose, runs, settings } = await afterPeerFailure(options);
-    await pass(clock, aliveMs);
+    await clock.runTo(clock.now() + aliveMs);
     if (silentMs > 0) await pool.updateAgents({ unreachable: [runs[1].machine] });
-    await pass(clock, silentMs);
+    await clock.runTo(clock.now() + silentMs);
     await pool.close();
     const { pool: next } = await open({ ...settings, clock });
     await lose(next);
@@ -123,7 +123,7 @@ describe.each([{}, { members: 3 }, { members: 3, restart: "member" }])(
       silent = job.members[0].machine;
       await pool.updateAgents({ unreachable: [silent] });
       const { why } = job;
-      await pass(clock, 6 * minute, 6);
+      await clock.runTo(clock.now() + 6 * minute);
       return { pool, clock, job, why, silent };
     }
 
@@ -141,7 +141,7 @@ describe.each([{}, { members: 3 }, { members: 3, restart: "member" }])(
     test("fails for that limit if the machine returns", async () => {
       const { pool, clock, job, silent } = await pastItsLimit();
       await pool.updateAgents({ reachable: [silent] });
-      await pass(clock, 6 * minute, 6);
+      await clock.runTo(clock.now() + 6 * minute);
       expect([job.state, job.why]).toEqual(["failed", expect.stringContaining("run-time limit")]);
     });
   },
@@ -172,7 +172,7 @@ test("a status has the user, queue, priority, size and times, also after a resta
   const { pool, clock, machines } = await open({ store });
   const job = await pool.submit({ id: "a", name: "x", each, user: "ada", env: { A: "secret" } });
   await job.setPriority(3);
-  await pass(clock, minute);
+  await clock.runTo(clock.now() + minute);
   await machines.end("a");
   await pool.close();
   const status = (await open({ store })).pool.job("a").toJSON();

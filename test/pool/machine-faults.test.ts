@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { Job, Member } from "../../src/host/index.js";
 import { ManualClock, MemoryStore } from "../../src/testing/index.js";
 import { slow } from "../support/tiers.js";
-import { each, hang, machinesOf, minute, open, pass, quiet } from "./machines.js";
+import { each, hang, machinesOf, minute, open, quiet } from "./machines.js";
 
 const [m1] = machinesOf(1);
 
@@ -46,7 +46,7 @@ describe("at a restart", () => {
     const { store } = await joined();
     const clock = new ManualClock(120 * minute);
     const { pool, machines } = await open({ store, clock, attach });
-    await pass(clock, minute);
+    await clock.runTo(clock.now() + minute);
     expect([pool.job("a")?.state, machines.started]).toEqual([state, []]);
   });
 });
@@ -83,7 +83,7 @@ test.each([
   for (; losses < 8 && !job?.isOver; losses++) {
     const { pool } = await open({ store, clock, machines: [m1] });
     job = await pool.submit({ id: "a", each, restart: given.restart });
-    await pass(clock, given.afterMinutes * minute);
+    await clock.runTo(clock.now() + given.afterMinutes * minute);
     if (given.isDrained) await pool.drainMachine("m1");
     await pool.removeMachine("m1");
     await pool.setMachine(m1);
@@ -99,7 +99,7 @@ test.each(["150s", "280s"])("a retry after %s gets the place held for it", async
   await quiet();
   for (const _ of [0, 1]) {
     await machines.end("gang.1", "exit 1");
-    await pass(clock, 10 * minute, 60);
+    await clock.runTo(clock.now() + 10 * minute);
   }
   expect(machines.started.at(-1)).toMatch(/^gang\/1\.3/);
 });
@@ -138,20 +138,21 @@ describe("quarantine", () => {
 
   test.each([
     [["m3"], { retries: 3 }, 0],
-    [["m1"], { retries: 3, members: 2 }, 0],
+    // The first gang returns to m1 every three minutes, until other machines are free after ten.
+    [["m1"], { retries: 4, members: 2 }, 0],
     [["m1", "m3"], { retries: 3 }, 0],
     [["m3"], {}, 3],
   ])("with %j broken, a backlog of %j loses %i jobs", slow, async (broken, job, lost) => {
     const { clock, warnings, submit, failed } = await cluster((it) => broken.includes(it.machine));
     await submit(30, job);
-    await pass(clock, 400 * minute, 200);
+    await clock.runTo(clock.now() + 400 * minute);
     expect(failed()).toBe(lost);
     expect(warnings.at(-1)).toMatch(/^machine "m." is quarantined, .*no such device$/);
   });
 
   test("an idle pool steers jobs away from a broken first machine", async () => {
     const { clock, submit, failed } = await cluster(({ machine }) => machine === "m1");
-    for (let i = 0; i < 10; i++) await submit(1).then(() => pass(clock, 10 * minute));
+    for (let i = 0; i < 10; i++) await submit(1).then(() => clock.runTo(clock.now() + 10 * minute));
     expect(failed()).toBe(2);
   });
 
@@ -162,7 +163,7 @@ describe("quarantine", () => {
       const { pool, clock, warnings, submit, failed } = await cluster(({ job }) => job !== "good");
       await pool.submit({ id: "good", each });
       for (let i = 0; i < 20; i++) await submit(1, { retries: n });
-      await pass(clock, 30 * minute, 30);
+      await clock.runTo(clock.now() + 30 * minute);
       expect([failed(), warnings]).toEqual([20, []]);
     },
   );
@@ -170,7 +171,7 @@ describe("quarantine", () => {
   test.each([2, 4])("nor do gangs of %i that fail everywhere", slow, async (members) => {
     const { clock, warnings, submit, failed } = await cluster(() => true);
     await submit(20, { members, retries: 1 });
-    await pass(clock, 30 * minute, 60);
+    await clock.runTo(clock.now() + 30 * minute);
     expect([failed(), warnings]).toEqual([20, []]);
   });
 
@@ -178,12 +179,12 @@ describe("quarantine", () => {
     for (const isDrained of [false, true]) {
       let isBroken = true;
       const opened = await cluster(({ machine }) => isBroken && machine === "m4");
-      await opened.submit(40).then(() => pass(opened.clock, 21 * minute, 21));
+      await opened.submit(40).then(() => opened.clock.runTo(opened.clock.now() + 21 * minute));
       expect(opened.closed()).toEqual(["m4"]);
       expect(opened.pool.jobs.at(-1)?.why).toContain('in quarantine: "m4"');
       isBroken = false;
       if (isDrained) await opened.pool.drainMachine("m4");
-      await pass(opened.clock, 3 * minute);
+      await opened.clock.runTo(opened.clock.now() + 3 * minute);
       expect(opened.ranOn.has("m4")).toBe(!isDrained);
     }
   });
@@ -191,7 +192,7 @@ describe("quarantine", () => {
   test("a restart ends it", slow, async () => {
     const store = new MemoryStore();
     const first = await cluster(({ machine }) => machine === "m4", { store });
-    await first.submit(40).then(() => pass(first.clock, 21 * minute, 21));
+    await first.submit(40).then(() => first.clock.runTo(first.clock.now() + 21 * minute));
     expect(first.closed()).toEqual(["m4"]);
     expect((await cluster(() => false, { store })).closed()).toEqual([]);
   });

@@ -67,15 +67,6 @@ export async function quiet(): Promise<void> {
   await sleep();
 }
 
-/** Advances the clock in steps, so that the pool reacts on the way. */
-export async function pass(clock: ManualClock, ms: number, steps = 1): Promise<void> {
-  await quiet();
-  for (let step = 0; step < steps; step++) {
-    clock.moveTo(clock.now() + ms / steps);
-    await quiet();
-  }
-}
-
 /** One minute in ms. */
 export const minute = 60_000;
 

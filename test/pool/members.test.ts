@@ -2,17 +2,7 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { expect, test } from "vitest";
 import { type Member, NonRetryableError, openPool } from "../../src/host/index.js";
 import { ManualClock, MemoryStore } from "../../src/testing/index.js";
-import {
-  each,
-  hang,
-  Machines,
-  machinesOf,
-  minute,
-  open,
-  pass,
-  queuesOf,
-  quiet,
-} from "./machines.js";
+import { each, hang, Machines, machinesOf, minute, open, queuesOf, quiet } from "./machines.js";
 
 const taskGroups = [
   { name: "launcher", each: { vcore: 0.5 } },
@@ -40,7 +30,7 @@ test("the last member of a job with task groups is retried after a backoff", asy
   const job = await pool.submit({ id: "a", taskGroups, restart: "member", retries: 2 });
   for (const key of ["a.0", "a.1"]) await machines.end(key);
   for (const fault of ["first", "second"]) await machines.end("a.2", fault);
-  await pass(clock, minute);
+  await clock.runTo(clock.now() + minute);
   await machines.end("a.2");
   expect(job.state).toBe("succeeded");
 });

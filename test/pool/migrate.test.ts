@@ -3,7 +3,7 @@ import { Scheduler } from "../../src/host/index.js";
 import { decodeQueues } from "../../src/host/queues.js";
 import { checkInvariants, type Request } from "../../src/index.js";
 import { ManualClock, MemoryStore } from "../../src/testing/index.js";
-import { each, machinesOf, minute, open, pass, queuesOf } from "./machines.js";
+import { each, machinesOf, minute, open, queuesOf } from "./machines.js";
 
 const owner = { name: "a", resources: { guaranteed: { vcore: 2 } } };
 const queues = queuesOf(owner, { name: "b" });
@@ -98,7 +98,7 @@ test("the caller can keep the modern profile", async () => {
 test("placeholders that lost a machine start no part of their gang", async () => {
   const { store } = oldStore("placed");
   const { machines, clock } = await open({ store, queues, machines: machinesOf(1) });
-  await pass(clock, 60 * minute);
+  await clock.runTo(clock.now() + 60 * minute);
   expect(machines.started).toEqual([]);
 });
 
@@ -110,7 +110,7 @@ test.each([
   const { store } = oldStore("running", options);
   const { pool, machines, clock } = await open({ store, queues });
   await pool.submit({ queue: "root.a", each });
-  await pass(clock, 20 * minute, 4);
+  await clock.runTo(clock.now() + 20 * minute);
   expect(machines.runningKeys.filter((key) => key.startsWith("old"))).toHaveLength(left);
 });
 

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { expect, test } from "vitest";
 import { jobRequests } from "../../src/host/index.js";
 import { SchedulerMetrics } from "../../src/watch/index.js";
-import { each, machinesOf, minute, open, pass, queuesOf, quiet } from "./machines.js";
+import { each, machinesOf, minute, open, queuesOf, quiet } from "./machines.js";
 
 const teams = queuesOf({ name: "lab" }, { name: "owner", resources: { guaranteed: { vcore: 4 } } });
 
@@ -13,7 +13,7 @@ test.each([1, 2])("a preempted job of %i that saves and returns runs again", asy
   const { pool, clock } = await open({ queues: teams, machines: machinesOf(members), start });
   const train = await pool.submit({ id: "train", queue: "root.lab", members, each });
   await pool.submit({ queue: "root.owner", each });
-  await pass(clock, 20 * minute, 20);
+  await clock.runTo(clock.now() + 20 * minute);
   expect(train.state).toBe("succeeded");
   expect(train.attempts.map(({ stoppedBy, state }) => stoppedBy ?? state)).toEqual([
     ...Array(members).fill("preempted"),
@@ -38,7 +38,7 @@ test.each(bugs.flatMap((bug) => [0, 20].map((backlog) => [backlog, ...bug] as co
     const bug = await pool.submit({ id: "bug", each, retries: 14, ...options });
     for (let i = 0; i < backlog; i++) await pool.submit({ queue: "root.lab", each });
     for (let step = 0; step < 200 && !bug.isOver; step++) {
-      await pass(clock, 30_000);
+      await clock.runTo(clock.now() + 30_000);
       if (bug.state === "running") await machines.end("bug", "crash");
     }
     const evicted = pool.jobs
@@ -55,7 +55,7 @@ test("members that restart alone and crash together keep both their machines", a
   const bug = await pool.submit({ id: "bug", each, ...options });
   for (let i = 0; i < 12; i++) await pool.submit({ queue: "root.lab", each });
   for (let step = 0; step < 200 && !bug.isOver; step++) {
-    await pass(clock, 30_000, 2);
+    await clock.runTo(clock.now() + 30_000);
     for (const { state } of bug.attempts)
       if (state === "running") await machines.end("bug", "crash");
   }
@@ -80,12 +80,12 @@ async function openAfterEviction(options: object) {
   const { pool, clock } = await open({ queues: teams, machines, start, quarantine: false });
   for (const _ of machines) await pool.submit({ queue: "root.lab", each });
   const job = await pool.submit({ id: "job", queue: "root.owner", each, retries: 6, ...options });
-  await pass(clock, 5 * minute, 10);
+  await clock.runTo(clock.now() + 5 * minute);
   const crash = async (isBroken: boolean) => {
     const { machine } = job.attempts.findLast(({ state }) => state === "running");
     if (isBroken) broken.add(machine);
     running.get(machine)();
-    await pass(clock, 5 * minute, 20);
+    await clock.runTo(clock.now() + 5 * minute);
   };
   return { job, clock, crash };
 }
@@ -96,11 +96,11 @@ test.each(
   ),
 )("a job (%j) leaves a machine that breaks %i hours after a crash", async (options, hours) => {
   const { job, clock, crash } = await openAfterEviction(options);
-  await pass(clock, 24 * 60 * minute);
+  await clock.runTo(clock.now() + 24 * 60 * minute);
   await crash(false);
-  await pass(clock, hours * 60 * minute);
+  await clock.runTo(clock.now() + hours * 60 * minute);
   await crash(true);
-  await pass(clock, 30 * minute, 60);
+  await clock.runTo(clock.now() + 30 * minute);
   expect(job.state).toBe("running");
 });
 
@@ -112,10 +112,10 @@ test("independent members wait for others than the one machine on which they fai
   for (const _ of machines) await pool.submit({ queue: "root.lab", each });
   const options = { queue: "root.owner", members: 4, gang: false, retries: 3 };
   const job = await pool.submit({ id: "job", each, ...options });
-  await pass(clock, 5 * minute, 10);
+  await clock.runTo(clock.now() + 5 * minute);
   for (const other of pool.jobs) if (other !== job) await other.cancel();
   await pool.setMachine(machinesOf(3)[2]);
-  await pass(clock, 2 * minute, 20);
+  await clock.runTo(clock.now() + 2 * minute);
   expect(job.state).toBe("running");
 });
 
@@ -124,7 +124,7 @@ test("a gang that crashes once a day keeps its machines", async () => {
   const gang = await pool.submit({ id: "gang", members: 2, each, retries: 20 });
   const other = await pool.submit({ each });
   for (let day = 0; day < 10; day++) {
-    await pass(clock, 24 * 60 * minute);
+    await clock.runTo(clock.now() + 24 * 60 * minute);
     await machines.end("gang", "crash");
     await quiet();
     expect([gang.state, other.state], `day ${day}`).toEqual(["running", "waiting"]);
@@ -136,7 +136,7 @@ test("a long run that ends with its machine resets the backoff too", async () =>
   const job = await pool.submit({ id: "job", each, retries: 9, retryDelay: "1m" });
   await quiet();
   await machines.end("job", "crash");
-  await pass(clock, 10 * minute);
+  await clock.runTo(clock.now() + 10 * minute);
   await pool.removeMachine("m1");
   await pool.setMachine(machinesOf(1)[0]);
   await quiet();
@@ -155,7 +155,7 @@ test.each([
     const { pool, clock } = await open({ machines: machinesOf(4) });
     await pool.submit({ each, service });
     await pool.submit({ each, members: 4 });
-    await pass(clock, 20 * minute, 20);
+    await clock.runTo(clock.now() + 20 * minute);
     const small = await pool.submit({ each });
     await quiet();
     expect(small.state).toBe(state);
@@ -186,7 +186,7 @@ test("the metrics count each finished job once, whatever its retries", async () 
   await (await pool.submit({ each })).cancel();
   await quiet();
   for (const id of ["bad", "retried", "retried"]) await machines.end(id, "crash");
-  await pass(clock, 10 * minute, 10);
+  await clock.runTo(clock.now() + 10 * minute);
   for (const id of ["good", "retried"]) await machines.end(id);
   expect(metrics.render().match(/^.*app.*"(completed|failed)".*/gm)).toEqual([
     'yunikorn_scheduler_application_total{state="completed"} 2',

@@ -1,6 +1,6 @@
 import { expect, test, vi } from "vitest";
 import { ManualClock, MemoryStore } from "../../src/testing/index.js";
-import { each, machinesOf, minute, open, pass, two } from "./machines.js";
+import { each, machinesOf, minute, open, two } from "./machines.js";
 
 test("each misspelled option gives one warning", async () => {
   const machine = { name: "m1", capacity: each, lables: {} };
@@ -53,7 +53,7 @@ test("a clock may be a class with methods", async () => {
   }
   const clock = new MethodClock();
   const job = await (await open({ clock })).pool.submit({ each, deadline: "1m" });
-  await pass(clock.inner, minute);
+  await clock.inner.runTo(clock.inner.now() + minute);
   expect(job.state).toBe("failed");
 });
 

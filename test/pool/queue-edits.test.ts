@@ -2,17 +2,7 @@
 import { expect, test } from "vitest";
 import { openPool } from "../../src/host/index.js";
 import { ManualClock, MemoryStore } from "../../src/testing/index.js";
-import {
-  each,
-  killable,
-  Machines,
-  machinesOf,
-  minute,
-  open,
-  pass,
-  queuesOf,
-  quiet,
-} from "./machines.js";
+import { each, killable, Machines, machinesOf, minute, open, queuesOf, quiet } from "./machines.js";
 
 const withFlavor = (name: string, ...queues: object[]) => ({
   partitions: [
@@ -51,14 +41,14 @@ test.each([
   await first.pool.setQueues(bad);
   await first.machines.end("first");
   expect(first.pool.job("job").why).toMatch(new RegExp(`no longer take it: .*${cause}`));
-  await pass(first.clock, 10 * minute, 10);
+  await first.clock.runTo(first.clock.now() + 10 * minute);
   await first.pool.close();
 
   const { pool, machines: members } = await open({ store, machines, clock: first.clock });
-  await pass(first.clock, 10 * minute, 10);
+  await first.clock.runTo(first.clock.now() + 10 * minute);
   expect([pool.job("job").state, members.started]).toEqual(["waiting", []]);
   await pool.setQueues(good);
-  await pass(first.clock, minute);
+  await first.clock.runTo(first.clock.now() + minute);
   for (let i = 0; i < 2; i++) await members.end("job");
   expect(pool.job("job").toJSON()).toMatchObject({
     state: "succeeded",
@@ -78,13 +68,13 @@ test.each(["a misspelled queue", "a misspelled flavor"])(
       await quiet();
       for (const fault of [undefined, "crash", "crash"]) await members.end("job", fault);
       await pool.setQueues(edits[edit][0]);
-      await pass(clock, minute);
+      await clock.runTo(clock.now() + minute);
       await pool.close();
       await reopen(killable(store, writes)).catch(() => undefined);
-      await pass(clock, 90_000, 3);
+      await clock.runTo(clock.now() + 90_000);
       pool = await reopen(store);
       await pool.setQueues(good);
-      await pass(clock, 2 * minute, 2);
+      await clock.runTo(clock.now() + 2 * minute);
       await members.end("job");
       expect([pool.job("job").state, members.started.length], `${writes}`).toEqual([
         "succeeded",
@@ -100,11 +90,11 @@ test("a preempted gang waits for its queue to return", async () => {
   const gang = await pool.submit({ id: "gang", queue: "root.lab", members: 2, each });
   await pool.setQueues(queuesOf({ name: "lba" }, owner));
   await pool.submit({ id: "urgent", queue: "root.owner", each });
-  await pass(clock, 20 * minute, 20);
+  await clock.runTo(clock.now() + 20 * minute);
   await machines.end("urgent");
   expect(gang.state).toBe("waiting");
   await pool.setQueues(queuesOf({ name: "lab" }, owner));
-  await pass(clock, minute);
+  await clock.runTo(clock.now() + minute);
   expect(gang.state).toBe("running");
 });
 
@@ -153,7 +143,7 @@ test("a job that has moved to the only leaf stays there when a second one appear
   await machines.end("first");
   await pool.setQueues(queuesOf({ name: "main" }, other));
   for (let i = 0; i < 2; i++) await machines.end("job", "crash");
-  await pass(clock, 10 * minute, 10);
+  await clock.runTo(clock.now() + 10 * minute);
   expect(moved.toJSON()).toMatchObject({ state: "running", queue: "root.main" });
 });
 
@@ -180,7 +170,7 @@ test.each([{}, { gang: false }, { gang: false, restart: "all" }])(
     const { clock, machines: members } = first;
     const { start, attach } = members;
     const { pool } = await open({ store, machines, queues: good, clock, start, attach });
-    await pass(clock, 5 * minute, 5);
+    await clock.runTo(clock.now() + 5 * minute);
     for (let i = 0; i < 2; i++) await members.end("job");
     expect([pool.job("job").state, members.started.length]).toEqual(["succeeded", 3]);
   },

@@ -1,16 +1,6 @@
 import { expect, test } from "vitest";
 import { MemoryStore } from "../../src/testing/index.js";
-import {
-  each,
-  hang,
-  Machines,
-  machinesOf,
-  minute,
-  open,
-  pass,
-  queuesOf,
-  quiet,
-} from "./machines.js";
+import { each, hang, Machines, machinesOf, minute, open, queuesOf, quiet } from "./machines.js";
 
 /** Gangs of four in root.a, and a backlog in root.b that fills two more machines. */
 async function contested(gangs = ["a"], isDead = (_member) => false, shape = { members: 4, each }) {
@@ -22,7 +12,7 @@ async function contested(gangs = ["a"], isDead = (_member) => false, shape = { m
   });
   for (const id of gangs) await pool.submit({ id, queue: "root.a", ...shape });
   for (let i = 0; i < 12; i++) await pool.submit({ id: `other${i}`, queue: "root.b", each });
-  await pass(clock, 30 * minute);
+  await clock.runTo(clock.now() + 30 * minute);
   const machinesOfJob = (id) =>
     [...pool.scheduler.state.partitions[0].applications.get(id).allocations.rows()].map(
       ({ nodeID }) => nodeID,
@@ -40,7 +30,7 @@ test.each([
   async (_, shape) => {
     const { pool, clock, machines, machinesOfJob } = await contested(["a"], undefined, shape);
     await pool.removeMachine(machinesOfJob("a")[0]);
-    await pass(clock, 30 * minute, 30);
+    await clock.runTo(clock.now() + 30 * minute);
     await machines.end("other0");
     expect(machinesOfJob("a")).toHaveLength(4);
   },
@@ -58,7 +48,7 @@ test.each([6.5, 60])(
     pool.machines.heartbeatTimeoutOf = () => minutes * minute;
     await machines.end("a.1", "connection reset");
     await pool.updateAgents({ unreachable: [dead] });
-    await pass(clock, minutes * minute, 10);
+    await clock.runTo(clock.now() + minutes * minute);
     await pool.removeMachine(dead);
     await machines.end("other0");
     expect(machinesOfJob("a")).toHaveLength(4);
@@ -77,7 +67,7 @@ test("a gang without retries keeps its places if the pool restarts before the he
   const first = await open({ ...options, start });
   await first.pool.submit({ id: "a", queue: "root.a", members: 2, each });
   await first.pool.submit({ id: "other", queue: "root.b", each });
-  await pass(first.clock, 30 * minute);
+  await first.clock.runTo(first.clock.now() + 30 * minute);
   await failing.end("a", "connection reset");
   await first.pool.close();
 
@@ -107,7 +97,7 @@ test("a gang that keeps crashing gives way", async () => {
   await pool.submit({ id: "a", members: 2, each, retries: 99, retryDelay: 0 });
   const rival = await pool.submit({ id: "rival", each, priority: 5 });
   for (let i = 0; i < 6; i++) {
-    await pass(clock, minute);
+    await clock.runTo(clock.now() + minute);
     expect(rival.state).toBe("waiting");
     await machines.end("a.0", "exit 1");
   }
@@ -129,7 +119,7 @@ async function stopping(members = 2) {
   });
   await pool.submit({ id: "a", queue: "root.a", members, each });
   for (let i = 0; i < 4; i++) await pool.submit({ id: `other${i}`, queue: "root.b", each });
-  await pass(clock, 30 * minute);
+  await clock.runTo(clock.now() + 30 * minute);
   await pool.removeMachine(machines.started[0].split("@")[1]);
   await quiet();
   return { pool, clock, machines };
@@ -137,7 +127,7 @@ async function stopping(members = 2) {
 
 test("a gang whose member takes long to stop still restarts ahead of the backlog", async () => {
   const { clock, machines } = await stopping();
-  await pass(clock, 20 * minute, 20);
+  await clock.runTo(clock.now() + 20 * minute);
   await machines.end("a.1", "stopped");
   await machines.end("other0");
   expect(machines.runningKeys).toEqual(["a.0.2.1.1", "a.1.2.1.1"]);
@@ -164,7 +154,7 @@ test("a gang keeps its machines if the pool restarts while two members stop", as
   const { pool, clock } = await open(options);
   await pool.submit({ id: "gang", queue: "root.a", members: 3, each, retries: 1 });
   await pool.submit({ id: "other", queue: "root.b", each });
-  await pass(clock, 30 * minute);
+  await clock.runTo(clock.now() + 30 * minute);
   runs[0].fail(new Error("exit code 1"));
   await quiet();
   await pool.close();
@@ -172,8 +162,8 @@ test("a gang keeps its machines if the pool restarts while two members stop", as
   await open({ ...options, clock });
   for (const { fail } of runs.splice(0).slice(-2)) {
     fail(new Error("stopped"));
-    await pass(clock, 5000);
+    await clock.runTo(clock.now() + 5000);
   }
-  await pass(clock, minute, 5);
+  await clock.runTo(clock.now() + minute);
   expect(runs.map(({ job }) => job)).toEqual(["gang", "gang", "gang"]);
 });

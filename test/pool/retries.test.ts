@@ -2,7 +2,7 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { type Member, openPool } from "../../src/host/index.js";
 import { ManualClock, MemoryStore } from "../../src/testing/index.js";
 import { slow } from "../support/tiers.js";
-import { each, hang, machinesOf, minute, open, pass, quiet } from "./machines.js";
+import { each, hang, machinesOf, minute, open, quiet } from "./machines.js";
 
 const failAtOnce = () => Promise.reject(new Error("exit 1"));
 const kinds = [
@@ -18,7 +18,7 @@ describe.each(kinds)("retries of %j", (kind) => {
     const start = async ({ machine }: Member<unknown>) => machine < "m3" && failAtOnce();
     const { pool, clock } = await open({ machines: machinesOf(4), start });
     const job = await pool.submit({ ...kind, each, retries: 4 });
-    await pass(clock, 4 * minute, 4);
+    await clock.runTo(clock.now() + 4 * minute);
     expect(job.state).toBe("succeeded");
   });
 
@@ -34,7 +34,7 @@ describe.each(kinds)("retries of %j", (kind) => {
     await quiet();
     expect(job.why).toMatch(/\(retry 2 of 5\); next retry in 1m/);
     expect(pool.capacity().free).toEqual(pool.capacity().total);
-    await pass(clock, 13 * minute, 13);
+    await clock.runTo(clock.now() + 13 * minute);
     expect(startedAt).toEqual([0, 0, 1, 3, 7, 12]);
     expect(job.state).toBe("failed");
   });
@@ -46,12 +46,12 @@ describe.each(kinds)("retries of %j", (kind) => {
       index === 0 && failedOn.push(machine) && failAtOnce();
     const first = await open({ ...options, start });
     await first.pool.submit({ ...kind, id: "a", each, retries: 5, retryDelay: "2m" });
-    await pass(first.clock, minute);
+    await first.clock.runTo(first.clock.now() + minute);
 
     const clock = new ManualClock(first.clock.now());
     const { pool, machines } = await open({ ...options, clock });
     expect(machines.started).toEqual([]);
-    await pass(clock, minute);
+    await clock.runTo(clock.now() + minute);
     expect(machines.started[0]).toMatch(/^a\/0\.3@/);
     expect(failedOn).not.toContain(machines.started[0]?.slice(-2));
     for (const _ of machines.runningKeys) await machines.end("a");
@@ -71,12 +71,12 @@ describe.each(kinds)("retries of %j", (kind) => {
     const first = await open(options);
     await first.pool.submit({ id: "service", each });
     await first.pool.submit({ ...kind, id: "a", each, retries: 1 });
-    await pass(first.clock, 2 * minute, 2);
+    await first.clock.runTo(first.clock.now() + 2 * minute);
     const clock = crashes ? new ManualClock(first.clock.now()) : first.clock;
     const { pool } = crashes ? await open({ ...options, clock }) : first;
     const allocations = () => pool.scheduler.state.partitions[0]?.allocationCount;
     expect(allocations()).toBeLessThanOrEqual(kind.members);
-    await pass(clock, minute);
+    await clock.runTo(clock.now() + minute);
     expect(allocations()).toBe(kind.members + 1);
   });
 
@@ -104,7 +104,7 @@ describe.each(kinds)("retries of %j", (kind) => {
     await quiet();
     const before = starts;
     job.cancel();
-    await pass(clock, 10 * minute);
+    await clock.runTo(clock.now() + 10 * minute);
     expect([job.state, starts]).toEqual(["cancelled", before]);
   });
 });
@@ -115,7 +115,7 @@ describe("a retry that waits for a busy machine", () => {
     const job = await opened.pool.submit({ id: "a", each, retries: 1 });
     await opened.pool.submit({ id: "busy", each });
     await opened.machines.end("a", "unreachable");
-    await pass(opened.clock, 2 * minute);
+    await opened.clock.runTo(opened.clock.now() + 2 * minute);
     expect(job).toMatchObject({ state: "waiting", why: expect.stringMatching(/already failed/) });
     return opened;
   }

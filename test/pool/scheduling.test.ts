@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { MemoryStore } from "../../src/testing/index.js";
-import { each, killable, machinesOf, minute, open, pass, queuesOf, quiet } from "./machines.js";
+import { each, killable, machinesOf, minute, open, queuesOf, quiet } from "./machines.js";
 
 const core = { vcore: 1 };
 
@@ -15,9 +15,9 @@ describe("a guarantee", () => {
     const { pool, clock, machines } = await open({ queues });
     await pool.submit({ id: "borrower", queue: "root.b", members: 4, each: core, ...kind });
     const owner = await pool.submit({ queue: "root.a", members: 2, each: core });
-    await pass(clock, minute, 2);
+    await clock.runTo(clock.now() + minute);
     expect(owner.state).toBe("running");
-    await pass(clock, 60 * minute, 3);
+    await clock.runTo(clock.now() + 60 * minute);
     expect(machines.runningKeys.filter((key) => key.startsWith("borrower"))).toHaveLength(left);
   });
 
@@ -25,7 +25,7 @@ describe("a guarantee", () => {
     const { pool, clock, machines } = await open({ queues });
     await pool.submit({ queue: "root.b", members: 2, gang, each, evictable: false });
     const owner = await pool.submit({ queue: "root.a", each: core });
-    await pass(clock, 60 * minute, 3);
+    await clock.runTo(clock.now() + 60 * minute);
     expect([owner.state, machines.runningKeys.length]).toEqual(["waiting", 2]);
   });
 
@@ -33,9 +33,9 @@ describe("a guarantee", () => {
     const { pool, clock } = await open({ queues });
     await pool.submit({ queue: "root.b", members: 4, gang: false, each: core });
     await pool.submit({ queue: "root.b", members: 2, each });
-    await pass(clock, 15 * minute);
+    await clock.runTo(clock.now() + 15 * minute);
     const owner = await pool.submit({ queue: "root.a", each: core });
-    await pass(clock, minute, 2);
+    await clock.runTo(clock.now() + minute);
     expect(owner.state).toBe("running");
   });
 });
@@ -58,7 +58,7 @@ describe("a crash between placement and start, with a machine gone afterwards", 
 
   test.each(["all", "member"])("B-02 starts no part of a gang (restart: %s)", async (restart) => {
     const { pool, machines, clock } = await crashed({ members: 4, restart }, machinesOf(1));
-    await pass(clock, 24 * 60 * minute, 2);
+    await clock.runTo(clock.now() + 24 * 60 * minute);
     expect([pool.job("a")?.state, machines.started]).toEqual(["waiting", []]);
   });
 });
@@ -69,7 +69,7 @@ test.each(["batch", "modern"] as const)(
     const { pool, machines, clock } = await open({ profile });
     const job = await pool.submit({ id: "a", members: 2, each });
     await machines.end("a.0");
-    await pass(clock, 60 * minute, 2);
+    await clock.runTo(clock.now() + 60 * minute);
     await machines.end("a.1");
     expect([job.state, machines.started.length]).toEqual(["succeeded", 2]);
   },
@@ -83,10 +83,10 @@ test("B-31 a short job backfills, a long one waits, and the gang knows its start
   expect(long.explain()).toMatch(/run-time limit/);
   const short = await pool.submit({ id: "short", each, runTimeLimit: "30m" });
   expect([gang.state, long.state, short.state]).toEqual(["waiting", "waiting", "running"]);
-  await pass(clock, 20 * minute);
+  await clock.runTo(clock.now() + 20 * minute);
   expect(gang.why).toMatch(/expected by .*(01:00:01|1h)/);
   await machines.end("short");
-  await pass(clock, 40 * minute);
+  await clock.runTo(clock.now() + 40 * minute);
   expect([gang.state, long.state]).toEqual(["running", "waiting"]);
 });
 
@@ -164,10 +164,10 @@ test.each([0, minute])(
     const { pool, clock, machines } = await open({ queues });
     const submit = (id: string, priority = 0) => pool.submit({ id, members: 2, each, priority });
     const jobs = [await submit("train")];
-    await pass(clock, gapMs);
+    await clock.runTo(clock.now() + gapMs);
     jobs.push(await submit("later"), await submit("urgent", 10));
     for (const id of ["urgent", "train", "later"]) {
-      await pass(clock, 120 * minute, 12);
+      await clock.runTo(clock.now() + 120 * minute);
       expect(pool.job(id).state).toBe("running");
       for (const _ of machines.runningKeys) await machines.end(id);
     }

@@ -8,7 +8,6 @@ import {
   machinesOf,
   minute,
   open,
-  pass,
   queuesOf,
   quiet,
   two,
@@ -43,10 +42,10 @@ describe("a member that ignores its signal", () => {
     const { pool, clock, warnings } = await open({ machines: machinesOf(1), start: hang });
     const job = await pool.submit({ id: "a", each, deadline: "1m" });
     const next = await pool.submit({ each });
-    await pass(clock, 5 * minute, 5);
+    await clock.runTo(clock.now() + 5 * minute);
     expect(job.why).toBe("its deadline has passed; waiting for member 0 to stop");
     expect(next.state).toBe("waiting");
-    await pass(clock, minute);
+    await clock.runTo(clock.now() + minute);
     expect(job).toMatchObject({ state: "failed", why: `its deadline has passed; ${abandoned}` });
     expect(warnings).toEqual([`job "a": ${abandoned}`]);
     expect(next.state).toBe("running");
@@ -57,7 +56,7 @@ describe("a member that ignores its signal", () => {
     const { pool, clock } = await open({ queues, machines: machinesOf(1), start: hang });
     const borrower = await pool.submit({ queue: "root.b", each });
     const owner = await pool.submit({ queue: "root.a", each });
-    await pass(clock, 8 * minute, 4);
+    await clock.runTo(clock.now() + 8 * minute);
     expect([borrower.state, owner.state]).toEqual(["waiting", "running"]);
   });
 
@@ -72,9 +71,9 @@ describe("a member that ignores its signal", () => {
     const older = await pool.submit({ queue: "root.b", each });
     await pool.submit({ queue: "root.b", each });
     const owner = await pool.submit({ queue: "root.a", each });
-    await pass(clock, 30 * minute, 6);
+    await clock.runTo(clock.now() + 30 * minute);
     expect([older.state, owner.state]).toEqual(["running", "waiting"]);
-    await pass(clock, 40 * minute, 8);
+    await clock.runTo(clock.now() + 40 * minute);
     expect([older.state, owner.state]).toEqual(["running", "running"]);
   });
 
@@ -82,7 +81,7 @@ describe("a member that ignores its signal", () => {
     const { pool, clock } = await open({ start: hang, gracePeriod: Infinity });
     const job = await pool.submit({ each });
     job.cancel();
-    await pass(clock, 100 * 24 * 60 * minute);
+    await clock.runTo(clock.now() + 100 * 24 * 60 * minute);
     expect(job.why).toBe("it was cancelled; waiting for member 0 to stop");
   });
 });
@@ -92,11 +91,11 @@ describe("a run-time limit", () => {
     const { pool, clock, machines } = await open({ machines: machinesOf(1) });
     const options = { id: "a", members: 2, gang: false, each, retries: 3, runTimeLimit: "10m" };
     const job = await pool.submit(options);
-    await pass(clock, 9 * minute);
+    await clock.runTo(clock.now() + 9 * minute);
     await machines.end("a.0");
-    await pass(clock, 9 * minute);
+    await clock.runTo(clock.now() + 9 * minute);
     expect(job.state).toBe("running");
-    await pass(clock, minute);
+    await clock.runTo(clock.now() + minute);
     expect([job.state, job.why]).toEqual(["failed", "member 1 exceeded the run-time limit of 10m"]);
     expect(machines.runningKeys).toEqual([]);
   });
@@ -111,9 +110,9 @@ describe("a run-time limit", () => {
     const clock = new ManualClock(1000 + 6 * minute);
     const { attach } = hasSurvived ? first.machines : new Machines();
     const { pool } = await open({ store, clock, attach });
-    await pass(clock, minutesLeft * minute - 1);
+    await clock.runTo(clock.now() + minutesLeft * minute - 1);
     expect(pool.job("a")?.state).toBe("running");
-    await pass(clock, 1);
+    await clock.runTo(clock.now() + 1);
     expect(pool.job("a")?.state).toBe("failed");
   });
 
@@ -149,7 +148,7 @@ describe("close with wait", () => {
     await pool.submit({ each });
     const closed = pool.close({ wait: "1m" });
     expect(await Promise.race([closed, quiet().then(() => "open")])).toBe("open");
-    await pass(clock, minute);
+    await clock.runTo(clock.now() + minute);
     await closed;
     expect([machines.runningKeys.length, clock.waiting]).toEqual([1, 0]);
   });

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { ManualClock, MemoryStore } from "../../src/testing/index.js";
 import { blockIn, readPage, sectionNamed } from "../support/markdown.js";
-import { each, killable, minute, open, pass, queuesOf, quiet } from "./machines.js";
+import { each, killable, minute, open, queuesOf, quiet } from "./machines.js";
 
 const hour = 60 * minute;
 const plannedLimitOf = (pool, { id }) =>
@@ -12,9 +12,9 @@ const endOldest = (machines, fault?) => machines.end(machines.runningKeys[0].spl
 
 /** Expects a job to run for this long from now, and then to fail. */
 async function expectEnd(clock, job, ms, why) {
-  await pass(clock, ms - minute);
+  await clock.runTo(clock.now() + ms - minute);
   expect(job.state).toBe("running");
-  await pass(clock, 2 * minute);
+  await clock.runTo(clock.now() + 2 * minute);
   expect([job.state, job.why]).toEqual(["failed", expect.stringContaining(why)]);
 }
 
@@ -37,7 +37,7 @@ describe("setRunTimeLimit", () => {
         }));
       };
       const { id } = await pool.submit({ each, members: 2, runTimeLimit: "2h" });
-      await pass(clock, hour);
+      await clock.runTo(clock.now() + hour);
       if (when === "before") await restart();
       await pool.job(id).setRunTimeLimit("5h");
       if (when === "after") await restart();
@@ -63,7 +63,7 @@ describe("setRunTimeLimit", () => {
       await job.setRunTimeLimit("3h");
       await quiet();
       for (const _ of [0, 1]) await endOldest(machines);
-      await pass(clock, 2 * hour);
+      await clock.runTo(clock.now() + 2 * hour);
       await endOldest(machines, "a bug");
       expect(plannedLimitOf(pool, job)).toBe(3 * hour);
       await expectEnd(clock, job, 3 * hour, "limit of 3h");
@@ -73,7 +73,7 @@ describe("setRunTimeLimit", () => {
   test("refuses a limit that has passed, an invalid one, and an ended job", async () => {
     const { pool, clock } = await open();
     const job = await pool.submit({ each, runTimeLimit: "4h" });
-    await pass(clock, 3 * hour);
+    await clock.runTo(clock.now() + 3 * hour);
     await expect(job.setRunTimeLimit("2h")).rejects.toThrow("counts from each member's start");
     for (const limit of [0, -1, "soon", undefined])
       await expect(job.setRunTimeLimit(limit)).rejects.toThrow("positive duration");
@@ -98,7 +98,7 @@ describe("a member that starts again after a reboot", () => {
 
   test.each([3, 5])("has all of a limit that is extended to %i hours", async (hours) => {
     const { job, clock } = await afterReboot();
-    await pass(clock, 10 * minute);
+    await clock.runTo(clock.now() + 10 * minute);
     await job.setRunTimeLimit(hours * hour);
     await expectEnd(clock, job, hours * hour - 10 * minute, `limit of ${hours}h`);
   });
@@ -135,7 +135,7 @@ describe("maxRunTime", () => {
     const { id } = await first.submit({ each });
     await quiet();
     const { pool, clock } = await open({ store, attach: machines.attach, maxRunTime: "1h" });
-    await pass(clock, 5 * hour);
+    await clock.runTo(clock.now() + 5 * hour);
     expect(pool.job(id).state).toBe("running");
   });
 });
@@ -150,9 +150,9 @@ test("the guide's user limit pauses a queue, and fails no job", async () => {
   await pool.submit({ each: { vcore: 1 }, members: 2, after: ["first"] });
   await pool.setQueues(queuesOf({ name: "a", ...parse(blockIn(section, "yaml")) }));
   await pool.submit({ each: { vcore: 1 }, members: 2 });
-  await pass(clock, hour);
+  await clock.runTo(clock.now() + hour);
   await endOldest(machines);
-  await pass(clock, hour);
+  await clock.runTo(clock.now() + hour);
   expect(pool.jobs.map(({ state }) => state)).toEqual(["succeeded", "waiting", "waiting"]);
   await pool.setQueues(queuesOf({ name: "a" }));
   await quiet();
