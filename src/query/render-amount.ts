@@ -4,6 +4,7 @@ import {
   type Quantity,
   type Resources,
   type ResourceType,
+  roundParts,
   typesOf,
 } from "../core/model/resources/resources.js";
 
@@ -19,7 +20,7 @@ export function renderAmount(
   rounding: "up" | "down" = "up",
 ): string {
   if (withoutFlavor(type) === "vcore") return `${quantity / 1000}`;
-  if (!countsBytes(type)) return `${quantity}`;
+  if (!countsBytes(type)) return `${roundParts(quantity)}`;
   let amount = quantity;
   let power = 0;
   for (; amount >= 1024 && power < units.length - 1; power++) amount /= 1024;

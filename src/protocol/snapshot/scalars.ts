@@ -1,6 +1,11 @@
 import * as z from "zod";
 import { frozenCopy } from "../../core/base/frozen-copy.js";
-import { copyOf, noResources, type Resources } from "../../core/model/resources/resources.js";
+import {
+  copyOf,
+  isSumOfParts,
+  noResources,
+  type Resources,
+} from "../../core/model/resources/resources.js";
 import { isBounded } from "../bounded.js";
 import { isPlainObject } from "../plain-object.js";
 
@@ -12,9 +17,13 @@ export const whole = z.number().refine(Number.isInteger, "expected a whole numbe
 /** A non-negative whole number. */
 export const count = whole.min(0);
 
+function isAmount(value: unknown): boolean {
+  return typeof value === "number" && (Number.isInteger(value) || isSumOfParts(value));
+}
+
 /** Amounts by type, not copied, because the caller interns them. */
 export const readAmounts = z.custom<Resources>(
-  (value) => isPlainObject(value) && Object.values(value).every(Number.isInteger),
+  (value) => isPlainObject(value) && Object.values(value).every(isAmount),
   "expected whole numbers by type",
 );
 

@@ -5,7 +5,12 @@ import {
   isRunningState,
 } from "../../core/model/profile/life-cycle.js";
 import type { Queue } from "../../core/model/queue/queue.js";
-import { amountOf, type Resources, typesOf } from "../../core/model/resources/resources.js";
+import {
+  amountOf,
+  type Resources,
+  roundParts,
+  typesOf,
+} from "../../core/model/resources/resources.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import { chargedPartition } from "../../query/charged-partition.js";
 import { ownMax } from "../records/queue.js";
@@ -62,7 +67,10 @@ export function queueResources({ partitions }: SchedulerState): readonly Sample[
       for (const [state, amounts] of amountsOf(partition, queue)) {
         if (amounts === null) continue;
         for (const resource of typesOf(amounts)) {
-          tally.add({ queue: queue.path, state, resource }, amountOf(amounts, resource));
+          tally.add(
+            { queue: queue.path, state, resource },
+            roundParts(amountOf(amounts, resource)),
+          );
         }
       }
     }

@@ -28,6 +28,12 @@ export const strictRemainderTag = "ganger/strictRemainder";
 /** With the value "true": the application runs until it is replaced or scaled down. */
 export const serviceTag = "ganger/service";
 
+/**
+ * With the value "true": the amounts of this request may have parts of a device (`partUnit`). The
+ * job pool sets it on an application and on each of its members.
+ */
+export const partsTag = "ganger/parts";
+
 /** With the value "true", the older form of `sharesApplicationSlot`. */
 export const sharedSlotTag = "ganger/sharedApplicationSlot";
 

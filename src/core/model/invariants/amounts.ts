@@ -6,9 +6,9 @@ function nothingIsNegative(partition: Checked): Iterable<string> {
   return brokenIn("I-26", everything(partition), hasNegative);
 }
 
-/** Checks that every summed quantity is a safe integer. */
+/** Checks that every summed quantity is exact. */
 function everyPartIsExact(partition: Checked): Iterable<string> {
-  return brokenIn("Q-06", parts(partition), (amounts) => !areExact(amounts));
+  return brokenIn("Q-06", parts(partition), (amounts) => !areExact(amounts, true));
 }
 
 /** The rules about amounts. */

@@ -74,7 +74,9 @@ function* partsBelow(queue: QueueEntry, amount: QuotaAmounts): Iterable<Part> {
 
 /**
  * Computes `amount * share / total`, rounded down. The product may exceed 2^53, so it uses BigInt.
+ * Parts of a device count as a whole one.
  */
 function partOf(amount: number, share: number, total: number): number {
-  return total === 0 ? 0 : Number((BigInt(amount) * BigInt(share)) / BigInt(total));
+  const big = (value: number): bigint => BigInt(Math.ceil(value));
+  return total === 0 ? 0 : Number((big(amount) * big(share)) / big(total));
 }
