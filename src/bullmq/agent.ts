@@ -5,6 +5,7 @@ import type { AgentMember } from "../pool/agent/attempt.js";
 import { GpuWatch } from "../pool/agent/gpu-watch.js";
 import { LogFiles } from "../pool/agent/log-files.js";
 import { runProcess } from "../pool/agent/run-process.js";
+import { sharesGpusLabel } from "../pool/machines/agent-labels.js";
 import { leaseTimesOf } from "../pool/machines/lease-times.js";
 import { decodeMachine, type Machine } from "../pool/machines/machines.js";
 import { Warnings } from "../protocol/warnings.js";
@@ -77,7 +78,7 @@ export async function runAgent<Data = unknown>(options: AgentOptions<Data>): Pro
   const connection = decodeConnection("runAgent", options, more);
   const { run = runProcess, heartbeatTimeout } = options;
   const warnings = new Warnings(connection.warn);
-  const { name, labels = {}, windows } = decodeMachine(options.machine, warnings);
+  const { name, labels: given, windows } = decodeMachine(options.machine, warnings);
   checkOption(typeof run === "function", "run", "a function", run);
   const times = leaseTimesOf(
     heartbeatTimeout === undefined
@@ -89,6 +90,7 @@ export async function runAgent<Data = unknown>(options: AgentOptions<Data>): Pro
   const isInRange = timeoutMs >= 2000 && timeoutMs <= 86_400_000;
   checkOption(isInRange, "heartbeatTimeout", 'from "2s" to "24h"', heartbeatTimeout);
   const capacity = { ...options.machine.capacity };
+  const labels = { ...given, [sharesGpusLabel]: "true" };
   const machine = { name, labels, capacity, ...(windows && { windows }) };
   const { logFolder } = options;
   const logFiles =

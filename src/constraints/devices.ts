@@ -2,8 +2,13 @@ import type { AskedMember, Site } from "../core/contract/host.js";
 import type { Quantity, ResourceType } from "../core/model/resources/resources.js";
 import { amountOf } from "../core/model/resources/resources.js";
 
-/** The amount that represents one whole device. */
-const device = 1000;
+/** How the devices of a node are counted and chosen. */
+interface DeviceOptions {
+  /** The amount that represents one whole device. Default 1000. */
+  readonly size?: Quantity;
+  /** By index: a device with a lower rank is chosen first, and one with Infinity never. Default 0. */
+  readonly ranks?: ReadonlyMap<number, number>;
+}
 
 /** After so many dead ends, members that have not been arranged are taken not to fit. */
 const maxSteps = 200;
@@ -13,6 +18,8 @@ const maxSteps = 200;
  * state records for it. Tentative members have none yet, and are arranged together.
  */
 export class Devices {
+  private readonly size: Quantity;
+  private readonly ranks: DeviceOptions["ranks"];
   private readonly left: Quantity[];
   private readonly unassigned: AskedMember[] = [];
 
@@ -20,15 +27,19 @@ export class Devices {
     private readonly type: ResourceType,
     { total, members }: Site,
     without?: AskedMember,
+    { size = 1000, ranks }: DeviceOptions = {},
   ) {
-    this.left = new Array<Quantity>(Math.floor(amountOf(total, type) / device)).fill(device);
+    this.size = size;
+    this.ranks = ranks;
+    this.left = new Array<Quantity>(Math.floor(amountOf(total, type) / size)).fill(size);
+    for (const [at, rank] of ranks ?? []) if (rank === Infinity) this.left[at] &&= 0;
     const outdated: AskedMember[] = [];
     for (const member of members) {
       const wanted = this.wantedBy(member);
       if (wanted === 0 || member === without) continue;
       const own = member.devices?.[type];
       // A resize of the member or of the node may have outdated its devices.
-      if (own?.length === Math.ceil(wanted / device) && own.every((at) => at < this.left.length))
+      if (own?.length === Math.ceil(wanted / size) && own.every((at) => at < this.left.length))
         this.add(own, wanted, -1);
       else (own === undefined ? this.unassigned : outdated).push(member);
     }
@@ -59,21 +70,25 @@ export class Devices {
   /** For each size, the members that are at least as large need a slot of that size each. */
   private hasSlotsFor(largestFirst: readonly AskedMember[]): boolean {
     return largestFirst.every((member, i) => {
-      const size = Math.min(device, this.wantedBy(member));
+      const size = Math.min(this.size, this.wantedBy(member));
       return i < this.left.reduce((slots, free) => slots + Math.max(0, Math.floor(free / size)), 0);
     });
   }
 
-  /** Whole devices or, for a fraction, one device of each fill level, the fullest first. */
+  /** Whole devices or, for a fraction, one device of each fill level, by rank and the fullest first. */
   private choicesFor(member: AskedMember): (readonly number[])[] {
-    const { left } = this;
+    const { left, size } = this;
     const wanted = this.wantedBy(member);
-    if (wanted < device) {
-      const levels = [...new Set(left)].filter((free) => free >= wanted);
-      return levels.sort((a, b) => a - b).map((free) => [left.indexOf(free)]);
+    if (wanted < size) {
+      const rankOf = (at: number): number => this.ranks?.get(at) ?? 0;
+      return [...left.keys()]
+        .filter((at) => (left[at] ?? 0) >= wanted)
+        .sort((a, b) => rankOf(a) - rankOf(b) || (left[a] ?? 0) - (left[b] ?? 0))
+        .filter((at, i, sorted) => left[at] !== left[sorted[i - 1] ?? -1])
+        .map((at) => [at]);
     }
-    const count = Math.ceil(wanted / device);
-    const whole = [...left.keys()].filter((at) => left[at] === device);
+    const count = Math.ceil(wanted / size);
+    const whole = [...left.keys()].filter((at) => left[at] === size);
     return whole.length < count ? [] : [whole.slice(0, count)];
   }
 
@@ -83,6 +98,6 @@ export class Devices {
 
   private add(devices: readonly number[], wanted: Quantity, sign: 1 | -1): void {
     for (const at of devices)
-      this.left[at] = (this.left[at] ?? 0) + sign * Math.min(device, wanted);
+      this.left[at] = (this.left[at] ?? 0) + sign * Math.min(this.size, wanted);
   }
 }

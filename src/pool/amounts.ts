@@ -1,15 +1,33 @@
-import { type Quantity, type Resources, resourcesOf } from "../core/model/resources/resources.js";
+import {
+  partUnit,
+  type Quantity,
+  type Resources,
+  resourcesOf,
+  roundParts,
+} from "../core/model/resources/resources.js";
 import { checkOption, isRecord } from "../host/option-checks.js";
 import { parseQuantity } from "../protocol/config/quantities.js";
 
 /**
  * Resource quantities: `{ vcore: 2, memory: "8Gi", gpu: 1 }`. Numbers are cores, bytes or units;
- * strings may have a suffix, as in queues.yaml, and a fraction: `"1.5Gi"`.
+ * strings may have a suffix, as in queues.yaml, and a fraction: `"1.5Gi"`. A member may ask
+ * for a part of one device, such as `gpu: 0.25`.
  */
 export type Amounts = Readonly<Record<string, number | string>>;
 
-/** Converts to integer base units. Throws a RangeError that starts with `name`. */
-export function decodeAmounts(amounts: Amounts | undefined, name: string): Resources {
+/** The smallest part of a device. */
+export const minPart = 0.001;
+
+/**
+ * Converts to base units. Throws a RangeError that starts with `name`.
+ *
+ * @param devices  the resources of which a part may be given
+ */
+export function decodeAmounts(
+  amounts: Amounts | undefined,
+  name: string,
+  devices: readonly string[] = [],
+): Resources {
   checkOption(
     amounts !== undefined && isRecord(amounts),
     name,
@@ -18,6 +36,8 @@ export function decodeAmounts(amounts: Amounts | undefined, name: string): Resou
   );
   return resourcesOf(
     Object.entries(amounts).map(([type, written]) => {
+      if (devices.includes(type) && Number(written) % 1 > 0)
+        return [type, decodePart(`${name}.${type}`, Number(written))] as const;
       const quantity =
         typeof written === "number" ? inUnits(type, written) : parseAmount(type, written);
       const isValid = Number.isSafeInteger(quantity) && quantity >= 0;
@@ -27,11 +47,21 @@ export function decodeAmounts(amounts: Amounts | undefined, name: string): Resou
   );
 }
 
+/** Rounds a part down to an exact amount, so that ten parts of 0.1 fit one device. */
+function decodePart(name: string, part: number): Quantity {
+  const rule = `a whole number, or a part of one device from ${minPart} to below 1`;
+  checkOption(part >= minPart && part < 1, name, rule, part);
+  return Math.floor(part / partUnit) * partUnit;
+}
+
 /** The inverse of `decodeAmounts`: vcore is in cores. */
 export function encodeAmounts(resources: Resources): Record<string, number> {
   const entries = Object.entries(resources);
   return Object.fromEntries(
-    entries.map(([type, quantity]) => [type, type === "vcore" ? quantity / 1000 : quantity]),
+    entries.map(([type, quantity]) => [
+      type,
+      type === "vcore" ? quantity / 1000 : roundParts(quantity),
+    ]),
   );
 }
 
@@ -54,6 +84,6 @@ export function parseAmount(type: string, written: string): Quantity {
   const scaled = BigInt(whole + fraction) * BigInt(parsed.quantity);
   const divisor = 10n ** BigInt(fraction.length);
   if (scaled % divisor === 0n) return Number(scaled / divisor);
-  // "0.1Gi" is rounded up to a byte, as in Kubernetes. Half a GPU is a mistake.
+  // "0.1Gi" is rounded up to a byte, as in Kubernetes. Half a unit is a mistake.
   return suffix.includes("i") ? Number(scaled / divisor) + 1 : Number.NaN;
 }

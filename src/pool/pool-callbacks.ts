@@ -1,36 +1,55 @@
-import type { HostCallbacks, Site } from "../core/contract/host.js";
+import { ascending } from "../core/base/order.js";
+import type { AskedMember, Conditions, HostCallbacks, Site } from "../core/contract/host.js";
 import type { DeviceAssignment } from "../core/model/application/allocation.js";
 import { amountOf, type Resources } from "../core/model/resources/resources.js";
 import { avoidanceConditions, avoidTag } from "./faults/avoid-machines.js";
 import { sweepTag } from "./faults/sweeps.js";
 import type { JobSpec } from "./job/job-spec.js";
+import { hasOldAgent } from "./machines/agent-labels.js";
+import {
+  fillOf,
+  findDevices,
+  hasParts,
+  PartTracker,
+  partTypesOf,
+} from "./machines/device-parts.js";
 import { findMismatch, selectorTag } from "./machines/selector.js";
 import { type DeviceMark, marksOf, wholeMachine } from "./machines/withheld-devices.js";
+
+/** The resources whose units are numbered, unless the option `devices` names others. */
+export const defaultDevices: readonly string[] = ["gpu", "nvidia.com/gpu"];
 
 /** A machine with more of a resource counts shares or bytes of it, not devices. */
 const maxDevices = 256;
 
 /**
- * Makes the scheduler honor selectors, `avoidTag` and `sweepTag`, and assign devices. The
- * assignment is part of the allocation, so it is persisted with it and freed with it.
+ * Makes the scheduler honor selectors, `avoidTag`, `sweepTag` and parts of devices, and assign
+ * devices. The assignment is part of the allocation, so it is persisted with it and freed with it.
  *
  * @param deviceTypes  the resources whose units are numbered
+ * @param sharedTypes  the resources of which members may have parts
  */
 export function poolCallbacks(
   deviceTypes: readonly string[],
+  sharedTypes = deviceTypes,
 ): Required<Pick<HostCallbacks, "conditionsOf">> {
+  const tracker = new PartTracker();
   return {
-    conditionsOf: ({ tags, resources }) => {
+    conditionsOf: (ask, sites) => {
+      const { tags, resources } = ask;
       const {
         [avoidTag]: avoid = "",
         [selectorTag]: selection = "",
         [sweepTag]: sweep = "",
       } = tags;
-      const types = deviceTypes.filter((type) => amountOf(resources, type) > 0);
-      if (avoid + selection + sweep === "" && types.length === 0) return null;
+      const isUsed = (type: string): boolean => amountOf(resources, type) > 0;
+      const types = deviceTypes.filter(isUsed);
+      const shared = sharedTypes.filter(isUsed);
+      const meetsParts = shared.length > 0 && (hasParts(ask) || tracker.isAnyPlaced(sites));
+      if (avoid + selection + sweep === "" && types.length === 0 && !meetsParts) return null;
       const avoidance = avoid === "" ? undefined : avoidanceConditions(avoid);
       const selector: JobSpec["selector"] = selection === "" ? undefined : JSON.parse(selection);
-      return {
+      const conditions: Conditions = {
         key: selection + avoid + sweep || "any machine",
         cacheKey: sweep === "" ? `pool ${selection} ${avoid}` : undefined,
         ignoresMembers: sweep === "",
@@ -42,7 +61,51 @@ export function poolCallbacks(
         assign:
           types.length === 0 ? undefined : (site) => chooseDevices(types, resources, site, sweep),
       };
+      return meetsParts ? withParts(conditions, ask, shared, sweep) : conditions;
     },
+  };
+}
+
+/**
+ * Extends the conditions of an ask that has parts, or that must stay off the devices with parts.
+ *
+ * @param types  the devices that it asks for
+ */
+function withParts(
+  conditions: Conditions,
+  ask: AskedMember,
+  types: readonly string[],
+  sweep: string,
+): Conditions {
+  const parts = partTypesOf(ask.resources);
+  const find = (type: string, site: Site): readonly number[] | undefined =>
+    amountOf(site.total, type) > maxDevices
+      ? []
+      : findDevices(type, ask, site, rankDevices(type, site, sweep));
+  const refuse = (site: Site): string | undefined => {
+    const lacking = types.find((type) => find(type, site) === undefined);
+    if (lacking !== undefined)
+      return parts.includes(lacking)
+        ? `no single ${lacking} has that much free`
+        : `too few whole ${lacking} are free`;
+    const isTooOld = parts.length > 0 && hasOldAgent(site.attributes);
+    return isTooOld ? "its agent is too old for parts of a GPU: upgrade ganger there" : undefined;
+  };
+  // The fullest device leaves the most devices whole. That counts less than one step of avoidance.
+  const [first] = parts;
+  const packing = (type: string, site: Site): number =>
+    fillOf(type, find(type, site)?.[0] ?? 0, site) / 2;
+  return {
+    key: `${conditions.key} ${types.map((type) => `${amountOf(ask.resources, type)} ${type}`)}`,
+    refuse: (site) => conditions.refuse(site) ?? refuse(site),
+    score:
+      first === undefined
+        ? conditions.score
+        : (site) => (conditions.score?.(site) ?? 0) + packing(first, site),
+    assign: (site) => ({
+      ...conditions.assign?.(site),
+      ...Object.fromEntries(parts.map((type) => [type, find(type, site) ?? []])),
+    }),
   };
 }
 
@@ -85,14 +148,33 @@ function chooseDevices(
   return Object.fromEntries(
     numbered.map((type) => {
       const taken = new Set(site.members.flatMap(({ devices }) => devices?.[type] ?? []));
-      const ranks = new Map<number, number>();
-      for (const { resource, index, cause, barred } of marksOf(site.attributes))
-        if (resource === type)
-          ranks.set(index, cause === "suspect" && !isBarred(sweep, barred) ? 1 : 2);
+      const ranks = rankDevices(type, site, sweep);
       const free = Array.from({ length: amountOf(site.total, type) }, (_, index) => index)
         .filter((index) => !taken.has(index))
-        .sort((a, b) => (ranks.get(a) ?? 0) - (ranks.get(b) ?? 0));
+        .sort(ascending((index) => ranks.get(index) ?? 0));
       return [type, free.slice(0, amountOf(needed, type)).sort((a, b) => a - b)];
     }),
   );
+}
+
+/**
+ * Ranks a machine's marked devices for an ask: 1 for a suspect one that it may use, and Infinity
+ * for one that is closed to it. A barred sweep tries a suspect device with one part at a time,
+ * because only a failure alone on it can quarantine it.
+ */
+function rankDevices(
+  type: string,
+  { attributes, members }: Site,
+  sweep: string,
+): Map<number, number> {
+  const isOnTrial = (index: number): boolean =>
+    sweep !== "" &&
+    members.some(({ tags, devices }) => sweepTag in tags && devices?.[type]?.includes(index));
+  const ranks = new Map<number, number>();
+  for (const { resource, index, cause, barred, why } of marksOf(attributes)) {
+    if (resource !== type) continue;
+    const isOpen = cause === "suspect" && !isBarred(sweep, barred) && !(why && isOnTrial(index));
+    ranks.set(index, isOpen ? 1 : Infinity);
+  }
+  return ranks;
 }

@@ -15,6 +15,7 @@ import { promisify } from "node:util";
 import type { WithheldDevice } from "../machines/withheld-devices.js";
 import { atMost } from "./at-most.js";
 import type { SentMember } from "./attempt.js";
+import { listVisibleGpus } from "./visible-gpus.js";
 
 const pollMs = 5000;
 const timeoutMs = 10_000;
@@ -49,12 +50,11 @@ export class GpuWatch {
   report: GpuReport = { number: 0, occupied: [] };
   /** Resolves to the next report, and is then replaced. */
   private changed = Promise.withResolvers<GpuReport>();
-  /** By index, when a member last had the GPU, by `performance.now()`; Infinity while it does. */
+  /** The GPUs of each running member. Members with parts of a GPU have the same one. */
+  private readonly inUse = new Set<{ readonly indexes: readonly number[] }>();
+  /** By index, when a member last left the GPU, by `performance.now()`. */
   private readonly usedUntil = new Map<number, number>();
-  /**
-   * By index, the UUID and the total memory in MiB; undefined until `nvidia-smi` has answered. A
-   * GPU may be listed twice, to take two members.
-   */
+  /** By index, the UUID and the total memory in MiB; undefined until `nvidia-smi` has answered. */
   private gpus: readonly string[][] | undefined;
   /** How many GPUs the first answer listed. Fewer in a later answer mean that one is lost. */
   private firstCount: number | undefined;
@@ -88,10 +88,12 @@ export class GpuWatch {
   async during({ devices }: SentMember, run: () => unknown): Promise<unknown> {
     // The member's GPUs; none if the watch is off.
     const indexes = (this.count > 0 && devices["gpu"]) || [];
-    for (const index of indexes) this.usedUntil.set(index, Infinity);
+    const use = { indexes };
+    this.inUse.add(use);
     try {
       return await run();
     } finally {
+      this.inUse.delete(use);
       for (const index of indexes) this.usedUntil.set(index, performance.now());
       if (indexes.length > 0) await this.check();
     }
@@ -121,11 +123,10 @@ export class GpuWatch {
       await query("compute-apps=gpu_uuid,pid,used_memory"),
       ([uuid]) => uuid,
     );
-    // Ignore each GPU that a member has had during this check, since the processes may be the
-    // member's.
-    for (const [index, until] of this.usedUntil)
-      if (until > startedAt) byGpu.delete(this.gpus[index]?.[0]);
+    const inUse = new Set([...this.inUse].flatMap(({ indexes }) => indexes));
     const occupied = this.gpus.flatMap(([uuid, totalMiB], index): WithheldDevice[] => {
+      // If a member has had the GPU during this check, the processes may be the member's.
+      if (inUse.has(index) || (this.usedUntil.get(index) ?? 0) > startedAt) return [];
       const processes = byGpu.get(uuid) ?? [];
       const usedMiB = processes.reduce((sum, [, , mib]) => sum + (Number(mib) || 0), 0);
       // A GPU is free below a tenth of its memory, and always below `minMiB`. If it reports no
@@ -171,10 +172,10 @@ export class GpuWatch {
  * or prefixes of UUIDs, and an entry that matches no GPU gets an empty row.
  */
 function selectVisible(all: string[][]): string[][] {
-  const visible = process.env["CUDA_VISIBLE_DEVICES"]?.match(/[^,\s]+/g);
   return (
-    visible?.map((name) => all[Number(name)] ?? all.find(([it]) => it?.startsWith(name)) ?? []) ??
-    all
+    listVisibleGpus()?.gpus.map(
+      (name) => all[Number(name)] ?? all.find(([it]) => it?.startsWith(name)) ?? [],
+    ) ?? all
   );
 }
 

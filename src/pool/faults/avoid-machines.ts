@@ -170,7 +170,10 @@ function accepts(spec: JobSpec, labels: Node["attributes"], partition: Partition
 /** How many members of a size fit an idle machine. */
 export function countSlots(total: Resources, each: Resources): number {
   const needed = Object.entries(each).filter(([, amount]) => amount > 0);
-  return Math.min(...needed.map(([type, amount]) => Math.floor(amountOf(total, type) / amount)));
+  // A part lies on one device, so two devices take only two parts of 0.6.
+  const slotsOf = (have: number, amount: number): number =>
+    amount < 1 ? have * Math.floor(1 / amount) : Math.floor(have / amount);
+  return Math.min(...needed.map(([type, amount]) => slotsOf(amountOf(total, type), amount)));
 }
 
 /**

@@ -2,7 +2,9 @@ import { quote } from "../../query/render-amount.js";
 import { indexOf } from "../job/job-requests.js";
 import type { JobSpec } from "../job/job-spec.js";
 import type { Attempt } from "../job/member.js";
-import { type Device, devicesOf } from "../machines/withheld-devices.js";
+import { taskGroupOf } from "../job/task-groups.js";
+import { partTypesOf } from "../machines/device-parts.js";
+import { type Device, deviceName, devicesOf } from "../machines/withheld-devices.js";
 
 /** This many quick failures in a row raise a suspicion. */
 export const suspectAt = 3;
@@ -36,6 +38,8 @@ export class FailingPlaces {
   readonly byName = new Map<string, Hardware>();
   /** The last success on each device or machine, by its name, whether it is failing or not. */
   readonly lastSuccesses = new Map<string, Attempt>();
+  /** The attempts with a part of each device, by its name. Some may have ended. */
+  private readonly sharers = new Map<string, Attempt[]>();
   private readonly byMember = new WeakMap<JobSpec, Map<string, Map<Hardware, Attempt>>>();
 
   /** The attempt's hardware that is failing. */
@@ -50,6 +54,23 @@ export class FailingPlaces {
   /** The last failure of a member, or of its gang, on each device or machine. */
   failuresOf(member: Pick<Attempt, "spec" | "key">): ReadonlyMap<Hardware, Attempt> {
     return this.byMember.get(member.spec)?.get(memberOf(member)) ?? new Map();
+  }
+
+  /** Notes which attempts share a device. */
+  recordStart(attempt: Attempt): void {
+    const { each } = taskGroupOf(attempt.spec, indexOf(attempt.key));
+    for (const resource of partTypesOf(each)) {
+      const name = deviceName(attempt.machine, {
+        resource,
+        index: attempt.devices[resource]?.[0] ?? 0,
+      });
+      const running = this.sharers
+        .get(name)
+        ?.filter((it) => it.endedAt === undefined && !it.isLost);
+      const all = [...(running ?? []), attempt];
+      for (const it of all) it.hasSharedDevice ||= all.length > 1;
+      this.sharers.set(name, all);
+    }
   }
 
   recordSuccess(attempt: Attempt): void {

@@ -100,6 +100,10 @@ export class Quarantine {
     return sweepTagOf(sweepOf(spec), this.failing.failuresOf({ spec, key }).size > 0);
   }
 
+  recordStart(attempt: Attempt): void {
+    this.failing.recordStart(attempt);
+  }
+
   /**
    * Records an exit as evidence. If it is a failed trial, returns the hardware that was tried, and
    * the caller restarts the member without using a retry.
@@ -282,9 +286,10 @@ export class Quarantine {
     // that hardware, if it has a streak and is not quarantined yet.
     for (const [hardware, failed] of this.failing.failuresOf(attempt)) {
       // A gang's failures include those of all its ranks (`indexOf`), but only the rank that failed
-      // there proves anything.
+      // there proves anything. A member that has shared the device may have run out of memory.
       if (
         hardware.isQuarantined ||
+        failed.hasSharedDevice ||
         !isStreak(hardware.failures) ||
         indexOf(failed.key) !== indexOf(key)
       )

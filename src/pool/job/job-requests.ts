@@ -24,8 +24,13 @@ import type {
 import type { Allocation, TerminationType } from "../../core/model/application/allocation.js";
 import type { PreemptionPolicy } from "../../core/model/application/ask.js";
 import type { TopologyRequest } from "../../core/model/application/gang.js";
-import { serviceTag, terminationGraceTag } from "../../core/model/application/tag-names.js";
+import {
+  partsTag,
+  serviceTag,
+  terminationGraceTag,
+} from "../../core/model/application/tag-names.js";
 import { defaultTerminationGraceMs } from "../../core/model/application/termination-grace.js";
+import { partTypesOf } from "../machines/device-parts.js";
 import { selectorTag } from "../machines/selector.js";
 import type { JobSpec } from "./job-spec.js";
 import { combineAmounts, taskGroupOf, taskGroupsOf } from "./task-groups.js";
@@ -88,7 +93,7 @@ export function addApplication(spec: JobSpec, remaining?: readonly string[]): Ad
     // adjusted so that it increases from job to job even if the clock is set back.
     submittedAt: Math.floor(sortKey),
     ...optional("runTimeLimitMs", spec.runTimeLimitMs),
-    ...(spec.service && { tags: { [serviceTag]: "true" } }),
+    ...optional("tags", withPartsTag(spec, spec.service && { [serviceTag]: "true" })),
   };
   if (!spec.gang) return request;
   const all = taskGroupsOf(spec);
@@ -119,6 +124,12 @@ export function addApplication(spec: JobSpec, remaining?: readonly string[]): Ad
       ...topologyOf(spec),
     },
   };
+}
+
+/** Adds `partsTag` to the tags of a request, if any member of the job has a part of a device. */
+function withPartsTag(spec: JobSpec, tags: AllocationAsk["tags"]): AllocationAsk["tags"] {
+  const hasParts = taskGroupsOf(spec).some(({ each }) => partTypesOf(each).length > 0);
+  return hasParts ? { ...tags, [partsTag]: "true" } : tags;
 }
 
 /**
@@ -158,7 +169,7 @@ export function ask(
     preemptionPolicy: preemptionPolicyOf(spec),
     ...(spec.gang && { taskGroupName: group.name }),
     ...(needsRank && { rank: indexOf(key) - group.firstRank }),
-    ...(tags && { tags }),
+    ...optional("tags", withPartsTag(spec, tags)),
     ...optional("flavors", group.flavors ?? spec.flavors),
   };
 }
@@ -191,7 +202,15 @@ export function existingAllocation(
   { key, nodeID, placedAt }: Allocation,
 ): PlacedAllocation {
   const { resourceAsk, ...member } = ask(spec, key);
-  return { ...member, kind: "allocation", nodeID, placedAt, resourcePerAlloc: resourceAsk };
+  const tags = optional("allocationTags", withPartsTag(spec, undefined));
+  return {
+    ...member,
+    kind: "allocation",
+    nodeID,
+    placedAt,
+    resourcePerAlloc: resourceAsk,
+    ...tags,
+  };
 }
 
 /**

@@ -14,13 +14,16 @@
 
 import { optional } from "../../core/base/optional.js";
 import type { Millis } from "../../core/base/time.js";
+import { amountOf, roundParts } from "../../core/model/resources/resources.js";
 import { shorten } from "../../host/render-error.js";
+import { partTypesOf } from "../machines/device-parts.js";
 import { jobValue } from "../store/stored-values.js";
 import type { JobContext } from "./job-context.js";
 import { attemptOf, indexOf, roundOf } from "./job-requests.js";
 import type { JobSpec } from "./job-spec.js";
 import { type Attempt, type Member, memberKeyOf, type StopCause } from "./member.js";
 import { type Exit, parseOldExit } from "./member-errors.js";
+import { taskGroupOf } from "./task-groups.js";
 
 /** A member of a job, with one of its attempts. One that has not been placed has only an index. */
 export interface MemberStatus
@@ -28,6 +31,8 @@ export interface MemberStatus
     Exit {
   /** The member's rank in its job, from 0. */
   readonly index: number;
+  /** How much of its device the attempt has, such as `{ gpu: 0.25 }`. Absent for whole devices. */
+  readonly parts?: Readonly<Record<string, number>>;
   /** The state of the attempt. `stopped` means that it was aborted, or lost with its machine. */
   readonly state: "waiting" | "running" | "succeeded" | "failed" | "stopped";
   /**
@@ -46,7 +51,7 @@ export interface MemberStatus
 }
 
 /** An attempt of a member. Persisted as JSON. */
-export interface MemberRecord extends Omit<MemberStatus, "index" | "attempt"> {
+export interface MemberRecord extends Omit<MemberStatus, "index" | "attempt" | "parts"> {
   /** The allocation key. */
   readonly key: string;
   /** When a recovery last started it again. Its time limit counts from then. */
@@ -203,7 +208,10 @@ export class MemberRecords {
     // Only a record of ganger 0.6 or earlier lacks its start. Its exit code is in the error's text.
     const exit = rest.startedAt === undefined && parseOldExit(rest.error);
     const names = { key: memberKeyOf(this.spec, key), attempt: attemptOf(key) };
-    return { index: indexOf(key), ...rest, ...exit, ...names, devices };
+    const { each } = taskGroupOf(this.spec, indexOf(key));
+    const parts = partTypesOf(each).map((type) => [type, roundParts(amountOf(each, type))]);
+    const status = { index: indexOf(key), ...rest, ...exit, ...names, devices };
+    return parts.length === 0 ? status : { ...status, parts: Object.fromEntries(parts) };
   }
 
   private recordEnd(attempt: Attempt, outcome: Omit<MemberRecord, "key">, mustStore = true): void {

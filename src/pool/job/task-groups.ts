@@ -75,9 +75,10 @@ const optionNames: OptionNames<TaskGroupOptions> = {
 export function decodeJobSize(
   options: { members?: number; each?: Amounts; taskGroups?: readonly TaskGroupOptions[] },
   warnings: Warnings,
+  devices: readonly string[],
 ): JobSize {
   const given = options.taskGroups;
-  if (given === undefined) return decodeMembers(options, "");
+  if (given === undefined) return decodeMembers(options, "", devices);
   for (const name of ["members", "each"] as const) {
     checkOption(options[name] === undefined, name, "absent beside taskGroups", options[name]);
   }
@@ -91,7 +92,7 @@ export function decodeJobSize(
     const isName =
       typeof name === "string" && name !== "" && taskGroups.every((other) => other.name !== name);
     checkOption(isName, `taskGroups[${i}].name`, "a unique, non-empty string", name);
-    const size = decodeMembers(group, `taskGroups[${i}].`);
+    const size = decodeMembers(group, `taskGroups[${i}].`, devices);
     const topology =
       group.topology === undefined ? undefined : decodeTopology(group.topology, warnings);
     const flavors = decodeFlavors(`taskGroups[${i}].flavors`, group.flavors);
@@ -126,9 +127,10 @@ export function combineAmounts(
 function decodeMembers(
   { members = 1, each: given }: Partial<TaskGroupOptions>,
   prefix: string,
+  devices: readonly string[],
 ): JobSize {
   checkCount(`${prefix}members`, members, 1);
-  const each = decodeAmounts(given, `${prefix}each`);
+  const each = decodeAmounts(given, `${prefix}each`, devices);
   const needsResources = Object.values(each).some((amount) => amount > 0);
   checkOption(needsResources, `${prefix}each`, "above 0 in at least one resource", given);
   return { members, each };

@@ -25,7 +25,7 @@ export function findMisfit(
   if (present.length === 0) return "the pool has no machine";
   const selected = present.filter(({ labels }) => findMismatch(selector, labels) === undefined);
   if (selected.length === 0) return "no machine has the labels of --selector";
-  const needed = decodeAmounts(each, "each");
+  const needed = decodeAmounts(each, "each", ["gpu"]);
   const slots = selected.reduce(
     (sum, { total }) => sum + countSlots(decodeAmounts(total, "total"), needed),
     0,

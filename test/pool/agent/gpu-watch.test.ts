@@ -30,6 +30,7 @@ test.each([
   [["GPU-0a, 7, 900", "GPU-0a, 8, 900"], undefined, [0]],
   [["GPU-0a, 7, 9000", "GPU-3a, 8, 9000"], "5,3", [1]],
   [["GPU-4a, 7, 9000"], "GPU-4,GPU-0a", [0]],
+  [["GPU-3a, 7, 9000"], "5,5,3", [1]],
 ])(
   "with the processes %j and the visible GPUs %s, %j are occupied",
   async (rows, visible, expected) => {
@@ -62,14 +63,14 @@ test.each([
   expect((await open([`GPU-0a, 7, ${used}`])).occupied()).toEqual(expected);
 });
 
-test("a member on a GPU that is listed twice is no outsider", async () => {
-  const { run, occupied } = await open([], "0,0");
+test("a member is no outsider when another on its GPU ends", async () => {
+  const { run, occupied } = await open([]);
   await run(0, async () => {
     smi.setProcesses("GPU-0a, 7, 9000");
-    await run(1);
+    await run(0);
     expect(occupied()).toEqual([]);
   });
-  expect(occupied()).toEqual([0, 1]);
+  expect(occupied()).toEqual([0]);
 });
 
 test.each([

@@ -1,0 +1,82 @@
+// A *part* is a fraction of one numbered device, such as `gpu: 0.25`. The scheduler counts it as
+// that amount of the resource, so quotas, shares and usage need no rule of their own. But a
+// machine's total cannot tell whether the free amount lies on one device. This file decides that.
+
+import { Devices } from "../../constraints/devices.js";
+import type { AskedMember, Site, Sites } from "../../core/contract/host.js";
+import { partsTag } from "../../core/model/application/tag-names.js";
+import { amountOf, type Resources } from "../../core/model/resources/resources.js";
+
+/** The resources of which these amounts are a part. */
+export function partTypesOf(resources: Resources): string[] {
+  return Object.keys(resources).filter((type) => !Number.isInteger(resources[type]));
+}
+
+/** Whether a member belongs to a job with parts. */
+export function hasParts({ tags }: AskedMember): boolean {
+  return tags[partsTag] === "true";
+}
+
+/**
+ * The devices that a member would get on a machine: the fullest one for a part, and empty ones for
+ * whole devices. Undefined if it does not fit.
+ *
+ * @param ranks  see `Devices`
+ */
+export function findDevices(
+  type: string,
+  member: AskedMember,
+  site: Site,
+  ranks: ReadonlyMap<number, number>,
+): readonly number[] | undefined {
+  return new Devices(type, site, member, { size: 1, ranks }).findFor(member);
+}
+
+/**
+ * How full a device is, from 0 to 1. Parts that are placed in the same call have no device yet, and
+ * count for each one.
+ */
+export function fillOf(type: string, index: number, { members }: Site): number {
+  const used = members
+    .filter(({ devices }) => devices?.[type]?.includes(index) ?? true)
+    .reduce((sum, { resources }) => sum + (amountOf(resources, type) % 1), 0);
+  return Math.min(1, used);
+}
+
+/** Which nodes had parts when `read` entries of a list of changed sites had been read. */
+interface Reading {
+  readonly nodes: Set<string>;
+  read: number;
+}
+
+/**
+ * Tracks whether any node has a part. Until one does, whole devices can be placed by counting,
+ * which lets the scheduler keep its answers between calls.
+ */
+export class PartTracker {
+  /** By `Sites.changed`, because forecasts advance copies of the state between the pool's calls. */
+  private readonly readings = new WeakMap<readonly Site[], Reading>();
+
+  isAnyPlaced(sites: Sites): boolean {
+    const reading = this.readings.getOrInsertComputed(sites.changed, () => this.begin(sites));
+    if (reading.read < sites.changed.length) readSites(reading, sites.changed.slice(reading.read));
+    reading.read = sites.changed.length;
+    return reading.nodes.size > 0;
+  }
+
+  /** Continues the reading of the previous call, or else reads all nodes. */
+  private begin(sites: Sites): Reading {
+    const { changedBefore = [] } = sites;
+    const before = this.readings.get(changedBefore);
+    const reading = { nodes: before?.nodes ?? new Set<string>(), read: 0 };
+    readSites(reading, before ? changedBefore.slice(before.read) : sites.all);
+    return reading;
+  }
+}
+
+function readSites({ nodes }: Reading, sites: Iterable<Site>): void {
+  for (const { id, members } of sites) {
+    if (members.some(hasParts)) nodes.add(id);
+    else nodes.delete(id);
+  }
+}
