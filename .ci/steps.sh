@@ -89,6 +89,7 @@ step_machines() {
   need_postgres
   need redis-server
   need make
+  need jq
   need tmux
   has pgbouncer || has /usr/sbin/pgbouncer || from_apt pgbouncer || lacks PgBouncer
   ALL_PAIRS=$full npm run test:machines
@@ -98,7 +99,7 @@ step_pytorch() {
   need_postgres
   [ -n "${PYTORCH_BIN:-}" ] || from_conda pytorch pytorch-cpu lightning ||
     lacks "PyTorch and Lightning (PYTORCH_BIN)"
-  PYTORCH_BIN=${PYTORCH_BIN:-$work/pytorch/bin} npm run test:machines -- training lightning
+  PYTORCH_BIN=${PYTORCH_BIN:-$work/pytorch/bin} npm run test:machines -- training lightning checkpoints
 }
 
 # Snakemake 8 has moved the recipes' options into plugins.

@@ -5,7 +5,7 @@ import { slow } from "../support/tiers.js";
 
 const page = readPage("guides/testing.md");
 
-test.each(["Conformance check", "Fake pods", "Property tests"])(
+test.each(["A job pool", "Conformance check", "Fake pods", "Property tests"])(
   "%s: the example prints the documented output",
   slow,
   async (title) => {

@@ -4,7 +4,8 @@ import { defineConfig } from "vitest/config";
  * These run one at a time. They shorten leases to a few seconds of real time, and so must not compete
  * for processors, or they listen on the ports that every pool gives to its gangs.
  */
-const alone = "test/machines/{bullmq,failures,lightning,long-jobs,postgres-store}.test.ts";
+const alone =
+  "test/machines/{bullmq,checkpoints,failures,lightning,long-jobs,postgres-store}.test.ts";
 
 /** The pool on several machines: the built package, real processes, PostgreSQL and Redis. */
 export default defineConfig({
@@ -28,7 +29,7 @@ export default defineConfig({
     ],
     // They belong to the steps `pytorch` and `snakemake` of `.ci/run --full`.
     exclude: [
-      ...(process.env["PYTORCH_BIN"] ? [] : ["**/lightning.test.ts"]),
+      ...(process.env["PYTORCH_BIN"] ? [] : ["**/{checkpoints,lightning}.test.ts"]),
       ...(process.env["WITH_SNAKEMAKE"] ? [] : ["**/snakemake.test.ts"]),
     ],
     testTimeout: 240_000,

@@ -1,4 +1,4 @@
-import { readdirSync, statSync, utimesSync } from "node:fs";
+import { mkdirSync, readdirSync, statSync, symlinkSync, utimesSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { LogFiles } from "../../../src/pool/agent/log-files.js";
@@ -38,6 +38,18 @@ test("old logs are deleted, and nothing else in their folder", async () => {
     utimesSync(join(folder.path, name), 0, 0);
   new LogFiles(folder.path, {}, expect.unreachable).create("job.0.2.1.1").append("new");
   await expect.poll(() => readdirSync(folder.path)).toEqual(["job.0.2.1.1.logs", "notes.txt"]);
+});
+
+test("a file that vanishes during the clean-up neither warns nor ends it", async () => {
+  const path = join(folder.path, "vanishing");
+  for (const id of "abc") mkdirSync(join(path, `${id}.0.1.1.1.logs`), { recursive: true });
+  // A dangling link is listed, but has no `stat`.
+  symlinkSync("gone", join(path, "a.0.1.1.1.logs/0.log"));
+  for (const name of readdirSync(path)) utimesSync(join(path, name), 0, 0);
+  const warnings: string[] = [];
+  new LogFiles(path, {}, (text) => warnings.push(text)).create("d.0.1.1.1");
+  await expect.poll(() => readdirSync(path)).toEqual(["a.0.1.1.1.logs", "d.0.1.1.1.logs"]);
+  expect(warnings).toEqual([]);
 });
 
 test("a key cannot name another path", async () => {
