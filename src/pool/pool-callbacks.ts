@@ -58,10 +58,9 @@ export function poolCallbacks(
           avoidance?.refuse(site) ??
           refuseSweep(sweep, resources, site),
         score: avoidance?.score,
-        assign:
-          types.length === 0 ? undefined : (site) => chooseDevices(types, resources, site, sweep),
+        assign: types.length === 0 ? undefined : (site) => chooseDevices(types, ask, site),
       };
-      return meetsParts ? withParts(conditions, ask, shared, sweep) : conditions;
+      return meetsParts ? withParts(conditions, ask, shared) : conditions;
     },
   };
 }
@@ -71,17 +70,12 @@ export function poolCallbacks(
  *
  * @param types  the devices that it asks for
  */
-function withParts(
-  conditions: Conditions,
-  ask: AskedMember,
-  types: readonly string[],
-  sweep: string,
-): Conditions {
+function withParts(conditions: Conditions, ask: AskedMember, types: readonly string[]): Conditions {
   const parts = partTypesOf(ask.resources);
   const find = (type: string, site: Site): readonly number[] | undefined =>
     amountOf(site.total, type) > maxDevices
       ? []
-      : findDevices(type, ask, site, rankDevices(type, site, sweep));
+      : findDevices(type, ask, site, rankDevices(type, ask, site));
   const refuse = (site: Site): string | undefined => {
     const lacking = types.find((type) => find(type, site) === undefined);
     if (lacking !== undefined)
@@ -138,21 +132,16 @@ function refuseSweep(sweep: string, needed: Resources, site: Site): string | und
  * Withheld ones come after those, and are not reached, because the machine's capacity leaves them
  * out.
  */
-function chooseDevices(
-  types: readonly string[],
-  needed: Resources,
-  site: Site,
-  sweep: string,
-): DeviceAssignment {
+function chooseDevices(types: readonly string[], ask: AskedMember, site: Site): DeviceAssignment {
   const numbered = types.filter((type) => amountOf(site.total, type) <= maxDevices);
   return Object.fromEntries(
     numbered.map((type) => {
       const taken = new Set(site.members.flatMap(({ devices }) => devices?.[type] ?? []));
-      const ranks = rankDevices(type, site, sweep);
+      const ranks = rankDevices(type, ask, site);
       const free = Array.from({ length: amountOf(site.total, type) }, (_, index) => index)
         .filter((index) => !taken.has(index))
         .sort(ascending((index) => ranks.get(index) ?? 0));
-      return [type, free.slice(0, amountOf(needed, type)).sort((a, b) => a - b)];
+      return [type, free.slice(0, amountOf(ask.resources, type)).sort((a, b) => a - b)];
     }),
   );
 }
@@ -164,12 +153,19 @@ function chooseDevices(
  */
 function rankDevices(
   type: string,
+  ask: AskedMember,
   { attributes, members }: Site,
-  sweep: string,
 ): Map<number, number> {
+  const sweep = ask.tags[sweepTag] ?? "";
   const isOnTrial = (index: number): boolean =>
     sweep !== "" &&
-    members.some(({ tags, devices }) => sweepTag in tags && devices?.[type]?.includes(index));
+    members.some(
+      // The members of a gang were accepted together, so they must not close the device to each other.
+      (it) =>
+        it.applicationID !== ask.applicationID &&
+        sweepTag in it.tags &&
+        it.devices?.[type]?.includes(index),
+    );
   const ranks = new Map<number, number>();
   for (const { resource, index, cause, barred, why } of marksOf(attributes)) {
     if (resource !== type) continue;

@@ -214,6 +214,15 @@ describe("the quarantine", () => {
     expect(warnings.join()).toMatch(/gpu 0 of "m0" is quarantined/);
   });
 
+  test("a gang of parts that tries a suspect GPU gets it for each member", slow, async () => {
+    const { submit, pass, count, faults } = await lab([2], {
+      fails: (it) => it.devices.gpu[0] === 0,
+    });
+    await submit(30, 0.5, { members: 2, data: 1, retries: 2 });
+    await pass(hour);
+    expect([count("waiting"), faults]).toEqual([0, []]);
+  });
+
   test.each([
     ["any two", (_, beside) => beside > 0],
     [
