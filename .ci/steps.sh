@@ -121,11 +121,18 @@ step_oldest() {
 
 step_add_ons() { build_programs --add-ons; }
 
-step_operators() { need_cluster && npm run test:kubernetes -- --tagsFilter operators; }
-
-step_autoscaling() {
+need_network_namespace() {
   has ip || from_apt iproute2
   unshare --map-root-user --net --pid --kill-child ip link set lo up || lacks "a network namespace"
+}
+
+step_operators() {
+  need_network_namespace
+  need_cluster && npm run test:kubernetes -- --tagsFilter operators
+}
+
+step_autoscaling() {
+  need_network_namespace
   need_cluster && npm run test:autoscaling
 }
 

@@ -5,7 +5,7 @@ export default defineConfig({
   test: {
     include: ["test/kubernetes/live/**/*.test.ts"],
     tags: [
-      { name: "operators", description: "Needs KubeRay, JobSet or LeaderWorkerSet." },
+      { name: "operators", description: "Needs KubeRay, JobSet, LeaderWorkerSet or MPI operator." },
       { name: "native", description: "Needs the feature gates of native PodGroups." },
     ],
     maxWorkers: 1,

@@ -11,7 +11,6 @@ spec:
       template:
         metadata:
           labels: { yunikorn.apache.org/queue: root.lab }
-          annotations: { ganger/disruption: gang }
         spec:
           containers:
             - name: launcher
@@ -24,7 +23,6 @@ spec:
       template:
         metadata:
           labels: { yunikorn.apache.org/queue: root.lab }
-          annotations: { ganger/disruption: gang }
         spec:
           containers:
             - name: worker

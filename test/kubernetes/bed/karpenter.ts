@@ -1,13 +1,11 @@
-import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
-import { connect, createServer } from "node:net";
 import { join } from "node:path";
-import { pipeline } from "node:stream";
 import type { Json } from "./api.js";
 import { create } from "./apply.js";
 import { waitFor } from "./processes.js";
-import { getProgram, getSources } from "./programs.js";
+import { getSources } from "./programs.js";
 import type { Bed } from "./start-bed.js";
+import { startIsolated } from "./start-isolated.js";
 
 const among = (key: string, ...values: string[]): Json => ({ key, operator: "In", values });
 const onDemand = among("karpenter.sh/capacity-type", "on-demand");
@@ -38,26 +36,15 @@ export function nodePool(name: string, maxNodes: number): Json {
   return { apiVersion: "karpenter.sh/v1", kind: "NodePool", metadata: { name }, spec };
 }
 
-/**
- * Starts Karpenter with its KWOK provider. It listens on all interfaces, so it gets a network
- * namespace in which it can reach only the API server. That needs Linux, `unshare` and `ip`.
- */
+/** Starts Karpenter with its KWOK provider. */
 export async function startKarpenter(bed: Bed): Promise<void> {
   const sources = await getSources("karpenter", "sigs.k8s.io/karpenter");
   for (const folder of ["pkg/apis/crds", "kwok/apis/crds"])
     await bed.kubectl("create", "-f", join(sources, folder));
   await bed.kubectl("wait", "--for=condition=Established", "--timeout=3m", "crd", "--all");
-  const [types, socket] = ["instance-types.json", "api.sock"].map((name) => join(bed.folder, name));
+  const types = join(bed.folder, "instance-types.json");
   await writeFile(types, JSON.stringify([instanceType]));
-  const { port, hostname: host } = new URL(bed.url);
-  const relay = createServer((client) =>
-    pipeline(client, connect({ port: Number(port), host, noDelay: true }), client, () => {}),
-  );
-  await once(relay.listen(socket).unref(), "listening");
-  const child = bed.start("karpenter", "unshare", [
-    ...["--map-root-user", "--net", "--pid", "--kill-child"],
-    ...["env", `KUBECONFIG=${bed.kubeconfig}`, process.execPath],
-    ...[join(import.meta.dirname, "isolated.mjs"), port, socket, await getProgram("karpenter")],
+  const child = await startIsolated(bed, "karpenter", [
     "--disable-leader-election=true",
     "--feature-gates=CapacityBuffer=true",
     "--batch-max-duration=3s",

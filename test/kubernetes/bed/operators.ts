@@ -7,6 +7,7 @@ import { crd, create } from "./apply.js";
 import { findPorts, waitFor } from "./processes.js";
 import { getSources } from "./programs.js";
 import type { Bed } from "./start-bed.js";
+import { startIsolated } from "./start-isolated.js";
 
 /** The folders with CRDs, by Go module. */
 const crdFolders = {
@@ -73,6 +74,17 @@ export function startKubeRay(
     `--batch-scheduler=${batchScheduler}`,
     ...args,
   ]);
+}
+
+/** Installs and starts the MPI operator with `--gang-scheduling=ganger`, after `installOperators`. */
+export async function startMpiOperator(bed: Bed): Promise<void> {
+  const sources = await getSources("mpi", "github.com/kubeflow/mpi-operator");
+  await bed.kubectl("create", "-f", join(sources, "manifests/base/kubeflow.org_mpijobs.yaml"));
+  await bed.kubectl("wait", "--for=condition=Established", "--timeout=3m", "crd", "--all");
+  const args = ["--gang-scheduling=ganger", "--lock-namespace=default"];
+  const child = await startIsolated(bed, "mpi-operator", args);
+  const lease = "/apis/coordination.k8s.io/v1/namespaces/default/leases/mpi-operator";
+  await waitFor(bed, "mpi-operator", child, async () => Boolean(await bed.api.get(lease)));
 }
 
 async function startWithWebhooks(bed: Bed, operator: WebhookOperator): Promise<void> {

@@ -18,8 +18,9 @@ const programs = {
   kubectl: ofKubernetes("kubectl"),
   kuberay: { module: "operators", source: "github.com/ray-project/kuberay/ray-operator" },
   jobset: { module: "operators", source: "sigs.k8s.io/jobset" },
-  karpenter: { module: "karpenter", source: "sigs.k8s.io/karpenter/kwok" },
   lws: { module: "operators", source: "sigs.k8s.io/lws/cmd" },
+  "mpi-operator": { module: "mpi", source: "github.com/kubeflow/mpi-operator/cmd/mpi-operator" },
+  karpenter: { module: "karpenter", source: "sigs.k8s.io/karpenter/kwok" },
 };
 
 /** A program that the bed can build and run. */

@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { endPod, pathOf, remove } from "../bed/apply.js";
 import { until } from "../bed/until.js";
 import { podsPath } from "../support/installed-cluster.js";
-import { container, inQueue, inTaskGroups, merge } from "../support/objects.js";
+import { annotated, container, inQueue, inTaskGroups, merge } from "../support/objects.js";
 import {
   isRunning,
   nodeWithCores,
@@ -264,7 +264,8 @@ describe("a worker is preempted, although the leader is the smallest victim that
 
   test("an MPI launcher", async () => {
     const workers = mpiWorkers.map((worker) => merge(worker, twoCores));
-    await cluster.add(mpiGroup(4), ...workers, mpiPod("launcher"));
+    const group = merge(mpiGroup(4), annotated({ "ganger/disruption": "member" }));
+    await cluster.add(group, ...workers, mpiPod("launcher"));
     await expectLeaderSpared("solve", /^solve-launcher/);
   });
 

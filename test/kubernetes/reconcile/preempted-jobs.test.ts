@@ -10,6 +10,7 @@ import {
   inGang,
   inPodGroup,
   inQueue,
+  labelled,
   merge,
   pod,
   podGroup,
@@ -114,6 +115,19 @@ describe("an owner reclaims one GPU from a gang on four nodes", () => {
     job(name, 2),
     ...pods(name, 2, ownedBy("Job", name), inPodGroup(name)),
   ];
+  const ofOperator = (kind: string, key: string) => (minimum: number, mode?: string) => [
+    group("g", minimum),
+    ...pods(
+      "w",
+      4,
+      ownedBy(kind, "w"),
+      inGroup("g"),
+      labelled({ [key]: "w" }),
+      mode ? annotated({ "ganger/disruption": mode }) : {},
+    ),
+  ];
+  const pyTorchJob = ofOperator("PyTorchJob", "training.kubeflow.org/job-name");
+  const volcanoJob = ofOperator("Job", "volcano.sh/job-name");
   const victimsIn = (cluster) => cluster.add(owner).wait(minute).evicted.length;
 
   test.each([
@@ -128,6 +142,11 @@ describe("an owner reclaims one GPU from a gang on four nodes", () => {
       1,
       [group("g", 4), ...workers(inGroup("g"), annotated({ "ganger/disruption": "member" }))],
     ],
+    ["a PyTorchJob", 4, pyTorchJob(4)],
+    ["an elastic PyTorchJob", 1, pyTorchJob(2)],
+    ["a PyTorchJob that states member", 1, pyTorchJob(4, "member")],
+    ["a Volcano Job", 4, volcanoJob(4)],
+    ["a Volcano Job that needs only one pod", 1, volcanoJob(1)],
     [
       "a Ray cluster",
       1,
@@ -135,7 +154,7 @@ describe("an owner reclaims one GPU from a gang on four nodes", () => {
     ],
     [
       "an MPIJob",
-      1,
+      4,
       [
         group("mpi", 4),
         job("mpi-launcher", 1),
@@ -146,6 +165,17 @@ describe("an owner reclaims one GPU from a gang on four nodes", () => {
   ])("%s loses %i, also under a new leader", (_, victims, objects) => {
     expect(victimsIn(clusterOf(four, objects))).toBe(victims);
     expect(victimsIn(clusterOf(four, objects).restart())).toBe(victims);
+  });
+
+  test("a PyTorchJob is priced as a whole, so an older job of one node is evicted instead", () => {
+    const cluster = clusterOf(`${four} a5`, [pod("single")]).wait(30 * minute);
+    cluster.add(...pyTorchJob(4)).wait(60 * minute);
+    expect(cluster.add(owner).wait(minute).evicted).toEqual(["single"]);
+  });
+
+  test("a PyTorchJob that lacks a replacement is not evicted", () => {
+    const cluster = clusterOf(four, pyTorchJob(4)).delete("Pod/w-0").delete("Node/a1");
+    expect(cluster.wait(60 * minute).evicted).toEqual([]);
   });
 
   test("trainers are one unit after their initializer has succeeded", () => {

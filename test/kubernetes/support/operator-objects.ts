@@ -1,4 +1,4 @@
-// Plain objects with the fields that the MPI and Spark operators write, which the bed does not run.
+// Plain objects with the fields that the MPI and Spark operators write.
 import type { Json } from "../bed/api.js";
 import { annotated, inQueue, labelled, object, yunikorn } from "./objects.js";
 import { smallPod } from "./operator-cluster.js";

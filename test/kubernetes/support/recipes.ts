@@ -36,6 +36,16 @@ export function jobSet(name = "train", job: Json = {}): Json {
   return merge(set, { spec: { replicatedJobs } });
 }
 
+/** The guide's MPIJob: a launcher and three workers of one core each. */
+export function mpiJob(spec: Json = {}): Json {
+  const mpiReplicaSpecs = { Launcher: { template: longRunning } };
+  return merge(
+    readRecipe("mpi-job.yaml", "solve", "solve"),
+    { spec: { mpiReplicaSpecs } },
+    { spec },
+  );
+}
+
 /** The guide's LeaderWorkerSet: two groups with three pods of one core each. */
 export function leaderWorkerSet(name = "serve", spec: Json = {}): Json {
   return merge(readRecipe("leader-worker-set.yaml", "serve", name), { spec });

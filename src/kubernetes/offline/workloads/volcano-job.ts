@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { operatorKeys } from "../../objects/declarations/operators.js";
 import { text } from "../object-schema.js";
 import { mountingClaims } from "./claims.js";
 import { patch } from "./patch.js";
@@ -68,7 +69,7 @@ function podsOfTask(
       template,
       { isDeferred: dependsOn.name.length > 0 },
       labelled({
-        "volcano.sh/job-name": job.name,
+        [operatorKeys.volcanoJob]: job.name,
         "volcano.sh/task-index": `${index}`,
         [taskKey]: name,
         [partitionKey]: partitionPolicy && `${Math.floor(index / partitionPolicy.partitionSize)}`,
