@@ -25,6 +25,7 @@ import { contextOf, delaysBinding, listNamed, type QueryContext, statusesOf } fr
 import { findStarts } from "./find-start.js";
 import {
   type Explained,
+  isReported,
   renderExplained,
   renderWithStart,
   type StatusWithStart,
@@ -79,7 +80,8 @@ function explainAll(
   const { state, host } = context;
   const explained = withStarts(context, statuses, runTime).map((status): Explained => {
     const { applicationID, outcome } = status;
-    const found = outcome === "waits" ? explain(state, { applicationID }, host) : undefined;
+    const isExplained = outcome === "waits" && !isReported(status);
+    const found = isExplained ? explain(state, { applicationID }, host) : undefined;
     // A pod may have waited for a volume or a device, of which a state rebuilt from a recording
     // knows nothing. `explain` then finds nothing in its way (`obstacle` is null), although the
     // recording has a pending reason. That misleading explanation is dropped, and the status gives
@@ -94,7 +96,8 @@ function explainAll(
 
 /**
  * Adds the forecast start times to the statuses. They are null for an application that does not
- * wait, and in a recording for one that waits for a volume or a device, which no forecast covers.
+ * wait, or that waits for something that no forecast covers: a reason that only the running
+ * scheduler knows, or in a recording a volume or a device.
  */
 function withStarts(
   context: QueryContext,
@@ -102,9 +105,13 @@ function withStarts(
   runTime: Millis | undefined,
 ): StatusWithStart[] {
   // `delaysBinding` is true for a wait for a volume or a device.
-  const isForeseeable = ({ outcome, pods }: ApplicationStatus): boolean =>
-    outcome === "waits" &&
-    !(context.recorded && pods.some(({ waitsFor }) => waitsFor && delaysBinding(waitsFor.kind)));
+  const isForeseeable = (status: ApplicationStatus): boolean =>
+    status.outcome === "waits" &&
+    !isReported(status) &&
+    !(
+      context.recorded &&
+      status.pods.some(({ waitsFor }) => waitsFor && delaysBinding(waitsFor.kind))
+    );
   const ids = statuses.filter(isForeseeable).map(({ applicationID }) => applicationID);
   const startOf = findStarts(context, ids, runTime);
   return statuses.map((status) => ({ ...status, ...startOf(status.applicationID) }));

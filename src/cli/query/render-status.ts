@@ -48,7 +48,12 @@ export function renderStatus(status: ApplicationStatus & Partial<StartTimes>): s
  * @param runTime  if given, an application without an estimate is known never to start
  */
 export function renderWithStart(dated: StatusWithStart, runTime: Millis | undefined): string {
-  return `${renderStatus(dated)}${renderStart(dated, runTime)}`;
+  return `${renderStatus(dated)}${isReported(dated) ? "" : renderStart(dated, runTime)}`;
+}
+
+/** Whether an application waits for a reason that only the running scheduler knows. */
+export function isReported({ pods }: ApplicationStatus): boolean {
+  return pods.some(({ waitsFor }) => waitsFor?.kind === "reported");
 }
 
 /** The full explanation, with the largest consumers and the remedies. */
