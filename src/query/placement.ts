@@ -15,6 +15,20 @@ export function findLeaf(partition: Partition, request: Identity): string | unde
   return typeof leaf === "string" ? leaf : undefined;
 }
 
+/**
+ * The only queue with this name, at any depth. Dynamic queues count only if no configured leaf has
+ * the name.
+ */
+export function findQueueNamed({ queues }: Partition, name: string): Queue | undefined {
+  const suffix = `.${name.toLowerCase()}`;
+  const named = [...queues.rows()].filter(({ path }) => path.endsWith(suffix));
+  // `managed` marks the queues of the queue file.
+  const configured = named.filter(({ settings }) => settings.managed);
+  const hasLeaf = configured.some(({ settings }) => settings.kind === "leaf");
+  const [queue, another] = hasLeaf ? configured : named;
+  return another === undefined ? queue : undefined;
+}
+
 /** Why a request would be rejected for its user or by the placement rules; undefined: it is not. */
 export function refusePlacement(partition: Partition, request: Identity): string | undefined {
   const applicant = applicantOf(request);

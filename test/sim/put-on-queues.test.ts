@@ -7,6 +7,7 @@ import { aJob, aWorkload } from "./run/a-workload.js";
 const leaf = (name: string): QueueConfig => ({ name });
 const root: QueueConfig = {
   name: "root",
+  submitAcl: "*",
   queues: [
     { name: "research", queues: [leaf("vision"), leaf("misc")] },
     { name: "prod", queues: [leaf("serving"), leaf("misc")] },
@@ -33,9 +34,25 @@ test("a job stays if the name is ambiguous or its path exists", () => {
   expect(moved(asked)).toEqual(asked);
 });
 
-test("placement rules decide for themselves", () => {
-  const rule = { name: "provided", create: true, filter: null, parent: null, value: "" } as const;
-  expect(moved(["root.vision"], [rule])).toEqual(["root.vision"]);
+const rule = (name: PlacementRule["name"], create: boolean): PlacementRule => ({
+  name,
+  create,
+  filter: null,
+  parent: null,
+  value: "",
+});
+
+test.each([
+  ["reject it", [rule("provided", false)], "root.research.vision"],
+  ["create its queue", [rule("provided", true)], "root.research.vision"],
+  ["choose by its user", [rule("provided", false), rule("user", true)], "root.vision"],
+  [
+    "choose by its user before they create its queue",
+    [rule("provided", false), rule("user", true), rule("provided", true)],
+    "root.vision",
+  ],
+])("under placement rules that would %s, a job asks for the right queue", (_, rules, expected) => {
+  expect(moved(["root.vision"], rules)).toEqual([expected]);
 });
 
 test("the name of the leaf is case-insensitive", () => {
