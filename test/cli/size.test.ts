@@ -141,7 +141,9 @@ describe("with recorded waits", () => {
     const input = recorded(["0,7200,600", "3600,7200,600", "7200,7200,600"], 4);
     const { code, stdout } = await size(...input);
     expect(code).toBe(1);
-    expect(oneLine(stdout)).toMatch(/far from the recorded.* met .*no number of nodes is given/);
+    expect(oneLine(stdout)).toMatch(
+      /far from the recorded.* met .*no number of nodes is given.* warning above names/,
+    );
     expect(await sizings(...input)).toMatchObject([{ nodes: null, settings: null }]);
   });
 
