@@ -137,6 +137,29 @@ test("a job's nodes and start are in the table, and a click shows all its bars",
   );
 });
 
+test("each job without GPUs has a bar of its own, beside those of GPU jobs", async () => {
+  await open(
+    reportOf(`
+nodes: [{ name: gpu, count: 2, capacity: { gpu: 4, vcore: 32 } }, { name: cpu, capacity: { vcore: 16 } }]
+applications:
+  - { name: prep, count: 12, every: 1m, members: 1, runTime: 30m, size: { vcore: 4 } }
+  - { name: train, members: 2, at: 12m, runTime: 2h, size: { gpu: 4, vcore: 4 } }`),
+  );
+  await plot().scrollIntoViewIfNeeded();
+  const { x, y, width, height } = await plot().boundingBox();
+  const namesAt = async (minutes: number) => {
+    const names = new Set<string>();
+    for (let line = 1; line < height; line++) {
+      await page.mouse.move(x + (minutes / 154) * width, y + line);
+      for (const text of await page.locator(".tip:visible > :first-child").allTextContents())
+        names.add(text);
+    }
+    return [...names].sort();
+  };
+  expect(await namesAt(20)).toHaveLength(12);
+  expect(await namesAt(38.5)).toEqual(["prep-10", "prep-11", "prep-12", "train"]);
+});
+
 test.each([390, 1280, 1920])("at %d px, no text is cut, and names stay in view", async (width) => {
   await open(reportOf(longNames), width);
   await poll(() => page.evaluate("document.documentElement.scrollWidth")).toBe(width);

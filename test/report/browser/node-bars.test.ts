@@ -33,6 +33,23 @@ describe("the lanes of a node", () => {
     expect(lanesOf(bars)).toEqual(["1", "10", "10"]);
   });
 
+  test("are added for bars without the run's resource, on their node only", () => {
+    const bars = barsOf(2, [
+      { job: 0, from: 0, to: 10, amount: 0 },
+      { job: 1, from: 1, to: 20, amount: 4 },
+      { job: 2, from: 5, to: 15, amount: 0 },
+      { job: 3, from: 10, to: 20, amount: 0 },
+    ]);
+    expect(lanesOf(bars)).toEqual(["10000", "1111", "100000", "10000"]);
+    expect([...bars.lanes]).toEqual([6, 4]);
+  });
+
+  test("never show such a bar over one with the resource, however many there are", () => {
+    const many = Array.from({ length: 40 }, (_, i) => ({ job: i + 1, from: 1, to: 9, amount: 0 }));
+    const { taken } = barsOf(1, [{ job: 0, from: 0, to: 10, amount: 4 }, ...many]);
+    expect(taken.filter((lanes) => lanes & 0b1111)).toHaveLength(1);
+  });
+
   test("are shared where there are too few", () => {
     const bars = barsOf(1, [
       { job: 0, from: 0, to: 10, amount: 4 },

@@ -29,7 +29,7 @@ export function marksIn(
   const addMark = (bar: number, node: number) => {
     const mark = markOf(bars.kind[bar] ?? 0);
     const at = bars.to[bar] ?? 0;
-    const row = node + middleOf(bars.taken[bar] ?? 0) / bars.lanes;
+    const row = node + middleOf(bars.taken[bar] ?? 0) / (bars.lanes[node] ?? 1);
     if (mark === undefined || at > part.to || at < part.from) return;
     if (row < part.top || row > part.bottom) return;
     // One notch stands for all placeholder replacements on a node.

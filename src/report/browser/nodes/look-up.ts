@@ -1,17 +1,25 @@
 import type uPlot from "uplot";
 import { barsOfJob, firstAt, type NodeBars, nodeOf } from "./node-bars.js";
-import type { Viewport } from "./raster.js";
+import { rowOf, type Viewport } from "./raster.js";
 
 /**
  * The latest bar at a point.
  *
  * @param row  the node's index; the fraction selects the lane
  * @param slack  the tolerance in time
+ * @param filled  the part of a row that its lanes fill, above the gap
  */
-export function barAt(bars: NodeBars, row: number, at: number, slack: number): number | undefined {
+export function barAt(
+  bars: NodeBars,
+  row: number,
+  at: number,
+  slack: number,
+  filled = 1,
+): number | undefined {
   const node = Math.floor(row);
   if (node < 0 || node >= bars.nodes) return undefined;
-  const lane = Math.min(bars.lanes - 1, Math.floor((row - node) * bars.lanes));
+  const lanes = bars.lanes[node] ?? 1;
+  const lane = Math.min(lanes - 1, Math.floor(((row - node) / filled) * lanes));
   let near: number | undefined;
   let hit: number | undefined;
   for (let bar = firstAt(bars, node, at - slack); bar < (bars.starts[node + 1] ?? 0); bar++) {
@@ -33,7 +41,7 @@ export function outlineJob(
   job: number,
 ): void {
   const across = place.width / (part.to - part.from);
-  const row = place.height / (part.bottom - part.top);
+  const { row, gap } = rowOf({ height: place.height, ratio: devicePixelRatio }, part);
   context.beginPath();
   context.rect(place.left, place.top, place.width, place.height);
   context.clip();
@@ -42,9 +50,11 @@ export function outlineJob(
     const [node, from] = [nodeOf(bars, bar), bars.from[bar] ?? 0];
     const left = place.left + (from - part.from) * across;
     const width = Math.max(2, ((bars.to[bar] ?? 0) - from) * across);
-    for (const [lane, lanes] of runsOf(bars.taken[bar] ?? 0, bars.lanes)) {
-      const top = place.top + (node + lane / bars.lanes - part.top) * row;
-      context.rect(left, top, width, Math.max(1, (lanes / bars.lanes) * row));
+    const lanes = bars.lanes[node] ?? 1;
+    const height = (row - gap) / lanes;
+    for (const [first, count] of runsOf(bars.taken[bar] ?? 0, lanes)) {
+      const top = place.top + (node - part.top) * row + first * height;
+      context.rect(left, top, width, Math.max(1, count * height));
     }
   }
   context.stroke();

@@ -16,7 +16,7 @@
 
 import { bisect } from "../../../core/base/bisect.js";
 import type { Columns } from "../../page/page-data.js";
-import { assignLanes, countLanes } from "./lanes.js";
+import { assignLanes } from "./lanes.js";
 import { rareBars } from "./marks.js";
 
 /** A period during which a node was not in the cluster. `to` is Infinity if it never returned. */
@@ -53,8 +53,10 @@ export interface NodeBars {
    * How each bar ended, and whether it is a placeholder, as `kindOf` in page-data.ts encodes it.
    */
   readonly kind: Uint8Array;
-  /** The number of lanes in a node's row. */
-  readonly lanes: number;
+  /** The number of lanes in each node's row. */
+  readonly lanes: Uint8Array;
+  /** How many of them stand for the node's capacity. The rest are for bars whose amount is 0. */
+  readonly capacityLanes: Uint8Array;
   /** The lanes that each bar covers, as a bit mask. */
   readonly taken: Uint32Array;
   /**
@@ -77,7 +79,6 @@ export function nodeBars(columns: Columns): NodeBars {
   const job = gather(new Int32Array(order.length), columns.barJob, order);
   const to = from.map((at, bar) => at + (lasts[bar] ?? 0));
   const kind = gather(new Uint8Array(order.length), columns.barKind, order);
-  const lanes = countLanes(nodeCapacity);
   return {
     nodes: nodeCapacity.length,
     starts,
@@ -90,8 +91,7 @@ export function nodeBars(columns: Columns): NodeBars {
     members: gather(new Uint32Array(order.length), columns.barMembers, order),
     amount,
     kind,
-    lanes,
-    taken: assignLanes({ starts, job, from, to, amount, lanes }, nodeCapacity),
+    ...assignLanes({ starts, job, from, to, amount }, nodeCapacity),
     rare: rareBars(kind),
     away: absences(columns),
   };

@@ -21,6 +21,7 @@ import { barAt, outlineJob } from "./look-up.js";
 import { nodeAxis } from "./node-axis.js";
 import { barsOfJob, type NodeBars, nodeOf } from "./node-bars.js";
 import type { Picture } from "./picture.js";
+import { rowOf } from "./raster.js";
 import type { Rows } from "./rows.js";
 import { Tooltip } from "./tooltip.js";
 import { firstVisible, stepFrom } from "./walk.js";
@@ -182,7 +183,8 @@ export class NodeChart {
       Math.abs(nodeOf(bars, bar) + 0.5 - row) <= slackPixels * rowsPerPixel &&
       (bars.from[bar] ?? 0) <= at &&
       at <= (bars.to[bar] ?? 0);
-    const bar = selected.find(isNear) ?? barAt(bars, row, at, slackPixels * msPerPixel);
+    const filled = 1 - rowOf({ height, ratio: 1 }, rows).gap * rowsPerPixel;
+    const bar = selected.find(isNear) ?? barAt(bars, row, at, slackPixels * msPerPixel, filled);
     this.highlight(bar);
     if (bar !== undefined) {
       this.tooltip.show(describeBar(this.data, this.bars, bar), clientX - left, clientY - top);

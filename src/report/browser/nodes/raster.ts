@@ -57,7 +57,9 @@ export function paintBars(
   raster.pixels.fill(0);
   for (const strip of stripsOf(raster, viewport, bars)) {
     const { width } = raster;
-    raster.pixels.fill(palette.track, strip.first * width, strip.end * width);
+    // An empty extra lane has no background, because it would look like free capacity.
+    if (strip.lane < (bars.capacityLanes[strip.node] || Infinity))
+      raster.pixels.fill(palette.track, strip.first * width, strip.end * width);
     for (const { from, to } of bars.away.get(strip.node) ?? []) {
       const left = pixelAt(raster, viewport, from);
       dot(raster, strip, left, pixelAt(raster, viewport, to), palette.away);
@@ -70,7 +72,10 @@ export function paintBars(
  * Returns the height of a node's row, and of the gap at its bottom, in device pixels. The gap is 3
  * CSS pixels in a row of at least 20, 1 in a row of at least 5, and otherwise 0.
  */
-export function rowOf({ height, ratio }: Pick<Raster, "height" | "ratio">, viewport: Viewport) {
+export function rowOf(
+  { height, ratio }: Pick<Raster, "height" | "ratio">,
+  viewport: Pick<Viewport, "top" | "bottom">,
+) {
   const row = height / (viewport.bottom - viewport.top);
   if (row >= 20 * ratio) return { row, gap: 3 * ratio };
   return { row, gap: row >= 5 * ratio ? ratio : 0 };
@@ -87,9 +92,9 @@ function stripsOf(raster: Raster, viewport: Viewport, { nodes, lanes }: NodeBars
     const at = viewport.top + (y + 0.5) / row;
     const node = Math.floor(at);
     // The lanes share the height of the row without its gap.
-    const lane = Math.floor((((at - node) * row) / (row - gap)) * lanes);
+    const lane = Math.floor((((at - node) * row) / (row - gap)) * (lanes[node] ?? 0));
     // The line is below the last node, or in the gap between two rows.
-    if (node >= nodes || lane >= lanes) continue;
+    if (node >= nodes || lane >= (lanes[node] ?? 0)) continue;
     if (current?.node === node && current.lane === lane && current.end === y) {
       current.end = y + 1;
     } else {
