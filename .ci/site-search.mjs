@@ -10,8 +10,11 @@ const defaultTermOf = /(\w+)=>\1\.length\?`\*\$\{\1\}\*`:""/;
 /** Where TypeDoc's script reads the query. */
 const defaultQuery = /\.value\.trim\(\)/;
 
+/** Such as "won't" and "doesnt". The manual has no contractions, so no page has these words. */
+const negations = /\b(?:\w+n['’]t|(?:wo|ca|do|does|did|is|are)nt)\b/gi;
+
 /** Turns punctuation into spaces. Lunr reads `:`, `^` and `~` as syntax, and indexes no final `?`. */
-const query = String.raw`.value.replace(/[^\p{L}\p{N}_]+/gu," ").trim()`;
+const query = String.raw`.value.replace(${negations}," ").replace(/[^\p{L}\p{N}_]+/gu," ").trim()`;
 
 /** Requires every word, but ignores those of one or two letters if the query has longer ones. */
 const termOf = (word, _, words) =>

@@ -7,7 +7,7 @@ import { openBrowser } from "./open-browser.js";
 
 const folder = new Folder();
 
-test("the search of the manual ignores punctuation", async () => {
+test("the search of the manual ignores punctuation and contractions", async () => {
   const source = `/** Says why a job is pending, as with startGate: fit. */
 export function advance(): void {}`;
   const options = {
@@ -27,7 +27,13 @@ export function advance(): void {}`;
   const browser = await openBrowser();
   onTestFinished(() => browser.close());
   const address = pathToFileURL(join(folder.path, "site/index.html")).href;
-  for (const query of ["why is my job pending?", "advance()", "startGate: fit", "fit^ ~job"]) {
+  const questions = [
+    "why is my job pending?",
+    "why won't my job start?",
+    "job doesn’t fit",
+    "cant fit",
+  ];
+  for (const query of [...questions, "advance()", "startGate: fit", "fit^ ~job"]) {
     const { page } = await browser.openFile(address);
     await page.click("#tsd-search-trigger");
     const findHits = async () => {
