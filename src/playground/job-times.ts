@@ -1,5 +1,5 @@
 import type { Millis } from "../core/base/time.js";
-import { renderInstant, renderTime } from "../report/browser/format.js";
+import { renderCount, renderInstant, renderPlural, renderTime } from "../report/browser/format.js";
 import type { PageData } from "../report/page/page-data.js";
 
 /** The course of a job. What never happens is at infinity. */
@@ -47,19 +47,42 @@ export function renderCourse(page: PageData, id: string): string {
   return parts.filter(Boolean).join(" · ");
 }
 
-/** Says how a job fares in a second run: a remedy can change its end and leave its first start. */
-export function renderOutcome(before: PageData, after: PageData, id: string | undefined): string {
+/** Counts the members of a job that run at a time. */
+function countRunning({ head, columns }: PageData, id: string | undefined, at: Millis): number {
+  const job = head.jobs.indexOf(id ?? "");
+  return columns.barMembers.reduce((sum, members, bar) => {
+    const age = at - (columns.barFrom[bar] ?? 0);
+    const runs = (columns.barIdle[bar] ?? 0) <= age && age < (columns.barLasts[bar] ?? 0);
+    return runs && columns.barJob[bar] === job ? sum + members : sum;
+  }, 0);
+}
+
+/**
+ * Says how a job fares in a second run. A remedy can leave its first start, and change its end or
+ * the number of its members that run at the time `at`.
+ */
+export function renderOutcome(
+  before: PageData,
+  after: PageData,
+  id: string | undefined,
+  at: Millis,
+): string {
   const [old, job] = [before, after].map((page) => findJob(page, id));
   const [oldWait, wait] = [old, job].map((each) =>
     each && each.startedAt < Infinity ? renderTime(each.startedAt - each.submittedAt) : "for ever",
   );
   // Not a number if the job ends in neither run.
   const gain = (old?.endedAt ?? Infinity) - (job?.endedAt ?? Infinity);
+  const [oldMembers, members] = [countRunning(before, id, at), countRunning(after, id, at)];
+  const runs = wait === oldWait && oldMembers > 0 && members > 0;
+  const size = `runs with ${renderPlural(members, "member")}`;
   const changes = [
     wait !== oldWait && `now waits ${wait} instead of ${oldWait}`,
+    runs && members !== oldMembers && `now ${size} instead of ${renderCount(oldMembers)}`,
     old?.isInterrupted && !job?.isInterrupted && "is no longer interrupted",
     gain > 0 && (gain < Infinity ? `ends ${renderTime(gain)} earlier` : "now ends"),
     gain < 0 && (gain > -Infinity ? `ends ${renderTime(-gain)} later` : "no longer ends"),
   ].flatMap((change) => change || []);
-  return `“${id}” ${new Intl.ListFormat("en-GB").format(changes) || `still waits ${wait}`}.`;
+  const unchanged = runs ? `still ${size}` : `still waits ${wait}`;
+  return `“${id}” ${new Intl.ListFormat("en-GB").format(changes) || unchanged}.`;
 }

@@ -23,6 +23,8 @@ export interface Log {
   readonly attachments: readonly File[];
   /** The name of the file whose text is in the editor. */
   readonly queueFile?: string | undefined;
+  /** The text of that file, before any edit. */
+  readonly queueText?: string;
   readonly options: Readonly<Record<string, string>>;
 }
 

@@ -20,11 +20,7 @@ export interface Pinned {
   readonly summary: Summary;
 }
 
-const times: readonly Measure[] = [
-  ["mean wait", ({ total }) => total.wait?.mean, renderTime],
-  ["p95 wait", ({ total }) => total.wait?.p95, renderTime],
-  ["makespan", ({ utilisation }) => utilisation.makespan, renderTime],
-];
+const makespan: Measure = ["makespan", ({ utilisation }) => utilisation.makespan, renderTime];
 
 const counts: readonly Measure[] = [
   ["jobs done", ({ done }) => done, renderCount],
@@ -80,14 +76,23 @@ function measuresOf(runs: readonly Summary[]): Measure[] {
   );
   const queues = runs.flatMap((run) => run.queues.slice(0, maxQueues));
   const names = new Map(queues.map(({ queue, displayName = queue }) => [queue, displayName]));
-  const perQueue = [...names].map(
-    ([queue, name]): Measure => [
-      `mean wait of ${renderQueue(name)}`,
-      (run) => run.queues.find((each) => each.queue === queue)?.wait?.mean,
-      renderTime,
-    ],
+  // A delay also includes the time that a job loses after its start.
+  const hasDelays = runs.some(({ total }) => total.delay?.mean !== total.wait?.mean);
+  const criteria = hasDelays ? (["wait", "delay"] as const) : (["wait"] as const);
+  const times = criteria.flatMap((criterion): Measure[] => [
+    [`mean ${criterion}`, ({ total }) => total[criterion]?.mean, renderTime],
+    [`p95 ${criterion}`, ({ total }) => total[criterion]?.p95, renderTime],
+  ]);
+  const perQueue = criteria.flatMap((criterion) =>
+    [...names].map(
+      ([queue, name]): Measure => [
+        `mean ${criterion} of ${renderQueue(name)}`,
+        (run) => run.queues.find((each) => each.queue === queue)?.[criterion]?.mean,
+        renderTime,
+      ],
+    ),
   );
-  return [...times, ...perPeriod, ...counts, ...(names.size > 1 ? perQueue : [])];
+  return [...times, makespan, ...perPeriod, ...counts, ...(names.size > 1 ? perQueue : [])];
 }
 
 /** The utilisation in each period that a report's header shows. */

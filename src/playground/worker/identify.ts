@@ -26,6 +26,9 @@ export async function identify(files: readonly File[]): Promise<Content[]> {
   return files.map((file) => {
     const read = readText(file.name);
     if (!read.ok) throw new Error(read.message);
+    // Random bytes, and the coordinates of a drawing, can look like the rows of a table.
+    if (file.type.startsWith("image/") || read.text.slice(0, 10_000).includes("\0"))
+      throw unknownFormat(file.name);
     return { file, ...contentOf(read.text, file.name) };
   });
 }
@@ -50,7 +53,11 @@ function contentOf(text: string, name: string): Omit<Content, "file"> {
   if (isScenario(text) || /^nodes:/m.test(text))
     return text.length > mebibyte ? { isLog: true } : { scenario: text };
   if (/partition|queues/i.test(text)) return { queues: text };
-  throw new Error(
+  throw unknownFormat(name);
+}
+
+function unknownFormat(name: string): Error {
+  return new Error(
     `${name}: has an unknown format; expected a scenario, a job log, nodes or queues`,
   );
 }
