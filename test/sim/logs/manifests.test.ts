@@ -94,6 +94,21 @@ describe("manifests", () => {
     expect(jobs).toMatchObject([{ gang: true, disruption }]);
   });
 
+  test("the gang of a PyTorchJob is preempted whole, as on Kubernetes", () => {
+    const template = { spec: { containers: [{ resources: { requests: { cpu: "1" } } }] } };
+    const spec = {
+      runPolicy: { schedulingPolicy: { minAvailable: 4 } },
+      pytorchReplicaSpecs: { Worker: { replicas: 4, template } },
+    };
+    const torch = {
+      apiVersion: "kubeflow.org/v1",
+      kind: "PyTorchJob",
+      metadata: { name: "t" },
+      spec,
+    };
+    expect(workloadOf(JSON.stringify(torch)).jobs).toMatchObject([{ disruption: "gang" }]);
+  });
+
   test("pods without a gang are tasks of their own, and may be more than fit at once", () => {
     const { jobs } = workloadOf(job("sweep", { parallelism: 100 }));
     expect(jobs).toMatchObject([{ gang: false, groups: [{ members: 100 }] }]);
