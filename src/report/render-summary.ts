@@ -20,6 +20,7 @@ import { flavorRows } from "./flavor-table.js";
 import { judgedOf, type WaitPair } from "./metrics/calibration.js";
 import { hasCost } from "./metrics/preemption-cost.js";
 import { causeLabels, sharesIn, waitIn } from "./metrics/wait-split.js";
+import { countUnfinished } from "./reported-job.js";
 import { renderShortDuration } from "./short-duration.js";
 import type { QueueSummary, RunCost, Summary } from "./summary.js";
 import { left, percent, renderTable, right, wrap } from "./table.js";
@@ -81,7 +82,10 @@ function queueTable(summary: Summary): string[] {
     // The recorded waits of a single queue would only repeat those of the total.
     ...(each === total || queues.length > 1 ? recordedRows(each, each === total) : []),
   ]);
-  return renderTable([left("queue"), ...titles.map(right)], rows);
+  const table = renderTable([left("queue"), ...titles.map(right)], rows);
+  if (total.stillWaiting === undefined) return table;
+  const jobs = `${integer(total.stillWaiting)} ${total.stillWaiting === 1 ? "job" : "jobs"}`;
+  return [...table, `The waits include the wait so far of ${jobs} that had not started.`];
 }
 
 function queueRow(figures: QueueSummary): string[] {
@@ -121,7 +125,10 @@ function closingLines(summary: Summary): string[] {
   const { utilisation, gangs } = summary;
   return [
     `applications  ${integer(summary.done)} done, ${integer(summary.rejected)} rejected, ` +
-      `${integer(summary.unfinished)} unfinished`,
+      countUnfinished(summary)
+        .map(([label, count]) => `${integer(count)} ${label}`)
+        .join(", "),
+    ...firstJobLine("failed", summary.firstFailed ?? null),
     ...firstJobLine("rejected", summary.firstRejected),
     // `rejections` has one entry per queue, and the line above has shown the first.
     ...atOtherQueues(summary.rejections.slice(1)),

@@ -21,6 +21,7 @@ import { type Calibration, calibrationOf, warnOfGap } from "./metrics/calibratio
 import { type PreemptionCost, preemptionCostOf } from "./metrics/preemption-cost.js";
 import { byQueue, type SizeClass, sizeClassesOf, waitsOf } from "./metrics/size-classes.js";
 import { totalCausesOf } from "./metrics/wait-split.js";
+import { isStillWaiting, jobStates, type ReportedJob, renderJobName } from "./reported-job.js";
 import { hoursOf, sumOf } from "./sums.js";
 import { type Utilisation, utilisationOf } from "./utilisation.js";
 import { type Waiting, waitingOf } from "./waiting.js";
@@ -35,11 +36,13 @@ export interface QueueSummary extends PreemptionCost, WaitCauses {
   readonly applications: number;
   /** How many of the jobs are gangs. */
   readonly gangs: number;
-  /** The time from a job's first submission until it started; null if no job started. */
+  /** The time from a job's first submission until it started; null without any such wait. */
   readonly wait: Waiting | null;
+  /** How many jobs of a recording count in `wait` with their wait so far. Absent: none. */
+  readonly stillWaiting?: number;
   /** The recorded and the simulated waits of the same jobs. Present if the log records waits. */
   readonly calibration?: Calibration;
-  /** The resource hours of completed work, rounded to two decimals. */
+  /** The resource hours of completed work, and of a recording's running work, to two decimals. */
   readonly hours: number;
 }
 
@@ -77,11 +80,15 @@ export interface Summary {
   readonly rejected: number;
   /** The number of jobs that used up their attempts, or had not finished when the run ended. */
   readonly unfinished: number;
+  /** For a recording: how many of the unfinished jobs are in each state. Absent: none. */
+  readonly states?: Readonly<Partial<Record<NonNullable<ReportedJob["state"]>, number>>>;
+  /** The first job of a pool that failed, and why. Absent: none. */
+  readonly firstFailed?: string;
   /** The first application that was rejected, and why; null when none was. */
   readonly firstRejected: string | null;
   /** The first rejected application of each requested queue, with the reason. */
   readonly rejections: readonly string[];
-  /** The first application that was left unfinished, and why; null when none was. */
+  /** The first application that was left unfinished without a state, and why; null when none was. */
   readonly firstUnfinished: string | null;
   /** How much of the cluster's capacity was used. */
   readonly utilisation: Utilisation;
@@ -118,7 +125,11 @@ export interface Summary {
 }
 
 /** The result of a simulated run, or of a recorded one, whose `seed` may be null. */
-export type ReportedRun = Omit<RunRecord, "seed"> & Pick<Summary, "seed">;
+export type ReportedRun = Omit<RunRecord, "seed" | "jobs"> &
+  Pick<Summary, "seed"> & {
+    /** The result of each job, in the order of submission. */
+    readonly jobs: readonly ReportedJob[];
+  };
 
 /** The wall time and speed of a simulation. Not deterministic. */
 export interface RunCost {
@@ -137,6 +148,11 @@ export function summarize(run: ReportedRun): Summary {
   const all = summarizeQueue("all", jobs, run, windowStartAt);
   const byLeaf = queues.map(([path, own]) => summarizeQueue(path, own, run, windowStartAt));
   const warning = warnOfGap("The simulation", all.calibration, byLeaf, run.gapCause);
+  const states = jobStates
+    .map((state) => [state, jobs.filter((job) => job.state === state).length] as const)
+    .filter(([, count]) => count > 0);
+  // A real shim may also submit a job that is no gang again, for a retry.
+  const resubmitted = seed === null ? jobs.filter((job) => job.gang) : jobs;
   return {
     ...optional("calibrationWarning", warning),
     ...optional("calibrationNote", run.calibrationNote),
@@ -153,6 +169,8 @@ export function summarize(run: ReportedRun): Summary {
     done: countJobs(jobs, "done"),
     rejected: countJobs(jobs, "rejected"),
     unfinished: countJobs(jobs, "unfinished"),
+    ...(states.length > 0 && { states: Object.fromEntries(states) }),
+    ...optional("firstFailed", describeFirst(jobs, "failed") ?? undefined),
     firstRejected: describeFirst(jobs, "rejected"),
     rejections: rejectionsOf(jobs),
     firstUnfinished: describeFirst(jobs, "unfinished"),
@@ -160,7 +178,7 @@ export function summarize(run: ReportedRun): Summary {
     ...optional("flavors", flavorHoursOf(run)),
     gangs: {
       timedOut: sumOf(jobs.map((job) => job.timeouts)),
-      submittedAgain: sumOf(jobs.map((job) => Math.max(0, job.attempts - 1))),
+      submittedAgain: sumOf(resubmitted.map((job) => Math.max(0, job.attempts - 1))),
       partlyPlaced: sumOf(jobs.map((job) => job.partlyPlaced)),
     },
     lost: {
@@ -205,6 +223,7 @@ function summarizeQueue(
     applications: jobs.length,
     gangs: jobs.filter((job) => job.gang).length,
     wait: waitingOf(waitsOf(jobs)),
+    ...optional("stillWaiting", jobs.filter(isStillWaiting).length || undefined),
     ...totalCausesOf(jobs),
     ...optional("calibration", calibrationOf(jobs, windowStartAt)),
     hours: hoursOf(sumOf(jobs.map((job) => job.worked)), run.unit),
@@ -212,10 +231,13 @@ function summarizeQueue(
   };
 }
 
-/** Returns `id: reason` for the first job with an outcome; null if no job has it. */
-function describeFirst(jobs: readonly JobRecord[], outcome: JobRecord["outcome"]): string | null {
-  const job = jobs.find((each) => each.outcome === outcome);
-  return job === undefined ? null : `${job.id}: ${job.reason}`;
+/** Returns `id: reason` for the first job with a state or outcome; null if no job has it. */
+function describeFirst(
+  jobs: readonly ReportedJob[],
+  outcome: ReportedJob["outcome" | "state"],
+): string | null {
+  const job = jobs.find((each) => (each.state ?? each.outcome) === outcome);
+  return job === undefined ? null : `${renderJobName(job)}: ${job.reason}`;
 }
 
 /** Describes the first rejected job of each queue, in the order of those jobs. */

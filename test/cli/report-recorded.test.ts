@@ -112,7 +112,7 @@ applications:
     await pool.close();
     const { code, stdout, stderr } = ganger("report", path, "--out", `${path}.html`);
     expect([code, stderr]).toEqual([0, ""]);
-    expect(stdout).toContain("1 done, 0 rejected, 1 unfinished");
+    expect(stdout).toContain("1 done, 0 rejected, 1 failed");
   });
 
   test("of a pruned store counts existing allocations from its first call", () => {

@@ -1,5 +1,6 @@
 import { isDelayed } from "../metrics/preemption-cost.js";
 import type { PageHead } from "../page/page-data.js";
+import { countUnfinished } from "../reported-job.js";
 import type { Summary } from "../summary.js";
 import { headlineOf, renderPeriod } from "../utilisation.js";
 import { make } from "./dom.js";
@@ -26,16 +27,16 @@ export function fillHeader(host: HTMLElement, head: PageHead, theme: Theme): voi
 
 function figuresOf({ utilisation, total, done, gangs, ...summary }: Summary): HTMLElement[] {
   const { busy, reserved, makespan, busyWhileSubmitting, window } = utilisation;
-  const { wait, applications } = total;
+  const { wait, applications, stillWaiting } = total;
+  const soFar = stillWaiting ? `; ${renderCount(stillWaiting)} still waiting` : "";
   const headline = headlineOf(utilisation);
   const note =
     busyWhileSubmitting === null
       ? `${renderShare(reserved)} allocated but idle`
       : `${renderShare(busy)} over the makespan`;
-  const undone = [
-    ...(summary.rejected > 0 ? [`${renderCount(summary.rejected)} rejected`] : []),
-    ...(summary.unfinished > 0 ? [`${renderCount(summary.unfinished)} unfinished`] : []),
-  ];
+  const undone = [["rejected", summary.rejected] as const, ...countUnfinished(summary)]
+    .filter(([, count]) => count > 0)
+    .map(([label, count]) => `${renderCount(count)} ${label}`);
   return [
     figure(
       window || busyWhileSubmitting === null ? "utilisation" : "utilisation during arrivals",
@@ -48,7 +49,7 @@ function figuresOf({ utilisation, total, done, gangs, ...summary }: Summary): HT
       wait === null ? "–" : renderTime(wait.p50),
       wait === null
         ? "no job started"
-        : `mean ${renderTime(wait.mean)}, p95 ${renderTime(wait.p95)}`,
+        : `mean ${renderTime(wait.mean)}, p95 ${renderTime(wait.p95)}${soFar}`,
     ),
     ...((summary.lost.members > 0 || isDelayed(total)) && total.delay
       ? [

@@ -1,6 +1,7 @@
 import type { Millis } from "../../core/base/time.js";
 import type { JobRecord, RunRecord } from "../../sim/run/run-record.js";
 import { type Counted, renderUnits } from "../render-units.js";
+import { type ReportedJob, waitOf } from "../reported-job.js";
 import { type Waiting, waitingOf } from "../waiting.js";
 import { delaysOf } from "./preemption-cost.js";
 
@@ -61,11 +62,9 @@ export function sizeClassesOf(run: Omit<RunRecord, "seed">): SizeClass[] {
   });
 }
 
-/** The wait of each job that started. */
-export function waitsOf(jobs: readonly JobRecord[]): Millis[] {
-  return jobs
-    .map(({ startedAt, submittedAt }) => (startedAt === null ? null : startedAt - submittedAt))
-    .filter((wait) => wait !== null);
+/** The wait of each job that started, or that still waits at the end of a recording. */
+export function waitsOf(jobs: readonly ReportedJob[]): Millis[] {
+  return jobs.map(waitOf).filter((wait) => wait !== null);
 }
 
 /** Groups jobs by the path of their queue. */

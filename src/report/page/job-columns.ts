@@ -1,8 +1,8 @@
 import type { Millis } from "../../core/base/time.js";
 import { waitCauses } from "../../query/wait-causes.js";
-import type { JobRecord } from "../../sim/run/run-record.js";
 import { timeIn } from "../../sim/run/wait-split.js";
 import { delayOf } from "../metrics/preemption-cost.js";
+import type { ReportedJob } from "../reported-job.js";
 import { type Columns, outcomes } from "./page-data.js";
 
 /** The page columns that describe jobs. */
@@ -32,17 +32,17 @@ export interface JobStrings {
 
 /** The jobs of a run as columns. */
 export function jobColumns(
-  records: readonly JobRecord[],
-  counted: ReadonlySet<JobRecord>,
+  records: readonly ReportedJob[],
+  counted: ReadonlySet<ReportedJob>,
   { queues, users, reasons }: JobStrings,
 ): JobColumns {
-  const column = (figure: (record: JobRecord) => number) => Float64Array.from(records, figure);
+  const column = (figure: (record: ReportedJob) => number) => Float64Array.from(records, figure);
   return {
     jobQueue: column(({ queue }) => queues.numberOf(queue)),
     jobUser: column(({ user }) => users.numberOf(user)),
     jobMembers: column(({ members }) => members),
     jobAmount: column(({ amount }) => amount),
-    jobOutcome: column(({ outcome }) => outcomes.indexOf(outcome)),
+    jobOutcome: column(({ outcome, state }) => outcomes.indexOf(state ?? outcome)),
     jobReason: column(({ reason }) => (reason === null ? -1 : reasons.numberOf(reason))),
     jobSubmitted: column(({ submittedAt }) => submittedAt),
     jobWait: column(({ submittedAt, startedAt }) => since(submittedAt, startedAt)),
@@ -52,7 +52,7 @@ export function jobColumns(
     ),
     jobCounted: column((job) => Number(counted.has(job))),
     jobDelay: column((job) => delayOf(job) ?? -1),
-    jobLasts: column(({ submittedAt, endedAt }) => since(submittedAt, endedAt)),
+    jobLasts: column(({ submittedAt, endedAt, stateAt }) => since(submittedAt, stateAt ?? endedAt)),
     jobAttempts: column(({ attempts }) => attempts),
     jobBroken: column(({ broken }) => broken),
   };

@@ -16,6 +16,7 @@ import type { Millis } from "../../core/base/time.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
 import type { StayEnd } from "../../sim/run/stay.js";
 import type { ClusterScale } from "../metrics/size-classes.js";
+import { jobStates } from "../reported-job.js";
 import type { Summary } from "../summary.js";
 
 /** A queue with its quotas, in the run's resource. */
@@ -123,7 +124,7 @@ export const columnNames = Object.freeze([
   "jobAmount",
   // An index into `outcomes`.
   "jobOutcome",
-  // An index into `head.reasons`; -1 if the job is done.
+  // An index into `head.reasons`; -1 if there is none, as for a job that is done.
   "jobReason",
   "jobSubmitted",
   // The time from the job's first submission until it started.
@@ -136,7 +137,7 @@ export const columnNames = Object.freeze([
   "jobCounted",
   // The time from the job's submission to its end, minus its run time.
   "jobDelay",
-  // From submission until all members have ended.
+  // From submission until all members have ended, or until the job's `stateAt`.
   "jobLasts",
   // How often the job was submitted.
   "jobAttempts",
@@ -167,8 +168,8 @@ export interface PageData {
 /** Precedes the embedded data if it is a comparison rather than a run. */
 export const comparisonPrefix = "comparison:";
 
-/** Job outcomes, in the order of their codes. */
-export const outcomes = Object.freeze(["done", "rejected", "unfinished"] as const);
+/** Job outcomes, and the states of a recording's unfinished jobs, in the order of their codes. */
+export const outcomes = Object.freeze(["done", "rejected", "unfinished", ...jobStates] as const);
 
 /**
  * The ways in which an allocation can end, in the order of their codes: it succeeded or was

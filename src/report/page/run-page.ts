@@ -1,6 +1,7 @@
 import { optional } from "../../core/base/optional.js";
 import { findDisplayName } from "../../sim/display-names.js";
 import { partitionCapacities } from "../../sim/logs/partitions.js";
+import { renderJobName } from "../reported-job.js";
 import type { Sample } from "../sample.js";
 import { type ReportedRun, summarize } from "../summary.js";
 import { groupNodes } from "./group-nodes.js";
@@ -52,7 +53,7 @@ export function pageData(
       users: words.users.list().map((user) => findDisplayName(run, user) ?? user),
       ...optional("warnings", scene.warnings),
       reasons: words.reasons.list(),
-      jobs: records.map((job) => job.id),
+      jobs: records.map(renderJobName),
       obstacles,
       left: recorder.left,
     },

@@ -24,14 +24,13 @@ import type { ResourceType } from "../../core/model/resources/resources.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import { configInForce } from "../../query/config-in-force.js";
 import { FlavorMeter } from "../../sim/run/flavor-meter.js";
-import type { JobRecord } from "../../sim/run/run-record.js";
 import { WaitCounter } from "../../sim/run/wait-split.js";
 import { downLabel, unitOf } from "../../sim/workload.js";
 import { Recorder, type Scene } from "../page/recorder.js";
 import type { Sample } from "../sample.js";
 import { Sampler } from "../sampler.js";
 import type { ReportedRun } from "../summary.js";
-import type { PastJob } from "./past-job.js";
+import type { DeclaredJob, PastJob } from "./past-job.js";
 import { PastJobs } from "./past-jobs.js";
 import { RecordedNodes } from "./recorded-nodes.js";
 
@@ -64,24 +63,30 @@ export class Follower implements Scene {
    * @param resource  the resource type that the report measures
    * @param beginsAt  the time of the first call, in ms
    */
+  constructor(state: SchedulerState, resource: ResourceType, beginsAt: Millis);
+  /** @internal With what the host has stored about its jobs, by id. */
+  constructor(
+    state: SchedulerState,
+    resource: ResourceType,
+    beginsAt: Millis,
+    declared: ReadonlyMap<string, DeclaredJob>,
+  );
   constructor(
     private state: SchedulerState,
     readonly resource: ResourceType,
     readonly beginsAt: Millis,
+    declared: ReadonlyMap<string, DeclaredJob> = new Map(),
   ) {
     const { world, recorder } = this;
     this.cluster = new RecordedNodes(world, resource, recorder.nodes);
-    this.past = new PastJobs({
-      world,
-      cluster: this.cluster,
-      resource,
-      onStay: recorder.onStay,
-    });
+    const context = { world, cluster: this.cluster, resource, onStay: recorder.onStay };
+    this.past = new PastJobs(context, declared);
     this.sampler = new Sampler({ resource, jobs: [] });
     // Here and below, `undefined` selects the default partition.
     const partition = findPartition(state, undefined);
     this.setNodes(partition);
     for (const app of partition?.applications.rows() ?? []) this.past.addExisting(app, beginsAt);
+    this.past.addHeldBack();
   }
 
   /** The jobs found so far, in the order of their submission. */
@@ -157,8 +162,8 @@ export class Follower implements Scene {
   }
 
   /**
-   * Returns the result of the run. Call it once, at the end: the allocations that remain are ended
-   * at the time of the last call.
+   * Returns the result of the run. Call it once, at the end: jobs that still run or wait count up
+   * to the last call, or to a later `waitUntil`.
    *
    * @param workload  the name that the report shows
    * @param seed  the seed of a recorded simulation, otherwise null
@@ -167,12 +172,10 @@ export class Follower implements Scene {
     this.sample(null);
     // The result gives the peak number of nodes, and the peak capacity.
     const { meter, most: nodes, capacity } = this.cluster;
-    // `worksSince` is null while a pod is pending or idle.
-    const isRunning = ({ pods }: PastJob): boolean =>
-      [...pods].some((pod) => pod.worksSince !== null);
-    // If a job still runs, the measured period extends to the end of the recording.
-    if (this.jobs.some(isRunning)) meter.noteEnd(this.world.now);
-    const jobs = this.jobs.map((job): JobRecord => job.history.record(job.pods, this.resource));
+    const jobs = this.jobs.map((job) => job.record());
+    // If a job still runs or waits, the measured period extends to the end of the recording.
+    if (jobs.some(({ state }) => state === "running" || state === "waiting"))
+      meter.noteEnd(this.world.now);
     const { resource, placements, requests, calls } = this;
     const { name: profile, choices } = this.state.profile;
     return {

@@ -23,6 +23,20 @@ export class TaskGroups implements Pick<JobSeen, "groups"> {
     for (const kind of this.byKind.values()) Object.assign(kind, { members: 0, placeholders: 0 });
   }
 
+  /**
+   * Raises the size of each group to what is wanted now. Call it after all events of a call, in
+   * which a replacement may be requested before the member that it replaces is gone.
+   *
+   * @param leaving  the groups of the members that are being preempted, which do not count
+   */
+  notePeak(leaving: readonly MemberSeen[]): void {
+    const byKind = Map.groupBy(leaving, ({ name, size }) => keyOf(name, size));
+    for (const [key, kind] of this.byKind) {
+      const members = Math.max(kind.members - (byKind.get(key)?.length ?? 0), kind.placeholders);
+      if (members > kind.seen.members) kind.seen = { ...kind.seen, members };
+    }
+  }
+
   /** Counts an ask. A placeholder and its replacement are one member. */
   ask(name: string, size: Resources, placeholder: boolean): MemberSeen {
     const key = keyOf(name, size);
@@ -32,8 +46,6 @@ export class TaskGroups implements Pick<JobSeen, "groups"> {
       seen: { name, size, members: 0 },
     }));
     kind[placeholder ? "placeholders" : "members"] += 1;
-    const members = Math.max(kind.seen.members, kind.members, kind.placeholders);
-    if (members > kind.seen.members) kind.seen = { name, size, members };
     return kind.seen;
   }
 

@@ -16,6 +16,8 @@ export interface WaitClass {
   readonly jobs: number;
   /** The waits of the jobs that started, ascending. */
   readonly waits: Float64Array;
+  /** The waits so far of a recording's jobs that still wait. */
+  readonly waitsSoFar: readonly number[];
 }
 
 /** Groups jobs into the size classes of `ganger compare`. */
@@ -72,6 +74,8 @@ function classify(
 ): WaitClass[] {
   const jobs = names.map(() => 0);
   const waits = names.map((): number[] => []);
+  const waitsSoFar = names.map((): number[] => []);
+  const active = [outcomes.indexOf("waiting"), outcomes.indexOf("running")];
   const rejected = outcomes.indexOf("rejected");
   for (let job = 0; job < columns.jobWait.length; job++) {
     const own = classOf(job);
@@ -79,12 +83,15 @@ function classify(
     jobs[own] = (jobs[own] ?? 0) + 1;
     const wait = times[job] ?? -1;
     if (wait >= 0) waits[own]?.push(wait);
+    else if (active.includes(columns.jobOutcome[job] ?? 0))
+      waitsSoFar[own]?.push(columns.jobLasts[job] ?? 0);
   }
   return names
     .map((name, i) => ({
       name,
       jobs: jobs[i] ?? 0,
       waits: Float64Array.from(waits[i] ?? []).sort(),
+      waitsSoFar: waitsSoFar[i] ?? [],
     }))
     .filter((each) => each.jobs > 0);
 }

@@ -132,8 +132,8 @@ function optionsOf(
 /** Builds the table of all classes. Its swatches make it the chart's legend too. */
 function tableOf(classes: readonly WaitClass[]): HTMLElement {
   const titles = ["", "mean", "median", "p95", "longest", "jobs", "started"];
-  const rows = classes.map(({ name, hue, jobs, waits }, i) => {
-    const waiting = waitingOf([...waits]);
+  const rows = classes.map(({ name, hue, jobs, waits, waitsSoFar }, i) => {
+    const waiting = waitingOf([...waits, ...waitsSoFar]);
     const line = make("i", { class: "swatch sample", "aria-hidden": "true" });
     if (i < dashes.length) line.append(swatchOf(i, hue ?? i));
     return [

@@ -49,14 +49,20 @@ function columnsOf({ head, columns }: PageData, bars: NodeBars): Column[] {
   const { resource, total, lost, gangs } = head.summary;
   // Columns that say little about this run make way, so that the table fits a laptop's screen.
   const isInterrupted = lost.members > 0;
+  const showsDelay = isInterrupted || isDelayed(total);
   const recorded =
     total.calibration && figure("recorded wait", columns.jobRecordedWait, renderTime);
   const showsAttempts = gangs.submittedAgain > 0 && !isInterrupted;
   const isAllDone = columns.jobOutcome.every((outcome) => outcomes[outcome] === "done");
   const why = (job: number) => describeWait(columns, job);
   const instant = (at: number): string => renderInstant(head.beginsAt, at);
-  const waits = columns.jobWait.map((wait) => (wait < 0 ? Infinity : wait));
-  const starts = waits.map((wait, job) => of(columns.jobSubmitted)(job) + wait);
+  const untilStart = columns.jobWait.map((wait) => (wait < 0 ? Infinity : wait));
+  const starts = untilStart.map((wait, job) => of(columns.jobSubmitted)(job) + wait);
+  // A recorded job that has not started has waited for as long as it has lasted.
+  const waits = untilStart.map((wait, job) =>
+    wait === Infinity && of(columns.jobLasts)(job) >= 0 ? of(columns.jobLasts)(job) : wait,
+  );
+  const isRecorded = head.summary.seed === null;
   const runTimes = columns.jobWait.map((wait, job) =>
     wait < 0 ? -1 : of(columns.jobLasts)(job) - wait,
   );
@@ -79,9 +85,8 @@ function columnsOf({ head, columns }: PageData, bars: NodeBars): Column[] {
       ...label("nodes", (job) => renderHostlist(nodes(job)) || "–"),
       summary: (job: number) => renderPlural(nodes(job).length, "node"),
     },
-    isInterrupted || isDelayed(total)
-      ? figure("delay", columns.jobDelay, renderTime)
-      : figure("run time", runTimes, renderTime),
+    (isRecorded || !showsDelay) && figure("run time", runTimes, renderTime),
+    showsDelay && figure("delay", columns.jobDelay, renderTime),
     label("queue", queue),
     label("user", user),
     figure("members", columns.jobMembers, renderCount),

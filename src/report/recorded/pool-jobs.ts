@@ -1,0 +1,65 @@
+// A pool knows more about a job than its scheduler does: the name, the declared size, the outcome,
+// and the time in which the job waited for other jobs. It keeps these in the notes of its store.
+
+import type { Millis } from "../../core/base/time.js";
+import { shorten } from "../../host/render-error.js";
+import { taskGroupsOf } from "../../pool/job/task-groups.js";
+import { decodeJobs, type StoredJob } from "../../pool/store/stored-values.js";
+import { renderSome } from "../../query/render-amount.js";
+import type { StayEnd } from "../../sim/run/stay.js";
+import { renderJobName } from "../reported-job.js";
+import type { DeclaredJob } from "./past-job.js";
+
+const maxErrorLength = 300;
+
+/**
+ * Reads the jobs that a pool retains, by id. The notes of any other shim have none.
+ *
+ * @param beginsAt  the time of the first call, which is time 0 of the report
+ */
+export function readPoolJobs(
+  notes: ReadonlyMap<string, string>,
+  beginsAt: Millis,
+): Map<string, DeclaredJob> {
+  const jobs = new Map(decodeOwnJobs(notes).map((job) => [job.spec.id, job]));
+  return new Map([...jobs].map(([id, job]) => [id, declare(job, jobs, beginsAt)]));
+}
+
+/** A shim of one's own may use the same keys for anything. */
+function decodeOwnJobs(notes: ReadonlyMap<string, string>): StoredJob[] {
+  try {
+    return decodeJobs(notes).filter(({ spec }) => spec.number > 0 && spec.submittedAt >= 0);
+  } catch (error) {
+    if (error instanceof SyntaxError) return [];
+    throw error;
+  }
+}
+
+function declare(
+  { spec, progress }: StoredJob,
+  jobs: ReadonlyMap<string, StoredJob>,
+  beginsAt: Millis,
+): DeclaredJob {
+  const { id, name, user, gang } = spec;
+  const { queue = spec.queue, startedAt, endedAt, ending, isBlocked, members = [] } = progress;
+  const awaited = (isBlocked ? (spec.after ?? []) : [])
+    .flatMap((other) => jobs.get(other) ?? [])
+    .filter((other) => other.progress.endedAt === null)
+    .map((other) => renderJobName(other.spec));
+  // The scheduler sees a member that the pool has stopped as one that has failed.
+  const end: StayEnd = ending?.state === "succeeded" ? "ended" : "dropped";
+  const stopped = members.filter((each) => end === "ended" || each.stoppedBy === "cancelled");
+  return {
+    ...{ id, name, user, gang, queue },
+    groups: taskGroupsOf(spec).map(({ name, members, each }) => ({ name, members, size: each })),
+    submitAt: spec.submittedAt - beginsAt,
+    startedAt: startedAt === undefined ? undefined : startedAt - beginsAt,
+    end:
+      endedAt === null || ending === null || ending.state === "waiting"
+        ? undefined
+        : { state: ending.state, why: shorten(ending.why, maxErrorLength), at: endedAt - beginsAt },
+    blockedBy: awaited.length > 0 ? renderSome(awaited, 3) : undefined,
+    podEnds: new Map(stopped.map(({ key }) => [key, end])),
+    keepsSuccesses: spec.restart === "member",
+  };
+}

@@ -1,0 +1,41 @@
+import type { Millis } from "../core/base/time.js";
+import type { JobRecord } from "../sim/run/run-record.js";
+
+/** The states into which a recording divides its unfinished jobs. */
+export const jobStates = Object.freeze(["failed", "cancelled", "running", "waiting"] as const);
+
+/** The result of a simulated job, or of a recorded one, which may have the further fields. */
+export interface ReportedJob extends JobRecord {
+  /** The name that its user gave it. */
+  readonly name?: string;
+  /** Why it is unfinished, if that is known. Only a pool records failures and cancellations. */
+  readonly state?: "failed" | "cancelled" | "running" | "waiting";
+  /** With `state`: when it failed or was cancelled, or else when the recording ends, in ms. */
+  readonly stateAt?: Millis;
+}
+
+/** Whether a recorded job has not started yet, but still may. */
+export function isStillWaiting({ startedAt, state }: ReportedJob): boolean {
+  return startedAt === null && (state === "waiting" || state === "running");
+}
+
+/** The wait of a job that has started, or its wait so far if it still waits; otherwise null. */
+export function waitOf(job: ReportedJob): Millis | null {
+  const until = isStillWaiting(job) ? job.stateAt : job.startedAt;
+  return until == null ? null : until - job.submittedAt;
+}
+
+/** "train (96901799ac)", or only the id. Names need not be unique. */
+export function renderJobName({ id, name }: { id: string; name?: string | undefined }): string {
+  return name === undefined ? id : `${name} (${id})`;
+}
+
+/** Counts the unfinished jobs by state, as in "2 running". Those without a state come last. */
+export function countUnfinished(summary: {
+  readonly unfinished: number;
+  readonly states?: Readonly<Record<string, number>>;
+}): [label: string, count: number][] {
+  const states = Object.entries(summary.states ?? {});
+  const rest = states.reduce((left, [, count]) => left - count, summary.unfinished);
+  return rest === 0 && states.length > 0 ? states : [...states, ["unfinished", rest]];
+}
