@@ -1,25 +1,19 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { gunzipSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
 import { openPool } from "../../src/host/index.js";
 import { Scheduler } from "../../src/host/scheduler.js";
-import { unpackPage } from "../../src/report/page/pack.js";
 import { kindOf } from "../../src/report/page/page-data.js";
 import { sqliteStore } from "../../src/sqlite/index.js";
 import { aConfig, aNode, anApplication, anAsk, ManualClock } from "../../src/testing/index.js";
 import { ganger } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
+import { pageIn } from "../support/pages.js";
 import { slow } from "../support/tiers.js";
 
 const folder = new Folder();
 const noon = Date.parse("2026-01-31T12:00:00Z");
 const hour = 3_600_000;
-
-function pageIn(path: string) {
-  const [, packed = ""] = /id="data">([^<]*)</.exec(readFileSync(path, "utf8")) ?? [];
-  return unpackPage(gunzipSync(Buffer.from(packed, "base64")));
-}
 
 /** A scheduler that has run something for two hours before its store was cleaned. */
 function cleanedStore(): string {

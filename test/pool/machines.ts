@@ -56,7 +56,12 @@ export class Machines {
   /** Ends the attempt with this key prefix, and waits for the pool to react. */
   async end(start: string, fault?: string): Promise<void> {
     const key = this.runningKeys.find((known) => known.startsWith(`${start}.`));
-    this.ends.get(key ?? "")?.(fault);
+    await this.endKey(key ?? "", fault);
+  }
+
+  /** Ends the attempt with this key, and waits for the pool to react. */
+  async endKey(key: string, fault?: string): Promise<void> {
+    this.ends.get(key)?.(fault);
     await quiet();
   }
 }

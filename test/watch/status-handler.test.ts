@@ -74,7 +74,7 @@ test("durations count from the present of the scheduler's clock, not from its la
   expect(scheduler.state.now).toBeLessThan(7000);
   const [job] = (await get(`${partition}/waiting`)).json;
   expect(job.explanation).toContain("It can preempt in 3s");
-  expect((await get("/")).text).toContain('<td class="amount">7s</td>');
+  expect((await get("/")).text).toContain('<td data-title="Waited">7s</td>');
 });
 
 test("the page shows queues, why jobs wait, and for whom one was preempted", async () => {
@@ -86,7 +86,7 @@ test("the page shows queues, why jobs wait, and for whom one was preempted", asy
     .replace(/<style>.*<\/style>/s, "")
     .replace(/(<[^>]*>|\s)+/g, " ");
   expect(text).toMatch(/blue gpu 0 8 8 – 8 red gpu 16 8 8 – 8/);
-  expect(text).toMatch(/Waiting jobs \(2\).* urgent root.blue .* later root.red .*is pending: /);
+  expect(text).toMatch(/Waiting jobs \(2\).* urgent .* blue .* later .* red 8 gpu 10s \w/);
   expect(text).toMatch(
     /red-2 root.red .* urgent root.blue guarantee : its queue is below its guarantee/,
   );
@@ -96,7 +96,12 @@ test("users' text stays text", async () => {
   const { submit, get } = await start();
   submit(hostile, "red");
   const { text, headers } = await get(`/?job=${encodeURIComponent('"><script>')}`);
-  expect((await get("/")).text + text).not.toMatch(/<script/);
+  const pages = [text, (await get("/")).text];
+  // The one script is the page's own, and no other may run.
+  expect(pages.map((page) => page.match(/<script/g).length)).toEqual([1, 1]);
+  const [, nonce] = /<script nonce="(.*?)">/.exec(text);
+  expect(headers["content-security-policy"]).toContain(`script-src 'nonce-${nonce}';`);
+  expect(pages[1]).not.toContain(nonce);
   expect(headers["content-security-policy"]).toContain("default-src 'none'");
   const { json } = await get(`${partition}/application/${encodeURIComponent(hostile)}`);
   expect(json.applicationID).toBe(hostile);
@@ -115,7 +120,7 @@ test("lists are paged, in the scheduling order", slow, async () => {
     query = /<(.*)>/.exec(headers.link)?.[1];
   }
   expect(ids).toEqual([44, ...Array(44).keys()].map((i) => `job-${i}`));
-  expect((await get("/?offset=40")).text).toMatch(/offset=20">Previous.*41 to 45 of 45/s);
+  expect((await get("/?offset=40")).text).toMatch(/offset=20#waiting">Previous.*41 to 45 of 45/s);
   expect((await get(`${partition}/applications/active?limit=7&offset=42`)).json).toHaveLength(5);
   expect((await get(`${partition}/waiting?job=job-7&queue=root.red`)).json).toMatchObject([
     { position: 9 },
@@ -194,5 +199,5 @@ test("the page and the list of waiting jobs give the likely start", async () => 
   submit("later", "red");
   const likelyAt = async () => (await get(`${partition}/waiting`)).json[0].forecast.likelyAt;
   await expect.poll(likelyAt).toBe(3 * 3_600_000);
-  expect((await get("/")).text).toContain("<td>Likely to start in 2h (");
+  expect((await get("/")).text).toContain(">Likely to start in 2h (");
 });

@@ -1,7 +1,7 @@
 import { ascending } from "../../core/base/order.js";
 import type { MemberName } from "../../core/model/application/claim.js";
 import { sumOf } from "../../core/model/resources/amounts.js";
-import type { WaitingJob } from "../../watch/status/waiting-jobs.js";
+import type { NodeProblem, WaitingJob } from "../../watch/status/host-details.js";
 import { type ClusterBook, findPod } from "../cache/cluster-book.js";
 import { firstOf } from "../cache/entries.js";
 import { type WaitingPod, withAllNames } from "../reconcile/reports/waiting-pods.js";
@@ -10,6 +10,28 @@ import { type WaitingPod, withAllNames } from "../reconcile/reports/waiting-pods
 export function podNameOf(book: ClusterBook, member: MemberName): string | undefined {
   const app = book.applications.get(member.applicationID);
   return findPod(book, member)?.facts.name ?? (app?.members.size ? firstOf(app).name : undefined);
+}
+
+/** The name of an application that is named after an object: its id without the object's UID. */
+export function jobNameOf(applicationID: string): string | undefined {
+  return /^([^/]+\/[^/]+\/[^/]+)\/[^/]+$/.exec(applicationID)?.[1];
+}
+
+/** The prefix of the taints by which Kubernetes reports a node's condition, such as `not-ready`. */
+const conditionPrefix = "node.kubernetes.io/";
+
+/** The nodes that are cordoned or unhealthy, or that some pods stay off after failures there. */
+export function listNodeProblems(book: ClusterBook): NodeProblem[] {
+  const refusals = Map.groupBy(book.refusals.listActive(), ({ nodeName }) => nodeName);
+  return [...book.nodes.values()].flatMap(({ name, facts }) => {
+    if (facts === null) return [];
+    const states = facts.taints
+      .filter(({ key }) => key.startsWith(conditionPrefix))
+      .map(({ key }) => key.slice(conditionPrefix.length).replace("unschedulable", "cordoned"));
+    const reasons = (refusals.get(name) ?? []).map((it) => `namespace ${it.namespace}: ${it.text}`);
+    if (states.length + reasons.length === 0) return [];
+    return { nodeID: name, state: [...new Set(states)].join(", ") || "open", reasons };
+  });
 }
 
 /** The applications whose pending pods the core has not been sent, oldest first. */

@@ -3,7 +3,8 @@ export class Html {
   constructor(readonly markup: string) {}
 }
 
-type Content = Html | string | number | false | undefined | readonly Content[];
+/** What a template takes. False and undefined become nothing. */
+export type Content = Html | string | number | false | undefined | readonly Content[];
 
 /** A template tag that escapes its values, so that users' text stays text. */
 export function html(parts: TemplateStringsArray, ...values: readonly Content[]): Html {

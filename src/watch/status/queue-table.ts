@@ -1,20 +1,20 @@
 import { compare } from "../../core/base/order.js";
 import type { Partition } from "../../core/model/partition/partition.js";
 import type { Queue } from "../../core/model/queue/queue.js";
-import { isBelow } from "../../core/model/queue/tree.js";
 import { amountOf, type Resources, typesOf } from "../../core/model/resources/resources.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import { type FairShare, fairSharesOf } from "../../query/entitlement/fair-shares.js";
 import { renderAmount, renderPercent } from "../../query/render-amount.js";
 import { ownMax } from "../records/queue.js";
+import type { Filter } from "./filter.js";
 import { type Html, html } from "./html.js";
 
 /** The queues of a partition, each before its descendants. */
-export function listQueues({ queues }: Partition, within: string | null): Queue[] {
+export function listQueues({ queues }: Partition, filter: Filter): Queue[] {
   // A space sorts before every character of a queue name.
   const keyOf = ({ path }: Queue): string => path.replaceAll(".", " ");
   return [...queues.rows()]
-    .filter(({ path }) => !within || isBelow(path, within.toLowerCase()))
+    .filter(({ path }) => filter.hasQueue(path))
     .sort((a, b) => compare(keyOf(a), keyOf(b)));
 }
 

@@ -17,6 +17,7 @@ import { listNodeUsage } from "../records/node-usage.js";
 import { listPartitions } from "../records/partition.js";
 import { type QueueRecord, queueTree } from "../records/queue.js";
 import { listGroups, listUsers } from "../records/usage.js";
+import { Filter } from "./filter.js";
 import { type Page, pageOf, RequestError } from "./paging.js";
 import { pageOfWaitingJobs, type StatusSource, selectPreemptions } from "./status-source.js";
 
@@ -133,10 +134,10 @@ const routes: ReadonlyMap<string, Route> = new Map(
     "usage/users": paged(({ source, partition }) => listUsers(source.state, partition.name)),
     "usage/groups": paged(({ source, partition }) => listGroups(source.state, partition.name)),
     waiting: ({ source, partition, query }) => ({
-      page: pageOfWaitingJobs(source, partition.name, query),
+      page: pageOfWaitingJobs(source, partition, query),
     }),
     preemptions: paged(({ source, partition, query }) =>
-      selectPreemptions(source, partition.name, query),
+      selectPreemptions(source, partition.name, new Filter(query, partition, source)),
     ),
   } satisfies Record<string, Route>),
 );

@@ -9,7 +9,6 @@
 // The throttle gives answers a tenth of the time. After a quiet period, 300 ms of answers run
 // without a pause. From then on, an answer that takes 50 ms is followed by a pause of 450 ms.
 
-import { optional } from "../../core/base/optional.js";
 import type { HostCallbacks } from "../../core/contract/host.js";
 import { systemClock } from "../../host/clock.js";
 import { forecasterOf } from "../../host/forecaster.js";
@@ -17,11 +16,12 @@ import type { Scheduler } from "../../host/scheduler.js";
 import type { ApplicationHistory } from "../application-history.js";
 import { type PreemptionRecord, recordPreemptions } from "../preemptions.js";
 import { presentTimeOf } from "../present-time.js";
+import type { HostDetails } from "./host-details.js";
 import { linkTo, RequestError } from "./paging.js";
 import { answerRest } from "./rest-routes.js";
+import { RunningJobs } from "./running-jobs.js";
 import { renderStatusPage } from "./status-page.js";
 import type { StatusSource } from "./status-source.js";
-import type { HostDetails } from "./waiting-jobs.js";
 
 /** The options of {@link statusHandler}. */
 export interface StatusOptions extends HostDetails {
@@ -72,11 +72,14 @@ const timeShare = 0.1;
 /** How much unused time for answers may be saved up, and then be spent without a pause. */
 const burstMs = 300;
 
-/** The headers of every response. The page shows names that users chose, so scripts are banned. */
+/** The page shows names that users chose, so no script but its own may run. */
+const policy =
+  "default-src 'none'; style-src 'unsafe-inline'; form-action 'self'; frame-ancestors 'none'";
+
+/** The headers of every response. */
 const commonHeaders = {
   "Cache-Control": "no-store",
-  "Content-Security-Policy":
-    "default-src 'none'; style-src 'unsafe-inline'; form-action 'self'; frame-ancestors 'none'",
+  "Content-Security-Policy": policy,
   "X-Content-Type-Options": "nosniff",
 };
 
@@ -91,7 +94,7 @@ const commonHeaders = {
  * import { createScheduler } from "ganger/host";
  * import { statusHandler } from "ganger/watch";
  *
- * const server = createServer(statusHandler(createScheduler())); // or pool.scheduler
+ * const server = createServer(statusHandler(createScheduler()));
  * server.listen(0, "127.0.0.1", () => server.close());
  * ```
  */
@@ -99,11 +102,11 @@ export function statusHandler(
   scheduler: Pick<Scheduler, "on" | "state"> & { readonly callbacks?: HostCallbacks },
   options: StatusOptions = {},
 ): StatusHandler {
-  const { hosts = [], history, findOutage, nameOf, listUnsubmitted } = options;
+  const { hosts = [], findOutage, ...details } = options;
   // The state keeps no past preemptions, so they are collected here, the latest first.
   const preemptions: PreemptionRecord[] = [];
   scheduler.on("releasedAllocations", ({ releases }) => {
-    for (const each of recordPreemptions(scheduler.state, releases, nameOf)) {
+    for (const each of recordPreemptions(scheduler.state, releases, details.nameOf)) {
       preemptions.unshift(each);
       if (preemptions.length > maxPreemptions) preemptions.pop();
     }
@@ -114,18 +117,19 @@ export function statusHandler(
     now: () => presentTimeOf(scheduler),
     callbacks: () => scheduler.callbacks ?? {},
   });
+  const running = new Map<string, RunningJobs>();
+  const runningJobsOf: StatusSource["runningJobsOf"] = ({ name, applications }) =>
+    running.getOrInsertComputed(name, () => new RunningJobs()).update(applications);
   const answer = (url: string): Answer => {
     const outage = findOutage?.();
     if (outage !== undefined) return failure(503, outage);
     const { state, callbacks = {} } = scheduler;
     // The state's own time is that of its last change, which may be hours ago.
     const now = presentTimeOf(scheduler);
-    const details = {
-      ...optional("history", history),
-      ...optional("nameOf", nameOf),
-      ...optional("listUnsubmitted", listUnsubmitted),
-    };
-    return answerSafely({ state, now, callbacks, forecaster, preemptions, ...details }, url);
+    return answerSafely(
+      { ...details, state, now, callbacks, forecaster, preemptions, runningJobsOf },
+      url,
+    );
   };
   const throttle = new Throttle();
   return ({ method, url = "/", headers: { host = "" } }, response) => {
@@ -156,8 +160,7 @@ function answerSafely(source: StatusSource, url: string): Answer {
   try {
     const [path = "", ...search] = url.split("?");
     const query = new URLSearchParams(search.join("?"));
-    if (path === "/")
-      return { status: 200, type: "text/html", body: renderStatusPage(source, query) };
+    if (path === "/") return answerPage(source, query);
     if (!path.startsWith("/ws/v1/")) return failure(404, "There are / and /ws/v1/partitions.");
     // Drop a final slash, and the three segments of the prefix: "", "ws" and "v1".
     const segments = path.replace(/\/$/, "").split("/").slice(3).map(decodeURIComponent);
@@ -174,6 +177,14 @@ function answerSafely(source: StatusSource, url: string): Answer {
     // `decodeURIComponent` throws a URIError for a malformed escape, which is the client's mistake.
     return failure(fault instanceof URIError ? 400 : 500, `${fault}`);
   }
+}
+
+function answerPage(source: StatusSource, query: URLSearchParams): Answer {
+  const nonce = crypto.randomUUID();
+  const headers = {
+    "Content-Security-Policy": `${policy}; script-src 'nonce-${nonce}'; connect-src 'self'`,
+  };
+  return { status: 200, type: "text/html", body: renderStatusPage(source, query, nonce), headers };
 }
 
 /** An error response in plain text. */

@@ -146,7 +146,8 @@ test("an administrator installs ganger, sees a preemption, and replays it", asyn
     await page.reload();
     expect(await textOf("#waiting")).toContain(reason);
   });
-  expect(await textOf("#waiting")).toContain('Ask "blue-tune-');
+  expect(await textOf("#waiting")).toContain("blue-tune");
+  expect(await textOf("#running")).toContain("blue-train");
   expect(await textOf("#preemptions")).toMatch(/red-.*blue-train.*guarantee: its queue is below/s);
   expect(await textOf("#queues")).toMatch(/blue\s+vcore\s+2\s+2\s+2\s/);
   expect([complaints, new Set(requests).size]).toEqual([[], 1]);

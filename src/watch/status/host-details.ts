@@ -1,0 +1,64 @@
+import type { Millis } from "../../core/base/time.js";
+import type { MemberName } from "../../core/model/application/claim.js";
+import type { Resources } from "../../core/model/resources/resources.js";
+import type { StartForecast } from "../../query/forecast/start-forecast.js";
+
+/** What a host knows about its work and its nodes beyond the state. */
+export interface HostDetails {
+  /** The name to show for an ask or allocation, such as that of its pod. Default: its key. */
+  readonly nameOf?: (member: MemberName) => string | undefined;
+  /** The name to show for an application, by which the filter finds it too. Default: its id. */
+  readonly jobNameOf?: (applicationID: string) => string | undefined;
+  /** Jobs that the host holds back, each with its explanation. They are listed last. */
+  readonly listUnsubmitted?: () => readonly WaitingJob[];
+  /** The nodes that the host withholds wholly or in part. They are listed first. Default: none. */
+  readonly listNodeProblems?: () => readonly NodeProblem[];
+  /** @internal The id of the array of which a job is a run. The run's id is `ARRAY_INDEX`. */
+  readonly arrayOf?: (applicationID: string) => string | undefined;
+  /** @internal The jobs that have failed, the latest first. */
+  readonly listFailed?: () => readonly ListedJob[];
+  /** @internal What is costly to find out, and so is asked only of the jobs that are shown. */
+  readonly describeJob?: (applicationID: string) => JobDetails | undefined;
+}
+
+/** Why a node, or a device of it, takes no work. */
+export interface NodeProblem {
+  /** The id of the node, which need not be registered. */
+  readonly nodeID: string;
+  /** Its state in a word, such as `unreachable`. Default: `open`, or `drained` if it is. */
+  readonly state?: string;
+  /** What is withheld and why, as text for people. */
+  readonly reasons: readonly string[];
+}
+
+/** An application that has pending work. */
+export interface WaitingJob {
+  /** The id of the application or job. */
+  readonly applicationID: string;
+  /** The full path of its queue; empty if it has none yet. */
+  readonly queueName: string;
+  /** The user that submitted it. */
+  readonly user?: string;
+  /** When it was submitted, in milliseconds since the epoch. */
+  readonly submittedAt?: Millis;
+  /** The sum of the resources that it waits for. */
+  readonly pendingResource?: Resources;
+  /** When it is likely to start. Absent if the host holds it back. */
+  readonly forecast?: StartForecast;
+  /** Why it waits, in sentences. If this is absent, the status page asks the scheduler. */
+  readonly explanation?: string;
+}
+
+/** What every list knows of a job. */
+export type ListedJob = Pick<WaitingJob, "applicationID" | "queueName" | "user">;
+
+/** What a host says of one job. It takes precedence over the scheduler's state. */
+export interface JobDetails {
+  readonly submittedAt: Millis;
+  /** The size of all its members together. */
+  readonly resources: Resources;
+  readonly runTimeLimitMs: Millis | undefined;
+  readonly endedAt: Millis | null;
+  /** Why it has failed, or why it waits if the scheduler cannot tell. */
+  readonly why: string | undefined;
+}

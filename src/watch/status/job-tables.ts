@@ -1,0 +1,230 @@
+// The tables of running, waiting and failed jobs, and of preemptions. A job is in one of the first
+// three, as in `squeue`: one that runs with members still pending is listed as running, with their
+// reason. Lists are filtered and paged first, and only the jobs of one page are looked into.
+
+import { compare } from "../../core/base/order.js";
+import type { Millis } from "../../core/base/time.js";
+import type { Allocation } from "../../core/model/application/allocation.js";
+import type { Partition } from "../../core/model/partition/partition.js";
+import { sumOf } from "../../core/model/resources/amounts.js";
+import { isSame, type Resources } from "../../core/model/resources/resources.js";
+import { shorten } from "../../host/render-error.js";
+import { renderForecast } from "../../query/forecast/render-forecast.js";
+import { renderDuration, renderResources, renderTime } from "../../query/render-amount.js";
+import { type PreemptionRecord, preemptionCauses } from "../preemptions.js";
+import type { Filter } from "./filter.js";
+import type { ListedJob, WaitingJob } from "./host-details.js";
+import { type Content, type Html, html } from "./html.js";
+import type { StatusSource } from "./status-source.js";
+
+/** One job, or the runs of an array that are in one state. The first stands for all. */
+export type Row<Job> = readonly [Job, ...Job[]];
+
+/** What the tables are rendered from. */
+export interface View {
+  readonly source: StatusSource;
+  readonly partition: Partition;
+  readonly filter: Filter;
+  /** The address of this page with only one filter. */
+  readonly linkTo: (parameter: "job" | "queue", value: string) => string;
+}
+
+const [maxNameLength, maxReasonLength, maxNodes] = [120, 600, 4];
+
+/** Joins the runs of each array, unless the filter names runs, as with `3fa9c04e1b_`. */
+export function joinRuns<Job extends ListedJob>(jobs: readonly Job[], view: View): Row<Job>[] {
+  const rows: Row<Job>[] = [];
+  const arrays = new Map<string, [Job, ...Job[]]>();
+  for (const job of jobs) {
+    const array = view.source.arrayOf?.(job.applicationID);
+    const runs = array === undefined ? undefined : arrays.get(array);
+    if (runs !== undefined) runs.push(job);
+    else {
+      const row: [Job] = [job];
+      rows.push(row);
+      if (array !== undefined && !view.filter.text.startsWith(`${array}_`)) arrays.set(array, row);
+    }
+  }
+  return rows;
+}
+
+/** @param waiting  the explanations of those that have pending members, by id */
+export function renderRunning(
+  rows: readonly Row<ListedJob>[],
+  waiting: ReadonlyMap<string, WaitingJob>,
+  view: View,
+): Html {
+  const { source, partition } = view;
+  const cells = rows.map((row) => {
+    const { applicationID: id } = row[0];
+    const apps = row.flatMap((job) => partition.applications.get(job.applicationID) ?? []);
+    const members = apps.flatMap((app) => [...app.allocations.rows()]);
+    const startedAt = members.reduce((at, { placedAt }) => Math.min(at, placedAt), Infinity);
+    const details = source.describeJob?.(id);
+    const limit = details?.runTimeLimitMs ?? apps[0]?.submission.runTimeLimitMs;
+    const used = sumOf(apps.map(({ allocated }) => allocated));
+    const size = details && sumOf(row.map(() => details.resources));
+    const pending = waiting.get(id);
+    return [
+      renderJob(row, view),
+      ...renderOwner(row[0], view),
+      renderNodes(members, view),
+      html`${renderSize(used)}${size && !isSame(size, used) && html` <span class="soft">of ${renderSize(size)}</span>`}`,
+      since(startedAt, source.now),
+      limit === undefined ? "none" : renderDuration(limit),
+      pending &&
+        html`<span class="warning">Some members wait:</span> ${renderReason(pending, view)}
+${renderStart(pending, source.now)}`,
+    ];
+  });
+  return table(["Job", "User", "Queue", "Nodes", "Resources", "Elapsed", "Limit"], cells);
+}
+
+/**
+ * @param order  all waiting jobs, whatever the filter, in which each row has its position
+ * @param explained  the first job of each row with its explanation, by id
+ */
+export function renderWaiting(
+  rows: readonly Row<WaitingJob>[],
+  order: readonly WaitingJob[],
+  explained: ReadonlyMap<string, WaitingJob>,
+  view: View,
+): Html {
+  const { now, describeJob } = view.source;
+  const cells = rows.map((row) => {
+    const job = explained.get(row[0].applicationID) ?? row[0];
+    const { submittedAt, resources = job.pendingResource } = {
+      ...job,
+      ...describeJob?.(job.applicationID),
+    };
+    return [
+      html`<span class="soft">${order.indexOf(row[0]) + 1}.</span> ${renderJob(row, view)}`,
+      ...renderOwner(job, view),
+      resources && html`${renderSize(resources)}${row.length > 1 && " each"}`,
+      submittedAt !== undefined && since(submittedAt, now),
+      renderReason(job, view),
+      renderStart(job, now),
+    ];
+  });
+  return table(["Job", "User", "Queue", "Resources", "Waited", "Reason", "Start"], cells);
+}
+
+/** Renders failed jobs. The row of an array has the error of its latest failure. */
+export function renderFailed(rows: readonly Row<ListedJob>[], view: View): Html {
+  const { now, describeJob } = view.source;
+  const cells = rows.map((row) => {
+    const { endedAt, why = "" } = describeJob?.(row[0].applicationID) ?? {};
+    return [
+      renderJob(row, view),
+      ...renderOwner(row[0], view),
+      endedAt != null && `${since(endedAt, now)} ago`,
+      html`<div class="error">${withNames(shorten(why, maxReasonLength), view)}</div>`,
+    ];
+  });
+  return table(["Job", "User", "Queue", "Ended", "Error"], cells);
+}
+
+/** Renders preemptions, with the job that each was for. */
+export function renderPreemptions(preemptions: readonly PreemptionRecord[], view: View): Html {
+  const cells = preemptions.map((each) => {
+    const { at, victims, victimCount, rule, preemptor, preemptorQueue } = each;
+    const more = victimCount > victims.length && ` and ${victimCount - victims.length} more`;
+    const winner = preemptor !== null && { applicationID: preemptor, queueName: preemptorQueue };
+    return [
+      html`${renderJob([each], view)}<div class="soft">${each.queueName}</div>`,
+      renderTime(at),
+      html`${shorten(victims.join(", "), maxReasonLength)}${more}`,
+      html`${winner && renderJob([winner], view)}<div class="soft">${preemptorQueue}</div>`,
+      html`<b>${rule}</b>: ${preemptionCauses[rule]}`,
+    ];
+  });
+  return table(["Job", "Time", "Victims", "For", "Rule"], cells);
+}
+
+/**
+ * Each cell has its title too, because a narrow screen shows a row as a card. A cell beyond the
+ * titles is a note, which gets a line of its own.
+ */
+function table(titles: readonly string[], rows: readonly (readonly Content[])[]): Html {
+  const bodies = rows.map((cells) => {
+    const note = cells[titles.length];
+    return html`<tbody><tr>${titles.map((title, i) => html`<td data-title="${title}">${cells[i]}</td>`)}</tr>
+${note && html`<tr><td colspan="${titles.length}">${note}</td></tr>`}</tbody>`;
+  });
+  return html`<table class="jobs"><thead><tr>${titles.map((title) => html`<th>${title}</th>`)}</tr></thead>
+${bodies}</table>`;
+}
+
+function renderJob(row: Row<ListedJob>, { source, linkTo }: View): Html {
+  const { applicationID: id } = row[0];
+  const array = row.length > 1 && source.arrayOf?.(id);
+  const [shownID, name] = [array || id, source.jobNameOf?.(id)];
+  // An id that only extends the name, as with a UID, would repeat it.
+  const showsID = name !== undefined && !id.startsWith(`${name}/`);
+  return html`<b>${shorten(name ?? shownID, maxNameLength)}</b>
+${array && html`<a href="${linkTo("job", `${array}_`)}">${row.length} runs</a>`}
+${showsID && html`<span class="soft id">${shorten(shownID, maxNameLength)}</span>`}`;
+}
+
+function renderOwner({ user = "", queueName }: ListedJob, { linkTo }: View): Content[] {
+  const queue = html`<a href="${linkTo("queue", queueName)}">${queueName.replace(/^root\./, "")}</a>`;
+  return [shorten(user, maxNameLength), queueName !== "" && queue];
+}
+
+/** Lists the first nodes of some members, with the indexes of their devices: "gpu1[0-7], gpu2[0]". */
+function renderNodes(members: readonly Allocation[], { filter, linkTo }: View): Html {
+  const byNode = Map.groupBy(members, ({ nodeID }) => nodeID);
+  const ids = [...byNode.keys()].sort(
+    (a, b) => Number(filter.hasNode(b)) - Number(filter.hasNode(a)) || compare(a, b),
+  );
+  const links = ids.slice(0, maxNodes).map((id, i) => {
+    const devices = byNode.get(id)?.flatMap(({ devices = {} }) => Object.values(devices).flat());
+    const indexes = renderIndexes([...new Set(devices)].sort((a, b) => a - b));
+    return html`${i > 0 && ", "}<a href="${linkTo("job", id)}">${id}</a>${indexes && `[${indexes}]`}`;
+  });
+  return html`${links}${ids.length > maxNodes && ` and ${ids.length - maxNodes} more`}`;
+}
+
+function renderIndexes(indexes: readonly number[]): string {
+  const [first = 0, last = 0] = [indexes[0], indexes.at(-1)];
+  return last > first && last - first === indexes.length - 1 ? `${first}-${last}` : indexes.join();
+}
+
+function renderStart({ forecast }: WaitingJob, now: Millis): Content {
+  if (forecast === undefined) return undefined;
+  const text = renderForecast(forecast, now);
+  // Most jobs of a long queue have this reason, which would fill the page.
+  const isFarBack = forecast.likelyAt === null && forecast.reason === "not-reached";
+  return isFarBack ? html`<span class="soft" title="${text}">No start forecast yet.</span>` : text;
+}
+
+/** Renders GPUs first, because they are what users look for. */
+function renderSize(resources: Resources): string {
+  const isGpu = (type: string): number => Number(type.includes("gpu"));
+  const types = Object.keys(resources).sort((a, b) => isGpu(b) - isGpu(a) || compare(b, a));
+  return types.map((type) => renderResources(resources, [type])).join(", ");
+}
+
+/** The subject with which an explanation begins, and which its row has named already. */
+const subject = /^(Ask ".*?" of application ".*?" is (pending: )?|Pending: )/;
+
+/** Renders the first clause of an explanation, which is the reason, and then the rest in grey. */
+function renderReason({ explanation = "" }: WaitingJob, view: View): Html {
+  const text = shorten(explanation.replace(subject, ""), 2 * maxReasonLength);
+  const [reason = "", ...rest] = text.split(/(?<=[.;]) /);
+  return html`${withNames(reason, view)} <span class="soft">${withNames(rest.join(" "), view)}</span>`;
+}
+
+/** Replaces each quoted id of a job with its name, and links that to the job. */
+function withNames(text: string, { source, linkTo }: View): Content {
+  // The parts at odd indexes were in quotes.
+  return text.split(/(?<=")([^"\s]+)(?=")/).map((part, i) => {
+    const name = i % 2 === 1 ? source.jobNameOf?.(part) : undefined;
+    if (name === undefined) return part;
+    return html`<a href="${linkTo("job", part)}">${shorten(name, maxNameLength)}</a>`;
+  });
+}
+
+function since(at: Millis, now: Millis): string {
+  return renderDuration(Math.max(0, now - at));
+}

@@ -1,0 +1,93 @@
+import { compare } from "../../core/base/order.js";
+import type { Partition } from "../../core/model/partition/partition.js";
+import { amountOf, type Resources, typesOf } from "../../core/model/resources/resources.js";
+import { shorten } from "../../host/render-error.js";
+import { renderAmount, renderTime } from "../../query/render-amount.js";
+import type { NodeProblem } from "./host-details.js";
+import { type Html, html } from "./html.js";
+import type { View } from "./job-tables.js";
+import type { RunningJob } from "./running-jobs.js";
+
+const maxReasonsLength = 600;
+
+/** The nodes that are drained or that the host names, with their state, by id. */
+export function findProblems({ source, partition }: View): Map<string, NodeProblem> {
+  const problems = new Map<string, NodeProblem>();
+  for (const { id, schedulable } of partition.nodes.rows())
+    if (!schedulable) problems.set(id, { nodeID: id, state: "drained", reasons: [] });
+  // A host's details concern the first partition.
+  if (partition.name !== source.state.partitions[0]?.name) return problems;
+  for (const each of source.listNodeProblems?.() ?? [])
+    problems.set(each.nodeID, { ...problems.get(each.nodeID), ...each });
+  return problems;
+}
+
+/**
+ * Lists the ids of the nodes that the filter selects, those with a problem first.
+ *
+ * @param running  the selected jobs that run, whose nodes are selected too
+ */
+export function listNodeIDs(
+  { partition, filter }: View,
+  problems: ReadonlyMap<string, NodeProblem>,
+  running: readonly RunningJob[],
+): string[] {
+  const sound = [...partition.nodes.keys()].filter((id) => !problems.has(id));
+  const all = [...[...problems.keys()].sort(), ...sound.sort()];
+  if (filter.isEmpty) return all;
+  const named = all.filter((id) => filter.hasNode(id) || problems.get(id)?.state === filter.text);
+  if (filter.text !== "" && named.length > 0) return named;
+  const used = new Set(running.flatMap(({ nodeIDs }) => nodeIDs));
+  return all.filter((id) => used.has(id));
+}
+
+/** Renders a card for each node, with a bar for each of its main resources. */
+export function renderNodeCards(
+  ids: readonly string[],
+  problems: ReadonlyMap<string, NodeProblem>,
+  { partition, linkTo }: View,
+): Html {
+  const cards = ids.map((id) => {
+    const {
+      total = {},
+      allocated = {},
+      occupied = {},
+      windows = [],
+    } = partition.nodes.get(id) ?? {};
+    const { state = "open", reasons = [] } = problems.get(id) ?? {};
+    const closings = windows.slice(0, 1).map(({ startAt }) => `window from ${renderTime(startAt)}`);
+    return html`<li class="${problems.has(id) && "problem"}"><div class="title">
+<a href="${linkTo("job", id)}">${id}</a> <span>${state}</span></div>
+${renderUse(total, allocated, occupied)}
+<div class="warning">${shorten([...reasons, ...closings].join("; "), maxReasonsLength)}</div></li>`;
+  });
+  return html`<ul class="nodes">${cards}</ul>
+<p class="soft">Blue is this scheduler's work. Grey is withheld, or used by other work.</p>`;
+}
+
+/** Renders the use of the whole partition. */
+export function renderTotalUse({ total, queues }: Partition): Html {
+  return renderUse(total, queues.get("root")?.allocated ?? {}, {});
+}
+
+function renderUse(total: Resources, allocated: Resources, occupied: Resources): Html {
+  // Every Kubernetes node has these, and they rarely decide where a pod fits.
+  const isMinor = (type: string): boolean => /^(pods$|ephemeral-storage$|hugepages-)|@/.test(type);
+  const rank = (type: string): number => ["vcore", "memory"].indexOf(type);
+  const types = typesOf(total).filter((type) => amountOf(total, type) > 0 && !isMinor(type));
+  const rows = types
+    .sort((a, b) => rank(a) - rank(b) || compare(a, b))
+    .map((type) => {
+      const [all, own, other] = [
+        amountOf(total, type),
+        amountOf(allocated, type),
+        amountOf(occupied, type),
+      ];
+      const part = (name: string, amount: number): Html =>
+        html`<i class="${name}" style="width: ${Math.min(100, (100 * amount) / all).toFixed(1)}%"></i>`;
+      return html`<span>${type.replace(/^.*\//, "")}</span>
+<span class="bar">${other > 0 && part("other", own + other)}${part("used", own)}</span>
+<span class="amount">${renderAmount(type, own)} / ${renderAmount(type, all, "down")}</span>`;
+    });
+  return html`<div class="use">${rows}</div>`;
+}

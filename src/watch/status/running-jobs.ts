@@ -1,0 +1,35 @@
+import { compareTables, emptyTable, type Table } from "../../core/base/table.js";
+import type { Application } from "../../core/model/application/application.js";
+import { isPositive } from "../../core/model/resources/resources.js";
+import type { ListedJob } from "./host-details.js";
+
+/** An application that has members on nodes. Placeholders are no members. */
+export interface RunningJob extends ListedJob {
+  readonly nodeIDs: readonly string[];
+}
+
+/**
+ * Keeps the running jobs of a partition from one request to the next. To read 50,000 applications
+ * again would take longer than the rest of the page, so only the changed ones are read.
+ */
+export class RunningJobs {
+  private applications: Table<Application> = emptyTable();
+  private readonly jobs = new Map<string, RunningJob>();
+
+  /** Returns the running jobs by id. Those that are new since the last call come last. */
+  update(applications: Table<Application>): ReadonlyMap<string, RunningJob> {
+    const changed: Application[] = [];
+    compareTables(this.applications, applications, (id, _, app) => {
+      if (app !== undefined && isPositive(app.allocated)) changed.push(app);
+      else this.jobs.delete(id);
+    });
+    this.applications = applications;
+    changed.sort((a, b) => a.submission.sequence - b.submission.sequence);
+    for (const { id, submission, allocations } of changed) {
+      const nodeIDs = Array.from(allocations.rows(), ({ nodeID }) => nodeID);
+      const { queue: queueName, user } = submission;
+      this.jobs.set(id, { applicationID: id, queueName, user, nodeIDs });
+    }
+    return this.jobs;
+  }
+}
