@@ -293,8 +293,8 @@ function addRecordingCommands(program: Command): void {
     .description("write an HTML report of a recorded scheduler or a simulation")
     .argument(
       "<file>",
-      "a store (which may be in use), a trace, the folder of a Kubernetes recording, or a " +
-        "workload to simulate",
+      "a store (which may be in use), a trace, the folder of a pool or of a Kubernetes " +
+        "recording, or a workload to simulate",
     )
     .option("--out <file>", "where to write the report (default: report.html)")
     .option("--force", force);

@@ -1,10 +1,11 @@
 import type { Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
-import { advance, type Request } from "../../src/index.js";
+import { advance, createState, type Request } from "../../src/index.js";
 import { compareRuns, Follower, Recorder, resultOf, writeReport } from "../../src/report/index.js";
 import { writeComparison } from "../../src/report/page/write-report.js";
 import { readScenario, simulate } from "../../src/sim/index.js";
 import { startOf } from "../../src/sim/run/simulate.js";
+import { aConfig, aNode, anApplication, anAsk } from "../../src/testing/index.js";
 import { type OpenBrowser, type OpenPage, openBrowser } from "./open-browser.js";
 import { pageTemplate } from "./page-template.js";
 
@@ -249,6 +250,28 @@ test("a job that never starts does not extend a recorded run", async () => {
   };
   const recorded = writeReport(follower.record("trace", null), follower.recorder, [], template);
   expect(await figures(recorded)).toEqual(await figures(reportOf(longNames)));
+});
+
+test("a recording shows a wait so far, and run times beside an interrupted job", async () => {
+  let state = createState({ config: aConfig("root.a") });
+  const follower = new Follower(state, "gpu", 0);
+  const call = (minutes: number, ...requests: Request[]) => {
+    const next = advance(state, { requests, events: true }, minutes * 60_000);
+    follower.hear({ requests }, next);
+    state = next.state;
+  };
+  const submit = (id) => [anApplication(id), anAsk(id, "0", "gpu=1")];
+  const release = { kind: "releaseAllocation", terminationType: "STOPPED_BY_RM" } as const;
+  call(0, aNode("n1", "gpu=1"), ...["broken", "busy", "patient"].flatMap(submit));
+  call(10, { ...release, applicationID: "broken", allocationKey: "0", succeeded: false });
+  call(45);
+  await open(writeReport(follower.record("night", null), follower.recorder, [], template));
+  const row = async (job) =>
+    (await page.locator("#jobs tr", { hasText: job }).innerText()).split(/\s+/).join(" ");
+  await page.locator("#jobs").scrollIntoViewIfNeeded();
+  expect(await row("busy")).toMatch(/ n1 35m .* running$/);
+  expect(await row("patient")).toMatch(/^patient 45m 1 too little free for it 45m .* waiting$/);
+  expect(await page.innerText(".figures")).toMatch(/1 still waiting.*longest wait 45m/s);
 });
 
 test("a long list of nodes is folded, and its job's name stays in view", async () => {

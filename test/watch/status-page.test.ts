@@ -46,7 +46,7 @@ describe("the status page of a pool", () => {
     expect(train).toMatchObject({ Job: "1. Train b2", Resources: "4 gpu", Waited: "1m" });
     expect(train.Reason).toMatch(/^the cluster has insufficient .*Largest consumer: "notebook"/);
     expect(summary.Reason).toBe('waiting for "Train" to succeed');
-    expect(flaky.Reason).toMatch(/out of memory; next retry in /);
+    expect(flaky.Reason).toMatch(/out of memory .* next retry in 5m/);
   });
 
   test.each([
