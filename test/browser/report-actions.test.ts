@@ -246,7 +246,7 @@ test("a job that never starts does not extend a recorded run", async () => {
   onCall(30 * 86_400_000, []);
   const figures = async (html: string) => {
     await open(html);
-    return page.locator(".figures > div", { hasText: "makespan" }).allTextContents();
+    return page.locator(".figures > div", { hasText: "makespan" }).locator("strong").innerText();
   };
   const recorded = writeReport(follower.record("trace", null), follower.recorder, [], template);
   expect(await figures(recorded)).toEqual(await figures(reportOf(longNames)));
@@ -267,8 +267,8 @@ test("a recording shows a wait so far, and run times beside an interrupted job",
   call(45);
   await open(writeReport(follower.record("night", null), follower.recorder, [], template));
   const row = async (job) =>
-    (await page.locator("#jobs tr", { hasText: job }).innerText()).split(/\s+/).join(" ");
-  await page.locator("#jobs").scrollIntoViewIfNeeded();
+    (await page.locator("#job-table .row", { hasText: job }).innerText()).split(/\s+/).join(" ");
+  await page.locator("#job-table").scrollIntoViewIfNeeded();
   expect(await row("busy")).toMatch(/ n1 35m .* running$/);
   expect(await row("patient")).toMatch(/^patient 45m 1 too little free for it 45m .* waiting$/);
   expect(await page.innerText(".figures")).toMatch(/1 still waiting.*longest wait 45m/s);

@@ -173,9 +173,8 @@ export class Follower implements Scene {
     // The result gives the peak number of nodes, and the peak capacity.
     const { meter, most: nodes, capacity } = this.cluster;
     const jobs = this.jobs.map((job) => job.record());
-    // If a job still runs or waits, the measured period extends to the end of the recording.
-    if (jobs.some(({ state }) => state === "running" || state === "waiting"))
-      meter.noteEnd(this.world.now);
+    // If a job still runs, the measured period extends to the end of the recording.
+    if (jobs.some(({ state }) => state === "running")) meter.noteEnd(this.world.now);
     const { resource, placements, requests, calls } = this;
     const { name: profile, choices } = this.state.profile;
     return {
