@@ -269,8 +269,8 @@ test("a recording shows a wait so far, and run times beside an interrupted job",
   const row = async (job) =>
     (await page.locator("#job-table .row", { hasText: job }).innerText()).split(/\s+/).join(" ");
   await page.locator("#job-table").scrollIntoViewIfNeeded();
-  expect(await row("busy")).toMatch(/ n1 35m .* running$/);
-  expect(await row("patient")).toMatch(/^patient 45m 1 too little free for it 45m .* waiting$/);
+  expect(await row("busy")).toMatch(/ running .* n1 35m /);
+  expect(await row("patient")).toMatch(/^patient 45m 1 too little free for it 45m waiting /);
   expect(await page.innerText(".figures")).toMatch(/1 still waiting.*longest wait 45m/s);
 });
 

@@ -10,8 +10,6 @@ import type { StayEnd } from "../../sim/run/stay.js";
 import { renderJobName } from "../reported-job.js";
 import type { DeclaredJob } from "./past-job.js";
 
-const maxErrorLength = 300;
-
 /**
  * Reads the jobs that a pool retains, by id. The notes of any other shim have none.
  *
@@ -57,9 +55,13 @@ function declare(
     end:
       endedAt === null || ending === null || ending.state === "waiting"
         ? undefined
-        : { state: ending.state, why: shorten(ending.why, maxErrorLength), at: endedAt - beginsAt },
+        : { state: ending.state, why: inOneLine(ending.why), at: endedAt - beginsAt },
     blockedBy: awaited.length > 0 ? renderSome(awaited, 3) : undefined,
     podEnds: new Map(stopped.map(({ key }) => [key, end])),
     keepsSuccesses: spec.restart === "member",
   };
+}
+
+function inOneLine(error: string): string {
+  return shorten(error.replaceAll(/\s+/g, " "), 300);
 }

@@ -54,6 +54,7 @@ function columnsOf({ head, columns }: PageData, bars: NodeBars): Column[] {
     total.calibration && figure("recorded wait", columns.jobRecordedWait, renderTime);
   const showsAttempts = gangs.submittedAgain > 0 && !isInterrupted;
   const isAllDone = columns.jobOutcome.every((outcome) => outcomes[outcome] === "done");
+  const outcome = !isAllDone && label("outcome", outcomeText);
   const why = (job: number) => describeWait(columns, job);
   const instant = (at: number): string => renderInstant(head.beginsAt, at);
   const untilStart = columns.jobWait.map((wait) => (wait < 0 ? Infinity : wait));
@@ -79,6 +80,7 @@ function columnsOf({ head, columns }: PageData, bars: NodeBars): Column[] {
       renderQuantity(head, amount),
     ),
     label("why it waited", why),
+    isRecorded && outcome,
     figure("submitted", columns.jobSubmitted, instant),
     figure("started", starts, instant),
     {
@@ -92,7 +94,7 @@ function columnsOf({ head, columns }: PageData, bars: NodeBars): Column[] {
     figure("members", columns.jobMembers, renderCount),
     showsAttempts && figure("attempts", columns.jobAttempts, renderCount),
     isInterrupted && figure("interrupted", columns.jobBroken, renderCount),
-    !isAllDone && label("outcome", outcomeText),
+    !isRecorded && outcome,
   ].flatMap((column) => column || []);
 }
 
