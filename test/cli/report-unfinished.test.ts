@@ -9,7 +9,7 @@ import { Scheduler } from "../../src/host/scheduler.js";
 import { kindOf } from "../../src/report/page/page-data.js";
 import { sqliteStore } from "../../src/sqlite/index.js";
 import { aConfig, aNode, anApplication, anAsk, ManualClock } from "../../src/testing/index.js";
-import { open, pass } from "../pool/machines.js";
+import { open } from "../pool/machines.js";
 import { bundle } from "../support/bundle.js";
 import { ganger } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
@@ -117,7 +117,7 @@ describe("the report of a pool", () => {
     await submit("a");
     await submit("b", { members: 2 });
     await submit("c", { members: 2, after: ["b"] });
-    await pass(clock, hour);
+    await clock.runTo(clock.now() + hour);
     await removeMachines(pool, true);
     await pool.close();
     const { jobs, summary } = report(dir);
@@ -135,14 +135,14 @@ describe("the report of a pool", () => {
     await submit("a", { retries: 1, restart: "all" });
     await submit("b");
     for (const _ of [1, 2]) {
-      await pass(clock, hour, 2);
+      await clock.runTo(clock.now() + hour);
       await machines.end("a", "exit code 3");
     }
     await submit("c");
     await submit("d", { members: 2, after: ["c"] });
     await pool.job("b").cancel();
     await machines.end("c");
-    await pass(clock, hour);
+    await clock.runTo(clock.now() + hour);
     for (const _ of [1, 2]) await machines.end("d");
     await pool.close();
     const { text, jobs, columns } = report(dir);
@@ -161,7 +161,7 @@ describe("the report of a pool", () => {
     const { pool, clock, machines, dir, submit } = await aPool();
     await submit("a", { members: 2, gang: false, restart: "member", retries: 1 });
     for (const fault of [undefined, "broken", undefined]) {
-      await pass(clock, hour, 60);
+      await clock.runTo(clock.now() + hour);
       await machines.end("a", fault);
     }
     await pool.close();
@@ -173,7 +173,7 @@ describe("the report of a pool", () => {
     const { pool, clock, machines, dir, submit } = await aPool({ keepEnded: 0 });
     await submit("a");
     await machines.end("a", "broken");
-    await pass(clock, hour);
+    await clock.runTo(clock.now() + hour);
     await submit("a", { name: "again", members: 2 });
     await pool.close();
     expect(report(dir).jobs).toMatchObject([

@@ -9,7 +9,7 @@ import { renderDuration } from "../../src/query/render-amount.js";
 import { sqliteStore } from "../../src/sqlite/index.js";
 import { ManualClock } from "../../src/testing/index.js";
 import { poolDetails, statusHandler } from "../../src/watch/index.js";
-import { Machines, pass, quiet } from "../pool/machines.js";
+import { Machines, quiet } from "../pool/machines.js";
 import { ganger } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
 import { jobsIn, statusOf } from "../support/pages.js";
@@ -73,7 +73,7 @@ class Drive {
     if (kind < 3) await this.submit();
     else if (kind < 9 && key) await this.executor.endKey(key, kind < 6 ? undefined : "broken");
     else await this.pick(this.pool.jobs.filter((job) => !job.isOver))?.cancel();
-    await pass(this.clock, 1000 * (1 + this.below(60)));
+    await this.clock.runTo(this.clock.now() + 1000 * (1 + this.below(60)));
   }
 
   /** The statuses, after a call that brings the store up to the present. */
@@ -157,7 +157,7 @@ testMany(range(Number(env.SEEDS ?? 8)).map((i) => i + 1))(
       await checkPage(drive, jobs);
       await drive.pool.close();
       checkReport(drive, jobs, isPruned);
-      await pass(drive.clock, 30_000);
+      await drive.clock.runTo(drive.clock.now() + 30_000);
     }
   },
 );

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { createScheduler, jobRequests, machineRequest } from "../../src/host/index.js";
 import { ManualClock } from "../../src/testing/index.js";
 import { poolDetails, statusHandler } from "../../src/watch/index.js";
-import { minute, open, pass, queuesOf } from "../pool/machines.js";
+import { minute, open, queuesOf } from "../pool/machines.js";
 import { statusOf } from "../support/pages.js";
 
 const machines = ["box1", "box10"].map((name) => ({ name, capacity: { gpu: 2 } }));
@@ -14,7 +14,7 @@ async function aPool(options = {}) {
   await submit("a1", "notebook", { user: "user1", runTimeLimit: "2h" });
   await submit("b2", "Train", { user: "user2", members: 4 });
   await submit("c3", "summary", { user: "user2", after: ["b2"] });
-  await pass(clock, minute);
+  await clock.runTo(clock.now() + minute);
   const page = (query = "") => statusOf(statusHandler(pool.scheduler, poolDetails(pool)), query);
   return { pool, clock, executor, submit, page };
 }
@@ -106,7 +106,7 @@ describe("the status page of a pool", () => {
   test("keeps names and errors as short text, and lists the latest failure first", async () => {
     const { pool, clock, submit, executor, page } = await aPool();
     await pool.job("b2").cancel();
-    await pass(clock, minute);
+    await clock.runTo(clock.now() + minute);
     await submit("e5", `<img src=x>"a1"`);
     await executor.end("e5", `<img src=y>${"&".repeat(16_000)}the cause`);
     const { rows, markup } = await page();
@@ -125,7 +125,7 @@ describe("the status page of a pool", () => {
     const each = { gpu: 2 };
     await pool.submit({ id: "a1", name: "greedy", queue: "root.a", members: 2, gang: false, each });
     await pool.submit({ id: "b2", name: "owed", queue: "root.b", each });
-    await pass(clock, 30 * minute, 30);
+    await clock.runTo(clock.now() + 30 * minute);
     const { rows } = await statusOf(handler);
     expect(rows("preemptions")).toMatchObject([
       {
