@@ -5,6 +5,7 @@ import { ascending, inOrder } from "../core/base/order.js";
 import type { ApplicationEntry, QueueEntry } from "../core/index/entries.js";
 import type { Submission } from "../core/model/application/application.js";
 import { findPartition } from "../core/model/partition/partition.js";
+import { isEmpty } from "../core/model/resources/amounts.js";
 import type { SchedulerState } from "../core/model/state.js";
 import { pendingOrder, queueOrder } from "../core/policy/queue-order/queue-order.js";
 import { lookInto } from "./look-into.js";
@@ -20,6 +21,7 @@ export function waitingOrder(state: SchedulerState, partitionName: string): Subm
 }
 
 function waitingIn(queue: QueueEntry): ApplicationEntry[] {
+  if (isEmpty(queue.pending)) return [];
   const own = [...queue.applications]
     .filter(({ pendingCount }) => pendingCount > 0)
     .sort(

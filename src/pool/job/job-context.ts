@@ -28,6 +28,8 @@ export interface JobContext {
   readonly quarantine: Quarantine;
   readonly withheld: WithheldDevices;
   readonly dependencies: Dependencies;
+  /** The jobs that wait or have failed. Each controller keeps its own entry. */
+  readonly waitingOrFailed: Set<JobController>;
   readonly warnings: Warnings;
   readonly warn: (message: string) => void;
   /** The scheduler's current record of the pool's queues, nodes and applications. */

@@ -157,11 +157,6 @@ export class Job<Data = unknown, Result = unknown> implements AsyncIterable<JobC
     return { ...optional("name", name), user, queue: this.#methods.queue() };
   }
 
-  /** @internal What the pool stores of the job, without the cost of a whole status. */
-  get stored(): { spec: JobSpec; progress: JobProgress } {
-    return { spec: this.#methods.spec, progress: this.#methods.progress() };
-  }
-
   /** True once it has succeeded, failed or been cancelled. */
   get isOver(): boolean {
     return isOver(this.state);

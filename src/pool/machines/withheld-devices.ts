@@ -91,6 +91,11 @@ export class WithheldDevices {
 
   constructor(private readonly context: Pick<JobContext, "outbox" | "partition" | "warn">) {}
 
+  /** The machines that have a mark. */
+  get machines(): Iterable<string> {
+    return this.marks.keys();
+  }
+
   /** The `deviceName` of each withheld device in the pool. */
   get names(): string[] {
     return [...this.marks.keys()].flatMap((machine) => [...this.on(machine).keys()]);

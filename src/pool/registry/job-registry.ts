@@ -29,6 +29,8 @@ export class JobRegistry {
   readonly controllers = new Map<string, JobController>();
   /** The controllers of the jobs that are waiting or running. */
   readonly active = new Map<string, JobController>();
+  /** The jobs that wait or have failed, so that the status page need not read all others. */
+  readonly waitingOrFailed = new Set<JobController>();
   /** The job that was submitted last. */
   latest: JobSpec | undefined;
   /**
@@ -44,7 +46,7 @@ export class JobRegistry {
    * @param maxRunTimeMs  the longest time limit that a new job may have. Default: no maximum
    */
   constructor(
-    context: Omit<JobContext, "onEnded" | "onRejected" | "dependencies">,
+    context: Omit<JobContext, "onEnded" | "onRejected" | "dependencies" | "waitingOrFailed">,
     keepEnded: number,
     private readonly maxRunTimeMs?: Millis,
   ) {
@@ -52,6 +54,7 @@ export class JobRegistry {
     this.context = {
       ...context,
       dependencies: new Dependencies(),
+      waitingOrFailed: this.waitingOrFailed,
       onEnded: (job) => {
         this.context.dependencies.onEnded(job);
         this.retire(job);
@@ -227,6 +230,8 @@ export class JobRegistry {
 
   /** Deletes a job, with its stored spec (`plan`) and its stored progress (`life`). */
   private forget(id: string): void {
+    const job = this.controllers.get(id);
+    if (job !== undefined) this.waitingOrFailed.delete(job);
     this.controllers.delete(id);
     this.active.delete(id);
     this.context.outbox.persist(jobValue("plan", id, null));

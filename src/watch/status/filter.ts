@@ -7,8 +7,8 @@ export class Filter {
   readonly queue: string;
   /** Part of a job's name, id or user, or of a node's name; or a queue. */
   readonly text: string;
-  /** Whether the text is the whole name of a node. `gpu1` then does not select `gpu10`. */
-  private readonly namesNode: boolean;
+  /** What is searched for. The whole name of a node is between tabs, so `gpu1` misses `gpu10`. */
+  private readonly pattern: string;
   /** Whether the text selects a queue, by path. */
   private readonly namesQueue = new Map<string, boolean>();
 
@@ -20,7 +20,7 @@ export class Filter {
     const text = query.get("job")?.trim() ?? "";
     this.queue = query.get("queue")?.trim().toLowerCase() ?? "";
     this.text = text.toLowerCase();
-    this.namesNode = partition.nodes.has(text);
+    this.pattern = partition.nodes.has(text) ? `\t${this.text}\t` : this.text;
   }
 
   get isEmpty(): boolean {
@@ -32,21 +32,26 @@ export class Filter {
   }
 
   hasNode(id: string): boolean {
-    return this.namesNode ? id.toLowerCase() === this.text : this.isIn(id);
+    return `\t${id.toLowerCase()}\t`.includes(this.pattern);
   }
 
-  /** @param nodeIDs  the nodes on which the job runs */
-  hasJob({ applicationID: id, queueName, user }: ListedJob, nodeIDs?: readonly string[]): boolean {
+  /** @param text  its `searchTextOf`, if that is known */
+  hasJob(job: ListedJob, text?: string): boolean {
+    const { queueName } = job;
     if (!this.hasQueue(queueName)) return false;
-    if (this.text === "" || this.isIn(id) || this.isIn(user)) return true;
-    if (this.namesQueue.getOrInsertComputed(queueName, (path) => isWithin(path, this.text)))
+    if (this.text === "" || (text ?? searchTextOf(job, this.host)).includes(this.pattern))
       return true;
-    return nodeIDs?.some((node) => this.hasNode(node)) || this.isIn(this.host.jobNameOf?.(id));
+    return this.namesQueue.getOrInsertComputed(queueName, (path) => isWithin(path, this.text));
   }
+}
 
-  private isIn(name = ""): boolean {
-    return name.toLowerCase().includes(this.text);
-  }
+/** The text in which the filter looks for a job: its id, user, name and nodes, between tabs. */
+export function searchTextOf(
+  { applicationID: id, user = "" }: ListedJob,
+  { jobNameOf }: HostDetails,
+  nodeIDs: readonly string[] = [],
+): string {
+  return ["", id, user, jobNameOf?.(id), ...nodeIDs, ""].join("\t").toLowerCase();
 }
 
 /** Whether a path leads through a queue, given as `root.lab.vision`, `lab.vision` or `vision`. */

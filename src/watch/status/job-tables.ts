@@ -15,6 +15,7 @@ import { type PreemptionRecord, preemptionCauses } from "../preemptions.js";
 import type { Filter } from "./filter.js";
 import type { ListedJob, WaitingJob } from "./host-details.js";
 import { type Content, type Html, html } from "./html.js";
+import type { Page } from "./paging.js";
 import type { StatusSource } from "./status-source.js";
 
 /** One job, or the runs of an array that are in one state. The first stands for all. */
@@ -31,21 +32,29 @@ export interface View {
 
 const [maxNameLength, maxReasonLength, maxNodes] = [120, 600, 4];
 
-/** Joins the runs of each array, unless the filter names runs, as with `3fa9c04e1b_`. */
-export function joinRuns<Job extends ListedJob>(jobs: readonly Job[], view: View): Row<Job>[] {
-  const rows: Row<Job>[] = [];
-  const arrays = new Map<string, [Job, ...Job[]]>();
-  for (const job of jobs) {
-    const array = view.source.arrayOf?.(job.applicationID);
-    const runs = array === undefined ? undefined : arrays.get(array);
+/**
+ * Returns a page of rows, in which the runs of each array are joined, unless the filter names runs,
+ * as with `3fa9c04e1b_`.
+ *
+ * @param select  chooses the page from the first jobs of all rows
+ */
+export function pageOfRows<Job extends ListedJob>(
+  jobs: readonly Job[],
+  arrayOf: (job: Job) => string | undefined,
+  { text }: Filter,
+  select: (firstJobs: readonly Job[]) => Page<Job>,
+): Page<Row<Job>> {
+  const arrays = new Map<string | undefined, [Job, ...Job[]]>();
+  const firstJobs = jobs.filter((job) => {
+    const array = arrayOf(job);
+    if (array === undefined) return true;
+    const runs = arrays.get(array);
     if (runs !== undefined) runs.push(job);
-    else {
-      const row: [Job] = [job];
-      rows.push(row);
-      if (array !== undefined && !view.filter.text.startsWith(`${array}_`)) arrays.set(array, row);
-    }
-  }
-  return rows;
+    else if (!text.startsWith(`${array}_`)) arrays.set(array, [job]);
+    return runs === undefined;
+  });
+  const page = select(firstJobs);
+  return { ...page, items: page.items.map((job) => arrays.get(arrayOf(job)) ?? [job]) };
 }
 
 /** @param waiting  the explanations of those that have pending members, by id */

@@ -1,6 +1,5 @@
-import { descending } from "../../core/base/order.js";
-import { findPartition } from "../../core/model/partition/partition.js";
-import type { Job } from "../../pool/job/job-handle.js";
+import { ascending, descending } from "../../core/base/order.js";
+import type { JobController } from "../../pool/job/job-controller.js";
 import { noProgress } from "../../pool/job/job-progress.js";
 import { indexOf } from "../../pool/job/job-requests.js";
 import { combineAmounts, taskGroupsOf } from "../../pool/job/task-groups.js";
@@ -15,38 +14,44 @@ import type { HostDetails, JobDetails, ListedJob, NodeProblem } from "./host-det
  * are withheld.
  */
 export function poolDetails<Data, Result>(pool: Pool<Data, Result>): HostDetails {
-  const hasAsks = ({ id }: Job): boolean =>
-    Boolean(findPartition(pool.scheduler.state, undefined)?.applications.get(id)?.asks.size);
+  const { controllers, waitingOrFailed } = pool.registry;
+  const hasAsks = ({ application }: JobController): boolean => Boolean(application?.asks.size);
   // A job without any progress has not left the scheduler since its submission.
-  const isHeldBack = (job: Job): boolean =>
-    job.state === "waiting" && job.stored.progress !== noProgress && !hasAsks(job);
+  const isHeldBack = (it: JobController): boolean =>
+    it.progress !== noProgress && it.job.state === "waiting" && !hasAsks(it);
   // The scheduler would advise new nodes where it is enough to put present ones back in service.
-  const schedulerKnowsWhy = (job: Job): boolean =>
-    hasAsks(job) && job.doubt === undefined && pool.machines.outOfService.length === 0;
+  const schedulerKnowsWhy = (it: JobController): boolean =>
+    hasAsks(it) && it.job.doubt === undefined && pool.machines.outOfService.length === 0;
   return {
     nameOf: ({ allocationKey }) => `member ${indexOf(allocationKey)}`,
-    jobNameOf: (id) => pool.job(id)?.stored.spec.name,
+    jobNameOf: (id) => controllers.get(id)?.spec.name,
     arrayOf: findArrayID,
-    listUnsubmitted: () => pool.jobs.filter(isHeldBack).map(listed),
+    listUnsubmitted: () =>
+      [...waitingOrFailed]
+        .filter(isHeldBack)
+        .sort(ascending(({ spec }) => spec.number))
+        .map(listed),
     listFailed: () =>
-      pool.jobs
-        .filter(({ state }) => state === "failed")
-        .sort(descending(({ stored }) => stored.progress.endedAt ?? 0))
+      [...waitingOrFailed]
+        .filter(({ outcome }) => outcome === "failed")
+        .sort(descending(({ progress }) => progress.endedAt ?? 0))
         .map(listed),
     listNodeProblems: () => pool.machines.conditions.flatMap(problemOf),
     describeJob: (id) => {
-      const job = pool.job(id);
-      const isScheduled = job?.state === "running" || (job && schedulerKnowsWhy(job));
-      return job && describe(job, isScheduled ? undefined : job.why);
+      const it = controllers.get(id);
+      return (
+        it &&
+        describe(it, it.job.state === "running" || schedulerKnowsWhy(it) ? undefined : it.job.why)
+      );
     },
   };
 }
 
-function listed({ id, identity: { queue, user } }: Job): ListedJob {
-  return { applicationID: id, queueName: queue, user };
+function listed({ job: { id, identity } }: JobController): ListedJob {
+  return { applicationID: id, queueName: identity.queue, user: identity.user };
 }
 
-function describe({ stored: { spec, progress } }: Job, why: string | undefined): JobDetails {
+function describe({ spec, progress }: JobController, why: string | undefined): JobDetails {
   return {
     submittedAt: spec.submittedAt,
     resources: combineAmounts(taskGroupsOf(spec), (sum, amount, count) => sum + amount * count),

@@ -1,11 +1,16 @@
 import { compareTables, emptyTable, type Table } from "../../core/base/table.js";
 import type { Application } from "../../core/model/application/application.js";
 import { isPositive } from "../../core/model/resources/resources.js";
-import type { ListedJob } from "./host-details.js";
+import { searchTextOf } from "./filter.js";
+import type { HostDetails, ListedJob } from "./host-details.js";
 
 /** An application that has members on nodes. Placeholders are no members. */
 export interface RunningJob extends ListedJob {
   readonly nodeIDs: readonly string[];
+  /** Its `searchTextOf`. */
+  readonly text: string;
+  /** The array of which it is a run. */
+  readonly array: string | undefined;
 }
 
 /**
@@ -17,7 +22,7 @@ export class RunningJobs {
   private readonly jobs = new Map<string, RunningJob>();
 
   /** Returns the running jobs by id. Those that are new since the last call come last. */
-  update(applications: Table<Application>): ReadonlyMap<string, RunningJob> {
+  update(applications: Table<Application>, host: HostDetails): ReadonlyMap<string, RunningJob> {
     const changed: Application[] = [];
     compareTables(this.applications, applications, (id, _, app) => {
       if (app !== undefined && isPositive(app.allocated)) changed.push(app);
@@ -28,7 +33,9 @@ export class RunningJobs {
     for (const { id, submission, allocations } of changed) {
       const nodeIDs = Array.from(allocations.rows(), ({ nodeID }) => nodeID);
       const { queue: queueName, user } = submission;
-      this.jobs.set(id, { applicationID: id, queueName, user, nodeIDs });
+      const text = searchTextOf({ applicationID: id, queueName, user }, host, nodeIDs);
+      const array = host.arrayOf?.(id);
+      this.jobs.set(id, { applicationID: id, queueName, user, nodeIDs, text, array });
     }
     return this.jobs;
   }

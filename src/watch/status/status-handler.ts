@@ -119,7 +119,7 @@ export function statusHandler(
   });
   const running = new Map<string, RunningJobs>();
   const runningJobsOf: StatusSource["runningJobsOf"] = ({ name, applications }) =>
-    running.getOrInsertComputed(name, () => new RunningJobs()).update(applications);
+    running.getOrInsertComputed(name, () => new RunningJobs()).update(applications, details);
   const answer = (url: string): Answer => {
     const outage = findOutage?.();
     if (outage !== undefined) return failure(503, outage);
