@@ -130,6 +130,26 @@ applications:
     expect(head.nodes.map((_, node) => columns.awayNode.indexOf(node))).toEqual([-1, 0]);
   });
 
+  test("of a pruned store ends although a waiting gang's minimums are all 0", () => {
+    const [path, page] = ["zero.db", "zero.html"].map((name) => join(folder.path, name));
+    const clock = new ManualClock(noon);
+    const open = () =>
+      new Scheduler(
+        { config: aConfig("root.a") },
+        { clock, store: sqliteStore(path, { history: 0 }) },
+      );
+    const gang = { taskGroups: [{ name: "worker", minMember: 0 }] };
+    const worker = anAsk("elastic", "e-1", "gpu=8", { taskGroupName: "worker" });
+    const first = open();
+    first.submit([aNode("n1", "gpu=4"), anApplication("elastic", { gang }), worker]);
+    first.stop();
+    clock.setTo(noon + 2 * hour);
+    open().submit([aNode("n2", "gpu=4")]);
+    expect(ganger("report", path, "--out", page).code).toBe(0);
+    const { columns } = pageIn(page);
+    expect([[...columns.jobSubmitted], [...columns.jobWait]]).toEqual([[-2 * hour], [0]]);
+  });
+
   test.each([
     [[], "missing required argument 'file'"],
     [["a", "b"], "too many arguments"],
