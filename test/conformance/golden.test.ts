@@ -20,9 +20,10 @@ const zeroMaximums = {
   "q-dynamic-tags-bad": ["root.d.n2", "x2"],
 };
 
-const runs = recorded.map((run) =>
-  run.name in zeroMaximums ? withZeroMaximum(run, ...zeroMaximums[run.name]) : run,
-);
+const runs = recorded.map((run) => {
+  if (run.name === "q-dynamic-tags-guaranteed") return withKeptMaximum(run);
+  return run.name in zeroMaximums ? withZeroMaximum(run, ...zeroMaximums[run.name]) : run;
+});
 
 describe("modern does what the reference scheduler was recorded to do", () => {
   testMany(runs.map((run): [string, Golden] => [titleOf(run), run]))("%s", (_, run) => {
@@ -64,26 +65,40 @@ describe("modern does what the reference scheduler was recorded to do", () => {
 function withZeroMaximum(run: Golden, path: string, id: string): Golden {
   const steps = structuredClone(run.steps);
   for (const step of steps) {
-    const { applications, queues, nodes } = step.state;
-    if (queues[path]?.dynamic) queues[path].max = { memory: 0 };
-    const app = applications[id];
-    const { memory = 0 } = app?.allocated ?? {};
-    if (memory === 0) continue;
-    const add = (owner, field: string, amount: number) => {
-      const sum = (owner[field].memory ?? 0) + amount;
-      owner[field] = sum === 0 ? {} : { memory: sum };
-    };
-    for (const owner of [app, ...pathToRoot(path).map((each) => queues[each])]) {
-      add(owner, "allocated", -memory);
-      add(owner, "pending", memory);
-    }
-    add(nodes.n1, "allocated", -memory);
-    add(nodes.n1, "available", memory);
-    app.state = "Accepted";
-    if (step.effects.includes(`U(${id}, Running)`))
-      step.effects = step.effects.filter((text) => !/^N\(|Running/.test(text));
+    const queue = step.state.queues[path];
+    if (queue?.dynamic) queue.max = { memory: 0 };
+    keepPending(step, path, id);
   }
   return { ...run, about: "unlike in YuniKorn, zero is a maximum", steps };
+}
+
+/** Q-102, a deliberate difference: the last application's tag leaves the maximum, so its ask waits. */
+function withKeptMaximum(run: Golden): Golden {
+  const steps = structuredClone(run.steps);
+  steps.at(-1).state.queues["root.d.n1"].max = { memory: 20 };
+  keepPending(steps.at(-1), "root.d.n1", "x3");
+  return { ...run, about: "unlike in YuniKorn, a tag changes only its own setting", steps };
+}
+
+/** Edits a recorded step so that the only ask of an application is not placed. */
+function keepPending(step, path: string, id: string): void {
+  const { applications, queues, nodes } = step.state;
+  const app = applications[id];
+  const { memory = 0 } = app?.allocated ?? {};
+  if (memory === 0) return;
+  const add = (owner, field: string, amount: number) => {
+    const sum = (owner[field].memory ?? 0) + amount;
+    owner[field] = sum === 0 ? {} : { memory: sum };
+  };
+  for (const owner of [app, ...pathToRoot(path).map((each) => queues[each])]) {
+    add(owner, "allocated", -memory);
+    add(owner, "pending", memory);
+  }
+  add(nodes.n1, "allocated", -memory);
+  add(nodes.n1, "available", memory);
+  app.state = "Accepted";
+  if (step.effects.includes(`U(${id}, Running)`))
+    step.effects = step.effects.filter((text) => !/^N\(|Running/.test(text));
 }
 
 function titleOf({ name, rules, about }: Golden): string {

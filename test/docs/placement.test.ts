@@ -126,7 +126,7 @@ describe("Dynamic queues", () => {
     expect(cluster.queue("root").settings.prioritySort).toBe(false);
   });
 
-  test("Q-102 the tags of the table set the bounds, one of the two alone clears the other", () => {
+  test("Q-102 the tags of the table set the bounds, each only its own", () => {
     const [quota, guarantee, count] = rowsOf(title);
     const value = quota?.[1] ?? "";
     const cluster = new DocCluster(yaml);
@@ -140,9 +140,8 @@ describe("Dynamic queues", () => {
     const gib = 2 ** 30;
     expect(sends([count?.[0], count?.[1]])).toEqual([64 * gib, 8 * gib, 7]);
     expect(sends([quota?.[0], "nonsense"])).toEqual([64 * gib, 8 * gib, 7]);
-    expect(sends([quota?.[0], value], [guarantee?.[0], value])).toEqual([32 * gib, 32 * gib, 7]);
-    expect(sends([guarantee?.[0], value])).toEqual([undefined, 32 * gib, 7]);
-    expect(sends([quota?.[0], value])).toEqual([32 * gib, undefined, 7]);
+    expect(sends([guarantee?.[0], value])).toEqual([64 * gib, 32 * gib, 7]);
+    expect(sends([quota?.[0], value])).toEqual([32 * gib, 32 * gib, 7]);
   });
 
   test("Q-103 an empty one is deleted at a multiple of 10 s", () => {

@@ -21,10 +21,21 @@ describe("Q-102 quota tags on a dynamic leaf", () => {
     return [max?.max["m"] ?? null, guaranteed?.max["m"] ?? null, maxApplications];
   };
 
-  test("one good amount sets both, the other to nothing", () => {
+  test("a tag changes only its own setting", () => {
     expect(boundsAfter(tags(amount(10), amount(5)))).toEqual([10, 5, 0]);
-    expect(boundsAfter(tags(amount(10), amount(5)), tags(amount(20)))).toEqual([20, null, 0]);
-    expect(boundsAfter(tags(amount(10), amount(5)), tags("", amount(7)))).toEqual([null, 7, 0]);
+    expect(boundsAfter(tags(amount(10), amount(5)), tags(amount(20)))).toEqual([20, 5, 0]);
+    expect(boundsAfter(tags(amount(10), amount(5)), tags("", amount(7)))).toEqual([10, 7, 0]);
+  });
+
+  test.each([
+    ["the guarantee leaves", tags("", amount(8)), 2],
+    ["the maximum replaces", tags(amount(24)), 3],
+  ])("a tag for %s the template's maximum", (_, given, running) => {
+    const template = "childtemplate: {resources: {max: {m: 16}}}";
+    const world = new World(openConfig("{name: provided, create: true}", template));
+    const asks = [1, 2, 3, 4].map((i) => anAsk("x", `k-${i}`, "m=8"));
+    world.at(0, aNode("n", "m=64"), submit("x", "root.q", given), ...asks);
+    expect(world.app("x").allocations.size).toBe(running);
   });
 
   test("invalid or negative values change nothing", () => {
