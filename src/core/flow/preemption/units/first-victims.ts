@@ -3,6 +3,7 @@ import { type Demand, totalOf } from "../../../index/asks/demand.js";
 import type { MemberEntry, NodeEntry } from "../../../index/entries.js";
 import { freeOn } from "../../../index/nodes/capacity.js";
 import { slotsIn } from "../../../index/nodes/node-pool.js";
+import { isOutsider } from "../../../ledger/entitlement/borrowing.js";
 import { amountIn, emptySum, type Sum } from "../../../model/resources/amounts.js";
 import { shareOf } from "../../../policy/node-order/packing.js";
 import { costOrder } from "../../../policy/victim-order/unit-order.js";
@@ -75,7 +76,7 @@ function slotsFreedBy({ members }: VictimUnit, size: Sum): number {
 }
 
 function kindOfMember({ app, size }: MemberEntry): string {
-  return `${app.queue.path} ${size.key} ${app.gangState?.live}`;
+  return `${app.queue.path} ${size.key} ${app.gangState?.live} ${isOutsider(app)}`;
 }
 
 /**

@@ -23,6 +23,7 @@ import type {
   QueueEntry,
 } from "../../../index/entries.js";
 import { type ListedVictim, VictimList } from "../../../index/preemption/victim-list.js";
+import { usesNodes } from "../../../ledger/entitlement/borrowing.js";
 import { unsavedSince } from "../../../ledger/entitlement/lost-work-budget.js";
 import { mayBeReclaimed } from "../../../ledger/evictions.js";
 import { shareOf } from "../../../policy/node-order/packing.js";
@@ -131,11 +132,6 @@ function lostWorkOf({ member, share, since, isSurplus }: ListedVictim, now: Mill
   // A held place runs nothing, so it is free unless its gang needs it. Pass the real `around` for a
   // place that is listed as surplus or has no minimum. Otherwise pass 0, which means "needed".
   return baseCostOf(member, isSurplus || !Number.isFinite(around) ? around : 0, now).lostWork;
-}
-
-/** Whether an application has any allocation or held place. */
-function usesNodes({ realCount, placeholderCount, heldPlaces }: ApplicationEntry): boolean {
-  return realCount + placeholderCount > 0 || heldPlaces !== null;
 }
 
 /** The entries of an application's evictable allocations and held places. */

@@ -18,7 +18,7 @@ export interface VictimUnit {
 }
 
 /** A unit that no rule has allowed yet. */
-export interface Candidate extends Omit<VictimUnit, "rule">, Loss {}
+export interface Candidate extends Omit<VictimUnit, "rule">, Pick<Loss, "surplusIn"> {}
 
 /** Whether a victim restarts elsewhere, and so keeps its quota. */
 export function isMoved({ rule }: VictimUnit): boolean {
