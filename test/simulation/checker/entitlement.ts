@@ -192,11 +192,18 @@ export function findReclaim(
 ) {
   const { nodes, placed, now } = cluster;
   const open = openNodes(cluster, demand, at > now ? at + retryMs : now);
+  const usesNoneOf = (guaranteed: Queue["guaranteed"], job: Job) => {
+    const own = [...placed, ...cluster.pending].filter((pod) => pod.job === job);
+    const named = Object.keys(guaranteed).map((type) => type.split("@")[0]);
+    return named.every((type) => sumOf(own, type) === 0 && !job.gang?.minResources?.[type]);
+  };
   const isBorrowed = (unit: Pod[], type: string, pods: Pod[]) =>
     sumOf(unit, type) > 0 &&
     branchOf(unit[0].job, demand.job).every((queue) => {
       const { guaranteed } = queue;
       if (!guaranteed) return true;
+      if (!(type in guaranteed) && usesNoneOf(guaranteed, unit[0].job)) return true;
+      if (!(type in guarantor.guaranteed)) return false;
       const excess = (each) => usageOf(queue, pods, each) - (guaranteed[each] ?? 0);
       const keeps = (each) =>
         each === type || !isExtended(each) || excess(each) >= sumOf(unit, each);
@@ -206,7 +213,9 @@ export function findReclaim(
         ownedTypesOf(unit).every(keeps)
       );
     });
-  const types = ownedTypesOf(demand.asks).filter((type) => type in guarantor.guaranteed);
+  const types = ownedTypesOf(demand.asks).filter(
+    (type) => type in guarantor.guaranteed || !isExtended(type),
+  );
   const isLegal = (unit: Pod[], left: Pod[]) => {
     const isMinimum = unit[0].group && !unit.every((pod) => isSurplus(pod, left));
     const counted = isMinimum ? withoutSurplus(left) : left;

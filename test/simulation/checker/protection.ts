@@ -34,10 +34,14 @@ export function protection(checker: Checker): Check {
 
   /** Whether the configuration enables the rule that an eviction names. */
   function isEnabled({ preemptor, victims, rules }: Eviction, pod: Pod): boolean {
-    const { job, asks } = preemptor;
+    const { job } = preemptor;
     const { properties } = pod.job.queues[0];
     const left = without(cluster.running, victims);
-    const isCoveredBy = (queues) => queues.some((queue) => mayCover(queue, asks, left));
+    // A driver may ask for nothing that a guarantee names, unlike its workers.
+    const isCoveredBy = (queues) =>
+      [preemptor.asks, withRest(preemptor)].some((asks) =>
+        queues.some((queue) => mayCover(queue, asks, left)),
+      );
     const waitedMs = cluster.now - job.submittedAt;
     if (rules.get(pod) === "consolidation") {
       const mode = properties["preemption.consolidation"];
@@ -74,7 +78,7 @@ export function protection(checker: Checker): Check {
     // Every flavor counts towards a quota of `gpu`.
     const isShared = findFullQuota({ job, asks }, placed, ["gpu"]) && sumOf(preemptor.asks, "gpu");
     const flavors = isShared ? ownedTypesOf(victims).filter(isFlavorType) : [];
-    return [...ownedTypesOf(preemptor.asks), ...flavors].filter(
+    return [...ownedTypesOf(withRest(preemptor)), ...flavors].filter(
       (type) =>
         type === "share" ||
         findFullQuota(

@@ -180,7 +180,12 @@ export function usefulEvictions(checker: Checker): Check {
             Math.max(other.submittedAt, other.updatedAt ?? 0, job.updatedAt ?? 0) > at &&
             (other.requiredNode || outranks(other, job)),
         );
-        const hasChanged = cluster.changedAt > at || job.changedAt > at || isOutranked;
+        // A higher priority may preempt the place that is held for the workers, which emits nothing.
+        const hasLostPlace =
+          job.gang?.minResources &&
+          cluster.running.some((pod) => pod.startedAt > at && outranks(pod.job, job));
+        const hasChanged =
+          cluster.changedAt > at || job.changedAt > at || isOutranked || hasLostPlace;
         const isTooLate = nodes.some((node) => !nodesOpenTo(cluster, job).includes(node));
         if (hasChanged || isTooLate || overdueAt > at || isTakenBy(takers, preemptor)) {
           checker.excuse("5-starts");

@@ -9,8 +9,10 @@ export function generateConflicts(seed: number): Scenario {
   const { int, pick, oneIn } = random;
   const [names, count] = [pick(["a", "b"], ["a", "b"], ["a", "b", "c"]), pick(1, 1, 2)];
   const size = { gpu: 4 * names.length, vcore: 16 };
-  const entitlement = pick("guarantee", "guarantee", "fair share", "both");
-  const withinQueue = pick(undefined, undefined, "enabled", "newer");
+  // In every fifth seed, urgent jobs take what drivers have reclaimed for their workers.
+  const hasDrivers = seed % 5 === 0;
+  const entitlement = pick("guarantee", "guarantee", hasDrivers ? "both" : "fair share", "both");
+  const withinQueue = hasDrivers ? "enabled" : pick(undefined, undefined, "enabled", "newer");
   const properties = {
     ...(entitlement !== "guarantee" && { "fairshare.reclaim": "enabled" }),
     // The budget would only slow a loop down, and so hide it.
@@ -29,7 +31,7 @@ export function generateConflicts(seed: number): Scenario {
   const gang = () =>
     hasPlaceholders ? { placeholdersFor: pick(1, 20) } : count > 1 ? {} : undefined;
   // Jobs that need most cores of a node exceed a fair share, so those conflict by a host port.
-  const byPort = entitlement === "fair share" || oneIn(4);
+  const byPort = entitlement === "fair share" || (oneIn(4) && !hasDrivers);
   const [gpu, vcore] = [int(1, 2), byPort ? int(3, 5) : int(11, 13)];
   const jobs = leaves.flatMap(({ path: queue }, i) => {
     // Each needs more of one resource than the next frees, so it evicts the further job too.
@@ -37,7 +39,7 @@ export function generateConflicts(seed: number): Scenario {
       ? { gpu: int(1, 4), vcore: int(9, 12) }
       : { gpu: gpu + i, vcore: vcore - i };
     // With a higher priority, the further job does not fit beside the first, and evicts it.
-    const outranks = withinQueue !== undefined && oneIn(2);
+    const outranks = withinQueue !== undefined && (oneIn(2) || hasDrivers);
     const further = outranks
       ? { gpu: int(5, size.gpu), vcore: byPort ? 1 : int(17 - first.vcore, 9) }
       : { gpu: size.gpu - first.gpu, vcore: 16 - first.vcore };
@@ -54,11 +56,29 @@ export function generateConflicts(seed: number): Scenario {
       }),
     );
   });
+  const replay = oneIn(4) ? { kind: "recordedRecovery", every: int(2, 6) } : drawReplay(random);
+  const change = hasDrivers ? addDriver : pick(undefined, undefined, shrinkPlaceholders);
+  for (const job of jobs) if (job.id.endsWith("0")) change?.(job);
   return {
     nodes: range(count).map((i) => ({ id: `n${i}`, size, rack: "r0" })),
     queues: [{ path: "root", properties }, ...leaves],
     jobs,
     events: [],
-    replays: [oneIn(4) ? { kind: "recordedRecovery", every: int(2, 6) } : drawReplay(random)],
+    replays: [replay],
   };
+}
+
+/** The driver takes one core of each member, and the gang states the total as `minResources`. */
+function addDriver(job: JobSpec): void {
+  const [{ count, size }] = job.groups;
+  job.groups = [
+    { count: 1, size: { vcore: count } },
+    { count, size: { ...size, vcore: size.vcore - 1 } },
+  ];
+  Object.assign(job, { driver: { after: 2, every: 1 }, gang: { disruption: "gang" } });
+}
+
+function shrinkPlaceholders(job: JobSpec): void {
+  const [{ size }] = job.groups;
+  job.gang = { placeholdersFor: 5, statedGpu: Math.max(1, size.gpu - 1) };
 }

@@ -1,8 +1,10 @@
 import { generateDefaults } from "../defaults/generate.js";
 import { generateLong } from "../long/generate.js";
 import type { Scenario } from "../scenario.js";
+import { generateBacklogs } from "./backlogs.js";
 import { generateBursts } from "./bursts.js";
 import { generateConflicts } from "./conflicts.js";
+import { generateCpuJobs } from "./cpu-jobs.js";
 import { generateDeadlocks } from "./deadlocks.js";
 import { generateKnownEnds } from "./known-ends.js";
 import { generateLimitedUsers } from "./limited-users.js";
@@ -24,8 +26,10 @@ import { generateVictims } from "./victims.js";
 
 /** Generators of situations that ordinary seeds rarely reach, by their name in `--with`. */
 export const focusedKinds: Record<string, (seed: number) => Scenario> = {
+  backlogs: generateBacklogs,
   bursts: generateBursts,
   conflicts: generateConflicts,
+  cpuJobs: generateCpuJobs,
   deadlocks: generateDeadlocks,
   defaults: generateDefaults,
   knownEnds: generateKnownEnds,
