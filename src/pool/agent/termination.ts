@@ -34,9 +34,11 @@ export class Termination {
     for (const it of processes)
       if (!byID.has(it.parent) || (isTimeout(it.parent) && this.due.has(it.parent)))
         this.markDue(it, processes);
-    for (const pid of this.due) {
-      if (this.signalled.has(pid) || !byID.has(pid)) continue;
-      if (isTimeout(pid) || readsOutput(pid, processes)) continue;
+    const due = [...this.due].flatMap((pid) => byID.get(pid) ?? []);
+    const waiting = due.filter(({ pid }) => !this.signalled.has(pid) && !isTimeout(pid));
+    if (waiting.length === 0) return;
+    const filters = findOutputFilters(due);
+    for (const { pid } of waiting.filter((it) => !filters.has(it))) {
       sendSignal(pid, "SIGTERM");
       this.signalled.add(pid);
     }
@@ -67,12 +69,21 @@ function isShell({ pid, name }: LiveProcess): boolean {
   return shellName.test(basename(readProcessLink(pid, "exe") ?? name));
 }
 
-/** Whether a process reads the output of another, whose next write would fail without it. */
-function readsOutput(reader: number, processes: readonly LiveProcess[]): boolean {
-  const input = readProcessLink(reader, "fd/0");
-  const isWriter = ({ pid }: LiveProcess): boolean =>
-    ["fd/1", "fd/2"].some((output) => readProcessLink(pid, output) === input);
-  return input?.startsWith("pipe:") === true && processes.some(isWriter);
+/**
+ * Finds the processes, such as `tee`, that carry the output of a program with a handler for
+ * SIGTERM, and have none themselves. Without them, the program would fail at its next output.
+ */
+function findOutputFilters(processes: readonly LiveProcess[]): Set<LiveProcess> {
+  const programs = new Set(processes.filter(({ catchesTerm }) => catchesTerm));
+  const pipeline = new Set(programs);
+  for (const { pid } of pipeline) {
+    const outputs = ["fd/1", "fd/2"].map((name) => readProcessLink(pid, name));
+    for (const reader of processes) {
+      const input = readProcessLink(reader.pid, "fd/0");
+      if (input?.startsWith("pipe:") && outputs.includes(input)) pipeline.add(reader);
+    }
+  }
+  return pipeline.difference(programs);
 }
 
 /** Reads a link of a process in `/proc`; undefined if that fails, as outside Linux. */
