@@ -49,7 +49,7 @@ export function decodeAmounts(
 
 /** Rounds a part down to an exact amount, so that ten parts of 0.1 fit one device. */
 function decodePart(name: string, part: number): Quantity {
-  const rule = `a whole number, or a part of one device from ${minPart} to below 1`;
+  const rule = `a whole number, or a part of one device (at least ${minPart}, and less than 1)`;
   checkOption(part >= minPart && part < 1, name, rule, part);
   return Math.floor(part / partUnit) * partUnit;
 }
@@ -84,6 +84,6 @@ export function parseAmount(type: string, written: string): Quantity {
   const scaled = BigInt(whole + fraction) * BigInt(parsed.quantity);
   const divisor = 10n ** BigInt(fraction.length);
   if (scaled % divisor === 0n) return Number(scaled / divisor);
-  // "0.1Gi" is rounded up to a byte, as in Kubernetes. Half a unit is a mistake.
+  // "0.1Gi" is rounded up to a byte, as in Kubernetes. Any other fraction is invalid.
   return suffix.includes("i") ? Number(scaled / divisor) + 1 : Number.NaN;
 }

@@ -1,18 +1,13 @@
 import { ascending } from "../core/base/order.js";
 import type { AskedMember, Conditions, HostCallbacks, Site } from "../core/contract/host.js";
 import type { DeviceAssignment } from "../core/model/application/allocation.js";
+import { allowsParts } from "../core/model/application/tag-names.js";
 import { amountOf, type Resources } from "../core/model/resources/resources.js";
 import { avoidanceConditions, avoidTag } from "./faults/avoid-machines.js";
 import { sweepTag } from "./faults/sweeps.js";
 import type { JobSpec } from "./job/job-spec.js";
 import { hasOldAgent } from "./machines/agent-labels.js";
-import {
-  fillOf,
-  findDevices,
-  hasParts,
-  PartTracker,
-  partTypesOf,
-} from "./machines/device-parts.js";
+import { fillOf, findDevices, PartTracker, partTypesOf } from "./machines/device-parts.js";
 import { findMismatch, selectorTag } from "./machines/selector.js";
 import { type DeviceMark, marksOf, wholeMachine } from "./machines/withheld-devices.js";
 
@@ -45,7 +40,7 @@ export function poolCallbacks(
       const isUsed = (type: string): boolean => amountOf(resources, type) > 0;
       const types = deviceTypes.filter(isUsed);
       const shared = sharedTypes.filter(isUsed);
-      const meetsParts = shared.length > 0 && (hasParts(ask) || tracker.isAnyPlaced(sites));
+      const meetsParts = shared.length > 0 && (allowsParts(tags) || tracker.isAnyPlaced(sites));
       if (avoid + selection + sweep === "" && types.length === 0 && !meetsParts) return null;
       const avoidance = avoid === "" ? undefined : avoidanceConditions(avoid);
       const selector: JobSpec["selector"] = selection === "" ? undefined : JSON.parse(selection);

@@ -168,6 +168,32 @@ describe("accounting", () => {
     expect(faults).toEqual([]);
   });
 
+  test.each(["batch", "modern"])(
+    "under %s, it takes a GPU from five parts of 0.2",
+    async (profile) => {
+      const team = (name: string) => ({ name, resources: { guaranteed: { gpu: 1 } } });
+      const { submit, pass, count } = await lab([2], {
+        profile,
+        queues: queuesOf(team("a"), team("b")),
+      });
+      await submit(10, 0.2, { queue: "root.a" });
+      const owners = await submit(5, 0.2, { queue: "root.b" });
+      await pass(30 * minute);
+      expect([owners.map(({ state }) => state), count("running")]).toEqual([
+        Array(5).fill("running"),
+        10,
+      ]);
+    },
+  );
+
+  test("a reported fair share can be less than one GPU", async () => {
+    const team = (name: string) => ({ name, properties: { "fairshare.weight": "1" } });
+    const { pool, submit } = await lab([2], { queues: queuesOf(...[..."abcde"].map(team)) });
+    for (const name of "abcde") await submit(3, 0.2, { queue: `root.${name}` });
+    const text = new SchedulerMetrics(pool.scheduler).render();
+    expect(text.match(/^ganger_queue_fair_share.*"gpu"} 0\.4$/gm)).toHaveLength(5);
+  });
+
   test("a fair share divides GPUs between a team with parts and one with whole jobs", async () => {
     const { pool, submit, pass } = await lab([4], {
       queues: queuesOf({ name: "a" }, { name: "b" }),

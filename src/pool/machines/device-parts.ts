@@ -4,17 +4,12 @@
 
 import { Devices } from "../../constraints/devices.js";
 import type { AskedMember, Site, Sites } from "../../core/contract/host.js";
-import { partsTag } from "../../core/model/application/tag-names.js";
+import { allowsParts } from "../../core/model/application/tag-names.js";
 import { amountOf, type Resources } from "../../core/model/resources/resources.js";
 
 /** The resources of which these amounts are a part. */
 export function partTypesOf(resources: Resources): string[] {
   return Object.keys(resources).filter((type) => !Number.isInteger(resources[type]));
-}
-
-/** Whether a member belongs to a job with parts. */
-export function hasParts({ tags }: AskedMember): boolean {
-  return tags[partsTag] === "true";
 }
 
 /**
@@ -43,9 +38,11 @@ export function fillOf(type: string, index: number, { members }: Site): number {
   return Math.min(1, used);
 }
 
-/** Which nodes had parts when `read` entries of a list of changed sites had been read. */
+/** The progress through one call's list of changed sites. */
 interface Reading {
+  /** The nodes that have a part. */
   readonly nodes: Set<string>;
+  /** How many entries of the list have been read. */
   read: number;
 }
 
@@ -76,7 +73,7 @@ export class PartTracker {
 
 function readSites({ nodes }: Reading, sites: Iterable<Site>): void {
   for (const { id, members } of sites) {
-    if (members.some(hasParts)) nodes.add(id);
+    if (members.some(({ tags }) => allowsParts(tags))) nodes.add(id);
     else nodes.delete(id);
   }
 }

@@ -2,7 +2,7 @@ import type { PartitionEntry, QueueEntry } from "../../core/index/entries.js";
 import { cappedDemand, usableGuarantee, weightOf } from "../../core/index/queues/weighted-share.js";
 import { findPartition } from "../../core/model/partition/partition.js";
 import type { Amounts, TypeNames } from "../../core/model/resources/amounts.js";
-import type { Resources } from "../../core/model/resources/resources.js";
+import { isSumOfParts, type Resources, roundParts } from "../../core/model/resources/resources.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import { fillLevel } from "../../core/policy/queue-order/fill-level.js";
 import { lookInto } from "../look-into.js";
@@ -43,11 +43,20 @@ export function listFairShares(
   const visit = (parent: QueueEntry, capacity: Amounts): void => {
     const divide = parent.sharesByWeight ? divideByWeight : divideByUsage;
     const parts = capacity.map((amount, type) => divide(parent, type, amount));
+    // Shares are whole numbers, unless some of the queues' jobs have parts of that device.
+    const hasParts = capacity.map((_, type) =>
+      parent.children.some(
+        ({ allocated, pending }) =>
+          isSumOfParts(allocated[type] ?? 0) || isSumOfParts(pending[type] ?? 0),
+      ),
+    );
+    const round = (amount: number, type: number): number =>
+      hasParts[type] ? roundParts(amount) : Math.round(amount);
     parent.children.forEach((child, i) => {
       const part = parts.map((amounts) => amounts[i] ?? 0);
       visit(child, part);
       if (!parent.sharesByWeight) return;
-      const resources = names.resourcesOf(part.map(Math.round));
+      const resources = names.resourcesOf(part.map(round));
       const pastUsage = parent.usageHistory?.averageOf(child.path) ?? 0;
       const past = parent.settings.fairShareHalfLifeMs !== undefined && { pastUsage };
       shares.set(child.path, Object.freeze({ weight: weightOf(child), resources, ...past }));

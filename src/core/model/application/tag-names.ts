@@ -34,6 +34,11 @@ export const serviceTag = "ganger/service";
  */
 export const partsTag = "ganger/parts";
 
+/** Whether a request has `partsTag`. Any other must give its amounts in whole base units. */
+export function allowsParts(tags: Readonly<Record<string, string>> | undefined): boolean {
+  return tags?.[partsTag] === "true";
+}
+
 /** With the value "true", the older form of `sharesApplicationSlot`. */
 export const sharedSlotTag = "ganger/sharedApplicationSlot";
 

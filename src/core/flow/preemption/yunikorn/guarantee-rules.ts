@@ -4,6 +4,7 @@ import { findUp, queuesUp } from "../../../index/queues/find-up.js";
 import { settledUsage } from "../../../ledger/entitlement/guarantees.js";
 import type { Transaction } from "../../../ledger/transaction.js";
 import type { Size } from "../../../model/resources/amounts.js";
+import { roundParts } from "../../../model/resources/resources.js";
 
 /** The remaining guarantee per type. A hole is a type that no guarantee names. */
 type Remaining = readonly (number | undefined)[];
@@ -73,9 +74,9 @@ export class GuaranteeRules {
     const fallsBelow = (queue: QueueEntry): boolean =>
       size.types.some((type, i) => {
         const guarantee = queue.guaranteed?.[type];
-        return (
-          guarantee !== undefined && this.usedAt(queue, type) - (size.amounts[i] ?? 0) < guarantee
-        );
+        // Five parts of 0.2 are slightly less than the one GPU that they fill.
+        const left = roundParts(this.usedAt(queue, type) - (size.amounts[i] ?? 0));
+        return guarantee !== undefined && left < guarantee;
       });
     return (
       findUp(app.queue, (queue) => !this.path.includes(queue) && fallsBelow(queue)) === undefined

@@ -74,7 +74,7 @@ function* partsBelow(queue: QueueEntry, amount: QuotaAmounts): Iterable<Part> {
 
 /**
  * Computes `amount * share / total`, rounded down. The product may exceed 2^53, so it uses BigInt.
- * Parts of a device count as a whole one.
+ * BigInt takes no fraction of a GPU, so the arguments are rounded up.
  */
 function partOf(amount: number, share: number, total: number): number {
   const big = (value: number): bigint => BigInt(Math.ceil(value));
