@@ -9,7 +9,7 @@ import { Scheduler } from "../../src/host/scheduler.js";
 import { kindOf } from "../../src/report/page/page-data.js";
 import { sqliteStore } from "../../src/sqlite/index.js";
 import { aConfig, aNode, anApplication, anAsk, ManualClock } from "../../src/testing/index.js";
-import { open } from "../pool/machines.js";
+import { open, queuesOf } from "../pool/machines.js";
 import { bundle } from "../support/bundle.js";
 import { ganger } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
@@ -24,7 +24,7 @@ function report(path: string) {
   const { code, stdout, stderr } = ganger("report", path, "--out", out);
   expect([code, stderr]).toEqual([0, ""]);
   const { head, columns } = pageIn(out);
-  return { text: stdout, summary: head.summary, columns, jobs: jobsIn(out) };
+  return { text: stdout, summary: head.summary, head, columns, jobs: jobsIn(out) };
 }
 
 describe("the report of a shim's store", () => {
@@ -167,6 +167,21 @@ describe("the report of a pool", () => {
     await pool.close();
     const { total } = report(dir).summary;
     expect([Math.round(total.hours), total.lostHours]).toEqual([2, 2]);
+  });
+
+  test("has parts of a GPU in thousandths, and the right sizes beside them", async () => {
+    const queues = queuesOf({ name: "lab", resources: { max: { gpu: 2 } } });
+    const { pool, clock, dir, submit } = await aPool({ queues });
+    for (const [i, gpu] of [0.1, 1, 0.25, 1].entries()) await submit(`j${i}`, { each: { gpu } });
+    await clock.runTo(clock.now() + hour);
+    await removeMachines(pool, true);
+    await pool.close();
+    const { head, columns } = report(dir);
+    expect([...columns.jobAmount]).toEqual([100, 1000, 250, 1000]);
+    expect([...columns.barAmount.toSorted()]).toEqual([100, 250, 1000]);
+    expect([columns.nodeCapacity[0], columns.capacity[0]]).toEqual([2000, 2000]);
+    expect([columns.sampleStranded[0], columns.queueEntitled[0]]).toEqual([650, 2000]);
+    expect(head).toMatchObject({ unit: 1000, scale: { capacity: 2000 }, queues: [{ max: 2000 }] });
   });
 
   test("gives a name only to the latest job of an id", async () => {

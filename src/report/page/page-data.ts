@@ -66,7 +66,7 @@ export interface PageHead {
   readonly period?: { readonly from: Millis; readonly to: Millis };
   /** The warnings about the run's input. */
   readonly warnings?: readonly string[];
-  /** Base units per displayed unit, such as 1000 for vcore. */
+  /** Base units per displayed unit, such as 1000 for vcore and for shared GPUs. */
   readonly unit: number;
   /** The size of the cluster and its nodes, from which the page derives classes of job sizes. */
   readonly scale: ClusterScale;

@@ -3,20 +3,22 @@ import type { ResourceType } from "../../core/model/resources/resources.js";
 import { sumFlavors } from "../../sim/flavors.js";
 import type { PageQueue } from "./page-data.js";
 
-/** The guarantee and effective maximum of each queue in one resource, by path. */
+/** The guarantee and effective maximum of each queue in one resource, times `factor`, by path. */
 export function queueBounds(
   config: SchedulerConfig,
   resource: ResourceType,
+  factor = 1,
 ): ReadonlyMap<string, PageQueue> {
   const found = new Map<string, PageQueue>();
   const visit = (queue: QueueConfig, above: PageQueue | undefined): void => {
     const path = (above ? `${above.path}.${queue.name}` : queue.name).toLowerCase();
     // Imported queues and older traces write the largest amount for a type that is unlimited.
     const own = queue.max?.[resource] ?? Number.MAX_SAFE_INTEGER;
+    const guaranteed = sumFlavors(queue.guaranteed)[resource];
     const bounds = {
       path,
-      guaranteed: sumFlavors(queue.guaranteed)[resource] ?? null,
-      max: lesser(own < Number.MAX_SAFE_INTEGER ? own : null, above?.max ?? null),
+      guaranteed: guaranteed === undefined ? null : guaranteed * factor,
+      max: lesser(own < Number.MAX_SAFE_INTEGER ? own * factor : null, above?.max ?? null),
     };
     found.set(path, bounds);
     for (const child of queue.queues ?? []) visit(child, bounds);

@@ -11,6 +11,16 @@ import { queueBounds } from "./queue-bounds.js";
 import type { Recorder } from "./recorder.js";
 import { obstaclesIn, sampleColumns } from "./sample-columns.js";
 
+/** The columns that hold amounts of the run's resource. */
+const amountColumns = [
+  "nodeCapacity",
+  "capacity",
+  "barAmount",
+  "jobAmount",
+  "sampleStranded",
+  "queueEntitled",
+] as const;
+
 /** The data that a report embeds. */
 export function pageData(
   run: ReportedRun,
@@ -25,18 +35,30 @@ export function pageData(
   for (const sample of samples)
     for (const path of sample.queues.keys()) words.queues.numberOf(path);
   const paths = words.queues.list();
-  const bounds = queueBounds(scene.config, scene.resource);
   const obstacles = obstaclesIn(samples);
   const capacities = partitionCapacities(scene);
+  const columns = {
+    ...nodes.columns(),
+    ...recorder.bars(),
+    ...jobs,
+    ...sampleColumns(samples, paths, obstacles),
+  };
+  // Columns hold integers, so a run with parts of a device is shown in thousandths.
+  const isWhole =
+    jobs.jobAmount.every(Number.isInteger) && columns.barAmount.every(Number.isInteger);
+  const factor = isWhole ? 1 : 1000;
+  for (const name of amountColumns)
+    columns[name] = columns[name].map((n) => Math.round(n * factor));
+  const bounds = queueBounds(scene.config, scene.resource, factor);
   const data: PageData = {
     head: {
       summary: summarize(run),
       ...optional("origin", origin),
       ...(run.period && { period: { from: run.period.from, to: run.period.to } }),
-      unit: run.unit,
+      unit: run.unit * factor,
       scale: {
         nodes: run.nodes,
-        capacity: run.capacity,
+        capacity: run.capacity * factor,
         ...optional("nodeSize", run.nodeSize),
         ...optional("maxCapacity", run.maxCapacity),
       },
@@ -57,12 +79,7 @@ export function pageData(
       obstacles,
       left: recorder.left,
     },
-    columns: {
-      ...nodes.columns(),
-      ...recorder.bars(),
-      ...jobs,
-      ...sampleColumns(samples, paths, obstacles),
-    },
+    columns,
   };
   const levels = topology.levels(scene.config);
   return groupNodes(

@@ -22,11 +22,10 @@ export function sampleColumns(
   queues: readonly string[],
   obstacles: readonly PageReason[],
 ): SampleColumns {
-  const column = (figure: (sample: Sample) => number) =>
-    Float64Array.from(samples, (sample) => Math.round(figure(sample)));
+  const column = (figure: (sample: Sample) => number) => Float64Array.from(samples, figure);
   const reasons = samples.map(reasonsIn);
   return {
-    sampleAt: column((sample) => sample.at),
+    sampleAt: column((sample) => Math.round(sample.at)),
     sampleStranded: column((sample) => sample.stranded),
     queueEntitled: Float64Array.from(
       queues.flatMap((path) => [...column((sample) => sample.queues.get(path)?.entitled ?? 0)]),
