@@ -85,6 +85,15 @@ describe("the status page of a pool", () => {
     ]);
   });
 
+  test("keeps the remedies of a job that a drained machine does not stop", async () => {
+    const { pool, submit, page } = await aPool();
+    await pool.job("b2").cancel();
+    await pool.drainMachine("box10");
+    await submit("d4", "pair", { members: 2 });
+    const [{ Reason }] = (await page()).rows("waiting");
+    expect(Reason).toMatch(/Largest consumer: "notebook".*To unblock it/);
+  });
+
   test("has one row for each state of an array, which leads to its runs", async () => {
     const { pool, submit, executor, page } = await aPool();
     await pool.job("b2").cancel();

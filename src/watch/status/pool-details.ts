@@ -1,4 +1,5 @@
 import { ascending, descending } from "../../core/base/order.js";
+import { needsClosedCapacity } from "../../pool/job/job-asks.js";
 import type { JobController } from "../../pool/job/job-controller.js";
 import { noProgress } from "../../pool/job/job-progress.js";
 import { indexOf } from "../../pool/job/job-requests.js";
@@ -19,9 +20,14 @@ export function poolDetails<Data, Result>(pool: Pool<Data, Result>): HostDetails
   // A job without any progress has not left the scheduler since its submission.
   const isHeldBack = (it: JobController): boolean =>
     it.progress !== noProgress && it.job.state === "waiting" && !hasAsks(it);
-  // The scheduler would advise new nodes where it is enough to put present ones back in service.
-  const schedulerKnowsWhy = (it: JobController): boolean =>
-    hasAsks(it) && it.job.doubt === undefined && pool.machines.outOfService.length === 0;
+  /** Returns the pool's own reason for a job's state; undefined if the scheduler's is better. */
+  const findWhy = (it: JobController): string | undefined => {
+    if (it.job.state === "running") return undefined;
+    if (!hasAsks(it) || it.job.doubt) return it.job.why;
+    // The scheduler would advise new nodes where it is enough to put present ones back in service.
+    const needsClosed = pool.machines.outOfService.length > 0 && needsClosedCapacity(it);
+    return needsClosed ? it.job.explain() : undefined;
+  };
   return {
     nameOf: ({ allocationKey }) => `member ${indexOf(allocationKey)}`,
     jobNameOf: (id) => controllers.get(id)?.spec.name,
@@ -39,10 +45,7 @@ export function poolDetails<Data, Result>(pool: Pool<Data, Result>): HostDetails
     listNodeProblems: () => pool.machines.conditions.flatMap(problemOf),
     describeJob: (id) => {
       const it = controllers.get(id);
-      return (
-        it &&
-        describe(it, it.job.state === "running" || schedulerKnowsWhy(it) ? undefined : it.job.why)
-      );
+      return it && describe(it, findWhy(it));
     },
   };
 }
