@@ -19,10 +19,13 @@ export function isStillWaiting({ startedAt, state }: ReportedJob): boolean {
   return startedAt === null && (state === "waiting" || state === "running");
 }
 
-/** The wait of a job that has started, or its wait so far if it still waits; otherwise null. */
-export function waitOf(job: ReportedJob): Millis | null {
-  const until = isStillWaiting(job) ? job.stateAt : job.startedAt;
-  return until == null ? null : until - job.submittedAt;
+/**
+ * How long a job waited for its start. Without a start, the wait of a recorded job lasts until its
+ * `stateAt`, and that of a simulated one is null.
+ */
+export function waitOf({ submittedAt, startedAt, stateAt }: ReportedJob): Millis | null {
+  const until = startedAt ?? stateAt;
+  return until === undefined ? null : until - submittedAt;
 }
 
 /** "train (96901799ac)", or only the id. Names need not be unique. */

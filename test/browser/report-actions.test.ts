@@ -297,6 +297,32 @@ test("a recording shows a wait so far, and run times beside an interrupted job",
   expect(await page.innerText(".figures")).toMatch(/1 still waiting.*longest wait 45m/s);
 });
 
+test("the run time of a recorded job leaves out its later waits, and counts its members once", async () => {
+  let state = createState({ config: aConfig("root.a") });
+  const follower = new Follower(state, "gpu", 0);
+  const call = (minutes: number, ...requests: Request[]) => {
+    const next = advance(state, { requests, events: true }, minutes * 60_000);
+    follower.hear({ requests }, next);
+    state = next.state;
+  };
+  const ask = (key) => anAsk("flaky", key, "gpu=1");
+  const fail = (allocationKey): Request => ({
+    kind: "releaseAllocation",
+    terminationType: "STOPPED_BY_RM",
+    applicationID: "flaky",
+    allocationKey,
+    succeeded: false,
+  });
+  call(0, aNode("n1", "gpu=2"), anApplication("flaky"), ask("0"), ask("1"));
+  call(1, fail("0"));
+  call(2, anAsk("flaky", "2", "gpu=3"), fail("1"));
+  call(600, aNode("n2", "gpu=3"));
+  call(605);
+  await open(writeReport(follower.record("night", null), follower.recorder, [], template));
+  await page.locator("#job-table").scrollIntoViewIfNeeded();
+  expect(await page.locator("#job-table .row", { hasText: "flaky" }).innerText()).toMatch(/\s7m\s/);
+});
+
 test("a long list of nodes is folded, and its job's name stays in view", async () => {
   const jobs = Array.from(
     { length: 400 },

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { removeMachines } from "../../src/cli/pool/local-pool.js";
 import { Scheduler } from "../../src/host/scheduler.js";
+import { byQueue } from "../../src/report/browser/charts/wait-classes.js";
 import { kindOf } from "../../src/report/page/page-data.js";
 import { sqliteStore } from "../../src/sqlite/index.js";
 import { aConfig, aNode, anApplication, anAsk, ManualClock } from "../../src/testing/index.js";
@@ -182,6 +183,48 @@ describe("the report of a pool", () => {
     expect([columns.nodeCapacity[0], columns.capacity[0]]).toEqual([2000, 2000]);
     expect([columns.sampleStranded[0], columns.queueEntitled[0]]).toEqual([650, 2000]);
     expect(head).toMatchObject({ unit: 1000, scale: { capacity: 2000 }, queues: [{ max: 2000 }] });
+  });
+
+  test.each([{ service: true }, { members: 2, gang: false }])(
+    "counts the work of a cancelled job as done: %j",
+    async (options) => {
+      const { pool, clock, machines, dir, submit } = await aPool();
+      await submit("a", { retries: 1, restart: "all", ...options });
+      await clock.runTo(clock.now() + hour);
+      await machines.end("a", "broken");
+      await clock.runTo(clock.now() + 10 * hour);
+      if (options.members) await machines.end("a");
+      await pool.job("a").cancel();
+      await clock.runTo(clock.now() + hour);
+      await pool.close();
+      const { hours, lostHours } = report(dir).summary.total;
+      expect([hours, lostHours]).toEqual(options.members ? [20, 2] : [10, 1]);
+    },
+  );
+
+  test("counts a wait that ends in a cancellation or at a deadline", async () => {
+    const { pool, clock, dir, submit } = await aPool();
+    await submit("a", { members: 2 });
+    await submit("b");
+    await submit("c", { deadline: "2h" });
+    await clock.runTo(clock.now() + 10 * hour);
+    await pool.job("b").cancel();
+    await pool.close();
+    const { summary, head, columns } = report(dir);
+    expect(summary.total.wait).toMatchObject({ mean: 4 * hour, max: 10 * hour });
+    expect(summary.total.stillWaiting).toBeUndefined();
+    expect(byQueue({ head, columns })[0].waiting).toEqual(summary.total.wait);
+  });
+
+  test("names a job without a name by its program and script", async () => {
+    const { pool, dir, submit } = await aPool();
+    await submit("a", { name: undefined, data: ["/usr/bin/python", "eval.py", "--key", "secret"] });
+    await submit("b", { name: undefined, after: ["a"] });
+    await pool.close();
+    expect(report(dir).jobs).toMatchObject([
+      { job: "python eval.py (a)" },
+      { job: "b", reason: "after python eval.py (a)" },
+    ]);
   });
 
   test("gives a name only to the latest job of an id", async () => {

@@ -19,7 +19,7 @@ export function jobsIn(path: string) {
     members: columns.jobMembers[i],
     amount: columns.jobAmount[i],
     attempts: columns.jobAttempts[i],
-    wait: columns.jobWait[i] < 0 ? columns.jobLasts[i] : columns.jobWait[i],
+    wait: columns.jobWait[i],
   }));
 }
 

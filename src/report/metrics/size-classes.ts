@@ -62,7 +62,7 @@ export function sizeClassesOf(run: Omit<RunRecord, "seed">): SizeClass[] {
   });
 }
 
-/** The wait of each job that started, or that still waits at the end of a recording. */
+/** The wait of each job that has one, as `waitOf` defines it. */
 export function waitsOf(jobs: readonly ReportedJob[]): Millis[] {
   return jobs.map(waitOf).filter((wait) => wait !== null);
 }

@@ -1,8 +1,7 @@
-import type { Millis } from "../../core/base/time.js";
 import { waitCauses } from "../../query/wait-causes.js";
 import { timeIn } from "../../sim/run/wait-split.js";
 import { delayOf } from "../metrics/preemption-cost.js";
-import type { ReportedJob } from "../reported-job.js";
+import { type ReportedJob, waitOf } from "../reported-job.js";
 import { type Columns, outcomes } from "./page-data.js";
 
 /** The page columns that describe jobs. */
@@ -45,19 +44,16 @@ export function jobColumns(
     jobOutcome: column(({ outcome, state }) => outcomes.indexOf(state ?? outcome)),
     jobReason: column(({ reason }) => (reason === null ? -1 : reasons.numberOf(reason))),
     jobSubmitted: column(({ submittedAt }) => submittedAt),
-    jobWait: column(({ submittedAt, startedAt }) => since(submittedAt, startedAt)),
+    jobWait: column((job) => waitOf(job) ?? -1),
+    jobStarted: column(({ startedAt }) => Number(startedAt !== null)),
     jobRecordedWait: column(({ recordedWaitMs = -1 }) => recordedWaitMs),
     jobWaitSplit: Float64Array.from(
       waitCauses.flatMap((cause) => records.map((record) => timeIn(record, cause))),
     ),
     jobCounted: column((job) => Number(counted.has(job))),
     jobDelay: column((job) => delayOf(job) ?? -1),
-    jobLasts: column(({ submittedAt, endedAt, stateAt }) => since(submittedAt, stateAt ?? endedAt)),
+    jobLasts: column(({ submittedAt, endedAt }) => (endedAt === null ? -1 : endedAt - submittedAt)),
     jobAttempts: column(({ attempts }) => attempts),
     jobBroken: column(({ broken }) => broken),
   };
-}
-
-function since(from: Millis, to: Millis | null): number {
-  return to === null ? -1 : to - from;
 }

@@ -127,8 +127,10 @@ export const columnNames = Object.freeze([
   // An index into `head.reasons`; -1 if there is none, as for a job that is done.
   "jobReason",
   "jobSubmitted",
-  // The time from the job's first submission until it started.
+  // The time from the job's first submission until it started, as `waitOf` defines it.
   "jobWait",
+  // 1 if the job has started, otherwise 0. A recorded job has a wait in either case.
+  "jobStarted",
   // The wait that the job had on the real cluster, if its log records that.
   "jobRecordedWait",
   // The wait by cause, at `cause * jobs + job`, where `cause` is an index into `waitCauses`.
@@ -137,7 +139,7 @@ export const columnNames = Object.freeze([
   "jobCounted",
   // The time from the job's submission to its end, minus its run time.
   "jobDelay",
-  // From submission until all members have ended, or until the job's `stateAt`.
+  // From submission until all members have ended.
   "jobLasts",
   // How often the job was submitted.
   "jobAttempts",

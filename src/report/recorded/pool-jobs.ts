@@ -3,6 +3,7 @@
 
 import type { Millis } from "../../core/base/time.js";
 import { shorten } from "../../host/render-error.js";
+import { publicNameOf } from "../../pool/job/public-name.js";
 import { taskGroupsOf } from "../../pool/job/task-groups.js";
 import { decodeJobs, type StoredJob } from "../../pool/store/stored-values.js";
 import { renderSome } from "../../query/render-amount.js";
@@ -38,17 +39,18 @@ function declare(
   jobs: ReadonlyMap<string, StoredJob>,
   beginsAt: Millis,
 ): DeclaredJob {
-  const { id, name, user, gang } = spec;
+  const { id, user, gang } = spec;
   const { queue = spec.queue, startedAt, endedAt, ending, isBlocked, members = [] } = progress;
   const awaited = (isBlocked ? (spec.after ?? []) : [])
     .flatMap((other) => jobs.get(other) ?? [])
     .filter((other) => other.progress.endedAt === null)
-    .map((other) => renderJobName(other.spec));
+    .map(({ spec }) => renderJobName({ id: spec.id, name: publicNameOf(spec) }));
   // The scheduler sees a member that the pool has stopped as one that has failed.
   const end: StayEnd = ending?.state === "succeeded" ? "ended" : "dropped";
   const stopped = members.filter((each) => end === "ended" || each.stoppedBy === "cancelled");
   return {
-    ...{ id, name, user, gang, queue },
+    ...{ id, user, gang, queue },
+    name: publicNameOf(spec),
     groups: taskGroupsOf(spec).map(({ name, members, each }) => ({ name, members, size: each })),
     submitAt: spec.submittedAt - beginsAt,
     startedAt: startedAt === undefined ? undefined : startedAt - beginsAt,

@@ -72,6 +72,7 @@ test("jobs are classified by size, without the rejected ones", () => {
     ...data.columns,
     jobAmount: Float64Array.of(1, 1, 1, 1, 9),
     jobWait: Float64Array.of(10, 30, -1, -1, 5),
+    jobStarted: Float64Array.of(1, 1, 0, 0, 1),
     jobOutcome: Float64Array.of(0, 0, 2, 1, 0),
   };
   const [single, wide] = bySize({ ...data, columns });

@@ -3,7 +3,7 @@ import { typicalNodeSize } from "../../../sim/workload.js";
 import { sizeOf, sizesOn } from "../../metrics/size-classes.js";
 import type { PageData } from "../../page/page-data.js";
 import { outcomes } from "../../page/page-data.js";
-import { percentile } from "../../waiting.js";
+import { percentile, type Waiting, waitingOf } from "../../waiting.js";
 import { rankQueues } from "../colours.js";
 import { renderQueue } from "../format.js";
 
@@ -16,8 +16,8 @@ export interface WaitClass {
   readonly jobs: number;
   /** The waits of the jobs that started, ascending. */
   readonly waits: Float64Array;
-  /** The waits so far of a recording's jobs that still wait. */
-  readonly waitsSoFar: readonly number[];
+  /** The figures of all waits, including those of a recording's jobs that have not started. */
+  readonly waiting: Waiting | null;
 }
 
 /** Groups jobs into the size classes of `ganger compare`. */
@@ -74,24 +74,22 @@ function classify(
 ): WaitClass[] {
   const jobs = names.map(() => 0);
   const waits = names.map((): number[] => []);
-  const waitsSoFar = names.map((): number[] => []);
-  const active = [outcomes.indexOf("waiting"), outcomes.indexOf("running")];
+  const allWaits = names.map((): number[] => []);
   const rejected = outcomes.indexOf("rejected");
   for (let job = 0; job < columns.jobWait.length; job++) {
     const own = classOf(job);
     if (own < 0 || columns.jobOutcome[job] === rejected || !columns.jobCounted[job]) continue;
     jobs[own] = (jobs[own] ?? 0) + 1;
     const wait = times[job] ?? -1;
-    if (wait >= 0) waits[own]?.push(wait);
-    else if (active.includes(columns.jobOutcome[job] ?? 0))
-      waitsSoFar[own]?.push(columns.jobLasts[job] ?? 0);
+    if (wait >= 0) allWaits[own]?.push(wait);
+    if (columns.jobStarted[job]) waits[own]?.push(wait);
   }
   return names
     .map((name, i) => ({
       name,
       jobs: jobs[i] ?? 0,
       waits: Float64Array.from(waits[i] ?? []).sort(),
-      waitsSoFar: waitsSoFar[i] ?? [],
+      waiting: waitingOf(allWaits[i] ?? []),
     }))
     .filter((each) => each.jobs > 0);
 }

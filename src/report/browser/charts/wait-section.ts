@@ -11,7 +11,7 @@
 import uPlot from "uplot";
 import type { PageData } from "../../page/page-data.js";
 import { second } from "../../short-duration.js";
-import { percentile, waitingOf } from "../../waiting.js";
+import { percentile } from "../../waiting.js";
 import { hueName } from "../colours.js";
 import { choice, make, makeSvg } from "../dom.js";
 import { renderCount, renderShare, renderTime } from "../format.js";
@@ -132,8 +132,7 @@ function optionsOf(
 /** Builds the table of all classes. Its swatches make it the chart's legend too. */
 function tableOf(classes: readonly WaitClass[]): HTMLElement {
   const titles = ["", "mean", "median", "p95", "longest", "jobs", "started"];
-  const rows = classes.map(({ name, hue, jobs, waits, waitsSoFar }, i) => {
-    const waiting = waitingOf([...waits, ...waitsSoFar]);
+  const rows = classes.map(({ name, hue, jobs, waits, waiting }, i) => {
     const line = make("i", { class: "swatch sample", "aria-hidden": "true" });
     if (i < dashes.length) line.append(swatchOf(i, hue ?? i));
     return [

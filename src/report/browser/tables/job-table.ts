@@ -57,16 +57,18 @@ function columnsOf({ head, columns }: PageData, bars: NodeBars): Column[] {
   const outcome = !isAllDone && label("outcome", outcomeText);
   const why = (job: number) => describeWait(columns, job);
   const instant = (at: number): string => renderInstant(head.beginsAt, at);
-  const untilStart = columns.jobWait.map((wait) => (wait < 0 ? Infinity : wait));
-  const starts = untilStart.map((wait, job) => of(columns.jobSubmitted)(job) + wait);
-  // A recorded job that has not started has waited for as long as it has lasted.
-  const waits = untilStart.map((wait, job) =>
-    wait === Infinity && of(columns.jobLasts)(job) >= 0 ? of(columns.jobLasts)(job) : wait,
+  const waits = columns.jobWait.map((wait) => (wait < 0 ? Infinity : wait));
+  const starts = waits.map((wait, job) =>
+    columns.jobStarted[job] ? of(columns.jobSubmitted)(job) + wait : Infinity,
   );
   const isRecorded = head.summary.seed === null;
-  const runTimes = columns.jobWait.map((wait, job) =>
-    wait < 0 ? -1 : of(columns.jobLasts)(job) - wait,
-  );
+  const runTimes = starts.map((startedAt, job) => {
+    if (startedAt === Infinity) return -1;
+    // A simulation shows this column only if no job was interrupted.
+    return isRecorded
+      ? runTimeOf(bars, job, startedAt)
+      : of(columns.jobLasts)(job) - of(waits)(job);
+  });
   const nodes = (job: number): string[] => {
     const members = barsOfJob(bars, job).filter((bar) => (bars.kind[bar] ?? 0) % 2 === 0);
     return [...new Set(members.map((bar) => head.nodes[nodeOf(bars, bar)] ?? ""))];
@@ -98,6 +100,21 @@ function columnsOf({ head, columns }: PageData, bars: NodeBars): Column[] {
   ].flatMap((column) => column || []);
 }
 
+/** The time during which at least one member of a job ran. */
+function runTimeOf(bars: NodeBars, job: number, startedAt: number): number {
+  const spans = barsOfJob(bars, job).map((bar) => ({
+    // Bars begin with the recording, but a job that ran then may have started before it.
+    from: bars.worksFrom[bar] || Math.min(0, startedAt),
+    to: bars.to[bar] ?? 0,
+  }));
+  let [sum, reach] = [0, -Infinity];
+  for (const { from, to } of spans.sort((a, b) => a.from - b.from)) {
+    sum += Math.max(0, to - Math.max(from, reach));
+    reach = Math.max(reach, to);
+  }
+  return sum;
+}
+
 function label(title: string, text: (job: number) => string): Column {
   return { title, text, key: text };
 }
@@ -126,7 +143,7 @@ function jobFilter({ head, columns }: PageData, bars: NodeBars): TablePlan["filt
       users[columns.jobUser[job] ?? 0] ||
       ends[columns.jobOutcome[job] ?? 0] ||
       reasons[columns.jobReason[job] ?? -1] ||
-      ((columns.jobWait[job] ?? 0) < 0 && begins("not started")) ||
+      (!columns.jobStarted[job] && begins("not started")) ||
       (namesNode && barsOfJob(bars, job).some((bar) => nodes[nodeOf(bars, bar)]));
   };
 }
