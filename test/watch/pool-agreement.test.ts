@@ -90,10 +90,14 @@ class Drive {
 
 async function checkPage({ handler, clock }: Drive, jobs): Promise<void> {
   const page = await statusOf(handler, "limit=1000");
+  const waitedOf = ({ submittedAt, startedAt }) =>
+    startedAt === undefined
+      ? renderDuration(clock.now() - submittedAt)
+      : `${renderDuration(startedAt - submittedAt)} until its first start`;
   for (const state of ["running", "waiting", "failed"]) {
     const own = jobs.filter((job) => job.state === state);
     const expected = [...Map.groupBy(own, ({ id }) => findArrayID(id) ?? id)].map(([id, runs]) => {
-      const [{ name, resources, submittedAt, id: first }] = runs;
+      const [{ name, resources, id: first }] = runs;
       const members = runs.flatMap((run) => run.members);
       const used = members.filter((it) => it.state === "running").length;
       const size = resources.gpu * runs.length;
@@ -105,7 +109,8 @@ async function checkPage({ handler, clock }: Drive, jobs): Promise<void> {
         }),
         ...(state === "waiting" && {
           Resources: `${resources.gpu} gpu${runs.length > 1 ? " each" : ""}`,
-          Waited: renderDuration(clock.now() - submittedAt),
+          // The row of an array describes the run that the scheduler would try first.
+          Waited: expect.toBeOneOf(runs.map(waitedOf)),
         }),
       };
     });

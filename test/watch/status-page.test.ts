@@ -55,6 +55,7 @@ describe("the status page of a pool", () => {
     ["job=c3", "c3"],
     ["job=user2", "b2 c3"],
     ["job=box1", "a1"],
+    ["job=BOX1", "a1"],
     ["job=box10", ""],
     ["job=jobs", "a1 b2 c3"],
     ["queue=jobs", "a1 b2 c3"],
@@ -66,9 +67,50 @@ describe("the status page of a pool", () => {
     expect(found.join(" ")).toBe(ids);
   });
 
-  test.each(["job=box1", "job=notebook"])("with the filter %s shows one node", async (query) => {
-    expect((await (await aPool()).page(query)).nodes).toEqual(["box1 open gpu 1 / 2"]);
+  test.each(["job=box1", "job=BOX1", "job=notebook"])(
+    "with the filter %s shows one node",
+    async (query) => {
+      expect((await (await aPool()).page(query)).nodes).toEqual(["box1 open gpu 1 / 2"]);
+    },
+  );
+
+  test.each([
+    ["queue=dev", ["dev"]],
+    ["queue=Lab.dev", ["lab.dev"]],
+    ["queue=root", ["dev", "lab.dev"]],
+    ["job=lab.dev", ["lab.dev"]],
+    ["job=dev", ["dev", "lab.dev"]],
+  ])("with the filter %s lists the jobs of %j", async (query, expected) => {
+    const queues = queuesOf({ name: "dev" }, { name: "lab", queues: [{ name: "dev" }] });
+    const { pool } = await open({ machines, queues });
+    for (const queue of ["root.dev", "root.lab.dev"])
+      await pool.submit({ queue, each: { gpu: 1 } });
+    const { rows } = await statusOf(statusHandler(pool.scheduler, poolDetails(pool)), query);
+    expect(rows("running").map(({ Queue }) => Queue)).toEqual(expected);
   });
+
+  test("has withheld GPUs in the bar of the whole cluster", async () => {
+    const { pool, page } = await aPool();
+    pool.setOccupied("box10", [{ resource: "gpu", index: 1, cause: "occupied", why: "pid 7" }]);
+    await pool.drainMachine("box1");
+    const [total] = /class="tile total".*?<section/s.exec((await page()).markup);
+    expect(total).toMatch(/"other" style="width: 50.0%.*"used" style="width: 25.0%/s);
+  });
+
+  test.each(["nodes", "queues", "applications/active", "usage/users", "waiting"])(
+    "has parts of a GPU as they were submitted in the record %s",
+    async (path) => {
+      const { pool } = await open({ machines });
+      for (const vcore of [0, 1]) await pool.submit({ each: { gpu: 0.1, vcore } });
+      const url = `/ws/v1/partition/default/${path}`;
+      const request = { method: "GET", url, headers: { host: "localhost" } };
+      const body = await new Promise((end) =>
+        statusHandler(pool.scheduler)(request, { writeHead() {}, end }),
+      );
+      expect(body).toContain('"gpu":0.1');
+      expect(body).not.toMatch(/\.\d{5}/);
+    },
+  );
 
   test("says why a machine or a GPU is withheld, and lists that machine first", async () => {
     const { pool, page } = await aPool();
@@ -110,6 +152,46 @@ describe("the status page of a pool", () => {
       expect.stringMatching(/error 0$/),
       expect.stringMatching(/error 1$/),
     ]);
+  });
+
+  test("keeps the index of a run in a reason", async () => {
+    const { submit, executor, page } = await aPool();
+    const after = ["0123456789_0", "0123456789_1"];
+    for (const id of after) await submit(id, "sweep", { priority: 1 });
+    await submit("d4", "post", { after });
+    const [{ Reason }] = (await page("job=post")).rows("waiting");
+    expect(Reason).toBe('waiting for "sweep[0]", "sweep[1]" to succeed');
+    await executor.end(after[1], "broken");
+    const [failed] = (await page("job=post")).rows("failed");
+    expect(failed.Error).toBe('it waited for job "sweep[1]", which failed');
+  });
+
+  test.each([
+    [["/opt/env/bin/python", "src/eval.py", "--key", "secret"], "python eval.py"],
+    [["./run.sh", "secret"], "run.sh"],
+    [["python", "--key=secret.py"], "python"],
+    [["curl", "https://host/secret.sh"], "curl"],
+    [["sh", "-c", "secret.sh"], "sh"],
+    [["sh", "login secret; ./a.sh"], "sh"],
+    [["login --key a/secret"], ""],
+    [["KEY=secret", "a.py"], ""],
+    [{ key: "secret" }, ""],
+    [[1, 2], ""],
+  ])("shows the unnamed job %j as %j", async (data, name) => {
+    const { submit, page } = await aPool();
+    await submit("d4", undefined, { data, priority: 1 });
+    const { rows, markup } = await page(`job=${name || "d4"}`);
+    expect(rows("running").map(({ Job }) => Job)).toEqual([`${name} d4`.trim()]);
+    expect(markup).not.toContain("secret");
+  });
+
+  test("ends the wait of a job at its first start, as `pool jobs` does", async () => {
+    const { clock, submit, executor, page } = await aPool();
+    await submit("d4", "flaky", { retries: 2, retryDelay: "5h", priority: 1 });
+    for (const _ of [1, 2]) await executor.end("d4", "out of memory");
+    await clock.runTo(clock.now() + 60 * minute);
+    const [{ Waited }] = (await page("job=flaky")).rows("waiting");
+    expect(Waited).toBe("0ms until its first start");
   });
 
   test("keeps names and errors as short text, and lists the latest failure first", async () => {

@@ -1,10 +1,11 @@
 import type { Partition } from "../../core/model/partition/partition.js";
+import { isBelow } from "../../core/model/queue/tree.js";
 import type { HostDetails, ListedJob } from "./host-details.js";
 
 /** What the parameters `queue` and `job` select, in any letter case. */
 export class Filter {
-  /** A queue, with its descendants. */
-  readonly queue: string;
+  /** The full path of a queue, which selects its descendants too; or empty. */
+  private readonly queue: string;
   /** Part of a job's name, id or user, or of a node's name; or a queue. */
   readonly text: string;
   /** What is searched for. The whole name of a node is between tabs, so `gpu1` misses `gpu10`. */
@@ -17,10 +18,13 @@ export class Filter {
     partition: Partition,
     private readonly host: HostDetails,
   ) {
-    const text = query.get("job")?.trim() ?? "";
-    this.queue = query.get("queue")?.trim().toLowerCase() ?? "";
-    this.text = text.toLowerCase();
-    this.pattern = partition.nodes.has(text) ? `\t${this.text}\t` : this.text;
+    const read = (name: string): string => query.get(name)?.trim().toLowerCase() ?? "";
+    const [queue, text] = [read("queue"), read("job")];
+    this.queue = queue === "" || isBelow(queue, "root") ? queue : `root.${queue}`;
+    this.text = text;
+    const isNode =
+      text !== "" && [...partition.nodes.keys()].some((id) => id.toLowerCase() === text);
+    this.pattern = isNode ? `\t${text}\t` : text;
   }
 
   get isEmpty(): boolean {
@@ -28,7 +32,7 @@ export class Filter {
   }
 
   hasQueue(path: string): boolean {
-    return this.queue === "" || isWithin(path, this.queue);
+    return this.queue === "" || isBelow(path.toLowerCase(), this.queue);
   }
 
   hasNode(id: string): boolean {

@@ -58,6 +58,8 @@ export interface JobDetails {
   /** The size of all its members together. */
   readonly resources: Resources;
   readonly runTimeLimitMs: Millis | undefined;
+  /** When its first member was placed; undefined if none has been. */
+  readonly startedAt: Millis | undefined;
   readonly endedAt: Millis | null;
   /** Why it has failed, or why it waits if the scheduler cannot tell. */
   readonly why: string | undefined;

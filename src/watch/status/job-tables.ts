@@ -31,6 +31,7 @@ export interface View {
 }
 
 const [maxNameLength, maxReasonLength, maxNodes] = [120, 600, 4];
+const untilFirstStart = html` <span class="soft">until its first start</span>`;
 
 /**
  * Returns a page of rows, in which the runs of each array are joined, unless the filter names runs,
@@ -102,7 +103,11 @@ export function renderWaiting(
   const { now, describeJob } = view.source;
   const cells = rows.map((row) => {
     const job = explained.get(row[0].applicationID) ?? row[0];
-    const { submittedAt, resources = job.pendingResource } = {
+    const {
+      submittedAt,
+      startedAt,
+      resources = job.pendingResource,
+    } = {
       ...job,
       ...describeJob?.(job.applicationID),
     };
@@ -110,7 +115,8 @@ export function renderWaiting(
       html`<span class="soft">${order.indexOf(row[0]) + 1}.</span> ${renderJob(row, view)}`,
       ...renderOwner(job, view),
       resources && html`${renderSize(resources)}${row.length > 1 && " each"}`,
-      submittedAt !== undefined && since(submittedAt, now),
+      submittedAt !== undefined &&
+        html`${since(submittedAt, startedAt ?? now)}${startedAt !== undefined && untilFirstStart}`,
       renderReason(job, view),
       renderStart(job, now),
     ];
@@ -224,13 +230,15 @@ function renderReason({ explanation = "" }: WaitingJob, view: View): Html {
   return html`${withNames(reason, view)} <span class="soft">${withNames(rest.join(" "), view)}</span>`;
 }
 
-/** Replaces each quoted id of a job with its name, and links that to the job. */
+/** Replaces each quoted id of a job with a link to it: its name, or `name[3]` for an array's run. */
 function withNames(text: string, { source, linkTo }: View): Content {
   // The parts at odd indexes were in quotes.
   return text.split(/(?<=")([^"\s]+)(?=")/).map((part, i) => {
     const name = i % 2 === 1 ? source.jobNameOf?.(part) : undefined;
     if (name === undefined) return part;
-    return html`<a href="${linkTo("job", part)}">${shorten(name, maxNameLength)}</a>`;
+    const array = source.arrayOf?.(part);
+    const index = array && `[${part.slice(array.length + 1)}]`;
+    return html`<a href="${linkTo("job", part)}">${shorten(name, maxNameLength)}${index}</a>`;
   });
 }
 

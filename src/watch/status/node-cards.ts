@@ -1,5 +1,6 @@
 import { compare } from "../../core/base/order.js";
 import type { Partition } from "../../core/model/partition/partition.js";
+import { sumOf } from "../../core/model/resources/amounts.js";
 import { amountOf, type Resources, typesOf } from "../../core/model/resources/resources.js";
 import { shorten } from "../../host/render-error.js";
 import { renderAmount, renderTime } from "../../query/render-amount.js";
@@ -66,8 +67,9 @@ ${renderUse(total, allocated, occupied)}
 }
 
 /** Renders the use of the whole partition. */
-export function renderTotalUse({ total, queues }: Partition): Html {
-  return renderUse(total, queues.get("root")?.allocated ?? {}, {});
+export function renderTotalUse({ total, queues, nodes }: Partition): Html {
+  const occupied = sumOf(Array.from(nodes.rows(), (node) => node.occupied));
+  return renderUse(total, queues.get("root")?.allocated ?? {}, occupied);
 }
 
 function renderUse(total: Resources, allocated: Resources, occupied: Resources): Html {

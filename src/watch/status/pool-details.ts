@@ -3,6 +3,8 @@ import { needsClosedCapacity } from "../../pool/job/job-asks.js";
 import type { JobController } from "../../pool/job/job-controller.js";
 import { noProgress } from "../../pool/job/job-progress.js";
 import { indexOf } from "../../pool/job/job-requests.js";
+import type { JobSpec } from "../../pool/job/job-spec.js";
+import { publicNameOf } from "../../pool/job/public-name.js";
 import { combineAmounts, taskGroupsOf } from "../../pool/job/task-groups.js";
 import type { MachineCondition } from "../../pool/machines/machine-registry.js";
 import type { Pool } from "../../pool/pool.js";
@@ -16,6 +18,8 @@ import type { HostDetails, JobDetails, ListedJob, NodeProblem } from "./host-det
  */
 export function poolDetails<Data, Result>(pool: Pool<Data, Result>): HostDetails {
   const { controllers, waitingOrFailed } = pool.registry;
+  // The filter asks for the name of every job, so each command is parsed only once.
+  const commands = new WeakMap<JobSpec, string | undefined>();
   const hasAsks = ({ application }: JobController): boolean => Boolean(application?.asks.size);
   // A job without any progress has not left the scheduler since its submission.
   const isHeldBack = (it: JobController): boolean =>
@@ -30,7 +34,10 @@ export function poolDetails<Data, Result>(pool: Pool<Data, Result>): HostDetails
   };
   return {
     nameOf: ({ allocationKey }) => `member ${indexOf(allocationKey)}`,
-    jobNameOf: (id) => controllers.get(id)?.spec.name,
+    jobNameOf: (id) => {
+      const spec = controllers.get(id)?.spec;
+      return spec && (spec.name ?? commands.getOrInsertComputed(spec, publicNameOf));
+    },
     arrayOf: findArrayID,
     listUnsubmitted: () =>
       [...waitingOrFailed]
@@ -59,6 +66,7 @@ function describe({ spec, progress }: JobController, why: string | undefined): J
     submittedAt: spec.submittedAt,
     resources: combineAmounts(taskGroupsOf(spec), (sum, amount, count) => sum + amount * count),
     runTimeLimitMs: spec.runTimeLimitMs ?? spec.maxRunTimeMs,
+    startedAt: progress.startedAt,
     endedAt: progress.endedAt,
     why,
   };

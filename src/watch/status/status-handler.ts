@@ -10,6 +10,7 @@
 // without a pause. From then on, an answer that takes 50 ms is followed by a pause of 450 ms.
 
 import type { HostCallbacks } from "../../core/contract/host.js";
+import { isSumOfParts, roundParts } from "../../core/model/resources/resources.js";
 import { systemClock } from "../../host/clock.js";
 import { forecasterOf } from "../../host/forecaster.js";
 import type { Scheduler } from "../../host/scheduler.js";
@@ -166,17 +167,24 @@ function answerSafely(source: StatusSource, url: string): Answer {
     const segments = path.replace(/\/$/, "").split("/").slice(3).map(decodeURIComponent);
     const answer = answerRest(source, segments, query);
     const type = "application/json";
-    if ("record" in answer) return { status: 200, type, body: JSON.stringify(answer.record) };
+    if ("record" in answer) return { status: 200, type, body: renderJson(answer.record) };
     // The body of a list is a plain array, so headers give the total and the link to the next page.
     const { items, offset, limit, total } = answer.page;
     const next = offset + limit < total && linkTo(query, "offset", offset + limit);
     const headers = { "X-Total-Count": `${total}`, ...(next && { Link: `<${next}>; rel="next"` }) };
-    return { status: 200, type, body: JSON.stringify(items), headers };
+    return { status: 200, type, body: renderJson(items), headers };
   } catch (fault) {
     if (fault instanceof RequestError) return failure(fault.status, fault.message);
     // `decodeURIComponent` throws a URIError for a malformed escape, which is the client's mistake.
     return failure(fault instanceof URIError ? 400 : 500, `${fault}`);
   }
+}
+
+/** Serializes records, with the parts of devices as their users have written them. */
+function renderJson(records: unknown): string {
+  return JSON.stringify(records, (_, value: unknown) =>
+    typeof value === "number" && isSumOfParts(value) ? roundParts(value) : value,
+  );
 }
 
 function answerPage(source: StatusSource, query: URLSearchParams): Answer {
