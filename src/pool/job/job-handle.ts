@@ -13,11 +13,11 @@ import type { Millis } from "../../core/base/time.js";
 import type { StartForecast } from "../../query/forecast/start-forecast.js";
 import { encodeAmounts } from "../amounts.js";
 import type { JobProgress } from "./job-progress.js";
-import type { JobSpec } from "./job-spec.js";
+import { type JobSpec, limitOf } from "./job-spec.js";
 import { dataOf } from "./member.js";
 import type { MemberRecords, MemberStatus } from "./member-records.js";
 import type { StatusLink, StatusStream } from "./status-stream.js";
-import { combineAmounts, taskGroupsOf } from "./task-groups.js";
+import { totalOf } from "./task-groups.js";
 
 /** The state of a job. The last three are final. */
 export type JobState = "waiting" | "running" | "succeeded" | "failed" | "cancelled";
@@ -205,7 +205,6 @@ export class Job<Data = unknown, Result = unknown> implements AsyncIterable<JobC
     const { spec } = this.#methods;
     const { startedAt, priority = spec.priority } = this.#methods.progress();
     const { at } = this.statuses.latest.change;
-    const total = combineAmounts(taskGroupsOf(spec), (sum, amount, count) => sum + amount * count);
     return {
       id,
       ...this.identity,
@@ -213,8 +212,8 @@ export class Job<Data = unknown, Result = unknown> implements AsyncIterable<JobC
       why,
       at,
       priority,
-      resources: encodeAmounts(total),
-      ...optional("runTimeLimitMs", spec.runTimeLimitMs ?? spec.maxRunTimeMs),
+      resources: encodeAmounts(totalOf(spec)),
+      ...optional("runTimeLimitMs", limitOf(spec)),
       ...optional("service", spec.service),
       submittedAt: spec.submittedAt,
       ...optional("forecast", this.#methods.forecast()),

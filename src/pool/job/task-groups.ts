@@ -57,6 +57,11 @@ export function taskGroupsOf({ taskGroups, members, each }: JobSize): readonly T
   return taskGroups ?? [{ name: "members", firstRank: 0, members, each }];
 }
 
+/** The resources of all members of a job together. */
+export function totalOf(job: JobSize): Resources {
+  return combineAmounts(taskGroupsOf(job), (sum, amount, members) => sum + amount * members);
+}
+
 /** The task group of the member with this rank. */
 export function taskGroupOf(job: JobSize, rank: number): TaskGroupSpec {
   const group = taskGroupsOf(job).find(({ firstRank, members }) => rank < firstRank + members);

@@ -3,13 +3,13 @@ import { needsClosedCapacity } from "../../pool/job/job-asks.js";
 import type { JobController } from "../../pool/job/job-controller.js";
 import { noProgress } from "../../pool/job/job-progress.js";
 import { indexOf } from "../../pool/job/job-requests.js";
-import type { JobSpec } from "../../pool/job/job-spec.js";
+import { type JobSpec, limitOf } from "../../pool/job/job-spec.js";
 import { publicNameOf } from "../../pool/job/public-name.js";
-import { combineAmounts, taskGroupsOf } from "../../pool/job/task-groups.js";
+import { totalOf } from "../../pool/job/task-groups.js";
 import type { MachineCondition } from "../../pool/machines/machine-registry.js";
 import type { Pool } from "../../pool/pool.js";
 import { findArrayID } from "../../pool/registry/job-sets.js";
-import type { HostDetails, JobDetails, ListedJob, NodeProblem } from "./host-details.js";
+import type { HostDetails, ListedJob, NodeProblem } from "./host-details.js";
 
 /**
  * Returns the options with which `statusHandler(pool.scheduler, poolDetails(pool))` shows a pool's
@@ -52,24 +52,22 @@ export function poolDetails<Data, Result>(pool: Pool<Data, Result>): HostDetails
     listNodeProblems: () => pool.machines.conditions.flatMap(problemOf),
     describeJob: (id) => {
       const it = controllers.get(id);
-      return it && describe(it, findWhy(it));
+      if (it === undefined) return undefined;
+      const { spec, progress } = it;
+      return {
+        submittedAt: spec.submittedAt,
+        resources: totalOf(spec),
+        runTimeLimitMs: limitOf(spec),
+        startedAt: progress.startedAt,
+        endedAt: progress.endedAt,
+        why: findWhy(it),
+      };
     },
   };
 }
 
 function listed({ job: { id, identity } }: JobController): ListedJob {
   return { applicationID: id, queueName: identity.queue, user: identity.user };
-}
-
-function describe({ spec, progress }: JobController, why: string | undefined): JobDetails {
-  return {
-    submittedAt: spec.submittedAt,
-    resources: combineAmounts(taskGroupsOf(spec), (sum, amount, count) => sum + amount * count),
-    runTimeLimitMs: spec.runTimeLimitMs ?? spec.maxRunTimeMs,
-    startedAt: progress.startedAt,
-    endedAt: progress.endedAt,
-    why,
-  };
 }
 
 function problemOf({ name, state, withheld, suspicion }: MachineCondition): NodeProblem[] {
