@@ -17,6 +17,7 @@ import type { ListedJob, WaitingJob } from "./host-details.js";
 import { type Content, type Html, html } from "./html.js";
 import type { Page } from "./paging.js";
 import type { StatusSource } from "./status-source.js";
+import type { QueuedJob } from "./waiting-jobs.js";
 
 /** One job, or the runs of an array that are in one state. The first stands for all. */
 export type Row<Job> = readonly [Job, ...Job[]];
@@ -91,12 +92,12 @@ ${renderStart(pending, source.now)}`,
 }
 
 /**
- * @param order  all waiting jobs, whatever the filter, in which each row has its position
+ * Renders waiting jobs, each with its position among all of them, whatever the filter.
+ *
  * @param explained  the first job of each row with its explanation, by id
  */
 export function renderWaiting(
-  rows: readonly Row<WaitingJob>[],
-  order: readonly WaitingJob[],
+  rows: readonly Row<QueuedJob>[],
   explained: ReadonlyMap<string, WaitingJob>,
   view: View,
 ): Html {
@@ -112,7 +113,7 @@ export function renderWaiting(
       ...describeJob?.(job.applicationID),
     };
     return [
-      html`<span class="soft">${order.indexOf(row[0]) + 1}.</span> ${renderJob(row, view)}`,
+      html`<span class="soft">${row[0].position}.</span> ${renderJob(row, view)}`,
       ...renderOwner(job, view),
       resources && html`${renderSize(resources)}${row.length > 1 && " each"}`,
       submittedAt !== undefined &&
