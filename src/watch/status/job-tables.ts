@@ -16,6 +16,7 @@ import type { Filter } from "./filter.js";
 import type { ListedJob, WaitingJob } from "./host-details.js";
 import { type Content, type Html, html } from "./html.js";
 import type { Page } from "./paging.js";
+import { gpusFirst } from "./resource-use.js";
 import type { StatusSource } from "./status-source.js";
 import type { QueuedJob } from "./waiting-jobs.js";
 
@@ -187,7 +188,7 @@ function renderOwner({ user = "", queueName }: ListedJob, { linkTo }: View): Con
   return [shorten(user, maxNameLength), queueName !== "" && queue];
 }
 
-/** Lists the first nodes of some members, with the indexes of their devices: "gpu1[0-7], gpu2[0]". */
+/** Lists the first nodes of some members, with the indexes of their devices: "gpu1[0,1], gpu2[0]". */
 function renderNodes(members: readonly Allocation[], { filter, linkTo }: View): Html {
   const byNode = Map.groupBy(members, ({ nodeID }) => nodeID);
   const ids = [...byNode.keys()].sort(
@@ -195,30 +196,20 @@ function renderNodes(members: readonly Allocation[], { filter, linkTo }: View): 
   );
   const links = ids.slice(0, maxNodes).map((id, i) => {
     const devices = byNode.get(id)?.flatMap(({ devices = {} }) => Object.values(devices).flat());
-    const indexes = renderIndexes([...new Set(devices)].sort((a, b) => a - b));
+    const indexes = [...new Set(devices)].sort((a, b) => a - b).join();
     return html`${i > 0 && ", "}<a href="${linkTo("job", id)}">${id}</a>${indexes && `[${indexes}]`}`;
   });
   return html`${links}${ids.length > maxNodes && ` and ${ids.length - maxNodes} more`}`;
 }
 
-function renderIndexes(indexes: readonly number[]): string {
-  const [first = 0, last = 0] = [indexes[0], indexes.at(-1)];
-  return last > first && last - first === indexes.length - 1 ? `${first}-${last}` : indexes.join();
-}
-
 function renderStart({ forecast }: WaitingJob, now: Millis): Content {
-  if (forecast === undefined) return undefined;
-  const text = renderForecast(forecast, now);
-  // Most jobs of a long queue have this reason, which would fill the page.
-  const isFarBack = forecast.likelyAt === null && forecast.reason === "not-reached";
-  return isFarBack ? html`<span class="soft" title="${text}">No start forecast yet.</span>` : text;
+  return forecast && renderForecast(forecast, now);
 }
 
-/** Renders GPUs first, because they are what users look for. */
 function renderSize(resources: Resources): string {
-  const isGpu = (type: string): number => Number(type.includes("gpu"));
-  const types = Object.keys(resources).sort((a, b) => isGpu(b) - isGpu(a) || compare(b, a));
-  return types.map((type) => renderResources(resources, [type])).join(", ");
+  return gpusFirst(resources)
+    .map((type) => renderResources(resources, [type]))
+    .join(", ");
 }
 
 /** The subject with which an explanation begins, and which its row has named already. */

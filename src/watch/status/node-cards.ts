@@ -1,12 +1,12 @@
-import { compare } from "../../core/base/order.js";
 import type { Partition } from "../../core/model/partition/partition.js";
 import { sumOf } from "../../core/model/resources/amounts.js";
-import { amountOf, type Resources, typesOf } from "../../core/model/resources/resources.js";
+import { amountOf, type Resources } from "../../core/model/resources/resources.js";
 import { shorten } from "../../host/render-error.js";
 import { renderAmount, renderTime } from "../../query/render-amount.js";
 import type { NodeProblem } from "./host-details.js";
 import { type Html, html } from "./html.js";
 import type { View } from "./job-tables.js";
+import { gpusFirst, renderBar } from "./resource-use.js";
 import type { RunningJob } from "./running-jobs.js";
 
 const maxReasonsLength = 600;
@@ -36,7 +36,7 @@ export function listNodeIDs(
   const sound = [...partition.nodes.keys()].filter((id) => !problems.has(id));
   const all = [...[...problems.keys()].sort(), ...sound.sort()];
   if (filter.isEmpty) return all;
-  const named = all.filter((id) => filter.hasNode(id) || problems.get(id)?.state === filter.text);
+  const named = all.filter((id) => filter.hasNode(id));
   if (filter.text !== "" && named.length > 0) return named;
   const used = new Set(running.flatMap(({ nodeIDs }) => nodeIDs));
   return all.filter((id) => used.has(id));
@@ -75,21 +75,12 @@ export function renderTotalUse({ total, queues, nodes }: Partition): Html {
 function renderUse(total: Resources, allocated: Resources, occupied: Resources): Html {
   // Every Kubernetes node has these, and they rarely decide where a pod fits.
   const isMinor = (type: string): boolean => /^(pods$|ephemeral-storage$|hugepages-)|@/.test(type);
-  const rank = (type: string): number => ["vcore", "memory"].indexOf(type);
-  const types = typesOf(total).filter((type) => amountOf(total, type) > 0 && !isMinor(type));
-  const rows = types
-    .sort((a, b) => rank(a) - rank(b) || compare(a, b))
-    .map((type) => {
-      const [all, own, other] = [
-        amountOf(total, type),
-        amountOf(allocated, type),
-        amountOf(occupied, type),
-      ];
-      const part = (name: string, amount: number): Html =>
-        html`<i class="${name}" style="width: ${Math.min(100, (100 * amount) / all).toFixed(1)}%"></i>`;
-      return html`<span>${type.replace(/^.*\//, "")}</span>
-<span class="bar">${other > 0 && part("other", own + other)}${part("used", own)}</span>
-<span class="amount">${renderAmount(type, own)} / ${renderAmount(type, all, "down")}</span>`;
-    });
+  const types = gpusFirst(total).filter((type) => amountOf(total, type) > 0 && !isMinor(type));
+  const rows = types.map((type) => {
+    const [all, used] = [amountOf(total, type), amountOf(allocated, type)];
+    return html`<span>${type.replace(/^.*\//, "")}</span>
+${renderBar(used, all, { other: used + amountOf(occupied, type), used })}
+<span class="amount">${renderAmount(type, used)} / ${renderAmount(type, all, "down")}</span>`;
+  });
   return html`<div class="use">${rows}</div>`;
 }

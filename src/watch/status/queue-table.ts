@@ -4,10 +4,11 @@ import type { Queue } from "../../core/model/queue/queue.js";
 import { amountOf, type Resources, typesOf } from "../../core/model/resources/resources.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import { type FairShare, fairSharesOf } from "../../query/entitlement/fair-shares.js";
-import { renderAmount, renderPercent } from "../../query/render-amount.js";
+import { renderAmount } from "../../query/render-amount.js";
 import { ownMax } from "../records/queue.js";
 import type { Filter } from "./filter.js";
 import { type Html, html } from "./html.js";
+import { renderBar } from "./resource-use.js";
 
 /** The queues of a partition, each before its descendants. */
 export function listQueues({ queues }: Partition, filter: Filter): Queue[] {
@@ -64,24 +65,11 @@ style="padding-left: ${names.length - 1}rem">
       return html`<td class="amount">${text}</td>`;
     };
     const limits = [guaranteed, share?.resources, max].map((each) => cell(each));
-    const bar = barOf(
-      amountOf(allocated, type),
-      guaranteed?.[type],
-      amountOf(partition.total, type),
-    );
+    const [used, guarantee] = [amountOf(allocated, type), guaranteed?.[type]];
+    const layers = { borrowed: used, used: Math.min(used, guarantee ?? used), guarantee };
     return html`<tr>${i === 0 && name}<td>${type}</td>
 ${cell(allocated, "0")}${limits}${cell(pending, "0")}
-<td>${bar}</td></tr>`;
+<td>${renderBar(used, amountOf(partition.total, type), layers)}</td></tr>`;
   });
   return html`<tbody>${rows}</tbody>`;
-}
-
-function barOf(used: number, guaranteed: number | undefined, capacity: number): Html {
-  const percent = (amount: number): string =>
-    `${Math.min(100, (100 * amount) / Math.max(1, capacity)).toFixed(1)}%`;
-  const mark = guaranteed !== undefined && percent(guaranteed);
-  return html`<div class="bar" role="img" aria-label="${renderPercent(used / Math.max(1, capacity), 1)}">
-<div class="borrowed" style="width: ${percent(used)}"></div>
-<div class="used" style="width: ${percent(Math.min(used, guaranteed ?? used))}"></div>
-${mark && html`<div class="guarantee" style="left: ${mark}"></div>`}</div>`;
 }

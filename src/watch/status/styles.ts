@@ -61,7 +61,7 @@ tbody { border-top: 1px solid var(--line); }
 .used { background: var(--work); }
 .other { background: var(--soft); }
 .borrowed { background: var(--stranded); }
-.bar .guarantee { top: -3px; width: 2px; height: calc(100% + 6px); background: var(--ink); }
+.bar .guarantee { top: -3px; height: calc(100% + 6px); border-right: 2px solid var(--ink); }
 nav { display: flex; gap: 1rem; margin-top: 0.5rem; }
 @media (max-width: 66rem) {
   .jobs, .jobs tbody { display: block; }
