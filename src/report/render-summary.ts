@@ -15,6 +15,7 @@
 
 import type { Millis } from "../core/base/time.js";
 import { escapeControls } from "../protocol/escape-controls.js";
+import { count } from "../query/render-amount.js";
 import { waitCauses } from "../query/wait-causes.js";
 import { flavorRows } from "./flavor-table.js";
 import { judgedOf, type WaitPair } from "./metrics/calibration.js";
@@ -84,7 +85,7 @@ function queueTable(summary: Summary): string[] {
   ]);
   const table = renderTable([left("queue"), ...titles.map(right)], rows);
   if (total.stillWaiting === undefined) return table;
-  const jobs = `${integer(total.stillWaiting)} ${total.stillWaiting === 1 ? "job" : "jobs"}`;
+  const jobs = count(total.stillWaiting, "job");
   return [...table, `The waits include the wait so far of ${jobs} that had not started.`];
 }
 
@@ -126,7 +127,7 @@ function closingLines(summary: Summary): string[] {
   return [
     `applications  ${integer(summary.done)} done, ${integer(summary.rejected)} rejected, ` +
       countUnfinished(summary)
-        .map(([label, count]) => `${integer(count)} ${label}`)
+        .map(([label, jobs]) => `${integer(jobs)} ${label}`)
         .join(", "),
     ...firstJobLine("failed", summary.firstFailed ?? null),
     ...firstJobLine("rejected", summary.firstRejected),

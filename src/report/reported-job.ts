@@ -9,7 +9,7 @@ export interface ReportedJob extends JobRecord {
   /** The name that its user gave it. */
   readonly name?: string;
   /** Why it is unfinished, if that is known. Only a pool records failures and cancellations. */
-  readonly state?: "failed" | "cancelled" | "running" | "waiting";
+  readonly state?: (typeof jobStates)[number];
   /** With `state`: when it failed or was cancelled, or else when the recording ends, in ms. */
   readonly stateAt?: Millis;
 }

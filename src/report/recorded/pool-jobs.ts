@@ -48,22 +48,17 @@ function declare(
   // The scheduler sees a member that the pool has stopped as one that has failed.
   const end: StayEnd = ending?.state === "succeeded" ? "ended" : "dropped";
   const stopped = members.filter((each) => end === "ended" || each.stoppedBy === "cancelled");
+  const isOver = endedAt !== null && ending !== null && ending.state !== "waiting";
+  const why = shorten(ending?.why.replaceAll(/\s+/g, " ") ?? "", 300);
   return {
     ...{ id, user, gang, queue },
     name: publicNameOf(spec),
     groups: taskGroupsOf(spec).map(({ name, members, each }) => ({ name, members, size: each })),
     submitAt: spec.submittedAt - beginsAt,
     startedAt: startedAt === undefined ? undefined : startedAt - beginsAt,
-    end:
-      endedAt === null || ending === null || ending.state === "waiting"
-        ? undefined
-        : { state: ending.state, why: inOneLine(ending.why), at: endedAt - beginsAt },
+    end: isOver ? { state: ending.state, why, at: endedAt - beginsAt } : undefined,
     blockedBy: awaited.length > 0 ? renderSome(awaited, 3) : undefined,
     podEnds: new Map(stopped.map(({ key }) => [key, end])),
     keepsSuccesses: spec.restart === "member",
   };
-}
-
-function inOneLine(error: string): string {
-  return shorten(error.replaceAll(/\s+/g, " "), 300);
 }
