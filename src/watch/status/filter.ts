@@ -13,6 +13,10 @@ export class Filter {
   /** Whether the text selects a queue, by path. */
   private readonly namesQueue = new Map<string, boolean>();
 
+  /** Whether the text is whole names of a path, as `lab` and `lab.dev` are of `root.lab.dev`. */
+  private readonly isInPath = (path: string): boolean =>
+    `.${path.toLowerCase()}.`.includes(`.${this.text}.`);
+
   constructor(
     query: URLSearchParams,
     partition: Partition,
@@ -45,7 +49,7 @@ export class Filter {
     if (!this.hasQueue(queueName)) return false;
     if (this.text === "" || (text ?? searchTextOf(job, this.host)).includes(this.pattern))
       return true;
-    return this.namesQueue.getOrInsertComputed(queueName, (path) => isWithin(path, this.text));
+    return this.namesQueue.getOrInsertComputed(queueName, this.isInPath);
   }
 }
 
@@ -56,9 +60,4 @@ export function searchTextOf(
   nodeIDs: readonly string[] = [],
 ): string {
   return ["", id, user, jobNameOf?.(id), ...nodeIDs, ""].join("\t").toLowerCase();
-}
-
-/** Whether a path leads through a queue, given as `root.lab.vision`, `lab.vision` or `vision`. */
-function isWithin(path: string, queue: string): boolean {
-  return `.${path.toLowerCase()}.`.includes(`.${queue}.`);
 }

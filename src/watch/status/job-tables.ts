@@ -86,7 +86,7 @@ export function renderRunning(
       limit === undefined ? "none" : renderDuration(limit),
       pending &&
         html`<span class="warning">Some members wait:</span> ${renderReason(pending, view)}
-${renderStart(pending, source.now)}`,
+${pending.forecast && renderForecast(pending.forecast, source.now)}`,
     ];
   });
   return table(["Job", "User", "Queue", "Nodes", "Resources", "Elapsed", "Limit"], cells);
@@ -105,14 +105,8 @@ export function renderWaiting(
   const { now, describeJob } = view.source;
   const cells = rows.map((row) => {
     const job = explained.get(row[0].applicationID) ?? row[0];
-    const {
-      submittedAt,
-      startedAt,
-      resources = job.pendingResource,
-    } = {
-      ...job,
-      ...describeJob?.(job.applicationID),
-    };
+    const details = { ...job, ...describeJob?.(job.applicationID) };
+    const { submittedAt, startedAt, resources = job.pendingResource } = details;
     return [
       html`<span class="soft">${row[0].position}.</span> ${renderJob(row, view)}`,
       ...renderOwner(job, view),
@@ -120,7 +114,7 @@ export function renderWaiting(
       submittedAt !== undefined &&
         html`${since(submittedAt, startedAt ?? now)}${startedAt !== undefined && untilFirstStart}`,
       renderReason(job, view),
-      renderStart(job, now),
+      job.forecast && renderForecast(job.forecast, now),
     ];
   });
   return table(["Job", "User", "Queue", "Resources", "Waited", "Reason", "Start"], cells);
@@ -200,10 +194,6 @@ function renderNodes(members: readonly Allocation[], { filter, linkTo }: View): 
     return html`${i > 0 && ", "}<a href="${linkTo("job", id)}">${id}</a>${indexes && `[${indexes}]`}`;
   });
   return html`${links}${ids.length > maxNodes && ` and ${ids.length - maxNodes} more`}`;
-}
-
-function renderStart({ forecast }: WaitingJob, now: Millis): Content {
-  return forecast && renderForecast(forecast, now);
 }
 
 function renderSize(resources: Resources): string {

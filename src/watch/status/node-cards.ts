@@ -33,8 +33,8 @@ export function listNodeIDs(
   problems: ReadonlyMap<string, NodeProblem>,
   running: readonly RunningJob[],
 ): string[] {
-  const sound = [...partition.nodes.keys()].filter((id) => !problems.has(id));
-  const all = [...[...problems.keys()].sort(), ...sound.sort()];
+  const healthy = [...partition.nodes.keys()].filter((id) => !problems.has(id));
+  const all = [...[...problems.keys()].sort(), ...healthy.sort()];
   if (filter.isEmpty) return all;
   const named = all.filter((id) => filter.hasNode(id));
   if (filter.text !== "" && named.length > 0) return named;
@@ -49,12 +49,8 @@ export function renderNodeCards(
   { partition, linkTo }: View,
 ): Html {
   const cards = ids.map((id) => {
-    const {
-      total = {},
-      allocated = {},
-      occupied = {},
-      windows = [],
-    } = partition.nodes.get(id) ?? {};
+    const node = partition.nodes.get(id);
+    const { total = {}, allocated = {}, occupied = {}, windows = [] } = node ?? {};
     const { state = "open", reasons = [] } = problems.get(id) ?? {};
     const closings = windows.slice(0, 1).map(({ startAt }) => `window from ${renderTime(startAt)}`);
     return html`<li class="${problems.has(id) && "problem"}"><div class="title">
