@@ -24,7 +24,7 @@ export function readPoolJobs(
   return new Map([...jobs].map(([id, job]) => [id, declare(job, jobs, beginsAt)]));
 }
 
-/** A shim of one's own may use the same keys for anything. */
+/** Decodes a pool's jobs, and ignores the notes that another shim keeps under the same keys. */
 function decodeOwnJobs(notes: ReadonlyMap<string, string>): StoredJob[] {
   try {
     return decodeJobs(notes).filter(({ spec }) => spec.number > 0 && spec.submittedAt >= 0);
@@ -45,7 +45,8 @@ function declare(
     .flatMap((other) => jobs.get(other) ?? [])
     .filter((other) => other.progress.endedAt === null)
     .map(({ spec }) => renderJobName({ id: spec.id, name: publicNameOf(spec) }));
-  // The scheduler sees a member that the pool has stopped as one that has failed.
+  // The pool releases each member that it stops as failed, so `podEnds` corrects two cases: all
+  // members of a job that has succeeded count as `ended`, and cancelled members as `dropped`.
   const end: StayEnd = ending?.state === "succeeded" ? "ended" : "dropped";
   const stopped = members.filter((each) => end === "ended" || each.stoppedBy === "cancelled");
   const isOver = endedAt !== null && ending !== null && ending.state !== "waiting";

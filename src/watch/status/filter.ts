@@ -2,13 +2,13 @@ import type { Partition } from "../../core/model/partition/partition.js";
 import { isBelow } from "../../core/model/queue/tree.js";
 import type { HostDetails, ListedJob } from "./host-details.js";
 
-/** What the parameters `queue` and `job` select, in any letter case. */
+/** Selects jobs, nodes and queues by the parameters `queue` and `job`, in any letter case. */
 export class Filter {
   /** The full path of a queue, which selects its descendants too; or empty. */
   private readonly queue: string;
   /** Part of a job's name, id or user, or of a node's name; or a queue. */
   readonly text: string;
-  /** What is searched for. The whole name of a node is between tabs, so `gpu1` misses `gpu10`. */
+  /** The text to search for. A node's whole name is between tabs, so `gpu1` misses `gpu10`. */
   private readonly pattern: string;
   /** Whether the text selects a queue, by path. */
   private readonly namesQueue = new Map<string, boolean>();
@@ -43,7 +43,7 @@ export class Filter {
     return `\t${id.toLowerCase()}\t`.includes(this.pattern);
   }
 
-  /** @param text  its `searchTextOf`, if that is known */
+  /** @param text  the job's `searchTextOf`, if the caller has cached it */
   hasJob(job: ListedJob, text?: string): boolean {
     const { queueName } = job;
     if (!this.hasQueue(queueName)) return false;

@@ -3,7 +3,7 @@ import type { MemberName } from "../../core/model/application/claim.js";
 import type { Resources } from "../../core/model/resources/resources.js";
 import type { StartForecast } from "../../query/forecast/start-forecast.js";
 
-/** What a host knows about its work and its nodes beyond the state. */
+/** The details of a host's jobs and nodes that the scheduler's state lacks. */
 export interface HostDetails {
   /** The name to show for an ask or allocation, such as that of its pod. Default: its key. */
   readonly nameOf?: (member: MemberName) => string | undefined;
@@ -11,13 +11,13 @@ export interface HostDetails {
   readonly jobNameOf?: (applicationID: string) => string | undefined;
   /** Jobs that the host holds back, each with its explanation. They are listed last. */
   readonly listUnsubmitted?: () => readonly WaitingJob[];
-  /** The nodes that the host withholds wholly or in part. They are listed first. Default: none. */
+  /** The nodes that take no work or have an unusable device, to be listed first. Default: none. */
   readonly listNodeProblems?: () => readonly NodeProblem[];
   /** @internal The id of the array of which a job is a run. The run's id is `ARRAY_INDEX`. */
   readonly arrayOf?: (applicationID: string) => string | undefined;
   /** @internal The jobs that have failed, the latest first. */
   readonly listFailed?: () => readonly ListedJob[];
-  /** @internal What is costly to find out, and so is asked only of the jobs that are shown. */
+  /** @internal The details of one job. They are costly, so the page asks only for its rows. */
   readonly describeJob?: (applicationID: string) => JobDetails | undefined;
 }
 
@@ -27,7 +27,7 @@ export interface NodeProblem {
   readonly nodeID: string;
   /** Its state in a word, such as `unreachable`. Default: `open`, or `drained` if it is. */
   readonly state?: string;
-  /** What is withheld and why, as text for people. */
+  /** The reasons why the node or its devices are withheld, as text for people. */
   readonly reasons: readonly string[];
 }
 
@@ -49,18 +49,18 @@ export interface WaitingJob {
   readonly explanation?: string;
 }
 
-/** What every list knows of a job. */
+/** The fields of a job by which the lists of the page are filtered. */
 export type ListedJob = Pick<WaitingJob, "applicationID" | "queueName" | "user">;
 
-/** What a host says of one job. It takes precedence over the scheduler's state. */
+/** The host's details of one job, which take precedence over the scheduler's state. */
 export interface JobDetails {
   readonly submittedAt: Millis;
-  /** The size of all its members together. */
+  /** The resources of all the job's members together. */
   readonly resources: Resources;
   readonly runTimeLimitMs: Millis | undefined;
-  /** When its first member was placed; undefined if none has been. */
+  /** When the job's first member was placed; undefined if none has been. */
   readonly startedAt: Millis | undefined;
   readonly endedAt: Millis | null;
-  /** Why it has failed, or why it waits if the scheduler cannot tell. */
+  /** Why the job has failed, or why it waits if the scheduler cannot tell. */
   readonly why: string | undefined;
 }

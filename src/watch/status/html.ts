@@ -3,7 +3,7 @@ export class Html {
   constructor(readonly markup: string) {}
 }
 
-/** What a template takes. False and undefined become nothing. */
+/** A value in an `html` template. False and undefined become nothing. */
 export type Content = Html | string | number | false | undefined | readonly Content[];
 
 /** A template tag that escapes its values, so that users' text stays text. */

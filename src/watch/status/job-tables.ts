@@ -23,7 +23,7 @@ import type { QueuedJob } from "./waiting-jobs.js";
 /** One job, or the runs of an array that are in one state. The first stands for all. */
 export type Row<Job> = readonly [Job, ...Job[]];
 
-/** What the tables are rendered from. */
+/** The data of one request, from which the page's sections are rendered. */
 export interface View {
   readonly source: StatusSource;
   readonly partition: Partition;
@@ -60,7 +60,7 @@ export function pageOfRows<Job extends ListedJob>(
   return { ...page, items: page.items.map((job) => arrays.get(arrayOf(job)) ?? [job]) };
 }
 
-/** @param waiting  the explanations of those that have pending members, by id */
+/** @param waiting  the explanations of the jobs that have pending members, by id */
 export function renderRunning(
   rows: readonly Row<ListedJob>[],
   waiting: ReadonlyMap<string, WaitingJob>,

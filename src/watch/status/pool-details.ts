@@ -21,7 +21,8 @@ export function poolDetails<Data, Result>(pool: Pool<Data, Result>): HostDetails
   // The filter asks for the name of every job, so each command is parsed only once.
   const commands = new WeakMap<JobSpec, string | undefined>();
   const hasAsks = ({ application }: JobController): boolean => Boolean(application?.asks.size);
-  // A job without any progress has not left the scheduler since its submission.
+  // A held-back job waits for another job or for a retry. Either is recorded in its `progress`, so
+  // the first test cheaply skips the jobs that have only ever waited in the scheduler.
   const isHeldBack = (it: JobController): boolean =>
     it.progress !== noProgress && it.job.state === "waiting" && !hasAsks(it);
   /** Returns the pool's own reason for a job's state; undefined if the scheduler's is better. */

@@ -7,9 +7,9 @@ import type { HostDetails, ListedJob } from "./host-details.js";
 /** An application that has members on nodes. Placeholders are no members. */
 export interface RunningJob extends ListedJob {
   readonly nodeIDs: readonly string[];
-  /** Its `searchTextOf`. */
+  /** The job's `searchTextOf`. */
   readonly text: string;
-  /** The array of which it is a run. */
+  /** The array of which the job is a run. */
   readonly array: string | undefined;
 }
 
