@@ -35,7 +35,7 @@ table { width: 100%; border-collapse: collapse; }
 th, td { padding: 0.3rem 1rem 0.3rem 0; text-align: left; vertical-align: top; }
 thead th, .soft { color: var(--soft); font-weight: 400; }
 tbody { border-top: 1px solid var(--line); }
-.jobs td { min-width: 5.5rem; overflow-wrap: anywhere; }
+.jobs td { min-width: 6rem; overflow-wrap: anywhere; }
 .jobs :is([data-title=Job], [data-title=Start]) { min-width: 12rem; }
 .jobs [data-title=Resources] { min-width: 10rem; }
 .jobs [data-title=Reason] { width: 36%; }
