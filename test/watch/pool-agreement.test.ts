@@ -98,6 +98,7 @@ async function checkPage({ handler, clock }: Drive, jobs): Promise<void> {
     const own = jobs.filter((job) => job.state === state);
     const expected = [...Map.groupBy(own, ({ id }) => findArrayID(id) ?? id)].map(([id, runs]) => {
       const [{ name, resources, id: first }] = runs;
+      const untried = runs.filter(({ startedAt }) => startedAt === undefined);
       const members = runs.flatMap((run) => run.members);
       const used = members.filter((it) => it.state === "running").length;
       const size = resources.gpu * runs.length;
@@ -109,8 +110,8 @@ async function checkPage({ handler, clock }: Drive, jobs): Promise<void> {
         }),
         ...(state === "waiting" && {
           Resources: `${resources.gpu} gpu${runs.length > 1 ? " each" : ""}`,
-          // The row of an array describes the run that the scheduler would try first.
-          Waited: expect.toBeOneOf(runs.map(waitedOf)),
+          // The row of an array describes a run that has never started, if there is one.
+          Waited: expect.toBeOneOf((untried.length > 0 ? untried : runs).map(waitedOf)),
         }),
       };
     });

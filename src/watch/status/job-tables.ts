@@ -105,7 +105,10 @@ export function renderWaiting(
   const { now, describeJob } = view.source;
   const cells = rows.map((row) => {
     const job = explained.get(row[0].applicationID) ?? row[0];
-    const details = { ...job, ...describeJob?.(job.applicationID) };
+    // The first runs of an array may have been preempted, which says nothing of the others' wait.
+    const isUntried = ({ applicationID }: ListedJob): boolean =>
+      describeJob?.(applicationID)?.startedAt === undefined;
+    const details = { ...job, ...describeJob?.((row.find(isUntried) ?? job).applicationID) };
     const { submittedAt, startedAt, resources = job.pendingResource } = details;
     return [
       html`<span class="soft">${row[0].position}.</span> ${renderJob(row, view)}`,
