@@ -36,7 +36,7 @@ export function decodeAmounts(
   );
   return resourcesOf(
     Object.entries(amounts).map(([type, written]) => {
-      if (devices.includes(type) && Number(written) % 1 > 0)
+      if (type !== "vcore" && devices.includes(type) && Number(written) % 1 > 0)
         return [type, decodePart(`${name}.${type}`, Number(written))] as const;
       const quantity =
         typeof written === "number" ? inUnits(type, written) : parseAmount(type, written);

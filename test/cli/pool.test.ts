@@ -6,7 +6,7 @@ test.each([
   ["nope", "unknown command 'pool nope' (see ganger pool --help)"],
   ["submit", "missing required argument 'command'"],
   ["submit python train.py --gpus 2", "put the options first, then --"],
-  ["submit --gpus 0.5 -- x", "--gpus must be a whole number"],
+  ["submit --gpus 1.5 -- x", "--gpus must be a whole number"],
   ["submit --memory 4000 -- x", "--memory must be a size"],
   ["submit --time 8:00:00 -- x", "--time must be a duration"],
   ["submit --env NO_SUCH_VARIABLE -- x", "'NO_SUCH_VARIABLE' is not set"],

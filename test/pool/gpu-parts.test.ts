@@ -27,7 +27,8 @@ async function lab(gpus: number[], { fails = (_member, _beside) => false, ...opt
       const { room, devices, data, signal, key } = member;
       running.add(member);
       const used = beside(member).reduce((sum, it) => sum + Math.min(1, it.room.gpu), 0);
-      if (used > 1.0001) faults.push(`${key} fills its GPU to ${used}`);
+      // `room` is rounded to four decimals.
+      if (used > 1.001) faults.push(`${key} fills its GPU to ${used}`);
       if (new Set(devices.gpu).size !== Math.ceil(room.gpu ?? 0)) faults.push(`${key} lacks a GPU`);
       const isBad = () => fails(member, beside(member).length - 1);
       clock.after(1000, () => isBad() && clock.after(0, () => reject(new Error("CUDA error"))));

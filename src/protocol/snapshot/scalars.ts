@@ -17,13 +17,15 @@ export const whole = z.number().refine(Number.isInteger, "expected a whole numbe
 /** A non-negative whole number. */
 export const count = whole.min(0);
 
-function isAmount(value: unknown): boolean {
-  return typeof value === "number" && (Number.isInteger(value) || isSumOfParts(value));
+/** Only devices have parts. A fraction of a core is a whole number of millicores. */
+function isAmount([type, value]: [string, unknown]): boolean {
+  if (Number.isInteger(value)) return true;
+  return type !== "vcore" && typeof value === "number" && isSumOfParts(value);
 }
 
 /** Amounts by type, not copied, because the caller interns them. */
 export const readAmounts = z.custom<Resources>(
-  (value) => isPlainObject(value) && Object.values(value).every(isAmount),
+  (value) => isPlainObject(value) && Object.entries(value).every(isAmount),
   "expected whole numbers by type",
 );
 
