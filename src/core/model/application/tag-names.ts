@@ -29,6 +29,12 @@ export const strictRemainderTag = "ganger/strictRemainder";
 export const serviceTag = "ganger/service";
 
 /**
+ * The applications of a leaf with the same value are parts of one workload, such as a launcher and
+ * its workers. A guarantee that covers one of them covers all.
+ */
+export const workloadTag = "ganger/workload";
+
+/**
  * With the value "true": the amounts of this request may have parts of a device (`partUnit`). The
  * job pool sets it on an application and on each of its members.
  */
