@@ -165,6 +165,7 @@ describe("Kueue", () => {
     expect(run(manifests(objects)).waits).toEqual([0, 0]);
   });
 
+  const ofVolcano = { annotations: { "ganger/original-scheduler": "volcano" } };
   const unnamed = 'the jobs that name no queue in namespace "ml"';
   const vision = kai("vision", {
     resources: { gpu: { quota: 4, limit: 4 }, cpu: open, memory: open },
@@ -183,7 +184,8 @@ describe("Kueue", () => {
       [`the jobs of "x" and ${unnamed}`],
     ],
     ["their namespace's quota", [quota("q", { hard }), aJob("a")], []],
-    ["a default queue", [volcano("default", {}), aJob("a")], []],
+    ["a default queue", [volcano("default", {}), aJob("a", {}, ofVolcano)], []],
+    ["a default queue of another scheduler", [volcano("default", {}), aJob("a")], [unnamed]],
   ])("only jobs outside all imported queues are named: %s", (_, objects, subjects) => {
     expect(run(manifests(objects)).warnings).toEqual(
       subjects.map((subject) => expect.stringContaining(`${subject} run without a quota`)),

@@ -15,7 +15,9 @@ function simulate(workload: string, queues: string, ...args: string[]) {
   const files = [folder.file("jobs", workload), "--queues", folder.file("queues", queues)];
   const { stdout, stderr } = ganger("simulate", ...files, "--json", ...args);
   if (stdout === "") throw new Error(stderr);
-  return { minutes: JSON.parse(stdout).total.wait.mean / 60_000, stderr };
+  const { total, queues: used } = JSON.parse(stdout);
+  const paths = used.map(({ queue }: { queue: string }) => queue);
+  return { minutes: total.wait.mean / 60_000, paths, stderr };
 }
 
 const printed = (text: string) => ganger("validate", folder.file("export", text), "--print").stdout;
@@ -28,12 +30,15 @@ describe("the printed file of Slurm's associations", () => {
     "arts|root||1|gres/gpu=8",
     ...["lab", "bio", "1234", "phys.hep"].map((name) => `${name}|science||1|gres/gpu=8`),
     "cells|bio||1|",
+    "gpu|root||1|",
+    "default|root||1|",
   );
-  const logOf = (account: string) =>
+  const logOf = (account: string, partition = "gpus") =>
     lines(
       "JobID|User|Account|Partition|Submit|Elapsed|AllocTRES",
       ...four.map(
-        (id) => `${id}|ann|${account}|gpus|2026-03-01T01:00:00|01:00:00|cpu=8,gres/gpu=8,node=1`,
+        (id) =>
+          `${id}|ann|${account}|${partition}|2026-03-01T01:00:00|01:00:00|cpu=8,gres/gpu=8,node=1`,
       ),
     );
   const nodes = "--nodes=8xgpu=8,vcore=64";
@@ -53,16 +58,58 @@ describe("the printed file of Slurm's associations", () => {
   );
 
   test("warns of the jobs of an unknown account", () => {
-    expect(simulate(logOf("guest"), printed(associations), nodes)).toEqual({
+    expect(simulate(logOf("guest"), printed(associations), nodes)).toMatchObject({
       minutes: 0,
       stderr: expect.stringContaining("run in new queues"),
     });
   });
 
-  test("prefers a queue for the partition, if one is added", () => {
-    const file = printed(associations).replace("name: cells", "name: gpus");
-    expect(simulate(logOf("science"), file, nodes).minutes).toBe(90);
+  test.each(["gpu", "default", "science"])(
+    "ignores the account named like partition %s",
+    (name) => {
+      for (const queues of [associations, printed(associations)])
+        expect(simulate(logOf("lab", name), queues, nodes).minutes).toBe(90);
+    },
+  );
+
+  test("prefers a queue for the partition without its rule for accounts", () => {
+    const file = printed(associations).replace(/ *- name: tag\n.*ganger\/account\n/, "");
+    expect(simulate(logOf("science", "cells"), file, nodes).minutes).toBe(90);
   });
+});
+
+test.each([
+  ["a template", "{ name: provided, create: true }", "childtemplate: { maxapplications: 2 },"],
+  ["a parent", "{ name: provided, create: true, parent: { name: fixed, value: users } }", ""],
+])("a file with %s for new queues creates the queue of a partition", (_, rule, template) => {
+  const leaves = "[{ name: users, parent: true }, { name: d, queues: [{ name: lab }] }]";
+  const root = `{ name: root, submitacl: "*", ${template} queues: ${leaves} }`;
+  const log = lines(
+    "JobID|User|Account|Partition|Submit|Elapsed|AllocTRES",
+    "1|ann|lab|cpu|2026-03-01T01:00:00|01:00:00|cpu=8,node=1",
+  );
+  const file = `partitions: [{ placementrules: [${rule}], queues: [${root}] }]`;
+  const { paths, stderr } = simulate(log, file, "--nodes=1xvcore=64");
+  expect([paths, stderr]).toEqual([["root.cpu"], expect.not.stringContaining("no such queue")]);
+});
+
+test.each([
+  ["volcano", "root.default"],
+  ["ganger", "root.namespaces.team"],
+])("beside Volcano's queue default, a Job for %s runs in %s, as on a cluster", (name, path) => {
+  const queue = { kind: "Queue", metadata: { name: "default" }, spec: {} };
+  const exported = list([{ apiVersion: "scheduling.volcano.sh/v1beta1", ...queue }]);
+  const containers = [{ name: "main", resources: { requests: { cpu: 1 } } }];
+  const job = {
+    apiVersion: "batch/v1",
+    kind: "Job",
+    metadata: { name: "job", namespace: "team" },
+    spec: { template: { spec: { schedulerName: name, containers } } },
+  };
+  for (const queues of [exported, printed(exported)])
+    expect(simulate(list([job]), queues, "--nodes=1xvcore=8", "--run-time=1h").paths).toEqual([
+      path,
+    ]);
 });
 
 test("the printed file of a Volcano hierarchy gives a table the waits of the export", () => {

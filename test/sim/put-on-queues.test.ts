@@ -19,7 +19,7 @@ const root: QueueConfig = {
 function moved(queues: readonly string[], placementRules: readonly PlacementRule[] = []) {
   const workload = aWorkload(queues.map((queue, i) => aJob(`job-${i}`, { queue })));
   const config = { partitions: [{ name: "default", root, placementRules }] };
-  return putOnQueues(workload, config).jobs.map(({ queue }) => queue);
+  return putOnQueues(workload, config).workload.jobs.map(({ queue }) => queue);
 }
 
 test("jobs of a log find the leaf of that name, wherever it is", () => {
