@@ -68,13 +68,16 @@ export function hasStaleFlavors(book: ClusterBook, pod: Pod): boolean {
   return ask !== undefined && !isSameJson(ask.shape.flavors, flavorsOfPod(book, pod)?.flavors);
 }
 
+/** Why `ganger/flavors` is ignored under a queue file without flavors. */
+export const noFlavorsHint = "the queue file has no flavors";
+
 /** Warns of the first name in `ganger/flavors` that the queue file does not define. */
 export function warnOfUnknownFlavor(book: ClusterBook, pod: PodFacts): void {
   if (pod.flavorOrder === undefined) return;
   const known = flavorNamesOf(book.partition ?? {});
   const unknown = pod.flavorOrder.find((name) => !known.includes(name));
   if (unknown === undefined) return;
-  const hint = `the queue file has ${known.join(", ") || "no flavors"}`;
+  const hint = known.length > 0 ? `the queue file has ${known.join(", ")}` : noFlavorsHint;
   warnPod(book, pod, [`${quote(unknown)} in ${fieldKeys.flavors} is ignored: ${hint}.`]);
 }
 
