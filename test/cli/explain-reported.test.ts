@@ -6,6 +6,8 @@ import type { Json } from "../kubernetes/bed/api.js";
 import { ObjectCluster } from "../kubernetes/support/object-cluster.js";
 import {
   annotated,
+  inGang,
+  inNamespace,
   merge,
   nodes,
   pod,
@@ -110,6 +112,44 @@ describe("a job beside idle nodes waits for the scheduler's reason", () => {
     const bound = pod("long", named, runningOn("a1"), annotated({ "ganger/application": "" }));
     const items = [...nodes("a1 a2"), bound, pod("small", named, pendingFor("it is held"))];
     expect(explain(items, "small")).toContain('reports "it is held"');
+  });
+});
+
+describe("the holder of a reservation is explained without the jobs that wait behind it", () => {
+  const cluster = new ObjectCluster([...nodes("a1 a2 a3 a4"), pod("long")]).wait(minute);
+  cluster.add(group("wide", 4), ...pods("wide", 4, inGroup("wide"))).wait(20 * minute);
+  const other = inNamespace("other");
+  const pair = pods("pair", 2, inGroup("pair"), ownedBy("Job", "pair"), other);
+  const alone = exportOf(cluster);
+  cluster.add(pod("small", other), job("pair", 2, other), group("pair", 2, 2, other), ...pair);
+  const items = exportOf(
+    cluster
+      .wait(minute)
+      .add(...pods("later", 4, other))
+      .wait(minute),
+  );
+  const asIfAlone = /8 of 32 .* Largest consumer: "default\/Pod\/long" .* add 1 node/;
+
+  test("in full", () => {
+    expect(explain(items, "wide")).toMatch(asIfAlone);
+  });
+
+  test("in the overview", () => {
+    const overview = explain(items, "--run-time=1h");
+    expect(overview).not.toMatch(/32 of 32|cannot start/);
+    expect(overview.match(/waits in queue root.other: /g)).toHaveLength(6);
+    // A new scheduler has nodes for only the first two of them.
+    expect(overview.match(/would place/g)).toHaveLength(2);
+  });
+
+  test("also if they are a gang of task groups", () => {
+    const gang = pods("tasks", 2, inGang("tasks", 2), other, pendingFor("the nodes are reserved"));
+    expect(explain([...alone, ...gang], "wide")).toMatch(asIfAlone);
+  });
+
+  test("which have no forecast", () => {
+    const [found] = JSON.parse(explain(items, "pair", "--json")).applications;
+    expect(found).toMatchObject({ explanation: null, startsIn: null, noStartReason: null });
   });
 });
 

@@ -25,7 +25,6 @@ import { contextOf, delaysBinding, listNamed, type QueryContext, statusesOf } fr
 import { findStarts } from "./find-start.js";
 import {
   type Explained,
-  isReported,
   renderExplained,
   renderWithStart,
   type StatusWithStart,
@@ -38,9 +37,11 @@ export function runExplain(query: ExplainArguments, io: Io): number | Promise<nu
 }
 
 /** Prints the answer for one of the three forms, and returns the exit code. */
-function answer(context: QueryContext, query: ExplainArguments, io: Io): number {
+function answer(loaded: QueryContext, query: ExplainArguments, io: Io): number {
   const { name, job, json } = query;
-  if (job !== undefined) return explainJob(context, job, query, io);
+  if (job !== undefined) return explainJob(loaded, job, query, io);
+  loaded.cluster?.withdrawReported();
+  const context = loaded.cluster ? contextOf(loaded.cluster) : loaded;
   const statuses = statusesOf(context);
   if (name === undefined) {
     const estimated = withStarts(context, statuses, query.runTime);
@@ -80,8 +81,7 @@ function explainAll(
   const { state, host } = context;
   const explained = withStarts(context, statuses, runTime).map((status): Explained => {
     const { applicationID, outcome } = status;
-    const isExplained = outcome === "waits" && !isReported(status);
-    const found = isExplained ? explain(state, { applicationID }, host) : undefined;
+    const found = outcome === "waits" ? explain(state, { applicationID }, host) : undefined;
     // A pod may have waited for a volume or a device, of which a state rebuilt from a recording
     // knows nothing. `explain` then finds nothing in its way (`obstacle` is null), although the
     // recording has a pending reason. That misleading explanation is dropped, and the status gives
@@ -96,8 +96,7 @@ function explainAll(
 
 /**
  * Adds the forecast start times to the statuses. They are null for an application that does not
- * wait, or that waits for something that no forecast covers: a reason that only the running
- * scheduler knows, or in a recording a volume or a device.
+ * wait, or that waits for something that no forecast covers: in a recording, a volume or a device.
  */
 function withStarts(
   context: QueryContext,
@@ -107,7 +106,6 @@ function withStarts(
   // `delaysBinding` is true for a wait for a volume or a device.
   const isForeseeable = (status: ApplicationStatus): boolean =>
     status.outcome === "waits" &&
-    !isReported(status) &&
     !(
       context.recorded &&
       status.pods.some(({ waitsFor }) => waitsFor && delaysBinding(waitsFor.kind))

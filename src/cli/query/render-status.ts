@@ -52,7 +52,7 @@ export function renderWithStart(dated: StatusWithStart, runTime: Millis | undefi
 }
 
 /** Whether an application waits for a reason that only the running scheduler knows. */
-export function isReported({ pods }: ApplicationStatus): boolean {
+function isReported({ pods }: ApplicationStatus): boolean {
   return pods.some(({ waitsFor }) => waitsFor?.kind === "reported");
 }
 

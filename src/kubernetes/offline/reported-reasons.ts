@@ -5,7 +5,7 @@ import { fieldKeys } from "../objects/parsing/field-keys.js";
 import { toOneLine } from "../objects/parsing/quote.js";
 import type { KubernetesObject } from "./read-objects.js";
 
-/** Returns the pending reasons that ganger has written on pods, by `namespace/name`. */
+/** Returns the pending reasons that ganger has written on pods, by their offline UID. */
 export function readReportedReasons(
   objects: readonly KubernetesObject[],
 ): ReadonlyMap<string, string> {

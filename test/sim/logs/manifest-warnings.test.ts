@@ -43,6 +43,12 @@ test.each([
   expect(warningsOf(items)).toEqual([expect.stringMatching(warning)]);
 });
 
+test("a merged warning names the first pod, and counts the others", () => {
+  expect(warningsOf(pods("w", 200, inRack))).toEqual([
+    expect.stringMatching(/^Pod "w-0" and 199 more: The topology/),
+  ]);
+});
+
 test("a gang with a topology request gets no warning", () => {
   expect(warningsOf([group("g", 2), ...pods("w", 2, inGroup("g"), inRack)])).toEqual([]);
 });
