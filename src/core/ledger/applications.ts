@@ -1,8 +1,10 @@
 import { regroupByFilter } from "../index/asks/ask-set.js";
 import { markForReindex } from "../index/asks/reindex.js";
 import type { ApplicationEntry, MemberEntry } from "../index/entries.js";
+import { retryUnitSearches } from "../index/preemption/preemptor-rules.js";
 import { chargeUser, discharge } from "../index/queues/usage.js";
 import type { TerminationType } from "../model/application/allocation.js";
+import { workloadTag } from "../model/application/tag-names.js";
 import { requestedOf } from "../model/resources/amounts.js";
 import { emitApplicationEvent } from "./member-events.js";
 
@@ -10,6 +12,8 @@ import { emitApplicationEvent } from "./member-events.js";
 export function registerApplication(app: ApplicationEntry): void {
   app.partition.applications.set(app.submission.id, app);
   app.queue.applications.add(app);
+  const workload = app.submission.tags[workloadTag];
+  if (workload) app.queue.workloads.getOrInsertComputed(workload, () => new Set()).add(app);
   app.partition.requestedTypes.count(app.announcedSize.types, 1);
   chargeUser(app);
   emitQueueMembershipEvent(app, "add");
@@ -19,6 +23,11 @@ export function registerApplication(app: ApplicationEntry): void {
 export function unregisterApplication(app: ApplicationEntry): void {
   app.partition.applications.delete(app.submission.id);
   app.queue.applications.delete(app);
+  const workload = app.submission.tags[workloadTag] ?? "";
+  const parts = app.queue.workloads.get(workload);
+  if (parts?.delete(app) && parts.size === 0) app.queue.workloads.delete(workload);
+  // It may have been all that put the rest of its workload under a guarantee.
+  if (parts?.size) retryUnitSearches(app.partition);
   app.partition.requestedTypes.count(app.announcedSize.types, -1);
   discharge(app);
   app.partition.note?.({

@@ -105,8 +105,7 @@ test("pending workers protect their driver until they are deleted", () => {
     4,
   );
   expect(cluster.evicted).toEqual([]);
-  cluster.delete("Pod/worker", "Pod/urgent");
-  expect(cluster.add(urgent).wait(10 * minute).evicted).toEqual(["head"]);
+  expect(cluster.delete("Pod/worker").wait(10 * minute).evicted).toEqual(["head"]);
 });
 
 test("workers that arrive during a preemptor's wait protect their driver", () => {
