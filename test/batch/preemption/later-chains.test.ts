@@ -188,6 +188,24 @@ describe("B-59 a chain ends", () => {
     ["without drivers or placeholders", () => ({}), {}],
   ])("%s", (_, optionsOf, common) => expectRest(contest(optionsOf, common)));
 
+  test.each([
+    ["a core", 3, { vcore: 1 }],
+    ["a GPU", 3, { gpu: 1 }],
+    ["a core, and the member needs the whole guarantee", 4, { vcore: 1 }],
+  ])("if the place of a placeholder that lacks %s is held for its member", (_, gpu, lacks) => {
+    const cluster = new Contest();
+    const resubmits = true;
+    for (const [queue, vcore] of Object.entries({ a: 10, b: 12 })) {
+      const placeholder = { gpu: gpu - (lacks.gpu ?? 0), vcore: vcore - (lacks.vcore ?? 0) };
+      cluster
+        .submit(`${queue}-small`, queue, { gpu, vcore }, { placeholder, resubmits })
+        .wait(10 * second)
+        .submit(`${queue}-urgent`, queue, { gpu: 5, vcore: 8 }, { priority: 1, resubmits })
+        .wait(10 * second);
+    }
+    expectRest(cluster);
+  });
+
   test("if the state is restored every 45 s", slow, () => {
     const cluster = contest(withDrivers);
     for (let i = 0; i < 120; i++) cluster.clock.after(45 * i * second, () => cluster.restart());
