@@ -27,16 +27,17 @@ const twoModels = {
 };
 
 /** The hours that an idle team's job waits behind a backlog of long jobs and one of short jobs. */
-function waitBehind({ nodes, long, short, idle, shortQueue = "busy", blocked = 0 }) {
+function waitBehind({ nodes, long, short, idle, blocked = 0, ...teams }) {
+  const { idleQueue = "idle", longQueue = "busy", shortQueue = "busy" } = teams;
   const { int } = dice(1);
   const userLimit = { limits: [{ users: ["capped"], maxApplications: 1 }] };
-  const queues = { idle: blocked ? userLimit : {}, busy: {}, other: {} };
+  const queues = { idle: blocked ? userLimit : {}, busy: {}, other: {}, ...teams.queues };
   const cluster = new Cluster(nodes, queues, { constraints: true });
   cluster.together(() => {
     for (const i of range(blocked))
       cluster.gang(`own${i}`, "idle", [[1, { vcore: 1 }, on("b")]], { user: "capped" });
     for (const i of range(40))
-      cluster.gang(`long${i}`, "busy", [[1, ...long]], {
+      cluster.gang(`long${i}`, longQueue, [[1, ...long]], {
         runs: int(120, 360) * minute,
         limit: 6 * hour,
       });
@@ -47,7 +48,7 @@ function waitBehind({ nodes, long, short, idle, shortQueue = "busy", blocked = 0
       });
   });
   cluster.wait(hour);
-  cluster.gang("gang", "idle", idle, { runs: hour, limit: 2 * hour });
+  cluster.gang("gang", idleQueue, idle, { runs: hour, limit: 2 * hour });
   cluster.wait(13 * hour);
   expect(cluster.faults).toEqual([]);
   return cluster.waitOf("gang") / hour;
@@ -85,6 +86,31 @@ describe("the next reservation of some nodes goes by queue order", () => {
     ],
   ])("%s", slow, (_, setup) => {
     // It waits for the present holder of the nodes, and then for the jobs that run there.
+    expect(waitBehind(setup)).toBeLessThanOrEqual(12);
+  });
+});
+
+describe("a holder of an earlier leaf keeps no team from nodes that it has not reserved", () => {
+  const departments = {
+    queues: { d: { queues: { mid: {}, busy: {} } }, e: { queues: { first: {} } } },
+    idleQueue: "d.mid",
+    longQueue: "d.busy",
+    shortQueue: "e.first",
+  };
+  const offset = { queues: { other: { priorityOffset: 10 } }, shortQueue: "other" };
+  const withLauncher = [
+    [2, { gpu: 8, vcore: 60 }],
+    [1, { vcore: 2 }],
+  ];
+
+  test.each([
+    ["in another department", { ...besideCpuJobs, ...departments }],
+    ["with a higher priority", { ...besideCpuJobs, ...offset }],
+    ["for a single task", { ...besideCpuJobs, ...offset, idle: [[1, gpuNode]] }],
+    ["for a gang with a launcher", { ...besideCpuJobs, ...departments, idle: withLauncher }],
+    ["for a launcher and a higher priority", { ...besideCpuJobs, ...offset, idle: withLauncher }],
+    ["if a selector tells the nodes apart", { ...twoModels, ...departments }],
+  ])("%s", slow, (_, setup) => {
     expect(waitBehind(setup)).toBeLessThanOrEqual(12);
   });
 });
