@@ -12,16 +12,25 @@ const gangPatienceMs = 10 * minute;
 
 /** Promise 4: without submissions, completions and node changes, evictions stop. */
 export function stability(checker: Checker): Check {
-  const evictions = new Map<Job, number>();
+  const evictions = new Map<string, number>();
+  /** The job whose eviction the last request confirmed, and which may now be submitted anew. */
+  let stopped: string | undefined;
   return {
-    request({ kind, terminationType }) {
+    request({ kind, terminationType, applicationID }) {
+      if (
+        stopped &&
+        applicationID === stopped &&
+        ["removeApplication", "addApplication"].includes(kind)
+      )
+        return;
+      stopped = terminationType === "PREEMPTED_BY_SCHEDULER" ? applicationID : undefined;
       const isReaction = kind === "ask" || (terminationType && terminationType !== "STOPPED_BY_RM");
       if (!isReaction) evictions.clear();
     },
     evict({ victims }) {
       for (const job of new Set(victims.map((pod) => pod.job))) {
-        const count = (evictions.get(job) ?? 0) + 1;
-        evictions.set(job, count);
+        const count = (evictions.get(job.id) ?? 0) + 1;
+        evictions.set(job.id, count);
         checker.verify("4-loop", count > maxEvictions && `${job.id} is evicted again and again`);
       }
     },

@@ -11,8 +11,12 @@ export function generateConflicts(seed: number): Scenario {
   const size = { gpu: 4 * names.length, vcore: 16 };
   // In every fifth seed, urgent jobs take what drivers have reclaimed for their workers.
   const hasDrivers = seed % 5 === 0;
-  const entitlement = pick("guarantee", "guarantee", hasDrivers ? "both" : "fair share", "both");
-  const withinQueue = hasDrivers ? "enabled" : pick(undefined, undefined, "enabled", "newer");
+  // In another fifth, they take the place of a placeholder that was too small for its member, which
+  // needs over half of the guarantee.
+  const outgrows = seed % 5 === 1;
+  const isUrgent = hasDrivers || outgrows;
+  const entitlement = pick("guarantee", "guarantee", isUrgent ? "both" : "fair share", "both");
+  const withinQueue = isUrgent ? "enabled" : pick(undefined, undefined, "enabled", "newer");
   const properties = {
     ...(entitlement !== "guarantee" && { "fairshare.reclaim": "enabled" }),
     // The budget would only slow a loop down, and so hide it.
@@ -31,15 +35,15 @@ export function generateConflicts(seed: number): Scenario {
   const gang = () =>
     hasPlaceholders ? { placeholdersFor: pick(1, 20) } : count > 1 ? {} : undefined;
   // Jobs that need most cores of a node exceed a fair share, so those conflict by a host port.
-  const byPort = entitlement === "fair share" || (oneIn(4) && !hasDrivers);
-  const [gpu, vcore] = [int(1, 2), byPort ? int(3, 5) : int(11, 13)];
+  const byPort = entitlement === "fair share" || (oneIn(4) && !isUrgent);
+  const [gpu, vcore] = [outgrows ? 3 : int(1, 2), byPort ? int(3, 5) : int(11, 13)];
   const jobs = leaves.flatMap(({ path: queue }, i) => {
     // Each needs more of one resource than the next frees, so it evicts the further job too.
     const first = oneIn(6)
       ? { gpu: int(1, 4), vcore: int(9, 12) }
-      : { gpu: gpu + i, vcore: vcore - i };
+      : { gpu: Math.min(gpu + i, 4), vcore: vcore - i };
     // With a higher priority, the further job does not fit beside the first, and evicts it.
-    const outranks = withinQueue !== undefined && (oneIn(2) || hasDrivers);
+    const outranks = withinQueue !== undefined && (oneIn(2) || isUrgent);
     const further = outranks
       ? { gpu: int(5, size.gpu), vcore: byPort ? 1 : int(17 - first.vcore, 9) }
       : { gpu: size.gpu - first.gpu, vcore: 16 - first.vcore };
@@ -57,8 +61,8 @@ export function generateConflicts(seed: number): Scenario {
     );
   });
   const replay = oneIn(4) ? { kind: "recordedRecovery", every: int(2, 6) } : drawReplay(random);
-  const change = hasDrivers ? addDriver : pick(undefined, undefined, shrinkPlaceholders);
-  for (const job of jobs) if (job.id.endsWith("0")) change?.(job);
+  const change = hasDrivers ? addDriver : (outgrows || oneIn(3)) && shrinkPlaceholders;
+  for (const job of jobs) if (change && job.id.endsWith("0")) change(job);
   return {
     nodes: range(count).map((i) => ({ id: `n${i}`, size, rack: "r0" })),
     queues: [{ path: "root", properties }, ...leaves],
@@ -79,6 +83,8 @@ function addDriver(job: JobSpec): void {
 }
 
 function shrinkPlaceholders(job: JobSpec): void {
-  const [{ size }] = job.groups;
+  const [{ count, size }] = job.groups;
+  // Only a new application has new placeholders.
+  job.resubmits = count === 1;
   job.gang = { placeholdersFor: 5, statedGpu: Math.max(1, size.gpu - 1) };
 }
