@@ -125,6 +125,8 @@ describe("a job behind a holder gets a reservation", () => {
     cluster.send([{ kind: "node", action: "UPDATE", nodeID: "n2", windows }]);
     cluster.job("on-y", "c", 8, "y");
     cluster.reserve("a", "xy").job("long", "a", 8, "xy", { limit: 5 * hour });
+    // The first job of a leaf would reserve at once, because the holder has not reserved pool y.
+    cluster.job("earlier", "b", 8, "x");
     cluster.job("waiting", "b", 8, "y");
     cluster.expectReservationAfter(() => cluster.end("holder"));
   });
@@ -138,7 +140,8 @@ describe("a job behind a holder gets a reservation", () => {
   test.each(["a", "b"])("when the filter of a holder in leaf %s accepts fewer nodes", (queue) => {
     const cluster = new Pools("xy");
     cluster.job("on-y", "c", 8, "y", { limit: 2 * hour });
-    cluster.reserve(queue, "xy").job("waiting", "b", 8, "y");
+    cluster.reserve(queue, "xy").job("earlier", "b", 8, "x");
+    cluster.job("waiting", "b", 8, "y");
     cluster.expectReservationAfter(() => Object.assign(cluster.accepted, { holder: "x" }));
   });
 
