@@ -192,7 +192,7 @@ describe("B-59 a chain ends", () => {
     ["a core", 3, { vcore: 1 }],
     ["a GPU", 3, { gpu: 1 }],
     ["a core, and the member needs the whole guarantee", 4, { vcore: 1 }],
-  ])("if the place of a placeholder that lacks %s is held for its member", (_, gpu, lacks) => {
+  ])("if a member takes the held place of a placeholder that lacks %s", (_, gpu, lacks) => {
     const cluster = new Contest();
     const resubmits = true;
     for (const [queue, vcore] of Object.entries({ a: 10, b: 12 })) {

@@ -97,7 +97,6 @@ describe("a holder of an earlier leaf keeps no team from nodes that it has not r
     longQueue: "d.busy",
     shortQueue: "e.first",
   };
-  const offset = { queues: { other: { priorityOffset: 10 } }, shortQueue: "other" };
   const withLauncher = [
     [2, { gpu: 8, vcore: 60 }],
     [1, { vcore: 2 }],
@@ -105,13 +104,33 @@ describe("a holder of an earlier leaf keeps no team from nodes that it has not r
 
   test.each([
     ["in another department", { ...besideCpuJobs, ...departments }],
-    ["with a higher priority", { ...besideCpuJobs, ...offset }],
-    ["for a single task", { ...besideCpuJobs, ...offset, idle: [[1, gpuNode]] }],
     ["for a gang with a launcher", { ...besideCpuJobs, ...departments, idle: withLauncher }],
-    ["for a launcher and a higher priority", { ...besideCpuJobs, ...offset, idle: withLauncher }],
-    ["if a selector tells the nodes apart", { ...twoModels, ...departments }],
   ])("%s", slow, (_, setup) => {
     expect(waitBehind(setup)).toBeLessThanOrEqual(12);
+  });
+
+  test.each([
+    ["CPU nodes", besideCpuJobs, besideCpuJobs.idle],
+    ["CPU nodes, for a single task", besideCpuJobs, [[1, gpuNode]]],
+    ["CPU nodes, for a gang with a launcher", besideCpuJobs, withLauncher],
+    ["another GPU model", twoModels, twoModels.idle],
+  ])("if it has a higher priority, and waits for %s", (_, { nodes, long, short }, idle) => {
+    const queues = { idle: {}, busy: {}, first: { priorityOffset: 10 } };
+    const cluster = new Cluster(nodes, queues, { constraints: true });
+    const reserved = () => cluster.partition.reservations.map((each) => each.applicationID).sort();
+    for (const i of range(6)) cluster.gang(`long${i}`, "busy", [[1, ...long]], { limit: 6 * hour });
+    for (const i of range(5))
+      cluster.gang(`short${i}`, "first", [[1, ...short]], {
+        runs: hour + i * minute,
+        limit: 2 * hour,
+      });
+    cluster.wait(minute);
+    cluster.gang("later", "busy", [[1, ...long]], { limit: 6 * hour });
+    cluster.gang("gang", "idle", idle, { limit: hour });
+    cluster.wait(59.5 * minute);
+    expect(reserved()).toEqual(["gang", "short3"]);
+    cluster.wait(minute);
+    expect(reserved()).toEqual(["gang", "short4"]);
   });
 });
 
