@@ -1,7 +1,6 @@
 import { ascending } from "../core/base/order.js";
 import type { AskedMember, Conditions, HostCallbacks, Site } from "../core/contract/host.js";
 import type { DeviceAssignment } from "../core/model/application/allocation.js";
-import { allowsParts } from "../core/model/application/tag-names.js";
 import { amountOf, type Resources } from "../core/model/resources/resources.js";
 import { avoidanceConditions, avoidTag } from "./faults/avoid-machines.js";
 import { sweepTag } from "./faults/sweeps.js";
@@ -40,7 +39,7 @@ export function poolCallbacks(
       const isUsed = (type: string): boolean => amountOf(resources, type) > 0;
       const types = deviceTypes.filter(isUsed);
       const shared = sharedTypes.filter(isUsed);
-      const meetsParts = shared.length > 0 && (allowsParts(tags) || tracker.isAnyPlaced(sites));
+      const meetsParts = shared.length > 0 && tracker.meetsParts(ask, sites);
       if (avoid + selection + sweep === "" && types.length === 0 && !meetsParts) return null;
       const avoidance = avoid === "" ? undefined : avoidanceConditions(avoid);
       const selector: JobSpec["selector"] = selection === "" ? undefined : JSON.parse(selection);

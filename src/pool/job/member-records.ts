@@ -111,6 +111,11 @@ export class MemberRecords {
     });
   }
 
+  /** The first warning of a member that has succeeded, as that its result was too long. */
+  get warning(): string | undefined {
+    return this.latest.values().find(({ state, error }) => state === "succeeded" && error)?.error;
+  }
+
   /** One status for each attempt, by its number and then by rank. */
   get attempts(): MemberStatus[] {
     return [...this.earlier, ...this.latest.values()]

@@ -53,11 +53,17 @@ interface Reading {
 export class PartTracker {
   /** By `Sites.changed`, because forecasts advance copies of the state between the pool's calls. */
   private readonly readings = new WeakMap<readonly Site[], Reading>();
+  /** Until an ask or a node has had a part, no change of a node can have brought one. */
+  private hasSeenParts = false;
 
-  isAnyPlaced(sites: Sites): boolean {
+  /** Whether an ask has parts, or may meet some on a node. */
+  meetsParts({ tags }: AskedMember, sites: Sites): boolean {
+    if (allowsParts(tags)) {
+      this.hasSeenParts = true;
+      return true;
+    }
     const reading = this.readings.getOrInsertComputed(sites.changed, () => this.begin(sites));
-    if (reading.read < sites.changed.length) readSites(reading, sites.changed.slice(reading.read));
-    reading.read = sites.changed.length;
+    this.catchUp(reading, sites.changed);
     return reading.nodes.size > 0;
   }
 
@@ -65,13 +71,20 @@ export class PartTracker {
   private begin(sites: Sites): Reading {
     const { changedBefore = [] } = sites;
     const before = this.readings.get(changedBefore);
-    const reading = { nodes: before?.nodes ?? new Set<string>(), read: 0 };
-    readSites(reading, before ? changedBefore.slice(before.read) : sites.all);
-    return reading;
+    const nodes = before?.nodes ?? new Set<string>();
+    if (before === undefined) readSites(nodes, sites.all);
+    else this.catchUp(before, changedBefore);
+    this.hasSeenParts ||= nodes.size > 0;
+    return { nodes, read: 0 };
+  }
+
+  private catchUp(reading: Reading, changed: readonly Site[]): void {
+    if (this.hasSeenParts) readSites(reading.nodes, changed.slice(reading.read));
+    reading.read = changed.length;
   }
 }
 
-function readSites({ nodes }: Reading, sites: Iterable<Site>): void {
+function readSites(nodes: Set<string>, sites: Iterable<Site>): void {
   for (const { id, members } of sites) {
     if (members.some(({ tags }) => allowsParts(tags))) nodes.add(id);
     else nodes.delete(id);
