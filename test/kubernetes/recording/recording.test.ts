@@ -115,7 +115,7 @@ test("--at, replay and report span a change of leader", slow, async () => {
   const report = ganger("report", path, "--out", join(folder.path, "report.html"));
   expect([report.code, report.stdout]).toEqual([
     0,
-    expect.stringMatching(/1 done, 0 rejected, 1 unfinished/),
+    expect.stringMatching(/1 done, 0 rejected, 1 running/),
   ]);
 });
 
