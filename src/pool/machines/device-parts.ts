@@ -13,6 +13,12 @@ export function partTypesOf(resources: Resources): string[] {
 }
 
 /**
+ * The results of `findDevices` on machines without marks. A site gets a new list of members whenever
+ * they change. Parts such as 0.3 leave a rest on each device, so every attempt asks every machine.
+ */
+const answers = new WeakMap<Site["members"], Map<string, readonly number[] | undefined>>();
+
+/**
  * The devices that a member would get on a machine: the fullest one for a part, and empty ones for
  * whole devices. Undefined if it does not fit.
  *
@@ -24,7 +30,13 @@ export function findDevices(
   site: Site,
   ranks: ReadonlyMap<number, number>,
 ): readonly number[] | undefined {
-  return new Devices(type, site, member, { size: 1, ranks }).findFor(member);
+  const find = (): readonly number[] | undefined =>
+    new Devices(type, site, member, { size: 1, ranks }).findFor(member);
+  if (ranks.size > 0 || site.members.includes(member)) return find();
+  const question = `${amountOf(member.resources, type)} of ${amountOf(site.total, type)} ${type}`;
+  return answers
+    .getOrInsertComputed(site.members, () => new Map())
+    .getOrInsertComputed(question, find);
 }
 
 /**
