@@ -275,7 +275,8 @@ test("a job that never starts does not extend a recorded run", async () => {
   expect(await figures(recorded)).toEqual(await figures(reportOf(longNames)));
 });
 
-test("a recording shows a wait so far, and run times beside an interrupted job", async () => {
+/** Records the calls of a scheduler with one queue, and opens their report. */
+function aRecording() {
   let state = createState({ config: aConfig("root.a") });
   const follower = new Follower(state, "gpu", 0);
   const call = (minutes: number, ...requests: Request[]) => {
@@ -283,12 +284,19 @@ test("a recording shows a wait so far, and run times beside an interrupted job",
     follower.hear({ requests }, next);
     state = next.state;
   };
+  const openReport = () =>
+    open(writeReport(follower.record("night", null), follower.recorder, [], template));
+  return { call, openReport };
+}
+
+test("a recording shows a wait so far, and run times beside an interrupted job", async () => {
+  const { call, openReport } = aRecording();
   const submit = (id) => [anApplication(id), anAsk(id, "0", "gpu=1")];
   const release = { kind: "releaseAllocation", terminationType: "STOPPED_BY_RM" } as const;
   call(0, aNode("n1", "gpu=1"), ...["broken", "busy", "patient"].flatMap(submit));
   call(10, { ...release, applicationID: "broken", allocationKey: "0", succeeded: false });
   call(45);
-  await open(writeReport(follower.record("night", null), follower.recorder, [], template));
+  await openReport();
   const row = async (job) =>
     (await page.locator("#job-table .row", { hasText: job }).innerText()).split(/\s+/).join(" ");
   await page.locator("#job-table").scrollIntoViewIfNeeded();
@@ -298,13 +306,7 @@ test("a recording shows a wait so far, and run times beside an interrupted job",
 });
 
 test("the run time of a recorded job leaves out its later waits, and counts its members once", async () => {
-  let state = createState({ config: aConfig("root.a") });
-  const follower = new Follower(state, "gpu", 0);
-  const call = (minutes: number, ...requests: Request[]) => {
-    const next = advance(state, { requests, events: true }, minutes * 60_000);
-    follower.hear({ requests }, next);
-    state = next.state;
-  };
+  const { call, openReport } = aRecording();
   const ask = (key) => anAsk("flaky", key, "gpu=1");
   const fail = (allocationKey): Request => ({
     kind: "releaseAllocation",
@@ -318,7 +320,7 @@ test("the run time of a recorded job leaves out its later waits, and counts its 
   call(2, anAsk("flaky", "2", "gpu=3"), fail("1"));
   call(600, aNode("n2", "gpu=3"));
   call(605);
-  await open(writeReport(follower.record("night", null), follower.recorder, [], template));
+  await openReport();
   await page.locator("#job-table").scrollIntoViewIfNeeded();
   expect(await page.locator("#job-table .row", { hasText: "flaky" }).innerText()).toMatch(/\s7m\s/);
 });
