@@ -74,6 +74,11 @@ export function deviceName(machine: string, { resource, index }: Device): string
   return `${resource} ${index} of ${quote(machine)}`;
 }
 
+/** Says why a device is withheld, as in "gpu 2 is quarantined: jobs keep failing on it". */
+export function renderWithheld({ resource, index, cause, why }: WithheldDevice): string {
+  return `${resource} ${index} is ${cause}: ${why}`;
+}
+
 /** The devices of an attempt, by `deviceName`. */
 export function devicesOf({ machine, devices }: Attempt): Map<string, Device> {
   const all = Object.entries(devices).flatMap(([resource, indexes]) =>

@@ -7,6 +7,7 @@ import { type JobSpec, limitOf } from "../../pool/job/job-spec.js";
 import { publicNameOf } from "../../pool/job/public-name.js";
 import { totalOf } from "../../pool/job/task-groups.js";
 import type { MachineCondition } from "../../pool/machines/machine-registry.js";
+import { renderWithheld } from "../../pool/machines/withheld-devices.js";
 import type { Pool } from "../../pool/pool.js";
 import { findArrayID } from "../../pool/registry/job-sets.js";
 import type { HostDetails, ListedJob, NodeProblem } from "./host-details.js";
@@ -72,7 +73,7 @@ function listed({ job: { id, identity } }: JobController): ListedJob {
 }
 
 function problemOf({ name, state, withheld, suspicion }: MachineCondition): NodeProblem[] {
-  const reasons = withheld.map((it) => `${it.resource} ${it.index} is ${it.cause}: ${it.why}`);
+  const reasons = withheld.map(renderWithheld);
   if (suspicion !== undefined) reasons.push(suspicion);
   return state === "open" && reasons.length === 0 ? [] : [{ nodeID: name, state, reasons }];
 }
