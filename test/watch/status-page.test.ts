@@ -93,8 +93,11 @@ describe("the status page of a pool", () => {
     const { pool, page } = await aPool();
     pool.setOccupied("box10", [{ resource: "gpu", index: 1, cause: "occupied", why: "pid 7" }]);
     await pool.drainMachine("box1");
-    const [total] = /class="tile total".*?<section/s.exec((await page()).markup);
-    expect(total).toMatch(/"other" style="width: 50.0%.*"used" style="width: 25.0%/s);
+    const total = async () => /class="tile total".*?<section/s.exec((await page()).markup)[0];
+    expect(await total()).toMatch(/"other" style="width: 50.0%.*"used" style="width: 25.0%/s);
+    pool.setOccupied("box10", []);
+    await pool.drainMachine("box10");
+    expect(await total()).toMatch(/"other" style="width: 25.0%.*"used" style="width: 25.0%/s);
   });
 
   test.each(["nodes", "queues", "applications/active", "usage/users", "waiting"])(

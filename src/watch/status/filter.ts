@@ -1,4 +1,3 @@
-import type { Partition } from "../../core/model/partition/partition.js";
 import { isBelow } from "../../core/model/queue/tree.js";
 import type { HostDetails, ListedJob } from "./host-details.js";
 
@@ -19,15 +18,14 @@ export class Filter {
 
   constructor(
     query: URLSearchParams,
-    partition: Partition,
+    nodeIDs: Iterable<string>,
     private readonly host: HostDetails,
   ) {
     const read = (name: string): string => query.get(name)?.trim().toLowerCase() ?? "";
     const [queue, text] = [read("queue"), read("job")];
     this.queue = queue === "" || isBelow(queue, "root") ? queue : `root.${queue}`;
     this.text = text;
-    const isNode =
-      text !== "" && [...partition.nodes.keys()].some((id) => id.toLowerCase() === text);
+    const isNode = text !== "" && [...nodeIDs].some((id) => id.toLowerCase() === text);
     this.pattern = isNode ? `\t${text}\t` : text;
   }
 

@@ -15,6 +15,7 @@ import { type PreemptionRecord, preemptionCauses } from "../preemptions.js";
 import type { Filter } from "./filter.js";
 import type { ListedJob, WaitingJob } from "./host-details.js";
 import { type Content, type Html, html } from "./html.js";
+import type { Inventory } from "./inventory.js";
 import type { Page } from "./paging.js";
 import { gpusFirst } from "./resource-use.js";
 import type { StatusSource } from "./status-source.js";
@@ -27,6 +28,7 @@ export type Row<Job> = readonly [Job, ...Job[]];
 export interface View {
   readonly source: StatusSource;
   readonly partition: Partition;
+  readonly inventory: Inventory;
   readonly filter: Filter;
   /** The address of this page with only one filter. */
   readonly linkTo: (parameter: "job" | "queue", value: string) => string;
@@ -175,7 +177,9 @@ function renderJob(row: Row<ListedJob>, { source, linkTo }: View): Html {
   const [shownID, name] = [array || id, source.jobNameOf?.(id)];
   // An id that only extends the name, as with a UID, would repeat it.
   const showsID = name !== undefined && !id.startsWith(`${name}/`);
-  return html`<b>${shorten(name ?? shownID, maxNameLength)}</b>
+  // A name such as `lab/Job/train` should wrap at a slash, and not within a word.
+  const words = shorten(name ?? shownID, maxNameLength).split(/(?<=\/)/);
+  return html`<b>${words.map((word, i) => html`${i > 0 && html`<wbr>`}${word}`)}</b>
 ${array && html`<a href="${linkTo("job", `${array}_`)}">${row.length} runs</a>`}
 ${showsID && html`<span class="soft id">${shorten(shownID, maxNameLength)}</span>`}`;
 }

@@ -1,21 +1,19 @@
-import type { Partition } from "../../core/model/partition/partition.js";
-import { sumOf } from "../../core/model/resources/amounts.js";
 import { amountOf, type Resources } from "../../core/model/resources/resources.js";
 import { shorten } from "../../host/render-error.js";
 import { renderAmount, renderTime } from "../../query/render-amount.js";
 import type { NodeProblem } from "./host-details.js";
 import { type Html, html } from "./html.js";
+import type { RunningJob } from "./inventory.js";
 import type { View } from "./job-tables.js";
 import { gpusFirst, renderBar } from "./resource-use.js";
-import type { RunningJob } from "./running-jobs.js";
 
 const maxReasonsLength = 600;
 
 /** The nodes that are drained or that the host names, with their state, by id. */
-export function findProblems({ source, partition }: View): Map<string, NodeProblem> {
+export function findProblems({ source, partition, inventory }: View): Map<string, NodeProblem> {
   const problems = new Map<string, NodeProblem>();
-  for (const { id, schedulable } of partition.nodes.rows())
-    if (!schedulable) problems.set(id, { nodeID: id, state: "drained", reasons: [] });
+  for (const id of inventory.drained)
+    problems.set(id, { nodeID: id, state: "drained", reasons: [] });
   // A host's details concern the first partition.
   if (partition.name !== source.state.partitions[0]?.name) return problems;
   for (const each of source.listNodeProblems?.() ?? [])
@@ -29,16 +27,17 @@ export function findProblems({ source, partition }: View): Map<string, NodeProbl
  * @param running  the selected jobs that run, whose nodes are selected too
  */
 export function listNodeIDs(
-  { partition, filter }: View,
+  { inventory, filter }: View,
   problems: ReadonlyMap<string, NodeProblem>,
   running: readonly RunningJob[],
 ): string[] {
-  const healthy = [...partition.nodes.keys()].filter((id) => !problems.has(id));
-  const all = [...[...problems.keys()].sort(), ...healthy.sort()];
+  const healthy = inventory.nodeIDs.filter((id) => !problems.has(id));
+  const all = [...problems.keys()].sort().concat(healthy);
   if (filter.isEmpty) return all;
   const named = all.filter((id) => filter.hasNode(id));
   if (filter.text !== "" && named.length > 0) return named;
-  const used = new Set(running.flatMap(({ nodeIDs }) => nodeIDs));
+  const used = new Set<string>();
+  for (const { nodeIDs } of running) for (const id of nodeIDs) used.add(id);
   return all.filter((id) => used.has(id));
 }
 
@@ -63,9 +62,8 @@ ${renderUse(total, allocated, occupied)}
 }
 
 /** Renders the use of the whole partition. */
-export function renderTotalUse({ total, queues, nodes }: Partition): Html {
-  const occupied = sumOf(Array.from(nodes.rows(), (node) => node.occupied));
-  return renderUse(total, queues.get("root")?.allocated ?? {}, occupied);
+export function renderTotalUse({ partition: { total, queues }, inventory }: View): Html {
+  return renderUse(total, queues.get("root")?.allocated ?? {}, inventory.occupied);
 }
 
 function renderUse(total: Resources, allocated: Resources, occupied: Resources): Html {

@@ -137,7 +137,7 @@ const routes: ReadonlyMap<string, Route> = new Map(
       page: pageOfWaitingJobs(source, partition, query),
     }),
     preemptions: paged(({ source, partition, query }) =>
-      selectPreemptions(source, partition.name, new Filter(query, partition, source)),
+      selectPreemptions(source, partition.name, new Filter(query, partition.nodes.keys(), source)),
     ),
   } satisfies Record<string, Route>),
 );

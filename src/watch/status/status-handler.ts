@@ -18,9 +18,9 @@ import type { ApplicationHistory } from "../application-history.js";
 import { type PreemptionRecord, recordPreemptions } from "../preemptions.js";
 import { presentTimeOf } from "../present-time.js";
 import type { HostDetails } from "./host-details.js";
+import { Inventory } from "./inventory.js";
 import { linkTo, RequestError } from "./paging.js";
 import { answerRest } from "./rest-routes.js";
-import { RunningJobs } from "./running-jobs.js";
 import { renderStatusPage } from "./status-page.js";
 import type { StatusSource } from "./status-source.js";
 
@@ -118,9 +118,11 @@ export function statusHandler(
     now: () => presentTimeOf(scheduler),
     callbacks: () => scheduler.callbacks ?? {},
   });
-  const running = new Map<string, RunningJobs>();
-  const runningJobsOf: StatusSource["runningJobsOf"] = ({ name, applications }) =>
-    running.getOrInsertComputed(name, () => new RunningJobs()).update(applications, details);
+  const inventories = new Map<string, Inventory>();
+  const inventoryOf: StatusSource["inventoryOf"] = (partition) =>
+    inventories
+      .getOrInsertComputed(partition.name, () => new Inventory())
+      .update(partition, details);
   const answer = (url: string): Answer => {
     const outage = findOutage?.();
     if (outage !== undefined) return failure(503, outage);
@@ -128,7 +130,7 @@ export function statusHandler(
     // The state's own time is that of its last change, which may be hours ago.
     const now = presentTimeOf(scheduler);
     return answerSafely(
-      { ...details, state, now, callbacks, forecaster, preemptions, runningJobsOf },
+      { ...details, state, now, callbacks, forecaster, preemptions, inventoryOf },
       url,
     );
   };

@@ -1,0 +1,69 @@
+import { compareTables, emptyTable, type Table } from "../../core/base/table.js";
+import type { Application } from "../../core/model/application/application.js";
+import type { Node } from "../../core/model/node/node.js";
+import type { Partition } from "../../core/model/partition/partition.js";
+import { isPositive, minus, noResources, plus } from "../../core/model/resources/resources.js";
+import { searchTextOf } from "./filter.js";
+import type { HostDetails, ListedJob } from "./host-details.js";
+
+/** An application that has members on nodes. Placeholders are no members. */
+export interface RunningJob extends ListedJob {
+  readonly nodeIDs: readonly string[];
+  /** The job's `searchTextOf`. */
+  readonly text: string;
+  /** The array of which the job is a run. */
+  readonly array: string | undefined;
+}
+
+/**
+ * Keeps the nodes and running jobs of a partition from one request to the next. To read them all
+ * again would take longer than the rest of the page, so only the changed ones are read.
+ */
+export class Inventory {
+  /** By id. The jobs that have started since the last update come last. */
+  readonly running = new Map<string, RunningJob>();
+  /** The ids of all nodes, sorted. */
+  nodeIDs: readonly string[] = [];
+  /** The ids of the nodes that are not schedulable. */
+  readonly drained = new Set<string>();
+  /** What is withheld or used by other work, on all nodes together. */
+  occupied = noResources;
+  private nodes: Table<Node> = emptyTable();
+  private applications: Table<Application> = emptyTable();
+
+  update({ nodes, applications }: Partition, host: HostDetails): this {
+    this.updateNodes(nodes);
+    this.updateJobs(applications, host);
+    return this;
+  }
+
+  private updateNodes(nodes: Table<Node>): void {
+    let hasOtherIDs = false;
+    compareTables(this.nodes, nodes, (id, before, node) => {
+      hasOtherIDs ||= before === undefined || node === undefined;
+      if (node?.schedulable === false) this.drained.add(id);
+      else this.drained.delete(id);
+      if (before?.occupied !== node?.occupied)
+        this.occupied = minus(plus(this.occupied, node?.occupied ?? {}), before?.occupied ?? {});
+    });
+    this.nodes = nodes;
+    if (hasOtherIDs) this.nodeIDs = [...nodes.keys()].sort();
+  }
+
+  private updateJobs(applications: Table<Application>, host: HostDetails): void {
+    const changed: Application[] = [];
+    compareTables(this.applications, applications, (id, _, app) => {
+      if (app !== undefined && isPositive(app.allocated)) changed.push(app);
+      else this.running.delete(id);
+    });
+    this.applications = applications;
+    changed.sort((a, b) => a.submission.sequence - b.submission.sequence);
+    for (const { id, submission, allocations } of changed) {
+      const nodeIDs = Array.from(allocations.rows(), ({ nodeID }) => nodeID);
+      const { queue: queueName, user } = submission;
+      const text = searchTextOf({ applicationID: id, queueName, user }, host, nodeIDs);
+      const array = host.arrayOf?.(id);
+      this.running.set(id, { applicationID: id, queueName, user, nodeIDs, text, array });
+    }
+  }
+}
