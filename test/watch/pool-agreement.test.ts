@@ -1,16 +1,19 @@
-// A pool's status page and report agree with its jobs' statuses, which `pool jobs --json` prints.
+// A pool's status page and report agree with the output of `pool jobs --json`.
+import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { env } from "node:process";
 import { expect } from "vitest";
 import { removeMachines } from "../../src/cli/pool/local-pool.js";
+import { localFolderOf, serveSocket } from "../../src/cli/pool/socket.js";
 import { openPool } from "../../src/host/index.js";
 import { findArrayID } from "../../src/pool/registry/job-sets.js";
+import { answerClient } from "../../src/pool/remote/answer-client.js";
 import { renderDuration } from "../../src/query/render-amount.js";
 import { sqliteStore } from "../../src/sqlite/index.js";
 import { ManualClock } from "../../src/testing/index.js";
 import { poolDetails, statusHandler } from "../../src/watch/index.js";
 import { Machines, quiet } from "../pool/machines.js";
-import { ganger } from "../support/cli.js";
+import { ganger, gangerLater } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
 import { jobsIn, statusOf } from "../support/pages.js";
 import { slow, testMany } from "../support/tiers.js";
@@ -84,7 +87,16 @@ class Drive {
       labels: { at: `${this.clock.now()}` },
     });
     await quiet();
-    return JSON.parse(JSON.stringify(this.pool.jobs));
+    mkdirSync(localFolderOf(folder.path), { recursive: true });
+    const close = await serveSocket(folder.path, (request) => answerClient(this.pool, request));
+    const args = ["jobs", "--json", "--limit", "1000", "--dir", folder.path];
+    const { stdout, stderr } = await gangerLater("pool", ...args).finally(close);
+    // The command expects its process to end, and so leaves a handler behind.
+    process.removeAllListeners("SIGHUP");
+    expect(stderr).toBe("");
+    const jobs = JSON.parse(stdout);
+    expect(jobs).toHaveLength(this.pool.jobs.length);
+    return jobs;
   }
 }
 
