@@ -22,7 +22,7 @@ import { affinityScoreOf, type Check, checksOf, countsAnyPod } from "./inter-pod
 import type { ConditionsHost } from "./join-hosts.js";
 import { Namespaces } from "./namespaces.js";
 import { refuseNode, scoreNode } from "./node-rules.js";
-import { type AffinityTerm, hasInterPodRules, type PodRules, readRules } from "./pod-rules.js";
+import { type AffinityTerm, type PodRules, readRules } from "./pod-rules.js";
 import { podsInTags } from "./tags.js";
 import { type NodeInfo, TopologyCounts } from "./topology-counts.js";
 
@@ -57,13 +57,13 @@ export function constraintsHost(book: Book = podsInTags()): ConditionsHost {
         () => new TopologyCounts(book, rulesOf, namespaces),
       );
       const rules = rulesOf(pod);
-      const hasPodRules = hasInterPodRules(rules);
       // Changes to the labels of placed pods are tracked only once some pod depends on them.
-      if (hasPodRules) topology.trackPods();
+      if (rules.isInterPod) topology.trackPods();
       topology.update(sites);
       // Other pods matter if this pod has rules about them, if a placed pod has an anti-affinity,
       // or if this pod needs host ports.
-      const dependsOnPods = hasPodRules || topology.pods.hasAntiAffinities || pod.hostPorts != null;
+      const dependsOnPods =
+        rules.isInterPod || topology.pods.hasAntiAffinities || pod.hostPorts != null;
       // A placeholder is a pod that keeps capacity for a later one. If this ask replaces a
       // placeholder (`replaced`), it must not conflict with it, so the placeholder is left out of
       // the counts. That costs a recount, and is therefore done only if other pods matter.
@@ -90,7 +90,7 @@ function conditionsOf(
   const { constraints, together, spread } = rules;
   // The required anti-affinity of a placed pod also keeps this pod away.
   const termsAgainstPod = topology.pods.antiAffinitiesAgainst(pod);
-  const hasNoInterPodTerms = termsAgainstPod.length === 0 && !hasInterPodRules(rules);
+  const hasNoInterPodTerms = termsAgainstPod.length === 0 && !rules.isInterPod;
   const ports = pod.hostPorts ?? [];
   // Shortcut 1: any node will do. No rule links this pod to other pods, no node has a taint
   // (`tainted` counts those), and the pod has no host port, node selector or node affinity.

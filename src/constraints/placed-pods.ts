@@ -11,6 +11,8 @@ export interface ExistingAntiAffinity extends AffinityTerm {
   readonly holders: PodsByNode;
 }
 
+type TermsByText = Map<string, ExistingAntiAffinity>;
+
 /** The most label keys that are indexed. Selectors on further keys scan all nodes. */
 const maxIndexedKeys = 32;
 
@@ -21,10 +23,8 @@ const nowhere: ReadonlyMap<string, number> = new Map();
  * such as `job=train-7`, which would otherwise be matched against all pods of the cluster.
  */
 export class PlacedPods {
-  /** By the label that a term requires (empty: none), and by its text. */
-  private readonly terms = new Map<string, Map<string, ExistingAntiAffinity>>();
-  /** The keys of those labels, and how often each is used. */
-  private readonly termKeys = new Map<string, number>();
+  /** By the key and value of the label that a term requires (undefined: none), and by its text. */
+  private readonly terms = new Map<string | undefined, Map<string | undefined, TermsByText>>();
   /** By label key and value. A key is indexed once a selector has used it. */
   private readonly byLabel = new Map<string, Map<string, PodsByNode>>();
 
@@ -41,18 +41,18 @@ export class PlacedPods {
   antiAffinitiesAgainst(pod: Pod): readonly ExistingAntiAffinity[] {
     if (this.terms.size === 0) return [];
     const found: ExistingAntiAffinity[] = [];
-    const collect = (label?: Label): void => {
-      const terms = this.terms.get(textOf(label));
+    const collect = (terms: TermsByText | undefined): void => {
       if (terms) for (const term of terms.values()) if (term.pods.matches(pod)) found.push(term);
     };
-    collect();
-    for (const key in pod.labels) if (this.termKeys.has(key)) collect([key, pod.labels[key] ?? ""]);
+    collect(this.terms.get(undefined)?.get(undefined));
+    for (const key in pod.labels) collect(this.terms.get(key)?.get(pod.labels[key]));
     return found.sort((a, b) => (a.text < b.text ? -1 : 1));
   }
 
   /** The nodes of the placed pods that have an anti-affinity term. */
   holdersOf({ pods, text }: AffinityTerm): ReadonlyMap<string, unknown> {
-    return this.terms.get(textOf(pods.label))?.get(text)?.holders ?? nowhere;
+    const [key, value] = pods.label ?? [];
+    return this.terms.get(key)?.get(value)?.get(text)?.holders ?? nowhere;
   }
 
   /** The nodes that have a pod with a label, and perhaps others. */
@@ -78,15 +78,14 @@ export class PlacedPods {
   }
 
   private countTerm(rule: AffinityTerm, id: string, one: 1 | -1): void {
-    const label = textOf(rule.pods.label);
-    const terms = this.terms.get(label) ?? new Map<string, ExistingAntiAffinity>();
-    const term = terms.get(rule.text) ?? { ...rule, holders: new Map<string, number>() };
-    if (rule.pods.label) addCount(this.termKeys, rule.pods.label[0], one);
+    const [key, value] = rule.pods.label ?? [];
+    const byValue = this.terms.getOrInsertComputed(key, () => new Map());
+    const terms = byValue.getOrInsertComputed(value, () => new Map());
+    const term = terms.getOrInsertComputed(rule.text, () => ({ ...rule, holders: new Map() }));
     addCount(term.holders, id, one);
-    if (term.holders.size > 0) terms.set(rule.text, term);
-    else terms.delete(rule.text);
-    if (terms.size > 0) this.terms.set(label, terms);
-    else this.terms.delete(label);
+    if (term.holders.size === 0) terms.delete(rule.text);
+    if (terms.size === 0) byValue.delete(value);
+    if (byValue.size === 0) this.terms.delete(key);
   }
 }
 
@@ -111,8 +110,4 @@ function countLabel(
     if (nodes.size > 0) byValue.set(value, nodes);
     else byValue.delete(value);
   }
-}
-
-function textOf(label: Label | undefined): string {
-  return label === undefined ? "" : `${label[0]}=${label[1]}`;
 }

@@ -31,6 +31,8 @@ export interface PodRules {
   readonly apart: readonly AffinityTerm[];
   readonly spread: readonly Spread[];
   readonly preferences: readonly WeightedTerm[];
+  /** Whether the pod has any of those four, so that its placement depends on other pods. */
+  readonly isInterPod: boolean;
 }
 
 const noRules = {
@@ -41,6 +43,7 @@ const noRules = {
   apart: [],
   spread: [],
   preferences: [],
+  isInterPod: false,
 };
 
 /** Compiles the constraints of a pod. */
@@ -67,12 +70,8 @@ export function readRules(pod: Pod, labelsOf: FindLabels): PodRules {
     tolerations,
     spread.map(({ topologyKey, maxSkew, pods }) => [topologyKey, maxSkew, pods.matches(pod)]),
   ]);
-  return { text, nodesText, constraints, together, apart, spread, preferences };
-}
-
-/** Whether the placement of a pod depends on other pods. */
-export function hasInterPodRules({ together, apart, spread, preferences }: PodRules): boolean {
-  return together.length + apart.length + spread.length + preferences.length > 0;
+  const isInterPod = all.length > 0;
+  return { text, nodesText, constraints, together, apart, spread, preferences, isInterPod };
 }
 
 function termOf(topologyKey: string, pods: PodQuery): AffinityTerm {
