@@ -35,8 +35,8 @@ export class OrderedList<T extends Keys, Keys = T> {
 
   /**
    * @param order  total: no two items of the list ever tie
-   * @param largestChunk  a chunk that outgrows this is cut in two. Small chunks make changes in
-   * the middle cheaper, and `findAtMost` and `findLeast` slower
+   * @param largestChunk  the most items in a chunk. Small chunks make changes in the middle
+   *   cheaper, and `findAtMost` and `findLeast` slower
    */
   constructor(
     order: Order<Keys>,
@@ -45,7 +45,6 @@ export class OrderedList<T extends Keys, Keys = T> {
     this.order = order;
   }
 
-  /** How many items there are. */
   get size(): number {
     return this.count;
   }
@@ -91,7 +90,6 @@ export class OrderedList<T extends Keys, Keys = T> {
     return leastOf(candidates, measure);
   }
 
-  /** Adds an item in its place. */
   insert(item: T): void {
     const chunkIndex = this.chunkIndexOf(item);
     const chunk = this.chunks[chunkIndex];
@@ -176,13 +174,9 @@ export class OrderedList<T extends Keys, Keys = T> {
     // Neighbours are often changed in a row, such as the members of a gang. So the hint is tried
     // first, which either gives the result or narrows the binary search.
     const hint = Math.min(this.hint, high);
-    // The result is before the hint.
     if (hint > 0 && !this.isBefore(chunk[hint - 1], item)) high = hint - 1;
-    // It is at the hint.
     else if (hint === high || !this.isBefore(chunk[hint], item)) return hint;
-    // It is at the chunk's end.
     else if (this.isBefore(chunk[high - 1], item)) return high;
-    // It is between the hint and the end.
     else low = hint + 1;
     while (low < high) {
       const middle = (low + high) >>> 1;
@@ -192,7 +186,6 @@ export class OrderedList<T extends Keys, Keys = T> {
     return low;
   }
 
-  /** Whether `other` exists and comes before `item`. */
   private isBefore(other: T | undefined, item: Keys): boolean {
     return other !== undefined && this.order(other, item) < 0;
   }
@@ -204,12 +197,10 @@ export class OrderedList<T extends Keys, Keys = T> {
     return known.getOrInsertComputed(measure, () => leastOf(chunk, measure));
   }
 
-  /** Whether `other` exists and is equal to `item` in the order. */
   private ties(other: T | undefined, item: Keys): boolean {
     return other !== undefined && this.order(other, item) === 0;
   }
 
-  /** Moves the second half of a chunk into a new chunk behind it. */
   private splitChunk(chunkIndex: number, chunk: T[]): void {
     this.chunks.splice(chunkIndex + 1, 0, chunk.splice(chunk.length >>> 1));
   }

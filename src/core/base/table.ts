@@ -1,10 +1,7 @@
-// A table is the immutable map in which the scheduler's state keeps its *rows*, such as nodes or
-// applications, by id. Each call of the scheduler returns a new state and leaves the old one
-// usable, so copying a map for every change would be too slow. A table is therefore a persistent
-// hash trie (`trie.ts`): a change copies only the few branches above its row, and shares the rest.
-//
-// For example, `nodes.set("n1", row)` returns a new table and leaves `nodes` as it was. For many
-// changes, `edit` starts a batch that copies a branch once and then changes that copy in place.
+// A table is the immutable map in which the scheduler's state keeps its rows by id. Each call of
+// the scheduler returns a new state and leaves the old one usable, so copying a map for every
+// change would be too slow. A table is therefore a persistent hash trie (`trie.ts`): a change
+// copies only the few branches above its row, and shares the rest.
 
 import { Leaf } from "./collision-tree.js";
 import { invariant } from "./fail.js";
@@ -147,7 +144,6 @@ class TrieTable<Row> implements Table<Row> {
 /** All new tables start from this one, whatever their type of row. */
 const theEmptyTable: Table<never> = new TrieTable<never>(undefined, 0);
 
-/** The implementation of `TableEdit`. */
 class TrieEdit<Row> implements TableEdit<Row> {
   /** Shared by all operations of the batch, so that they may mutate the branches it has created. */
   private readonly change = new Change();

@@ -1,8 +1,7 @@
-// A persistent hash array mapped trie (HAMT): the immutable map from string keys to *rows* (values)
-// behind the tables of the scheduler's state. A `Leaf` holds one key with its 32-bit hash and its
-// row. Each `Branch` reads the next five bits of the hash, top bits first, and so chooses one of 32
-// *slots*. Leaves whose whole hashes are equal share a `CollisionTree`. The type `Leaves` is either
-// a single leaf or such a tree.
+// A persistent hash array mapped trie (HAMT): the immutable map from string keys to rows behind the
+// tables of the scheduler's state. Each `Branch` reads the next five bits of the hash, top bits
+// first, and so chooses one of 32 *slots*. Leaves whose whole hashes are equal share a
+// `CollisionTree`.
 //
 // A branch stores only the children that exist, and a bitmap of their slots. For example, with
 // children in the slots 1, 4 and 9, the child of slot 9 has index 2, because two lower bits are
@@ -171,7 +170,6 @@ export class Walk<Row> {
       const node = this.siblings[depth]?.[index];
       this.nextIndexes[depth] = index + 1;
       if (node instanceof Leaf) return node;
-      // Go up when a level is exhausted. Otherwise go down into the branch or collision tree.
       if (node === undefined) this.leave();
       else this.enter(node instanceof Branch ? node.children : [node.left, node.right]);
     }
@@ -196,7 +194,6 @@ function slotOf(hash: number, usedBits: number): number {
   return (hash << usedBits) >>> (32 - bitsPerBranch);
 }
 
-/** Whether a branch with this bitmap has a child in a slot. */
 function isTaken(bitmap: number, slot: number): boolean {
   return ((bitmap >>> slot) & 1) !== 0;
 }
@@ -236,7 +233,6 @@ function dropKey<Row>(old: Leaves<Row>, key: string, change: Change): Leaves<Row
   return dropLeaf(old, key);
 }
 
-/** Returns the branch with another child at the index `at`. */
 function replaceChild<Row>(
   branch: Branch<Row>,
   at: number,

@@ -8,7 +8,7 @@ import type { Resources } from "./resources/resources.js";
 
 /** A scheduler's partitions and their queue trees. */
 export interface SchedulerConfig {
-  /** The independent sets of nodes and queues. Most clusters have one, named `default`. */
+  /** Most clusters have one partition, named `default`. */
   readonly partitions: readonly PartitionConfig[];
 }
 
@@ -44,7 +44,7 @@ export interface QueueConfig {
   readonly queues?: readonly QueueConfig[];
   /** The quota of the subtree. An absent type is unlimited, and 0 forbids it. Default: no quota. */
   readonly max?: Resources;
-  /** The resources that the subtree can count on, and may reclaim by preemption. Default: none. */
+  /** The guarantee of the subtree, which it may reclaim by preemption. Default: none. */
   readonly guaranteed?: Resources;
   /** The maximum number of running applications in the subtree; absent or 0: unlimited. */
   readonly maxApplications?: number;

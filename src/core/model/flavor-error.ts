@@ -45,6 +45,8 @@ function findQuotaError(partition: PartitionConfig): string | undefined {
       return `${path} names ${describe(unknown)}, which is none of ${known.join(", ")}`;
     for (const type of guarantees) guarantors.set(type, path);
   }
+  // A queue with a plain `gpu` guarantee could occupy the fast GPUs that another queue is
+  // guaranteed, and could not be evicted. So a partition must not have both forms.
   for (const [type, path] of guarantors) {
     const { resource } = splitFlavorType(partition, type) ?? {};
     if (resource === undefined || !guarantors.has(resource)) continue;

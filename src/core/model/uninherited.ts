@@ -11,7 +11,10 @@ export interface Uninherited {
   readonly leaf: "configured" | "dynamic";
 }
 
-/** Finds the properties that do not reach the leaves of a partition. */
+/**
+ * Finds the properties that do not reach the leaves of a partition. A parent stands for its dynamic
+ * leaves, and so counts only if a placement rule can create one there.
+ */
 export function findUninherited({ root, placementRules = [] }: PartitionConfig): Uninherited[] {
   const found: Uninherited[] = [];
   const visit = (

@@ -19,6 +19,8 @@ export function nextReservationDeadline(
   if (claim?.kind === "reservation" && !choices.reservesNodes && shape.requiredNode === null)
     return claim.madeAt;
   if (claim !== null) return claim.madeAt + timing.reservationWaitTimeout + 1;
+  // An ask that requires one node reserves it without a delay.
   if (!choices.reservesNodes || shape.requiredNode !== null) return null;
+  // The delay starts again when a reservation expires, so that other asks get the node first.
   return Math.max(shape.createdAt, gaveUpAt ?? 0) + timing.reservationDelay + 1;
 }

@@ -9,6 +9,6 @@ export interface TaskGroup {
   readonly count: number;
   /** Placeholders replaced by a real member. */
   readonly replaced: number;
-  /** Placeholders removed in any other way. */
+  /** Placeholders removed in any other way, and not only by a timeout. */
   readonly timedOut: number;
 }

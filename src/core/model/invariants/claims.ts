@@ -1,19 +1,8 @@
-// Checks that the claims of asks agree with the allocations that they wait for. Tests and
-// diagnostics run these checks on a whole partition. Each yields one message per violation, which
-// begins with the id of the invariant in docs/internals/rules.
+// Checks that the claims of asks agree with the allocations that they wait for.
 //
-// An *ask* is like a pending pod, and an *allocation* like a bound one. A *claim* is capacity that
-// is kept for an ask, for one of three reasons (its `kind`):
-// - `reservation`: the ask has reserved a node, and waits for it to become free;
-// - `preemption`: the ask waits for its victims to stop;
-// - `takeover`: the ask replaces a *placeholder*, an allocation that only held capacity for it.
-//
-// The core only requests a release, and the allocation stays until the program around the core
-// confirms it. Meanwhile the two sides point at each other: if ask A has evicted V, then the
-// `claim.releases` of A lists V, and the `makesRoomFor` of V names A.
-//
-// `partition.active` lists the applications that hold any capacity; the others have nothing to
-// check.
+// The core only requests a release, and the allocation stays until the shim confirms it. Meanwhile
+// the two sides point at each other: if ask A has evicted V, then the `claim.releases` of A lists
+// V, and the `makesRoomFor` of V names A.
 
 import type { Allocation } from "../application/allocation.js";
 import type { Application } from "../application/application.js";
@@ -51,8 +40,8 @@ function* releasesHaveClaimant(partition: Checked): Iterable<string> {
 }
 
 /**
- * Checks that an ask which replaces a placeholder has exactly one suitable placeholder, and the
- * target node that the scheduling profile prescribes.
+ * Checks that an ask which replaces a placeholder has exactly one suitable placeholder. It must
+ * have a target node only if the profile chooses that before the release.
  */
 function* replacementsMatch(partition: Checked, profile: Profile): Iterable<string> {
   const choosesNodeEarly = profile.choices.takeoverNode === "before-release";
@@ -60,10 +49,6 @@ function* replacementsMatch(partition: Checked, profile: Profile): Iterable<stri
     if (claim.kind !== "takeover") continue;
     for (const flaw of flawsOfReplacement(app, ask, claim))
       yield `I-11 ${app.id} ${ask.key} ${flaw}`;
-    // The profile says when the ask's node is chosen:
-    // - Early, before the placeholder is released. The claim must then have a valid node.
-    // - Late, when that release is confirmed. The claim must then have no node yet, and the ask
-    //   must not be `counted` in any node's usage.
     const hasNoNode = claim.nodeID === null && !claim.counted;
     if (choosesNodeEarly ? hasValidTargetNode(app, claim) : hasNoNode) continue;
     yield `I-11 ${app.id} ${ask.key} is bound for ${claim.nodeID}, counted: ${claim.counted}`;
@@ -79,13 +64,12 @@ function* reservationsMatch(partition: Checked): Iterable<string> {
   for (const { app, ask, claim } of claimsIn(partition, partition.active)) {
     if (claim.kind === "takeover") continue;
     const { nodeID } = claim;
-    // `counted` means that the node's usage includes the ask, which only a replacement may cause.
+    // Only a replacement may count its ask in a node's usage.
     if (nodeID === null || claim.counted) {
       yield `C-256 ${app.id} ${ask.key} keeps no room`;
       continue;
     }
-    // A `nominated` claim sets aside only the size of its ask, so a node may have several. Any
-    // other claim keeps the whole node.
+    // A node may have several nominations, because none keeps all of it.
     if (claim.nominated) continue;
     const other = reservedOn.get(nodeID);
     reservedOn.set(nodeID, ask);
@@ -94,7 +78,6 @@ function* reservationsMatch(partition: Checked): Iterable<string> {
   }
 }
 
-/** Whether an ask can run on only one named node, like a pod of a DaemonSet. */
 function requiresNode({ shape }: Ask): boolean {
   return shape.requiredNode !== null;
 }
@@ -146,10 +129,7 @@ function isSameMember(name: MemberName | null | undefined, other: MemberName): b
   return name?.applicationID === other.applicationID && name.allocationKey === other.allocationKey;
 }
 
-/**
- * Lists what is wrong with a replacement. A real ask must wait for exactly one placeholder, which
- * is of its own task group, is being released, and is at least as large as the ask.
- */
+/** Lists what is wrong with the placeholder that an ask waits to replace. */
 function flawsOfReplacement(app: Application, ask: Ask, { releases }: Claim): string[] {
   const [name, ...others] = releases;
   const key = name?.allocationKey;
@@ -167,7 +147,6 @@ function flawsOfReplacement(app: Application, ask: Ask, { releases }: Claim): st
   return flaws.filter(([found]) => found).map(([, flaw]) => flaw);
 }
 
-/** Whether an ask needs more of any resource than a placeholder holds. */
 function isLarger(ask: Ask, placeholder: Allocation): boolean {
   return typesOf(ask.resources).some(
     (type) => amountOf(ask.resources, type) > amountOf(placeholder.resources, type),
@@ -186,14 +165,10 @@ function hasValidTargetNode(app: Application, { nodeID, counted, releases }: Cla
   return nodeID !== null && counted === (nodeID !== placeholder.nodeID);
 }
 
-/**
- * Returns why the type of an allocation's pending release is wrong, or undefined. `released` is
- * null if no release is pending.
- */
+/** Returns why the type of an allocation's pending release is wrong, or undefined. */
 function flawOfRelease({ released, makesRoomFor, shape }: Allocation): string | undefined {
   // The core never requests `UNKNOWN_TERMINATION_TYPE` or `STOPPED_BY_RM`. The first is therefore
-  // always wrong. The second means that the program around the core is stopping the pod, and is
-  // right only if that program has reported so (`stopsAt` is set).
+  // always wrong. The second is right only if the shim has reported the pod as stopping.
   const isStopping = shape.stopsAt !== undefined;
   if ((released === "STOPPED_BY_RM" && !isStopping) || released === "UNKNOWN_TERMINATION_TYPE") {
     return `waits for a confirmation of ${released}`;

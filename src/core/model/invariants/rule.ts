@@ -21,7 +21,10 @@ export function withLists(partition: Partition): Checked {
   return { ...partition, all, active: all.filter(isActive) };
 }
 
-/** Checks one invariant of a partition, yielding a message per violation. */
+/**
+ * Checks one invariant of a partition. It yields a message per violation, which begins with the id
+ * of the invariant in docs/internals/rules.
+ */
 export type Rule = (partition: Checked, profile: Profile) => Iterable<string>;
 
 /** Yields a violation if a stored total differs from the sum of its parts. */

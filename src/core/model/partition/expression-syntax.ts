@@ -51,7 +51,7 @@ const maxDepth = 250;
 /** A syntax error. Caught within this file. */
 class Malformed extends Error {}
 
-/** Parses a pattern; undefined if it is invalid or uses lookaround or backreferences. */
+/** Parses a pattern; undefined if it is invalid or unsupported. */
 export function parseExpression(text: string): Piece | undefined {
   if (text.length > maxLength) return undefined;
   try {
@@ -62,7 +62,7 @@ export function parseExpression(text: string): Piece | undefined {
   }
 }
 
-/** Parses one pattern. Each `read…` method consumes its part, or throws `Malformed`. */
+/** Each `read…` method consumes its part, or throws `Malformed`. */
 class Reader {
   /** The index of the next character to read. */
   private at = 0;
@@ -79,7 +79,6 @@ class Reader {
     this.characters = [...text];
   }
 
-  /** Reads the whole pattern. */
   readAll(): Piece {
     const piece = this.readEither();
     // Only a `)` without a group makes `readEither` stop before the end.
@@ -87,7 +86,7 @@ class Reader {
     return piece;
   }
 
-  /** Reads alternatives that are separated by `|`, up to a `)` or the end of the pattern. */
+  /** Reads alternatives up to a `)` or the end of the pattern. */
   private readEither(): Piece {
     let piece = this.readSequence();
     while (this.skip("|")) piece = { kind: "either", pieces: [piece, this.readSequence()] };
@@ -118,8 +117,8 @@ class Reader {
   }
 
   /**
-   * Reads `*`, `+`, `?`, `{n}`, `{n,}` or `{n,m}`. A `most` of null is unbounded. Returns
-   * undefined, and consumes nothing, if none of them comes next.
+   * Reads `*`, `+`, `?`, `{n}`, `{n,}` or `{n,m}`. Returns undefined, and consumes nothing, if none
+   * of them comes next.
    */
   private readBounds(): { least: number; most: number | null } | undefined {
     if (this.skip("*")) return { least: 0, most: null };
@@ -132,7 +131,6 @@ class Reader {
     if (all === undefined || (comma === "" && last !== "")) return undefined;
     this.at += all.length;
     const least = Number(first);
-    // `{2}` is exactly 2, `{2,}` is 2 or more (null), and `{2,5}` is 2 to 5.
     let most: number | null = least;
     if (comma !== "") most = last === "" ? null : Number(last);
     if (Math.max(least, most ?? 0) > maxRepeats || (most !== null && most < least)) {
@@ -141,7 +139,6 @@ class Reader {
     return { least, most };
   }
 
-  /** Reads the smallest part that can be repeated: a character, class, group, anchor or escape. */
   private readAtom(): Piece {
     const character = this.next();
     switch (character) {
@@ -181,10 +178,9 @@ class Reader {
   private readGroup(): Piece {
     this.depth += 1;
     if (this.depth > maxDepth) throw new Malformed("nested too deeply");
-    // Save the flags, to restore them after the `)`.
     const { ignoresCase, dotMatchesNewline } = this;
-    // `readGroupPrefix` consumes a name or flags, and is true only for a bare `(?i)`. That has no
-    // content, and its flags are not restored: they stay in force for the enclosing group.
+    // A bare `(?i)` has no content, and its flags are not restored: they stay in force for the
+    // enclosing group.
     if (this.skip("?") && this.readGroupPrefix()) {
       this.depth -= 1;
       return { kind: "sequence", pieces: [] };
@@ -249,7 +245,6 @@ class Reader {
       this.at += named[0].length;
       return named[1] === "" ? test : (character) => !test(character);
     }
-    // An escape such as `\d`. `escapedClass` is undefined for a letter that names no class.
     const second = this.characters[this.at + 1] ?? "";
     const escaped = this.peek() === "\\" ? escapedClass(second) : undefined;
     if (escaped !== undefined) {
@@ -257,8 +252,7 @@ class Reader {
       return escaped;
     }
     const first = this.readClassCharacter();
-    // `within` tests for a range, and a single character is the range from itself to itself. A `-`
-    // directly before the closing `]` is a literal, and makes no range.
+    // A `-` directly before the closing `]` is a literal, and makes no range.
     if (this.peek() !== "-" || this.characters[this.at + 1] === "]") return within(first, first);
     this.next();
     const last = this.readClassCharacter();
@@ -275,7 +269,6 @@ class Reader {
   /** Reads what follows a backslash: a class such as `\d`, an anchor such as `\b`, or a literal. */
   private readEscape(): Piece {
     const next = this.peek() ?? "";
-    // At most one of these is defined: `test` for a class, and `edge` for an anchor.
     const test = escapedClass(next);
     const edge = escapedEdge(next);
     if (test !== undefined) {
@@ -305,12 +298,12 @@ class Reader {
     return take((other) => cases.includes(other));
   }
 
-  /** Returns the next character without consuming it; undefined at the end of the pattern. */
+  /** Undefined at the end of the pattern. */
   private peek(): string | undefined {
     return this.characters[this.at];
   }
 
-  /** Consumes the next character and returns it. Throws at the end of the pattern. */
+  /** Consumes the next character. Throws at the end of the pattern. */
   private next(): string {
     const character = this.characters[this.at];
     if (character === undefined) throw new Malformed("unexpected end");
@@ -330,7 +323,6 @@ function take(test: ClassTest): Piece {
   return { kind: "take", test };
 }
 
-/** Lists a character as it is, in lower case and in upper case. */
 function casesOf(character: string): string[] {
   return [character, character.toLowerCase(), character.toUpperCase()];
 }

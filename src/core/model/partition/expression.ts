@@ -30,12 +30,16 @@ export function compileExpression(text: string): Expression | undefined {
   return { program };
 }
 
-/** True when some part of the text matches. */
+/**
+ * True when some part of the text matches. As in Thompson's algorithm, all paths through the
+ * program advance together, so no character is read twice.
+ */
 export function matches({ program }: Expression, text: string): boolean {
   const characters = [...text];
   let waiting = new Set<number>();
   for (let at = 0; at <= characters.length; at++) {
     const [before, after] = [characters[at - 1], characters[at]];
+    // A match may begin at any position.
     waiting.add(program.length - 1);
     const next = new Set<number>();
     for (const step of spread(program, waiting, before, after)) {
@@ -68,7 +72,10 @@ function spread(
   return reached;
 }
 
-/** Emits a node that continues at `next`. Returns its entry point, or undefined if too long. */
+/**
+ * Emits a node that continues at `next`. A program is built from its end, so that step exists
+ * already. Returns the node's entry point, or undefined if the program is too long.
+ */
 function emit(piece: Piece, next: number, program: Instruction[]): number | undefined {
   if (program.length > longestProgram) return undefined;
   switch (piece.kind) {

@@ -1,14 +1,8 @@
-// A profile is a named set of scheduling options (`Choices`) with a lifecycle for applications
-// (jobs). `classic` follows the 2021 gang scheduling design of Apache YuniKorn, and `modern` its
-// current behaviour. `batch`, the default, extends `modern` with backfill, and treats a gang as one
-// unit for its whole life. A program picks one profile, and may override single options.
+// A profile has options (`Choices`) and a lifecycle for applications. `classic` follows the 2021
+// gang scheduling design of Apache YuniKorn, and `modern` its current behaviour. `batch` extends
+// `modern` with backfill, and treats a gang as one unit for its whole life.
 //
-// - An *ask* is like a pending pod, and an *allocation* like a bound one. Both are *members*.
-// - A *gang* is members that must start together. Those with the same role form a *task group*.
-// - A *placeholder* holds capacity, like a pause pod, until a *real* member replaces it. A
-//   *declared* gang states the minimum of each task group, and needs no placeholders.
-// - The *shim* is the program around the core. To *release* an allocation, the core asks the shim
-//   to stop it, and the shim then *confirms* that.
+// A *declared* gang states the minimum of each task group, and needs no placeholders.
 
 import type { Caps } from "./caps.js";
 import type { Evictions } from "./evictions.js";

@@ -1,11 +1,8 @@
 // How the state stores a queue: its `QueueSettings`, which come from the configuration, and the
 // totals and histories that change as jobs run (`Queue`). All these types are frozen data.
 //
-// Queues form a tree below `root`, and applications (jobs) run only in its *leaves*. An *ask* is
-// like a pending pod, and an *allocation* like a bound one. A queue's `max` is its quota. Its
-// *guarantee* is what it can count on: other queues may borrow that while it is idle, and
-// preemption takes it back. For example, a queue with a guarantee of 8 GPUs and a `max` of 16 may
-// run 16, but can lose 8 of them.
+// With a guarantee of 8 GPUs and a `max` of 16, a queue may run 16, but can lose 8 of them to
+// preemption.
 //
 // A *dynamic* queue is not in the configuration. It is created for a submitted job, and deleted
 // when empty. Names such as `fairshare.weight` are queue properties in the file queues.yaml, whose
@@ -118,7 +115,7 @@ export interface QueueSettings extends BatchSettings {
    * enables that. Default, and always for a dynamic queue: 0, which means indefinitely.
    */
   readonly quotaPreemptionDelay: Millis;
-  /** The resources that the subtree can count on. Default: null, which is no guarantee. */
+  /** The guarantee of the subtree. Default: null, which is none. */
   readonly guaranteed: Quota | null;
   /** How a leaf orders its applications. Default: `fifo`. */
   readonly applicationSortPolicy: ApplicationSortPolicy;
@@ -168,7 +165,7 @@ export interface QueueSettings extends BatchSettings {
 /** The settings that the tags of an application can give a dynamic queue. @hidden */
 export const boundNames = ["max", "guaranteed", "maxApplications"] as const;
 
-/** The name of a setting that an application's tags can give a dynamic queue. @hidden */
+/** One of `boundNames`. @hidden */
 export type BoundName = (typeof boundNames)[number];
 
 /** A queue of the tree with its totals. */
@@ -179,7 +176,7 @@ export interface Queue {
   readonly settings: QueueSettings;
   /** Active, Stopped, or Draining once it has been removed from the configuration. @hidden */
   readonly state: QueueState;
-  /** The sum of all allocations in the subtree, including placeholders for gang members. */
+  /** The sum of all allocations in the subtree, including placeholders. */
   readonly allocated: Resources;
   /** The sum of all pending asks in the subtree. */
   readonly pending: Resources;

@@ -36,7 +36,9 @@ export function runRule(rule: PlacementRule, submitter: Submitter, kindOf: KindO
 
   const path = names.reduce(childPath, above.path).toLowerCase();
   if (isRecovery(path)) return nothing;
-  // A fixed parent is the same for all submitters, so it is only a default for short names.
+  // A confined submitter may request only a path below the parent rule's result, which keeps
+  // tenants apart. A fixed parent is the same for all submitters, so it is only a default for short
+  // names.
   const isPersonal = rule.name === "provided" && rule.parent?.name !== "fixed";
   if (from === "root" && isPersonal && submitter.isConfined) {
     const parent = runParent(rule.parent, submitter, kindOf);

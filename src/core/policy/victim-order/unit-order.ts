@@ -1,9 +1,6 @@
 import type { Order } from "../../base/order.js";
 
-/**
- * What it costs to evict one or more victim units, each of which is a set of members that are
- * evicted together. Lower is cheaper.
- */
+/** What it costs to evict one or more units. Lower is cheaper. */
 export interface VictimCost {
   /** Reasons to be chosen last, as a sum of `penalties`. */
   readonly penalty: number;
