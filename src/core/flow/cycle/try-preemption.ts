@@ -20,7 +20,8 @@ import { tryAsk } from "./try-ask.js";
 import { costOfRecordedFailure, isOutOfBudget } from "./work-budget.js";
 
 /**
- * The next preemption. Asks without victims retry later.
+ * Lets the due preemptors search in order, until one finds victims. Failed searches are recorded
+ * together, in one `postponeSearch`.
  *
  * @param next  a demand that is about to start; only preemptors that could evict it are tried
  */
@@ -52,7 +53,10 @@ export function tryPreemption(
         : "guarantee";
     view.shared = undefined;
     if (typeof eviction !== "string") {
+      // Only failed searches set the time of a retry, so undo what this one has set.
       view.searchAgainAt = searchAgainAt;
+      // Record the earlier failures first, or each further preemption would repeat their searches.
+      // This ask stays due, and searches again afterwards.
       if (failed.length > 0) break;
       return "units" in eviction
         ? { kind: "nominate", nomination: eviction }
@@ -61,9 +65,12 @@ export function tryPreemption(
     failed.push(ask);
     retriesUnprompted ||= eviction === "later";
     view.attemptsLeft -= costOfRecordedFailure;
-    // A failure that matters to later searches is recorded first, whatever the budget.
+    // A failure that matters to later searches is recorded first, whatever the budget. Recording it
+    // may free a node. An unprompted retry also counts as a change, which makes preemptors that
+    // failed earlier due again, and those may go before the remaining ones.
     const makesOthersDue = retriesUnprompted && preemptionQueue.changedAt < view.now;
     if (makesOthersDue || mayFreeNode(ask)) break;
+    // Before a start, `threatsTo` already limits the searches to a few.
     if (next === undefined && isOutOfBudget(view, partition)) break;
   }
   return failed.length === 0
@@ -88,11 +95,16 @@ export function findVictims(
   ask: MemberEntry,
   scope: "forAsk" | "forSet" = "forAsk",
 ): Eviction | Nomination | NoVictims {
+  // A stopped queue starts nothing, so its victims would be evicted in vain.
   if (findStopped(ask.app.queue) !== undefined) return "stopped";
   if (ask.shape.requiredNode !== null) return planRequiredNodeEviction(view, ask);
   return strategyFor(ask.app)[scope](view, ask, findShortfall);
 }
 
+/**
+ * Tells how an ask fails without preemption. Undefined if it does not fail, or if it lacks neither
+ * a node nor headroom: it may wait for an application slot, for example.
+ */
 function findShortfall(view: View, ask: MemberEntry): FailedAttempt | undefined {
   const failure = tryAsk(view, ask);
   if (!isFailure(failure)) return undefined;

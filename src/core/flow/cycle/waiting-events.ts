@@ -1,4 +1,4 @@
-// Emits the monitoring events that say why asks (pending pods) wait. No decision depends on them.
+// Emits the monitoring events that say why asks wait. No decision depends on them.
 //
 // - A *block* is a quota, a user or group limit, or a lack of application slots that keeps an ask
 //   from starting. One event is emitted when it begins, and one when it ends.
@@ -8,9 +8,6 @@
 // A backlog may be large, so only one *representative* of each kind of ask in a leaf queue is
 // tracked. For example, if 1,000 equal asks exceed a quota, only the first gets an event. A
 // `BlockTracker` carries the representatives and the reported blocks from call to call.
-//
-// `trackBlockedAsks` runs at the start of a call, `emitUnblockedEvent` before each placement, and
-// `emitWaitingEvents` at the end, where it compares the blocks with those already reported.
 
 import { ascending } from "../../base/order.js";
 import type { Millis } from "../../base/time.js";
@@ -63,18 +60,14 @@ export function emitUnblockedEvent(view: View, ask: MemberEntry): void {
 export function emitWaitingEvents(view: View, tracker: BlockTracker, before: SchedulerState): void {
   const { partitions, index } = view;
   // Unfile the tracker from the old state, because it is about to change. `delete` returns false if
-  // this call has reloaded the configuration, which builds a new `index` (the cache) without it.
+  // this call has reloaded the configuration, which builds a new index without it.
   const isIndexKept = index.blockTrackers.delete(before);
-  // 1. Choose the representatives again in the queues that have changed. A reload may have changed
-  // any queue, so all representatives are then `cleared` and chosen anew.
+  // A reload may have changed any queue, so all representatives are then `cleared` and chosen anew.
   const cleared = isIndexKept ? [] : tracker.clear();
   const leaves = isIndexKept ? tracker.findChanged(partitions) : allQueuesOf(partitions);
   const { previous, current } = refreshTracked(tracker, partitions, leaves);
-  // 2. Compare the blocks of the former representatives with those of the present ones.
   const former = inArrivalOrder([...cleared, ...previous]);
   reportBlocked(view, tracker.blocked, former, findBlocked(current));
-  // 3. Report refusals by node filters, if the caller has given any. Check the representatives of
-  // step 1, and those in other queues for which a new period of 15 s may have begun.
   if (view.host.predicate === undefined && view.host.conditionsOf === undefined) return;
   const due = new Set([...current, ...tracker.findDue(before.now, view.now)]);
   for (const ask of inArrivalOrder(due))
@@ -97,7 +90,6 @@ function reportBlocked(
   for (const old of previous) {
     for (const block of quotaBlocks) {
       const key = keyOf(block, old);
-      // Look only at blocks that were reported, and that no representative has now.
       if (blockedNow.has(key) || !reported.has(key)) continue;
       reported.delete(key);
       // An ask that has gone, or is still blocked but no longer a representative, gets no event.
@@ -140,19 +132,15 @@ function refreshTracked(
  */
 function findRepresentatives(leaf: QueueEntry): ReadonlyMap<string, MemberEntry> {
   const byKind = new Map<string, AskSet>();
-  // An ask set holds equal asks of one job, and a class holds equivalent ask sets, in order.
   // Several classes may be of one kind, for example if only their node filters differ.
   for (const { askSets } of leaf.askClasses.values()) {
     const { first: askSet } = askSets;
     if (askSet === undefined || !isEligible(askSet)) continue;
     const { app, size, requiredNode } = askSet;
-    // What must fit: the sizes of a whole gang, or one ask's size with its required node, if any.
     const need =
       eligibilityOf(askSet) === "gang"
         ? `gang ${gangDemandOf(askSet).key}`
         : `${size.key} on ${requiredNode}`;
-    // The flags hold the facts about a job that decide whether its asks may be tried. `limitKey`
-    // is equal for jobs under the same user and group limits.
     const kind = `${need} ${app.eligibilityFlags} ${app.limitKey}`;
     const known = byKind.get(kind);
     if (known === undefined || leaf.order(askSet, known) < 0) byKind.set(kind, askSet);
@@ -169,8 +157,6 @@ function findRepresentatives(leaf: QueueEntry): ReadonlyMap<string, MemberEntry>
 function isEligible(askSet: AskSet): boolean {
   const eligibility = eligibilityOf(askSet);
   if (askSet.app.partition.state === "Stopped") return false;
-  // The ask is placed alone, or on a node set aside for it (`claim`), or with its gang. A gang that
-  // waits in the line of unstarted gangs (the start gate) is left out.
   return (
     eligibility === "placement" ||
     eligibility === "claim" ||
@@ -182,7 +168,6 @@ function* allQueuesOf(partitions: readonly PartitionEntry[]): Generator<QueueEnt
   for (const { queues } of partitions) yield* queues.values();
 }
 
-/** In the order of their arrival. */
 function inArrivalOrder(asks: Iterable<MemberEntry>): readonly MemberEntry[] {
   return [...asks].sort(ascending(({ shape }) => shape.arrival));
 }
@@ -218,7 +203,6 @@ function findAgain(view: View, { app, shape }: MemberEntry): MemberEntry | undef
 /** Whether an ask is new, or has entered a new reporting period since the last call. */
 function isDue({ shape }: MemberEntry, before: SchedulerState, now: Millis): boolean {
   const periodAt = (at: Millis) => Math.floor((at - shape.createdAt) / period);
-  // Asks are numbered as they arrive, and `before.sequence` is the last number before this call.
   return shape.arrival > before.sequence || periodAt(now) > periodAt(before.now);
 }
 
@@ -229,7 +213,6 @@ function isDue({ shape }: MemberEntry, before: SchedulerState, now: Millis): boo
 function emitRefusalEvents(view: View, ask: MemberEntry): void {
   const { nodeIndex } = ask.app.partition;
   if (!nodeIndex.holds(ask.size, 1)) return;
-  // `refuse` returns the filter's reason against a node, or undefined if it accepts the node.
   const { refuse } = nodeFilterOf(view, ask);
   if (nodeIndex.anyFit(ask.size, (node) => refuse(node) === undefined)) return;
   const refusals = [...tallyRefusals(view, ask)].sort(ascending(({ reason }) => reason));

@@ -51,7 +51,6 @@ function refuseBelow(
 ): Refusal | undefined {
   const cannot = (why: string) => refusal("QUEUE_CREATE_FAILED", `${why}: cannot create ${path}`);
   if (nearest.settings.kind === "leaf") return cannot(`${nearest.path} is already a leaf`);
-  // Any draining ancestor prevents creation.
   const draining = findUp(nearest, ({ state }) => state === "Draining");
   if (draining !== undefined) return cannot(`${draining.path} is marked for deletion`);
   if (path !== recoveryPath && missing.includes(recoveryName)) {

@@ -1,13 +1,9 @@
-// Applies the requests in which the shim, the program around the scheduler, creates, updates,
-// drains or removes a node. Every request is checked before anything changes.
+// Applies the requests in which the shim creates, updates, drains or removes a node. Every request
+// is checked before anything changes.
 //
 // Only a creation is answered, with an acceptance or a rejection. Any other request that is
 // invalid, or changes nothing, is listed as ignored in the response, except that an unknown action
-// for a known node throws. A `refuse…` function returns the reason for a rejection, or undefined if
-// it finds none.
-//
-// A partition is a separate set of nodes with its own queues. A window is a time in which a node is
-// closed, for example for maintenance. A flavor is a kind of node, which its attributes determine.
+// for a known node throws.
 
 import { argumentError } from "../../base/fail.js";
 import { emptyTable } from "../../base/table.js";
@@ -80,7 +76,6 @@ export function applyNode(view: View, request: NodeRequest): void {
  */
 function createNode(view: View, request: NodeRequest): void {
   const partition = partitionFor(view, request.partitionName);
-  // A result with a `code` is a refusal, and not a partition.
   if ("code" in partition) return emitRejectedNode(view, request, partition);
   const refused = refuseNode(view, partition, request);
   if (refused !== undefined) return emitRejectedNode(view, request, refused);
@@ -92,10 +87,8 @@ export function acceptNode(view: View, partition: PartitionEntry, request: NodeR
   const { nodeID, action, existingAllocations = [] } = request;
   const total = copyOf(request.schedulableResource ?? noResources);
   const attributes = keepTags(request.attributes);
-  // `foreign` is for the pods of other schedulers. It starts empty, and `recoverAll` below adds
-  // them together with the other existing allocations.
+  // `recoverAll` below adds the foreign allocations, together with the other existing ones.
   const foreign = emptyTable<Resources>();
-  // With CREATE_DRAIN, the node starts drained.
   const schedulable = action === "CREATE";
   const node = newNode(view.names, partition.flavors, {
     id: nodeID,
@@ -147,7 +140,6 @@ function updateNode(
   const reason = (why: Refusal): string => reasonFor(`node ${node.id}`, why);
   const refused = refuseWindows(partition, request);
   if (refused !== undefined) return ignore(view, request, "INVALID_WINDOW", reason(refused));
-  // Find out what would change. `keepWindows` gives the windows in the form that the node stores.
   const { schedulableResource: total = node.capacity, windows } = request;
   const hasNewWindows =
     windows !== undefined && !isSameData(keepWindows(windows, view.now), node.windows);
@@ -158,22 +150,20 @@ function updateNode(
     : undefined;
   if (!isResized && !hasNewWindows && attributes === undefined)
     return ignore(view, request, "NO_CHANGE");
-  // The capacity must not be negative, too large to count exactly, or of too many types.
   if (hasNegative(total))
     return ignore(view, request, "NEGATIVE_RESOURCES", reason(negativeCapacity(total)));
   if (!areExact(total)) return ignore(view, request, "QUANTITY_OVERFLOW", reason(inexact(total)));
   if (refuseNodeTypes(view, partition, total, node) !== undefined) {
     return ignore(view, request, "TOO_MANY_RESOURCE_TYPES");
   }
-  // The request is valid. New attributes may change the flavor, and with it the quotas to which the
-  // node's allocations are charged.
+  // New attributes may change the flavor, and with it the quotas to which the node's allocations
+  // are charged.
   const { flavor } = node;
   if (attributes !== undefined) relabelNode(partition, node, attributes);
   if (node.flavor !== flavor) followFlavor(view, node);
   if (hasNewWindows) applyWindows(view, partition, node, windows);
   if (!isResized) return;
   resizeNode(view, partition, node, copyOf(total));
-  // Asks that have reserved this node give it up if it has become too small for them.
   endUselessClaims(node);
 }
 

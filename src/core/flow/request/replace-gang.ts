@@ -1,18 +1,12 @@
-// Swaps the gang declaration of an application that may already be running. A declaration lists
-// task groups, the sets of members with one role, and the minimum of each. `GangState` counts the
-// members against those minimums. Instead of editing it, `replaceGang` builds a new one:
+// Swaps the gang declaration of an application that may already be running. Instead of editing its
+// `GangState`, `replaceGang` builds a new one:
 //
 // 1. It takes the members out of the indexes, swaps the state, and puts them back.
 // 2. It carries over what the old state knew about lost members.
-// 3. It ends the claims that no longer suit the gang. A claim ties a pending ask to a node that it
-//    has reserved, to a placeholder that it replaces, or to a node on which it has preempted (a
-//    nomination).
+// 3. It ends the claims that no longer suit the gang.
 //
-// For example, a gang with a minimum of 4 runs 3 members, and has a held place: capacity that is
-// kept for the replacement of the fourth. If the minimum is lowered to 3, that place is freed.
-//
-// A gang is degraded while losses keep it below its minimum, and may be released whole after a
-// grace period. It is growing if it is below a raised minimum instead.
+// For example, a gang with a minimum of 4 runs 3 members, and has a held place for the fourth. If
+// the minimum is lowered to 3, that place is freed.
 
 import { closesNode } from "../../index/asks/claim-target.js";
 import { findGangDemand } from "../../index/asks/eligibility.js";
@@ -54,12 +48,10 @@ export function replaceGang(
   // True if the application has a declaration neither before nor after, such as a gang that
   // consists only of placeholders. It then keeps its gang state.
   const staysUndeclared = (app.submission.gang ?? submission.gang) === undefined;
-  // Whether members change their task group, or the gang asks for other racks or zones.
   const isRegrouped =
     moves.size > 0 || topologyTextOf(app.submission.gang) !== topologyTextOf(submission.gang);
-  // A gang may evict its own members above the minimum in order to grow. It must not evict those
-  // that the old minimum needed, so list them now, for `keepFormerMinimum`. If an earlier update
-  // has left such a list, that one still applies.
+  // List the needed members before the minimum changes. If an earlier update has left such a list,
+  // that one still applies.
   const formerlyNeeded = old?.formerMinimum ?? listNeeded(app);
   endSplitReplacements(moves);
   // The declaration is withdrawn, so the application no longer waits or degrades as a gang.
@@ -67,7 +59,6 @@ export function replaceGang(
     cancelGangWait(app);
     endDegradation(app);
   }
-  // Step 1. `redeclare` keeps the members out of the indexes while the callback runs.
   redeclare(app, () => {
     app.submission = submission;
     for (const [member, name] of moves) moveToGroup(member, name);
@@ -78,14 +69,11 @@ export function replaceGang(
     clearTimer(partition, "asks", submission.id);
     app.gangState = newGangState(view.names, app);
   });
-  // Step 2.
   if (old !== null && !staysUndeclared) carryOver(view, app, old, before);
   keepFormerMinimum(app, formerlyNeeded);
-  // Step 3.
   endInvalidClaims(app, isRegrouped);
-  // The rest drops cached answers. `emptyCluster` caches what would fit the empty cluster. Most of
-  // its answers are stored by size, and stay true. Those for a tree (a gang with nested task
-  // groups) are stored by application, so they are outdated now.
+  // Most answers of `emptyCluster` are stored by size, and stay true. Those for a tree are stored
+  // by application, so they are outdated now.
   if (app.gangState?.tree !== undefined) partition.emptyCluster = null;
   app.gangState?.markChanged();
   // A lower minimum, for example, may let other jobs preempt some of the members. So let the failed
@@ -105,8 +93,7 @@ function endSplitReplacements(moves: Moves): void {
   const groupOf = (member: MemberEntry): string | null | undefined =>
     moves.has(member) ? moves.get(member) : member.shape.taskGroupName;
   for (const member of moves.keys()) {
-    // The moved member may be either side of a replacement. An ask has the claim in `claim`, and a
-    // placeholder has it in `releasedFor`. The claim lists its placeholders in `releases`.
+    // The moved member may be either side of a replacement.
     const claim = member.claim ?? member.releasedFor;
     if (claim?.kind !== "replacement") continue;
     if (claim.releases.some((each) => groupOf(each) !== groupOf(claim.ask))) endClaim(claim);
@@ -121,7 +108,6 @@ function moveToGroup(member: MemberEntry, taskGroupName: string | null): void {
   const { app, shape } = member;
   if (shape.placeholder) countEnd(member, "timedOut");
   setShape(member, { ...shape, taskGroupName });
-  // This drops the cached key of its node filter.
   member.conditions = "";
   if (shape.placeholder) countPlaceholder(app, member);
 }
@@ -133,22 +119,18 @@ function moveToGroup(member: MemberEntry, taskGroupName: string | null): void {
 function carryOver(view: View, app: ApplicationEntry, old: GangState, before: Submission): void {
   const { gangState: gang } = app;
   if (gang === null) return;
-  // `lostTo` is the cause for which the gang has lost members that it needs; null if it has not.
   gang.lostTo = old.lostTo;
-  // `degradedSince` is when the gang fell below its minimum. The grace period counts from then, and
-  // normally goes on. But the gang may have been below it only because an earlier update raised the
-  // minimum (`growsTogether`), without any loss. It has then used none of its grace period.
+  // The grace period normally goes on. But the gang may have been below its minimum only because an
+  // earlier update raised the minimum (`growsTogether`), without any loss. It has then used none of
+  // its grace period.
   gang.degradedSince = before.gang?.growsTogether && old.lostTo === null ? null : old.degradedSince;
   gang.startedAt = old.startedAt;
-  // In a tree, each task group has a record of its own, which is copied by name.
   gang.tree?.restore({ degradedGroups: old.tree?.status.degradedGroups ?? [] });
   for (const { name, hasLost } of old.tree?.root.listSubtree() ?? []) {
     const group = gang.tree?.find(name);
     if (group !== undefined) group.hasLost = hasLost;
   }
-  // Update the list of degraded gangs and the grace timer from what was just copied.
   trackDegradation(view, app);
-  // Now free the places that are held for lost members, in each group whose minimum has fallen.
   const byGroup = Map.groupBy(heldPlacesOf(app, "replacement"), ({ shape }) => shape.taskGroupName);
   for (const [name, places] of byGroup) {
     // A group has a declared minimum, and a minimum in force (`minimumOf`), which can be higher.
@@ -159,8 +141,7 @@ function carryOver(view: View, app: ApplicationEntry, old: GangState, before: Su
     const isLowered =
       gang.minimumOf(name) < Math.min(old.minimumOf(name), declared ?? Number.POSITIVE_INFINITY);
     if (!isLowered) continue;
-    // The surplus is the members above the minimum, so a negative one counts those that the group
-    // lacks. The group keeps one place for each of them.
+    // The group keeps one place for each member that it lacks.
     const lacking = Math.max(0, -gang.surplusOf(name));
     releaseHeldPlaces(view, places.slice(lacking));
   }
@@ -197,20 +178,19 @@ function keepFormerMinimum(app: ApplicationEntry, former: readonly string[]): vo
 function endInvalidClaims(app: ApplicationEntry, isRegrouped: boolean): void {
   const { gangState: gang, members } = app;
   if (gang === null) return;
-  // 1. An ask may have taken a whole node for itself (`closesNode`). That is of no use if the asks
-  // must now start together, or under a topology request (the gang then has `scopes`), or as a
-  // tree. An ask that can only run on that node (`requiredNode`) keeps it.
+  // A whole node that an ask has taken for itself is of no use if the asks must now start together,
+  // or under a topology request, or as a tree. An ask that can only run on that node
+  // (`requiredNode`) keeps it.
   if (gang.needsAllOrNothing || gang.scopes || gang.tree) {
     for (const { claim, shape } of members.values())
       if (claim !== null && closesNode(claim) && shape.requiredNode === null) endClaim(claim);
   }
   if (app.nominatedCount === 0) return;
-  // 2. Under a topology request, regrouping ends all nominations, because their nodes were chosen
-  // for other racks or zones.
+  // Under a topology request, regrouping ends all nominations, because their nodes were chosen for
+  // other racks or zones.
   if (isRegrouped && gang.scopes !== undefined) return endNominations(members.values());
-  // 3. Only the asks that the gang now needs in order to start (its demand) keep their nominations.
-  // A tree is left alone, because its nominations are checked elsewhere, after every change. So is
-  // a gang that has no demand now.
+  // Only the asks of the gang's demand keep their nominations. A tree is left alone, because its
+  // nominations are checked elsewhere, after every change. So is a gang that has no demand now.
   const demand = gang.tree === undefined ? findGangDemand(app) : undefined;
   if (demand === undefined) return;
   const needed = new Set(demand.asks);

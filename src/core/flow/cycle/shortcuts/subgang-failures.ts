@@ -8,8 +8,8 @@ import type { Failure } from "../failure.js";
 import { type NoChoice, tryAnyChoice } from "../try-subgang.js";
 
 /**
- * Remembers which subgangs have failed to start, so that of equal siblings only one is tried. A
- * subgang is a group of a gang's tree that starts in one step. Valid only while nothing changes.
+ * Remembers which subgangs have failed to start, so that of equal siblings only one is tried. The
+ * answers are valid only while nothing changes.
  */
 export class SubgangFailures {
   /** The failures by parent group, and then by the key that equal siblings share. */
