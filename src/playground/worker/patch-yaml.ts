@@ -6,7 +6,16 @@
 // first, so that the offsets of the earlier ones stay valid. A list or map is either in flow style,
 // as in `[a, b]`, or a block, with one entry per line.
 
-import { isMap, isSeq, type ParsedNode, parse, parseDocument, stringify } from "yaml";
+import {
+  isMap,
+  isSeq,
+  type ParsedNode,
+  parse,
+  parseDocument,
+  stringify,
+  type YAMLMap,
+  type YAMLSeq,
+} from "yaml";
 
 /**
  * Edits a text so that it has the value `wanted`, and leaves all else as it was typed. New values
@@ -44,36 +53,39 @@ export function patchYaml(source: string, wanted: unknown): string | undefined {
     if (commaAfter) splice(start, end + commaAfter);
     else splice(source.slice(0, start).replace(/,\s*$/, "").length, end);
   };
-  // Edits the text of a node so that it has `value`.
+  const replace = (node: ParsedNode, value: unknown): void =>
+    splice(node.range[0], endOf(node), inline(value));
+  const patchList = (list: YAMLSeq.Parsed, old: unknown[], value: unknown[]): void => {
+    // `first` is the first item that differs, or else the last. If the list grows, the `extra`
+    // items are added after that one. If it shrinks, `-extra` items are removed from that one on.
+    // All other items are patched with their counterparts in `value`.
+    const last = old.length - 1;
+    const first = list.items.findIndex((_, i) => i === last || !isSame(old[i], value[i]));
+    const extra = value.length - old.length;
+    for (const [i, item] of [...list.items.entries()].reverse()) {
+      for (let n = extra; i === first && n > 0; n--) insert(list, item, inline(value[i + n]));
+      if (i >= first && i < first - extra) remove(list, item);
+      else patch(item, value[i > first ? i + extra : i]);
+    }
+  };
+  const patchMap = (map: YAMLMap.Parsed, old: Record<string, unknown>, value: unknown): void => {
+    const fields = new Map(Object.entries(value ?? {}));
+    const last = map.items.at(-1)?.value;
+    if (!last || Object.keys(old).some((key) => !fields.has(key))) return replace(map, value);
+    // A key that the map lacks, or inherits through a merge key, is added at its end.
+    for (const [key, field] of [...fields].reverse())
+      if (!map.has(key) && !isSame(old[key], field)) insert(map, last, `${key}: ${inline(field)}`);
+    for (const { key, value: own } of map.items.toReversed())
+      if (own && fields.has(String(key))) patch(own, fields.get(String(key)));
+  };
+  // Edits the text of a node so that it has `value`. A scalar, an alias, an empty list or map, and a
+  // map that loses a key are replaced whole.
   const patch = (node: ParsedNode, value: unknown): void => {
     const old = node.toJS(document);
     if (isSame(old, value)) return;
-    if (isSeq<ParsedNode>(node) && Array.isArray(value) && old.length > 0) {
-      // `first` is the first item that differs, or else the last. If the list grows, the `extra`
-      // items are added after that one. If it shrinks, `-extra` items are removed from that one on.
-      // All other items are patched with their counterparts in `value`.
-      const last = old.length - 1;
-      const first = node.items.findIndex((_, i) => i === last || !isSame(old[i], value[i]));
-      const extra = value.length - old.length;
-      for (const [i, item] of [...node.items.entries()].reverse()) {
-        for (let n = extra; i === first && n > 0; n--) insert(node, item, inline(value[i + n]));
-        if (i >= first && i < first - extra) remove(node, item);
-        else patch(item, value[i > first ? i + extra : i]);
-      }
-      return;
-    }
-    const fields = new Map(Object.entries(value ?? {}));
-    const pairs = isMap(node) ? node.items.toReversed() : [];
-    const last = pairs[0]?.value;
-    // A scalar, an alias, an empty list or map, and a map that loses a key are replaced whole.
-    if (!isMap(node) || !last || Object.keys(old).some((key) => !fields.has(key)))
-      return splice(node.range[0], endOf(node), inline(value));
-    // A key that the map lacks, or inherits through a merge key, is added at its end.
-    for (const [key, field] of [...fields].reverse())
-      if (!node.has(key) && !isSame(old[key], field))
-        insert(node, last, `${key}: ${inline(field)}`);
-    for (const { key, value: own } of pairs)
-      if (own && fields.has(String(key))) patch(own, fields.get(String(key)));
+    if (isSeq(node) && Array.isArray(value) && old.length > 0) patchList(node, old, value);
+    else if (isMap(node)) patchMap(node, old, value);
+    else replace(node, value);
   };
   if (document.contents) patch(document.contents, wanted);
   return isSame(parse(text, { merge: true }), wanted) ? text : undefined;

@@ -16,6 +16,16 @@ const parentColumns = ["parentname", "par name"];
 const nameColumns = ["cluster", "account", "user", "partition", "id", "def qos"];
 const known = [...limitColumns, ...parentColumns, ...nameColumns];
 
+/** What one association sets, for an account or for one of its users. */
+interface Limits {
+  readonly max: Resources;
+  readonly jobs: number | undefined;
+  readonly jobsPerUser: number | undefined;
+  readonly weight: number | undefined;
+  /** Whether it limits resources or jobs. */
+  readonly isBounded: boolean;
+}
+
 /** The header of the output of `sacctmgr show associations`, if that is what a text is. */
 export function findAssociationHeader(text: string): HeaderLine | undefined {
   const header = findHeader(text, known);
@@ -44,6 +54,27 @@ export function readAssociations(text: string, header: HeaderLine, source: Queue
   const accounts = new Map<string, SourceQueue>();
   const users = new Map<string, Map<string, Bounds>>();
   const clusters = new Set<string>();
+  const readLimits = (row: Row, name: string): Limits => {
+    const max = readTres(cell(row, "grptres"), row, (key) => source.omit(`GrpTRES ${key}`, name));
+    const [jobs, jobsPerUser] = [count(row, "GrpJobs"), count(row, "MaxJobs")];
+    const weight = count(row, "Share", "Fairshare");
+    if (jobs === 0 || jobsPerUser === 0) source.omit("a limit of 0 jobs", name);
+    if (/^parent$/i.test(cell(row, "Share", "Fairshare"))) source.omit("Share=parent", name);
+    const isBounded = Object.keys(max).length > 0 || Boolean(jobs || jobsPerUser);
+    return { max, jobs, jobsPerUser, weight, isBounded };
+  };
+  const usersOf = (name: string): Map<string, Bounds> => users.getOrInsert(name, new Map());
+  const setAccount = (row: Row, name: string, { max, jobs, jobsPerUser, weight }: Limits): void => {
+    const above = cell(row, ...parentColumns).toLowerCase();
+    const parent = above === "root" ? undefined : above;
+    accounts.set(name, { kind: "account", name, parent, max, maxApplications: jobs, weight });
+    if (jobsPerUser) usersOf(name).set("*", { maxApplications: jobsPerUser });
+  };
+  const setUser = (user: string, name: string, { max, weight, ...limits }: Limits): void => {
+    if ((weight ?? 1) !== 1) source.omit("the Share of users", name);
+    const maxApplications = Math.min(limits.jobs || Infinity, limits.jobsPerUser || Infinity);
+    if (limits.isBounded) usersOf(name).set(nameOf("user", user), { max, maxApplications });
+  };
   table.forEachRow((row) => {
     const [name, user] = [cell(row, "account").toLowerCase(), cell(row, "user")];
     // A real account of that name has a parent, and its users' rows name them.
@@ -53,41 +84,25 @@ export function readAssociations(text: string, header: HeaderLine, source: Queue
       throw new InputError(`is not a complete association; run: ${command}`, row.line);
     if (clusters.add(cell(row, "cluster")).size > 1)
       throw new InputError(`lists a second cluster; run: ${command}`, row.line);
-    for (const [at, column] of table.header.fields.entries()) {
-      const isSet = !/^(?:|normal)$/.test(row.fields[at]?.trim() ?? "");
-      if (isSet && !known.includes(foldName(column))) source.omit(column, name);
-    }
-    const max = readTres(cell(row, "grptres"), row, (key) => source.omit(`GrpTRES ${key}`, name));
-    const [jobs, jobsPerUser] = [count(row, "GrpJobs"), count(row, "MaxJobs")];
-    const weight = count(row, "Share", "Fairshare");
-    if (jobs === 0 || jobsPerUser === 0) source.omit("a limit of 0 jobs", name);
-    if (/^parent$/i.test(cell(row, "Share", "Fairshare"))) source.omit("Share=parent", name);
-    const isBounded = Object.keys(max).length > 0 || Boolean(jobs || jobsPerUser);
+    for (const column of unknownColumnsSetIn(row, table.header)) source.omit(column, name);
+    const limits = readLimits(row, name);
+    if (name !== "root") accounts.getOrInsert(name, { kind: "account", name });
     if (name === "root" || cell(row, "partition") !== "") {
-      if (isBounded) source.omit("limits of root or for one partition", name);
-      if (name !== "root")
-        accounts.getOrInsertComputed(name, (): SourceQueue => ({ kind: "account", name }));
-      return;
-    }
-    const own = users.getOrInsertComputed(name, () => new Map<string, Bounds>());
-    if (user === "") {
-      const above = cell(row, ...parentColumns).toLowerCase();
-      const parent = above === "root" ? undefined : above;
-      accounts.set(name, { kind: "account", name, parent, max, maxApplications: jobs, weight });
-      if (jobsPerUser) own.set("*", { maxApplications: jobsPerUser });
-      return;
-    }
-    accounts.getOrInsertComputed(name, (): SourceQueue => ({ kind: "account", name }));
-    if ((weight ?? 1) !== 1) source.omit("the Share of users", name);
-    const maxApplications = Math.min(jobs || Infinity, jobsPerUser || Infinity);
-    if (isBounded) own.set(nameOf("user", user), { max, maxApplications });
+      if (limits.isBounded) source.omit("limits of root or for one partition", name);
+    } else if (user === "") setAccount(row, name, limits);
+    else setUser(user, name, limits);
   });
   if (accounts.size === 0) throw new InputError("lists no account other than root");
   const isFlat = findColumn(table.header, ...parentColumns) === undefined && accounts.size > 1;
   for (const [name, account] of accounts) {
-    source.add({ ...account, users: users.get(name) ?? new Map() });
+    source.add({ ...account, users: usersOf(name) });
     if (isFlat) source.omit("parent accounts, since there is no ParentName column", name);
   }
+}
+
+function unknownColumnsSetIn({ fields }: Row, header: Row): string[] {
+  const isSet = (at: number): boolean => !/^(?:|normal)$/.test(fields[at]?.trim() ?? "");
+  return header.fields.filter((column, at) => isSet(at) && !known.includes(foldName(column)));
 }
 
 function readTres(text: string, { line }: Row, omit: (key: string) => void): Resources {
