@@ -6,7 +6,8 @@
 import type { Millis } from "../../core/base/time.js";
 import type { Job, MemberPlan } from "../workload.js";
 import type { JobHistory } from "./job-history.js";
-import type { Pod } from "./pods.js";
+import type { Pod, Pods } from "./pods.js";
+import type { World } from "./world.js";
 
 /** A workload with up to this many completions has no batches. A larger one has about this many. */
 const maxBatches = 20_000;
@@ -36,6 +37,17 @@ export class Batches {
   }
 }
 
+/** What `Completions` needs from the `JobRun` of its group. */
+interface Controller {
+  readonly context: { readonly world: World; readonly batches: Batches };
+  readonly history: JobHistory<Job>;
+  readonly pods: Pods;
+  readonly isHeld: boolean;
+  readonly isSettled: boolean;
+  askFor(pod: Pod): void;
+  finishPods(pods: readonly Pod[]): void;
+}
+
 /** The completions of one group, in one attempt. */
 export class Completions {
   /** The run time of each completion. */
@@ -53,23 +65,65 @@ export class Completions {
     this.left = completions - members;
   }
 
-  /** Gives a starting pod its batch, and leaves as many completions for each other member. */
-  assign(pod: Pod, size: number): void {
+  /**
+   * Gives a starting pod its batch, and returns the batch's run time. It leaves as many completions
+   * for each other member.
+   */
+  begin(pod: Pod, run: Controller): Millis {
+    const { world, batches } = run.context;
+    this.startDeadline(pod.group, run);
+    const size = batches.sizeFor(run.history, this.eachMs, world.now);
     const added = Math.min(size - pod.completions, Math.floor(this.left / pod.group.members));
     if (added > 0) this.resize(pod, pod.completions + added);
+    return pod.completions * this.eachMs;
   }
 
-  /** Takes back the completions that a pod has not begun. Returns whether there were any. */
-  shorten(pod: Pod, progressMs: Millis): boolean {
+  /** Takes back the completions that a running pod has not begun, and schedules its earlier end. */
+  shorten(pod: Pod, run: Controller): void {
+    const { world } = run.context;
+    const progressMs = run.pods.progressOf(pod);
     const begun = Math.max(1, Math.ceil(progressMs / this.eachMs));
-    if (begun >= pod.completions) return false;
+    if (pod.worksSince === null || begun >= pod.completions) return;
     this.resize(pod, begun);
+    // The event for the old end will find no pod.
+    const leftMs = begun * this.eachMs - progressMs;
+    world.schedule(world.now + leftMs, () => run.finishPods([pod]));
+  }
+
+  /**
+   * Creates the pod for the next completion, after `pod` has succeeded. Returns whether a completion
+   * was left. The new pod starts without a checkpoint.
+   */
+  askForNext(pod: Pod, run: Controller): boolean {
+    if (this.left === 0) return false;
+    this.left -= 1;
+    const next = run.pods.addAgain(pod);
+    // Each completion gets all its attempts, so no earlier pod counts as a loss.
+    next.moves = pod.tries;
+    // The ask goes into the call after the release. On Kubernetes, the Job controller reacts to the
+    // same success as the scheduler, so the scheduler sees the free node before the new pod.
+    run.context.world.defer(() => {
+      if (run.pods.has(next) && !run.isHeld) run.askFor(next);
+    });
     return true;
   }
 
   /** The part of a pod's progress that an interruption cannot undo. */
   finishedIn(pod: Pod, progressMs: Millis): Millis {
     return Math.min(pod.completions - 1, Math.floor(progressMs / this.eachMs)) * this.eachMs;
+  }
+
+  /** Starts the group's deadline unless it runs. It ends all pods, and no further one is created. */
+  private startDeadline(group: MemberPlan, run: Controller): void {
+    if (group.deadlineMs === undefined || this.deadlineAt !== null) return;
+    const { world } = run.context;
+    this.deadlineAt = world.now + group.deadlineMs;
+    world.schedule(this.deadlineAt, () => {
+      // A suspension may have reset the deadline since this event was scheduled.
+      if (this.deadlineAt !== world.now || run.isSettled) return;
+      this.left = 0;
+      run.finishPods(run.pods.listMembers().filter((pod) => pod.group === group));
+    });
   }
 
   private resize(pod: Pod, count: number): void {
