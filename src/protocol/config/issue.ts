@@ -70,8 +70,13 @@ export interface ConfigWarning extends Place {
   readonly message: string;
 }
 
-/** Receives errors. */
-export type Report = (code: ConfigFault["code"], place: Place, message: string) => void;
+/** Receives errors. `cause` marks a value that is not UTF-8, whose code other errors share. */
+export type Report = (
+  code: ConfigFault["code"],
+  place: Place,
+  message: string,
+  cause?: "encoding",
+) => void;
 
 /** Receives warnings. */
 export type Warn = (code: ConfigWarningCode, place: Place, message: string) => void;
