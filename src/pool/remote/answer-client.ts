@@ -86,7 +86,9 @@ export async function answerClient<Data>(
   };
   // A kind without a handler comes from a client of a later release.
   return dispatch(handlers, request, () => {
-    throw new Error("the scheduler runs an older version of ganger, which lacks this request");
+    throw new Error(
+      "the scheduler runs an older version of ganger, which lacks this request: upgrade and restart ganger pool serve, and try again",
+    );
   });
 }
 
