@@ -30,7 +30,7 @@ export function leaveDrainingQueues(jobs: Set<JobController>, state: SchedulerSt
   for (const job of due) jobs.delete(job);
   const moves = due.flatMap((job) => planMove(job) ?? []);
   if (moves.length === 0) return;
-  // A rejection, as of a gang above the new maximum, would fail the job. So this is a dry run.
+  // A rejection, as of a gang above the new maximum, would fail the job. So a dry run comes first.
   const requests = moves.flatMap(({ job, keys, requests }) => [
     ...requests,
     ...keys.map((key) => ask(job.spec, key)),

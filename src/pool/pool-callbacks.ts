@@ -45,6 +45,7 @@ export function poolCallbacks(
       const selector: JobSpec["selector"] = selection === "" ? undefined : JSON.parse(selection);
       const conditions: Conditions = {
         key: selection + avoid + sweep || "any machine",
+        // Only `refuseSweep` reads a node's members, so the answers for other asks can be kept.
         cacheKey: sweep === "" ? `pool ${selection} ${avoid}` : undefined,
         ignoresMembers: sweep === "",
         refuse: (site) =>
@@ -105,6 +106,7 @@ function isBarred(sweep: string, barred: DeviceMark["barred"] = []): boolean {
 /** Refuses a machine that bars the sweep, or on which the member would get a device that does. */
 function refuseSweep(sweep: string, needed: Resources, site: Site): string | undefined {
   if (sweep === "") return undefined;
+  // A device that a member has is left out, because `used` counts it already.
   const unusable = marksOf(site.attributes).filter(
     ({ resource, index, cause, barred }) =>
       (cause !== "suspect" || isBarred(sweep, barred)) &&

@@ -1,7 +1,5 @@
-// Runs the members of a job pool on one machine. An *agent* is the process that does so for a pool
-// elsewhere, and an *attempt* is one try of one member, with a key of its own. Messages between the
-// two may be lost, repeated or reordered, and the pool may fail over to another process. Yet an
-// attempt must never run twice.
+// Runs a pool's members in an agent. Messages between the agent and the pool may be lost, repeated
+// or reordered, and the pool may fail over to another process. Yet an attempt must never run twice.
 //
 // So the first `start` or `stop` for a key *decides* it. A later `start` does nothing, and a `stop`
 // that comes first ends the attempt without running it. `wait` may come at any time, and returns
@@ -29,9 +27,7 @@ export interface MemberHost {
    * A tag for the members' processes, by which `stopOrphans` finds those that an agent has left.
    */
   readonly owner: string;
-  /** The agent's permission to run members, which ends if its heartbeats stop reaching the pool. */
   readonly lease?: Lease;
-  /** Checks a member's GPUs before the pool can give them to the next. */
   readonly gpus: GpuWatch;
   /** Opens the destinations of a member's output. */
   readonly openLogs: (member: SentMember) => readonly LogWriter[];
@@ -39,7 +35,8 @@ export interface MemberHost {
 
 /**
  * What `runProcess` needs of the agent that runs a member. The key is the member's signal, because
- * the user's code may pass on a copy of the member, which still has the same signal.
+ * the user's code may pass on a copy of the member, which still has the same signal. A member that
+ * runs without an agent has no entry.
  */
 export const runContexts = new WeakMap<
   AbortSignal,
@@ -49,7 +46,7 @@ export const runContexts = new WeakMap<
   }
 >();
 
-/** An attempt that a request has named. Its `start`, `stop` and `wait` come in any order. */
+/** An attempt that a request has named. */
 interface Known {
   readonly outcome: PromiseWithResolvers<Outcome>;
   /** Whether it was started, or stopped before that. */
@@ -63,7 +60,7 @@ interface Known {
 const minRemembered = 10_000;
 const minRememberedMs = 10 * 60_000;
 
-/** The attempts of one agent session. Each runs at most once, however often it is requested. */
+/** The attempts of one agent session. */
 export class AgentMembers {
   /** By key: every attempt that a request has named, until it is forgotten. */
   private readonly known = new Map<string, Known>();
@@ -87,7 +84,6 @@ export class AgentMembers {
     return this.ended.has(key) ? undefined : this.ports.reserve(key);
   }
 
-  /** Resolves when the attempt has ended. */
   wait(key: string): Promise<Outcome> {
     return this.get(key).outcome.promise;
   }
@@ -165,7 +161,6 @@ export class AgentMembers {
       const value = await this.host.gpus.during(member, () =>
         this.host.run({ ...member, peers, signal, checkpointed, log }),
       );
-      // A result that cannot be sent is dropped, but the member has still succeeded.
       const { result, error } = encodeResult(value, maxResultLength);
       return { result, dropped: error, warning: warnings[0] };
     } catch (error) {

@@ -2,8 +2,8 @@ import type { Millis } from "../../core/base/time.js";
 import type { Member } from "../job/member.js";
 import type { Exit } from "../job/member-errors.js";
 
-// What goes into an attempt, which is one run of a member, and what comes out of it. Processes of
-// different releases exchange these types, so only add to them.
+// What goes into an attempt, and what comes out of it. Processes of different releases exchange
+// these types, so only add to them.
 
 /** A member on an agent, as `run` receives it. */
 export interface AgentMember<Data> extends Member<Data> {

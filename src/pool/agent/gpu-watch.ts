@@ -1,5 +1,4 @@
-// An *agent* is the process that runs the pool's *members*, the processes of jobs, on one machine.
-// This file lets it tell the scheduler which of its GPUs to *withhold* from new members. It runs
+// Here an agent finds out which of its GPUs the scheduler must withhold from new members. It runs
 // `nvidia-smi` every five seconds, and whenever a member with a GPU ends. A GPU is withheld if:
 //
 // - Processes outside the pool use it, so that a job would run out of memory. For example, an 80
@@ -66,7 +65,7 @@ export class GpuWatch {
   /** @param count  how many GPUs the machine offers; 0 turns the watch off */
   constructor(private readonly count: number) {}
 
-  /** Starts to poll. Resolves after the first check, or after ten seconds if that hangs. */
+  /** Starts to poll, and waits for the first check. */
   async open(): Promise<void> {
     if (this.count === 0) return;
     this.timer = setInterval(() => this.check(), pollMs).unref();
@@ -86,7 +85,6 @@ export class GpuWatch {
 
   /** Runs a member, and checks its GPUs before the pool can give them to the next. */
   async during({ devices }: SentMember, run: () => unknown): Promise<unknown> {
-    // The member's GPUs; none if the watch is off.
     const indexes = (this.count > 0 && devices["gpu"]) || [];
     const use = { indexes };
     this.inUse.add(use);
@@ -129,8 +127,7 @@ export class GpuWatch {
       if (inUse.has(index) || (this.usedUntil.get(index) ?? 0) > startedAt) return [];
       const processes = byGpu.get(uuid) ?? [];
       const usedMiB = processes.reduce((sum, [, , mib]) => sum + (Number(mib) || 0), 0);
-      // A GPU is free below a tenth of its memory, and always below `minMiB`. If it reports no
-      // total, the product is NaN, and `defaultMiB` takes its place.
+      // If a GPU reports no total, the product is NaN, and `defaultMiB` takes its place.
       if (usedMiB < Math.max(minMiB, minShare * Number(totalMiB) || defaultMiB)) return [];
       const why = `it is in use outside the pool (process ${processes.map(([, pid]) => pid).join(", ")})`;
       return [{ resource: "gpu", index, cause: "occupied", why }];
@@ -145,12 +142,10 @@ export class GpuWatch {
   private onError({ code = 0, stdout = "", stderr = "" }): void {
     const output = `${stdout}\n${stderr}`.trim();
     const lost = output.match(lostGpus)?.join("; ");
-    // `this.gpus` is set once there has been a good answer.
     if (code === versionMismatch || (this.gpus && (lost || lossCodes.includes(code))))
       this.withholdAll(lost ?? output.split("\n")[0] ?? "");
   }
 
-  /** Reports every GPU as lacking its driver. */
   private withholdAll(error: string): void {
     const why = `nvidia-smi fails: ${error}`;
     const device = { resource: "gpu", cause: "occupied", lacksDriver: true, why } as const;
@@ -158,7 +153,6 @@ export class GpuWatch {
     this.publish(Array.from({ length }, (_, index) => ({ ...device, index })));
   }
 
-  /** Makes a new report, unless the list is unchanged. */
   private publish(occupied: readonly WithheldDevice[]): void {
     if (JSON.stringify(occupied) === JSON.stringify(this.report.occupied)) return;
     this.report = { number: this.report.number + 1, occupied };

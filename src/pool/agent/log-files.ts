@@ -1,6 +1,4 @@
-// This file stores the output of the jobs on one machine, within a size limit per *attempt*, which
-// is one run of one member of a job. `FileWriter` writes a log, and `LogFiles` reads it in pages
-// and deletes old ones.
+// This file stores the output of the jobs on one machine, within a size limit per attempt.
 //
 // Each attempt has a folder `KEY.logs`. Its files are named by the offset of their first byte in
 // the whole output, so a reader can tell where bytes are missing. The first file takes half of the
@@ -75,8 +73,7 @@ export class LogFiles {
     if (names.length === 0) return undefined;
     const starts = names.sort().map((name) => Number.parseInt(name, 10));
     for (const start of starts) {
-      // No earlier file has the offset, and this one starts after it, so the bytes between are
-      // lost.
+      // No earlier file has the offset, so the bytes up to this file are lost.
       if (start > offset) {
         const text = `\n[${start - offset} bytes omitted]\n`;
         return { text, next: start, hasMore: true, isGap: true };
@@ -88,7 +85,7 @@ export class LogFiles {
       const read = await file
         ?.read(Buffer.allocUnsafe(pageBytes + 1), 0, pageBytes + 1, offset - start)
         .finally(() => file.close());
-      // The file is gone, or ends before the offset, so try the next.
+      // The file is gone, or ends before the offset.
       if (!read?.bytesRead) continue;
       const page = wholeCharacters(read.buffer.subarray(0, read.bytesRead), pageBytes);
       const hasMore = read.bytesRead > pageBytes || start !== starts.at(-1);
@@ -154,7 +151,7 @@ class FileWriter implements LogWriter {
     private readonly warn: (error: unknown) => void,
   ) {
     this.bytesLeft = 2 * quarterBytes;
-    // Delete an older log of this key. A pool whose store was deleted repeats its keys.
+    // A pool whose store was deleted repeats its keys, so an older log may exist.
     this.tryStep(() => rmSync(folder, { recursive: true, force: true }));
     // An empty file tells a silent attempt from a missing log.
     this.tryStep(() => this.write(Buffer.alloc(0)));

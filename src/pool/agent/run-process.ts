@@ -1,17 +1,13 @@
-// `runProcess` runs one *member* of a job as a command. It is usually called by an *agent*, the
-// process that runs the pool's work on one machine. An agent that is killed or hangs could not stop
-// its commands, so it does not start them itself:
+// `runProcess` runs one member of a job as a command, usually in an agent. An agent that is killed
+// or hangs could not stop its commands, so it does not start them itself:
 //
 //   agent (this file)  ->  supervisor (`supervisor.ts`, one per member)  ->  the command
 //
-// `runProcess` builds the environment, `supervise` starts the supervisor and waits for it, and
-// `runProcess` then turns its report into a success or an error. Orders and reports travel over
-// Node's IPC channel, and the command's output over the supervisor's stdout and stderr.
+// Orders and reports travel over Node's IPC channel, and the command's output over the supervisor's
+// stdout and stderr.
 //
-// Each order carries the end of the agent's *lease*, its permission to run members, which every
-// heartbeat to the scheduler renews. The supervisor kills the command if that time passes, because
-// the scheduler will then start the member elsewhere. `runContexts` has the lease and the agent's
-// other services. It has no entry for a member that runs without an agent.
+// Each order carries the end of the agent's `Lease`. The supervisor kills the command if that time
+// passes, because the scheduler will then start the member elsewhere.
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -75,16 +71,14 @@ export async function runProcess(
 ): Promise<void> {
   const known = { command: true, env: true, cwd: true, killAfter: true } as const;
   warnings.checkOptions("runProcess", options, known);
-  // `job` is set only if the job's own command runs, because its `cwd` and `env` apply only to
-  // that. Variables such as PATH would otherwise let a job replace a command that the agent has
-  // chosen.
+  // The job's `cwd` and `env` apply only to its own command. Variables such as PATH would otherwise
+  // let a job replace a command that the agent has chosen.
   const job = options.command === undefined ? member : undefined;
   const { command = member.data as readonly string[], cwd = job?.cwd, killAfter = "10s" } = options;
   if (!isStringArray(command) || !command[0] || command.join().includes("\0"))
     throw new NonRetryableError('a command must be an array of strings, such as ["echo", "hi"]');
   const killAfterMs = decodeDuration("killAfter", killAfter, 0);
-  // The port on which rank 0 listens for its peers: that of the environment, the one that an agent
-  // has reserved, or one that follows from the job's number.
+  // The port on which rank 0 listens for its peers.
   const port =
     Number(process.env["MASTER_PORT"]) ||
     ((await runContexts.get(member.signal)?.port()) ?? preferredPort(member.key));
@@ -116,7 +110,6 @@ export async function runProcess(
   }
   if (exit === 0) return;
   const message = [`exit ${exit}`, tail.trim()].filter(Boolean).join(": ");
-  // `exit` is an exit code, the name of a signal, or text if the supervisor stopped the command.
   if (typeof exit === "number") throw new ExitError(message, { exitCode: exit });
   throw new ExitError(message, exit?.startsWith("SIG") ? { signal: exit } : {});
 }
@@ -134,7 +127,6 @@ async function supervise(
   onStderr: (text: string) => void,
 ): Promise<Report> {
   const { lease, owner = "" } = runContexts.get(signal) ?? {};
-  // The command's processes inherit this in their environment, by which orphans can be found.
   const tag = `${owner}/${crypto.randomUUID()}`;
   // In a session of its own, the supervisor outlives a signal to the agent's process group. The
   // argument "-" makes Node read the program from stdin, and the next is a label for `ps`.
@@ -146,10 +138,8 @@ async function supervise(
   supervisor.stdin?.on("error", () => undefined).end(code);
   const send = (order: Order): unknown =>
     supervisor.send({ ...order, killAt: lease?.killAt }, () => undefined);
-  // An empty order still carries the new end of the lease.
   const renew = (): unknown => send({});
   const stop = (): unknown => send({ stop: true });
-  // The report arrives in parts: first the command's process id, and then its exit.
   const report: Report = {};
   supervisor.on("message", (message) => Object.assign(report, message));
   supervisor.stdout?.setEncoding("utf8").on("data", log);
@@ -174,7 +164,7 @@ async function supervise(
     tree.add(report.pid);
     await tree.kill();
   }
-  // Give the rest of the output two seconds to arrive.
+  // The rest of the output may still be on its way.
   await atMost(2000, closed);
   for (const pipe of [supervisor.stdout, supervisor.stderr]) pipe?.destroy();
   return isReported ? report : { error: "the supervisor of its process was killed" };

@@ -16,10 +16,12 @@ export interface Order {
 }
 
 /**
- * What a supervisor reports: the process id, then the exit code or signal, or why it did not start.
+ * What a supervisor reports, in parts: the command's process id and then its exit, or why it did
+ * not start.
  */
 export interface Report {
   readonly pid?: number | undefined;
+  /** An exit code, the name of a signal, or text if the supervisor stopped the command. */
   readonly exit?: number | string | null;
   /** Whether the supervisor had to stop processes that outlived the command. */
   readonly hasLeftovers?: boolean;

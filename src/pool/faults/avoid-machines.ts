@@ -1,17 +1,11 @@
 // A member of a job may have failed because of its machine, so its retry should run elsewhere. The
-// pool puts the machines of the failures into a tag of the retry's *ask*, its request to the
-// scheduler (`encodeAvoidance`). When the scheduler looks for a node, `avoidanceConditions` turns
-// that tag into a filter or a score.
+// pool puts the machines of the failures into a tag of the retry's ask (`encodeAvoidance`). When
+// the scheduler looks for a node, `avoidanceConditions` turns that tag into a filter or a score.
 //
 // The avoidance is *required*, and so a filter, only if the other machines could hold the job when
 // they are idle (`fitsElsewhere`). Otherwise the retry would wait in vain. For example, a gang of
 // two members with 8 GPUs each fails on m1. With three machines of 8 GPUs, it waits for m2 and m3.
 // With two, it needs m1 again, so the avoidance is only a preference.
-//
-// A *slot* is room for one member. A *domain* is a rack or another set of machines with the same
-// label. A job's topology may require one domain for the whole gang, and may divide the gang into
-// *segments* of a fixed size, each within one smaller domain. A *withheld* device is one that the
-// pool keeps from all jobs; a node counts it as `occupied`.
 
 import type { Conditions } from "../../core/contract/host.js";
 import type { HeldPlace } from "../../core/model/application/held-place.js";
@@ -36,8 +30,7 @@ interface Avoidance {
 /** The filter or the score for a value of `avoidTag`. */
 export function avoidanceConditions(tag: string): Pick<Conditions, "refuse" | "score"> {
   const { machines, required }: Avoidance = JSON.parse(tag);
-  // A higher score is better. Other machines score 0, the oldest failure -1, the next -2, and so
-  // on.
+  // Other machines score 0, the oldest failure -1, the next -2, and so on.
   if (!required) return { refuse: () => undefined, score: ({ id }) => -1 - machines.indexOf(id) };
   const reason = "the job has already failed on this machine";
   return { refuse: ({ id }) => (machines.includes(id) ? reason : undefined) };
@@ -79,8 +72,8 @@ export function encodeAvoidance(
 
 /**
  * Whether a retry merely prefers other machines, and a machine other than that of its last failure
- * is free. The caller then does not have the scheduler keep the member's old place for it (a *held
- * place*), because the retry would take that place despite any preference.
+ * is free. The caller then does not have the member's old place held, because the retry would take
+ * that place despite any preference.
  *
  * @param avoidance  the retry's value of `avoidTag`
  * @param held  the places that are held for the job's other members, whose machines are not free
@@ -93,8 +86,7 @@ export function prefersFreeMachine(
 ): boolean {
   if (avoidance === undefined || partition === undefined) return false;
   const { machines, required }: Avoidance = JSON.parse(avoidance);
-  // A free machine is open, suits the job (`accepts`), is not that of the last failure, holds no
-  // place of the job, and has room for a member beside its allocations and withheld devices.
+  // A node's `occupied` counts its withheld devices.
   const isFree = ({ id, schedulable, total, allocated, occupied, attributes }: Node): boolean =>
     schedulable &&
     accepts(spec, attributes, partition) &&
@@ -136,7 +128,6 @@ export function fitsElsewhere(
   for (const node of partition.nodes.rows()) {
     const domain = domainOf(node, required, partition);
     const segmentDomain = domainOf(node, segment?.required, partition);
-    // Skip a node that lacks a topology label, or lies outside the domain that the gang has fixed.
     if (domain === undefined || segmentDomain === undefined || (gangDomain ?? domain) !== domain)
       continue;
     const isSelected = accepts(spec, node.attributes, partition);
@@ -145,8 +136,6 @@ export function fitsElsewhere(
     const nodeSlots = isUsable
       ? countSlots(isAllOpen ? node.total : sizeOf(node), spec.each)
       : runningOn.filter((id) => id === node.id).length;
-    // Add the slots left over from earlier nodes of this segment domain. Those that now form whole
-    // segments become usable, and the rest are left over for its next node.
     const slots = nodeSlots + (leftoverSlots.get(domain + segmentDomain) ?? 0);
     const usable = (usableSlots.get(domain) ?? 0) + slots - (slots % segmentSize);
     if (usable >= members) return true;
@@ -157,8 +146,8 @@ export function fitsElsewhere(
 }
 
 /**
- * Whether a machine with these labels matches the job's selector, and is of a flavor (a kind of
- * machine) that at least one of its task groups accepts.
+ * Whether a machine with these labels matches the job's selector, and is of a flavor that at least
+ * one of its task groups accepts.
  */
 function accepts(spec: JobSpec, labels: Node["attributes"], partition: Partition): boolean {
   const hasFlavor = (spec.taskGroups ?? [spec]).some(

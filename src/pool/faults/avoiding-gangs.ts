@@ -31,6 +31,7 @@ export class AvoidingGangs {
       const isStalled = app?.held !== undefined && app.asks.size > 0 && !wait.isInBackoff();
       return isStalled ? [{ id, wait, running: app.allocations.size }] : [];
     });
+    // The running members of the stalled gangs free no machine, since they wait for their peers.
     if (stalled.reduce((sum, { running }) => sum + running, 0) < partition.allocationCount) return;
     for (const { id, wait } of stalled) {
       this.waiting.delete(id);

@@ -25,7 +25,10 @@ export interface Hardware {
   isQuarantined?: boolean;
   /** Whether a member has worked here since, or the administrator has resumed the machine. */
   isCleared?: boolean;
-  /** Counts the pauses between trials, and so sets their length. 0: no job is kept off it. */
+  /**
+   * Counts the pauses between trials, and so sets their length. It is above 0 only while the
+   * hardware is suspect or quarantined.
+   */
   pauses: number;
   /**
    * The current pause; absent during a trial. Once it `isDue`, the next waiting job is the trial.

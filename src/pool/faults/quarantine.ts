@@ -5,8 +5,7 @@
 //
 // 1. After a quick failure, a device is chosen last.
 // 2. After three in a row that are not all of one member or gang (a *streak*), the hardware is
-//    *suspect*, and the failing sweep is *barred* from it. A *sweep* is one user's jobs whose
-//    commands differ only in numbers.
+//    *suspect*, and the failing sweep (`sweepOf`) is *barred* from it.
 // 3. If a member that failed there then works on other hardware, the hardware is *quarantined*, and
 //    all jobs stay off it.
 //
@@ -19,7 +18,7 @@
 // succeeds on GPU 0, so GPU 3 is quarantined.
 //
 // `recordExit` takes in the evidence, `review` lifts what has lost its reason, and `publish` tells
-// the scheduler. A member is like a pod, an attempt is one run of it, and an ask requests a run.
+// the scheduler.
 
 import { tagWithSweep } from "../job/job-asks.js";
 import type { JobContext } from "../job/job-context.js";
@@ -50,15 +49,9 @@ const proofMs = 10 * 60_000;
 
 /** Keeps jobs off the devices and machines on which they keep failing. */
 export class Quarantine {
-  /**
-   * The `Hardware` records: one for each device or machine that has failed since anything worked on
-   * it. In a record, `pause` is the current pause, and is absent during a trial. `pauses` counts
-   * the pauses so far, and is above 0 only for suspect or quarantined hardware.
-   */
   private readonly failing = new FailingPlaces();
-  /** The barred sweeps. The `places` of each are the hardware that it must stay off. */
   private readonly sweeps = new Set<BarredSweep>();
-  /** The attempts that have failed a trial, and so have used no retry. */
+  /** The attempts that have failed a trial, and were excused from using a retry. */
   private readonly failedTrials = new WeakSet<Attempt>();
   /** By machine, the numbers of the last two jobs that have failed since anything worked on it. */
   private readonly failedJobs = new Map<string, number[]>();
@@ -86,14 +79,13 @@ export class Quarantine {
     return names.length === 0 ? undefined : encodePreference(names.slice(-100));
   }
 
-  /** Lists the barred sweeps that include a job. */
   barring(spec: JobSpec): BarredSweep[] {
     return [...this.sweeps].filter((it) => it.places.size > 0 && it.includes(spec));
   }
 
   /**
    * The tag by which the node filter keeps an ask off the hardware that its sweep is barred from.
-   * It also says whether the member has failed before. Undefined if the job is in no barred sweep.
+   * Undefined if the job is in no barred sweep.
    */
   tagOf(spec: JobSpec, key: string): string | undefined {
     if (this.barring(spec).length === 0) return undefined;
@@ -117,36 +109,31 @@ export class Quarantine {
     // about its hardware.
     if (this.isClosed || stopReason !== undefined || !isRetryable) return undefined;
     const ranMs = timers.now() - placedAt;
-    // 1. A success, or a long run even if it ends in a failure, shows that the hardware works.
+    // A success, or a long run even if it ends in a failure, shows that the hardware works.
     if (failure === null) this.failing.recordSuccess(attempt);
     if (failure === null || ranMs >= workedMs) {
       this.recordWork(attempt, failure === null);
       return undefined;
     }
-    // 2. Ignore a failure that says too little. One that was not quick (`isLate`) counts only if
-    // some of its hardware is suspect or quarantined already, which `pauses` above 0 means.
+    // A failure that was not quick counts only if some of its hardware is suspect or quarantined
+    // already.
     const isLate = ranMs >= quickFailureMs && !this.failing.of(attempt).some((it) => it.pauses);
-    // Also ignore a failure on a machine that takes no work (not `isOpen`), unless its own
-    // quarantine has closed it. And ignore one on a device that a process outside the pool has
-    // occupied, because that explains the failure.
+    // A failure on a machine that takes no work is ignored, unless its own quarantine has closed
+    // it. So is one on a device that a process outside the pool has occupied, because that explains
+    // the failure.
     const isOpen = partition()?.nodes.get(machine)?.schedulable || this.machines.has(machine);
     if (isLate || !isOpen || withheld.isOccupied(attempt)) return undefined;
-    // Remember up to two jobs that have lately failed on this machine, for `preference`.
     const jobs = new Set(this.failedJobs.get(machine)).add(spec.number);
     this.failedJobs.set(machine, [...jobs].slice(-2));
-    // 3. Record the failure on each of the attempt's devices. `before` has, by hardware, the
-    // member's previous failure there. `bar` is no mere test: it bars the sweep where that is
-    // called for, and returns whether the attempt was a trial there. `tried` is the hardware on
-    // which it was.
+    // `before` must be read before this failure is recorded. The filter also sets the bars.
     const before = this.failing.failuresOf(attempt);
     const tried = this.failing
       .recordFailure(attempt, failure)
       .filter((it) => this.bar(it, attempt));
     this.publish(machine);
-    // 4. *Excuse* the failed trial, so that it uses no retry. `failedTrials` has the excused
-    // attempts. The same hardware never excuses a member twice in a row, or a job with a bug might
-    // never end. Without a previous failure, the lookup falls back to `attempt`, which is not in
-    // the set yet, and so is excused.
+    // A failed trial is *excused*: it uses no retry. The same hardware never excuses a member twice
+    // in a row, or a job with a bug might never end. Without a previous failure, the lookup falls
+    // back to `attempt`, which is not in the set yet, and so is excused.
     const hardware = tried.find((it) => !this.failedTrials.has(before.get(it) ?? attempt));
     if (hardware) this.failedTrials.add(attempt);
     return hardware;
@@ -161,26 +148,21 @@ export class Quarantine {
     const restricted = [...this.failing.byName.values()].filter(({ pauses }) => pauses > 0);
     if (this.isClosed || restricted.length === 0) return;
     const isIdle = this.context.partition()?.allocationCount === 0;
-    // 1. End the bars. `sweep.review` first gives a sweep back the hardware that it has no reason
-    //    to avoid, or cannot do without.
     for (const sweep of this.sweeps) {
       sweep.review(() => this.running);
-      // A bar goes on while the sweep has an active job (`goesOnWith`). It also goes on during the
-      // first pause of any of its hardware (`isNew`), because more of the sweep's jobs may be
-      // arriving. It ends if the pool is idle, or if no hardware is left in `places`.
+      // Even without an active job, a bar lasts through the first pause of any of its hardware,
+      // because more of the sweep's jobs may be arriving.
       const isNew = [...sweep.places.keys()].some(
         (it) => it.pauses === 1 && it.pause?.isDue === false,
       );
       const goesOn = isNew || this.activeJobs().some((it) => sweep.goesOnWith(it));
       if (isIdle || !goesOn || sweep.places.size === 0) this.sweeps.delete(sweep);
     }
-    // 2. End the pauses. Hardware from which no sweep is barred any more is no longer suspect,
-    // which `pauses = 0` records.
+    // Hardware from which no sweep is barred any more is no longer suspect.
     for (const hardware of restricted) {
       if (!hardware.isQuarantined && this.sweepsBarredFrom(hardware).length === 0)
         hardware.pauses = 0;
-      // A pause is over when its timer has fired (`pause.isDue`), or when nothing runs. In a
-      // quarantine it also lasts until a job waits that can be the trial.
+      // In a quarantine, a pause lasts until a job waits that can be the trial.
       const isDue =
         (hardware.pause?.isDue || isIdle) && (!hardware.isQuarantined || this.hasBacklog);
       if (isDue || hardware.pauses === 0) this.endPause(hardware);
@@ -201,7 +183,6 @@ export class Quarantine {
     this.failedJobs.delete(machine);
     for (const [name, success] of this.failing.lastSuccesses)
       if (success.machine === machine) this.failing.lastSuccesses.delete(name);
-    // The record of the machine itself is always dropped, and those of its devices unless `closed`.
     for (const hardware of this.failing.on(machine))
       if (why !== "closed" || !hardware.device) this.drop(hardware, why === "resumed");
     this.publish(machine);
@@ -219,16 +200,14 @@ export class Quarantine {
    */
   private bar(hardware: Hardware, attempt: Attempt): boolean {
     const { spec } = attempt;
-    // 1. Require a streak, unless the hardware is quarantined already. Failures that ended more
-    //    than `backlogMs` before this job was submitted do not count: a person who submits one try
-    //    after another puts no backlog at risk.
+    // Failures that ended more than `backlogMs` before this job was submitted do not count: a
+    // person who submits one try after another puts no backlog at risk.
     const recent = hardware.failures.filter(
       ({ endedAt = 0 }) => endedAt >= spec.submittedAt - backlogMs,
     );
     if (!hardware.isQuarantined && !isStreak(recent)) return false;
-    // 2. Choose what to bar: the job's sweep, or all jobs of its user if three (`suspectAt`)
-    //    different sweeps of that user have failed here. The id for all of a user's jobs is a
-    //    prefix of the id of each sweep, so `startsWith` finds an existing bar of either kind.
+    // All jobs of the user are barred if three different sweeps of that user have failed here.
+    // `startsWith` finds an existing bar of either kind.
     const own = recent.filter((it) => it.spec.user === spec.user).map((it) => sweepOf(it.spec));
     const id = new Set(own).size >= suspectAt ? allSweepsOf(spec) : sweepOf(spec);
     const sweep =
@@ -236,20 +215,19 @@ export class Quarantine {
       new BarredSweep(id, spec, this.context, this.failing);
     sweep.lastFailed = spec;
     sweep.error = hardware.error;
-    // 3. Add the bar. The review removes it from `places` again if the script is the likelier
-    //    cause, or if the job fits nowhere else. Quarantined hardware pauses even then.
+    // The review removes the new bar again if the script is the likelier cause, or if the job fits
+    // nowhere else. Quarantined hardware pauses even then.
     if (!sweep.places.has(hardware)) sweep.places.set(hardware, attempt);
     sweep.review(() => this.running);
     if (hardware.isQuarantined || sweep.places.has(hardware)) this.startPause(hardware);
     // The review has removed the bar, so the failure is put down to the job.
     if (!sweep.places.has(hardware)) return false;
-    // 4. For a newly barred sweep, send its waiting asks again, with the tag that keeps them off.
     if (!this.sweeps.has(sweep)) {
       this.sweeps.add(sweep);
       for (const job of this.activeJobs()) if (sweep.includes(job.spec)) tagWithSweep(job);
     }
-    // 5. In a quarantine, each failure is a failed trial. On suspect hardware, the first three
-    //    raised the suspicion, and are no trials. A later one is, if other jobs are waiting.
+    // In a quarantine, each failure is a failed trial. On suspect hardware, the first three raised
+    // the suspicion, and are no trials. A later one is, if other jobs are waiting.
     return hardware.isQuarantined || (recent.length > suspectAt && this.hasBacklog);
   }
 
@@ -271,8 +249,6 @@ export class Quarantine {
    */
   private recordWork(attempt: Attempt, isProof: boolean): void {
     const { machine, spec, key, placedAt, endedAt } = attempt;
-    // The attempt may still be running. Only one that has ended resets the failed jobs of its
-    // machine.
     if (endedAt !== undefined) this.failedJobs.delete(machine);
     for (const hardware of this.failing.of(attempt)) {
       // Suspect or quarantined hardware is not cleared by a member that started before all the
@@ -282,11 +258,10 @@ export class Quarantine {
       this.publish(machine);
     }
     if (!isProof) return;
-    // The member works here, so the hardware on which it failed earlier was to blame. Quarantine
-    // that hardware, if it has a streak and is not quarantined yet.
+    // The member works here, so the hardware on which it failed earlier was to blame.
     for (const [hardware, failed] of this.failing.failuresOf(attempt)) {
-      // A gang's failures include those of all its ranks (`indexOf`), but only the rank that failed
-      // there proves anything. A member that has shared the device may have run out of memory.
+      // A gang's failures include those of all its ranks, but only the rank that failed there
+      // proves anything. A member that has shared the device may have run out of memory.
       if (
         hardware.isQuarantined ||
         failed.hasSharedDevice ||
@@ -389,11 +364,9 @@ export class Quarantine {
     const { device = wholeMachine, failures, isQuarantined, pause, pauses } = hardware;
     const why = `jobs keep failing on it at once, most recently ${failures.at(-1)?.spec.id}`;
     if (isQuarantined && pause) return { ...device, cause: "quarantined", why };
-    // The tag with `true` is that of the members that have failed before, and `false` of the rest.
     const barred = this.sweepsBarredFrom(hardware).flatMap(({ id }) =>
       pause ? [sweepTagOf(id, true), sweepTagOf(id, false)] : sweepTagOf(id, true),
     );
-    // Without a `why`, the mark only makes the device the last choice, and users do not see it.
     return { ...device, cause: "suspect", barred, ...(pauses > 0 && { why }) };
   }
 

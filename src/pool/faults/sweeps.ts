@@ -13,7 +13,10 @@ export function allSweepsOf({ user }: JobSpec): string {
   return `${hashOf(user)}/`;
 }
 
-/** Identifies a job's sweep: one user's jobs whose commands differ only in numbers. */
+/**
+ * Identifies a job's *sweep*: one user's jobs whose commands differ only in numbers. The command is
+ * the job's `data`, or else its name or its id.
+ */
 export function sweepOf(spec: JobSpec): string {
   const { data, name, id } = spec;
   return sweeps.getOrInsertComputed(

@@ -1,16 +1,11 @@
-// A user holds a `Job`, the handle of a job, while a `JobController` runs the job. This file
-// implements the handle's calls on the controller. There are two kinds:
+// This file implements the calls of a `Job` on its `JobController`. There are two kinds:
 //
-// - Changes (`cancel`, `setPriority`, `setRunTimeLimit`) go through the *outbox*, which persists
-//   them with the next scheduler call. Each waits in `whenIdle` for a write that is under way,
-//   applies itself, and resolves once `settled` shows that it is persisted.
+// - Changes (`cancel`, `setPriority`, `setRunTimeLimit`) go through the outbox, and resolve once
+//   they are persisted.
 // - Explanations (`renderWhy`, `explain`) add to the scheduler's pending reason what only the pool
 //   knows: dependencies, the backoff before a retry, machines that are out of service, and doubts.
 //
-// A *doubt* is the reason why a job stays off hardware that may or may not be broken. It arises
-// when the job's *sweep*, the similar jobs of its user, keeps failing there. The user must hear of
-// it, because a bug in the script looks the same. An *attempt* is one run of one member of a job,
-// and a waiting attempt is an *ask* of the job's *application* in the scheduler.
+// The user must hear of a `Doubt`, because a bug in the script looks the same as broken hardware.
 
 import type { Millis } from "../../core/base/time.js";
 import type { UpdateApplication } from "../../core/contract/input.js";
@@ -61,8 +56,8 @@ async function cancel(job: JobController): Promise<boolean> {
   let isApplied = false;
   outbox.whenIdle(() => {
     isApplied = !job.isClosed;
-    // Record that the user knows that this job will not succeed. A later job of the same name then
-    // counts as its correction, for commands that wait for that name.
+    // The user knows that this job will not succeed. A later job of the same name then counts as
+    // its correction, for commands that wait for that name.
     if (isApplied) noteReported(job);
     job.stop({ state: "cancelled", why: "it was cancelled" });
   });
@@ -145,8 +140,6 @@ export function reportCheckpoint(
   { spec, context, attempts }: JobController,
   attempt: Attempt,
 ): void {
-  // Only the `batch` profile takes such updates (`canUpdate`). An attempt that has ended is
-  // ignored.
   if (!context.canUpdate || attempts.get(attempt.key) !== attempt) return;
   attempt.checkpointAt = context.timers.now();
   let checkpointAt = Infinity;
@@ -157,9 +150,7 @@ export function reportCheckpoint(
 
 /** Finds the doubt that keeps a waiting job off some hardware; undefined if there is none. */
 function findDoubt({ spec, context, application }: JobController): Doubt | undefined {
-  // List the hardware (`places`) that the job's sweep must stay off: devices, or whole machines,
-  // which have no `device`. Leave out quarantined hardware, which is known to be broken and so is
-  // no doubt, and devices of a resource that the job does not use.
+  // Quarantined hardware is known to be broken, and so is no doubt.
   const places = context.quarantine
     .barring(spec)
     .flatMap((sweep) => [...sweep.places.keys()].map((it) => ({ ...it, error: sweep.error })))
@@ -180,20 +171,16 @@ function renderWhy(job: JobController): string {
   const { spec, progress, attempts, retries } = job;
   const { state, why } = job.statuses.latest.change;
   const { crashGuard, timers, pendingReason } = job.context;
-  // 1. The job waits for the jobs in its `after`.
   const awaited = job.context.dependencies.awaitedBy(job).map(quote);
   if (awaited.length > 0) return `waiting for ${renderSome(awaited, 5)} to succeed`;
-  // 2. The job waits for capacity or for a retry. So does a running gang that is not stopping
-  //    (`ending` is null) and has fewer attempts than unfinished members.
+  // A running gang that lacks a member waits for capacity or for a retry, as a waiting job does.
   const lacksMember =
     state === "running" && spec.gang && progress.ending === null && attempts.size < job.remaining;
   if (state === "waiting" || lacksMember) {
     const doubt = findDoubt(job);
     if (doubt) return `${doubt.why}; cancel it if this is a bug: ${doubt.error}`;
-    // This is Infinity if no member is in backoff.
     const backoffMs = Math.max(0, (retries?.nextDueAt ?? Infinity) - timers.now());
     const backoff = backoffMs < Infinity && `next retry in ${renderDuration(backoffMs)}`;
-    // `closed` names the machines and devices that take no work. `reasons` drops what is falsy.
     const closed = job.context.outOfService();
     const needsClosed = closed.length > 0 && needsClosedCapacity(job);
     const reasons = [
@@ -205,7 +192,6 @@ function renderWhy(job: JobController): string {
     ];
     return reasons.filter(Boolean).join("; ") || "waiting to be scheduled";
   }
-  // 3. The job runs or has ended. Name a member that is slow to stop, or whose machine is silent.
   const stopping = [...attempts.values()].find(({ stopReason }) => stopReason !== undefined);
   if (stopping !== undefined) {
     const cause = progress.ending?.why ?? stopping.stopReason?.why;
@@ -219,15 +205,13 @@ function renderWhy(job: JobController): string {
   const silent = findUnreachable(job);
   if (silent !== undefined)
     return `member ${indexOf(silent.key)} is on the unreachable ${quote(silent.machine)}, and restarts if that machine is removed`;
-  // 4. Otherwise the last change gives the reason, unless the job's restart is being delayed
-  //    (`isHolding`) to find out which job keeps crashing the pool's process.
   if (!crashGuard.isHolding(spec.id)) return why;
   return "the host crashed repeatedly, so recovered jobs are restarted in turn";
 }
 
 /**
  * Renders the scheduler's full explanation of a job that waits, or that runs with pending members.
- * Returns undefined if there is none, and the handle then uses `job.why`.
+ * Returns undefined if there is none.
  */
 function explain(job: JobController): string | undefined {
   const { spec, statuses, context, application } = job;
@@ -242,14 +226,12 @@ function explain(job: JobController): string | undefined {
     const start = context.startOf(spec.id);
     const forecast = start && renderForecast(start, context.timers.now());
     return (
-      // Without a reason from the scheduler, there is no explanation.
       reason &&
       [reason, closed && `Some capacity is out of service (${closed}).`, forecast, doubt]
         .filter(Boolean)
         .join(" ")
     );
   }
-  // A running job has something to explain only if some of its members still wait.
   const pending = application?.asks.size && context.explain(spec.id);
   return state === "running" && pending ? `${why}. ${pending}` : undefined;
 }

@@ -21,8 +21,8 @@ export function sendAsks(job: JobController, keys: readonly string[]): void {
 }
 
 /**
- * Sends a job's pending asks again with their `sweepTag`, once its sweep (its user's similar jobs)
- * is barred from some hardware.
+ * Sends a job's pending asks again with their `sweepTag`, once its sweep is barred from some
+ * hardware.
  */
 export function tagWithSweep(job: JobController): void {
   if (job.progress.ending !== null) return;

@@ -1,18 +1,14 @@
-// This file decides what a failed member or a lost machine costs a job. An *attempt* is one run of
-// one member, and an *ask* is the request to the scheduler for one. With `restart: "all"`, one
-// failure restarts the whole job; otherwise only that member restarts.
+// This file decides what a failed member or a lost machine costs a job.
 //
-// `retry` handles a failure. It uses one of the job's retries, chooses the delay before the next
-// attempt (the *backoff*), and decides whether the scheduler *holds* the member's place, which
-// keeps the capacity from other jobs meanwhile.
+// `retry` handles a failure. It uses one of the job's retries, chooses the backoff, and decides
+// whether the scheduler holds the member's place meanwhile.
 //
 // `recordLoss` handles a lost machine, which uses no retry. The difficulty is that the other
 // members notice the loss first. For example, the machine of rank 1 dies, and rank 0 fails 10
 // seconds later with a broken connection. The pool removes the machine only minutes later. So the
-// `ending` that rank 0 has caused, the stored decision to fail or restart the job, is
-// *provisional*. If a machine is lost before all members have stopped, the failure is *revoked*:
-// the job gets its retry back, and restarts. A gang that restarts single members has no ending, and
-// keeps `recentFailures` for the same purpose.
+// `ending` that rank 0 has caused is *provisional*. If a machine is lost before all members have
+// stopped, the failure is *revoked*: the job gets its retry back, and restarts. A gang that
+// restarts single members has no ending, and keeps `recentFailures` for the same purpose.
 
 import type { Millis } from "../../core/base/time.js";
 import { prefersFreeMachine } from "../faults/avoid-machines.js";
@@ -45,34 +41,29 @@ export function retry(job: JobController, attempt: Attempt, failure: string): vo
   const failures = job.progress.failures + 1;
   job.update({ failures });
   const what = `member ${indexOf(key)} failed on ${machine}: ${failure}`;
-  // If this failure stops the job, a lost machine can revoke it only if the whole job may restart.
   const isProvisional = isRetryable && mayRestartWhole(job);
-  // 1. Without a retry, the job fails.
   if (failures > retries || !isRetryable) {
     // Until its peers have stopped, one of them may turn out to be lost, which restarts the job. So
-    // hold its places if a restart with a backoff of 0 would. `holdForRestart` makes the hold last
-    // until a dead machine would be noticed.
+    // hold its places if a restart with a backoff of 0 would.
     const keepsCapacity = isProvisional && isWorthHolding(spec, 0, job.remaining);
     if (keepsCapacity) holdForRestart(job, [...job.attempts.values()]);
     context.outbox.send([keepsCapacity ? releaseForRetry(spec, key) : release(spec, key)]);
     return job.stop({ state: "failed", why: what, isProvisional, keepsCapacity });
   }
-  // 2. Choose the backoff, and whether the retry avoids this machine.
   const why = `${what} (retry ${failures} of ${retries})`;
   resetBackoff(job, [attempt]);
   const isEarly = context.timers.now() - attempt.placedAt < earlyMs;
-  // A job has evicted other jobs to get its machines (`hasEvicted`), and then keeps crashing. If it
-  // gave the machines up for each backoff, it would evict again for each retry. So it *stays put*:
-  // it keeps them. It may leave after its first failure, and when the machine may be to blame for
-  // an early one.
+  // A job has evicted other jobs to get its machines, and then keeps crashing. If it gave the
+  // machines up for each backoff, it would evict again for each retry. So it *stays put*: it keeps
+  // them. It may leave after its first failure, and when the machine may be to blame for an early
+  // one.
   const mayLeave = failures === 1 || (isEarly && isMachineSuspect(job, attempt));
   const staysPut = !mayLeave && job.progress.hasEvicted === true;
   if (isEarly) job.update({ failedEarlyOn: machine });
   const backoffMs = job.getRetries().recordFailure(key, machine, staysPut);
-  // 3. Decide whether to hold the place. `isWorthHolding` says yes for a job that stays put, and
-  //    for most gangs with a short backoff. But the retry would return to a held place, so none is
-  //    held if it should go elsewhere: a process outside the pool uses its device, jobs like this
-  //    one keep failing on some hardware (`barring`), or a machine that it prefers is free.
+  // The retry would return to a held place, so none is held if it should go elsewhere: a process
+  // outside the pool uses its device, jobs like this one keep failing on some hardware (`barring`),
+  // or a machine that it prefers is free.
   const keepsCapacity =
     isWorthHolding(spec, backoffMs, job.remaining, staysPut) &&
     !context.withheld.isOccupied(attempt) &&
@@ -83,7 +74,6 @@ export function retry(job: JobController, attempt: Attempt, failure: string): vo
       job.application?.held ?? [],
       context.partition(),
     );
-  // 4. Release the member. Then restart the whole job, or else only this member.
   if (keepsCapacity && restart === "all") holdForRestart(job, [...job.attempts.values()]);
   context.outbox.send([keepsCapacity ? releaseForRetry(spec, key) : release(spec, key)]);
   if (restart === "all")
@@ -99,9 +89,8 @@ export function retry(job: JobController, attempt: Attempt, failure: string): vo
 }
 
 /**
- * Whether the machine, rather than the job, may have caused an early failure. `failedEarlyOn` is
- * the machine of the job's previous early failure, and is undefined if there was none since its
- * last long run. The machine is suspect in two cases:
+ * Whether the machine, rather than the job, may have caused an early failure. The machine is
+ * suspect in two cases:
  *
  * - This is the first early failure in a row.
  * - The previous one was on the same machine, but this member has not failed there before. One
@@ -153,16 +142,13 @@ export function recordLoss(
 ): void {
   const { ending, failures } = job.progress;
   if (ending !== null) {
-    // The job is stopping already. If its ending is certain, the loss changes nothing. Otherwise
-    // revoke it: forget the failure history, give the retry back, and restart.
     if (!ending.isProvisional) return;
     job.retries?.clear();
     // Keep the places if the revoked ending did, or if a restart with a backoff of 0 would. The
     // second test alone is not enough: after a restart of the pool, `remaining` lacks the members
     // that have already stopped, as if they had succeeded.
     const keepsCapacity = ending.keepsCapacity || isWorthHolding(job.spec, 0, job.remaining);
-    // A timeout has used no retry. A cancellation or timeout that came after the revoked ending
-    // (`next`) applies in place of the restart.
+    // A timeout has used no retry.
     job.update({
       failures: ending.kind === "timeout" ? failures : failures - 1,
       ending: ending.next ?? { state: "waiting", kind: "machine", why, keepsCapacity },

@@ -1,12 +1,6 @@
-// `Job` is the object that `pool.submit` returns. Through it a user reads a job's status, waits for
-// changes, and cancels or changes the job. A job has *members*, like pods, which are numbered by
-// *rank* from 0. Each run of a member is an *attempt*.
-//
-// The handle has no state of its own. It forwards calls to the job's controller through
-// `HandleMethods`, and reads the state from a `StatusStream`. That is a linked list of status
-// changes, in which each link has a promise of the next. A change is appended only once it is
-// persisted. Each reader follows the list at its own pace, so even a slow `for await` sees waiting,
-// running and succeeded in turn.
+// A `Job` has no state of its own. It forwards calls to the job's controller through
+// `HandleMethods`, and reads the state from a `StatusStream`. A change is appended there only once
+// it is persisted. Even a slow `for await` sees waiting, running and succeeded in turn.
 
 import { optional } from "../../core/base/optional.js";
 import type { Millis } from "../../core/base/time.js";
@@ -78,7 +72,6 @@ export type Doubt = Readonly<Record<"why" | "error" | "machine", string>>;
 
 /** What a job handle needs from its controller. `Job` describes the members of the same name. */
 export interface HandleMethods {
-  /** What the pool has stored about the job since its submission, such as its start. */
   readonly progress: () => JobProgress;
   /** The path of the job's current queue. */
   readonly queue: () => string;
@@ -93,9 +86,7 @@ export interface HandleMethods {
   readonly setPriority: (priority: number) => Promise<void>;
   /** @internal */
   readonly setRunTimeLimit: (limit: string | Millis) => Promise<void>;
-  /** The job's validated options. */
   readonly spec: JobSpec;
-  /** The history of the job's attempts. */
   readonly records: MemberRecords;
 }
 
@@ -237,7 +228,6 @@ export class Job<Data = unknown, Result = unknown> implements AsyncIterable<JobC
     }
   }
 
-  /** Follows the changes to the final one. A null link means that the pool was closed. */
   private async awaitEnd(): Promise<JobChange> {
     let link: StatusLink | null = this.statuses.latest;
     for (; link !== null; link = await link.next) {

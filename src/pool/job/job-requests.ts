@@ -1,13 +1,8 @@
 // This file translates a pool's job into requests for the scheduler. Its functions only build the
 // requests; the caller sends them.
 //
-// To the scheduler, a job is an *application*. Each run of one of its members, an *attempt*, is
-// first an *ask* (like a pending pod) and then an *allocation* (like a bound pod). A *task group*
-// is a set of equal members, and a *gang* is a job whose members start together. The scheduler can
-// *hold* the place of a member that has ended, which keeps its capacity for the next attempt.
-//
 // The ask and the allocation of an attempt share a key, `<rank>.<round>.<attempt in the round>`.
-// The round increases when the whole job restarts, and the last number when only the member does.
+// The *round* increases when the whole job restarts, and the last number when only the member does.
 // For example, rank 2 starts as `2.1.1`. Its second attempt is `2.1.2` if it restarts alone, and
 // `2.2.1` if the whole job restarts.
 
@@ -99,13 +94,12 @@ export function addApplication(spec: JobSpec, remaining?: readonly string[]): Ad
   const all = taskGroupsOf(spec);
   const isWhole = remaining === undefined || remaining.length === spec.members;
   // Members that have succeeded do not run again, so `left` counts only the remaining ones of each
-  // group. `names` has the group of each remaining member, and is undefined if all remain.
+  // group.
   const names = isWhole ? undefined : remaining.map((key) => taskGroupOf(spec, indexOf(key)).name);
   const left = all.map((group) => ({
     ...group,
     members: names?.filter((name) => name === group.name).length ?? group.members,
   }));
-  // The `topology` field of the job or of a group; absent if it has none.
   const topologyOf = ({ topology }: Pick<JobSpec, "topology">): object | undefined =>
     optional("topology", topology && (isWhole ? topology : withoutSegments(topology)));
   return {
@@ -133,9 +127,8 @@ function withPartsTag(spec: JobSpec, tags: AllocationAsk["tags"]): AllocationAsk
 }
 
 /**
- * The topology request for the rest of a gang. A *segment* is a fixed number of members that must
- * share a domain, such as a rack. The rest need not divide into segments, so their level becomes a
- * preference, unless the request has its own.
+ * The topology request for the rest of a gang. The rest need not divide into segments, so their
+ * level becomes a preference, unless the request has its own.
  */
 function withoutSegments({ segment, ...levels }: TopologyRequest): TopologyRequest {
   return { ...optional("preferred", segment?.required), ...levels };

@@ -1,16 +1,13 @@
-// This file keeps the history that `job.members`, `job.results` and a job's `attempts` show. A job
-// has *members*, numbered by *rank*, and each run of a member is an *attempt* with one record. An
-// attempt is identified by its allocation key, `<rank>.<round>.<attempt in the round>`, in which
-// the round increases when the whole job restarts.
+// This file keeps the history that `job.members`, `job.results` and a job's `attempts` show. Each
+// attempt has one record, which its allocation key identifies.
 //
 // Each member has one *latest* record. When its next attempt starts, that record is *superseded*:
 // it moves to the earlier records, loses its result, and keeps only a short error.
 //
 // Writes are kept few. A running attempt is usually not stored, because recovery finds it in the
 // scheduler's state. An attempt that ends is stored under a key of its own. When the job ends,
-// those keys are deleted, and all records move into the job's *progress*, its one stored status
-// value. For example, a job with one member that succeeds at once never writes a key for its
-// attempt.
+// those keys are deleted, and all records move into the job's `JobProgress`. For example, a job
+// with one member that succeeds at once never writes a key for its attempt.
 
 import { optional } from "../../core/base/optional.js";
 import type { Millis } from "../../core/base/time.js";
@@ -185,7 +182,6 @@ export class MemberRecords {
   recordSuccess(attempt: Attempt, isLast: boolean): void {
     const outcome = encodeResult(attempt.result, this.maxLength);
     if (outcome.error) this.context.warnings.report(outcome.error, ` (job "${this.spec.id}")`);
-    // The last argument says whether to store the record now.
     this.recordEnd(attempt, { state: "succeeded", ...outcome }, !isLast);
   }
 
@@ -284,8 +280,7 @@ export function encodeResult(
   if (value === undefined) return {};
   if (value instanceof WarnedResult)
     return { error: value.error, ...encodeResult(value.value, maxLength) };
-  // `tooLong` is thrown only to leave `JSON.stringify` early. `left` counts the characters that the
-  // result may still use.
+  // `tooLong` is thrown only to leave `JSON.stringify` early.
   const tooLong = new RangeError();
   let left = maxLength;
   // This replacer for `JSON.stringify` subtracts a lower bound of each value's length, and gives up

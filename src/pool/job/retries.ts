@@ -1,18 +1,17 @@
 // This file decides when and where a failed member of a job runs again. It has two kinds of timer:
 //
-// - The *backoff* is the delay before the retry is sent to the scheduler as an *ask*. By default it
-//   is 0 after the first failure, and then 1 s, 2 s, 4 s and so on, up to 5 minutes.
+// - The *backoff* is the delay before the retry is sent to the scheduler. By default it is 0 after
+//   the first failure, and then 1 s, 2 s, 4 s and so on, up to 5 minutes.
 // - The *avoidance* is the time in which the retry refuses the machines on which it has failed. It
 //   ends at most 3 minutes after the backoff. From then on, the retry merely prefers other
 //   machines.
 //
 // Failures are counted per *scope*. That is the member's rank if members run and restart
-// independently, and otherwise `wholeJob`. A *key* identifies one attempt of one member.
+// independently, and otherwise `wholeJob`.
 //
-// During a backoff the scheduler may *hold* the member's place, which keeps its capacity from other
-// jobs. A hold expires after `defaultGracePeriodMs`, 5 minutes, so several limits here stay below
-// that. A job *stays put* if it has evicted other jobs and keeps failing by its own fault. It then
-// keeps its machines, so that it need not evict again for each retry.
+// During a backoff the scheduler may hold the member's place. A hold expires after
+// `defaultGracePeriodMs`, 5 minutes, so several limits here stay below that. `retry` in
+// `job-failures.ts` decides whether a job stays put.
 
 import type { Millis } from "../../core/base/time.js";
 import { defaultGracePeriodMs } from "../../core/model/application/gang.js";
@@ -72,17 +71,15 @@ export function isWorthHolding(
   unfinished: number,
   staysPut = false,
 ): boolean {
-  // 1. Any job that stays put keeps its places during a backoff that the hold outlasts. The
-  //    exception is a whole restart after a member has succeeded. The scheduler has then lowered
-  //    the number of members that start together, so the restart needs a new application (its
-  //    record of the job), and the places go with the old one.
+  // Any job that stays put keeps its places during a backoff that the hold outlasts. The exception
+  // is a whole restart after a member has succeeded. The scheduler has then lowered the number of
+  // members that start together, so the restart needs a new application, and the places go with the
+  // old one.
   if (staysPut && backoffMs > 0 && backoffMs < defaultGracePeriodMs)
     return restart === "member" || unfinished === members;
-  // 2. Otherwise only gangs keep places.
   if (!gang) return false;
-  // 3. A gang that restarts whole keeps them during a short backoff, with the same exception.
+  // The same exception applies to a gang that restarts whole.
   if (restart === "all") return unfinished === members && backoffMs < longBackoffMs;
-  // 4. Only the failed member restarts. Its peers wait for it, so hold its place if the hold lasts.
   return members > 1 && backoffMs < defaultGracePeriodMs;
 }
 
@@ -147,19 +144,18 @@ export class Retries {
     const earlier = this.failedMachines(key).filter((name) => name !== machine);
     const machines = [...earlier, machine].slice(-maxRememberedMachines);
     const { retryDelayMs = defaultDelayMs } = this.spec;
-    // 1. The backoff. Its exponent is capped, so that the power stays finite. For a job that stays
-    //    put, `maxAvoidanceMs` merely supplies the cap of 3 minutes.
+    // The exponent is capped, so that the power stays finite. For a job that stays put,
+    // `maxAvoidanceMs` merely supplies the cap of 3 minutes.
     const doubledMs = count === 1 ? 0 : retryDelayMs * 2 ** Math.min(count - 2, 32);
     const backoffMs = this.clampDelay(doubledMs, staysPut ? maxAvoidanceMs : maxDelayMs);
-    // 2. The avoidance, which counts from now, and so includes the backoff. If a gang's places may
-    //    be held, it ends early enough for the gang to return to them before the hold expires.
+    // The avoidance counts from now, and so includes the backoff. If a gang's places may be held,
+    // it ends early enough for the gang to return to them before the hold expires.
     const mayBeHeld = this.spec.gang && backoffMs < defaultGracePeriodMs;
     const maxMs = mayBeHeld ? maxHeldWaitMs : Infinity;
     const avoidMs = staysPut ? 0 : Math.min(backoffMs + maxAvoidanceMs, maxMs);
     const history = { count, machines, avoidUntil: this.context.timers.now() + avoidMs };
     this.failures.set(scope, history);
     this.context.outbox.persist(jobValue("failures", this.pathOf(scope), history));
-    // The avoidance concerns all asks of the job (undefined), or only this member's next attempt.
     this.avoidFor(scope, avoidMs, scope === wholeJob ? undefined : nextKey(key));
     return backoffMs;
   }
@@ -189,7 +185,6 @@ export class Retries {
   /** Cancels the avoidance timer of an independent member that has succeeded. */
   recordSuccess(key: string): void {
     const scope = this.scopeOf(key);
-    // The values of `avoidances` are functions that cancel the timer.
     if (scope !== wholeJob) this.avoidances.get(scope)?.();
   }
 
@@ -223,7 +218,7 @@ export class Retries {
     for (const key of this.backoffs.keys()) this.endBackoff(key);
   }
 
-  /** Cancels the pending retries and deletes what was stored. */
+  /** Cancels the backoffs and the avoidances, and deletes what was stored. */
   clear(): void {
     this.endBackoffs();
     for (const scope of this.failures.keys()) {
@@ -244,8 +239,6 @@ export class Retries {
     const { outbox, timers, avoidingGangs } = this.context;
     const { id, gang } = this.spec;
     this.avoidances.get(scope)?.();
-    // Two gangs can each hold the machines that the other waits for. `avoidingGangs` detects that,
-    // and ends the wait through this callback.
     const isInBackoff = (): boolean => this.backoffs.size > 0;
     if (gang && ms > 0) avoidingGangs.add(id, { end: () => this.avoidFor(scope, 0), isInBackoff });
     const cancel = timers.after(ms, () => {

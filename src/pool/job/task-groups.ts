@@ -1,13 +1,9 @@
-// A *task group* is a set of equal members of a job. This file validates the options that describe
-// them, and looks up a member's group by its *rank*, its number in the job from 0.
+// This file validates the options that describe a job's task groups, and looks up a member's group
+// by its rank.
 //
 // A user gives either `members` and `each`, or a list of `taskGroups`. `taskGroupsOf` hides the
 // difference, by treating the first form as one group named "members". For example, a launcher
 // group of 1 member and a worker group of 4 make a job of 5, with `firstRank` 0 and 1.
-//
-// A *topology* keeps members within one domain, such as a rack, whose level is the key of a machine
-// label. Its *segments* divide the members into sets of a fixed size that each share a domain. A
-// *flavor* is a kind of machine from the queue file, such as a GPU model.
 
 import { must } from "../../core/base/fail.js";
 import type { TopologyRequest } from "../../core/model/application/gang.js";

@@ -1,11 +1,5 @@
-// This file translates between a pool's *machines*, as users describe them, and the scheduler's
-// *nodes*. It has no state. `decodeMachine` validates a `Machine`, `register` builds the request
-// that creates or updates its node, and `capacityOf` sums the nodes up for `pool.capacity()`.
-//
-// Users give and get amounts in cores, bytes or units, and `decodeAmounts` and `encodeAmounts`
-// convert them to and from the scheduler's integers. A *window* is a time in which a machine is
-// closed or booked, as for maintenance. A *partition* is the scheduler's record of all nodes and
-// jobs.
+// This file translates between a pool's machines, as users describe them, and the scheduler's
+// nodes. It has no state.
 
 import { optional } from "../../core/base/optional.js";
 import type { NodeAction, NodeRequest } from "../../core/contract/input.js";
@@ -86,9 +80,8 @@ export function decodeMachine(machine: Machine, warnings: Warnings): MachineSpec
   const error = windows === undefined ? undefined : findWindowsError(windows);
   if (error !== undefined) throw new RangeError(`${subject}: ${error}`);
   for (const window of windows ?? []) warnings.checkOptions("window", window, windowKeys);
-  // `keepWindows` copies the list, and with the time 0 drops no window as past. It turns an empty
-  // list into undefined, which `?? []` undoes: `[]` removes the windows of a known machine, whereas
-  // undefined keeps them.
+  // With the time 0, no window is dropped as past. An empty list must stay one, because it removes
+  // the windows of a known machine.
   const copied = windows && (keepWindows(windows, 0) ?? []);
   return { name, total, labels: labels && { ...labels }, windows: copied };
 }
@@ -131,13 +124,9 @@ export function nodeRequest(nodeID: string, action: NodeAction): NodeRequest {
   return { kind: "node", nodeID, action };
 }
 
-/**
- * Sums up the total and free resources of the nodes. A *held place*, the capacity that is kept for
- * a member's retry, is not free. A drained node adds nothing to the pool's free resources.
- */
+/** Sums up the total and free resources of the nodes. */
 export function capacityOf(partition: Partition | undefined): Capacity {
   const sorted = [...(partition?.nodes.rows() ?? [])].sort((a, b) => (a.id < b.id ? -1 : 1));
-  // By node, the sum of the places that are held on it.
   const held = new Map<string, Resources>();
   for (const app of partition?.applications.rows() ?? []) {
     for (const { nodeID, resources } of app.held ?? [])

@@ -1,16 +1,16 @@
 // The pool *withholds* a single device, such as a GPU, from new members of jobs, while the rest of
 // its machine works on. Each such device has a *mark*, from one of two sources:
 //
-// - The machine's *agent* reports devices that are `occupied` by a process outside the pool, or
-//   that lack their driver.
-// - The *quarantine* marks devices on which jobs keep failing. A `suspect` device is closed only to
-//   the failing *sweep*, which is one user's similar jobs. A `quarantined` one is closed to all.
+// - The machine's agent reports devices that are `occupied` by a process outside the pool, or that
+//   lack their driver.
+// - The `Quarantine` marks devices on which jobs keep failing. A `suspect` device is closed only to
+//   the failing sweep. A `quarantined` one is closed to all.
 //
 // The scheduler counts devices, and knows nothing of marks. So it is told in two ways. For example,
-// if GPU 2 of a machine with 8 is occupied, the node gets a *foreign allocation* of 1 GPU: a use
-// that belongs to no job, and leaves 7 free. The node also gets a label with its marks, from which
-// the pool's `chooseDevices` learns that the missing GPU is number 2. A suspect device gets only
-// the label, because other jobs may still use it.
+// if GPU 2 of a machine with 8 is occupied, the node gets a foreign allocation of 1 GPU, which
+// leaves 7 free. The node also gets a label with its marks, from which the pool's `chooseDevices`
+// learns that the missing GPU is number 2. A suspect device gets only the label, because other jobs
+// may still use it.
 
 import type { Node } from "../../core/model/node/node.js";
 import { resourcesOf } from "../../core/model/resources/resources.js";
@@ -57,10 +57,7 @@ export interface WithheldDevice extends Device {
  */
 export interface DeviceMark extends Omit<WithheldDevice, "why"> {
   readonly why?: string;
-  /**
-   * The asks (requests for members) that do not get a `suspect` device, as prefixes of their
-   * `sweepTag`.
-   */
+  /** The asks that do not get a `suspect` device, as prefixes of their `sweepTag`. */
   readonly barred?: readonly string[];
 }
 
@@ -168,8 +165,6 @@ export class WithheldDevices {
     occupied: readonly WithheldDevice[],
     labels?: Node["attributes"],
   ): void {
-    // Each device that is still occupied is deleted from `before`. One that was not in it is newly
-    // withheld, and those that are left in it are free again.
     const before = new Set(this.agentMarks(machine).map((device) => deviceName(machine, device)));
     for (const device of occupied) {
       const name = deviceName(machine, device);
@@ -219,7 +214,6 @@ export class WithheldDevices {
       const resourcePerAlloc = resourcesOf([[resource, 1]]);
       outbox.send([{ kind: "allocation", ...foreign, allocationKey, resourcePerAlloc }]);
     }
-    // What is left in `before` is no longer closed.
     outbox.send([...before.keys()].map((key) => release({ id: "" }, key)));
   }
 }

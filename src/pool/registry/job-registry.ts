@@ -1,11 +1,8 @@
 // A pool has one `JobController` per job, and this registry owns them all. It creates the
-// controllers of new and of stored jobs, and passes each *effect*, a message from the scheduler
-// such as a placement or a preemption, to the controller that it concerns. To the scheduler, a job
-// is an *application* with the same id, and a placed member is an *allocation*.
+// controllers of new and of stored jobs, and passes each effect to the controller that it concerns.
 //
 // A job is *active* until it ends. It is then *retired*: users can still look it up, until
-// `Retention` has it *forgotten*, which deletes it from the store too. `Retention` also puts the
-// runs of an array, and related jobs of one name, into a *group* that is forgotten only as a whole.
+// `Retention` has it *forgotten*, which deletes it from the store too.
 //
 // After a restart of the pool, the scheduler repeats the effects whose handling may not have been
 // persisted. These *redeliveries* are mostly ignored, because `recover` has read their results from
@@ -23,7 +20,7 @@ import { jobValue, type StoredJob, specValue } from "../store/stored-values.js";
 import { Dependencies } from "./dependencies.js";
 import { Retention } from "./retention.js";
 
-/** The jobs of a pool. Routes the scheduler's effects to their controllers. */
+/** The jobs of a pool. */
 export class JobRegistry {
   /** Active and retained jobs, in submission order. */
   readonly controllers = new Map<string, JobController>();
@@ -103,8 +100,8 @@ export class JobRegistry {
    * time.
    */
   recover(stored: readonly StoredJob[], now: Millis): void {
-    // 1. Create all controllers. `groups` maps a job's number to its group, so that a rerun can
-    //    inherit the group of its original, whose number is its `copyOf`.
+    // `groups` maps a job's number to its group, so that a rerun can inherit the group of its
+    // original.
     const groups = new Map<number | undefined, number | undefined>();
     for (const { spec: read, progress } of stored) {
       // Stores of 0.13.0 and earlier have no groups, so such a job gets one now, which is stored.
@@ -115,16 +112,13 @@ export class JobRegistry {
       groups.set(spec.number, group);
       this.add(new JobController(spec, this.context, progress));
     }
-    // 2. Retire the ended jobs in the order of their ends, which decides which are forgotten first.
+    // The order of the jobs' ends decides which are forgotten first.
     const ended = [...this.active.values()].filter(({ progress }) => progress.endedAt !== null);
     ended.sort(({ progress: a }, { progress: b }) => Number(a.endedAt) - Number(b.endedAt));
     for (const job of ended) this.retire(job);
-    // 3. Load the crash records. They may show a job that crashes the pool's process whenever it
-    //    starts. That job, `crashingID`, fails in the last step.
     const crashingID = this.context.crashGuard.recover(
       stored.flatMap(({ spec, crashes }) => (crashes ? [[spec.id, crashes] as const] : [])),
     );
-    // 4. A *blocked* job waits for the jobs in its `after` to succeed. Register that wait again.
     for (const job of this.active.values()) {
       if (!job.progress.isBlocked) continue;
       // A job that is no longer active has succeeded, or this one would have failed with it.
@@ -134,7 +128,6 @@ export class JobRegistry {
       const earlier = awaited.filter(({ spec }) => spec.number < job.spec.number);
       this.context.dependencies.add(job, earlier);
     }
-    // 5. Continue the active jobs, and then fail the one that crashes the process.
     for (const job of stored) this.active.get(job.spec.id)?.recover(job, now);
     if (crashingID === undefined) return;
     const why = "the host crashed repeatedly, each time shortly after this job was started";
@@ -152,7 +145,7 @@ export class JobRegistry {
     switch (effect.kind) {
       case "newAllocation": {
         const { applicationID, allocationKey, nodeID, placeholder } = effect;
-        // A placeholder, which only a gang of an old store has, keeps capacity and runs nothing.
+        // Only a gang of an old store has placeholders.
         const controller = placeholder ? undefined : this.active.get(applicationID);
         if (isRedelivery) return controller?.onAllocatedBeforeCrash(allocationKey);
         return controller?.onAllocated(allocationKey, nodeID);
@@ -193,11 +186,10 @@ export class JobRegistry {
     // With these two types the allocation is gone already; `STOPPED_BY_RM` is a release by the pool
     // itself. With any other, the scheduler wants it back, and waits for the pool to confirm that.
     const isFinal = type === "STOPPED_BY_RM" || type === "UNKNOWN_TERMINATION_TYPE";
-    // A placeholder, which only a gang of an old store has, runs nothing, so its release is
-    // confirmed at once. Its key starts with "p", and those of real members with a digit.
+    // A placeholder runs nothing, so its release is confirmed at once. Its key starts with "p", and
+    // those of real members with a digit.
     const isPlaceholder = key.startsWith("p");
-    // If this is a preemption, `preemptor` is the job that gets the capacity. Remember that it has
-    // evicted another, because it then tries to keep its machines for its retries.
+    // A job that has evicted another tries to keep its machines for its retries.
     const preemptor = this.active.get(released.preemption?.ask?.applicationID ?? "");
     if (preemptor && !preemptor.progress.hasEvicted) preemptor.update({ hasEvicted: true });
     if (isFinal) controller?.onReleased(key);
@@ -220,7 +212,6 @@ export class JobRegistry {
       listener(progress.queue ?? spec.queue, outcome === "failed" ? "failed" : "completed");
   }
 
-  /** Moves an ended job from the active jobs to the retained ones. */
   private retire(job: JobController): void {
     this.context.crashGuard.clear(job.spec.id);
     this.active.delete(job.spec.id);

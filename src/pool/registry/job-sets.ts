@@ -51,24 +51,20 @@ export function isCancelled({ progress }: JobController): boolean {
  * @param own  one user's jobs, in submission order
  */
 export function listAwaited(name: string, own: readonly JobController[]): JobController[] {
-  // 1. Collect the jobs of the current groups: those of the active jobs, and that of the latest
-  //    job. A negative group marks a job that found its group full.
   const named = own.filter(({ spec }) => spec.name === name);
   const active = named.filter((job) => job.outcome === undefined && !isCancelled(job));
   const groups = new Set([...active, ...named.slice(-1)].map(({ spec }) => spec.group));
   const jobs = named.filter(({ spec }) => groups.has(spec.group));
   if (jobs.length >= maxGroupSize || jobs.some(({ spec }) => Number(spec.group) < 0))
     throw new Error(`${quote(name)} means ${maxGroupSize} jobs or more: give their ids`);
-  // 2. Drop the submissions that were cancelled whole. But if the last one was, and no job is
-  //    active, the user has given up: all stay, so that the name does not seem to have succeeded.
+  // Drop the submissions that were cancelled whole. But if the last one was, and no job is active,
+  // the user has given up: all stay, so that the name does not seem to have succeeded.
   const submissions = [...Map.groupBy(jobs, submissionOf).values()];
   const isGivenUp = active.length === 0 && submissions.at(-1)?.every(isCancelled);
   const wanted = submissions.filter((runs) => isGivenUp || !runs.every(isCancelled)).flat();
-  // 3. Of a job and its reruns, keep only the latest.
   const latestCopies = new Map(wanted.map((job) => [originOf(job), job]));
   const latest = wanted.filter((job) => latestCopies.get(originOf(job)) === job);
-  // 4. Drop the corrected failures. Only an original can be a correction, since a rerun replaces
-  //    just its own job. `last` is the latest original.
+  // Only an original can be a correction, since a rerun replaces just its own job.
   const originals = wanted.filter(({ spec }) => spec.copyOf === undefined);
   const last = originals.at(-1);
   if (last === undefined) return latest;
@@ -80,18 +76,15 @@ export function listAwaited(name: string, own: readonly JobController[]): JobCon
     reportedByCause.get(causeOf(job))?.some((it) => isReportedBetween(it, job, next)) ?? false;
   // The latest original for each run index. Jobs outside arrays share the empty index.
   const lastRuns = new Map(originals.map((job) => [runIndexOf(job), job]));
-  // A job is corrected, and no longer counts, in either of two cases.
   const isCorrected = (job: JobController): boolean => {
-    // a. The job itself was reported, and the user then made the last submission.
     if (submissionOf(job) !== submissionOf(last) && isReportedBetween(job, job, last)) return true;
-    // b. Only another job with its cause was reported. Runs of an array may fail for different
-    // reasons, so this is enough only if the same run was submitted again (`next`) after it failed.
-    // If it was not, `next` is of the job's own submission, and `hasFailedBefore` is false.
+    // Runs of an array may fail for different reasons. So the report of another job with the same
+    // cause is enough only if the same run was submitted again (`next`) after it failed. If it was
+    // not, `next` is of the job's own submission, and `hasFailedBefore` is false.
     const next = lastRuns.get(runIndexOf(job)) ?? job;
     return hasFailedBefore(job, next) && isCauseKnown(job, next);
   };
   const awaited = latest.filter((job) => !isCorrected(job));
-  // 5. Refuse the name if a remaining failure, of an unknown cause, precedes the last submission.
   const ambiguous = awaited.filter((job) => hasFailedBefore(job, last) && !isCauseKnown(job, last));
   if (ambiguous.length === 0) return awaited;
   // The error names and reports all failures, or the next correction would be refused for the rest.
@@ -104,14 +97,13 @@ export function listAwaited(name: string, own: readonly JobController[]): JobCon
   );
 }
 
-/** Records that the user of a job has learned of its failure, or has cancelled it. */
+/** Marks a job as reported, unless it is already. */
 export function noteReported(job: JobController): void {
   job.context.outbox.whenIdle(() => {
     if (!isReported(job)) job.update({ reportedAt: job.context.timers.now() });
   });
 }
 
-/** Whether `noteReported` has been called for a job. */
 export function isReported({ progress }: JobController): boolean {
   return progress.reportedAt !== undefined;
 }

@@ -3,11 +3,6 @@
 // the scheduler's process, with one handler for each kind of request. The transport and the JSON
 // encoding are the caller's task. A client repeats a request until it has a reply, so a handler may
 // run twice; a submission is safe from that because it carries its job's id.
-//
-// An *array* is one submission of many *runs*, which are jobs that differ only in their index. For
-// example, the array `8a924b14bc` with the indexes 0 and 1 becomes the jobs `8a924b14bc_0` and
-// `8a924b14bc_1`. A *doubt* is the reason why a waiting job stays off hardware on which similar
-// jobs keep failing.
 
 import { checkCount } from "../../host/option-checks.js";
 import type { LogPage } from "../agent/attempt.js";
@@ -53,8 +48,6 @@ export async function answerClient<Data>(
     list: ({ filter }) => withForecast(pool, listJobs(pool, filter)),
     overview: async ({ filter, limit }) =>
       overviewOf(await withForecast(pool, listJobs(pool, filter)), limit),
-    // `awaited` lists the jobs that a name means, and `reported` records that their user saw a
-    // failure.
     awaited: ({ name, user }) => pool.awaited(name, user),
     reported: ({ ids, user }) => pool.noteReported(ids, user),
     doubts: ({ targets }) => listDoubts(pool, new Set(targets)),
@@ -77,7 +70,6 @@ export async function answerClient<Data>(
       await job.ended;
       return job;
     },
-    // A long poll: it answers once the job's status differs from the one that the client knows.
     change: async ({ id, known: { state, at } }) => {
       const job = getJob(pool, id);
       for await (const change of job) if (change.state !== state || change.at !== at) break;
@@ -92,7 +84,10 @@ export async function answerClient<Data>(
   });
 }
 
-/** Submits the runs of an array. They differ only in their index, so all are accepted or none. */
+/**
+ * Submits the runs of an array: with the id `8a924b14bc` and the index 0, the job `8a924b14bc_0`.
+ * They differ only in their index, so all are accepted or none.
+ */
 function submitArray<Data>(
   pool: Pool<Data>,
   job: JobOptions<Data>,
@@ -121,8 +116,7 @@ function submit<Data>(pool: Pool<Data>, job: JobOptions<Data>): Promise<Job<Data
     : [job];
   // The options are not validated yet, so a group may be anything. `pool.submit` checks them.
   for (const group of groups) {
-    // A job is a gang unless it says otherwise. `findMisfit` returns why the members could not all
-    // run at once, or undefined if they could.
+    // A job of several members is a gang unless it says otherwise.
     const isHuge = job.gang !== false && (group?.members ?? 1) > maxWaitingMembers;
     const misfit = isHuge && findMisfit({ ...job, ...group }, pool.machines.statuses);
     if (misfit) throw tooManyMembers(misfit);

@@ -1,14 +1,13 @@
 // This file defines what the processes of a pool on several machines send each other:
 //
 // - The *scheduler* holds the pool. Of several schedulers, only the one that leads answers.
-// - An *agent* runs the members of jobs on one machine. It announces itself with a `Registration`,
-//   stays alive by a `Heartbeat`, and answers the scheduler's `AgentRequest`s.
+// - An agent announces itself with a `Registration`, stays alive by a `Heartbeat`, and answers the
+//   scheduler's `AgentRequest`s.
 // - A *client*, such as `connectPool` or a `ganger pool` command, sends `ClientRequest`s.
 //
 // Each process receives messages at its *address*. A request has a `kind`, and a table of replies
 // (`AgentReplies`, `Replies`) gives the type of the reply under the same name. For example,
-// `{ kind: "cancel", id }` is answered with a boolean. A `key` identifies an *attempt*, which is
-// one run of one member.
+// `{ kind: "cancel", id }` is answered with a boolean. A `key` identifies an attempt.
 //
 // The processes are upgraded one by one, so only add to these types.
 
@@ -64,7 +63,6 @@ export interface AgentReplies extends Record<"ping" | "start" | "stop", void> {
   readonly log: LogPage | undefined;
   /** How the attempt ended, with the GPU report as of that end. */
   readonly wait: Outcome & { readonly gpus?: GpuReport };
-  /** Sent once there is a report with a higher number. */
   readonly gpus: GpuReport | undefined;
 }
 
@@ -72,7 +70,7 @@ export interface AgentReplies extends Record<"ping" | "start" | "stop", void> {
  * A request from a client to the scheduler. Most kinds are the method of that name on a pool or a
  * job. The rest are:
  *
- * - `array` submits one copy of a job, a *run*, for each index.
+ * - `array` submits one copy of a job for each index.
  * - `each` carries several requests, so that their changes share one write.
  * - `change` waits until a job's status differs from `known`.
  * - `time` sets a job's time limit.
@@ -212,7 +210,7 @@ export interface Registration {
 /**
  * An agent's sign of life, which it stores as the BullMQ progress of its registration. It is a
  * counter, which is negative while the agent is closing. Once all members have stopped, it is the
- * reason: the agent was `closed`, or its permission to run members has `expired`.
+ * reason: the agent was `closed`, or its lease has `expired`.
  */
 export type Heartbeat = number | "closed" | "expired";
 

@@ -22,7 +22,7 @@ import type { Timers } from "../timers.js";
 import type { Outbox } from "./outbox.js";
 import { jobValue } from "./stored-values.js";
 
-/** Written before a recovered job is started again, and deleted if the host survives that. */
+/** What is stored of a recovered job during its probation. */
 export interface CrashRecord {
   /** How many restarts of the job in a row the host did not survive. */
   readonly count: number;
@@ -157,8 +157,7 @@ export class CrashGuard {
     }
     this.isAdmitting = false;
     // All that still wait need isolation. Admit the next group only once the previous one has
-    // passed its probation: `clear` then calls this again. The job that was started last comes
-    // first.
+    // passed its probation: `clear` then calls this again.
     if (this.isolated.size > 0 || this.waiting.size === 0) return;
     const suspects = [...this.waiting].sort((a, b) => b.previous.sequence - a.previous.sequence);
     const group = suspects.slice(0, this.groupSize);

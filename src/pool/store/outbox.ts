@@ -166,8 +166,6 @@ export class Outbox {
       throw error;
     }
     this.watchWrites();
-    // If there is a store and no write is pending after `submit`, the store has written
-    // synchronously.
     this.hasBlocked = this.hasStore && this.writing === undefined;
   }
 
