@@ -1,16 +1,12 @@
-// Decides how the planner treats the remainder of a gang. A demand is the asks (pending pods) that
-// must start in one step. Its remainder is the part of the gang's `minResources` that has no asks
-// yet, typically the workers that a leader creates once it runs. The gang may start only if the
-// remainder fits too, but the sizes of those workers are unknown. There are two cases.
+// Decides how the planner treats the remainder of a gang, typically the workers that a leader
+// creates once it runs. The gang may start only if the remainder fits too, but the sizes of those
+// workers are unknown. There are two cases.
 //
 // - The remainder is a whole multiple of an ask's size. A leader of 8 GPUs with `minResources` of
 //   32 most likely gets three workers of 8. `withAssumedMembers` adds such members to the demand,
 //   and the planner finds a node for each.
 // - Otherwise the remainder only has to fit in sum: a remainder of 20 GPUs fits if the usable nodes
 //   have 20 free between them. `remainderFits` checks that.
-//
-// A member's `shape` is its description: key, task group, tags and so on. The host, the program
-// that embeds the scheduler, derives the member's node filter from it, such as selectors.
 
 import { frozenCopy } from "../../base/frozen-copy.js";
 import type { Demand } from "../../index/asks/demand.js";
@@ -41,7 +37,6 @@ export function withAssumedMembers(
   keepsTags = false,
 ): Demand | undefined {
   if (remainder === undefined) return undefined;
-  // How many asks of this size fit into the remainder.
   const copiesOf = ({ size }: MemberEntry): number =>
     slotsIn((type) => amountIn(remainder, type), size);
   // The model is the last ask whose size divides the remainder exactly, in every resource type.
@@ -56,8 +51,7 @@ export function withAssumedMembers(
   const shape = remainderShapeOf(model, keepsTags);
   const assumed = Array.from({ length: copiesOf(model) }, () => expectedAsk({ ...model, shape }));
   const whole = demandOfGang(app, [...asks, ...assumed]);
-  // Each bound says that so many members of one size must fit. If even the empty nodes fail that,
-  // the real workers must have another size.
+  // If even the empty nodes cannot hold the members, the real workers must have another size.
   return whole.bounds.every((bound) => holdsWhenEmpty(app.partition.nodes.values(), bound))
     ? whole
     : undefined;
@@ -69,8 +63,8 @@ export function fitsOnlyInSum(demand: Demand): boolean {
 }
 
 /**
- * Derives from an ask the description of a member that stands for a part of the remainder. Its key
- * is empty, as no real ask's can be, which is how the planner tells the two apart.
+ * Derives from an ask the shape of a member that stands for a part of the remainder. Its key is
+ * empty, as no real ask's can be, which is how the planner tells the two apart.
  */
 export function remainderShapeOf(
   { shape: { rank, ...shape } }: MemberEntry,
@@ -102,16 +96,14 @@ export function expectedAsk({
  */
 export function remainderFilterOf(view: View, demand: Demand): (node: NodeEntry) => boolean {
   const { app, first, remainder } = demand;
-  // 1. A flavor is a kind of node, such as a GPU model. If the remainder includes GPUs and the gang
-  // starts on model A, the remainder must be on model A too. If it uses no such resource, `flavor`
-  // is undefined, and every node passes.
+  // If the remainder includes GPUs and the gang starts on GPU model A, the remainder must be on
+  // model A too. If it uses no such resource, `flavor` is undefined, and every node passes.
   const flavor =
     remainder && app.partition.flavors.appliesTo(remainder) ? demand.flavor : undefined;
   const isInFlavor = (node: NodeEntry): boolean => node.flavor === (flavor ?? node.flavor);
   // Without node filters, there is nothing to guess.
   if (remainder === undefined || !hasHostFilter(view)) return isInFlavor;
-  // 2. Guess that the workers are like the first ask, but without tags, and ask the host about
-  // them.
+  // Guess that the workers are like the first ask, but without tags, and ask the host about them.
   const keepsTags = false;
   const shape = remainderShapeOf(first, keepsTags);
   const { refuse } = nodeFilterOf(view, expectedAsk({ app, shape, size: first.size }));
@@ -124,9 +116,7 @@ export function remainderFilterOf(view: View, demand: Demand): (node: NodeEntry)
   // on it with the tag `ganger/strictRemainder`.
   if (isRemainderStrict(demand) || holdsInSum(accepted, remainder, capacityOf))
     return ({ id }) => ids.has(id);
-  // 3. The workers could never fit those nodes, so they must have other filters, such as
-  // tolerations. Accept every node of the flavor, unless maintenance or a booking closes it during
-  // the span in which the job would run.
+  // The workers could never fit those nodes, so they must have other filters, such as tolerations.
   return (node) =>
     isInFlavor(node) && !isClosed(node, app.queue.path, view.span ?? spanOf(app, view.now));
 }
@@ -145,10 +135,8 @@ export function remainderFits(
 ): boolean {
   const { remainder } = demand;
   if (remainder === undefined) return true;
-  // An open node is schedulable, and not reserved by an ask.
   const open = [...nodes.everywhere.nodes].filter(isOpen);
   const usable = open.filter(remainderFilterOf(view, demand));
-  // The normal case: the usable nodes must have the remainder free.
   if (!isHypothetical) return holdsInSum(usable, remainder, freeOn);
   // Suppose that the leader, placed without its filters, has landed on a node meant for the
   // workers. It would really run elsewhere, so that must not cause a failure. The usable nodes then

@@ -2,13 +2,9 @@
 // large ones free for later jobs. This file only counts and sorts; `place-cohort.ts` places the
 // members.
 //
-// - A level is a node label such as `block` or `rack`, and a domain is the nodes that share its
-//   value. `keys` is always a list of levels, widest first, and `scope` the domain within which to
-//   look.
-// - A cohort is the asks (pending pods) that one topology request covers. It may consist of
-//   segments: runs of consecutive ranks that must each share a domain.
-// - Needs and capacities are counted in units. A unit is a segment if the cohort has segments, and
-//   otherwise one member of its most frequent size.
+// `keys` is always a list of levels, widest first, and `scope` the domain within which to look.
+// Needs and capacities are counted in units. A unit is a segment if the cohort has segments, and
+// otherwise one member of its most frequent size.
 //
 // At each level, the largest domains are filled first, and what is left goes to the tightest domain
 // that holds it. For example, 10 members meet racks with capacity for 8, 6 and 3. The first rack
@@ -41,7 +37,7 @@ export class BestFit {
   private readonly sample: MemberEntry;
   /** Whether free capacity alone decides, so that the node pool's own slot counts can be used. */
   private readonly isPlain: boolean;
-  /** Whether the host, the program that embeds the scheduler, scores nodes. Higher is better. */
+  /** Whether the host scores nodes. */
   private readonly hasScore: boolean;
   private readonly capacities = new Map<Domain, number>();
 
@@ -51,18 +47,15 @@ export class BestFit {
     private readonly cohort: Cohort,
     private readonly near: readonly NodeEntry[],
   ) {
-    // A bound says that `count` members of `size` must fit, and the first has the most frequent
-    // size.
+    // The first bound has the most frequent size.
     const { asks, bounds, segment, parts } = cohort;
     this.sample = must(
       asks.find(({ size }) => size.key === bounds[0]?.size.key),
       "the first bound is a member's size",
     );
     const filter = packing.filterFor(this.sample);
-    // `limitOn` is a limit of members per node, and `anyNode` the filter that accepts every node.
     this.isPlain = packing.options.limitOn === undefined && filter === anyNode;
     this.hasScore = filter.score !== undefined;
-    // If the cohort has segments, `parts` are those segments.
     this.need = segment === undefined ? unitsIn(cohort, this.sample.size) : parts.length;
   }
 
@@ -181,9 +174,8 @@ export class BestFit {
     if (need === 0) return subdomains.map((item) => ({ item, capacity: 0 }));
     const bins = subdomains.map((item) => ({ item, capacity: this.capacityOf(item) }));
     if (bins.length === 1) return bins;
-    // Find the subdomains that the gang already uses: those with a `near` node. Rack names may
-    // repeat between blocks, so `findPart` looks up a node's subdomain by the whole `path` of
-    // levels.
+    // Rack names may repeat between blocks, so `findPart` looks up a node's subdomain by the whole
+    // `path` of levels.
     const path = [...scope.labels.keys(), key];
     const used = new Set(this.near.map((node) => scope.findPart(path, node)));
     const tiers = Map.groupBy(bins, ({ item }) =>
@@ -265,9 +257,7 @@ function sortForFilling<Item>(
   costOf: (item: Item, share: number) => number,
   scoreOf: (item: Item, share: number) => number = () => 0,
 ): Bin<Item>[] {
-  // 1. Sort the largest first, and equal ones by their scores.
   bins.sort((a, b) => b.capacity - a.capacity || scoreOf(b.item, need) - scoreOf(a.item, need));
-  // 2. Count the bins that are filled completely, and find what is left for the last one.
   let filled = 0;
   let left = need;
   for (const { capacity } of bins) {
@@ -275,21 +265,18 @@ function sortForFilling<Item>(
     filled += 1;
     left -= capacity;
   }
-  // 3. Of the following bins, choose the best that holds all that is left. They are sorted, so the
-  // first that is too small ends the search.
+  // The bins are sorted, so the first that is too small ends the search.
   let best: { at: number; cost: number; score: number; capacity: number } | undefined;
   for (let at = filled; left > 0; at++) {
     const bin = bins[at];
     if (bin === undefined || bin.capacity < left) break;
     const cost = costOf(bin.item, left);
     const score = scoreOf(bin.item, left);
-    // The first difference decides: a lower cost, then a higher score, then less capacity.
     const isBetter =
       best === undefined ||
       (cost - best.cost || best.score - score || bin.capacity - best.capacity) < 0;
     if (isBetter) best = { at, cost, score, capacity: bin.capacity };
   }
-  // 4. Move the best bin forward, to just after the completely filled ones.
   if (best !== undefined) bins.splice(filled, 0, ...bins.splice(best.at, 1));
   return bins;
 }

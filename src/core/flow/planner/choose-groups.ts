@@ -1,9 +1,8 @@
 // Chooses the task groups with which a gang starts, if it needs only some of them. The groups of
 // such a gang form a tree, so in this file a `node` is a group, and never a machine.
 //
-// - A subgang is a group, or the root, that has to start in one step.
-// - A choice says how many asks (pending pods) each group within the subgang contributes. Its
-//   demand is those asks.
+// - A choice says how many asks each group within the subgang contributes. Its demand is those
+//   asks.
 // - A trial is the caller's test of a demand, such as whether it fits now.
 //
 // The search learns from failures. The smallest choice is tried first. If it fails, so does every
@@ -60,7 +59,6 @@ export function searchChoices(view: View, first: Demand, trial: Trial): ChoiceOu
   const isWhole = true;
   if (trial.succeeds(first, isWhole)) return first;
   const { subgang } = first;
-  // The first choice has failed, and there is no other.
   if (subgang === undefined || !hasAlternatives(first)) return "none";
   return new ChoiceSearch(view, first, subgang, trial).run();
 }
@@ -74,7 +72,6 @@ const groupsPerTrial = 256;
 class ChoiceSearch {
   /** Computes the smallest choice within the limits, without looking at any machine. */
   private readonly chooser: Chooser;
-  /** The cache of the getter `twins`. */
   private knownTwins: Twins | undefined;
   /** By group, the most asks that it may contribute in the present branch of the search. */
   private readonly limits = new Map<GroupNode, number>();
@@ -100,9 +97,6 @@ class ChoiceSearch {
     this.trialsLeft = trial.budget;
   }
 
-  /**
-   * Rules out what it can cheaply, searches, and searches once more if pod affinity is involved.
-   */
   run(): ChoiceOutcome {
     if (this.isRuledOut()) return "none";
     this.ruleOutSingleGroups();
@@ -111,7 +105,6 @@ class ChoiceSearch {
     if (found !== undefined) return found;
     // With budget left over, the search has covered every choice.
     const outcome = this.trialsLeft > 0 ? "none" : "exhausted";
-    // `hasAffinity` says whether any ask of the subgang has pod affinity.
     if (!this.twins.hasAffinity) return outcome;
     // Under pod affinity a group may fit only beside another, so the failure of a part has proven
     // nothing. Forget what was learned, and try a few more whole choices.
@@ -122,8 +115,8 @@ class ChoiceSearch {
   }
 
   /**
-   * Knows which groups are equal. Equal siblings, called twins, are only ever chosen in order,
-   * which saves trying equivalent choices. They are found on first use, which reads every ask.
+   * Equal siblings, called twins, are only ever chosen in order, which saves trying equivalent
+   * choices. They are found on first use, which reads every ask.
    */
   private get twins(): Twins {
     this.knownTwins ??= new Twins(this.view, this.first.app, this.subgang);
@@ -139,7 +132,6 @@ class ChoiceSearch {
   private isRuledOut(): boolean {
     const { chooser, subgang, trial } = this;
     if (trial.rulesOut === undefined) return false;
-    // The smallest amount of one resource type with which any choice satisfies the subgang.
     const leastOf = (type: number): number =>
       chooser.listLeast(({ size }) => amountIn(size, type), this.limitOf).get(subgang) ?? 0;
     const least = this.first.total.types.map((type) => [type, leastOf(type)] as const);
@@ -159,11 +151,8 @@ class ChoiceSearch {
   private ruleOutSingleGroups(): void {
     const succeedsByKind = new Map<number, boolean>();
     for (const node of this.chooser.nodes) {
-      // `missing` is how many members the group lacks for its minimum. Try at least one ask.
       const count = Math.max(1, node.missing);
-      // The group has too few pending asks to be chosen, so it needs no trial.
       if (node.available < count) continue;
-      // Equal groups have the same kind.
       const kind = this.twins.kindOf(node);
       // Spend only half of the budget here, and keep the rest for whole choices.
       if (!succeedsByKind.has(kind) && 2 * this.trialsLeft > this.trial.budget)
@@ -186,33 +175,30 @@ class ChoiceSearch {
    */
   private search(): Demand | undefined {
     const { chooser, limits, floors } = this;
-    // 1. Try the smallest choice. There is none if the limits leave too few asks for the subgang.
+    // There is no choice if the limits leave too few asks for the subgang.
     this.trialsLeft -= chooser.nodes.length / groupsPerTrial;
     const choice = chooser.choose(this.limitOf, this.twins.twinOf);
     if (choice === undefined) return undefined;
     const found = this.tryWhole(choice);
     if (found !== undefined) return found;
-    // 2. Raise the floor of each group in the conflict to its count: in the example, a to 2 and b
-    // to 3. `outerFloors` are the floors that the caller had set, which step 3 restores.
+    // In the example, the floor of a rises to 2, and that of b to 3.
     const conflict = this.findConflict(choice);
     const outerFloors = conflict.map(([node]) => floors.get(node) ?? 0);
     conflict.forEach(([node, count], i) => {
       floors.set(node, Math.max(outerFloors[i] ?? 0, count));
     });
-    // 3. Branch on each group, from the last to the first. In the example, b gets its old floor
-    // back and is limited, while a still has the raised floor. Then it is the turn of a.
+    // Branch on each group, from the last to the first. In the example, b gets its old floor back
+    // and is limited, while a still has the raised floor. Then it is the turn of a.
     for (const [i, [node, count]] of [...conflict.entries()].reverse()) {
       const floor = outerFloors[i] ?? 0;
       const limit = this.limitOf(node);
       floors.set(node, floor);
-      // Skip the branch if the new limit, `count - 1`, would be below the floor, or if the budget
-      // is spent. The loop goes on all the same, to restore the other floors.
+      // The loop goes on even after the budget is spent, to restore the other floors.
       if (count <= floor || this.trialsLeft <= 0) continue;
       // Allow one ask fewer. If the group then cannot reach its minimum, leave it out altogether.
       limits.set(node, count - 1 < node.missing ? 0 : count - 1);
       const next = this.search();
       if (next !== undefined) return next;
-      // The branch has failed, so restore the limit.
       limits.set(node, limit);
     }
     return undefined;
@@ -238,7 +224,6 @@ class ChoiceSearch {
     // solution with fewer than 2 in a thus also has fewer in b, and the branch that limits b finds
     // it.
     for (const [node, count] of [...conflict]) {
-      // `twinOf` returns the twin before this group, here a for b; undefined if there is none.
       const earlier = node.children.length === 0 ? this.twins.twinOf(node) : undefined;
       if (earlier !== undefined && (conflict.get(earlier) ?? 0) <= count) conflict.delete(earlier);
     }

@@ -1,12 +1,7 @@
 // Turns a gang's topology requests into a tree of cohorts, which the planner then places.
 //
-// - A demand is the asks (pending pods) that must start in one step.
-// - A level is a node label such as `block` or `rack`, and a domain is the nodes that share its
-//   value. A request can require or prefer that its members share one domain of a level. It can
-//   also divide them into segments: runs of consecutive ranks that must each share a domain.
-// - A gang and each of its task groups may have a request, and requests nest. A scope is the task
-//   groups that one request covers, and its children are the scopes nested in it.
-// - A cohort is the asks of a demand that one request covers, or that form one segment.
+// A gang and each of its task groups may have a request, and requests nest. A request can require
+// or prefer that its members share one domain of a level. It can also divide them into segments.
 //
 // For example, a gang of 8 requires one block, with segments of 4 that each require a rack. Its
 // cohort has 8 asks, `required: "block"` and two parts, each with 4 asks and `required: "rack"`. If
@@ -28,7 +23,7 @@ import { inheritedFrom, type TopologyScope } from "../../model/application/topol
 /** Asks with a common topology request: a gang, a task group or a segment. */
 export interface Cohort {
   readonly asks: readonly MemberEntry[];
-  /** Necessary conditions of the form "`count` members of `size` must fit", for quick rejection. */
+  /** Conditions that any placement must meet, for quick rejection. */
   readonly bounds: readonly SlotBound[];
   /** How many pending asks above the gang's minimum will later have to join its required domain. */
   readonly surplus: number;
@@ -59,30 +54,25 @@ export interface Cohort {
 export function cohortOf(demand: Demand, withRunning = true): Cohort {
   const { app, asks, leaving } = demand;
   const { gangState } = app;
-  // Without scopes, the gang has no topology request.
   if (gangState?.scopes === undefined) return cohortWith(asks, {}, []);
-  // 1. Collect the running members and the asks by task group, in rank order. A live member is one
-  // that was not asked to stop. `leaving` members are about to be moved, so they fix no domain.
   const running =
     withRunning && gangState.live > 0
       ? [...app.members.values()].filter((member) => isLive(member) && !leaving?.has(member))
       : [];
   const byGroup = Map.groupBy([...running, ...asks], ({ shape }) => shape.taskGroupName);
   for (const members of byGroup.values()) members.sort(rankOrder);
-  // 2. Mark the scope of each ask, and all scopes around it. Only those get a cohort: a gang may
-  // have thousands of scopes, and asks in only one of them.
+  // Only the scope of each ask, and the scopes around it, get a cohort: a gang may have thousands
+  // of scopes, and asks in only one of them.
   const scopesWithAsks = new Set<TopologyScope>();
   for (const { shape } of asks) {
     let scope = gangState.scopes.byGroup.get(shape.taskGroupName ?? "");
     for (; scope !== undefined && !scopesWithAsks.has(scope); scope = scope.parent)
       scopesWithAsks.add(scope);
   }
-  // The nodes of the expected members, by task group; undefined if they fix no domain.
   const expected = withRunning ? expectedBeside(demand) : undefined;
   const membersOf = ({ name }: GangTaskGroup): MemberEntry[] => byGroup.get(name) ?? [];
-  // 3. `cohortOfGroups` builds the cohort of some task groups. It returns a list of that one
-  // cohort, or an empty list if the groups have no ask. Unless `parts` are given, the cohort's
-  // parts are the segments of the request.
+  // Returns a list of the one cohort of some task groups, or an empty list if the groups have no
+  // ask. Unless `parts` are given, the cohort's parts are the segments of the request.
   const cohortOfGroups = (
     groups: readonly GangTaskGroup[],
     request: TopologyRequest,
@@ -93,30 +83,24 @@ export function cohortOf(demand: Demand, withRunning = true): Cohort {
     if (!members.some(needsNode)) return [];
     const cohort = cohortWith(members, request, parts ?? segmentsOf(groups, membersOf, request));
     // Count the surplus. For example, a group has 6 pending asks and starts with 4, which leaves 2.
-    // A gang with nested task groups has a `tree`, and keeps different counts:
-    // - Without a tree, `pendingSurplusOf` gives the 2 directly.
-    // - With a tree, `available` gives all 6. So the sum starts at -4, for the asks that start now.
+    // In a tree, `available` gives all 6, so the sum starts at -4.
     const { tree } = gangState;
     const surplus = groups.reduce(
       (sum, { name }) => sum + (tree?.find(name)?.available ?? gangState.pendingSurplusOf(name)),
       tree === undefined ? 0 : -cohort.asks.length,
     );
-    // The nodes of expected members fix the domain, just as those of running members do.
     const anchors = expected
       ? [...cohort.anchors, ...groups.flatMap(({ name }) => expected.get(name) ?? [])]
       : cohort.anchors;
     return [{ ...cohort, anchors, surplus: withRunning ? Math.max(0, surplus) : 0 }];
   };
-  // 4. `cohortOfScope` builds the cohort of a scope, again as a list of one or none.
   const cohortOfScope = (scope: TopologyScope): Cohort[] => {
     const { groups, children, request } = scope;
     if (children.length === 0) return cohortOfGroups(groups, request);
-    // The scope has children, so its cohort has parts.
     const parts = [
       // One part is for the scope's own task groups. It inherits the request without the required
       // level, which the enclosing cohort enforces.
       ...cohortOfGroups(groups, inheritedFrom(scope)),
-      // Each child with asks is a further part.
       ...children.filter((child) => scopesWithAsks.has(child)).flatMap(cohortOfScope),
     ].sort(
       // Confined parts go first, because they have fewer options. Then larger parts go first.
@@ -127,15 +111,15 @@ export function cohortOf(demand: Demand, withRunning = true): Cohort {
     const { segment: _, ...whole } = request;
     return cohortOfGroups(groupsWithin(scope), whole, parts);
   };
-  // 5. Build the cohorts, from the outermost scope down. The list is empty if no ask belongs to a
-  // task group. Such asks have no topology request, and form one plain cohort.
+  // The list is empty if no ask belongs to a task group. Such asks have no topology request, and
+  // form one plain cohort.
   return cohortOfScope(gangState.scopes.root)[0] ?? cohortWith(asks, {}, []);
 }
 
 /**
  * Returns, by task group, the nodes on which capacity is held for members that are expected back.
  *
- * Suppose that a gang requires one rack, and that its groups start separately, each as a `subgang`.
+ * Suppose that a gang requires one rack, and that its groups start separately, each as a subgang.
  * The members of one group have failed, and places are held in their rack for the retries. If a
  * second group now started in another rack, the retries could no longer use their places. So those
  * nodes fix the domain, as running members do. Returns undefined if this does not apply.
@@ -196,7 +180,6 @@ export function keepsDomains(
   const keys = required === undefined ? [] : keysDownTo(partition.topologyLevels, required);
   const anchor = findAnchor(anchors, keys);
   const nodes = asks.flatMap((ask) => nodeOf.get(ask) ?? []);
-  // Every node must have the same labels as the anchor or, without one, as the first node.
   const reference = (anchor ?? nodes[0])?.attributes;
   return (
     nodes.every(({ attributes }) => keys.every((key) => attributes[key] === reference?.[key])) &&
@@ -242,7 +225,6 @@ function cohortWith(
 ): Cohort {
   const asks = members.filter(needsNode);
   const nodes = new Set<NodeEntry>();
-  // Collect the nodes of the running members, if there are any.
   if (asks.length < members.length) for (const { node } of members) if (node) nodes.add(node);
   const anchors = [...nodes];
   return { asks, bounds: boundsOf(asks), surplus: 0, anchors, required, preferred, segment, parts };

@@ -1,16 +1,13 @@
-// Holds the state of one run of the planner, which looks for nodes on which some asks (pending
-// pods) fit together. First fit (`pack.ts`), the choice of topology domains (`place-cohort.ts`) and
-// the backtracking search (`search.ts`) all test and place asks through one `Packing`.
+// Holds the state of one run of the planner, which looks for nodes on which some asks fit together.
+// First fit (`pack.ts`), the choice of topology domains (`place-cohort.ts`) and the backtracking
+// search (`search.ts`) all test and place asks through one `Packing`.
 //
 // Placements are tentative. They are made in a transaction, so later asks see the capacity as used,
 // and a rollback undoes them. Beside them, the packing records what the caller needs to explain a
-// failure: which node filters refused a node, and whether the search gave up. Node filters, also
-// called conditions, come from the host, the program that embeds the scheduler.
+// failure: which node filters refused a node, and whether the search gave up.
 //
-// The planner works on shapes: sets of asks with equal sizes and equal filters. A gang of one
-// launcher and 64 workers has two shapes, so a search need not try the workers in different orders.
-// A node has as many slots for a shape as it can take asks of it: 8 free GPUs are 2 slots for asks
-// of 3.
+// The planner works on shapes. A gang of one launcher and 64 workers has two shapes, so a search
+// need not try the workers in different orders.
 
 import { compare } from "../../base/order.js";
 import type { MemberEntry, NodeEntry } from "../../index/entries.js";
@@ -53,7 +50,6 @@ export interface Shape {
 /** A shape while `shapesOf` collects its asks. `conditions` names its filter and required node. */
 type GrowingShape = Shape & { readonly asks: MemberEntry[]; readonly conditions: string };
 
-/** One run of the planner: the placements so far, the steps spent, and what was in the way. */
 export class Packing {
   /** The placements so far. A rollback of the transaction removes those that it undoes. */
   readonly placements: Placement[] = [];
@@ -117,12 +113,8 @@ export class Packing {
 
   /** Returns how many asks like this one a node has capacity for. Node filters are not applied. */
   slotsFor({ size, shape }: MemberEntry, node: NodeEntry): number {
-    // `ask.shape` is no `Shape`, but the description of one ask: its key, tags, required node and
-    // so on. An ask that requires a node has no slot on any other.
     if ((shape.requiredNode ?? node.id) !== node.id) return 0;
-    // A search for preemption victims plans as if terminating pods were gone. To save time, it
-    // removes them from a node only when it needs that node. Until then the node is `deferred`. Its
-    // free capacity is outdated, so it gets no slots.
+    // The free capacity of a deferred node is outdated, so it gets no slots.
     if (this.transaction.deferred?.has(node)) return 0;
     const slots = slotsOn(node, size);
     const { limitOn } = this.options;
@@ -147,7 +139,7 @@ export class Packing {
       return nodes.firstFit(ask.size, (node) => this.accepts(ask, filter, node));
     return pickNode(nodes, ask, {
       ...filter,
-      // Any string refuses the node. The reason is not read here.
+      // The reason is not read here.
       refuse: (node) => (this.accepts(ask, filter, node) ? undefined : ""),
     });
   }
@@ -165,7 +157,7 @@ export class Packing {
     for (const ask of asks) {
       const { key, hasAffinity } = this.filterFor(ask);
       const { requiredNode, taskGroupName, tags } = ask.shape;
-      // 1. Describe the ask's conditions as a text, which is empty if it has none. There are three
+      // Describe the ask's conditions as a text, which is empty if it has none. There are three
       // cases:
       // - The filter has a key. Equal filters have equal keys, so that is the text.
       // - It has no key, and so may treat every ask differently. The text is then the ask's unique
@@ -176,14 +168,12 @@ export class Packing {
         key ??
         (asks.length > maxDistinctAsks ? JSON.stringify([taskGroupName, tags]) : ask.shape.key);
       const conditions = requiredNode === null ? filterKey : `${filterKey} on ${requiredNode}`;
-      // 2. Find the shape that the ask might join, by a name made of its size and its conditions.
-      // With `keepsOrder`, the name is the size alone. In the example, the second A then finds the
-      // shape of B, cannot join it, and starts a third shape.
+      // With `keepsOrder`, a shape's name is its size alone. In the example, the second A then
+      // finds the shape of B, cannot join it, and starts a third shape.
       const name = keepsOrder || conditions === "" ? ask.size.key : `${ask.size.key} ${conditions}`;
       // Most asks are like the one before. `last` is then right already, which saves a lookup.
       if (last?.conditions !== conditions || last.first.size.key !== ask.size.key)
         last = latestByName.get(name);
-      // 3. Join that shape if its conditions are equal, and otherwise start a new one.
       if (last?.conditions === conditions) {
         last.asks.push(ask);
         continue;

@@ -1,11 +1,6 @@
 // Places a gang that has a topology request, by choosing domains from the outside in.
 //
-// - A level is a node label such as `block` or `rack`, and a domain is the nodes that share its
-//   value. `scope` is the domain within which to look.
-// - A cohort is the asks (pending pods) that one request covers. It may require or prefer a level.
-//   Its parts are smaller cohorts: task groups with requests of their own, or segments, which are
-//   runs of consecutive ranks. Its anchors are the nodes of its running members.
-// - A `Packing` makes tentative placements in a transaction, and counts the steps of the search.
+// `scope` is always the domain within which to look.
 //
 // 1. `requiredDomains` lists the domains of the required level that counting does not rule out.
 // 2. `candidateDomains` orders them, after the domains of the preferred level inside them.
@@ -40,9 +35,7 @@ export function placeCohort(
   scope: Domain,
   near: readonly NodeEntry[] = cohort.anchors,
 ): boolean {
-  // `fit` rates domains for this cohort: their free capacity, and how widely it would spread there.
   const fit = new BestFit(packing, cohort, near);
-  // `allowed` is one tier of equally suitable domains. Most cohorts have just one tier.
   for (const allowed of requiredDomains(packing, cohort, scope, fit)) {
     for (const domain of candidateDomains(packing, cohort, allowed, fit, near.length > 0)) {
       if (placeInside(packing, cohort, domain, fit)) return true;
@@ -52,8 +45,7 @@ export function placeCohort(
 }
 
 /**
- * Whether a domain's free capacity meets the bounds of a cohort. Each bound is a necessary
- * condition of the form "`count` members of `size` must fit", so true does not prove that the
+ * Whether a domain's free capacity meets the bounds of a cohort. True does not prove that the
  * cohort fits.
  */
 export function mayHold(
@@ -86,7 +78,6 @@ export function listHoldingParts(
   cohort: Cohort,
   scope: Domain,
 ): Domain[] {
-  // Group the parts into kinds: sets of parts with the same required level and the same bounds.
   const kinds = [...Map.groupBy(cohort.parts, kindOfPart).values()];
   // Whether a domain holds all the parts of one kind. They are equal, so the first stands for all.
   const holdsAll = (same: readonly Cohort[], domain: Domain): boolean => {
@@ -170,16 +161,12 @@ function* candidateDomains(
         score: fit.scoreOf(domain),
         cost: fit.costOf(domain, keys.slice(depth)),
       }))
-      // The first difference decides.
       .sort(
         (a, b) =>
-          // Domains that hold the whole cohort come first.
           Number(a.capacity < fit.need) - Number(b.capacity < fit.need) ||
-          // Then those in which it spans the fewest narrower domains.
           a.cost - b.cost ||
-          // Then those whose nodes have the best scores.
           b.score - a.score ||
-          // Then the tightest, which leaves the large ones free for later jobs.
+          // The tightest domain leaves the large ones free for later jobs.
           a.capacity - b.capacity,
       )
       .map(({ domain }) => domain);
@@ -206,7 +193,6 @@ function placeInside(packing: Packing, cohort: Cohort, domain: Domain, fit: Best
     const keys = cohort.preferred === undefined ? topologyLevels : preferredKeys(packing, cohort);
     return pack(packing, asks, fit.nodesOf(domain, keys));
   }
-  // Step 2. `attempt` undoes the placements if its function returns false.
   const isPlaced = packing.transaction.attempt(() =>
     segment === undefined
       ? placeGroups(packing, cohort, domain)
@@ -216,20 +202,14 @@ function placeInside(packing: Packing, cohort: Cohort, domain: Domain, fit: Best
   // Step 3 cannot help if the parts are equal segments, because swapping them changes nothing.
   const areSegmentsEqual =
     segment !== undefined &&
-    // No segment is shorter than the rest.
     asks.length % segment.size === 0 &&
-    // All asks have one size.
     bounds.length === 1 &&
-    // No running member ties a segment to a domain.
     anchors.length === 0 &&
-    // All asks have the same node filters, and so form one "shape".
     packing.shapesOf(asks).length === 1;
   // Nor can it help a single task group, which has already tried all its domains.
   if (areSegmentsEqual || (parts.length === 1 && segment === undefined)) return false;
-  // With too many parts, trying all combinations would take too long. `giveUp` returns false, and
-  // records that this failure proves nothing.
+  // With too many parts, trying all combinations would take too long.
   if (countLeaves(cohort) > maxJointCohorts) return packing.giveUp();
-  // Start with every part unassigned, and with `[]` for the asks that have a domain.
   return assignDomains(
     packing,
     parts.map((part) => [part, domain]),
@@ -299,7 +279,7 @@ function placeSegments(
  * places all their members together.
  *
  * @param unassigned  the cohorts that still need a domain, each with the scope to choose from
- * @param shapes  the sets of equal asks that have a domain, each with the nodes of that domain
+ * @param shapes  the shapes that have a domain, each with the nodes of that domain
  */
 function assignDomains(
   packing: Packing,
@@ -310,8 +290,7 @@ function assignDomains(
   if (next === undefined) return searchPlacement(packing, shapes);
   const [cohort, scope] = next;
   const { transaction } = packing;
-  // A cohort with parts leaves its asks to them. Otherwise its asks form shapes: sets of equal
-  // asks.
+  // A cohort with parts leaves its asks to them.
   const own = cohort.parts.length > 0 ? [] : packing.shapesOf(cohort.asks);
   for (const domain of allowedDomains(transaction.partition, cohort, scope)) {
     const { nodes } = domain;
@@ -326,11 +305,10 @@ function assignDomains(
     // step.
     packing.steps += 1 + Math.floor((sharing.length + nodes.length) / 8);
     if (!mayHold(transaction, { bounds: boundsOf(sharing) }, domain)) continue;
-    // Take this domain. The cohort's own parts choose next, within it, and then the other cohorts.
+    // The cohort's own parts choose next, within this domain, and then the other cohorts.
     const parts = cohort.parts.map((part) => [part, domain] as const);
     const assigned = [...shapes, ...own.map((shape) => ({ ...shape, nodes }))];
     if (assignDomains(packing, [...parts, ...rest], assigned)) return true;
-    // This domain has failed. Try the next one only while the budget lasts.
     if (!packing.mayBacktrack(jointBudget)) break;
   }
   return false;

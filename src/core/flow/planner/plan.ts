@@ -1,18 +1,13 @@
-// The entry point of the planner, which finds nodes on which the asks (pending pods) of a demand
-// fit together. A demand is the asks that must start in one step, such as a gang's minimum. Starts,
-// reservations and preemption all use this planner, so that they cannot disagree.
+// The entry point of the planner, which finds nodes on which the asks of a demand fit together.
+// Starts, reservations and preemption all use this planner, so that they cannot disagree.
 //
-// - It counts slots: how many members of a size each node can take. Too few prove a failure.
+// - It counts slots. Too few prove a failure.
 // - If the gang has a topology request, it chooses domains such as racks (`place-cohort.ts`).
 // - It packs by first fit, the largest members first (`pack.ts`).
-// - It backtracks, but only for tight or constrained demands (`search.ts`). Members of 4, 3 and 3
-//   GPUs fit nodes of 6 and 4 only if the 4 goes to the smaller node.
+// - It backtracks, but only for tight or constrained demands (`search.ts`).
 //
 // First fit costs one node search per member, and `tuning.ts` bounds the rest. An exhausted budget
 // never proves that a demand cannot fit. See docs/internals/planner.md.
-//
-// The host is the program that embeds the scheduler. Its node filters, or conditions, handle
-// selectors, affinity and the like. A window is a time in which a node is closed or booked.
 
 import type { Demand } from "../../index/asks/demand.js";
 import type { NodeEntry } from "../../index/entries.js";
@@ -55,59 +50,47 @@ export function planPlacement(
   demand: Demand,
   options: PlanOptions = {},
 ): readonly Placement[] | PlanFailure {
-  // 1. A demand may have a remainder: the part of its gang's `minResources` that has no asks yet.
-  // With a leader of 8 GPUs and `minResources` of 32, `whole` adds three assumed members of 8. It
-  // is undefined if there is no remainder, or no such members can be assumed.
   const whole = withAssumedMembers(demand);
   if (whole !== undefined) {
     const plan = planPlacement(view, transaction, whole, options);
     // An empty key marks an assumed member. Only the real asks belong in the result.
     return isPlan(plan) ? plan.filter(({ ask }) => ask.shape.key !== "") : plan;
   }
-  // 2. Fail early if counting shows too few slots. First count on all nodes.
   const short = findShortBound(transaction.nodes, demand);
   if (short !== undefined) return short;
-  // Then count on the nodes that windows leave open. A hypothetical plan skips this: it is for the
-  // empty cluster, and ignores filters, windows and running members. `neverRequeue` says that no
-  // start of another job is worth a retry, since none ends a window.
+  // No start of another job is worth a retry, since none ends a window.
   if (!options.isHypothetical && lacksOpenNodes(view, transaction.nodes, demand))
     return { at: "host", requeueHint: neverRequeue, isExhausted: false };
   const { gangState } = demand.app;
   const packing = new Packing(view, transaction, options);
-  // 3. Try a shortcut for equal members that each fill a node. It yields undefined if it does not
-  // apply, and too few placements if the nodes run out.
   const direct =
     view.shortcuts.onePerNode && isPlain(view, demand, options)
       ? packOnePerNode(packing, demand)
       : undefined;
   if (direct !== undefined)
     return direct.length === demand.asks.length ? direct : { at: "nodes", size: demand.first.size };
-  // 4. Place the asks tentatively, and undo that afterwards.
   const checkpoint = transaction.checkpoint();
   let isPlaced: boolean;
   if (gangState?.topologyKey) {
-    // The gang has a topology request. Its cohort is its asks, arranged by the requests that cover
-    // them. The second argument says whether its running members restrict the choice of domains.
     const cohort = cohortOf(demand, !options.isHypothetical);
     isPlaced = placeCohort(packing, cohort, transaction.nodes.everywhere);
   } else if (isMixedOnly(view, demand, options)) isPlaced = packMixed(packing, demand);
   else isPlaced = pack(packing, demand.asks);
   const placements = [...packing.placements];
-  // A remainder that step 1 could not turn into members must fit in sum beside the placed asks.
+  // A remainder that could not be turned into assumed members must fit in sum beside the placed
+  // asks.
   const fitsWithRemainder =
     isPlaced && remainderFits(view, transaction, demand, options.isHypothetical);
   transaction.rollback(checkpoint);
   if (isPlaced) return fitsWithRemainder ? placements : { at: "order" };
-  // 5. Name the cause of the failure. It is `host` if a filter has refused a node with free
-  // capacity. A start that may change any of these `refusals` is then worth a retry (`anyOf`).
   const { refusals, isExhausted } = packing;
   if (refusals.size > 0)
     return { at: "host", requeueHint: anyOf([...refusals.values()]), isExhausted };
-  // Otherwise choose between `nodes` and `order`. After `nodes`, the caller retries only when more
-  // members of that size fit. That could miss a chance in three cases, which therefore get `order`:
-  // - The members have several sizes, and so the demand has several `bounds`.
+  // After a failure at `nodes`, the caller retries only when more members of that size fit. That
+  // could miss a chance in three cases, which therefore get `order`:
+  // - The members have several sizes.
   // - The search gave up.
-  // - The gang is anchored: its running (`live`) members tie it to one topology domain.
+  // - The gang is anchored: its running members tie it to one topology domain.
   const isAnchored = Boolean(gangState?.topologyKey && gangState.live > 0);
   if (demand.bounds.length > 1 || isExhausted || isAnchored) return { at: "order", isExhausted };
   return { at: "nodes", size: demand.first.size };
@@ -124,27 +107,21 @@ function lacksOpenNodes(view: View, nodes: NodePool<NodeEntry>, demand: Demand):
   // With few windows, the count would rarely prove anything. A quarter of the nodes is a rough
   // threshold, which affects only speed.
   if (windows.nodes.size * 4 <= all.size) return false;
-  // A held place is capacity that is kept for one of the application's members. It may be used
-  // right until a window starts, so the count below could be too low. Null: there are none.
+  // A held place may be used right until a window starts, so the count below could be too low.
   if (app.heldPlaces !== null) return false;
-  // This switch turns the shortcut off.
   if (!view.shortcuts.openSlots) return false;
-  // The span is when the job needs its nodes. Say that it starts at 10:00 (`from`), is predicted to
-  // end at 12:00 (`likelyUntil`), and has a run-time limit at 18:00 (`until`). `view.span` is set
-  // if the caller plans for another time than now.
+  // Say that the job starts at 10:00 (`from`), is predicted to end at 12:00 (`likelyUntil`), and
+  // has a run-time limit at 18:00 (`until`).
   const span = view.span ?? spanOf(app, view.now);
   const { from, until, likelyUntil = until } = span;
-  // The count applies only to a start now, and only if some window begins before the limit.
   if (from !== view.now || !windows.startsBefore(until)) return false;
   // An ask that requires a node ignores windows.
   if (asks.some(({ shape }) => shape.requiredNode !== null)) return false;
-  // List the nodes with the time at which each next closes to this queue, the latest first.
   const closings = windows.listClosings(nodes.everywhere.nodes, app.queue.path, from);
   return bounds.some(({ size, count }) => {
     let slots = 0;
     for (const { node, closesAt } of closings) {
       // A node that closes before 12:00 is of no use, and the rest of the list closes even sooner.
-      // Also stop once enough slots are found.
       if (closesAt < likelyUntil || slots >= count) break;
       // A node that stays open until 18:00 is usable. One that closes at 15:00 is usable only if
       // its window may evict a job that overruns its prediction. `isClosed` is then false.
@@ -171,15 +148,14 @@ function isMixedOnly(
   { limitOn, isHypothetical }: PlanOptions,
 ): boolean {
   const { length } = demand.sizes;
-  // `limitOn` is the caller's limit per node. `maxShapes` bounds the work for many sizes.
+  // `maxShapes` bounds the work for many sizes.
   if (length === 1 || length > maxShapes || limitOn !== undefined || isHypothetical) return false;
-  // The empty key means that no ask has a node filter.
   return conditionsKeyOf(view, demand) === "";
 }
 
 /**
- * Returns a failure if the nodes have too few slots for one of a demand's bounds, each of which
- * says that `count` members of `size` must fit. Undefined does not prove that the demand fits.
+ * Returns a failure if the nodes have too few slots for one of a demand's bounds. Undefined does
+ * not prove that the demand fits.
  */
 export function findShortBound(
   nodes: NodePool<NodeEntry>,

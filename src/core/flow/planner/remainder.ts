@@ -1,16 +1,12 @@
-// Chooses the nodes on which capacity is held for the remainder of a gang: the part of its
-// `minResources` that has no asks (pending pods) yet. For example, a leader of 8 GPUs starts with
-// `minResources` of 32, and creates its workers a minute later. Meanwhile, the other 24 GPUs are
-// set aside as held places, which count against nodes and quotas but need no pod.
+// Chooses the nodes on which capacity is held for the remainder of a gang. For example, a leader of
+// 8 GPUs starts with `minResources` of 32, and creates its workers a minute later. Meanwhile, the
+// other 24 GPUs are set aside as held places.
 //
 // The sizes of the workers are unknown, so `spreadRemainder` tries two ways:
 // 1. If the remainder is a multiple of an ask's size, it plans members of that size: here, three
 //    places of 8 GPUs.
 // 2. Otherwise it cuts the remainder into a few large pieces, from the nodes with the most free
 //    capacity. A remainder of 20 GPUs on nodes with 8 free becomes pieces of 8, 8 and 4.
-//
-// A demand is the asks that start in one step, together with this remainder. `spreadRemainder` and
-// `planRemainder` only return the places. `restoreRemainder` also holds them.
 
 import { ascending, descending, inOrder } from "../../base/order.js";
 import type { Millis } from "../../base/time.js";
@@ -54,14 +50,11 @@ export function spreadRemainder(
 ): PlannedHold[] {
   const { app, asks, remainder, first } = demand;
   if (remainder === undefined) return [];
-  // `hold` says why the places are held, and until when.
   const hold = holdUntil("remainder", view.now + Math.min(graceCapOf(app.queue), durationMs));
   const preferred = largestFirst(app, remainder, placements);
-  // 1. Plan assumed members: copies of an ask whose size divides the remainder. An ask's tags
-  // determine its node filters, such as selectors. First assume that the workers have the same
-  // tags. If they do not fit that way, try them without tags.
+  // An ask's tags determine its node filters, such as selectors. First assume that the workers have
+  // the same tags. If they do not fit that way, try them without tags.
   for (const keepsTags of [true, false]) {
-    // The assumed members follow the real asks in the list. Undefined: none can be assumed.
     const assumed = withAssumedMembers(demand, keepsTags)?.asks.slice(asks.length);
     if (assumed === undefined) continue;
     const transaction = new Transaction(app.partition);
@@ -69,8 +62,6 @@ export function spreadRemainder(
     if (isPlan(plan))
       return plan.map(({ ask: { shape, size }, node }) => ({ app, shape, size, node, hold }));
   }
-  // 2. No such members fit, so hold pieces of any size on the nodes that the remainder may use. The
-  // pieces take their description (`shape`) from the first ask, without its tags.
   const keepsTags = false;
   const shape = remainderShapeOf(first, keepsTags);
   return [...splitRemainder(remainder, preferred.filter(remainderFilterOf(view, demand)))].map(
@@ -86,8 +77,8 @@ export function spreadRemainder(
 
 /**
  * Lists the schedulable, unreserved nodes in the order in which a remainder should use them. Those
- * in the topology domain (such as the rack) of the gang's first placement come first, and then
- * those that hold the most of the remainder, because few, large pieces suit members of any size.
+ * in the topology domain of the gang's first placement come first, and then those that hold the
+ * most of the remainder, because few, large pieces suit members of any size.
  */
 function largestFirst(
   app: ApplicationEntry,
@@ -95,8 +86,8 @@ function largestFirst(
   placements: readonly Placement[],
 ): NodeEntry[] {
   const { topology } = app.submission.gang ?? {};
-  // The level is a node label, such as `rack`. Without a topology request it is "", which no node
-  // has, so all nodes count as one domain.
+  // Without a topology request the level is "", which no node has, so all nodes count as one
+  // domain.
   const level = topology?.required ?? topology?.preferred ?? "";
   const domain = placements[0]?.node.attributes[level];
   return app.partition.nodeIndex
@@ -104,7 +95,6 @@ function largestFirst(
     .filter(isOpen)
     .sort(
       inOrder(
-        // 0 for a node in the gang's domain, and 1 for any other.
         ascending(({ attributes }) => Number(attributes[level] !== domain)),
         descending((node) => fractionOn(node, remainder)),
       ),
@@ -135,18 +125,14 @@ function splitRemainder(remainder: Sum, nodes: readonly NodeEntry[]): Map<NodeEn
     for (const isProportional of [true, false]) {
       for (const node of nodes) {
         const piece = pieces.get(node) ?? [];
-        // Take the least of three amounts.
         const taken = Math.min(
-          // What is left to place.
           left,
-          // What the node still has free beside its piece.
           freeOn(node, type) - (piece[type] ?? 0),
-          // In the first pass, the node's fraction, rounded. A node that has a third of the GPUs
-          // free takes only a third of the CPUs, however many it has.
+          // In the first pass, a node that has a third of the GPUs free takes only a third of the
+          // CPUs, however many it has.
           isProportional ? Math.floor(fractionOn(node, remainder) * whole + 0.5) : left,
         );
         if (taken <= 0) continue;
-        // Add the amount to the node's piece.
         shift(piece, type, taken);
         pieces.set(node, piece);
         left -= taken;
@@ -186,14 +172,11 @@ export function restoreRemainder(
 ): void {
   const live = [...app.members.values()].filter(isLive).sort(ascending(({ order }) => order));
   const remainder = view.names.sizeOf(resources);
-  // `scopes` are the limits that the application counts against. One of them is the cluster's
-  // total, which is left out here, because free capacity is checked on the nodes.
+  // The cluster's total is left out, because free capacity is checked on the nodes.
   const quotas = app.scopes.filter(({ isCluster }) => !isCluster);
   if (live.length === 0) return;
   const placements = live.flatMap((ask) => (ask.node === null ? [] : { ask, node: ask.node }));
-  // Treat the running members as a demand with this remainder. It has one variant for each flavor
-  // (kind of node) that the gang accepts. Keep those whose remainder fits all quotas: `findFull`
-  // returns a quota that lacks the headroom.
+  // Treat the running members as a demand with this remainder.
   const allowed = variantsOf({ ...demandOfGang(app, live), remainder }).filter(
     (each) => findFull(quotas, each.remainder ?? remainder) === undefined,
   );

@@ -1,7 +1,4 @@
-// The planner's backtracking search, for gangs that first fit cannot place. It works on shapes:
-// sets of asks (pending pods) with equal sizes and node filters. A node has one slot for each ask
-// of a shape that it can take. A `Packing` makes the tentative placements, and counts steps against
-// a budget.
+// The planner's backtracking search, for gangs that first fit cannot place.
 //
 // 1. `searchPlacement` sorts the shapes, the one with the fewest usable nodes first.
 // 2. `solve` takes the next shape, and `arrange` tries each distribution of its asks over its
@@ -11,9 +8,8 @@
 // For example, members of 4, 3 and 3 GPUs meet nodes of 6 and 4. The 4 would take two slots of 3 on
 // the first node, but only one on the second. So it goes to the second, and the rest fits.
 //
-// Node filters come from the host, the program that embeds the scheduler. A shape has affinity if
-// placing another member may make its filter accept a node that it refuses now. The order of
-// placement then matters, so the search tries several orders of such shapes.
+// Under affinity the order of placement matters, so the search tries several orders of the shapes
+// that have it.
 
 import { must } from "../../base/fail.js";
 import type { MemberEntry, NodeEntry } from "../../index/entries.js";
@@ -25,7 +21,7 @@ import { affinityDomains } from "./affinity-domains.js";
 import type { Packing, Shape } from "./packing.js";
 import { exhaustiveBudget, maxShapeOrders, maxShapes, smallProblem } from "./tuning.js";
 
-/** A shape (its `asks`, of which `first` stands for all) and the nodes that it may use. */
+/** A shape and the nodes that it may use. */
 export interface ScopedShape extends Shape {
   readonly nodes: readonly NodeEntry[];
 }
@@ -48,18 +44,14 @@ export function searchPlacement(packing: Packing, scoped: readonly ScopedShape[]
   // A small problem is searched exhaustively. A large one gets a small budget, and takes shortcuts.
   const isSmall = members * nodes.length <= smallProblem;
   // Suppose that 100 nodes are all empty and equal. If an ask leads to a failure on one, trying the
-  // other 99 is a waste. But that holds only if nothing except capacity tells the nodes apart:
+  // other 99 is a waste. But that holds only if nothing except capacity tells the nodes apart.
   const isSymmetric =
-    // No ask has a node filter.
     !packing.hasConditions &&
-    // The caller has set no limit of asks per node.
     packing.options.limitOn === undefined &&
-    // All shapes may use the same nodes, and none requires a particular one.
     scoped.every(
       (shape) => shape.nodes === scoped[0]?.nodes && shape.first.shape.requiredNode === null,
     );
-  // The search tries only one of the nodes that share a name. With symmetry, a node's name is the
-  // free capacity that these asks could use. Without it, the name is the node's unique id.
+  // The search tries only one of the nodes that share a name.
   const nameOf = isSymmetric
     ? usableCapacityFor(scoped.map(({ first }) => first.size))
     : ({ id }: NodeEntry): string => id;
@@ -180,7 +172,6 @@ class Backtracking {
     let hasFitted = false;
     for (let frame = stack.at(-1); frame !== undefined; frame = stack.at(-1)) {
       const ask = shape.asks[stack.length - 1];
-      // Past the last ask, the whole shape is placed. If the rest does not fit, go back below.
       if (ask === undefined) {
         if (this.solve(rest)) return true;
         hasFitted = true;
@@ -199,12 +190,10 @@ class Backtracking {
       // only waste time. So a large problem goes back only if the shape has fitted at least once.
       if (!hasFitted && !this.isSmall) return false;
       if (!packing.mayBacktrack(this.budget)) return false;
-      // Go back. Drop this frame, and forget the nodes that it had ruled out.
       for (const name of stack.pop()?.tried ?? []) tried.delete(name);
       const previous = stack.at(-1);
       // The first ask has no node left to try, so every distribution has failed.
       if (previous === undefined) break;
-      // Undo the previous ask's placement, and rule out its node. The next turn tries another.
       packing.transaction.rollback(previous.checkpoint);
       const name = this.nameOf(must(slots[previous.at], "a placed member has a slot"));
       previous.tried.push(name);
@@ -247,7 +236,6 @@ class Backtracking {
     const later = rest.map((shape) => ({ size: shape.first.size, nodes: new Set(shape.nodes) }));
     const slots: { node: NodeEntry; loss: number }[] = [];
     for (const node of nodes) {
-      // The remaining shapes that may use this node too.
       const competing = later.filter((other) => other.nodes.has(node));
       // Counts the slots that the remaining shapes keep on this node beside `placed` asks of this
       // one.

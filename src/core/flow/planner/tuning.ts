@@ -7,7 +7,7 @@ export const smallProblem = 128;
 /** The steps of the search on a small problem. */
 export const exhaustiveBudget = 100_000;
 
-/** With more shapes (sets of interchangeable asks) than this, only first fit is tried. */
+/** With more shapes than this, only first fit is tried. */
 export const maxShapes = 128;
 
 /** How many orders the search tries for shapes that depend on each other by affinity. */
