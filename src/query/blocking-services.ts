@@ -15,8 +15,8 @@ import { whyNoReservation } from "./obstacles/reservations.js";
 const visitsPerCall = 30_000;
 
 /**
- * Checks which waiting jobs of the first partition get no reservation because of services. On a
- * large cluster the jobs take turns, and those that are not checked keep their earlier answer.
+ * Checks the waiting jobs of the first partition. On a large cluster the jobs take turns, and those
+ * that are not checked keep their earlier answer.
  *
  * @param earlier  the result of the previous call
  * @param nodeCount  the size of the cluster, which limits how many jobs are checked

@@ -1,20 +1,12 @@
-// This file tells a shim (the program around the scheduler core) which nodes to request from an
-// autoscaler, and which to keep. `capacityNeeds` answers for each application (job) with plain
-// data.
+// This file tells a shim which nodes to request from an autoscaler, and which to keep.
 //
 // - An application needs new nodes for each demand that only the size of the cluster keeps from
-//   starting. A demand is a set of pending asks (requests for a pod) that are placed in one step:
-//   the minimum of a gang, or one ask.
-// - An application needs to keep the nodes of its held places. A held place is capacity that is
-//   kept, without a pod, for an expected member, such as the replacement of a failed one.
+//   starting.
+// - An application needs to keep the nodes of its held places.
 //
 // For example, a gang of four must run in one zone. It has lost a member, and has another pending.
 // Its `demands` have the pending ask with the zone of the running members, and its `places` have
 // the place of the lost member.
-//
-// A flavor is a kind of node, such as a GPU model, with its own quotas. A domain is one zone, rack
-// or other unit of a topology level. A window is a time in which a node is closed or booked. A
-// group tree is a gang with nested task groups, some of which may be optional.
 
 import type { HostCallbacks } from "../core/contract/host.js";
 import { nodeFilterOf } from "../core/flow/member/node-filter.js";
@@ -43,10 +35,7 @@ export interface CapacityQuestion {
   readonly applicationID: string;
   /** Whether to list the demands that need new nodes. */
   readonly wantsNodes: boolean;
-  /**
-   * The keys of its placeholders (allocations that keep capacity for a future member) that have no
-   * pod. They are listed in `places`, like held places.
-   */
+  /** The keys of its placeholders without a pod. They are listed in `places`, like held places. */
   readonly virtualKeys: readonly string[];
   /** The keys of the members to describe in `placed`. */
   readonly placedKeys: readonly string[];
@@ -101,10 +90,7 @@ export interface NodeDemand {
   readonly heldNodeIDs: readonly string[];
 }
 
-/**
- * Asks with a common topology request: those of a gang, of a task group, or of a segment, which is
- * a fixed number of consecutive members that must share a domain.
- */
+/** Asks with a common topology request: those of a gang, of a task group, or of a segment. */
 export interface DomainGroup {
   /**
    * The asks of the group. An ask is the same object here, in `parts` and in its demand's `first`,
@@ -150,7 +136,6 @@ export function capacityNeeds(
       const app = partition.applications.get(applicationID);
       if (app === undefined) continue;
       const demands = wantsNodes ? selectDemands(demandsByApp.get(app) ?? []) : [];
-      // `placesFor` lists the held places whose capacity a demand may use.
       const takenPlaces = new Set(demands.flatMap(placesFor));
       needs.set(applicationID, {
         demands: demands.map((demand) => describeDemand(view, demand)),
@@ -195,24 +180,19 @@ export function slotsByNode(
  *   in its domains.
  */
 function selectDemands(demands: readonly Demand[]): readonly Demand[] {
-  // All demands belong to one application. `live` counts the running members of its gang, and
-  // `topologyKey` is empty without a topology request.
   const { live = 0, topologyKey } = demands[0]?.app.gangState ?? {};
   const gangDemands = demands.filter(({ isGang }) => isGang);
   if (gangDemands.length > 0) return gangDemands.slice(0, live > 0 ? maxDemands : 1);
   return topologyKey ? demands.slice(0, maxDemands) : [];
 }
 
-/** Converts a demand from the core's index to plain data. */
 function describeDemand(view: View, demand: Demand): NodeDemand {
   const { partition, submission } = demand.app;
-  // Each ask is described once, so that all groups share the same object for it.
   const members = new Map<MemberEntry, SizedMember>();
   const describeAsk = (ask: MemberEntry) =>
     members.getOrInsertComputed(ask, () => describeMember(ask));
-  // A cohort is the planner's form of a `DomainGroup`. Its anchors are the nodes of its running
-  // members, which leave at most one domain of a required level allowed. Any node of that domain
-  // has the attributes that identify it, so the first is taken.
+  // A cohort's anchors leave at most one domain of a required level allowed. Any node of that
+  // domain has the attributes that identify it, so the first is taken.
   const describeGroup = (cohort: Cohort): DomainGroup => ({
     asks: cohort.asks.map(describeAsk),
     levels: cohort.required ? keysDownTo(partition.topologyLevels, cohort.required) : [],
@@ -223,7 +203,6 @@ function describeDemand(view: View, demand: Demand): NodeDemand {
             ?.attributes,
     parts: cohort.parts.map(describeGroup),
   });
-  // `refuse` returns the reason why the ask cannot run on a node, or undefined if it can.
   const { refuse } = nodeFilterOf(view, demand.first);
   const asked = demand.asks.map(({ size }) => size.resources);
   return {
@@ -232,7 +211,6 @@ function describeDemand(view: View, demand: Demand): NodeDemand {
     subgang: demand.subgang?.name ?? "",
     group: describeGroup(cohortOf(demand)),
     first: describeAsk(demand.first),
-    // What `minResources` has beyond the sum of the asks.
     remainder: demand.remainder && excessOf(submission.gang?.minResources ?? {}, sumOf(asked)),
     closedNodes: [...partition.nodes.values()]
       .filter((node) => node.windows && refuse(node))
@@ -252,7 +230,6 @@ function describeMember({ app, shape, size, node }: MemberEntry): SizedMember {
   };
 }
 
-/** The asks and allocations of an application that have these keys. */
 function findMembers({ members }: ApplicationEntry, keys: readonly string[]): MemberEntry[] {
   return keys.flatMap((key) => members.get(key) ?? []);
 }
@@ -263,11 +240,9 @@ function findMembers({ members }: ApplicationEntry, keys: readonly string[]): Me
  * check, and may still leave a held place.
  */
 function isWithinQuota({ app, size }: MemberEntry): boolean {
-  // The recovery queue takes the applications that must be accepted although no placement rule
-  // gives them a queue. No nodes are kept for those.
+  // No nodes are kept for work that no placement rule accepts.
   if (app.queue.path === recoveryPath) return false;
-  // A scope is a queue, user or group, and its headroom is negative if it is over its maximum. The
-  // maximum of the root (`isCluster`) is only the size of the cluster, and so is no quota.
+  // The maximum of the root is only the size of the cluster, and so is no quota.
   const quotas = app.scopes.filter(({ max, isCluster }) => max !== null && !isCluster);
   return quotas.every((scope) => size.types.every((type) => headroomAt(scope, type) >= 0));
 }

@@ -7,7 +7,8 @@ import type { SchedulerState } from "../core/model/state.js";
 
 /**
  * Runs a query on the up-to-date index of a state. The state keeps its index, so the next `advance`
- * is not slowed. A query with other host callbacks gets a temporary index.
+ * is not slowed. A query with other host callbacks gets a temporary index; `{}` counts as the same
+ * callbacks.
  *
  * @param answer  must not change or retain the view
  */

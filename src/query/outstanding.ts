@@ -1,19 +1,12 @@
-// This file tells an autoscaler which pending asks (requests for a pod) more nodes would start, and
-// how many nodes they need. Such asks are called outstanding. The others are left out, with a
-// reason: for example, new nodes do not help an ask whose queue has used up its quota.
+// This file tells an autoscaler which pending asks more nodes would start, and how many nodes they
+// need. Such asks are called outstanding. The others are left out, with a reason: for example, new
+// nodes do not help an ask whose queue has used up its quota.
 //
-// `OutstandingPass` splits the pending asks into units, which start together: one ask, or the
-// minimum of a gang. It tries the units in turn, and each that passes takes quota from those after
-// it. For example, a queue has 8 GPUs of quota left, and three asks of 4 GPUs. The first two are
-// outstanding, and the third is left out as `held`, which here means blocked by a quota. If the
-// caller offers node types (shapes), each unit must also fit on the existing nodes or on new ones.
-//
-// - A demand is the core's form of asks that are placed in one step. It has one variant for each
-//   flavor (kind of node, with quotas of its own) that it accepts.
-// - Surplus members are those of a gang above its minimum.
-// - A holder is a waiting job with a reservation, which later jobs must not delay.
-// - An application slot is one of the `maxapplications` of a queue, user or group.
-// - A shim is the program around the core, and a leaf is a queue without children.
+// `OutstandingPass` tries the units of `outstanding/units.ts` in turn, and each that passes takes
+// quota from those after it. For example, a queue has 8 GPUs of quota left, and three asks of 4
+// GPUs. The first two are outstanding, and the third is left out as `held`, which here means
+// blocked by a quota. If the caller offers node types (shapes), each unit must also fit on the
+// existing nodes or on new ones.
 
 import { ascending } from "../core/base/order.js";
 import type { HostCallbacks } from "../core/contract/host.js";
@@ -182,8 +175,6 @@ class OutstandingPass {
   /** Evaluates all units, and undoes the trial placements afterwards. */
   run(): Outstanding & { readonly demands: readonly Demand[] } {
     const { name: partitionName, queues } = this.partition;
-    // 1. List the units, leaf by leaf. `unitsOf` already gives a unit its reason (`because`) if new
-    //    nodes would not help it even alone. In a stopped queue, that is the reason of all units.
     const leaves = [...queues.values()].filter(({ applications }) => applications.size > 0);
     const units = leaves.sort(byPath).flatMap((leaf) => {
       const because = findCommon(this.partition, leaf);
@@ -192,19 +183,16 @@ class OutstandingPass {
       if (because?.kind !== "stopped") return inLeaf;
       return inLeaf.map(({ asks }): Unit => ({ asks, because }));
     });
-    // 2. Evaluate the holders, in the order of their reservations, because the units that are
-    //    evaluated first get the quota. A reservation may name a copy of an ask in one flavor, and
-    //    `originalOf` gives the ask itself.
+    // The units that are evaluated first get the quota. So the holders go first, in the order of
+    // their reservations, and the surplus units last.
     const holderUnits = units.filter(({ asks }) => asks[0]?.app.reservation);
     for (const { demand } of this.partition.reservations.all) {
       const holder = holderUnits.find(({ asks }) => asks.includes(originalOf(demand.first)));
       if (holder !== undefined) this.evaluate(holder);
     }
-    // 3. Evaluate all units that are not surplus. Only a surplus unit, which may also be a further
-    //    optional group, has a `minimum`: the unit that must start before it. Its entry in
-    //    `verdicts` is never read. A holder gets its remembered verdict, and takes no quota again.
+    // Only a surplus unit, which may also be a further optional group, has a `minimum`. Its entry
+    // in `verdicts` is never read.
     const verdicts = units.map((unit) => (unit.minimum ? undefined : this.evaluate(unit)));
-    // 4. Evaluate the surplus units, and write all results in the order of step 1.
     units.forEach((unit, i) => {
       this.addToResult(unit.asks, unit.minimum ? this.evaluate(unit) : verdicts[i]);
     });
@@ -222,8 +210,7 @@ class OutstandingPass {
    */
   private readonly chooseGroups = (first: Demand): Demand => {
     const { view, newNodes } = this;
-    // A nomination is a node that is kept for an ask while its victims stop. A gang that has
-    // preempted for these groups keeps them. `hasAlternatives` is false if there is no choice.
+    // A gang that has preempted for these groups keeps them.
     const isNominated = first.asks.some(({ claim }) => claim?.kind === "nomination");
     if (isNominated || !hasAlternatives(first)) return first;
     const succeeds = (demand: Demand): boolean => {
@@ -231,21 +218,18 @@ class OutstandingPass {
       if (needsFlavor(demand)) return variantsOf(demand).some(succeeds);
       // New nodes can remove a shortage of the cluster, but not one of a queue, user or group.
       if (findDemandShortage(demand)?.scope.isCluster === false) return false;
-      // Without shapes, any demand is taken to fit. `[]` ignores reservations. The rollback loses
-      // no other placement, because groups are chosen before any unit is evaluated.
+      // Without shapes, any demand is taken to fit. The rollback loses no other placement, because
+      // groups are chosen before any unit is evaluated.
       const isPlaced = newNodes?.place(demand, []) ?? true;
       newNodes?.rollback();
       return isPlaced;
     };
-    // The likeliest choice is the one that is closest to its start on the existing nodes.
     const likeliest = likeliestChoice(view, first).demand;
     if (succeeds(likeliest)) return likeliest;
     const found = searchChoices(view, first, { budget: maxCostlyTrials, succeeds });
-    // A string means that the search has found nothing.
     return typeof found === "string" ? likeliest : found;
   };
 
-  /** Lists asks as outstanding if `because` is undefined, and otherwise as left out. */
   private addToResult(asks: readonly MemberEntry[], because: LeftOutReason | undefined): void {
     for (const ask of asks) {
       const outstanding = describe(ask);
@@ -278,12 +262,10 @@ class OutstandingPass {
    */
   private tryUnit({ asks: [first], minimum, demand: chosen }: Unit): LeftOutReason | undefined {
     if (first === undefined) return undefined;
-    // A unit with optional groups brings its `chosen` demand. Otherwise, a surplus member is tried
-    // alone (`demandOfAsk`), and any other ask with the minimum of its gang, if it has one.
     const demand =
       chosen ?? (minimum === undefined ? demandFor(this.view, first) : demandOfAsk(first));
     let reason: LeftOutReason | undefined;
-    // `demandFor` may have picked a flavor. `baseOf` undoes that, so that all are considered.
+    // `demandFor` may have picked a flavor, but all are to be considered.
     for (const variant of this.variantsToTry(baseOf(demand))) {
       const variantReason = this.tryVariant(variant);
       if (variantReason === undefined) return undefined;
@@ -303,9 +285,8 @@ class OutstandingPass {
     const likely = all.filter((each) => {
       // Surplus members join their minimum in its flavor.
       if (planned) return each.flavor === planned;
-      // `otherFlavor` stands for nodes that match no configured flavor. With shapes (`newNodes`),
-      // every flavor is tried. Without them, new nodes are taken to be like those that exist, so
-      // `otherFlavor` is tried only if such nodes exist.
+      // With shapes (`newNodes`), every flavor is tried. Without them, new nodes are taken to be
+      // like those that exist, so `otherFlavor` is tried only if such nodes exist.
       return this.newNodes || each.flavor !== otherFlavor || hasNodes(each);
     });
     return likely.length > 0 ? likely : all;
@@ -317,28 +298,19 @@ class OutstandingPass {
    */
   private tryVariant(demand: Demand): LeftOutReason | undefined {
     const { first, flavor } = demand;
-    // 1. No node can be added if the demand accepts no flavor, or if the shim has stopped
-    //    requesting nodes of this flavor for the application.
     if (flavor === noFlavor || this.isWithdrawn?.(demand.app.submission.id, flavor))
       return { kind: "no-shape" };
-    // 2. List the reservations that the demand could delay. One whose holder has already passed
-    //    does not count, because the quota and nodes of that holder are already taken.
+    // A reservation whose holder has already passed does not count, because the quota and nodes of
+    // that holder are already taken.
     const blocking = blockingReservations(this.view, demand).filter(
       (entry) => !this.servedReservations.has(entry),
     );
-    // 3. Find a queue, user or group that blocks the demand, in one of three ways:
     const full =
-      // Too little quota is left after the units that have passed.
       this.usage.findFull(first.app, demand.total) ??
-      // The quota that is left is reserved for a holder.
       findReservedHeadroom(demand, blocking)?.scope ??
-      // No application slot is free. Only callers that pass `isWithdrawn` count slots. If the slots
-      // are free, `takeSlots` takes them and returns undefined.
       (this.isWithdrawn && this.usage.takeSlots(first.app));
     if (full) return { kind: "held", at: accountName(full) };
-    // 4. If shapes are offered, place the demand on existing or new nodes.
     if (this.newNodes?.place(demand, blocking) === false) return { kind: "no-shape" };
-    // 5. The demand has passed. Record what it takes from the units after it.
     this.demands.push(demand);
     this.usage.take(first.app, demand.total);
     if (demand.isGang && flavor !== undefined) this.plannedFlavors.set(first.app, flavor);

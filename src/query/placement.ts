@@ -22,7 +22,6 @@ export function findLeaf(partition: Partition, request: Identity): string | unde
 export function findQueueNamed({ queues }: Partition, name: string): Queue | undefined {
   const suffix = `.${name.toLowerCase()}`;
   const named = [...queues.rows()].filter(({ path }) => path.endsWith(suffix));
-  // `managed` marks the queues of the queue file.
   const configured = named.filter(({ settings }) => settings.managed);
   const hasLeaf = configured.some(({ settings }) => settings.kind === "leaf");
   const [queue, another] = hasLeaf ? configured : named;

@@ -6,12 +6,6 @@
 // - `clusterFull`: the nodes that the job may use have too little free capacity in total;
 // - `fragmentation`: they have enough in total, but not where the job can use it;
 // - `reserved`: the job would fit, but the capacity is kept for other work.
-//
-// `causeOf` repeats the scheduler's attempt to place a job, and `causeOfFailure` classifies the
-// result. An ask is a request for one pod, and a demand is the asks that are placed in one step. An
-// ask set is the equivalent asks of one application, and an ask class is the ask sets of a leaf
-// queue that fail for the same reasons. A nomination is capacity that is kept for a job that has
-// preempted, and a held place is capacity that is kept for an expected member.
 
 import type { HostCallbacks } from "../core/contract/host.js";
 import { type Failure, isFailure } from "../core/flow/cycle/failure.js";
@@ -88,61 +82,52 @@ export function findWaitCauses(
 }
 
 /**
- * Finds why an ask set waits. As in pending reasons, a reservation is the cause only for work that
- * would otherwise fit.
+ * Finds why an ask set waits, by repeating the scheduler's attempt to place it. As in pending
+ * reasons, a reservation is the cause only for work that would otherwise fit.
  */
 function causeOf(view: View, askSet: AskSet): MeasuredCause {
   const { first } = askSet.asks;
   const eligibility = eligibilityOf(askSet);
-  // 1. The eligibility tells how the asks may be scheduled. An ask that replaces a placeholder
-  //    already has its capacity. So has one with a claim (a node that is kept for it) that only
-  //    waits for pods to stop there (`releases`).
+  // An ask that replaces a placeholder already has its capacity. So has one with a claim that only
+  // waits for pods to stop on its node.
   if (first === undefined || eligibility === "replacement") return "other";
   if (first.claim !== null && first.claim.releases.length > 0) return "other";
-  // Judge the gang's minimum, or the ask alone, on the kind of node that it is likeliest to get.
   const demand = likeliestVariant(
     view,
     eligibility === "gang" ? demandOf(askSet) : demandOfAsk(first),
   );
-  // 2. Check the quotas and the cluster's total. The check is skipped for an application with a
-  //    nomination or a held place, which may use capacity that is already set aside for it.
+  // The check of quotas is skipped for an application with a nomination or a held place, which may
+  // use capacity that is already set aside for it.
   const isPlain = askSet.app.nominatedCount === 0 && askSet.app.heldPlaces === null;
   const shortage = isPlain ? findDemandShortage(demand) : undefined;
   if (shortage !== undefined) return causeOfFailure(view, demand, shortage);
-  // 3. The ask has reserved a node and waits for space there, so it lacks nodes.
+  // The ask has reserved a node and waits for space there, so it lacks nodes.
   if (eligibility === "claim") return causeAtNodes(view, demand);
-  // 4. Try to place it. A gang that may start member by member (not `needsNodesAtOnce`) needs a
-  //    node only for its first ask. `[]` makes the attempt ignore the reservations of other jobs.
+  // A gang that may start member by member needs a node only for its first ask. `[]` makes the
+  // attempt ignore the reservations of other jobs.
   const outcome = tryDemand(view, needsNodesAtOnce(demand) ? demand : demandOfAsk(first), []);
   if (isFailure(outcome)) return causeOfFailure(view, demand, outcome);
-  // 5. It would fit. So it waits for a reservation, if there is one, or behind an earlier gang, if
-  //    the gangs of its queue start in order (`isGated`).
+  // It would fit. So it waits for a reservation, if there is one, or behind an earlier gang, if the
+  // gangs of its queue start in order.
   return isGated(askSet) || askSet.app.partition.reservations.all.length > 0 ? "reserved" : "other";
 }
 
-/** Classifies a failed attempt by where it failed: at a quota, or at the nodes. */
 function causeOfFailure(view: View, demand: Demand, failure: Failure): MeasuredCause {
   switch (failure.at) {
     case "quota": {
       const { scope, resource } = failure;
-      // The queue starts one application, or one gang, at a time.
       if (resource === "start" || resource === "gang") return "other";
-      // A number is a resource type, and here the cluster as a whole lacks it.
       if (scope.isCluster && typeof resource === "number") return "clusterFull";
-      // What is left is the quota or limit of a queue, user or group (the `scope`). A higher one
-      // would gain nothing if the cluster, or the nodes that the job may use, lack the capacity
-      // too.
+      // A higher quota or limit would gain nothing if the cluster, or the nodes that the job may
+      // use, lack the capacity too.
       const cluster = demand.app.scopes.filter(({ isCluster }) => isCluster);
       const isFull = findFull(cluster, demand.total) !== undefined || lacksNodes(view, demand);
       if (scope.kind === "queue") return isFull ? "quotaAndCluster" : "quota";
       return isFull ? "userLimitAndCluster" : "userLimit";
     }
-    // Too few nodes have capacity, the members do not fit together, or node filters refuse them.
     case "nodes":
     case "order":
     case "host":
-      // Each call returns a reason only if the demand would fit in capacity that is kept for other
-      // work: on nodes that single asks have reserved, or in held places.
       return (describeClaimedNodes(view, demand.first) ?? describeHeld(view, demand))
         ? "reserved"
         : causeAtNodes(view, demand);
@@ -153,8 +138,7 @@ function causeOfFailure(view: View, demand: Demand, failure: Failure): MeasuredC
 
 /**
  * Finds the cause for a demand that no node takes although the cluster has enough free capacity.
- * That capacity may be fragmented, or on nodes that the job must not use. If the nodes are only
- * closed for a time (a window), the cause is `other`.
+ * That capacity may be fragmented, or on nodes that the job must not use.
  */
 function causeAtNodes(view: View, demand: Demand): MeasuredCause {
   if (describeWindows(view, demand) !== undefined) return "other";
@@ -163,8 +147,7 @@ function causeAtNodes(view: View, demand: Demand): MeasuredCause {
 
 /** Whether the nodes that pass the host's filter have too little free capacity in total. */
 function lacksNodes(view: View, demand: Demand): boolean {
-  // The host, which is the program around the scheduler, may have no node filters such as
-  // selectors. Every node then passes, and the cluster's total is checked elsewhere.
+  // Without node filters, every node passes, and the cluster's total is checked elsewhere.
   if (view.host.conditionsOf === undefined) return false;
   const nodes = [...eligibleNodes(view, demand)];
   const isShort = (type: number): boolean =>

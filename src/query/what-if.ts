@@ -1,15 +1,14 @@
 // `whatIf` is a dry run: it tells what a change, such as a new job, a drained node or a new quota,
 // would do to the cluster. It runs the scheduler twice on copies of the state, with the change and
 // without it, and reports the difference. What would happen anyway is therefore not blamed on the
-// change. Each run is a "side", and a `Journal` records its placements, evictions and rejections.
+// change. Each run is a "side".
 //
-// A side is one call of `advance`, the core's function from a state and requests to the next state.
-// With `advanceBy`, it is a simulation of that length. If the change may take nodes away, both
-// sides are then forecast further, to find the waiting jobs that it delays.
+// A side is one call of `advance`. With `advanceBy`, it is a simulation of that length. If the
+// change may take nodes away, both sides are then forecast further, to find the waiting jobs that
+// it delays.
 //
 // For example, a proposed job would preempt two members of another. The first side records those
-// evictions and the second does not, so the outcome lists them as `evicted`. An ask is a request
-// for resources on one node, like a pending pod, and its obstacle is its pending reason.
+// evictions and the second does not, so the outcome lists them as `evicted`.
 
 import { type Draft, edit } from "../core/base/edit.js";
 import { argumentError } from "../core/base/fail.js";
@@ -72,12 +71,11 @@ export function whatIf(
   const questions = readObjects("explain", proposal.explain);
   if (advanceBy != null && !(Number.isSafeInteger(advanceBy) && advanceBy >= 0))
     throw argumentError("whatIf", "advanceBy", "a non-negative integer (ms)", advanceBy);
-  // The change as a list of requests. A new configuration is a request too, and comes first.
   const change = config === undefined ? requests : [configureTo(state, config), ...requests];
-  // Runs one side with the requests `sent`, and passes its journal and final state to `read`.
-  // Queries on a state need its index, a cache that is costly to build. `tryCall` may lend that of
-  // `state` to the final state until `read` returns, so queries are cheapest inside `read`. A later
-  // one, as in `withBacklog` below, is still correct, but may have to build a new index.
+  // Runs one side with the requests `sent`, and passes its journal and final state to `read`. An
+  // index is costly to build. `tryCall` may lend that of `state` to the final state until `read`
+  // returns, so queries are cheapest inside `read`. A later one, as in `withBacklog` below, is
+  // still correct, but may have to build a new index.
   const runSide = <Answer>(sent: readonly Request[], read: (side: Side) => Answer): Answer => {
     const journal = new Journal();
     if (advanceBy !== undefined)
@@ -87,7 +85,6 @@ export function whatIf(
       return read({ journal, end: next.state });
     });
   };
-  // The side with the change also tells which of the new asks stay pending, and why.
   const { withChange, ...answers } = runSide(change, (side) => ({
     withChange: side,
     waiting: listPendingAsks(side.end, requests, host),
@@ -96,8 +93,6 @@ export function whatIf(
   const without = runSide([], (side) => side);
   const outcome = { ...withChange.journal.comparedWith(without.journal), ...answers };
   return Object.freeze(
-    // If a node is updated, drained or removed, `withBacklog` adds the waiting jobs that this
-    // delays.
     requests.some(reducesNodes) ? withBacklog(outcome, withChange, without, host) : outcome,
   );
 }
@@ -115,7 +110,6 @@ function readObjects<Item>(name: string, list: readonly Item[] = []): Item[] {
   });
 }
 
-/** Builds the request that loads a new configuration, or the edited current one. */
 function configureTo(state: SchedulerState, config: SchedulerConfig | ConfigRecipe): Request {
   const next = typeof config === "function" ? edit(configInForce(state), config) : config;
   return { kind: "configure", config: next };
@@ -137,8 +131,8 @@ function simulate(
     // No follow-up requests: the branch itself confirms the releases that the core asks for.
     return [];
   });
-  // A release, such as that of a preempted pod, is complete only when the host confirms it. Those
-  // already in progress are confirmed first. `settle` then sends the requests, at the present time.
+  // The branch confirms only the releases that it sees begin, so those in progress are confirmed
+  // here.
   branch.settle([...missingConfirmations(state), ...requests], state.now);
   branch.passUntil(state.now + advanceBy);
   return branch.state;
@@ -170,8 +164,7 @@ function listPendingAsks(
 /** The first pending ask of an application with its reason; undefined if none is blocked. */
 function findPendingAsk(view: View, app: NamedApplication): WaitingAsk | undefined {
   const found = findAsk(view, app);
-  // An ask set groups the equal asks that wait for capacity. An ask is in none if it is already
-  // replacing a placeholder, a dummy pod that has held its capacity. It then counts as not blocked.
+  // An ask without an ask set is already replacing a placeholder, and counts as not blocked.
   const obstacle = found?.askSet && obstacleOf(view, found.askSet, found.ask);
   if (!found || !obstacle) return undefined;
   const { key: allocationKey } = found.ask.shape;

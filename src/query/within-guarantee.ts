@@ -1,12 +1,8 @@
-// This file finds the jobs that wait although they fit the unused part of a guarantee, which is the
-// resources that a queue can count on. For example, a queue is guaranteed 16 GPUs and uses 8, and
-// its job of 8 waits. Such a job should start within the preemption delay, so the metrics and the
-// simulator measure how long it waits.
+// This file finds the jobs that wait although they fit the unused part of a guarantee. For example,
+// a queue is guaranteed 16 GPUs and uses 8, and its job of 8 waits. Such a job should start within
+// the preemption delay, so the metrics and the simulator measure how long it waits.
 //
-// A leaf is a queue in which jobs run. Its nearest guarantee is its own, or else that of the lowest
-// ancestor that has one. An ask is a request for one pod, and an ask class groups the equivalent
-// asks of a leaf. A demand is what starts in one step: one ask, or the minimum of a gang. It has
-// one variant for each flavor (kind of node, such as a GPU model) that it accepts.
+// A leaf's nearest guarantee is its own, or else that of the lowest ancestor that has one.
 
 import { type Demand, demandOfAsk } from "../core/index/asks/demand.js";
 import { findGangDemand } from "../core/index/asks/eligibility.js";
@@ -71,9 +67,7 @@ export function findLeavesWithinGuarantee(
 function hasPendingFit(leaf: QueueEntry): boolean {
   if (leaf.pendingCount === 0) return false;
   const nearest = findUp(leaf, ({ guaranteed }) => guaranteed !== null);
-  // The asks of a class are equivalent, so normally the first job of each class is enough. But a
-  // leaf can be set to back off, which means to skip for a time a job that has failed to fit. Such
-  // a job is in no class, so all jobs of such a leaf are checked.
+  // A job in backoff is in no ask class, so all jobs of a leaf with that setting are checked.
   const apps =
     leaf.settings.backoff > 0
       ? [...leaf.applications]
@@ -96,11 +90,8 @@ function hasUnsubmittedFit(
   return Iterator.from(demands).some(({ total, acceptsFlavor }) => {
     const size = names.sizeOf(total);
     const accepted = flavors.names.filter(acceptsFlavor);
-    // A guarantee can name a flavor, so the size is tried once for each accepted one: `charge`
-    // turns `gpu: 2` into `gpu: 2, gpu@h100: 2`. Without flavors, only the plain size is tried.
+    // A guarantee can name a flavor, so the size is tried once for each accepted one.
     const sums = flavors.isEmpty ? [size] : accepted.map((name) => flavors.charge(size, [name]));
-    // A guarantee covers a size if it names one of its resources, and has enough left of each it
-    // names.
     return sums.some((sum) => covers(nearest, sum));
   });
 }
@@ -122,13 +113,12 @@ function mayWaitWithinGuarantee(queue: QueueEntry): boolean {
  */
 function waitsWithinGuarantee(app: ApplicationEntry, upTo = app.partition.root): boolean {
   if (app.pendingCount === 0) return false;
-  // A gang that has all the asks that it needs, and waits to start, is judged by its whole minimum.
   const gang = findGangDemand(app);
   if (gang !== undefined) return fitsGuarantee(gang, upTo);
   // This gang must also start as a whole, but has no demand yet, as when some of its asks are
   // missing.
   if (app.gangState?.needsAllOrNothing) return false;
-  // Any other job starts one pod at a time. An ask set has equal asks, so its first stands for all.
+  // Any other job starts one pod at a time.
   return [...app.askSets.values()].some(
     ({ asks: { first } }) => first !== undefined && fitsGuarantee(demandOfAsk(first), upTo),
   );
@@ -138,12 +128,9 @@ function waitsWithinGuarantee(app: ApplicationEntry, upTo = app.partition.root):
 function fitsGuarantee(demand: Demand, upTo: QueueEntry): boolean {
   return variantsOf(demand).some((variant) => {
     const { types } = variant.total;
-    // A job with nominated asks has preempted other jobs, and waits for them to stop. It already
-    // counts as usage of its queue, and must not count twice. So it is tested with a size of zero,
-    // which is what the empty `amounts` means.
+    // A job with nominated asks already counts as usage of its queue, and must not count twice. So
+    // it is tested with a size of zero, which is what the empty `amounts` means.
     const total = demand.app.nominatedCount > 0 ? { types, amounts: [] } : variant.total;
-    // The guarantor is the lowest queue, from the job's leaf upwards, whose guarantee has room for
-    // it.
     const guarantor = findGuarantor({ ...variant, total });
     return guarantor !== undefined && contains(upTo, guarantor);
   });

@@ -15,7 +15,6 @@ function* asksEndOnce(step: Step): Iterable<string> {
   }
 }
 
-/** The rules about asks. */
 export const askRules: readonly StepRule[] = [asksEndOnce];
 
 /** The outcome of an ask, according to the new state and to the effects. */
@@ -26,7 +25,7 @@ interface AskOutcome {
   readonly reportedDropped: boolean;
 }
 
-/** What became of an ask. The last argument is its application after the step. */
+/** The last argument is the ask's application after the step. */
 function outcomeOf(step: Step, ask: Ask, { id, asks, allocations }: Application): AskOutcome {
   const reported = allocationEffects(step, id, ask.key);
   const droppedBefore = reported[0] ?? step.response.effects.length;

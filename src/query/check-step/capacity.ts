@@ -1,7 +1,5 @@
 // These checks find a bug in which the scheduler exceeds the capacity of a node, the maximum of a
-// queue, or the limit of a user or group. Each takes a step, which is a partition before and after
-// one call of `advance` with the response, and yields one message per violation. A message starts
-// with the id of the broken invariant.
+// queue, or the limit of a user or group.
 //
 // An excess alone proves nothing, because requests may cause one: a pod that was already running is
 // reported, a pod is resized, or a quota is lowered. The checks do not see the requests. So they
@@ -30,12 +28,10 @@ import {
 } from "../../core/model/resources/resources.js";
 import { allocationEffects, type Step, type StepRule, schedulingSurelyFrom } from "./step.js";
 
-/** Checks that scheduling does not overcommit a node. */
 function* nodesWithinCapacity(step: Step): Iterable<string> {
   for (const node of step.after.nodes.rows()) {
     const earlier = step.before.nodes.get(node.id);
     for (const type of typesOf(node.allocated)) {
-      // `occupied` is what the pods of other schedulers use.
       const total = amountOf(node.total, type) - amountOf(node.occupied, type);
       const wasUsed = earlier === undefined ? 0 : amountOf(earlier.allocated, type);
       const used = amountOf(node.allocated, type);
@@ -46,7 +42,6 @@ function* nodesWithinCapacity(step: Step): Iterable<string> {
   }
 }
 
-/** Checks that scheduling does not exceed a queue's maximum. */
 function* queuesWithinMaximum(step: Step): Iterable<string> {
   for (const queue of step.after.queues.rows()) {
     const earlier = step.before.queues.get(queue.path);
@@ -59,15 +54,13 @@ function* queuesWithinMaximum(step: Step): Iterable<string> {
   }
 }
 
-/** Checks the limits of users and of groups, in the same way as the maximums of queues. */
 function* usersAndGroupsKeepTheirLimits(step: Step): Iterable<string> {
   yield* usagesKeepTheirLimits(step, "users", findUserLimit, (app) => app.submission.user);
   yield* usagesKeepTheirLimits(step, "groups", findGroupLimit, (app) => app.group);
 }
 
 /**
- * Checks each usage row of a table, which is what one user or group uses in one queue, against its
- * limit in that queue.
+ * Checks what each user or group uses in a queue against its limit there.
  *
  * @param nameOf  the user or group to which an application is charged; null: none
  */
@@ -106,7 +99,6 @@ function usedBefore(
   return sumOf(charged.map(({ allocation }) => allocation.resources));
 }
 
-/** The rules about capacities, quotas and limits. */
 export const capacityRules: readonly StepRule[] = [
   nodesWithinCapacity,
   queuesWithinMaximum,
@@ -121,7 +113,6 @@ function exceededTypes(max: Resources, after: Resources, before = noResources): 
   });
 }
 
-/** An allocation with its application. */
 interface Placed {
   readonly app: Application;
   readonly allocation: Allocation;
@@ -158,7 +149,7 @@ function causeAmong(
   members: readonly Placed[],
   type: ResourceType,
 ): string | undefined {
-  // `order` numbers the allocations as they are made. Unlike a key, it is never reused.
+  // Unlike a key, `order` is never reused.
   const earlier = new Map(
     placedIn(step.before).map(({ allocation }) => [allocation.order, allocation] as const),
   );

@@ -86,7 +86,6 @@ function* noUsage(
   }
 }
 
-/** The rules about the ends of applications. */
 export const endRules: readonly StepRule[] = [
   endedAreRemoved,
   noTimerLeft,

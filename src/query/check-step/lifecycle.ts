@@ -15,7 +15,6 @@ function* statesAreAPath(step: Step): Iterable<string> {
   for (const id of ids) yield* pathOf(step, id, messages.get(id) ?? []);
 }
 
-/** The rules about the states of applications. */
 export const lifecycleRules: readonly StepRule[] = [statesAreAPath];
 
 type Message = AcceptedApplication | UpdatedApplication;

@@ -75,7 +75,6 @@ function* neverPreemptIsKept(step: Step): Iterable<string> {
   }
 }
 
-/** The rules about releases. */
 export const releaseRules: readonly StepRule[] = [
   staysReleased,
   releasedOnce,

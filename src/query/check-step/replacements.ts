@@ -3,7 +3,6 @@ import type { TaskGroup } from "../../core/model/application/task-group.js";
 import { amountOf, isSame, typesOf } from "../../core/model/resources/resources.js";
 import { type Step, type StepRule, type Survivor, survivorsOf } from "./step.js";
 
-/** Checks that the counters of a task group only grow. */
 function* countersOnlyGrow(step: Step): Iterable<string> {
   for (const { before, after } of survivorsOf(step)) {
     for (const group of before.taskGroups.rows()) {
@@ -27,7 +26,6 @@ function* replacementsDoNotGrow(step: Step): Iterable<string> {
   }
 }
 
-/** The rules about placeholder replacement. */
 export const replacementRules: readonly StepRule[] = [countersOnlyGrow, replacementsDoNotGrow];
 
 function isBehind(later: TaskGroup, earlier: TaskGroup): boolean {

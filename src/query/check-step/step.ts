@@ -11,7 +11,10 @@ export interface Step {
   readonly profile: Profile;
 }
 
-/** One check of a step. It yields a message per violation. */
+/**
+ * One check of a step. It yields a message per violation, which starts with the id of the
+ * invariant.
+ */
 export type StepRule = (step: Step) => Iterable<string>;
 
 /** An application that is in both states as one submission; a reused id does not count. */

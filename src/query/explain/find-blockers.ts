@@ -1,6 +1,5 @@
-// This file finds the applications whose end would unblock a pending ask (a request for a pod), for
-// the remedy "stop that job". `findApplicationToStop` looks among running applications, and
-// `findAhead` among the waiting gangs of the ask's queue.
+// This file finds the applications whose end would unblock a pending ask, for the remedy "stop that
+// job".
 //
 // To try every running application would be too slow. So `candidatesToStop` picks a few by cheap
 // tests, and each is then ended in a transaction that is rolled back, to see whether the ask fits.
@@ -8,9 +7,6 @@
 //
 // For example, an ask needs 4 GPUs, and no node has more than 1 free. Only applications that use at
 // least 3 GPUs are candidates, and only if their end would leave 4 free on one node.
-//
-// A resource type is a number here. A scope is a queue, user or group with its quota, and its
-// headroom is the unused part. A domain is one rack, zone or other unit of a topology level.
 
 import { ascending, inOrder, type Order } from "../../core/base/order.js";
 import type { Failure } from "../../core/flow/cycle/failure.js";
@@ -51,10 +47,8 @@ export function findApplicationToStop(
   ask: MemberEntry,
   consumers: readonly ApplicationEntry[],
 ): ApplicationEntry | undefined {
-  // `attempt` tries to place the ask, and returns undefined if it fits.
   const failure = attempt(view, ask);
   if (failure === undefined) return undefined;
-  // Applications are compared by the resource of the ask that the nodes lack most.
   const type = ask.app.partition.nodeIndex.scarcestOf(ask.size);
   const smallestFirst = inOrder<ApplicationEntry>(
     ascending((other) => usedBy(other, type)),
@@ -93,14 +87,13 @@ function candidatesToStop(
   consumers: readonly ApplicationEntry[],
   smallestFirst: Order<ApplicationEntry>,
 ): readonly ApplicationEntry[] {
-  // `firstOf(list, order, n, test)` returns the first n items in that order that pass the test.
   if (failure.at === "quota") {
     return firstOf(consumers, smallestFirst, maxTries, (other) => freesEnoughQuota(other, failure));
   }
   if (isWithGang(ask)) {
     // Small applications rarely free enough for a gang. So three lists are tried in turn: the
-    // smallest, the smallest in the domain that is closest to holding the gang (`domainToGrow`),
-    // and the largest. The last is reversed, so that it too begins with its smallest.
+    // smallest, the smallest in the domain that is closest to holding the gang, and the largest.
+    // The last is reversed, so that it too begins with its smallest.
     const largest = firstOf(consumers, (a, b) => smallestFirst(b, a), maxTries).reverse();
     return [
       ...new Set([
@@ -145,16 +138,11 @@ export function findAhead(view: View, ask: MemberEntry): ApplicationEntry[] {
 /** Whether stopping an application would cover a shortage in a scope. */
 function freesEnoughQuota(other: ApplicationEntry, { scope, resource, need }: Shortage): boolean {
   if (!other.scopes.includes(scope)) return false;
-  // The scope already runs its maximum number of applications.
   if (resource === "slot") return occupiesSlotAt(other, scope);
-  // Work that may never be preempted has used up the queue's guarantee.
   if (resource === "guarantee") return scope.neverPreempt?.has(other) === true;
-  // The queue starts one application at a time.
   if (resource === "start") return other.life.state === "Starting";
-  // The queue starts one gang at a time. `gangReserved` is what a started gang has yet to place.
   if (resource === "gang") return !isEmpty(other.gangReserved);
 
-  // The scope lacks an amount of a resource.
   return (
     usedBy(other, resource) + (other.gangReserved[resource] ?? 0) >=
     need - headroomAt(scope, resource)

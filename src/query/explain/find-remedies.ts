@@ -1,5 +1,4 @@
-// This file suggests what a user could do about a pending ask (a request for a pod). `findRemedies`
-// chooses by the obstacle, which is the ask's pending reason. A remedy is a list of changes, and
+// This file suggests what a user could do about a pending ask. Depending on the obstacle, a remedy
 // comes about in one of two ways:
 //
 // - Some obstacles name their own cure: a stopped queue must be started. Such a remedy is not
@@ -11,9 +10,6 @@
 //
 // For example, an ask for 8 GPUs on a full cluster may get two remedies: add one node with 8 GPUs,
 // or stop a job that fills a node.
-//
-// A placeholder is an allocation that keeps capacity for a future member of a gang. A release is
-// pending until the program around the core confirms that the pod has stopped.
 
 import { optional } from "../../core/base/optional.js";
 import { ascending, inOrder } from "../../core/base/order.js";
@@ -65,7 +61,6 @@ export function findRemedies(
           ...optional("groups", obstacle.groups),
         }),
       ];
-    // The ask waits until the pending placeholders of its application are placed.
     case "placeholders-first":
       return remedyOfAll(withdrawPlaceholders([...ask.app.members.values()]));
     // The ask waits for the placeholders of its task group, which are stopping or still pending.
@@ -77,7 +72,6 @@ export function findRemedies(
       const leaving = members.filter(({ released, shape }) => released && shape.placeholder);
       return remedyOfAll(confirmReleases(leaving), withdrawPlaceholders(members));
     }
-    // A node is reserved for the ask, but allocations there have to end first.
     case "room-kept": {
       const releases = demandFor(view, ask).asks.flatMap(({ claim }) => claim?.releases ?? []);
       return [...remedyOfAll(confirmReleases(releases)), ...proposeAndVerify(view, ask, enlarge)];
@@ -94,14 +88,13 @@ export function findRemedies(
       const ahead = findAhead(view, ask).map(({ submission }) => submission.id);
       return verifyStopping(view, ask, ahead);
     }
-    // The quota or the nodes that the ask needs are reserved for another application.
+    // With `isOwn`, `kept-for-others` names the ask's own application, so no stop is proposed.
     case "kept-for-gang":
     case "kept-for-others":
       return [
         ...proposeAndVerify(view, ask, enlarge),
         ...verifyStopping(view, ask, [obstacle.applicationID]),
       ];
-    // The queue starts one application at a time.
     case "another-starts":
       return [...waitForStartingApps(ask.app), ...proposeAndVerify(view, ask, proposeOneStop)];
     // The remaining obstacles are a lack of quota or of suitable nodes.
@@ -113,7 +106,6 @@ export function findRemedies(
   }
 }
 
-/** A remedy that removes the present obstacle. It is not `isEnough`, because another may follow. */
 function unverifiedRemedy(...changes: readonly Change[]): Remedy {
   return remedyOf(changes, false);
 }
@@ -142,9 +134,9 @@ function afterBackoff(view: ExplainView, ask: MemberEntry, until: Millis): Remed
 }
 
 /**
- * Proposes to wait for the end of a window, which is a time in which the ask's nodes are closed.
- * Jobs with reservations may take the nodes when they open. So a job with its own reservation waits
- * for its reserved start, and any other gets this remedy only if it fits beside those jobs.
+ * Proposes to wait for the end of a window. Jobs with reservations may take the nodes when they
+ * open. So a job with its own reservation waits for its reserved start, and any other gets this
+ * remedy only if it fits beside those jobs.
  */
 function afterWindow(
   view: View,

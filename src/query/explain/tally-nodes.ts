@@ -10,7 +10,6 @@ import { amountIn } from "../../core/model/resources/amounts.js";
 import { demandFor } from "../obstacles/describe-failure.js";
 import type { NodeTally } from "./explanation.js";
 
-/** Counts how the nodes suit an ask. */
 export function tallyNodes(view: View, ask: MemberEntry): NodeTally {
   const blocking = ask.claim === null ? blockingReservations(view, demandFor(view, ask)) : [];
   const { refuse } = nodeFilterOf(view, ask);

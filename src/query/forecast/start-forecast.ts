@@ -65,6 +65,7 @@ const slackMs = 300_000;
  * @param hasLimits  most of the work before it has run-time limits, which make it more predictable
  */
 export function likelyStart(now: Millis, likelyAt: Millis, hasLimits: boolean): StartForecast {
+  // docs/guides/start-times.md shows how often real starts fall within these factors.
   const factor = hasLimits ? 3 : 6;
   const scaled = (by: number): Millis =>
     now + Math.max(0, Math.round((likelyAt - now + slackMs) * by) - slackMs);

@@ -51,6 +51,8 @@ function choose(view: View, first: Demand): LikeliestChoice {
     const outcome = tryDemand(view, demand, []);
     return !isFailure(outcome) || outcome.at !== "host";
   };
+  // Each search asks for less than the one before. The last accepts any feasible choice, so only
+  // its outcome tells whether one may have been missed.
   let outcome: ChoiceOutcome = "none";
   for (const find of [
     () => findUnreserved(view, first),
@@ -71,6 +73,7 @@ function findUnreserved(view: View, first: Demand): ChoiceOutcome {
   return searchChoices(view, first, {
     budget: maxStartTrials,
     succeeds: (demand) => !isFailure(tryDemand(view, demand, [])),
+    // A gang may use the quota of its held places, so with those a shortage proves nothing.
     rulesOut: (least) =>
       first.app.heldPlaces === null && findShortage(first.app, least) !== undefined,
   });

@@ -1,7 +1,4 @@
-// This file describes what reservations have to do with a pending job. A reservation gives a
-// waiting job, its holder, a start time that is planned from the expected ends of running work.
-// Later jobs may start first (backfill) only if they do not delay that start. There are three
-// questions:
+// This file describes what reservations have to do with a pending job. It answers three questions:
 //
 // - `describeReservation`: the job is a holder. When does it start, and what does it wait for?
 // - `describeReserved`: another job's reservation blocks it. Which run-time limit would let it
@@ -10,10 +7,6 @@
 //
 // For example, a gang has reserved two nodes from 14:00, and one of them is already free. At 13:00,
 // a job with a limit of two hours is blocked, and learns that it would start if it ended by 14:00.
-//
-// A demand is the asks (requests for pods) that are placed in one step: the minimum of a gang, or
-// one ask. A scope is a queue, user or group with its quota. A service is a job that is declared
-// never to end. A window is a time in which a node is closed, and may evict what runs there.
 
 import { optional } from "../../core/base/optional.js";
 import { ascending } from "../../core/base/order.js";
@@ -58,8 +51,7 @@ const maxNamed = 10;
 
 /**
  * Describes the start time of a holder, and the allocations of other applications that it waits
- * for, the last to end first. The start is firm if it rests on declared run-time limits and on no
- * guess.
+ * for, the last to end first.
  */
 export function describeReservation(
   { now }: View,
@@ -67,27 +59,23 @@ export function describeReservation(
 ): NonNullable<Obstacle["reservation"]> {
   const { row, nodes, startAt } = entry;
   const awaited: MemberEntry[] = [];
-  // 1. Begin with the stored plan (`row`). It is not firm if it is stale, and so about to be made
-  //    again, or if it has no nodes, and so reserves only quota or an application slot.
+  // The stored plan is not firm if it is stale, and so about to be made again, or if it has no
+  // nodes, and so reserves only quota or an application slot.
   let isFirm = row.isFirm && !row.isStale && nodes.size > 0;
-  // 2. Collect the allocations that the holder waits for, among all that are expected to end by its
-  //    start. `at` is the expected end, the earliest first.
   for (const { at, member } of entry.app.partition.ends.inOrder(row)) {
     if (at > startAt) break;
     if (entry.waitsFor(member)) awaited.push(member);
-    // `limitOf` is the declared limit, or the time until a window evicts the member if that is
-    // shorter. So this member ends by an eviction, before its work is done. It then asks again, and
-    // may outrank the holder or preempt on its nodes.
+    // A member that a window evicts before its work is done asks again, and may outrank the holder
+    // or preempt on its nodes.
     if (at === member.evictsAt && limitOf(member) !== member.app.submission.runTimeLimitMs)
       isFirm = false;
   }
-  // 3. The start is not firm either if an awaited member has overrun its limit, because its end is
-  //    then unknown. One that is already stopping (not `isLive`) is fine.
+  // The end of a member that has overrun its limit is unknown, unless it is already stopping.
   const isWithinLimit = (member: MemberEntry): boolean =>
     !isLive(member) || member.placedAt + (limitOf(member) ?? 0) >= now;
-  // 4. Suppose that a gang has lost a member, and the holder is its replacement. The running
-  //    members of that gang (peers) wait for the holder, and will not end first. So a start that
-  //    counts on their end is unknown, like one whose time has already come.
+  // Suppose that a gang has lost a member, and the holder is its replacement. The running members
+  // of that gang (peers) wait for the holder, and will not end first. So a start that counts on
+  // their end is unknown, like one whose time has already come.
   const isPeer = (member: MemberEntry): boolean =>
     member.app === entry.app && isLive(member) && member.app.gangState?.isBelowMinimum === true;
   const isKnown = startAt > now && !awaited.some(isPeer);
@@ -108,10 +96,6 @@ export function describeReserved(
   { reservation, scope }: Reserved,
 ): Obstacle {
   const { applicationID } = reservation.row;
-  // Say whether a shorter run-time limit would let the demand start. It would not if jobs of its
-  // user, or of many users, have overrun their limits and so postponed the holder: the holder then
-  // `distrusts` the limit. Such a holder may even deny its spare capacity to a driver (the first
-  // pod of a job, as in Spark), whose workers would postpone it again.
   const backfill = distrusts(reservation, demand.app)
     ? {
         isLimitDistrusted: true as const,
@@ -120,7 +104,6 @@ export function describeReserved(
     : optional("backfillUntil", findBackfillEnd(view, demand));
   if (scope !== null)
     return { kind: "kept-for-gang", at: accountName(scope), applicationID, ...backfill };
-  // Count only the reserved nodes on which some member of the demand would fit now.
   const usable = [...reservation.nodes.keys()].filter((node) =>
     demand.bounds.some(({ size }) => fitsOn(node, size)),
   );
@@ -146,7 +129,7 @@ function findBackfillEnd(view: View, demand: Demand): Millis | undefined {
 
 /**
  * Builds a cache key that is equal for demands which the same reservations may block in the same
- * way. `seniority` identifies a reservation.
+ * way.
  */
 export function reservationsKey(view: View, demand: Demand): string {
   return blockingAnyVariant(view, demand)
@@ -170,15 +153,11 @@ export function whyNoReservation(
   needsNodes: boolean,
 ): Partial<Explanation> {
   if (demand.app.reservation !== null) return {};
-  // 1. Reservations are denied for a time: paused after one made no progress, or suspended after
-  //    other work kept passing one. Null if neither applies.
   const suspension = findSuspension(view, demand);
-  // 2. Allocations without an expected end are in the way. They are listed in order of placement.
   const endless = listEndless(view, demand, needsNodes).sort(ascending(({ order }) => order));
-  // 3. Choose the services to blame among them. A small one, such as a DNS server, often runs on a
-  //    node without being in the way. So if some allocations displace a member, only those count.
-  //    An allocation does so if its node, otherwise empty, holds fewer members (`slotsIn`) of one
-  //    of the demand's sizes (`bounds`) with it than without it.
+  // A small service, such as a DNS server, often runs on a node without being in the way. So if
+  // some allocations displace a member, only those are blamed. An allocation does so if its node,
+  // otherwise empty, holds fewer members of one of the demand's sizes with it than without it.
   const displacesMember = ({ node, size }: MemberEntry): boolean =>
     demand.bounds.some((bound) => {
       const total = (type: number): number => node?.total[type] ?? 0;
@@ -204,23 +183,17 @@ export function whyNoReservation(
  */
 function listEndless(view: View, demand: Demand, needsNodes: boolean): MemberEntry[] {
   const { app, total } = demand;
-  // 1. The cause is another if the demand could not reserve anyway. A gang may reserve if all its
-  //    members need nodes at once, and a single ask if backfill is on.
+  // The cause is another if the demand could not reserve anyway.
   const mayReserve = demand.isGang ? needsNodesAtOnce(demand) : view.profile.choices.backfill;
-  // Nor does a job reserve that has already preempted (`nominatedCount`). Against work without
-  // limits, it reserves only after a long wait (`isStarving`).
+  // A job that has already preempted does not reserve, nor, against work without limits, one that
+  // has not waited long.
   if (!mayReserve || app.nominatedCount > 0 || !isStarving(view, demand)) return [];
-  // 2. It is also another if the demand lacks neither nodes nor quota, or would not fit even an
-  //    empty cluster (`isInfeasible`). `scopes` are the quotas that it lacks.
   const { scopes } = findShortScopes(demand);
   const needsQuota = scopes.length > 0;
   if (!(needsNodes || needsQuota) || isInfeasible(view, demand)) return [];
-  // The horizon is the assumptions under which ends are predicted, such as how long to wait for
-  // work without a limit.
   const horizon = horizonFor(view, demand);
-  // 3. List the allocations of other jobs that have no expected end, and use a resource type that
-  //    the demand needs. If it lacks quota, those count that are charged to such a quota, on any
-  //    node. Otherwise those count that run on the nodes which it may use.
+  // If the demand lacks quota, those allocations count that are charged to such a quota, on any
+  // node. Otherwise those count that run on the nodes which it may use.
   const nodes = needsQuota ? app.partition.nodes.values() : eligibleNodes(view, demand);
   const endless = [...nodes].flatMap(({ members }) =>
     [...members].filter(
@@ -233,14 +206,13 @@ function listEndless(view: View, demand: Demand, needsNodes: boolean): MemberEnt
     ),
   );
   if (endless.length === 0) return [];
-  // 4. If a start can be planned despite these allocations, they are not to blame.
+  // If a start can be planned despite these allocations, they are not to blame.
   const start = needsQuota
     ? forecastQuota(demand, scopes, horizon)
     : forecastNodes(view, demand, horizon);
   return start === undefined ? endless : [];
 }
 
-/** The application IDs and keys of the first `maxNamed` members. */
 function namesOf(members: readonly MemberEntry[]): readonly MemberName[] {
   return Object.freeze(
     members

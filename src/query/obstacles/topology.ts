@@ -1,17 +1,8 @@
 // This file explains why a gang with a topology request is pending, and where new nodes would help.
-// A level is a node attribute, such as `rack`, and a domain is the nodes with one value of it. A
-// gang may require that all its members, or those of a task group, are in one domain of a level.
 //
 // `DomainSearch` counts how many members fit in each domain, and reports the best one if none holds
 // them all. For example, a gang of 8 requires one rack, and the racks have space for 5, 6 and 3.
 // The pending reason is that at best the second rack fits 6 of 8, and that rack is the one to grow.
-//
-// - A demand is the pending asks (requests for pods) of the gang that are placed in one step.
-// - A cohort is the asks with a common topology request. The cohort of the whole demand has those
-//   of task groups as its `parts`. Its `anchors` are the nodes of running members, which fix its
-//   domain.
-// - A segment is a fixed number of consecutive members that must share a domain.
-// - A slot is the space for one member of a given size.
 
 import { anyNode, hasHostFilter, nodeFilterOf } from "../../core/flow/member/node-filter.js";
 import { allowedDomains, type Cohort, cohortOf } from "../../core/flow/planner/cohort.js";
@@ -24,7 +15,6 @@ import { Transaction } from "../../core/ledger/transaction.js";
 import type { View } from "../../core/ledger/view.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
 
-/** The pending reason that no domain of a required level holds the members. */
 type NoDomain = Extract<Obstacle, { kind: "no-domain" }>;
 
 /** The domain that comes closest to satisfying a required level, with the figures of the reason. */
@@ -35,7 +25,6 @@ type ClosestDomain = Omit<NoDomain, "kind" | "domain"> & { readonly domain: Doma
  * and otherwise undefined.
  */
 export function findUnknownLevel(demand: Demand): Obstacle | undefined {
-  // The key is empty for a gang without a topology request.
   if (!demand.app.gangState?.topologyKey) return undefined;
   const { nodes } = demand.app.partition.nodeIndex.everywhere;
   const level = requiredLevels(cohortOf(demand)).find((key) =>
@@ -78,24 +67,20 @@ export function domainToGrow(
   const cohort = cohortOf(demand);
   const levels = requiredLevels(cohort);
   if (levels.length === 0) return undefined;
-  // Choose the nodes from which to copy the attributes. Without `near`, they are those of the
-  // domain that comes closest to holding the demand now (`false`: not as if idle). The search finds
-  // none if counting proves no shortage. Any node then serves, those of running members first.
+  // The attributes are copied from one of these nodes. The search finds no domain if counting
+  // proves no shortage. Any node then serves, those of running members first.
   const nodes = near
     ? [near]
     : (new DomainSearch(view, partition, false).find(cohort)?.domain.nodes ?? [
         ...cohort.anchors,
         ...partition.nodeIndex.everywhere.nodes,
       ]);
-  // Prefer a node that has a value for every required level.
   const exampleNode =
     nodes.find(({ attributes }) => levels.every((key) => attributes[key] !== undefined)) ??
     nodes[0];
-  // A domain is identified by its level and the levels above it, such as a rack and its block.
   const labels = levels
     .flatMap((level) => keysDownTo(partition.topologyLevels, level))
     .flatMap((key) => {
-      // If the node lacks the attribute, a required level gets "new", and one above it is left out.
       const value = exampleNode?.attributes[key] ?? (levels.includes(key) ? "new" : undefined);
       return value === undefined ? [] : [[key, value] as const];
     });
@@ -146,12 +131,10 @@ class DomainSearch {
         .sort((a, b) => b.fits - a.fits);
       return best && best.fits < asks.length ? { level, ...best, members: asks.length } : undefined;
     };
-    // 1. All members must be in one domain of the level `required`.
     const closestForAll = required === undefined ? undefined : closest(required, countIn);
     if (closestForAll !== undefined) return closestForAll;
-    // 2. Each segment must be in one domain of its own level. The `parts` are then the segments. If
-    //    all are full-sized, only whole ones count: with segments of 4, a rack with 7 slots holds 4
-    //    members. `domainsAt` splits a domain into those racks.
+    // With a `segment`, the parts are the segments. If all are full-sized, only whole ones count:
+    // with segments of 4, a rack with 7 slots holds 4 members.
     if (segment !== undefined && parts.every((part) => part.asks.length === segment.size)) {
       const keys = keysDownTo(this.partition.topologyLevels, segment.required);
       const inSegments = closest(segment.required, (domain) =>
@@ -161,7 +144,6 @@ class DomainSearch {
       );
       return inSegments && { ...inSegments, segmentSize: segment.size };
     }
-    // 3. Each part may have requirements of its own.
     for (const part of parts) {
       const found = this.find(part);
       if (found !== undefined) return found;
@@ -175,21 +157,19 @@ class DomainSearch {
    */
   private counterFor({ asks, bounds }: Cohort): (domain: Domain) => number {
     const { view, partition, isIdle } = this;
-    // A shape is a set of asks with the same size and node filters, such as selectors and taints.
     const shapes =
       isIdle || !hasHostFilter(view)
         ? []
         : new Packing(view, new Transaction(partition)).shapesOf(asks);
     return (domain) => {
       let missing = 0;
-      // Each bound says that `count` members need at least `size`.
       for (const { size, count } of bounds)
         missing = Math.max(missing, count - this.countSlots(size, domain));
       // The asks of each shape must fit on those nodes of the domain that their filters accept.
       for (const { first, asks: alike, hasAffinity } of shapes) {
         const filter = nodeFilterOf(view, first);
         // With pod affinity, a node that refuses now may accept later, so its refusal proves
-        // nothing. `anyNode` is the filter that refuses no node.
+        // nothing.
         if (hasAffinity || filter === anyNode) continue;
         const accepted = domain.nodes.filter((node) => filter.refuse(node) === undefined);
         missing = Math.max(
@@ -201,12 +181,11 @@ class DomainSearch {
     };
   }
 
-  /** Counts how many members of one size fit in a domain. */
   private countSlots(size: KeyedSum, domain: Domain): number {
     if (!this.isIdle) return this.partition.nodeIndex.countSlots(size, domain);
     let slots = 0;
     for (const { schedulable, total, occupied } of domain.nodes) {
-      // Even an idle node keeps the pods of other schedulers (`occupied`).
+      // Even an idle node keeps the pods of other schedulers.
       if (schedulable) slots += slotsIn((type) => (total[type] ?? 0) - (occupied[type] ?? 0), size);
     }
     return slots;

@@ -7,13 +7,6 @@
 // Most demands are placed ask by ask (`placeOneByOne`). A gang that needs one topology domain, or
 // has a remainder, is planned as a whole: `grow` adds the fewest nodes with which the planner
 // succeeds.
-//
-// - An ask is a request for one pod. A demand is the asks that start together: the minimum of a
-//   gang, or one ask. Surplus members are those of a gang above its minimum.
-// - A remainder is the part of a gang's `minResources` that has no asks yet, but needs capacity
-//   too.
-// - A domain is one rack, zone or the like, and is written as the node attributes that identify it.
-// - In a gang with nested task groups (a tree), a subgang is a group that starts as one demand.
 
 import { optional } from "../../core/base/optional.js";
 import { hasHostFilter, nodeFilterOf } from "../../core/flow/member/node-filter.js";
@@ -56,7 +49,6 @@ type AddedNode = Pick<NewNodeCount, "shape" | "domain">;
 /** Returns how many members of a size a node may take. */
 type NodeLimit = NonNullable<PlanOptions["limitOn"]>;
 
-/** Places asks tentatively, in free capacity first and then on new nodes, until `rollback`. */
 export class NewNodes {
   private readonly transaction: Transaction;
   private readonly added: AddedNode[] = [];
@@ -90,10 +82,6 @@ export class NewNodes {
   place(demand: Demand, blocking: readonly ReservationEntry[]): boolean {
     const { view, transaction, minimums } = this;
     const { app, isGang } = demand;
-    // 1. Choose the domain for new nodes: where the demand lacks least, or that of the node `near`.
-    //    `domain` is undefined if the demand requires none. Earlier demands of the gang may have
-    //    decided it: `near` is a node of the same task group, and `fixed` is the attributes that
-    //    the enclosing groups of a subgang have got.
     const { near, fixed } = findSharedDomain(demand, minimums.get(app) ?? []);
     const domainForNewNodes = domainToGrow(view, demand, near);
     const domain = domainForNewNodes && { ...domainForNewNodes, ...fixed };
@@ -107,8 +95,6 @@ export class NewNodes {
       confinedTo && !isInDomain(node, confinedTo)
         ? 0
         : Math.min(...blocking.map((entry) => entry.spareSlotsOn(node, size)));
-    // Runs the planner on the nodes so far, and takes no capacity. Undefined: the demand does not
-    // fit.
     const plan = (): readonly Placement[] | undefined => {
       const outcome = planPlacement(
         view,
@@ -118,24 +104,21 @@ export class NewNodes {
       );
       return isPlan(outcome) ? outcome : undefined;
     };
-    // 2. Choose the method. Placing ask by ask can neither keep a domain nor make space for a
-    //    remainder, so such a demand gets its new nodes as a whole.
+    // Placing ask by ask can neither keep a domain nor make space for a remainder, so such a demand
+    // gets its new nodes as a whole.
     const growsWhole = domain !== undefined || demand.remainder !== undefined;
     // Placing ask by ask may also miss a packing on the existing nodes, if members differ in size
     // (several `bounds`) or have node filters, such as selectors. So the planner tries those
     // demands too before any node is added.
     const needsPlanner = growsWhole || demand.bounds.length > 1 || (isGang && hasHostFilter(view));
     let placements = needsPlanner ? plan() : undefined;
-    // 3. If the planner has failed or was not needed, place the demand with new nodes: ask by ask,
-    //    which also takes the capacity, or else as a whole.
     if (placements === undefined && !growsWhole) return this.placeOneByOne(demand, limitOn);
     if (placements === undefined) {
       const hasGrown = this.grow(demand, domain, () => plan() !== undefined);
       if (hasGrown) placements = plan();
     }
     if (placements === undefined) return false;
-    // 4. Take the planned capacity, so that later demands cannot use it. The remainder is spread
-    //    over nodes in pieces, each of which is allocated like an ask.
+    // The planner takes no capacity, so it is taken here, and later demands cannot use it.
     for (const { ask, node } of placements) transaction.allocate(ask, node);
     for (const place of spreadRemainder(view, demand, placements))
       transaction.allocate(expectedAsk(place), place.node);
@@ -212,7 +195,6 @@ export class NewNodes {
    */
   private findNode(ask: MemberEntry, limitOn: NodeLimit): NodeEntry | undefined {
     const filter = nodeFilterOf(this.view, ask);
-    // Returns why a node cannot take the ask, or undefined if it can.
     const refuse = (node: NodeEntry): string | undefined =>
       limitOn(node, ask.size) > 0 ? filter.refuse(node) : "reserved";
     const existing = pickNode(this.partition.nodeIndex, ask, { ...filter, refuse });
@@ -250,13 +232,11 @@ function findSharedDomain(
   { app, first, subgang }: Demand,
   planned: readonly Placement[],
 ): { readonly near?: NodeEntry | undefined; readonly fixed?: AddedNode["domain"] } {
-  // The demand is not nested in another group, so only its own task group matters.
   if (subgang?.parent === undefined) {
     const { taskGroupName } = first.shape;
     return { near: planned.find(({ ask }) => ask.shape.taskGroupName === taskGroupName)?.node };
   }
   const { tree } = app.gangState ?? {};
-  // Visit each ancestor of the subgang that requires a level, such as `rack`.
   const labels = subgang.parent.listPath().flatMap((group) => {
     // The root of the tree has its topology request in the gang's declaration.
     const level = (group.parent ? group.declared : app.submission.gang)?.topology?.required;
@@ -265,7 +245,6 @@ function findSharedDomain(
     const { attributes = {} } =
       planned.find(({ ask }) => tree?.find(ask.shape.taskGroupName)?.listPath().includes(group))
         ?.node ?? {};
-    // Keep the attributes of that level and of those above it, such as the rack and its zone.
     return Object.entries(attributes).filter(([key]) =>
       keysDownTo(app.partition.topologyLevels, level).includes(key),
     );

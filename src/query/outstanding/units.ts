@@ -1,18 +1,8 @@
-// This file splits the pending asks (requests for pods) of a queue into units, for the query that
-// tells an autoscaler what more nodes would start. A unit is the asks that start together, so it
-// needs nodes for all of them or none. For example, a gang with a minimum of 4 and 6 pending asks
-// gives three units: one of four asks, and two of one surplus ask each, which depend on the first.
-//
-// Each unit also gets the reason, if there is one, why new nodes would not help it even if it were
-// alone. `listUnits` handles ordinary applications and gangs. `listTreeUnits` handles a group tree,
-// which is a gang with nested task groups, some of which may be optional.
-//
-// - An ask set is the equivalent asks of one application. Its eligibility says whether they are
-//   placed alone (`placement`, or `paused` in a backoff), with their `gang`, or wait for something
-//   else.
-// - A demand is the core's form of asks that are placed in one step.
-// - A subgang is a group of a tree that starts as one demand, with enough of its children.
-// - A nomination is a node that is kept for an ask that has preempted, while its victims stop.
+// This file splits the pending asks of a queue into units, for the query that tells an autoscaler
+// what more nodes would start. Unlike a unit of preemption, a `Unit` here is the asks that start
+// together, so it needs nodes for all of them or none. For example, a gang with a minimum of 4 and
+// 6 pending asks gives three units: one of four asks, and two of one surplus ask each, which depend
+// on the first.
 
 import { optional } from "../../core/base/optional.js";
 import { memberOrder } from "../../core/index/asks/ask-set.js";
@@ -93,7 +83,6 @@ function listTreeUnits(askSets: readonly AskSet[], units: Unit[], choose: Choose
   };
   // Adds the unit of a subgang, and the units that can follow it. `minimum` has to start before it.
   const addSubgang = (first: Demand, minimum?: Unit): void => {
-    // 1. Choose the optional groups with which the subgang starts. Their asks are one unit.
     const demand = choose(first);
     const unit = add({
       asks: [...demand.asks].sort(memberOrder),
@@ -102,12 +91,8 @@ function listTreeUnits(askSets: readonly AskSet[], units: Unit[], choose: Choose
       ...optional("minimum", minimum),
     });
     const { app, subgang } = demand;
-    // 2. Walk down from the subgang, and add the asks that this start leaves pending. Suppose that
-    //    it needs one of the groups A and B, and A was chosen. The asks of A above its minimum are
-    //    then surplus members, and B is a further subgang.
-    // `isSatisfied` tells whether a group has its minimum: `present` counts the members that run or
-    // have succeeded, and `possible` also the pending ones. `started` has the chosen groups and
-    // their ancestors.
+    // Suppose that the subgang needs one of the groups A and B, and A was chosen. The asks of A
+    // above its minimum are then surplus members, and B is a further subgang.
     const { present, possible } = treeOf(app);
     const started = new Set([...choiceOf(demand).keys()].flatMap((group) => group.listPath()));
     const addRest = (group: GroupNode): void => {
@@ -124,7 +109,7 @@ function listTreeUnits(askSets: readonly AskSet[], units: Unit[], choose: Choose
     };
     if (subgang !== undefined) addRest(subgang);
   };
-  // Begin with the subgangs that wait to start. All ask sets belong to the same application.
+  // All ask sets belong to the same application.
   for (const first of askSets[0] ? listSubgangDemands(askSets[0].app) : []) addSubgang(first);
   // The asks that are still not listed are units of their own. One that needs a gang has no
   // complete group, so it waits for its application.
@@ -150,9 +135,7 @@ function findDemandReason(demand: Demand): LeftOutReason | undefined {
  */
 function listUnits(askSets: readonly AskSet[], units: Unit[]): void {
   const appUnits: Unit[] = [];
-  // Find the asks that start as a gang. Some gangs first send placeholders, which are asks that
-  // keep capacity for their future members. Until such a gang is admitted (`isBeforeGate`), its
-  // placeholders are the asks that start together.
+  // Until a gang has passed the start gate, its placeholders are the asks that start together.
   const gang = askSets.filter((askSet) =>
     isBeforeGate(askSet.app) ? askSet.placeholder : eligibilityOf(askSet) === "gang",
   );
@@ -166,7 +149,6 @@ function listUnits(askSets: readonly AskSet[], units: Unit[]): void {
     for (const ask of all)
       if (!needed.has(ask)) appUnits.push({ asks: [ask], because: undefined, minimum });
   }
-  // Each ask outside the gang is a unit of its own.
   for (const askSet of askSets) {
     if (first !== undefined && gang.includes(askSet)) continue;
     const because = findReason(askSet);
@@ -176,7 +158,6 @@ function listUnits(askSets: readonly AskSet[], units: Unit[]): void {
   for (const unit of appUnits) units.push(unit);
 }
 
-/** Orders units by their first asks. */
 function byFirstAsk({ asks: [a] }: Unit, { asks: [b] }: Unit): number {
   return a === undefined || b === undefined ? 0 : memberOrder(a, b);
 }
@@ -202,8 +183,7 @@ function findReason(askSet: AskSet): LeftOutReason | undefined {
 
 /**
  * Returns the reason `held` if a quota of a queue, user or group blocks a demand in each of its
- * variants, of which it has one per acceptable kind of node. Returns undefined if some variant
- * lacks nothing, or only the capacity of the cluster.
+ * variants. Returns undefined if some variant lacks nothing, or only the capacity of the cluster.
  */
 function findQuotaReason(demand: Demand): LeftOutReason | undefined {
   const shortages = variantsOf(demand).map(findDemandShortage);

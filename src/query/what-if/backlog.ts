@@ -80,6 +80,7 @@ function playOut(
   let assumedFrom = Infinity;
   const assumedMs = defaultRunTimeMs(end.profile.timing);
   const assume = (ageMs: Millis): Millis => {
+    // A member that has already outlasted the default gets that time again, from now.
     const runMs = assumedMs + (ageMs < assumedMs ? 0 : ageMs);
     assumedFrom = Math.min(assumedFrom, end.now - ageMs + runMs);
     return runMs;
@@ -90,6 +91,7 @@ function playOut(
     resolutionMs,
     runTimeOf: (member, submission, ageMs) => runTimeOf(member, submission, ageMs) ?? assume(ageMs),
     onResponse(response, at) {
+      // The other releases are mostly the predicted ends of members, which are no evictions.
       const closed = response.releasedAllocations.filter((it) => it.preemption?.rule === "window");
       journal.record({ ...response, releasedAllocations: closed }, at);
     },

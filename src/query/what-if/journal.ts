@@ -9,7 +9,6 @@ export class Journal {
   private readonly refused: Outcome["refused"][number][] = [];
   private readonly ignored: Ignored[] = [];
 
-  /** Records a response. */
   record(response: UpdateResponse, at: Millis): void {
     for (const { partitionName, applicationID, allocationKey, nodeID } of response.newAllocations) {
       const member = Object.freeze({ partitionName, applicationID, allocationKey, nodeID, at });
