@@ -25,10 +25,18 @@ export function readsOnlyTags({ podOf }: Book): boolean {
   return podOf === podInTags;
 }
 
-const podsByTags = new WeakMap<object, Pod>();
+const podsByTags = new WeakMap<AskedMember["tags"], Pod>();
+/** Members of different jobs mostly have equal tags, and then share one pod and its compiled rules. */
+const podsByText = new Map<string | undefined, Pod>();
+const maxSharedPods = 1000;
 
 function podInTags({ tags }: AskedMember): Pod {
-  return podsByTags.getOrInsertComputed(tags, () => readPod(constraintTagIn(tags)));
+  return podsByTags.getOrInsertComputed(tags, findSharedPod);
+}
+
+function findSharedPod(tags: AskedMember["tags"]): Pod {
+  if (podsByText.size >= maxSharedPods) podsByText.clear();
+  return podsByText.getOrInsertComputed(constraintTagIn(tags), readPod);
 }
 
 /** The text of the tag that `podTags` writes. */
