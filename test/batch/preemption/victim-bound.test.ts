@@ -119,16 +119,21 @@ test("B-12 the bound rules out no victims that a search without it finds", {
   const { run } = VictimSearch.prototype;
   vi.spyOn(VictimSearch.prototype, "run").mockImplementation(function () {
     const { victims, demand, transaction } = this;
-    const { isAnyProtected } = victims;
-    const [without, within] = [false, true].map((each) => {
-      [isBounded, victims.isAnyProtected] = [each, true];
-      const checkpoint = transaction.checkpoint();
-      const isFound = new ExhaustiveSearch(victims, demand, () => this.fits()).run();
-      transaction.rollback(checkpoint);
-      return isFound;
+    let [without, within, hopeless] = [false, false, false];
+    victims.probe(() => {
+      // The exhaustive search runs only after a refusal, which `probe` then forgets.
+      victims.recordRefusal();
+      [without, within] = [false, true].map((each) => {
+        isBounded = each;
+        const checkpoint = transaction.checkpoint();
+        const isFound = new ExhaustiveSearch(victims, demand, () => this.fits()).run();
+        transaction.rollback(checkpoint);
+        return isFound;
+      });
+      hopeless = isHopeless(victims, demand);
+      return false;
     });
-    const hopeless = isHopeless(victims, demand);
-    [isBounded, victims.isAnyProtected] = [false, isAnyProtected];
+    isBounded = false;
     const outcome = run.call(this);
     const isFound = typeof outcome !== "string";
     const isWrong = (without && !within) || (isFound && hopeless);

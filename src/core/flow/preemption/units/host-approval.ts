@@ -28,7 +28,7 @@ export function hostApproves(victims: VictimSet, ask: MemberEntry, node: NodeEnt
     local.length - 1,
   );
   const isApproved = last !== null && last < local.length;
-  victims.isAnyProtected ||= !isApproved;
+  if (!isApproved) victims.recordRefusal();
   return isApproved;
 }
 
