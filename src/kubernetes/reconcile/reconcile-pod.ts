@@ -154,43 +154,51 @@ function desiredState(book: ClusterBook, pod: Pod): InCore {
 
 /** Returns the requests that take a pod from its present state in the core to the desired one. */
 function differenceTo(book: ClusterBook, pod: Pod, desired: InCore): readonly Request[] {
-  const { inCore, sent, facts } = pod;
-  const isSameSize = isSame(sent.resources, facts.resources);
+  const { inCore } = pod;
   switch (desired.as) {
     case "nothing":
       if (inCore.as === "foreign") return [releaseForeign(pod)];
       return inCore.as === "nothing" ? [] : [release(pod)];
     case "foreign": {
       const report = foreign(pod, desired.nodeName);
-      if (inCore.as !== "foreign")
-        return inCore.as === "nothing" ? [report] : [release(pod), report];
-      return inCore.nodeName === desired.nodeName && isSameSize ? [] : [report];
+      if (inCore.as === "nothing") return [report];
+      if (inCore.as !== "foreign") return [release(pod), report];
+      return inCore.nodeName === desired.nodeName && isSameSize(pod) ? [] : [report];
     }
     case "ask":
-      // With a node in the core, the binding is under way.
-      if ("nodeName" in inCore) return [];
-      if (inCore.as === "nothing") return [ask(book, pod)];
-      // The core does not update the flavors (kinds of node) of an ask, so the ask is replaced.
-      if (hasStaleFlavors(book, pod)) return [release(pod), ask(book, pod)];
-      // Before a failover, ganger may have evicted victims for this pod, which `book.nominated`
-      // then lists. Its ask forbids further preemption until the victims are gone or overdue. At
-      // that moment the pod is marked stale. The core cannot update that policy either, so the ask
-      // is replaced.
-      if (pod.isStale && book.nominated.get(facts.nominatedNodeName ?? "").has(pod))
-        return [release(pod), ask(book, pod)];
-      // Any other change is an update. A pod is stale if, for example, its volumes have changed.
-      return !pod.isStale && isSameSize && isAlike(sent, facts) ? [] : [ask(book, pod)];
-    case "allocation": {
-      // The pod was bound to another node than the core had chosen.
-      const isElsewhere = inCore.as === "allocation" && inCore.nodeName !== desired.nodeName;
-      // A terminating member no longer counts for its gang, so the core must hear of it.
-      const isStopping = facts.isLeaving && !sent.isLeaving && pod.application?.isGang;
-      // The core knows the pod on this node, and nothing that matters has changed.
-      if (inCore.as === "allocation" && !isElsewhere && isSameSize && !isStopping) return [];
-      const report = allocation(book, pod, desired.nodeName);
-      return isElsewhere ? [release(pod), report] : [report];
-    }
+      return differenceToAsk(book, pod);
+    case "allocation":
+      return differenceToAllocation(book, pod, desired.nodeName);
   }
+}
+
+function differenceToAsk(book: ClusterBook, pod: Pod): readonly Request[] {
+  const { inCore, sent, facts, isStale } = pod;
+  // With a node in the core, the binding is under way.
+  if ("nodeName" in inCore) return [];
+  if (inCore.as === "nothing") return [ask(book, pod)];
+  // Before a failover, ganger may have evicted victims for this pod, which `book.nominated` then
+  // lists. Its ask forbids further preemption until the victims are gone or overdue. At that moment
+  // the pod is marked stale.
+  const mayPreemptAgain = isStale && book.nominated.get(facts.nominatedNodeName ?? "").has(pod);
+  // The core updates neither the flavors of an ask nor that policy, so the ask is replaced.
+  if (hasStaleFlavors(book, pod) || mayPreemptAgain) return [release(pod), ask(book, pod)];
+  return !isStale && isSameSize(pod) && isAlike(sent, facts) ? [] : [ask(book, pod)];
+}
+
+function differenceToAllocation(book: ClusterBook, pod: Pod, nodeName: string): readonly Request[] {
+  const { inCore, sent, facts } = pod;
+  // The pod was bound to another node than the core had chosen.
+  const isElsewhere = inCore.as === "allocation" && inCore.nodeName !== nodeName;
+  // A terminating member no longer counts for its gang, so the core must hear of it.
+  const isStopping = facts.isLeaving && !sent.isLeaving && pod.application?.isGang;
+  if (inCore.as === "allocation" && !isElsewhere && isSameSize(pod) && !isStopping) return [];
+  const report = allocation(book, pod, nodeName);
+  return isElsewhere ? [release(pod), report] : [report];
+}
+
+function isSameSize({ sent, facts }: Pod): boolean {
+  return isSame(sent.resources, facts.resources);
 }
 
 /**
