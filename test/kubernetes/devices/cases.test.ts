@@ -71,7 +71,7 @@ const one = (devices: Json, ...more: Json[]): Json[] => claimingPod("train-0", d
 
 /** The objects, the nodes of the pods `train-*`, and the reason of the last pod. */
 const cases: Record<string, [objects: Json[], nodes: string, reason?: RegExp]> = {
-  "D-11 a gang gets all its devices or none": [
+  "a gang gets all its devices or none": [
     [
       ...["a1", "a2", "b1"].map((name) => slice(name, 2)),
       podGroup("first", 2),
@@ -82,7 +82,7 @@ const cases: Record<string, [objects: Json[], nodes: string, reason?: RegExp]> =
     "a1 a2",
     /on 2 nodes, ResourceClaim "own": request "gpu": the matching devices are in use/,
   ],
-  "D-11 a gang needs a free channel on each node of one domain": [
+  "a gang needs a free channel on each node of one domain": [
     [
       ...["a1", "a2", "b1", "b2"].map((name) => slice(name, 1)),
       deviceClaim("other", gpus(1), allocatedOn("a1", ["d0"])),
@@ -91,7 +91,7 @@ const cases: Record<string, [objects: Json[], nodes: string, reason?: RegExp]> =
     ],
     "b1 b2",
   ],
-  "D-04 selectors choose devices, and a missing key is named": [
+  "selectors choose devices, and a missing key is named": [
     [
       slice("a1", [small, small]),
       slice("b1", [large]),
@@ -101,11 +101,11 @@ const cases: Record<string, [objects: Json[], nodes: string, reason?: RegExp]> =
     "b1",
     /ResourceClaim "own": request "gpu": selector error: .*modle/,
   ],
-  "D-04 a device that the search does not reach causes no error": [
+  "a device that the search does not reach causes no error": [
     [slice("a1", [large, {}]), ...one(gpus(1, where('model == "large"')))],
     "a1",
   ],
-  "D-03 an allocation without a pod is in use": [
+  "an allocation without a pod is in use": [
     [
       slice("a1", 1),
       slice("b1", 1),
@@ -115,7 +115,7 @@ const cases: Record<string, [objects: Json[], nodes: string, reason?: RegExp]> =
     "b1",
     /request "gpu": the matching devices are in use/,
   ],
-  "D-03 admin access ignores use and occupies nothing": [
+  "admin access ignores use and occupies nothing": [
     [
       slice("a1", 1),
       ...claimingPods("train-a", 2, gpus(1, { adminAccess: true })),
@@ -123,7 +123,7 @@ const cases: Record<string, [objects: Json[], nodes: string, reason?: RegExp]> =
     ],
     "a1 a1 a1",
   ],
-  "D-05 a GPU and a NIC share a PCIe root": [
+  "a GPU and a NIC share a PCIe root": [
     [
       deviceClass("nic", nics.driver),
       ...["a1", "a2", "b1"].map((name) => slice(name, [root("x"), root("y")])),
@@ -138,7 +138,7 @@ const cases: Record<string, [objects: Json[], nodes: string, reason?: RegExp]> =
     "b1",
     /request "nic": no free devices satisfy matchAttribute "example.com\/root"/,
   ],
-  "D-05 the search reports its limit": [
+  "the search reports its limit": [
     [
       slice(
         "a1",
@@ -149,7 +149,7 @@ const cases: Record<string, [objects: Json[], nodes: string, reason?: RegExp]> =
     "",
     /the search reached its limit/,
   ],
-  "D-09 a gang shares one claim within a quota": [
+  "a gang shares one claim within a quota": [
     [
       slice("a1", 2),
       slice("b1", 2),
@@ -159,17 +159,17 @@ const cases: Record<string, [objects: Json[], nodes: string, reason?: RegExp]> =
     ],
     "a1 a1 a1",
   ],
-  "D-10 plain requests use a device plugin or devices": [
+  "plain requests use a device plugin or devices": [
     [slice("a1", 3), ...pods("train", 3, container(2))],
     "a1 p1",
     /nvidia.com\/gpu/,
   ],
-  "D-10 plain requests do not use the devices of a node that has the amount": [
+  "plain requests do not use the devices of a node that has the amount": [
     [slice("p1", 2), ...pods("train", 2, container(2))],
     "p1",
     /the allocatable amount of "nvidia.com\/gpu" is in use/,
   ],
-  "D-12 one quota covers claims and plain requests": [
+  "one quota covers claims and plain requests": [
     [
       slice("a1", 4),
       pod("running", container(1), inQueue("pair"), runningOn("p1")),
@@ -178,7 +178,7 @@ const cases: Record<string, [objects: Json[], nodes: string, reason?: RegExp]> =
     "a1",
     /root.pair/,
   ],
-  "D-12 a narrower class is charged under the extended name too": [
+  "a narrower class is charged under the extended name too": [
     [
       slice("a1", [large, large, large, small]),
       deviceClass("large", gpuDriver, where('model == "large"')),
@@ -187,7 +187,7 @@ const cases: Record<string, [objects: Json[], nodes: string, reason?: RegExp]> =
     "a1 a1",
     /root.pair/,
   ],
-  "D-08 partitions stay within their counters": [
+  "partitions stay within their counters": [
     [
       renamed(
         "counters",
@@ -201,7 +201,7 @@ const cases: Record<string, [objects: Json[], nodes: string, reason?: RegExp]> =
     "a1",
     /in use/,
   ],
-  "D-08 shares are rounded up and stay within the capacity": [
+  "shares are rounded up and stay within the capacity": [
     [
       slice("a1", [shareable, shareable]),
       ...claimingPods("train", 5, gpus(1, { capacity: { requests: { memory: "25Gi" } } })),
@@ -209,11 +209,11 @@ const cases: Record<string, [objects: Json[], nodes: string, reason?: RegExp]> =
     "a1 a1 a1 a1",
     /in use/,
   ],
-  "D-06 the first alternative is preferred between nodes": [
+  "the first alternative is preferred between nodes": [
     [slice("a1", [small, small, small]), slice("b1", [large]), ...one(largeOrSmall)],
     "b1",
   ],
-  "D-06 later pods get later alternatives": [
+  "later pods get later alternatives": [
     [
       slice("a1", [small, small, small]),
       slice("b1", [large]),
@@ -222,12 +222,12 @@ const cases: Record<string, [objects: Json[], nodes: string, reason?: RegExp]> =
     "a1 b1",
     /request "gpu\/large": .*request "gpu\/small": /,
   ],
-  "D-06 All needs every match": [
+  "All needs every match": [
     [slice("a1", [{}, taint("NoSchedule")]), slice("b1", 3), ...claimingPods("train", 2, all)],
     "b1",
     /taint|in use/,
   ],
-  "D-02 D-07 tainted devices, incomplete pools and old generations are not used": [
+  "tainted devices, incomplete pools and old generations are not used": [
     [
       slice("a1", [taint("NoSchedule")]),
       slice("a2", 1, ofTwo),
@@ -239,7 +239,7 @@ const cases: Record<string, [objects: Json[], nodes: string, reason?: RegExp]> =
     "b2",
     /untolerated device taint example.com\/fault:NoSchedule/,
   ],
-  "D-07 a taint from a rule needs a toleration": [
+  "a taint from a rule needs a toleration": [
     [
       slice("a1", 2),
       object(resourceApi, "DeviceTaintRule", "all", {
@@ -251,7 +251,7 @@ const cases: Record<string, [objects: Json[], nodes: string, reason?: RegExp]> =
     "a1",
     /untolerated device taint x:NoExecute/,
   ],
-  "D-02 a device that all nodes can use is allocated once": [
+  "a device that all nodes can use is allocated once": [
     [
       slice("net", 1, { nodeName: undefined, allNodes: true }),
       ...claimingPods("train", 2, gpus(1)),
@@ -259,7 +259,7 @@ const cases: Record<string, [objects: Json[], nodes: string, reason?: RegExp]> =
     "a1",
     /in use/,
   ],
-  "D-15 a selector error on one node is named before the devices in use on others": [
+  "a selector error on one node is named before the devices in use on others": [
     [
       ...["a1", "a2"].map((name) => slice(name, [large])),
       slice("b1", 1),
@@ -269,7 +269,7 @@ const cases: Record<string, [objects: Json[], nodes: string, reason?: RegExp]> =
     "a1 a2",
     /selector error: .*model/,
   ],
-  "D-15 a gang whose members have devices only one at a time names their claim": [
+  "a gang whose members have devices only one at a time names their claim": [
     [
       slice("a1", 4),
       podGroup("train", 3),
@@ -278,7 +278,7 @@ const cases: Record<string, [objects: Json[], nodes: string, reason?: RegExp]> =
     "",
     /2 of its gang's pods would lack devices: ResourceClaim "own": request "gpu": .* in use/,
   ],
-  "D-15 the selector error of one member is shown for its gang": [
+  "the selector error of one member is shown for its gang": [
     [
       slice("a1", 4),
       podGroup("train", 2),
@@ -288,19 +288,31 @@ const cases: Record<string, [objects: Json[], nodes: string, reason?: RegExp]> =
     "",
     /1 of its gang's pods would lack devices: .*selector error: .*indx/,
   ],
-  "D-01 an entry without a claim name needs no claim": [
+  "an entry without a claim name needs no claim": [
     [pod("train-0", fromTemplate("t"), { status: { resourceClaimStatuses: [{ name: "own" }] } })],
     "a1",
   ],
-  "D-01 a missing claim": [[pod("train-0", using("none"))], "", /"none" does not exist/],
-  "D-01 a claim that is not generated yet": [[pod("train-0", fromTemplate("t"))], "", /template/],
-  "D-01 a missing class": [one(gpus(1, { deviceClassName: "x" })), "", /Class "x" does not exist/],
-  "D-01 a claim of another pod": [
+  "a missing claim keeps its pod pending": [
+    [pod("train-0", using("none"))],
+    "",
+    /"none" does not exist/,
+  ],
+  "a claim that is not generated yet keeps its pod pending": [
+    [pod("train-0", fromTemplate("t"))],
+    "",
+    /template/,
+  ],
+  "a missing class keeps its pod pending": [
+    one(gpus(1, { deviceClassName: "x" })),
+    "",
+    /Class "x" does not exist/,
+  ],
+  "a claim of another pod is refused": [
     [...one(gpus(1)), deviceClaim("train-0", gpus(1))],
     "",
     /was made for another pod/,
   ],
-  "D-01 a terminating claim": [
+  "a terminating claim keeps its pod pending": [
     [
       deviceClaim("old", gpus(1), { metadata: { deletionTimestamp: "2026-01-01T00:00:00Z" } }),
       pod("train-0", using("old")),
@@ -365,7 +377,7 @@ describe.for(Object.entries(cases))("%s", ([, [objects, expected, reason]]) => {
     if (reason) expect(cluster.devicesOf(last)).toBe("");
   });
 
-  test("D-16 offline", () => {
+  test("offline", () => {
     const cluster = offline(gpuClass, ...nodes, ...objects);
     const waiting = waitingPods(cluster.shim, cluster.now).find(({ name }) => name === last);
     expect(nodesIn(cluster)).toBe(expected);

@@ -59,7 +59,7 @@ function run(jobs: readonly Job[], style: Style, nodeNames: readonly string[], s
 }
 
 test.for([1, 2, 3, 4, 5, 6, 7, 8])(
-  "D-13 devices behave like a plain resource, seed %i",
+  "devices behave like a plain resource, seed %i",
   slow,
   (seed) => {
     const pick = picker(`like plain ${seed}`);
@@ -94,7 +94,7 @@ test.for([
   { subject: "a gang of 2 × 4 in a full queue", members: 2, size: 4, queue: inQueue("small") },
   { subject: "a pod of 4", members: 1, size: 4, queue: {} },
   { subject: "a gang of particular devices", members: 2, size: 2, selector: where("index < 2") },
-])("D-13 a stream of small jobs does not starve $subject", slow, ({ queue = {}, ...shape }) => {
+])("a stream of small jobs does not starve $subject", slow, ({ queue = {}, ...shape }) => {
   const large = { name: "large", at: 70, steps: 10, queue, ...shape };
   const startOf = (job: Job, style: Style): number | undefined =>
     run([...stream(queue), job], style, ["a1", "a2"], 240).starts["large-0"];
@@ -114,7 +114,7 @@ test.for([
     seconds: 630,
     selector: where("index < 2"),
   },
-])("D-13 with run-time limits, $subject reserves at once and waits $seconds s", slow, (shape) => {
+])("with run-time limits, $subject reserves at once and waits $seconds s", slow, (shape) => {
   const queue = { spec: { activeDeadlineSeconds: 630 } };
   const small = stream(queue).map((job, i) => ({ ...job, at: 7 * i }));
   const large = { name: "large", at: 70, steps: 10, queue, ...shape };

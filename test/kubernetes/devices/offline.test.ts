@@ -18,7 +18,7 @@ import { nodesIn, offline } from "../support/offline-devices.js";
 
 const nodes = ["a1", "a2", "b1", "b2"].map((name) => bareNode(name));
 
-describe("D-16 offline", () => {
+describe("offline", () => {
   test("claims come from templates and ComputeDomains", () => {
     const channel = { resourceClaimTemplate: { name: "channel" } };
     const cluster = offline(

@@ -22,7 +22,7 @@ const withBystander = (): DeviceCluster =>
     60_000,
   );
 
-describe.for(["a claim", "a plain request"])("D-14 a victim with %s", (style) => {
+describe.for(["a claim", "a plain request"])("a victim with %s", (style) => {
   const low =
     style === "a claim"
       ? claimingPod("low", gpus(1), urgent(0))
@@ -47,7 +47,7 @@ describe.for(["a claim", "a plain request"])("D-14 a victim with %s", (style) =>
   });
 });
 
-test("D-14 a victim that is deleted while its write is in flight is the only one", () => {
+test("a victim that is deleted while its write is in flight is the only one", () => {
   const cluster = withBystander().delayWrites("low");
   cluster.add(...gpuNode("a2", 1), ...claimingPod("low", gpus(1), urgent(0))).wait(100);
   cluster.add(...high()).wait(1200);
@@ -55,7 +55,7 @@ test("D-14 a victim that is deleted while its write is in flight is the only one
   expect([cluster.evicted, cluster.deallocate().nodesOf("high")]).toEqual([[], "a2"]);
 });
 
-test("D-14 a victim does not return to the device that its late write has allocated", () => {
+test("a victim does not return to the device that its late write has allocated", () => {
   const cluster = withBystander().delayWrites("low");
   cluster.add(...gpuNode("a2", 2), ...claimingPod("low", gpus(1), urgent(0))).wait(100);
   cluster.add(...high(gpus(1, where("index == 0")))).wait(1200);
@@ -64,7 +64,7 @@ test("D-14 a victim does not return to the device that its late write has alloca
   expect([cluster.nodesOf("low"), cluster.devicesOf("low")]).toEqual(["a2", "a2/d1"]);
 });
 
-test("D-14 a preemptor takes the device that an earlier leader wrote for a waiting gang", () => {
+test("a preemptor takes the device that an earlier leader wrote for a waiting gang", () => {
   const [claim, member] = claimingPod("low", gpus(1), urgent(0), inPodGroup("low"));
   const written = merge(claim, allocatedOn("a2", ["d0"], "low"));
   const cluster = withBystander().add(...gpuNode("a2", 1), podGroup("low", 2), written, member);
@@ -72,7 +72,7 @@ test("D-14 a preemptor takes the device that an earlier leader wrote for a waiti
   expect([cluster.evicted, cluster.nodesOf("high")]).toEqual([[], "a2"]);
 });
 
-describe("D-14 a new leader evicts nothing more", () => {
+describe("a new leader evicts nothing more", () => {
   const preempting = (): DeviceCluster =>
     withBystander()
       .add(...gpuNode("a2", 1), ...claimingPod("low", gpus(1), urgent(0)))
@@ -95,7 +95,7 @@ describe("D-14 a new leader evicts nothing more", () => {
   });
 });
 
-describe.for(["the same leader", "a new leader"])("D-14 under %s", (leader) => {
+describe.for(["the same leader", "a new leader"])("under %s", (leader) => {
   const preempt = (cluster: DeviceCluster, devices: Json): DeviceCluster => {
     cluster.add(...high(devices)).wait(5000);
     cluster.patch("Pod/high", nominated("a1"));

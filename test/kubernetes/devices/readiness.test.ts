@@ -21,7 +21,7 @@ const withTwoClaims = [
 const waiting = () =>
   new DeviceCluster(...gpuNode("a1", [slowDevice]), ...claimingPod("train", gpus(1)));
 
-describe.each(["d0", "d1"])("D-21 a pod with two claims, of which %s reports first,", (first) => {
+describe.each(["d0", "d1"])("a pod with two claims, of which %s reports first,", (first) => {
   const reported = (type: string) =>
     new DeviceCluster(...gpuNode("a1", [slowDevice, slowDevice]), ...withTwoClaims).patch(
       `ResourceClaim/${first}`,
@@ -43,7 +43,7 @@ test.each([
   ["the condition is false", reporting("d0", "Attached", "False")],
   ["only another device is ready", reporting("d1")],
   ["its claim is being deleted", merge(reporting("d0"), terminating)],
-])("D-21 a pod is not bound if %s", (_, change) => {
+])("a pod is not bound if %s", (_, change) => {
   expect(waiting().patch("ResourceClaim/train", change).nodesOf("train")).toBe("");
 });
 
@@ -57,14 +57,14 @@ test("a claim that is deallocated before the binding is allocated again", () => 
 test.each([
   ["its allocation", "1970-01-01T00:00:00Z", 600_000],
   ["its start, if the allocation has no timestamp", undefined, 900_000],
-])("D-21 a new leader waits for ten minutes from %s", (_, allocationTimestamp, deadline) => {
+])("a new leader waits for ten minutes from %s", (_, allocationTimestamp, deadline) => {
   const cluster = waiting().wait(300_000);
   cluster.patch("ResourceClaim/train", { status: { allocation: { allocationTimestamp } } });
   cluster.restart().add(...gpuNode("b1", 1));
   expect(cluster.wait(3_600_000).boundAt("train")).toBe(deadline);
 });
 
-test("D-23 a write that never shows is sent once, and given up after ten minutes", () => {
+test("a write that never shows is sent once, and given up after ten minutes", () => {
   const cluster = new DeviceCluster(...gpuNode("a1", 1));
   let writes = 0;
   cluster.isSlow = (each) =>
@@ -73,7 +73,7 @@ test("D-23 a write that never shows is sent once, and given up after ten minutes
   expect([cluster.wait(3_600_000).boundAt("train"), writes]).toEqual([600_000, 1]);
 });
 
-test("D-23 no claim of a pod is written while another claim has one of its devices", () => {
+test("no claim of a pod is written while another claim has one of its devices", () => {
   const cluster = new DeviceCluster(...gpuNode("a1", 2), ...claimingPod("old", gpus(1)));
   expect(cluster.delete("Pod/old").add(...withTwoClaims).allocated).toEqual(["a1/d0"]);
   expect(cluster.deallocate().nodesOf("train")).toBe("a1");

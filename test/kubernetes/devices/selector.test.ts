@@ -46,7 +46,7 @@ test.for([
   `${own}.index.includes(3) && !${own}.model.includes("H100")`,
   `${own}.firmware.includes(semver("1.2.3")) && ${own}.firmware[0].minor() == 2`,
   `${own}.missing == 1 || true`,
-])("D-04 %s", (expression) => {
+])("%s is true", (expression) => {
   expect(evaluate(expression)).toBe(true);
   expect(evaluate(`!(${expression})`)).toBe(false);
 });
@@ -70,7 +70,7 @@ test.for([
   ["a list that doubles", doubling("[1]", "[x, x]"), /cost limit/],
   ["a huge pattern", '"a".matches("((a{1000}){1000}){1000}")', /cost limit/],
   ["deep brackets", nest(100, (inner) => `(${inner})`, "true"), /deeply nested/],
-] as const)("D-04 %s is an error", ([, expression, error]) => {
+] as const)("%s is an error", ([, expression, error]) => {
   expect(evaluate(expression)).toMatch(error);
 });
 

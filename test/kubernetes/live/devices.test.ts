@@ -101,7 +101,7 @@ test("the manifests of the guide start one gang under its quota", async () => {
   await remove(cluster.bed, job, second);
 });
 
-test("D-19 D-20 D-21 a pod is nominated, and bound once its condition is true", async () => {
+test("a pod is nominated, and bound once its condition is true", async () => {
   const device = {
     bindingConditions: ["Attached"],
     bindingFailureConditions: ["Broken"],
@@ -128,7 +128,7 @@ test("D-19 D-20 D-21 a pod is nominated, and bound once its condition is true", 
   expect(plain.status.extendedResourceClaimStatus.resourceClaimName).toBe(created.metadata.name);
 });
 
-test("D-22 an unreserved claim on a node that its pod cannot use is allocated again", async () => {
+test("an unreserved claim on a node that its pod cannot use is allocated again", async () => {
   const pinned = deviceClaim("pinned", gpus(1));
   await start(...gpuNode("a1", 1), ...gpuNode("b1", 1), pinned);
   await cluster.bed.api.patch(`${pathOf(pinned)}/status`, allocatedOn("a1", ["d0"]));
@@ -137,7 +137,7 @@ test("D-22 an unreserved claim on a node that its pod cannot use is allocated ag
   expect(await allocated()).toEqual(["b1/d0"]);
 });
 
-test("D-14 a preemptor evicts one pod, and is bound after the deallocation", async () => {
+test("a preemptor evicts one pod, and is bound after the deallocation", async () => {
   await start(high, ...gpuNode("a1", 1), pod("bystander", container(0), inQueue("urgent")));
   await cluster.add(pod("low", fromTemplate("gpu"), inQueue("urgent")));
   await cluster.untilBound("low", 1);
@@ -155,7 +155,7 @@ test.for([
   { subject: "claims", asking: fromTemplate("gpu"), denied: "x1" },
   { subject: "plain requests", asking: container(1), denied: "y1" },
 ])(
-  "D-22 a denied write leaves no allocation of a gang with $subject",
+  "a denied write leaves no allocation of a gang with $subject",
   { tags: ["native"] },
   async (row) => {
     const { asking, denied } = row;
@@ -171,7 +171,7 @@ test.for([
   },
 );
 
-test("D-22 a new leader completes a gang of which one claim was written", {
+test("a new leader completes a gang of which one claim was written", {
   tags: ["native"],
 }, async () => {
   const first = deviceClaim("first", gpus(1));
@@ -197,7 +197,7 @@ test("D-22 a new leader completes a gang of which one claim was written", {
   expect(await allocated()).toEqual(["a1/d0", "b1/d0"]);
 });
 
-test("D-17 without access to devices, pods without claims are scheduled", async () => {
+test("without access to devices, pods without claims are scheduled", async () => {
   const path = "/apis/rbac.authorization.k8s.io/v1/clusterroles/ganger";
   const { rules } = await cluster.bed.api.get(path);
   const older = rules.filter(({ apiGroups }: Json) => !apiGroups.includes("resource.k8s.io"));
