@@ -1,10 +1,6 @@
-// The journal lets a scheduler survive a crash. A *call* is one step of the scheduler: it takes
-// requests, and returns a new state and a response with *effects*, such as a new allocation. The
-// journal writes each call to a *store* before listeners get its response (it is then *delivered*).
-// From time to time it writes the whole state as a *snapshot*, which replaces the calls before it.
-//
-// The scheduler calls `recover` once, `append` for each call, `markDelivered` whenever it has
-// nothing left to do, and `close` at the end.
+// The journal lets a scheduler survive a crash. It writes each call to a store before listeners get
+// its response (it is then *delivered*). From time to time it writes the whole state as a
+// *snapshot*, which replaces the calls before it, and so has to wait until they are delivered.
 //
 // `recover` reads the snapshot, and has two ways to apply the calls after it:
 // - Each call is stored with its *changes*, a diff of the state. Applying them is fast, and also
@@ -38,7 +34,6 @@ export interface Recovered {
   readonly state: SchedulerState;
   /** The last responses, which listeners may not have received. */
   readonly undelivered: readonly UpdateResponse[];
-  /** The host's own key-value data, which it has stored together with calls. */
   readonly notes: ReadonlyMap<string, string>;
 }
 
@@ -49,7 +44,10 @@ export interface Recovered {
  */
 const longRecovery = 100;
 
-/** The write-ahead log of one scheduler: persists its calls in a store and takes snapshots. */
+/**
+ * The write-ahead log of one scheduler. Call `recover` first, and `markDelivered` whenever nothing
+ * is left to do.
+ */
 export class Journal {
   private callsSinceSnapshot = 0;
   /** Whether listeners have received the responses of all stored calls. */
@@ -86,26 +84,23 @@ export class Journal {
         "a store's `load` must be synchronous: read the contents when opening it",
       );
     }
-    // `untold` is the number of calls at the end that may not have been delivered.
     const { snapshot: pieces, calls, untold, notes } = kept;
     const start = pieces === null ? initial : this.restore(pieces);
     // Earlier versions recorded no changes, and a custom store may drop them.
     const changes = calls.flatMap((call) => call.changes ?? []);
     const hasChanges = changes.length === calls.length;
     const deliveredCount = Math.max(0, calls.length - untold);
-    // Step 1: in a long journal, skip the replay of the first calls, as far as they are delivered
-    // and show no sign of damage. If their changes cannot be applied, no call is skipped.
+    // In a long journal, the first calls need no replay, as far as they are delivered and show no
+    // sign of damage. If their changes cannot be applied, no call is skipped.
     const soundCount =
       hasChanges && calls.length >= longRecovery
         ? countSoundCalls(start, calls.slice(0, deliveredCount))
         : 0;
-    // `applyChanges` returns undefined if the changes are unusable. Its last argument is the
-    // expected result, which it returns itself if the two are equal.
     const patched = applyChanges(start, changes.slice(0, soundCount), start);
     const base = patched ?? start;
     const patchedCount = patched === undefined ? 0 : soundCount;
-    // Step 2: replay the other calls. The replay needs a state in this version's form, whereas the
-    // recorded changes apply to `base` as it was stored.
+    // The replay needs a state in this version's form, whereas the recorded changes apply to `base`
+    // as it was stored.
     const replayer = new Replayer(upgradeState(base), callbacks);
     const undelivered: UpdateResponse[] = [];
     for (const [index, call] of calls.entries()) {
@@ -114,8 +109,6 @@ export class Journal {
       if (index >= deliveredCount)
         undelivered.push(collect({ ...response, effects: call.effects }));
     }
-    // Step 3: take the final state from the recorded changes, or else from the replay. If the two
-    // agree, `applyChanges` returns the very object `replayer.state`.
     const recorded = hasChanges
       ? applyChanges(base, changes.slice(patchedCount), replayer.state)
       : undefined;
@@ -124,20 +117,14 @@ export class Journal {
     checkSettings(state);
     this.callsSinceSnapshot = calls.length;
     this.isDelivered = undelivered.length === 0;
-    // Step 4: decide whether a snapshot is needed. In the order of the terms, it is if:
-    // - the store has none;
-    // - the journal is long, which slows down each start;
-    // - the recorded changes are missing or unusable;
-    // - the final state is not that of the replay, because the recorded changes, new settings or an
-    //   upgrade of old rows have made it another object;
-    // - this version would have decided a call differently than the one that recorded it.
+    // `state` is the very object `replayer.state` unless the recorded changes, new settings or an
+    // upgrade of old rows have made it differ from the replay.
     this.needsSnapshot =
       pieces === null ||
       calls.length >= longRecovery ||
       recorded === undefined ||
       state !== replayer.state ||
       replayer.difference !== null;
-    // A snapshot replaces the calls before it, so it has to wait until they are delivered.
     if (this.needsSnapshot && this.isDelivered) this.saveSnapshot(state);
     return { state, undelivered, notes };
   }
@@ -162,7 +149,7 @@ export class Journal {
 
   /**
    * Closes the store. First it writes a snapshot if it can, so that the next start has nothing to
-   * replay. Undelivered calls rule that out, because a snapshot would replace them.
+   * replay.
    */
   close(state: SchedulerState): void {
     try {

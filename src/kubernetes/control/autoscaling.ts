@@ -1,13 +1,12 @@
-// Connects the requests for new nodes to the API server. A gang is a job whose pods must start
-// together. For one that does not fit, the scheduler writes CapacityBuffers, which ask a cluster
-// autoscaler for spare capacity. Such a request is a scale-up. `ScaleUps` plans the buffers, and
-// `BufferWriter` writes them. This file lists them, and handles their failures.
+// Connects the requests for new nodes to the API server. For a gang that does not fit, the
+// scheduler asks a cluster autoscaler for spare capacity with CapacityBuffers. Such a request is a
+// *scale-up*. `ScaleUps` plans the buffers, and `BufferWriter` writes them. This file lists them,
+// and handles their failures.
 //
-// A new leader, which is the active replica of the scheduler, calls `adopt` once and then `refresh`
-// regularly. A successful list sets `canScaleUp` in the book, the cache of the cluster.
+// A new leader calls `adopt` once and then `refresh` regularly.
 //
 // If buffers cannot be listed, or those of a gang are refused, its pods are marked Unschedulable
-// instead, which is the usual signal for an autoscaler. A refusal lasts for `timeoutMs`.
+// instead, which is the usual signal for an autoscaler.
 
 import type { Millis } from "../../core/base/time.js";
 import {
@@ -36,7 +35,6 @@ const adoptionDelaysMs = [0, 200, 1000, 3000];
 
 type Failure = Pick<ApiError, "status" | "message">;
 
-/** Where failures are reported. */
 interface Listener {
   readonly onFault: (fault: ApiError) => void;
   readonly onNotice: (message: string) => void;
@@ -74,8 +72,6 @@ export class Autoscaling {
    */
   async adopt(signal: AbortSignal): Promise<void> {
     for (const ms of adoptionDelaysMs) {
-      // `refresh` sets `relistAt` above 0 once it has a definite answer: the list, or that buffers
-      // are unavailable. After a passing failure, such as a timeout, it is still 0.
       if (this.relistAt > 0 || signal.aborted) return;
       await pauseFor(ms, signal);
       await this.refresh(Date.now());
@@ -83,23 +79,19 @@ export class Autoscaling {
   }
 
   /**
-   * Lists the buffers if that is due, and gives up those that stay unready. It also sets
-   * `book.canScaleUp`, which says whether the latest definite answer was a list.
+   * Lists the buffers if that is due, and gives up those that stay unready. It sets
+   * `book.canScaleUp`, except after a passing failure such as a timeout.
    */
   async refresh(now: Millis): Promise<void> {
     const { book } = this.shim;
-    // A list is due in two cases, and otherwise this returns:
-    // - `relistAt` has come.
-    // - Buffers are available, and an unwanted one awaits its deletion (`isCleaningUp`). The writer
-    //   deletes it when its status shows it as empty, and only a list brings that status.
+    // The writer deletes an unwanted buffer when its status shows it as empty, and only a list
+    // brings that status. So a cleanup does not wait for `relistAt`.
     if (now < this.relistAt && !(book.canScaleUp && this.writer.isCleaningUp)) return;
     try {
       const buffers = await this.writer.list();
-      // Adopt the buffers only if `canScaleUp` is still false: this is the leader's first list, or
-      // the first since buffers were unavailable. Otherwise `scaleUps` knows them already.
+      // If `canScaleUp` is still false, this is the leader's first list, or the first since buffers
+      // were unavailable. Otherwise `scaleUps` knows the buffers already.
       for (const buffer of book.canScaleUp ? [] : buffers) {
-        // The attempt is the progress of a scale-up, which is saved in an annotation of its
-        // buffers.
         const attempt = readAttempt(buffer);
         if (attempt !== undefined) this.scaleUps.adopt(applicationOfBuffer(buffer), attempt);
       }
@@ -107,8 +99,7 @@ export class Autoscaling {
       this.giveUpUnready(buffers, now);
     } catch (fault) {
       if (!(fault instanceof ApiError)) throw fault;
-      // Unavailable means status 403 or 404: the permission or the API is missing. Any other
-      // failure leaves `relistAt` as it is, so the next call tries again.
+      // A passing failure leaves `relistAt` as it is, so the next call tries again.
       if (!isUnavailable(fault)) return this.listener.onFault(fault);
       book.canScaleUp = false;
       this.warnOnce(
@@ -135,8 +126,6 @@ export class Autoscaling {
     const before = this.unreadySince;
     this.unreadySince = new Map();
     for (const buffer of buffers) {
-      // The autoscaler's reason for `ReadyForProvisioning: False`; undefined if it gives no such
-      // condition, or the buffer requests nothing.
       const message = findUnreadiness(buffer);
       if (message === undefined) continue;
       const since = before.get(buffer.metadata.name) ?? now;
@@ -147,13 +136,13 @@ export class Autoscaling {
   }
 
   /**
-   * Handles a failed write of a buffer. If the API server has denied it, the application (the gang)
-   * loses its scale-up. Other failures are at most reported, as the writer tries again.
+   * Handles a failed write of a buffer. If the API server has denied it, the gang loses its
+   * scale-up. Other failures are at most reported, as the writer tries again.
    */
   private onWriteFault(fault: ApiError, applicationID: string): void {
     // The last list may be out of date, so list again at once.
     this.relistAt = 0;
-    // Denied: a webhook has said no, or the request is malformed, forbidden, too large or invalid.
+    // These statuses mean that the request is malformed, forbidden, too large or invalid.
     const isDenied = isWebhookDenial(fault) || [400, 403, 413, 422].includes(fault.status ?? 0);
     // Unless a webhook chose them, 404 and 409 only confirm that the list is out of date.
     if (!isDenied && (fault.status === 404 || fault.status === 409)) return;

@@ -13,6 +13,7 @@ const { port, options }: { port: MessagePort; options: LeaseOptions } = workerDa
 let silence = new AbortController();
 
 port.on("message", async ({ server, credentials, renewed }: Heartbeat) => {
+  // A heartbeat shows that the main thread is renewing, so it ends the loop of the previous one.
   silence.abort();
   silence = new AbortController();
   const { signal } = silence;

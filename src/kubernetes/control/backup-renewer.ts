@@ -14,10 +14,7 @@ export interface Heartbeat {
   readonly renewed: LeaseObject;
 }
 
-/**
- * Starts the thread that renews the lease. It stays idle behind a proxy, whose agent cannot be sent
- * to a thread.
- */
+/** Starts the thread. It stays idle behind a proxy, whose agent cannot be sent to a thread. */
 export function startBackupRenewer(
   config: ClusterConfig,
   { namespace, name, identity }: LeaseOptions,

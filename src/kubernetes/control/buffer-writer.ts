@@ -1,18 +1,13 @@
 // Asks a cluster autoscaler for the nodes that waiting gangs lack, by writing CapacityBuffers. A
-// buffer requests spare capacity for `replicas` pods of one PodTemplate. A gang, which is one
-// application of the scheduler, has a buffer for each template that it needs. The annotation
-// `attempt` records the progress of its scale-up, so that the next leader can continue it.
+// buffer requests spare capacity for `replicas` pods of one PodTemplate. A gang has a buffer for
+// each template that it needs.
 //
 // The caller passes the buffers that should exist, the plan, to `write` about once a second. That
 // compares the plan (`wanted`) with the buffers that exist (`stored`), and works in this order:
 // 1. It shrinks the buffers that are larger than planned, and scales unwanted ones to zero.
-// 2. It holds back the growth of an application whose old buffers the autoscaler still counts, so
-//    that the gang's nodes are not requested twice.
+// 2. It holds back the growth of an application whose old buffers the autoscaler still counts.
 // 3. It creates or updates up to 20 buffers.
 // 4. It deletes up to 20 unwanted buffers that the autoscaler has released.
-//
-// `withdraw` empties an application's buffers just before its pods are bound. The autoscaler would
-// otherwise add nodes again for the capacity that those pods take.
 
 import { randomUUID } from "node:crypto";
 import type { Millis } from "../../core/base/time.js";
@@ -102,8 +97,8 @@ export class BufferWriter {
   }
 
   /**
-   * Takes a new plan, and makes the four steps described above. A failed request goes to `onFault`,
-   * and a later call tries again.
+   * Takes a new plan, and moves the buffers towards it. A failed request goes to `onFault`, and a
+   * later call tries again.
    */
   write(buffers: readonly Buffer[], now: Millis): Promise<void> {
     this.wanted = new Map(buffers.map((buffer) => [keyOf(buffer), buffer]));
@@ -162,15 +157,14 @@ export class BufferWriter {
     return [...this.stored.values()].filter(({ object }) => applicationOfBuffer(object) === id);
   }
 
-  /** Patches those of these buffers that exceed the plan. */
   private shrink(buffers: readonly Stored[]): Promise<void> {
     const excessive = buffers.filter((each) => this.isExcessive(each));
     return this.runAll(excessive, (each) => this.patch(each));
   }
 
   /**
-   * Keeps an application's buffers from growing while the autoscaler still counts its old ones. It
-   * does so by capping `wanted` at the present sizes, until the next plan replaces it.
+   * Caps `wanted` at the present sizes for each application with an old buffer, until the next
+   * plan.
    */
   private deferGrowth(): void {
     // A gang's plan changes from buffer A to buffer B. If B grew while the autoscaler still counts
@@ -211,13 +205,11 @@ export class BufferWriter {
       ? undefined
       : (stored.unwantedSince ?? now);
     if (stored.unwantedSince === undefined) return false;
-    // The autoscaler has confirmed that the buffer is empty. Karpenter writes the first of these
-    // reasons, and Cluster Autoscaler the second.
+    // Karpenter writes the first of these reasons, and Cluster Autoscaler the second.
     const isConfirmed = ["BufferEmpty", "BufferIsEmpty"].some((each) =>
       hasReason(stored.object, each),
     );
     // Without a status, no autoscaler has acted on the buffer, so there is nothing to confirm.
-    // After `lingerMs`, the buffer is deleted unconfirmed.
     return isConfirmed || !status || now >= stored.unwantedSince + lingerMs;
   }
 

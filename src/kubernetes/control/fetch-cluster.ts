@@ -70,6 +70,7 @@ async function listAll(
 
 async function listObjects(pager: Pager, type: object): Promise<readonly object[]> {
   for (;;) {
+    // This is read before the attempt, because a failure changes the pager's page size.
     const isLastAttempt = pager.isUnpaged;
     try {
       const objects: object[] = [];

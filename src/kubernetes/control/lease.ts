@@ -2,13 +2,9 @@
 // replica, a candidate, calls `acquireOrRenew` about every two seconds. Every write is conditional
 // on the resource version, so only one of two competing candidates succeeds.
 //
-// Clock skew does not matter, because each candidate measures on its own clock. The leader stops
-// acting 10 s after it began its last successful renewal. Another candidate takes the lease only
-// after it has seen it unchanged for 15 s. So at least 5 s lie between two leaders, unless the
-// first has stopped and released the lease.
-//
-// A long computation can block the leader's event loop. A backup, which runs on another thread,
-// then renews the lease under the same identity, and `isHeld` takes those renewals into account.
+// Clock skew does not matter, because each candidate measures on its own clock. At least
+// `durationMs` less `deadlineMs` lies between two leaders, unless the first has stopped and
+// released the lease.
 
 import { type Api, ApiError } from "./api.js";
 
@@ -24,7 +20,10 @@ export interface LeaseOptions {
   readonly backup?: LeaseBackup;
 }
 
-/** Renews a lease under the same identity while its holder is too busy. */
+/**
+ * Renews a lease under the same identity, on another thread, while a long computation blocks the
+ * holder's event loop.
+ */
 export interface LeaseBackup {
   /** Called after each renewal by the holder. */
   noteRenewal(renewed: LeaseObject): void;
@@ -79,8 +78,6 @@ export class Lease {
   /** Whether this process is the leader. Check it before each write. */
   get isHeld(): boolean {
     const now = this.clock.now();
-    // First apply the renewals that the backup has made meanwhile, the oldest first. Each began at
-    // `now - ageMs`.
     const takeAgeMs = () => this.options.backup?.takeRenewalAgeMs();
     for (let ageMs = takeAgeMs(); ageMs !== undefined; ageMs = takeAgeMs()) {
       // The backup's write has changed the resource version.
@@ -105,8 +102,8 @@ export class Lease {
   }
 
   /**
-   * Renews the lease, or takes it if it is free. Call it about every two seconds. A failed request
-   * changes nothing, so a leader stays one until its deadline.
+   * Renews the lease, or takes it if it is free. A failed request changes nothing, so a leader
+   * stays one until its deadline.
    */
   async acquireOrRenew(): Promise<void> {
     try {

@@ -47,6 +47,7 @@ export class Pager {
         token = page.metadata?.continue ?? "";
         yield page;
       } while (token !== "");
+      // The large pages may no longer be needed, so the next list tries smaller ones again.
       this.level = Math.max(0, this.level - 1);
     } catch (fault) {
       // The whole collection may also be too large for one response.

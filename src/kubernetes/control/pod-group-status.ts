@@ -1,5 +1,4 @@
-// Writes the scheduling condition of Kubernetes' own PodGroups and CompositePodGroups. It is
-// derived from the book, which is the scheduler's cache of the cluster.
+// Writes the scheduling condition of Kubernetes' own PodGroups and CompositePodGroups.
 //
 // The condition is False, with the pending reason of one pod, while the group waits. It becomes
 // True once the group's minimum is bound, and then stays True. Its message names the latest minimum
@@ -33,7 +32,6 @@ const maxWritesPerCall = 20;
 /** The least time before a False condition gets another message, or a failed write is repeated. */
 const rewriteMs = 30_000;
 
-/** Keeps the scheduling condition of each native PodGroup up to date. */
 export class PodGroupStatusWriter {
   /**
    * By group key: the condition that was last sent, and when. An empty message means that the write
@@ -53,20 +51,14 @@ export class PodGroupStatusWriter {
    */
   async update(book: ClusterBook, waiting: readonly WaitingPod[], now: Millis): Promise<void> {
     const reasons = new Map(waiting.map(({ uid, sentence }) => [uid, sentence]));
-    // Forget the groups that were deleted, or created again.
     for (const [key, { uid }] of this.written) {
       if (book.podGroups.get(key)?.uid !== uid) this.written.delete(key);
     }
     const writes: Promise<void>[] = [];
     for (const [key, group] of book.podGroups) {
-      // Only native groups (no `format`) and composite ones have this condition. The other formats
-      // are the PodGroups of other schedulers, such as Volcano.
       if (group.format !== undefined && group.format !== "composite") continue;
-      // `reachedMinimum` is the number in the message of the group's observed condition. If it is
-      // the present minimum, there is nothing more to write.
       if (group.reachedMinimum === minimumOf(group)) continue;
       const condition = conditionOf(book, group, reasons);
-      // `isScheduled`: the observed condition is True. It never becomes False again.
       if (group.isScheduled && condition?.status !== "True") continue;
       if (condition === undefined || !this.isDue(key, condition, now)) continue;
       writes.push(this.write(key, group, condition, now));
@@ -78,12 +70,8 @@ export class PodGroupStatusWriter {
   /** Whether a condition must be written now, given what this writer has last sent. */
   private isDue(key: string, { status, message }: Condition, now: Millis): boolean {
     const last = this.written.get(key);
-    // Case 1: this is the first condition, or its status differs from the last. It is written at
-    // once, unless the last was True, which False never follows.
     if (last?.status !== status) return last?.status !== "True";
-    // Case 2: the status is the same, so only a new message is written. For True, that means a new
-    // minimum, which is written at once. A new pending reason waits for `rewriteMs`, and so does
-    // the retry of a failed write, which has left an empty `last.message`.
+    // For True, a new message means a new minimum, which is written at once.
     const hasOtherMinimum = status === "True" && last.message !== "";
     return last.message !== message && (hasOtherMinimum || now - last.at >= rewriteMs);
   }
@@ -99,8 +87,8 @@ export class PodGroupStatusWriter {
     const last = this.written.get(key);
     const isComposite = group.format === "composite";
     const plural = isComposite ? "compositepodgroups" : "podgroups";
-    // `lastTransitionTime` is set if the status is new, or if its last write has failed (the empty
-    // message). A mere new message keeps the old time, as does a group that is already True.
+    // A failed write may not have set `lastTransitionTime`, so its retry counts as a transition
+    // too.
     const isTransition = last?.status !== condition.status || last.message === "";
     const conditions = [
       {
@@ -116,7 +104,6 @@ export class PodGroupStatusWriter {
       this.written.set(key, { ...condition, uid, at: now });
     } catch (fault) {
       if (!(fault instanceof ApiError)) throw fault;
-      // The empty message makes it due again later.
       this.written.set(key, { ...condition, message: "", uid, at: now });
       // These statuses mean that the group was deleted or created again, which the watch will show.
       if (fault.status !== 404 && fault.status !== 409) this.onFault(fault);

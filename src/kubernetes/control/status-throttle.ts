@@ -1,22 +1,16 @@
-// Decides which pending pods get their status written now. Each has a pending reason, which says
-// why it waits. Thousands of reasons can change every second, and writing them all would overload
-// the API server.
+// Decides which pending pods get their status written now. Thousands of pending reasons can change
+// every second, and writing them all would overload the API server.
 //
 // Two limits apply:
 // 1. A pod is due only some time after its last write. `triggers` gives that delay by what has
-//    changed: none for a new nominated node, 5 s for a new kind of reason, 30 s for new details.
+//    changed.
 // 2. A token bucket limits the total rate. At 20 pods a second, it holds at most 100 tokens. If
 //    more pods are due than it has tokens, the most urgent ones go first, and the rest stay due.
-//
-// Of a `WaitingPod`, `kind` is the category of its reason, and `sentence` is the text. `wantsNode`
-// says whether an autoscaler should act. `backlogKey` is set only for a pod far back in its queue,
-// and names the rough position there.
 
 import { ascending, inOrder, type Order } from "../../core/base/order.js";
 import type { Millis } from "../../core/base/time.js";
 import type { WaitingPod } from "../reconcile/reports/waiting-pods.js";
 
-/** A status update that is due. */
 export interface StatusUpdate {
   readonly pod: WaitingPod;
   /** How often this kind of reason has been written, including this time. */
@@ -96,7 +90,6 @@ const byPrecedence = inOrder<Due>(
   ascending((due) => due.pod.uid),
 );
 
-/** Rate-limits the status updates of pending pods. */
 export class StatusThrottle {
   /** By pod UID. */
   private readonly records = new Map<string, WriteRecord>();
@@ -155,7 +148,6 @@ export class StatusThrottle {
   }
 }
 
-/** Records an update as written. */
 function recordWrite({ pod, record }: Due, now: Millis): StatusUpdate {
   const { kind } = pod;
   const isFirst = record.written === null;
@@ -179,8 +171,7 @@ class FirstItems<Item> {
   offer(item: Item): void {
     const { items, order, count } = this;
     const last = items.at(-1);
-    // The list is full, and the item does not precede its last one. A full list without a last item
-    // has a `count` of 0.
+    // A full list without a last item has a `count` of 0.
     if (items.length >= count && (last === undefined || order(last, item) <= 0)) return;
     const at = items.findIndex((other) => order(item, other) < 0);
     items.splice(at < 0 ? items.length : at, 0, item);

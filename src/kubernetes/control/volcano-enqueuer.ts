@@ -35,6 +35,8 @@ export class VolcanoEnqueuer {
         : [];
     });
     this.dueAt = new Map(pending.map(({ group, at }) => [group.uid, at]));
+    // A group that was left to another scheduler is due again once its namespace gets the tenant
+    // label.
     const due = pending
       .filter(({ at, group }) => at <= now || (at === Infinity && isTenant(book, group.namespace)))
       .sort((a, b) => a.at - b.at)

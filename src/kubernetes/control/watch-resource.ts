@@ -1,5 +1,4 @@
-// Kubernetes' list-and-watch protocol for one collection, on raw JSON. `watchResource` is the loop
-// with its backoff, and `ListWatcher` follows one connection at a time.
+// Kubernetes' list-and-watch protocol for one collection, on raw JSON.
 //
 // The collection is first listed page by page. A watch then streams the changes since the list's
 // resource version, one JSON event per line. Each event advances that version, so a new connection
@@ -26,7 +25,6 @@ export type WatchEvent<Item> =
     }
   | { readonly type: "added" | "modified" | "deleted"; readonly item: Item };
 
-/** How a resource is watched. */
 export interface WatchOptions<Item> {
   /** Receives each event in order. If it throws, the watch ends with that error. */
   readonly report: (event: WatchEvent<Item>) => void;
@@ -64,8 +62,7 @@ const watchSeconds = 180;
 const maxServerErrors = 3;
 
 /**
- * Lists a collection, then watches it until the signal fires. It resumes after a lost connection,
- * and lists again if the resource version has expired.
+ * Lists a collection, then watches it until the signal fires.
  *
  * @param path  the collection, with any selector: `/api/v1/pods?fieldSelector=...`
  */
@@ -171,9 +168,8 @@ class ListWatcher<Item extends object> {
   }
 
   /**
-   * Turns an error event into the error to throw. An overloaded server must not be asked for a
-   * whole list. So status 429, and the first few of 5xx, keep their status, and the watch resumes.
-   * Any other error forces a new list.
+   * Turns an error event into the error to throw. Status 429, and the first few of 5xx, show
+   * overload. They keep their status, so that the watch resumes.
    */
   private errorOf({ code = 0, message, details }: Status, line: string): ApiError {
     const resumes = code === 429 || (code >= 500 && ++this.serverErrors <= maxServerErrors);

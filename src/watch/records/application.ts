@@ -1,13 +1,5 @@
-// This file turns the scheduler's applications (jobs) into the JSON records of Apache YuniKorn's
-// REST API, whose field names they keep. As there, times are in nanoseconds unless a field says
-// otherwise, and fields that are empty, 0 or false are omitted. `listApplications` covers active
-// applications, and `listEndedApplications` the finished and rejected ones that the state retains.
-//
-// An *ask* is a request for resources on one node, like a pending pod. An *allocation* is an ask
-// that has a node, and a *member* is either. A *gang* is a set of members that must start together,
-// and its members of one role form a *task group*. A *placeholder* holds capacity until a real
-// member of its task group replaces it. A *reservation* keeps nodes for a waiting ask or gang, and
-// a *partition* is a separate set of nodes with its own queues.
+// Turns applications into the JSON records of Apache YuniKorn's REST API, whose field names they
+// keep.
 
 import { ascending, compare, inOrder } from "../../core/base/order.js";
 import type { HostCallbacks } from "../../core/contract/host.js";
@@ -117,7 +109,6 @@ export function listApplications(
 ): readonly ApplicationRecord[] {
   const partition = findPartition(state, partitionName);
   if (partition === undefined) return [];
-  // An absent filter is replaced by the application's own value, and so always matches.
   const selected = [...partition.applications.rows()].filter(
     ({ id, submission: { queue } }) =>
       id === (applicationID ?? id) && queue === (queuePath?.toLowerCase() ?? queue),
@@ -136,7 +127,6 @@ export function applicationRecords(
   // The next line tries every pending ask, which is too costly for an empty result.
   if (selected.length === 0) return [];
   const attemptOf = tryAsks(state, partition.name, callbacks);
-  // The nodes of a reservation are provisional: the job starts wherever it fits first.
   const provisional = Map.groupBy(provisionalNodes(partition), (each) => each.applicationID);
   return selected.map((app) => ({
     ...applicationRecord(partition.name, app, provisional.get(app.id) ?? [], attemptOf),
@@ -169,12 +159,6 @@ const byIdAndTime = inOrder<FinishedApplication>(
   ascending(({ key }) => key),
 );
 
-/**
- * Builds the record of an active application, without its history.
- *
- * @param provisional  the nodes that the partition's reservations plan for it
- * @param attemptOf  tells why an ask is still pending
- */
 function applicationRecord(
   partition: string,
   app: Application,
@@ -185,7 +169,6 @@ function applicationRecord(
   const asks = [...app.asks.rows()].sort(ascending(({ shape }) => shape.arrival));
   const allocations = [...app.allocations.rows()].sort(ascending(({ order }) => order));
   const groups = [...app.taskGroups.rows()].sort(ascending(({ name }) => name));
-  // An ask that is about to replace a placeholder is no longer pending.
   const priorities = asks
     .filter((ask) => !awaitsReplacement(ask))
     .map(({ shape }) => shape.priority);
@@ -224,7 +207,6 @@ function taskGroupRecord(group: TaskGroup): TaskGroupRecord {
   };
 }
 
-/** Builds the record of a finished or rejected application, without its history. */
 function endedRecord(partition: string, ended: FinishedApplication): ApplicationRecord {
   const { id, queue, state, user, submittedAt, finishedAt, message } = ended;
   return {

@@ -20,7 +20,7 @@ export interface MemberRecord {
   readonly priority: string;
   /** The only node on which it can run. */
   readonly requiredNodeId?: string;
-  /** Whether it only holds capacity for a future member. */
+  /** Whether it is a placeholder. */
   readonly placeholder?: boolean;
   /** The task group that it belongs to. */
   readonly taskGroupName?: string;
@@ -62,7 +62,6 @@ export interface ForeignRecord {
   readonly resource?: Resources;
 }
 
-/** An ask as a record. */
 export function askRecord(ask: Ask, attempt: Attempt): AskRecord {
   const triggeredPreemption = ask.preemptedAt !== null;
   return {
@@ -71,7 +70,6 @@ export function askRecord(ask: Ask, attempt: Attempt): AskRecord {
   };
 }
 
-/** An allocation as a record. */
 export function allocationRecord(allocation: Allocation): AllocationRecord {
   const { shape, resources, nodeID, placedAt, placeholderCreatedAt, released } = allocation;
   const requestedAt = placeholderCreatedAt ?? shape.createdAt;

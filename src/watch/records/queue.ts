@@ -1,12 +1,5 @@
-// This file turns a partition's queues into the JSON records of Apache YuniKorn's REST API, whose
-// field names they keep. As there, fields that are empty, 0 or false are omitted. `queueTree`
-// builds the records from `root` downwards, each with its children nested in it.
-//
-// A *partition* is a separate set of nodes with its own tree of queues. Applications (jobs) run in
-// *leaves*, the queues without children, and count towards the totals of all ancestors too. A
-// *dynamic* queue is not in the configuration: it is created for an application, with the settings
-// of its parent's *template*. A queue's *headroom* is its maximum less its usage. For example, if
-// `root.lab` uses 6 of at most 8 GPUs, neither it nor any queue below it has a headroom above 2.
+// Turns a partition's queues into the JSON records of Apache YuniKorn's REST API, whose field names
+// they keep.
 
 import { must } from "../../core/base/fail.js";
 import { ascending } from "../../core/base/order.js";
@@ -45,7 +38,9 @@ export interface QueueRecord {
   readonly allocatedResource?: Resources;
   /** The part of those resources whose tasks are preempted and have not stopped yet. */
   readonly preemptingResource?: Resources;
-  /** How much more it can use: the smallest headroom from this queue up to root. */
+  /**
+   * How much more it can use: the smallest unused part of a maximum, from this queue up to root.
+   */
   readonly headroom?: Resources;
   /** Whether it holds applications, and no queues. */
   readonly isLeaf?: boolean;
@@ -107,7 +102,6 @@ export interface QueueTemplateRecord {
 export function queueTree(state: SchedulerState, partitionName?: string): QueueRecord | undefined {
   const row = findPartition(state, partitionName);
   if (row === undefined) return undefined;
-  // If the partition has flavors (kinds of nodes), this adds the usage of each, as in `gpu@fast`.
   const partition = chargedPartition(row);
   const statuses = queueStatuses(state, partition.name);
   const childrenOf = Map.groupBy(partition.queues.rows(), ({ settings }) => settings.parent);
@@ -124,11 +118,6 @@ export function ownMax({ total }: Partition, { settings }: Queue): Resources | n
   return settings.parent === null ? total : (settings.max?.max ?? null);
 }
 
-/**
- * Builds the record of one queue from the finished records of its children.
- *
- * @param status  the fields `currentPriority` and `allocatingAcceptedApps`
- */
 function queueRecord(
   partition: Partition,
   queue: Queue,
@@ -165,7 +154,6 @@ function queueRecord(
   };
 }
 
-/** The fields of a record that show the queue's settings for preemption and priority. */
 function preemptionAndPriority({ settings }: Queue): Partial<QueueRecord> {
   const { preemptionPolicy, preemptionDelay, quotaPreemptionDelay } = settings;
   return omitEmpty({
@@ -173,7 +161,6 @@ function preemptionAndPriority({ settings }: Queue): Partial<QueueRecord> {
     preemptionEnabled: preemptionPolicy !== "disabled",
     isPreemptionFence: preemptionPolicy === "fence",
     preemptionDelay: `${preemptionDelay}ms`,
-    // A delay of 0 means that the queue is never preempted for exceeding its maximum.
     quotaPreemptionDelay: quotaPreemptionDelay === 0 ? null : `${quotaPreemptionDelay}ms`,
     isPriorityFence: settings.priorityPolicy === "fence",
     priorityOffset: settings.priorityOffset,

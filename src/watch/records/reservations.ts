@@ -19,7 +19,10 @@ export function reservationsOf(applicationID: string, asks: Iterable<Ask>): read
   });
 }
 
-/** The provisional nodes of the gangs and asks that hold a reservation. */
+/**
+ * The nodes that the partition's reservations plan for their holders. They are provisional: a
+ * holder starts wherever it fits first.
+ */
 export function provisionalNodes(partition: Partition): readonly Reservation[] {
   return holdersIn(partition).flatMap(({ applicationID, allocationKey: ask = null, nodes }) =>
     nodes.map((node) => ({ node, applicationID, ask })),

@@ -1,12 +1,7 @@
-// This file answers the read-only paths of Apache YuniKorn's REST API, below `/ws/v1/`. The table
-// `routes` maps each path to a function that returns one JSON record, or one page of a list. The
-// helpers above the table build those functions, and `answerRest` at the end picks one.
+// This file answers the read-only paths of Apache YuniKorn's REST API, below `/ws/v1/`.
 //
-// Nearly all paths begin with `partition/NAME/`. A *partition* is a separate set of nodes with its
-// own queues, and an *application* is a job. For example, `partition/default/node/n1` matches the
-// route `node/*`, with the name `n1`. The query parameters `offset` and `limit` select the page of
-// a list. An unknown path or name throws a `RequestError`, which the caller turns into an HTTP
-// status.
+// Nearly all paths begin with `partition/NAME/`. For example, `partition/default/node/n1` matches
+// the route `node/*`, with the name `n1`.
 
 import { compare } from "../../core/base/order.js";
 import { findPartition, type Partition } from "../../core/model/partition/partition.js";
@@ -21,12 +16,9 @@ import { Filter } from "./filter.js";
 import { type Page, pageOf, RequestError } from "./paging.js";
 import { pageOfWaitingJobs, type StatusSource, selectPreemptions } from "./status-source.js";
 
-/** One record, or a page of a list. */
 export type RestAnswer = { readonly record: unknown } | { readonly page: Page<unknown> };
 
-/** What a route knows about its request. */
 interface RouteContext {
-  /** The scheduler's state, and all else that answers are computed from. */
   readonly source: StatusSource;
   readonly partition: Partition;
   readonly query: URLSearchParams;
@@ -67,17 +59,14 @@ function single(kind: string, find: (context: RouteContext) => unknown): Route {
   return (context) => ({ record: getOr404(kind, context.name, find(context)) });
 }
 
-/** Returns a value that was looked up by name, or throws a 404 error if it is undefined. */
 function getOr404<Value>(kind: string, name: string, value: Value | undefined): Value {
   if (value === undefined) throw new RequestError(404, `There is no ${kind} "${name}".`);
   return value;
 }
 
-/** The records of the active applications with these ids. Unknown ids are skipped. */
 const applications = ({ source, partition }: RouteContext, ids: readonly string[]) =>
   applicationRecords(source.state, partition, ids, source);
 
-/** The records of the nodes with these ids. Unknown ids are skipped. */
 const nodes = ({ partition }: RouteContext, ids: readonly string[]) => nodeRecords(partition, ids);
 
 /** Makes a route that lists the ended applications in these states, or all if none is given. */
@@ -148,7 +137,8 @@ export function partitionNamed({ state }: StatusSource, name: string): Partition
 }
 
 /**
- * Answers a request below `/ws/v1/`. Throws a `RequestError`.
+ * Answers a request below `/ws/v1/`. Throws a `RequestError` for an unknown path or name, or an
+ * invalid parameter.
  *
  * @param path  its decoded segments after that prefix
  */
@@ -159,8 +149,6 @@ export function answerRest(
 ): RestAnswer {
   const [first, partitionName = "", kind = "", name = "", ...rest] = path;
   if (first === "partitions" && path.length === 1) return { record: listPartitions(source.state) };
-  // After the partition's name, try the path as it is (`usage/users`), and then with `*` for its
-  // second segment (`queue/*/applications`).
   const literal = path.slice(2).join("/");
   const pattern = [kind, "*", ...rest].join("/");
   const route = first === "partition" && (routes.get(literal) ?? routes.get(pattern));

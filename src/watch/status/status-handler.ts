@@ -1,13 +1,8 @@
-// This file is the HTTP handler for a scheduler's read-only status: an HTML page at `/`, and JSON
-// records below `/ws/v1/`, as in Apache YuniKorn's REST API.
+// The status is computed on the scheduler's own thread, and must not keep it from scheduling. So
+// each request waits in a `Throttle`, and is answered from the state at the moment of its turn.
 //
-// `statusHandler` first checks a request's `Host` header and its method. It then queues the request
-// in a `Throttle`, because answers are computed on the scheduler's own thread, and must not keep it
-// from scheduling. When the request's turn comes, `answerSafely` answers it from the state of that
-// moment.
-//
-// The throttle gives answers a tenth of the time. After a quiet period, 300 ms of answers run
-// without a pause. From then on, an answer that takes 50 ms is followed by a pause of 450 ms.
+// After a quiet period, 300 ms of answers run without a pause. From then on, an answer that takes
+// 50 ms is followed by a pause of 450 ms.
 
 import type { HostCallbacks } from "../../core/contract/host.js";
 import { isSumOfParts, roundParts } from "../../core/model/resources/resources.js";
@@ -77,7 +72,6 @@ const burstMs = 300;
 const policy =
   "default-src 'none'; style-src 'unsafe-inline'; form-action 'self'; frame-ancestors 'none'";
 
-/** The headers of every response. */
 const commonHeaders = {
   "Cache-Control": "no-store",
   "Content-Security-Policy": policy,
@@ -112,7 +106,6 @@ export function statusHandler(
       if (preemptions.length > maxPreemptions) preemptions.pop();
     }
   });
-  // The forecaster estimates when waiting jobs will start.
   const forecaster = forecasterOf(scheduler, {
     state: () => scheduler.state,
     now: () => presentTimeOf(scheduler),
@@ -127,7 +120,6 @@ export function statusHandler(
     const outage = findOutage?.();
     if (outage !== undefined) return failure(503, outage);
     const { state, callbacks = {} } = scheduler;
-    // The state's own time is that of its last change, which may be hours ago.
     const now = presentTimeOf(scheduler);
     return answerSafely(
       { ...details, state, now, callbacks, forecaster, preemptions, inventoryOf },
@@ -197,7 +189,6 @@ function answerPage(source: StatusSource, query: URLSearchParams): Answer {
   return { status: 200, type: "text/html", body: renderStatusPage(source, query, nonce), headers };
 }
 
-/** An error response in plain text. */
 function failure(status: number, message: string): Answer {
   return { status, type: "text/plain", body: `${message}\n` };
 }
@@ -220,7 +211,6 @@ class Throttle {
     return true;
   }
 
-  /** Sets a timer that runs the oldest task at `resumeAt`, and then schedules the next. */
   private schedule(): void {
     systemClock.after(Math.max(0, this.resumeAt - performance.now()), () => {
       const begunAt = performance.now();
@@ -228,7 +218,7 @@ class Throttle {
         this.tasks[0]?.();
       } finally {
         this.tasks.shift();
-        // Each ms of work moves `resumeAt` by 10 ms, counted from at most 3 seconds ago.
+        // This lower bound limits the saved time to `burstMs` of work.
         const from = Math.max(this.resumeAt, begunAt - burstMs / timeShare);
         this.resumeAt = from + (performance.now() - begunAt) / timeShare;
         if (this.tasks.length > 0) this.schedule();
