@@ -52,6 +52,11 @@ export function findOscillation(
   return undefined;
 }
 
+/**
+ * Follows the evictions in order of time, from `start` to its victim, to that victim's victim, and
+ * so on, until a chain has returned to `start` `enough` times. For example, "a evicts b, b evicts
+ * a" is one round. Each queue keeps only the chain with the most rounds that has reached it.
+ */
 function findCircle(
   start: string,
   evictions: readonly Eviction[],

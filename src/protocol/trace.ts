@@ -1,14 +1,12 @@
 // A *trace* is a recording of a scheduler, from which its run can be replayed. This file writes and
 // reads its format, JSON Lines. The first line is a *header* with the scheduler's start options.
-// Each later line belongs to one *call* (one step of the scheduler), and holds either the call's
-// requests or its *effects*, the decisions that it made. For example:
+// Each later line holds either the requests or the effects of one call. For example:
 //
 // {"config":{...},"format":1,"profile":"batch"}
 // {"at":0,"requests":[{"action":"CREATE","kind":"node","nodeID":"n1",...}]}
 // {"at":0,"effects":[{"kind":"acceptedNode","nodeID":"n1",...}]}
 //
-// A trace may come from anywhere, so `decodeTrace` validates the header and then each line. It
-// returns errors as data, called *issues*, each with its line number.
+// A trace may come from anywhere, so the header and each line are validated.
 
 import * as z from "zod";
 import type { Millis } from "../core/base/time.js";
@@ -107,7 +105,6 @@ export function decodeTrace(text: string): DecodedTrace {
   return issues.length === 0 ? { ok: true, header: header.value, lines } : { ok: false, issues };
 }
 
-/** The error for a text that has only blank lines. */
 const headerless: TraceIssue = {
   code: "BAD_VALUE",
   path: "",
@@ -121,12 +118,10 @@ function numberedLines(text: string): { line: number; json: string }[] {
   return lines.filter(({ json }) => json.trim() !== "");
 }
 
-/** Adds the line number to the errors of one line, and drops those beyond the limit. */
 function withLineNumber(issues: readonly Issue[], line: number): TraceIssue[] {
   return issues.slice(0, atMost.issues).map((issue) => ({ ...issue, line }));
 }
 
-/** The schema of a line of effects. `strict` refuses other fields; `int53` is a safe integer. */
 const effectsLine = strict({ at: int53, effects: z.array(z.unknown()).readonly() });
 /**
  * The outline of a line of requests. It lets other fields pass, because `decodeInput` checks them.
@@ -137,12 +132,7 @@ function decodeHeader(json: string): Outcome<TraceHeader> {
   return decodeJson(json, (value) => validate(traceHeader, value));
 }
 
-/**
- * Decodes a line after the header. It holds effects if it has the field `effects`, and otherwise
- * requests.
- *
- * @param previousAt  the time of the last valid line, before which this one must not lie
- */
+/** @param previousAt  the time of the last valid line, before which this one must not lie */
 function decodeLine(json: string, previousAt: Millis): Outcome<TraceLine> {
   const outcome = decodeJson<TraceLine>(json, (value) =>
     typeof value === "object" && value !== null && "effects" in value
@@ -158,7 +148,6 @@ function validate<Value>(schema: z.ZodType<Value, unknown>, value: unknown): Out
   return parsed.success ? { value: parsed.data } : { issues: issuesOf(parsed.error, "") };
 }
 
-/** Validates the time of a line, and the rest as the input of a call, with each of its requests. */
 function decodeRequestLine(value: unknown): Outcome<RecordedInput> {
   const framed = inputLine.safeParse(value);
   if (!framed.success) return { issues: issuesOf(framed.error, "") };
@@ -167,9 +156,7 @@ function decodeRequestLine(value: unknown): Outcome<RecordedInput> {
   return decoded.ok ? { value: lineOf(at, decoded.input) } : { issues: decoded.issues };
 }
 
-/**
- * Joins a time and an input. The empty list only serves the type, in which `requests` is optional.
- */
+/** The empty list only serves the type `Input`, in which `requests` is optional. */
 function lineOf(at: Millis, input: Input): RecordedInput {
   return Object.freeze({ at, requests: [], ...input });
 }

@@ -29,7 +29,6 @@ export class FakeShim {
     return disagreements(this.scheduler.state, this.pods);
   }
 
-  /** Reconciles the pods with the scheduler's state. */
   private reconcile(): void {
     const { pods } = this;
     const counted = countedPods(this.scheduler.state);

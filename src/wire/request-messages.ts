@@ -1,19 +1,12 @@
-// The types of the messages that a *shim*, the program that connects a cluster to the scheduler,
-// sends in Apache YuniKorn's scheduler interface. They are that interface's protobuf messages as
-// JSON, with its field names. `RequestEnvelope`, at the end, is a whole message, and the other
-// types are its parts. Fields that are marked as an extension exist only in ganger.
+// The types of the messages that a shim sends in Apache YuniKorn's scheduler interface. They are
+// that interface's protobuf messages as JSON, with its field names. `RequestEnvelope`, at the end,
+// is a whole message, and the other types are its parts.
 //
-// A shim registers nodes, submits an *application* (a job), and sends an *ask* for each task of it.
-// An ask that has a node is an *allocation*, and a *member* is either. The interface uses the type
-// `Allocation` for both. For example, this message asks for one GPU:
+// For example, this message asks for one GPU:
 //
 // { call: "allocation", message: { rmID: "rm", allocations: [{
 //     applicationID: "train", allocationKey: "worker-0",
 //     resourcePerAlloc: { resources: { gpu: { value: "1" } } } }] } }
-//
-// A *gang* is a set of members that must start together, in *task groups* by role. A *placeholder*
-// holds capacity until a real member replaces it. A *partition* is a separate set of nodes with its
-// own queues.
 
 import type { NodeAction } from "../core/contract/input.js";
 import type { TerminationType } from "../core/model/application/allocation.js";
@@ -102,7 +95,7 @@ export interface Allocation {
   readonly stopsAt?: number;
   /** When it was placed, in ms. An extension that YuniKorn lacks. */
   readonly placedAt?: number;
-  /** Whether it only holds capacity for a future member. */
+  /** Whether it is a placeholder. */
   readonly placeholder?: boolean;
   /** Whether it is the application's driver, which is preempted last. */
   readonly originator?: boolean;

@@ -7,7 +7,6 @@ import { memoize } from "./memoize.js";
 
 /** The part of a limit that is compared with those of ancestor queues. */
 interface Subject<Value> {
-  /** Extracts the value from a limit. */
   readonly valueOf: (limit: LimitDraft) => Value;
   /** Combines the inherited value with a limit's own, for the descendants. */
   readonly passedOn: (above: Value | undefined, value: Value) => Value;
@@ -58,6 +57,7 @@ function applicationsWith(report: Report): Subject<number> {
     valueOf: (limit) => limit.maxApplications,
     passedOn: (_, value) => value,
     excessOf: (above, value) => {
+      // 0 means unlimited, and so exceeds every other count.
       if (above === 0 || (value !== 0 && value <= above)) return undefined;
       return `${value === 0 ? "unlimited" : value} against ${above}`;
     },
@@ -77,8 +77,9 @@ function walkDown<Value>(queue: QueueDraft, walk: Walk<Value>): void {
 }
 
 /**
- * Checks all names against the ancestors before passing any limit down. Names of one limit that
- * inherit the same value are compared once.
+ * Checks all names against the ancestors before passing any limit down, so that the limits of one
+ * queue are not compared with each other. Names of one limit that inherit the same value are
+ * compared once.
  */
 function applyLimits<Value>(queue: QueueDraft, { subject, users, groups }: Walk<Value>): void {
   const passed: (() => void)[] = [];

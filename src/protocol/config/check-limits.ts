@@ -39,6 +39,7 @@ const group: Kind = {
 /** Validates the user and group limits of one queue: for each, its names and then its amounts. */
 export function checkLimits(queue: QueueDraft, isRoot: boolean, report: Report): void {
   if (queue.limits.length === 0) return;
+  // A maximum on root is an error of its own (`checkRoot`), so no limit is compared with it.
   const max = isRoot ? noBounds : (queue.max?.bounds ?? noBounds);
   const users = new Set<string>();
   const groups = new Set<string>();
@@ -57,6 +58,7 @@ function checkNames(
   if (limit.users.length === 0 && limit.groups.length === 0) {
     report("CFG_LIMIT_EMPTY", limit.place, "empty user and group lists");
   }
+  // A group wildcard without a named group is reported only at the limit that adds it.
   const wasAlone = isOnlyWildcard(groups);
   for (const name of limit.users) checkName(name, user, users, report);
   for (const name of limit.groups) checkName(name, group, groups, report);

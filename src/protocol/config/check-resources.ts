@@ -1,6 +1,5 @@
-// This file checks that the quotas of a queue file are consistent. A queue may have a *maximum*,
-// which it cannot exceed, and a *guarantee*, which it can count on. Both are `Bounds`: amounts by
-// resource type. `checkQueue` walks the tree, and reports each breach of these four rules:
+// This file checks that the quotas of a queue file are consistent. It walks the tree, and reports
+// each breach of these four rules:
 //
 // 1. A queue's guarantee does not exceed its own maximum.
 // 2. Its maximum does not exceed that of any ancestor.
@@ -11,9 +10,7 @@
 // passes its children's sum upwards. For example, if `a.b.x` and `a.b.y` each guarantee 3 GPUs and
 // `a.b` states none, a guarantee of 5 on `a` breaks rule 3.
 //
-// A *flavor* is a kind of node, and `gpu@fast` is the part of `gpu` on nodes of the flavor `fast`.
-// A *draft* is a part of the file that is parsed but not validated, and a `Place` is a position in
-// it.
+// A type such as `gpu@fast` is the part of `gpu` on nodes of the flavor `fast`.
 
 import type { ConfigCode } from "../../core/model/config-fault.js";
 import type { ResourceType } from "../../core/model/resources/resources.js";
@@ -51,7 +48,6 @@ export function checkResources(root: QueueDraft, report: Report): void {
 /** Checks a queue and its descendants. Returns the guarantee that its parent has to cover. */
 function checkQueue(queue: QueueDraft, parent: Level | null, report: Report): Bounds {
   const path = parent === null ? queue.name : `${parent.path}.${queue.name.toLowerCase()}`;
-  // `boundsOf` reports malformed quantities, and returns the valid ones.
   const guaranteed = boundsOf(queue.guaranteed, path, report);
   const max = boundsOf(queue.max, path, report);
   checkTemplate(queue, path, report);
@@ -65,8 +61,8 @@ function checkQueue(queue: QueueDraft, parent: Level | null, report: Report): Bo
 }
 
 /**
- * Reports malformed quantities in a queue's template for children that are created at run time.
- * Unlike a queue, a template may exceed the quotas above it.
+ * Reports malformed quantities in a queue's child template. Unlike a queue, a template may exceed
+ * the quotas above it.
  */
 function checkTemplate({ template }: QueueDraft, path: string, report: Report): void {
   boundsOf(template?.guaranteed, path, report);
@@ -95,9 +91,9 @@ function ownChecks({ guaranteed, max, parent }: Level, queue: QueueDraft): Check
 
 /** The checks of the sum of the children's guarantees: rules 3 and 4 at the top of this file. */
 function childrenChecks(level: Level, childrenSum: Bounds): Check[] {
-  // `flavored` has the resources of which the queue guarantees some flavor. It then guarantees 0 of
-  // their other flavors: a parent with only `gpu@fast` cannot have a child that is guaranteed
-  // `gpu@slow`. Any other type that the queue omits has no ceiling.
+  // A queue that guarantees some flavor of a resource guarantees 0 of its other flavors: a parent
+  // with only `gpu@fast` cannot have a child that is guaranteed `gpu@slow`. Any other type that the
+  // queue omits has no ceiling.
   const flavored = flavorSums(level.guaranteed);
   return [
     {
@@ -159,7 +155,6 @@ function withFlavorSums(bounds: Bounds): Bounds {
   return new Map([...flavorSums(bounds), ...bounds]);
 }
 
-/** Adds up amounts by resource type. */
 function sumOf(all: readonly Bounds[]): Bounds {
   const sum = new Map<ResourceType, bigint>();
   for (const bounds of all) {
@@ -170,6 +165,5 @@ function sumOf(all: readonly Bounds[]): Bounds {
 
 /** Per resource type, the queue's own guarantee, or else the sum of its children's. */
 function effectiveGuarantee({ guaranteed }: Level, childrenSum: Bounds): Bounds {
-  // A guarantee of only zeros counts as unset.
   return isSet(guaranteed, "guaranteed") ? new Map([...childrenSum, ...guaranteed]) : childrenSum;
 }

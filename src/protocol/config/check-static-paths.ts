@@ -80,12 +80,15 @@ function problemOf(
       return { code: "CFG_RULE_BELOW_LEAF", message };
     }
     queue = queue && childrenOf(queue).get(name);
+    // A wholly static path is created if the innermost rule has `create`. The static start of a
+    // dynamic path needs it on each parent rule that names a missing queue.
     if (queue === undefined && !(isDynamic ? rule : innermost).create) {
       const from = `from "${clip(name)}" on`;
       const message = `${path} has non-existing queues, ${from}, and create is 'false'`;
       return { code: "CFG_RULE_QUEUE_MISSING", message };
     }
   }
+  // A static path must end at a leaf, and a dynamic one at a parent, below which it continues.
   if (queue === undefined || isDynamic === (queue === root || isParent(queue))) return undefined;
   const message = isDynamic
     ? `${path} must lead to a parent, which is not a leaf, for the rules below it`
@@ -93,7 +96,6 @@ function problemOf(
   return { code: "CFG_RULE_NOT_LEAF", message };
 }
 
-/** Whether a queue is a parent: it is marked as one, or has children. */
 function isParent(queue: QueueDraft): boolean {
   return queue.parent || queue.queues.length > 0;
 }

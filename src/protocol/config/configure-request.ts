@@ -19,7 +19,6 @@ export function configureRequest(source: string | object): Configure {
   return Object.freeze({ kind: "configure", config, checksum });
 }
 
-/** Converts the first error. */
 function faultOf([first]: readonly ConfigIssue[]) {
   const { code = "CFG_YAML", path = "", message = "", line, column } = first ?? {};
   const where = line === undefined ? "" : ` (line ${line}, column ${column})`;

@@ -33,7 +33,6 @@ export interface NodeSortDraft {
   readonly weights: readonly WeightDraft[];
 }
 
-/** The weight of one resource type. */
 interface WeightDraft {
   readonly type: string;
   readonly weight: number;

@@ -98,5 +98,4 @@ export function collector<Code>(
   };
 }
 
-/** The maximum number of findings collected. */
 const maxIssues = 1000;

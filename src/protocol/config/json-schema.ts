@@ -1,14 +1,9 @@
-// This file describes queues.yaml, the scheduler's queue configuration in Apache YuniKorn's format,
-// as a JSON Schema. Editors use it for completion, tooltips and simple checks. The scheduler does
-// not: `decodeConfig` validates a file with code of its own.
+// This file describes queues.yaml as a JSON Schema. Editors use it for completion, tooltips and
+// simple checks. The scheduler does not: `decodeConfig` validates a file with code of its own.
 //
-// The schema is written with Zod, from the scalars up to the whole file, and `queuesSchema`
-// converts it. `.describe` gives a key its tooltip, and `.meta({ id })` makes a schema a named
-// definition that other parts refer to. Most values may be null, because YAML reads a key without a
-// value as null.
-//
-// A file has *partitions*, separate sets of nodes. Each has a tree of *queues*, in whose leaves
-// jobs run, and *placement rules*, which choose a job's queue.
+// Zod's `.describe` gives a key its tooltip, and `.meta({ id })` makes a schema a named definition
+// that other parts refer to. Most values may be null, because YAML reads a key without a value as
+// null.
 
 import * as z from "zod";
 import type { keys } from "./keys.js";
@@ -66,7 +61,6 @@ const amounts = z
   .meta({ id: "amounts" })
   .describe("By type. In a max, an absent type is unlimited, and 0 forbids its type.");
 
-/** The settings of a queue. The known names have tooltips, and any other name is allowed. */
 const properties = z
   .object({
     "application.sort.policy": text.describe("fifo, fair or due; a fair leaf takes no gangs."),
@@ -106,20 +100,17 @@ function mapping<Kind extends keyof typeof keys>(id: Kind, fields: FieldsOf<Kind
   return z.strictObject(fields).nullable().meta({ id });
 }
 
-/** A queue's quotas: what it can count on, and what it cannot exceed. */
 const resources = mapping("resources", {
   guaranteed: amounts.optional(),
   max: amounts.optional(),
 } satisfies FieldsOf<"resources">);
 
-/** The settings for the child queues that placement rules create at run time. */
 const template = mapping("template", {
   maxapplications: count.optional(),
   properties: properties.optional(),
   resources: resources.optional(),
 } satisfies FieldsOf<"template">);
 
-/** A quota for some users or groups within a queue. */
 const limit = mapping("limit", {
   limit: text.optional().describe("A free description."),
   users: texts.optional(),
@@ -130,7 +121,6 @@ const limit = mapping("limit", {
 
 const limits = z.array(limit).nullable();
 
-/** The users and groups to which a placement rule applies (`allow`) or does not (`deny`). */
 const filter = mapping("filter", {
   // Empty, `allow` or `deny`, in any letter case. A pattern in JSON Schema has no `i` flag.
   type: z
@@ -145,7 +135,7 @@ const filter = mapping("filter", {
 const ruleName =
   /^(?:[pP][rR][oO][vV][iI][dD][eE][dD]|[uU][sS][eE][rR]|[fF][iI][xX][eE][dD]|[tT][aA][gG])$/;
 
-/** A placement rule. It is lazy, because its `parent` is a rule too. */
+/** The schema is lazy, because a rule's `parent` is a rule too. */
 const rule: z.ZodType = z.lazy(() => ruleFields).meta({ id: "rule" });
 const ruleFields = z.strictObject({
   name: z.string().regex(ruleName).describe("provided, user, fixed or tag."),
@@ -155,7 +145,7 @@ const ruleFields = z.strictObject({
   value: text.optional().describe("The queue of a fixed rule, the name of a tag."),
 } satisfies FieldsOf<"rule">);
 
-/** A queue. It is lazy, because it contains its child queues. */
+/** The schema is lazy, because a queue contains its child queues. */
 const queue: z.ZodType = z.lazy(() => queueFields).meta({ id: "queue" });
 const queueFields = z.strictObject({
   name: queueName,
@@ -170,7 +160,6 @@ const queueFields = z.strictObject({
   limits: limits.optional(),
 } satisfies FieldsOf<"queue">);
 
-/** A kind of node, such as a GPU model, that can have quotas of its own. */
 const flavor = z.strictObject({
   name: text.describe("Letters, digits and . _ -; quotas name it as in gpu@fast."),
   nodelabels: z.record(z.string(), text).nullish().describe("A node must have all of them."),
@@ -206,8 +195,8 @@ const file = z
   .nullable();
 
 /**
- * The JSON Schema of queues.yaml, for editors. Only `decodeConfig` checks rules that span several
- * keys, such as a guarantee above a maximum.
+ * The JSON Schema of queues.yaml. Only `decodeConfig` checks rules that span several keys, such as
+ * a guarantee above a maximum.
  */
 export function queuesSchema(): z.core.JSONSchema.BaseSchema {
   return {

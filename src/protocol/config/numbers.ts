@@ -2,6 +2,7 @@
 export function numberOf(text: string): number | undefined {
   if (!/^[-+.0-9]/.test(text) || text.length > longest) return undefined;
   const number = integerOf(text.replaceAll("_", "")) ?? doubleOf(text);
+  // Adding 0 turns -0 into 0.
   return Number.isFinite(number) ? number + 0 : undefined;
 }
 

@@ -1,7 +1,5 @@
-// The type of a queues.yaml that is written as a JavaScript object. A file has *partitions*, which
-// are separate sets of nodes. Each has a tree of queues, in whose *leaves* applications (jobs) run,
-// and *placement rules*, which choose an application's leaf. A rule may create a missing queue,
-// which is then called *dynamic*.
+// A *placement rule* chooses an application's leaf. It may create a missing queue, which is then
+// called *dynamic*.
 //
 // These types only guide the compiler and editors. `decodeConfig` validates the values.
 
@@ -13,7 +11,7 @@ export interface QueuesFile {
   readonly checksum?: string;
 }
 
-/** A separate set of nodes with its own tree of queues. */
+/** A partition and its queues. */
 interface PartitionEntry {
   /** The name by which nodes and applications select it. Default: `default`. */
   readonly name?: string;
@@ -47,7 +45,7 @@ interface PartitionEntry {
   readonly topologylevels?: readonly string[];
   /** The resources that are also counted per flavor, so that a quota can name `gpu@fast`. */
   readonly flavorresources?: readonly string[];
-  /** The kinds of node, such as GPU models, best first. They need the profile `batch`. */
+  /** The flavors, best first. They need the profile `batch`. */
   readonly flavors?: readonly {
     /** The name that quotas use, as `fast` in `gpu@fast`. */
     readonly name: string;

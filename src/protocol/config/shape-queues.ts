@@ -30,7 +30,6 @@ function queueOf(located: Located, report: Report): QueueDraft {
   };
 }
 
-/** Reads a child template, which has only an application limit, properties and resources. */
 function templateOf(located: Located, report: Report): TemplateDraft {
   const fields = fieldsOf(located, keys.template, report);
   return {

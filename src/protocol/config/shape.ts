@@ -13,6 +13,7 @@ import { rulesOf } from "./shape-rules.js";
 /** Reads the partitions. A value of the wrong type is reported and ignored. */
 export function partitionsOf(file: Located, report: Report): PartitionDraft[] {
   const fields = fieldsOf(file, keys.file, report);
+  // Only the type of `checksum` is checked. Its value is ignored.
   textOf(fields.get("checksum"), report);
   const partitions = fields.get("partitions");
   return itemsOf(partitions, report).map((partition) => partitionOf(partition, report));
@@ -73,7 +74,6 @@ function nodeSortOf(located: Located, report: Report): NodeSortDraft {
   };
 }
 
-/** Reads the preemption switches. By default, preemption is on and quota preemption is off. */
 function preemptionOf(located: Located, report: Report): PreemptionDraft {
   const fields = fieldsOf(located, keys.preemption, report);
   return {

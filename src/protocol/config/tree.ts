@@ -35,7 +35,7 @@ interface ListTree extends Part {
   readonly items: readonly Tree[];
 }
 
-/** An unconverted scalar. A quoted one is never null, a number or a boolean. */
+/** An unconverted scalar. A quoted one is never null, a number, `true` or `false`. */
 export interface ScalarTree extends Part {
   readonly kind: "scalar";
   readonly text: string;

@@ -70,6 +70,7 @@ function endOfFirst(text: string): number {
   let hasBegun = false;
   let from = 0;
   for (const { 0: mark, index } of text.matchAll(marks)) {
+    // A first `---` with no content before it begins the document, and does not end it.
     if (hasBegun || content.test(text.slice(from, index))) return index;
     hasBegun = mark === "---";
     from = index + mark.length;

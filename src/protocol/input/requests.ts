@@ -56,6 +56,7 @@ export function decodeRequests(value: unknown, path: string): DecodedRequests {
     issues.push({ code: "TOO_MANY", path, message: `more than ${atMost.requests} requests` });
   } else {
     for (let i = 0; i < value.length && issues.length < atMost.issues; i++) {
+      // The item is read inside `decodeRequest`, which catches a getter that throws.
       const request = decodeRequest(() => value[i], `${path}.${i}`, issues);
       if (request !== undefined) requests.push(request);
     }

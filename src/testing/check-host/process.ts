@@ -13,11 +13,10 @@ export interface HostWorld {
 }
 
 /**
- * A simulated process that may crash after any operation. Later operations have no effect, and it
- * receives no more notifications.
+ * A simulated process that may crash after any store write or pod operation. Later operations have
+ * no effect, and it receives no more notifications.
  */
 export class HostProcess {
-  /** The shim's environment. */
   readonly world: HostWorld;
   /** How many more operations succeed; Infinity until a crash is planned. */
   private left = Number.POSITIVE_INFINITY;
@@ -58,11 +57,7 @@ export class HostProcess {
     return this.left > 0;
   }
 
-  /**
-   * Plans a crash after this many further operations, unless an earlier one is planned.
-   *
-   * @param operations the number of operations that still succeed
-   */
+  /** Plans a crash after this many further operations, unless an earlier one is planned. */
   crashAfter(operations: number): void {
     this.left = Math.min(this.left, operations);
   }
