@@ -43,6 +43,7 @@ export class Devices {
         this.add(own, wanted, -1);
       else (own === undefined ? this.unassigned : outdated).push(member);
     }
+    // These members choose last, so that they take no device on which another member stays.
     for (const member of outdated)
       this.add(this.choicesFor(member)[0] ?? [], this.wantedBy(member), -1);
   }
@@ -67,7 +68,10 @@ export class Devices {
     return arrange(0)?.[open.indexOf(member)];
   }
 
-  /** For each size, the members that are at least as large need a slot of that size each. */
+  /**
+   * A quick test that saves a hopeless search: for each size, the members that are at least as
+   * large need a slot of that size each.
+   */
   private hasSlotsFor(largestFirst: readonly AskedMember[]): boolean {
     return largestFirst.every((member, i) => {
       const size = Math.min(this.size, this.wantedBy(member));
@@ -75,7 +79,11 @@ export class Devices {
     });
   }
 
-  /** Whole devices or, for a fraction, one device of each fill level, by rank and the fullest first. */
+  /**
+   * Lists the choices of a member: whole devices or, for a fraction, single ones, by rank and the
+   * fullest first. One device of each fill level is enough, because equally full ones fit the same
+   * members.
+   */
   private choicesFor(member: AskedMember): (readonly number[])[] {
     const { left, size } = this;
     const wanted = this.wantedBy(member);

@@ -50,6 +50,7 @@ export class DomainCounts {
   refresh(): this {
     const { log } = this.topology;
     const nodes = this.count.findNodes();
+    // A full recount is also cheaper if the unread log is longer than the list of nodes to count.
     if (log !== this.log || log.length - this.read > nodes.size) {
       this.log = log;
       this.nodes.clear();

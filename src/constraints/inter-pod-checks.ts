@@ -1,9 +1,8 @@
-// Checks a node against the rules that relate a pod to other pods: pod affinity (`together`), pod
-// anti-affinity (`apart`) and topology spread.
+// Checks a node against the rules that relate a pod to other pods: pod affinity, pod anti-affinity
+// and topology spread.
 //
-// Each rule names a node label, its `topologyKey`. The nodes with one value of that label are a
-// domain, such as a zone. `TopologyCounts` counts the matching pods in each domain, and each check
-// here only looks up the count for a node's domain.
+// Each rule's `topologyKey` is the label of its domains. `TopologyCounts` counts the matching pods
+// in each domain, and each check here only looks up the count for a node's domain.
 //
 // For example, two zones have 3 and 2 matching pods, and a spread rule has `maxSkew: 1`. A further
 // matching pod is refused in the first zone, where it would make the difference 2.
@@ -20,10 +19,8 @@ export type Check = (node: NodeInfo) => string | undefined;
 
 /** Whether any placed pod matches a required anti-affinity term or spread rule of a pod. */
 export function countsAnyPod({ apart, spread }: PodRules, topology: TopologyCounts): boolean {
-  // A cheap test comes first. `pods` is the rule's selector, and `pods.label` a label that all its
-  // matches have. If no node has a pod with that label, nothing matches. The exact test creates a
-  // counter in a cache of limited size, where thousands of waiting gangs would displace those in
-  // use. A counter's `size` is the number of domains with a matching pod.
+  // A cheap test comes first, because the exact one creates a counter in a cache of limited size,
+  // where thousands of waiting gangs would displace those in use.
   const mayMatch = ({ pods }: AffinityTerm | Spread) =>
     topology.pods.nodesWith(pods.label).size > 0;
   return (
@@ -54,8 +51,7 @@ export function checksOf(
 
 /**
  * Scores a node by preferred terms. Each term contributes its weight in the domain with the most
- * matching pods, and proportionally less in the others. For a node without the term's label, it
- * contributes its `elsewhere`: 0 for an affinity, and a penalty for a preferred spread.
+ * matching pods, and proportionally less in the others.
  */
 export function affinityScoreOf(
   preferences: readonly WeightedTerm[],
@@ -66,7 +62,6 @@ export function affinityScoreOf(
     counters.reduce((sum, { topologyKey, weight, elsewhere, domainCounts }) => {
       const value = labelOf(labels, topologyKey);
       if (value === undefined) return sum + elsewhere;
-      // `most` is the count of the fullest domain, so 0 means that no pod matches anywhere.
       return domainCounts.most === 0
         ? sum
         : sum + (weight * domainCounts.at(value)) / domainCounts.most;
@@ -82,8 +77,6 @@ function checkAntiAffinity(rule: AffinityTerm, topology: TopologyCounts): Check 
 /** Refuses the domains in which a placed pod has this anti-affinity term. */
 function checkExistingAntiAffinity(term: AffinityTerm, topology: TopologyCounts): Check {
   const { topologyKey, text } = term;
-  // This describes a counter: `text` is its cache key, `valueAt` gives a node's domain, `counts`
-  // selects the pods, and `findNodes` lists the nodes that may have such pods.
   const domainCounts = topology.domainCounts({
     text: `ban ${text}`,
     valueAt: ({ labels }) => labelOf(labels, topologyKey),
@@ -111,13 +104,10 @@ function refuseWhereAny(topologyKey: string, domainCounts: DomainCounts, reason:
  */
 function checkAffinity(pod: Pod, terms: readonly AffinityTerm[], topology: TopologyCounts): Check {
   const counters = terms.map((term) => ({ ...term, domainCounts: countsOf(term, topology) }));
-  // The pod is such a first one if no placed pod matches any term, and it matches them all itself.
   const isFirst =
     counters.every(({ domainCounts }) => domainCounts.most === 0) &&
     terms.every(({ pods }) => pods.matches(pod));
   return ({ labels }) => {
-    // A term fails on a node without its label, even for a first pod. For any other pod, it also
-    // fails if the node's domain has no matching pod.
     const lacking = counters.find(({ topologyKey, domainCounts }) => {
       const value = labelOf(labels, topologyKey);
       return value === undefined || (!isFirst && domainCounts.at(value) === 0);
@@ -130,9 +120,9 @@ function checkAffinity(pod: Pod, terms: readonly AffinityTerm[], topology: Topol
 function checkSpread(pod: Pod, rule: Spread, topology: TopologyCounts): Check {
   const { topologyKey, pods, maxSkew, minDomains } = rule;
   const domainCounts = spreadCountsOf(rule, topology);
-  // Find the count of the emptiest domain. The counter knows only the domains that have matching
-  // pods (`size` of them), so its `fewest` is right only if those are all domains. Otherwise the
-  // minimum is 0. As in Kubernetes, it is also 0 while there are fewer than `minDomains` domains.
+  // The counter knows only the domains that have matching pods, so its `fewest` is right only if
+  // those are all domains. Otherwise the minimum is 0. As in Kubernetes, it is also 0 while there
+  // are fewer than `minDomains` domains.
   const isEverywhere = domainCounts.size >= Math.max(minDomains, topology.countDomains(rule));
   const fewest = isEverywhere ? domainCounts.fewest : 0;
   // This is the most pods that a domain may have already. The pod counts too if it matches.

@@ -14,7 +14,7 @@ export interface AffinityTerm {
 /** A preferred term. The weight is negative for anti-affinity. */
 export interface WeightedTerm extends AffinityTerm {
   readonly weight: number;
-  /** The score of a node without the label. */
+  /** The score of a node without the label: 0, or a penalty for a preferred spread. */
   readonly elsewhere: number;
 }
 
@@ -62,6 +62,8 @@ export function readRules(pod: Pod, labelsOf: FindLabels): PodRules {
     ...softSpreadOf(pod, constraints),
   ];
   const all = [...together, ...apart, ...spread, ...preferences];
+  // Whether the pod matches its own terms is part of `text`, because it decides whether the pod
+  // adds to a skew, and whether it can be the first of an affinity group.
   const selves = all.map(({ pods }) => [pods.text, pods.matches(pod)]);
   const text = JSON.stringify([constraints, selves]);
   const nodesText = JSON.stringify([

@@ -22,6 +22,7 @@ export function sharedDevices(type: ResourceType): ConditionsHost {
       return {
         key: `${wanted} ${type}`,
         refuse: (site) => {
+          // The ask can have the devices of the placeholder that it replaces.
           const own = replaced?.site === site ? replaced.member : undefined;
           const answers = known.get(site.members) ?? new Map<string, boolean>();
           const question = `${wanted} ${amountOf(site.total, type)} ${own?.arrival}`;
@@ -31,6 +32,7 @@ export function sharedDevices(type: ResourceType): ConditionsHost {
           return fits ? undefined : reason;
         },
         assign: (site) => {
+          // The ask is among the site's members by now, and must not be counted twice.
           const devices = new Devices(type, site, ask).findFor(ask);
           return devices && { [type]: devices };
         },

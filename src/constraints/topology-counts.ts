@@ -3,15 +3,8 @@
 // the whole cluster. This file keeps a copy of each node with its pods, and reads again only the
 // nodes that have changed.
 //
-// That copy combines two sources:
-// - The scheduler core passes `Sites` to each node filter. A site is a node as the core sees it,
-//   with its members: the allocations on it, including tentative ones. Each call of the core has a
-//   new `Sites` object, whose `changed` lists the nodes whose members have changed during that
-//   call.
-// - The book is the caller's lister of pods and nodes. It gives the pod behind a member, the labels
-//   and taints of a node, and the pods that the core does not know. It may keep a change log too.
-//
-// `update` reads both change logs, and appends each node that differs to a third one, `log`. Each
+// That copy combines the core's sites with what the book says about their pods and nodes. `update`
+// reads the change logs of both, and appends each node that differs to a third one, `log`. Each
 // counter (`DomainCounts`) follows that log. So if one pod is placed in a cluster of 5,000 nodes,
 // one node is read again, and each counter recounts that node when it is next used.
 
@@ -42,7 +35,6 @@ interface Source {
   /** The node's labels and taints from the book. Null: the book has none. */
   readonly machine: Machine | null;
   readonly members: readonly AskedMember[];
-  /** The pods on the node that the core does not know. */
   readonly others: readonly Pod[];
 }
 
@@ -59,7 +51,7 @@ const maxCounters = 256;
  */
 let lastNodesVersion = 0;
 
-/** The pods on each node of one partition (a separate cluster), and their counts by domain. */
+/** The pods on each node of one partition, and their counts by domain. */
 export class TopologyCounts {
   /** By node ID. */
   readonly nodes = new Map<string, NodeInfo>();
@@ -97,7 +89,10 @@ export class TopologyCounts {
   /** The book's log of changes, and how much of it has been read. */
   private bookLog: readonly string[] | undefined;
   private bookRead = 0;
-  /** The nodes with a member whose pod can change without an entry in the book's log. */
+  /**
+   * The nodes with a member whose pod can change without an entry in the book's log. They are read
+   * again in every call of the core.
+   */
   private readonly unloggedNodes = new Set<string>();
 
   constructor(
@@ -111,20 +106,18 @@ export class TopologyCounts {
   /** Brings the copy up to date. Call it before each node filter is built. */
   update(sites: Sites): void {
     const { changed } = sites;
-    // Put back the placeholder that `leaveOut` has removed from its node for the previous filter.
     if (this.leftOutSite !== undefined) this.readNode(this.leftOutSite);
     this.leftOutSite = undefined;
     // A new object means a new call of the core, and the book can change only between calls.
     if (sites !== this.sites) this.catchUp(sites);
-    // Read the nodes that this call has changed since the last update.
     for (; this.sitesRead < changed.length; this.sitesRead++)
       this.readNode(changed[this.sitesRead]);
     if (this.log.length > maxLogLength) this.log = [];
   }
 
   /**
-   * Removes a placeholder from its node until the next update. A placeholder holds capacity for a
-   * future pod, so it must not count against the pod that is about to replace it.
+   * Removes a placeholder from its node until the next update, because it must not count against
+   * the pod that is about to replace it.
    */
   leaveOut(member: AskedMember, site: Site): void {
     this.leftOutSite = site;
@@ -151,7 +144,6 @@ export class TopologyCounts {
   domainCounts(count: Count): DomainCounts {
     const known = this.counters.get(count.text);
     const domainCounts = known ?? new DomainCounts(this, count);
-    // The least recently used counter is evicted first.
     this.counters.delete(count.text);
     this.counters.set(count.text, domainCounts);
     const [oldest] = this.counters.keys();
@@ -175,13 +167,10 @@ export class TopologyCounts {
     const before = this.sites?.changed;
     this.sites = sites;
     const { version } = this.namespaces.refresh();
-    // Other namespace labels can change which pods a query matches, on any node. A new `log` makes
-    // each counter recount all nodes.
+    // Other namespace labels can change which pods a query matches, on any node.
     if (version !== this.namespacesVersion) this.log = [];
     this.namespacesVersion = version;
-    // Each call names the `changed` list of the call before it, as `changedBefore`. If that is the
-    // list that this copy was following, reading its rest is enough. Otherwise a call was missed,
-    // nodes came or went, or this is the first call, and all nodes must be compared.
+    // All nodes must be compared in the first call, after a missed one, and if nodes came or went.
     if (before === undefined || before !== sites.changedBefore) this.rescan(sites);
     else {
       for (const site of new Set(before.slice(this.sitesRead))) this.readNode(site);
@@ -199,15 +188,13 @@ export class TopologyCounts {
     const log = book[bookChanges]?.log();
     this.bookLog = log;
     this.bookRead = log?.length ?? 0;
-    // The same log as last time: take its new entries, and the nodes whose changes it may miss.
     if (log && log === bookLog) return new Set([...log.slice(bookRead), ...this.unloggedNodes]);
     // The book has no log, or has replaced it, so any node may have changed. That matters if the
-    // book supplies something that can change: tracked pods, the labels and taints of nodes
-    // (`nodeOf`), or pods that the core does not know (`othersOn`).
+    // book supplies something that can change.
     return this.isTrackingPods || book.nodeOf || book.othersOn ? this.nodes.keys() : [];
   }
 
-  /** The pods on a node that the core does not know. Empty lists are one object, and so equal. */
+  /** Returns one object for all empty lists, because `readNode` compares them by identity. */
   private othersOn(id: string): readonly Pod[] {
     const pods = this.book.othersOn?.(id) ?? noPods;
     return pods.length === 0 ? noPods : pods;
@@ -238,22 +225,17 @@ export class TopologyCounts {
     const machine = this.book.nodeOf?.(id) ?? null;
     const others = this.othersOn(id);
     const known = this.nodes.get(id);
-    // Step 1: `covers` says whether the book's log will name this node when a member's pod changes.
-    // A node with a member that is not covered must be read again in every call of the core.
     const changes = this.book[bookChanges];
     if (changes && this.isTrackingPods) {
       if (members.every((each) => changes.covers(each, id))) this.unloggedNodes.delete(id);
       else this.unloggedNodes.add(id);
     }
-    // Step 2: keep the copy if its four sources are the same objects. If pods are tracked, the book
-    // must also still give the same pod for each member.
     const isSame =
       known?.source.site === site &&
       known.source.members === members &&
       known.source.others === others &&
       known.source.machine === machine;
     if (isSame && (!this.isTrackingPods || this.hasSamePods(known))) return;
-    // Step 3: build the new copy. A member for which the book has no pod is left out.
     const pods = members
       .map((member) => this.book.podOf(member))
       .filter((pod) => pod != null)
@@ -282,7 +264,6 @@ export class TopologyCounts {
   /** Replaces the copy of a node, or with undefined removes it, and logs the change. */
   private storeNode(id: string, node: NodeInfo | undefined): void {
     const known = this.nodes.get(id);
-    // The node has come or gone, or has other labels or taints.
     if (known?.text !== node?.text) {
       this.nodesVersion = ++lastNodesVersion;
       this.domainTotals.clear();

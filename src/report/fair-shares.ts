@@ -18,6 +18,8 @@ export function fairShares(amount: number, requests: readonly ShareRequest[]): r
   const parts = requests.map(({ demand, guaranteed }) => Math.min(demand, guaranteed));
   let rest = amount - sumOf(parts);
   if (rest <= 0) return parts.map((part) => part * (amount / (amount - rest)));
+  // The queues that need the least for their weight come first, so that what they leave goes to the
+  // later ones.
   const byDemand = requests
     .map(({ demand, weight }, index) => ({ index, weight, more: demand - (parts[index] ?? 0) }))
     .sort((a, b) => a.more / a.weight - b.more / b.weight || a.index - b.index);

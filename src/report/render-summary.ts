@@ -1,17 +1,5 @@
 // Renders the summary of a run as the text that `ganger simulate` prints. It only formats figures
-// that `summary.ts` has computed. The text has these parts, of which 3 to 5 appear only if they
-// have something to show:
-// 1. `heading`: the workload, the cluster and the settings.
-// 2. `queueTable`: the jobs, waits and resource hours of each queue.
-// 3. `causeTable`: why the jobs waited.
-// 4. `costTable`: what preemptions and failures cost.
-// 5. `flavorTable`: the use of each flavor, which is a kind of node, such as a GPU model.
-// 6. `closingLines`: outcomes, utilisation and counters of the whole run.
-// Each of these functions returns its lines.
-//
-// Calibration compares the simulated waits with those that a job log has recorded. A log's export
-// window is the time range for which it was exported. Jobs that were submitted before it waited for
-// load that the log omits, so their waits are shown separately.
+// that `summary.ts` has computed.
 
 import type { Millis } from "../core/base/time.js";
 import { escapeControls } from "../protocol/escape-controls.js";
@@ -108,11 +96,9 @@ function recordedRows({ calibration, applications }: QueueSummary, isTotal: bool
     return sides.map((side) => [`  ${side}${suffix}`, jobs, "", ...waitCells(waits[side])]);
   };
   const early = isTotal ? calibration?.beforeWindow : undefined;
-  // `judgedOf` selects the jobs that were submitted within the export window.
   return [...rows(judgedOf(calibration), ""), ...rows(early, " before the window")];
 }
 
-/** Returns the cells for the mean, median and p95 of a wait. They are dashes if no job started. */
 function waitCells(wait: Waiting | null): string[] {
   return [wait?.mean, wait?.p50, wait?.p95].map(spanCell);
 }
@@ -131,7 +117,6 @@ function closingLines(summary: Summary): string[] {
         .join(", "),
     ...firstJobLine("failed", summary.firstFailed ?? null),
     ...firstJobLine("rejected", summary.firstRejected),
-    // `rejections` has one entry per queue, and the line above has shown the first.
     ...atOtherQueues(summary.rejections.slice(1)),
     ...firstJobLine("unfinished", summary.firstUnfinished),
     `makespan      ${renderSpan(utilisation.makespan)}`,
@@ -179,11 +164,7 @@ function causeTable({ queues, total }: Summary): string[] {
   return ["", ...renderTable([left("why jobs waited"), ...titles.map(right)], rows)];
 }
 
-/**
- * Renders what each queue lost beyond its jobs' first waits; empty if no queue lost anything. A
- * job's delay is the time from its submission to its end, minus its run time. "Wait in guarantee"
- * is how long the queue had a pending job that fitted its unused guaranteed resources.
- */
+/** Renders what each queue lost beyond its jobs' first waits; empty if no queue lost anything. */
 function costTable({ queues, total, resource }: Summary): string[] {
   if (!queues.some(hasCost)) return [];
   const titles = ["delay mean", "max", "evictions", `lost ${resource} hours`, "wait in guarantee"];
@@ -198,7 +179,6 @@ function costTable({ queues, total, resource }: Summary): string[] {
   return ["", ...renderTable([left("queue"), ...titles.map(right)], rows)];
 }
 
-/** Renders the resource hours of each queue on each flavor. Empty if the run has no flavors. */
 function flavorTable(summary: Summary): string[] {
   const [titles, ...rows] = flavorRows(summary, integer);
   const columns = titles?.map((title, i) => (i === 0 ? left(title) : right(title)));
@@ -210,7 +190,6 @@ function lostLine({ lost, resource }: Summary): string {
   return `lost          ${integer(lost.hours)} ${resource} hours, with ${members} interrupted`;
 }
 
-/** Renders the line that names the first job with an outcome, and its reason; none for null. */
 function firstJobLine(outcome: string, first: string | null): string[] {
   return first === null ? [] : [`              first ${outcome}: ${first}`];
 }

@@ -40,6 +40,7 @@ export function timeAverage(
   for (const [i, sample] of samples.entries()) {
     const value = read(sample);
     if (value === null) continue;
+    // The last sample has no duration, but counts for 1 ms, so that a single sample gives a mean.
     const durationMs = Math.max(1, (samples[i + 1] ?? sample).at - sample.at);
     sum += value * durationMs;
     totalMs += durationMs;

@@ -1,14 +1,9 @@
 // Reduces the result of a run, which has a record for every job, to the figures of each queue and
-// of the whole cluster. `summarize` computes them, and the terminal and the HTML report show them.
+// of the whole cluster. The terminal and the HTML report show them.
 //
 // A run measures one resource. Its records count base units, and a summary counts displayed units:
 // `run.unit` is 1000 for vcore, so 4,000 becomes 4 cores. Resource hours are an amount times its
 // duration, so 8 GPUs for 30 minutes are 4 hours.
-//
-// An application is a job, a member is one of its pods, and a gang is a job whose members start
-// together. A placeholder is a dummy pod that holds capacity for a member, and an attempt is one
-// submission of a job. A leaf is a queue in which jobs run. Calibration compares the simulated
-// waits with those that a job log has recorded.
 
 import { optional } from "../core/base/optional.js";
 import { compare } from "../core/base/order.js";
@@ -56,7 +51,7 @@ export interface Summary {
   readonly calibrationNote?: string;
   /** The name of the workload. */
   readonly workload: string;
-  /** The named set of scheduling options that the run used. */
+  /** The profile that the run used. */
   readonly profile: ProfileName;
   /** The condition under which the run admitted a gang. */
   readonly startGate: Choices["startGate"];
@@ -142,8 +137,6 @@ export function summarize(run: ReportedRun): Summary {
   const { workload, profile, startGate, seed, nodes, resource, unit, capacity } = run;
   const { jobs, placements, requests, calls } = run;
   const queues = [...byQueue(jobs)].sort(([a], [b]) => compare(a, b));
-  // Jobs that were submitted before the time range for which a log was exported waited for load
-  // that the log omits. Calibration treats them separately.
   const windowStartAt = calibratedFrom(run);
   const all = summarizeQueue("all", jobs, run, windowStartAt);
   const byLeaf = queues.map(([path, own]) => summarizeQueue(path, own, run, windowStartAt));
@@ -198,7 +191,7 @@ export function costOf(run: RunRecord, wallMs: Millis): RunCost {
   return { wallMs, placementsPerSecond: Math.round(run.placements / seconds) };
 }
 
-/** Converts the use of each flavor (kind of node) to hours; undefined if the run has no flavors. */
+/** Converts the use of each flavor to hours; undefined if the run has no flavors. */
 function flavorHoursOf({ flavors, unit }: ReportedRun): Summary["flavors"] {
   return flavors?.map(({ name, capacity, used }) => ({
     name,

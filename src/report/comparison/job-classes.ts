@@ -9,7 +9,7 @@ import {
   waitOf,
 } from "./measures.js";
 
-/** Jobs that are compared together. */
+/** Jobs that are compared together: all jobs, those of one size range, or those of one queue. */
 export interface JobClass {
   readonly name: string;
   readonly kind: "all" | "size" | "queue";

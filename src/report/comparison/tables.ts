@@ -1,13 +1,8 @@
-// Builds the tables of `ganger compare`, which runs one workload under several settings, each with
-// several random seeds. The cells are text, so that the terminal and the HTML page show the same.
+// Builds the tables of `ganger compare`. The cells are text, so that the terminal and the HTML page
+// show the same.
 //
-// A contender is one setting with its runs, one per seed. A measure is a function that reads one
-// number from a run, or null if the run lacks it. Most cells show the mean of a measure over a
-// contender's runs: if three seeds give waits of 10, 12 and 14 minutes, the cell says "12 min". A
-// cell without any value says "-".
-//
-// A job's wait lasts from its submission to its start. Its delay also includes the time that it
-// loses after the start, as through preemption.
+// Most cells show the mean of a measure over a contender's runs: if three seeds give waits of 10,
+// 12 and 14 minutes, the cell says "12 min". A cell without any value says "-".
 //
 // Each function for a table returns a list, which is empty if that table does not apply.
 
@@ -43,7 +38,7 @@ export interface ComparisonTable {
 
 /**
  * Builds the tables that follow those on waits: the whole cluster, the Slurm partitions, the number
- * of topology domains (such as racks) that a gang spans, the calibration, and interruptions.
+ * of topology domains that a gang spans, the calibration, and interruptions.
  */
 export function figureTables({ contenders, resource }: Comparison): ComparisonTable[] {
   const domains = domainMeasures(contenders.flatMap(({ runs }) => runs)).map(
@@ -53,15 +48,11 @@ export function figureTables({ contenders, resource }: Comparison): ComparisonTa
       render: (mean) => mean?.toFixed(2) ?? "-",
     }),
   );
-  // A job log may list all jobs only for a part of its time, its window. Utilisation is then
-  // measured in that period. The first setting that has a window gives it; undefined if none has.
   const window = contenders.flatMap(({ runs }) => runs[0]?.utilisation.window ?? [])[0];
-  // `headlineOf` is a run's main figure for utilisation, which is that of its window if it has one.
   // A result file of an earlier release measured another period than the window that the title
   // names, so it shows no value.
   const utilisation: Measure = (run) =>
     window !== undefined && isFromEarlierRelease(run) ? null : headlineOf(run.utilisation);
-  // A column such as "rejected" is left out if it is 0 or missing under every setting.
   const shown = runFigures(utilisation).filter(
     ({ measure, isAlwaysShown }) =>
       isAlwaysShown || contenders.some((each) => (meanOf(each, measure) ?? 0) > 0),
@@ -107,10 +98,7 @@ const meanings: ReadonlyMap<string, string> = new Map([
   ["fairness", "how evenly queues got their fair shares while jobs waited; 100 % is even"],
 ]);
 
-/**
- * Builds the table of the mean, median and p95 delay of all jobs under each setting. The title says
- * "wait" if `criterionOf` finds that the delays equal the waits, or were not measured.
- */
+/** Builds the table of the mean, median and p95 delay of all jobs under each setting. */
 export function waitTable(contenders: readonly Contender[]): ComparisonTable[] {
   const criterion = criterionOf(contenders);
   const figures = (["mean", "p50", "p95"] as const).map(
@@ -125,7 +113,6 @@ export function waitTable(contenders: readonly Contender[]): ComparisonTable[] {
 
 /** Builds the table of the share of each cause in the total wait under each setting. */
 export function causeTable(contenders: readonly Contender[]): ComparisonTable[] {
-  // The sum of all waits of a run; null if its result does not split them by cause.
   const total: Measure = (run) => (run.waitSplit ? waitIn(run) : null);
   // No job waited, or no result has its waits split by cause.
   if (!contenders.some((each) => meanOf(each, total))) return [];
@@ -196,8 +183,6 @@ function calibrationTable(contender: Contender | undefined): ComparisonTable[] {
 
 /**
  * Builds the table of what interruptions cost each queue under one setting, if they cost anything.
- * "Wait in guarantee" is how long a queue had a pending job that fitted its unused guaranteed
- * resources.
  */
 function costTable(contender: Contender, resource: string): ComparisonTable[] {
   if (!contender.runs.some(({ queues }) => queues?.some(hasCost))) return [];

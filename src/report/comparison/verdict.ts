@@ -1,21 +1,11 @@
-// Writes the verdict of `ganger compare`, which runs one workload under several settings, each with
-// the same random seeds. The verdict says in sentences what each setting changes, which queues lose
-// by it, and whether one setting wins. It is cautious: in doubt, it names no winner.
+// Writes the verdict of `ganger compare`. The verdict says in sentences what each setting changes,
+// which queues lose by it, and whether one setting wins. It is cautious: in doubt, it names no
+// winner.
 //
-// - A contender is one setting with its runs, one per seed.
-// - Only the settings that finish the most jobs are eligible for ranking, because dropping jobs
-//   shortens the waits of the rest. The first eligible setting is the baseline.
-// - Settings are judged by delay: the time from a job's submission to its end, minus its run time.
-//   The text says "wait" where the two are equal, or where only waits were measured.
-// - A class of jobs is all jobs, the jobs of one size range, or those of one queue.
-// - A `Change` compares a class's mean delay under two settings. Its `mean` is the difference, so a
-//   negative one is a gain. It is insignificant if its 95 % confidence interval over the seeds
-//   includes 0. It is small if it is under a minute (`negligibleMs`) or under 5 %.
+// The baseline is the first of the settings that are eligible for ranking (`eligibleOf`).
 //
 // For example, a setting cuts the mean delay of all jobs from 60 to 40 minutes, but raises that of
 // one queue from 5 to 15. The verdict reports both, and that setting does not win.
-//
-// `findingsOf` lists the sentences in their order, and `findWinner` has the rule for winning.
 
 import { count, renderPercent } from "../../query/render-amount.js";
 import { renderShortDuration } from "../short-duration.js";
@@ -92,18 +82,13 @@ export function findWinner({ contenders }: Comparison): Contender | undefined {
  * class is not enough, because among many classes some look significant by chance.
  */
 function beats(one: Contender, other: Contender): boolean {
-  // The effect of switching from `other` to `one`.
   const { overall, losses, risks } = assess(other, one);
-  // `mayBeChance` is true for an insignificant change, and also if there is no confidence interval,
-  // as with a single seed.
   if (overall === undefined || overall.mayBeChance || overall.isSmall) return false;
-  // Spreading gangs over more topology domains, such as racks, counts as a loss too.
+  // Spreading gangs over more domains counts as a loss too.
   if (domainChanges(other, one).some(({ before, after }) => after > before)) return false;
-  // The delay must fall, with no loss, no risk, and no queue that finishes fewer jobs.
   return overall.mean < 0 && losses.length + risks.length + finishFewer(other, one).length === 0;
 }
 
-/** Sorts the changes from one setting to another into gains, losses and risks. */
 function assess(from: Contender, to: Contender): Assessment {
   const overall = findChange(from, to, allJobsIn([from, to]));
   const changes = jobClassesIn([from, to])
@@ -157,15 +142,11 @@ function remainingCause(from: Contender, to: Contender): string[] {
   const before = meanOf(from, runMeasures.wait) ?? 0;
   const after = meanOf(to, runMeasures.wait) ?? 0;
   const main = findMainCause(to.runs);
-  // No cause is known, or the mean wait is under a minute, and needs no explanation.
+  // A mean wait of under a minute needs no explanation.
   if (main === undefined || after < negligibleMs) return [];
-  // A configured cause is a quota or a user limit, which more nodes do not relieve. `nodeChange` is
-  // a text such as `adds 2 nodes of 8 gpu`.
   const addsIdleNodes = isConfigured(main.cause) && to.nodeChange?.includes("adds") === true;
-  // The setting has removed over a quarter of the wait, so the rest is not explained.
   if (!addsIdleNodes && after < 0.75 * before) return [];
-  // `quotas=scaled` resizes quotas and limits with the cluster. It is suggested unless the setting
-  // already says what to do with quotas.
+  // `quotas=scaled` resizes quotas and limits with the cluster.
   const remedy =
     addsIdleNodes && !to.settings.includes("quotas=")
       ? ` New nodes do not raise them; try ${to.settings}+quotas=scaled.`
@@ -194,10 +175,8 @@ function worseOff(from: Contender, to: Contender): string[] {
     const names = join(possible.map(renderChange));
     lines.push(`Possibly worse off under ${to.settings} (not significant): ${names}.`);
   }
-  // Finding no loser does not yet prove that "No queue is worse off". That needs two more things:
-  // - Every queue has a figure under both settings (`areAllJudged`).
-  // - The delays are known. Lost work adds to a job's delay, but a result file of an earlier
-  //   release does not say which jobs lost it (`hasUnknownDelays`).
+  // A queue may lose unnoticed if it lacks a figure under either setting, or if a result does not
+  // say which jobs lost work.
   const areAllJudged = changes.length > 0 && changes.length === queuesIn([from]).length;
   return lines.length === 0 && areAllJudged && !hasUnknownDelays([from, to])
     ? [`No queue is worse off under ${to.settings}.`]
@@ -213,14 +192,13 @@ function finishFewer(from: Contender, to: Contender): string[] {
     const undone = queueMeasure(path, ({ jobs, done }) =>
       done === undefined ? undefined : jobs - done,
     );
-    // How many more of the queue's jobs are left undone under `to`, rounded to one decimal. It is
-    // NaN if the results lack the count, and the queue is then not listed.
+    // This is NaN if the results lack the count, and the queue is then not listed.
     const more = Number(differenceTo(from, to, undone)?.mean.toFixed(1));
     return more > 0 ? `queue ${queueNameIn([from], path)} (${count(more, "job")} fewer done)` : [];
   });
 }
 
-/** The mean number of domains per gang at one topology level, such as racks, under two settings. */
+/** The mean number of domains per gang at one level, under two settings. */
 interface DomainChange {
   readonly level: string;
   readonly before: number;
@@ -285,7 +263,6 @@ function describeUnranked(base: Contender, other: Contender): string {
 function conclusion(comparison: Comparison): string {
   const { contenders, seeds } = comparison;
   const [first, second] = eligibleOf(contenders);
-  // Only one setting is eligible, because it alone finishes the most jobs.
   if (second === undefined) return `Most jobs finished: ${first?.settings}.`;
   if (findCalibrationWarning(contenders) !== undefined) {
     return "No winner: the baseline does not reproduce the recorded waits.";

@@ -2,15 +2,11 @@
 // saved in result files. Files of earlier releases lack some fields, which are therefore optional.
 //
 // Most figures come from the record of each job. Stranded capacity and fairness describe the
-// cluster over time, so they come from samples, which are periodic snapshots of the run.
+// cluster over time, so they come from samples.
 //
-// A job's wait lasts from its first submission to its start. Its delay is the time from submission
-// to end, minus its run time, so it includes later waits and repeated work. For example, a job of
-// 60 minutes waits 10, is preempted, and ends 100 minutes after its submission. Its wait is 10
-// minutes, its delay 40, and its slowdown 100 / 60.
-//
-// A gang is a job whose members (pods) start together, and a placeholder holds capacity for a
-// member. Calibration compares the simulated waits with those that a job log has recorded.
+// A job's wait ends with its first start, while its delay includes later waits and repeated work.
+// For example, a job of 60 minutes waits 10, is preempted, and ends 100 minutes after its
+// submission. Its wait is 10 minutes, its delay 40, and its slowdown 100 / 60.
 
 import { optional } from "../../core/base/optional.js";
 import { compare } from "../../core/base/order.js";
@@ -29,7 +25,7 @@ import { delayOf, type PreemptionCost, preemptionCostOf } from "./preemption-cos
 import { byQueue, type SizeClass, sizeClassesOf, waitsOf } from "./size-classes.js";
 import { findLimitedUser, totalCausesOf } from "./wait-split.js";
 
-/** The figures of one leaf queue, which is a queue in which jobs run. */
+/** The figures of one leaf queue. */
 export interface QueueMetrics extends PreemptionCost, WaitCauses {
   /** The path of the queue. */
   readonly queue: string;
@@ -67,7 +63,7 @@ export interface Metrics extends PreemptionCost, WaitCauses {
   readonly gapCause?: string;
   /** For a log without recorded waits: a note that says so, and whether quotas were assumed. */
   readonly calibrationNote?: string;
-  /** How many topology domains, such as racks, a gang spans. Only `ganger compare` measures it. */
+  /** How many topology domains a gang spans. Only `ganger compare` measures it. */
   readonly domains?: readonly DomainUse[];
   /**
    * The mean bounded slowdown of the jobs that finished: (delay + run time) / max(run time, 10 s),
@@ -96,10 +92,8 @@ export interface Metrics extends PreemptionCost, WaitCauses {
 /** Computes the metrics of a run from its record and samples. */
 export function metricsOf(run: RunRecord, samples: readonly Sample[]): Metrics {
   const { jobs, period } = run;
-  // Jobs that were submitted before the time range for which a log was exported waited for load
-  // that the log omits. Calibration treats them separately.
   const windowStartAt = calibratedFrom(run);
-  // A run's results may be limited to a period. `jobs` is already cut to it, but `samples` is not.
+  // `jobs` is already cut to the period, but `samples` is not.
   const counted = period ? samplesIn(samples, period) : samples;
   const slowdowns = jobs.flatMap(slowdownOf);
   const lost = sumOf(jobs.map((job) => job.lost));
@@ -139,9 +133,7 @@ export function metricsOf(run: RunRecord, samples: readonly Sample[]): Metrics {
   };
 }
 
-/**
- * Returns a job's bounded slowdown as a list of one; the list is empty if the job did not finish.
- */
+/** Returns a job's bounded slowdown; the list is empty if the job did not finish. */
 function slowdownOf(job: JobRecord): number[] {
   const { submittedAt, endedAt } = job;
   const delay = delayOf(job);

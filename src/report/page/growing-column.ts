@@ -5,7 +5,6 @@ export class GrowingColumn {
   private values = new Float64Array(initialLength);
   private end = 0;
 
-  /** Appends a number. */
   push(value: number): void {
     if (this.end === this.values.length) {
       const larger = new Float64Array(2 * this.end);

@@ -7,10 +7,7 @@
 // their index in the head's lists. For example, job 7 has the id `head.jobs[7]`, was submitted at
 // `jobSubmitted[7]`, and belongs to the queue `head.queues[jobQueue[7]]`.
 //
-// A run measures one resource, such as GPUs. A member is a pod of a job, and a placeholder is a
-// dummy pod that holds capacity for a member. An ask is a pending pod, and an allocation is a
-// placed one. A bar shows an allocation on the timeline. A sample is a periodic snapshot of the
-// run.
+// A bar shows an allocation on the timeline.
 
 import type { Millis } from "../../core/base/time.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
@@ -25,7 +22,7 @@ export interface PageQueue {
   readonly path: string;
   /** The capacity of the Slurm partitions to which its jobs are confined. */
   readonly partition?: number;
-  /** The amount that the queue can count on; null if it has no guarantee. */
+  /** Null if the queue has no guarantee. */
   readonly guaranteed: number | null;
   /** The smallest maximum of the queue and its ancestors; null if none has one. */
   readonly max: number | null;
@@ -58,7 +55,7 @@ export interface Heading {
  */
 export type PageReason = Obstacle["kind"] | "cluster-full" | "held";
 
-/** The JSON part of the page data. Columns refer to its lists by index. */
+/** The JSON part of the page data. */
 export interface PageHead {
   readonly summary: Summary;
   readonly origin?: Origin;
@@ -75,8 +72,8 @@ export interface PageHead {
   /** The names of the nodes, in the order of the timeline's rows. */
   readonly nodes: readonly string[];
   /**
-   * The topology domains, such as racks. Each has the nodes from its `firstNode` up to that of the
-   * next. Empty without a topology.
+   * Each topology domain has the nodes from its `firstNode` up to that of the next. The list is
+   * empty without a topology.
    */
   readonly domains: readonly { readonly name: string; readonly firstNode: number }[];
   readonly queues: readonly PageQueue[];
@@ -102,8 +99,8 @@ export const columnNames = Object.freeze([
   "awayNode",
   "awayFrom",
   "awayLasts",
-  // The job of each bar. Bars are in the order of their release. Consecutive allocations of a job
-  // on one node share a bar if their times and their ends are equal.
+  // Bars are in the order of their release. Consecutive allocations of a job on one node share a
+  // bar if their times and their ends are equal.
   "barJob",
   "barNode",
   // When the bar's pods were placed.
@@ -115,7 +112,7 @@ export const columnNames = Object.freeze([
   // The number of pods in the bar, whose total size is `barAmount`.
   "barMembers",
   "barAmount",
-  // How the bar ended, and whether it is a placeholder, as `kindOf` encodes it.
+  // The result of `kindOf`.
   "barKind",
   "jobQueue",
   "jobUser",
@@ -127,7 +124,7 @@ export const columnNames = Object.freeze([
   // An index into `head.reasons`; -1 if there is none, as for a job that is done.
   "jobReason",
   "jobSubmitted",
-  // The time from the job's first submission until it started, as `waitOf` defines it.
+  // The job's wait, as `waitOf` defines it.
   "jobWait",
   // 1 if the job has started, otherwise 0. A recorded job has a wait in either case.
   "jobStarted",
@@ -137,7 +134,6 @@ export const columnNames = Object.freeze([
   "jobWaitSplit",
   // 1 if the job is in the period that results cover, otherwise 0.
   "jobCounted",
-  // The time from the job's submission to its end, minus its run time.
   "jobDelay",
   // From submission until all members have ended.
   "jobLasts",
@@ -145,7 +141,6 @@ export const columnNames = Object.freeze([
   "jobAttempts",
   // How many of its members were evicted, lost with their node, or failed.
   "jobBroken",
-  // The time of each sample.
   "sampleAt",
   // When the cluster's capacity changed, and its value from then on.
   "capacityAt",
@@ -173,10 +168,7 @@ export const comparisonPrefix = "comparison:";
 /** Job outcomes, and the states of a recording's unfinished jobs, in the order of their codes. */
 export const outcomes = Object.freeze(["done", "rejected", "unfinished", ...jobStates] as const);
 
-/**
- * The ways in which an allocation can end, in the order of their codes: it succeeded or was
- * replaced, was preempted, lost its node, failed, was removed unfinished, or outlasted the run.
- */
+/** The ways in which an allocation can end, in the order of their codes. */
 export const stayEnds: readonly StayEnd[] = Object.freeze([
   "ended",
   "evicted",

@@ -1,15 +1,10 @@
 // Builds the data of a report from the calls of a scheduler, whether live or replayed from a
 // recording. A simulation knows its jobs in advance. Here they have to be reconstructed from what
-// goes into and comes out of `advance`, the scheduler's step function.
+// goes into and comes out of `advance`.
 //
 // For each call, the user calls `waitUntil` before `advance`, and `hear` after it. At the end,
 // `record` returns the same kind of result as a simulation, for `summarize` or `writeReport`. Times
 // count from the first call: if that is at 5,000 ms, a call at 7,000 ms is reported at 2,000.
-//
-// `Follower` only distributes the work. `PastJobs` reconstructs the jobs, and `RecordedNodes`
-// tracks the capacity. `Recorder` keeps each allocation (a pod's time on a node) as a bar of the
-// timeline. `Sampler` takes periodic snapshots of the queues, and `WaitCounter` splits waits by
-// cause.
 
 import type { Advance } from "../../core/advance.js";
 import { optional } from "../../core/base/optional.js";
@@ -82,7 +77,6 @@ export class Follower implements Scene {
     const context = { world, cluster: this.cluster, resource, onStay: recorder.onStay };
     this.past = new PastJobs(context, declared);
     this.sampler = new Sampler({ resource, jobs: [] });
-    // Here and below, `undefined` selects the default partition.
     const partition = findPartition(state, undefined);
     this.setNodes(partition);
     for (const app of partition?.applications.rows() ?? []) this.past.addExisting(app, beginsAt);
@@ -145,7 +139,6 @@ export class Follower implements Scene {
     for (const id of before?.nodes.keys() ?? []) if (!after?.nodes.get(id)) this.cluster.remove(id);
   }
 
-  /** Samples the old state up to the time of the new one, and then makes the new one current. */
   private advanceTo(state: SchedulerState): void {
     this.waitUntil(state.now, this.host);
     this.state = state;
@@ -154,8 +147,6 @@ export class Follower implements Scene {
   /** Adds or updates all nodes of a partition, with their labels. */
   private setNodes(partition: Partition | undefined): void {
     for (const { id, total, attributes } of partition?.nodes.rows() ?? []) {
-      // The simulator keeps a node registered during an announced outage, and marks it with this
-      // label. Such a node counts as absent.
       if (!attributes[downLabel]) this.cluster.set(id, total);
       this.recorder.topology.setLabels(id, attributes);
     }
@@ -170,7 +161,6 @@ export class Follower implements Scene {
    */
   record(workload: string, seed: number | null): ReportedRun {
     this.sample(null);
-    // The result gives the peak number of nodes, and the peak capacity.
     const { meter, most: nodes, capacity } = this.cluster;
     const jobs = this.jobs.map((job) => job.record());
     // If a job still runs, the measured period extends to the end of the recording.
@@ -196,9 +186,8 @@ export class Follower implements Scene {
   }
 
   /**
-   * Adds up the work on each flavor, which is a kind of node, such as a GPU model. Returns
-   * undefined if there are none. It uses the last configuration and the last labels of each node.
-   * Only the nodes that remain count as capacity.
+   * Adds up the work on each flavor. Returns undefined if there are none. It uses the last
+   * configuration and the last labels of each node. Only the nodes that remain count as capacity.
    */
   private measureFlavors(): FlavorMeter | undefined {
     const { recorder, config, resource } = this;
@@ -209,10 +198,7 @@ export class Follower implements Scene {
     }));
     const meter = FlavorMeter.of({ config, nodes, resource });
     const { barJob, barNode, barLasts, barIdle, barAmount } = recorder.bars();
-    // Bar `i` has one entry in each array. Its pods were placed for `barLasts`, of which they were
-    // idle for `barIdle`, and their total size is `barAmount`.
     barJob.forEach((job, i) => {
-      // Work is the time that they ran, multiplied by that size.
       const work = ((barLasts[i] ?? 0) - (barIdle[i] ?? 0)) * (barAmount[i] ?? 0);
       meter?.add(this.jobs[job]?.id ?? "", nodes[barNode[i] ?? 0]?.id ?? "", work);
     });
@@ -236,7 +222,6 @@ export class Follower implements Scene {
   }: NodeEvent): void {
     if (partitionName !== defaultPartition) return;
     if (detail === "NODE_DECOMISSION") this.cluster.remove(id);
-    // A node with `downLabel` is in a simulated outage, and stays absent although it is registered.
     if (findPartition(this.state, undefined)?.nodes.get(id)?.attributes[downLabel]) return;
     // An "add" event with another detail adds something to the node, such as an allocation.
     const isNew = change === "add" && detail === "DETAILS_NONE";

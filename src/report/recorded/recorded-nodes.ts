@@ -33,7 +33,6 @@ export class RecordedNodes {
     this.most = Math.max(this.most, this.capacities.size);
   }
 
-  /** Removes a node. */
   remove(id: string): void {
     this.times.go(id, this.world.now);
     this.grow(-(this.capacities.get(id) ?? 0));

@@ -1,11 +1,9 @@
 // Draws amounts over time as a chart of stacked areas, with lines on top. For example, the
-// cluster's chart stacks running, idle and stranded GPUs below a line for the capacity. Every
-// series is a step function (`Steps`), which is constant between its changes.
+// cluster's chart stacks running, idle and stranded GPUs below a line for the capacity.
 //
-// The library uPlot does the drawing, and `timeChart` adds the time axis, panning and zooming.
-// uPlot cannot stack, and fills each area from 0. So each area is given the sum of itself and all
-// below it, and the highest is painted first: layers of 3 and 2 become an area of 5, and over it
-// one of 3.
+// The library uPlot cannot stack, and fills each area from 0. So each area is given the sum of
+// itself and all below it, and the highest is painted first: layers of 3 and 2 become an area of 5,
+// and over it one of 3.
 
 import uPlot from "uplot";
 import type { Theme } from "../theme.js";
@@ -38,7 +36,10 @@ interface StackPlan {
   readonly render: (value: number) => string;
   /** The smallest distance between two ticks of the value axis. */
   readonly unit: number;
-  /** Receives the values under the pointer, in place of the default legend. */
+  /**
+   * Receives the values under the pointer, in place of the default legend. An empty list clears
+   * them.
+   */
   readonly onPointer?: (values: readonly string[]) => void;
 }
 
@@ -49,9 +50,8 @@ export function stackChart(host: HTMLElement, plan: StackPlan, charts: ChartCont
   const legend = new Legend(entries);
   if (plan.onPointer === undefined) host.append(legend.element);
   const series = entries.map(({ steps }) => steps);
-  // Shows the value of each series at the pointer's time.
   const followPointer = (chart: uPlot): void => {
-    // `left` is negative while the pointer is outside the chart. An empty list clears the values.
+    // `left` is negative while the pointer is outside the chart.
     const { left = -1 } = chart.cursor;
     const at = chart.posToVal(left, "x");
     const showValues = plan.onPointer ?? legend.show;
@@ -61,7 +61,6 @@ export function stackChart(host: HTMLElement, plan: StackPlan, charts: ChartCont
   // Returns the data of a visible period, in uPlot's form: the times, and then each series.
   const dataIn = (from: number, to: number): uPlot.AlignedData => {
     const { at, values } = alignSteps(series, from, to);
-    // The top of the stack comes first, and each lower area is painted over it.
     return [at, ...stack(layers, values).reverse(), ...values.slice(layers.length)];
   };
   timeChart(
@@ -75,7 +74,6 @@ export function stackChart(host: HTMLElement, plan: StackPlan, charts: ChartCont
         ...lines.map((entry) => lineSeries(charts.theme, entry)),
       ],
       yAxes: [amountAxis(charts.theme, plan)],
-      // The axis ends 6 % above the peak, and spans at least one unit.
       yScale: { auto: false, min: 0, max: 1.06 * Math.max(unit, peakOf(plan)) },
       hooks: { setCursor: [followPointer] },
     },
@@ -90,7 +88,6 @@ export function stackChart(host: HTMLElement, plan: StackPlan, charts: ChartCont
 function stack(layers: readonly Layer[], values: readonly Float64Array[]): Float64Array[] {
   let top = new Float64Array(values[0]?.length ?? 0);
   return layers.map(({ isCapped }, layer) => {
-    // The values of the first line come right after those of the layers.
     const cap = isCapped ? values[layers.length] : undefined;
     top = top.map((below, i) => {
       const sum = below + (values[layer]?.[i] ?? 0);
@@ -102,7 +99,7 @@ function stack(layers: readonly Layer[], values: readonly Float64Array[]): Float
 
 /** Finds the highest point of the whole run, so that the axis stays still during zooming. */
 function peakOf({ layers, lines }: StackPlan): number {
-  // Each line is measured as a stack of its own. A capped layer cannot exceed the first line.
+  // Capped layers are left out, because they cannot exceed the first line.
   const stacks = [layers.filter(({ isCapped }) => !isCapped), ...lines.map((each) => [each])];
   let peak = 0;
   for (const stacked of stacks) {
@@ -127,7 +124,7 @@ function amountAxis(theme: Theme, { render, unit }: StackPlan): uPlot.Axis {
   };
 }
 
-/** Draws a series as steps. With `align: 1`, each value lasts until the next one. */
+/** With `align: 1`, each value lasts until the next one. */
 const stepped = uPlot.paths.stepped?.({ align: 1 });
 const stepSeries: uPlot.Series = { ...(stepped && { paths: stepped }), points: { show: false } };
 /** The dash pattern of each look of a line, in pixels. An empty one is solid. */

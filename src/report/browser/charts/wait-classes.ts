@@ -51,6 +51,7 @@ export function bySource(data: PageData): WaitClass[] {
   const { calibration } = data.head.summary.total;
   const { jobWait, jobRecordedWait, jobSubmitted } = data.columns;
   const from = calibration?.beforeWindow ? (data.head.summary.utilisation.window?.from ?? 0) : 0;
+  // A job is left out if it lacks either wait (-1), or was submitted before `from`.
   const classOf = (job: number): number =>
     Math.min(jobWait[job] ?? -1, jobRecordedWait[job] ?? -1, (jobSubmitted[job] ?? 0) - from) < 0
       ? -1

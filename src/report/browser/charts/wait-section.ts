@@ -1,7 +1,7 @@
-// The report's section on waits: a chart of their cumulative distribution, drawn with the library
-// uPlot, and a table of the same figures. Jobs are split into classes, each with one curve and one
-// row. The reader chooses the split: by size, by queue, or by source, which compares the simulated
-// waits with those that the job log has recorded.
+// The report's section on waits: a chart of their cumulative distribution, and a table of the same
+// figures. Jobs are split into classes, each with one curve and one row. The reader chooses the
+// split: by size, by queue, or by source, which compares the simulated waits with those that the
+// job log has recorded.
 //
 // Waits range from seconds to weeks, so x is the logarithm (base 10) of the wait in seconds, and y
 // is the percentage of a class's jobs that started within that wait. For example, the point (2, 80)
@@ -33,7 +33,6 @@ const dashes: readonly number[][] = [[], [10, 4], [3, 3], [14, 4, 3, 4], [6, 6],
 export function fillWaits(host: HTMLElement, data: PageData, theme: Theme): void {
   const box = make("div");
   const sources = bySource(data);
-  // `sources` is empty if the log records no waits. Otherwise that split is shown first.
   const options = [...(sources.length > 0 ? ["source"] : []), "size", "queue"];
   const show = (chosen: string | undefined) => {
     box.replaceChildren();
@@ -49,9 +48,7 @@ export function fillWaits(host: HTMLElement, data: PageData, theme: Theme): void
   show(options[0]);
 }
 
-/** Appends the chart and the table of some classes to `box`. */
 function drawWaits(box: HTMLElement, classes: readonly WaitClass[], theme: Theme): void {
-  // The x axis runs from 1 s to the longest wait, and at least to one minute.
   const longest = classes.reduce(
     (maximum, each) => Math.max(maximum, percentile(each.waits, 100)),
     60 * second,
@@ -62,7 +59,6 @@ function drawWaits(box: HTMLElement, classes: readonly WaitClass[], theme: Theme
     (_, i) => (maxX * i) / (pointsPerCurve - 1),
   );
   const drawn = classes.slice(0, dashes.length);
-  // The y values of each curve. `10 ** x` converts x back to seconds.
   const curves = drawn.map((each) =>
     xs.map((x) => 100 * startedWithin(each, Math.round(10 ** x * second))),
   );
@@ -84,7 +80,7 @@ function drawWaits(box: HTMLElement, classes: readonly WaitClass[], theme: Theme
   theme.onChange(() => chart.redraw(false, true));
 }
 
-/** The uPlot options of the chart. `maxX` is the logarithm of the longest wait on the axis. */
+/** `maxX` is the logarithm of the longest wait on the axis. */
 function optionsOf(
   classes: readonly WaitClass[],
   maxX: number,
@@ -99,7 +95,6 @@ function optionsOf(
     legend: { show: false },
     scales: {
       x: { time: false, min: 0, max: maxX, auto: false },
-      // The axis ends just above 100 %.
       y: { min: 0, max: 101, auto: false },
     },
     cursor: { drag: { x: false, y: false }, points: { show: false } },
@@ -117,7 +112,7 @@ function optionsOf(
       },
     ],
     series: [
-      // uPlot's first series is the x axis. A class without a hue of its own gets one by position.
+      // uPlot's first series is the x axis.
       {},
       ...classes.map(({ hue }, i) => ({
         stroke: () => theme.colour(hueName(hue ?? i)),

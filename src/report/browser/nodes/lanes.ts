@@ -9,6 +9,7 @@ type Bars = Pick<NodeBars, "starts" | "job" | "from" | "to" | "amount">;
 /** The lanes for a node's capacity: one per device or core of the largest node, up to a limit. */
 function countLanes(capacity: Float64Array): number {
   let maximum = capacity.reduce((a, b) => Math.max(a, b), 1);
+  // Cores and shared GPUs are counted in thousandths.
   while (maximum > maxLanes && maximum % 1000 === 0) maximum /= 1000;
   return Math.min(maximum, maxLanes);
 }

@@ -1,7 +1,7 @@
-// Prepares the data of the node timeline, which has one row per node and one bar per allocation
-// (the time that a job's pods spent on that node). A run can have millions of bars, so a bar is no
-// object, but an index into parallel typed arrays: bar 7 lasts from `from[7]` to `to[7]`. Nodes and
-// jobs are indices too. Times are in ms since the start of the run.
+// Prepares the data of the node timeline, which has one row per node and one bar per allocation. A
+// run can have millions of bars, so a bar is no object, but an index into parallel typed arrays:
+// bar 7 lasts from `from[7]` to `to[7]`. Nodes and jobs are indices too. Times are in ms since the
+// start of the run.
 //
 // The page stores bars in the order of their release. `nodeBars` sorts them by node and then by
 // start time, and adds indexes so that the chart need not scan all bars:
@@ -9,7 +9,6 @@
 //   none, and node 2 has the bars 2 to 4.
 // - `reach` finds a node's first visible bar. Bars overlap, so their ends are not sorted. If they
 //   end at 50, 20 and 70, `reach` is 50, 50 and 70, which allows a binary search.
-// - `firstOfJob` and `nextOfJob` link the bars of each job.
 //
 // A node's row is divided into horizontal lanes, such as one per GPU, so that the jobs that share
 // the node appear above each other.
@@ -49,9 +48,7 @@ export interface NodeBars {
   readonly members: Uint32Array;
   /** The total size of each bar's pods, in the resource that the run measures. */
   readonly amount: Float64Array;
-  /**
-   * How each bar ended, and whether it is a placeholder, as `kindOf` in page-data.ts encodes it.
-   */
+  /** The kind of each bar, as `kindOf` in page-data.ts encodes it. */
   readonly kind: Uint8Array;
   /** The number of lanes in each node's row. */
   readonly lanes: Uint8Array;
@@ -59,9 +56,7 @@ export interface NodeBars {
   readonly capacityLanes: Uint8Array;
   /** The lanes that each bar covers, as a bit mask. */
   readonly taken: Uint32Array;
-  /**
-   * The bars that were preempted, lost with their node, or failed. These are marked at any zoom.
-   */
+  /** The bars that have one of the `rareMarks`. */
   readonly rare: Uint32Array;
   /** The absences of the nodes that have any, by node. */
   readonly away: ReadonlyMap<number, readonly Absence[]>;
@@ -115,7 +110,6 @@ export function barsOfJob({ firstOfJob, nextOfJob }: NodeBars, job: number | und
   return found;
 }
 
-/** Groups the recorded absences by node. A negative duration means that the node never returned. */
 function absences({ awayNode, awayFrom, awayLasts }: Columns): NodeBars["away"] {
   const away = new Map<number, Absence[]>();
   for (const [i, node] of awayNode.entries()) {
@@ -136,7 +130,7 @@ export function firstAt({ starts, reach }: NodeBars, node: number, instant: numb
   return bisect(starts[node] ?? 0, starts[node + 1] ?? 0, (i) => (reach[i] ?? 0) < instant);
 }
 
-/** Finds the node of a bar, by binary search in `starts`. */
+/** Finds the node of a bar. */
 export function nodeOf({ starts }: NodeBars, bar: number): number {
   return bisect(1, starts.length - 1, (i) => (starts[i] ?? 0) <= bar) - 1;
 }
@@ -156,11 +150,9 @@ function gather<Numbers extends Float64Array | Int32Array | Uint32Array | Uint8A
  * `starts`, and `order`, which has the original index of the bar at each sorted position.
  */
 function sortByNode(node: Float64Array, from: Float64Array, nodes: number) {
-  // Count the bars of each node, and add up the counts to get each node's first position.
   const starts = new Uint32Array(nodes + 1);
   for (const each of node) starts[each + 1] = (starts[each + 1] ?? 0) + 1;
   for (let i = 1; i <= nodes; i++) starts[i] = (starts[i] ?? 0) + (starts[i - 1] ?? 0);
-  // Put each bar at the next free position of its node.
   const next = starts.slice();
   const order = new Uint32Array(node.length);
   for (let bar = 0; bar < node.length; bar++) {
@@ -174,7 +166,6 @@ function sortByNode(node: Float64Array, from: Float64Array, nodes: number) {
   return { starts, order };
 }
 
-/** Computes `reach`: the running maximum of the end times, which starts again at each node. */
 function reachOf(starts: Uint32Array, to: Float64Array): Float64Array {
   const reach = to.slice();
   for (let node = 0; node + 1 < starts.length; node++) {

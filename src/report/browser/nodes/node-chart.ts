@@ -1,14 +1,10 @@
 // The interactive timeline of a report: time runs to the right, each node has a row, and each
-// allocation (the time that a job's pods spent on a node) is a bar. The library uPlot draws only
-// the axes. `Picture` paints the bars, and this file adds what reacts to the user:
+// allocation is a bar. The library uPlot draws only the axes. `Picture` paints the bars, and this
+// file adds what reacts to the user:
 // - Pointing at a bar highlights it, which outlines all bars of its job, and shows a tooltip.
 // - The arrow keys move the highlight from bar to bar.
 // - A click or Enter selects the bar's job, and shows it in the job table.
 // - Selecting a job in that table zooms the chart to the job's bars.
-//
-// A bar is an index into the arrays of `NodeBars`, and jobs and nodes are indices too. Vertical
-// positions are measured in rows, so 2.5 is the middle of the third node. `charts.view` holds the
-// visible time range, which all charts share, and `rows` holds the visible range of nodes.
 
 import type uPlot from "uplot";
 import type { PageData } from "../../page/page-data.js";
@@ -83,12 +79,11 @@ export class NodeChart {
     });
   }
 
-  /** Whether a click is only the end of a drag: x + y has changed by 5 pixels since the press. */
+  /** Whether a click is only the end of a drag. */
   private endsDrag({ clientX, clientY }: MouseEvent): boolean {
     return Math.abs(clientX + clientY - this.pressPosition) >= 5;
   }
 
-  /** Describes the chart to `timeChart`: its axes, and the hooks for drawing and for keys. */
   private plan(): ChartPlan {
     const { theme, view } = this.charts;
     const { head } = this.data;
@@ -117,10 +112,6 @@ export class NodeChart {
     };
   }
 
-  /**
-   * Paints the bars and the borders between topology domains, such as racks. Then it outlines the
-   * job of the highlighted bar, or else the selected job.
-   */
   private draw(chart: uPlot): void {
     const { view, theme } = this.charts;
     const { top, bottom } = this.rows;
@@ -137,7 +128,6 @@ export class NodeChart {
     chart.ctx.restore();
   }
 
-  /** Subscribes to the pointer, the focus, the visible range and the selection. */
   private listen(): void {
     const { over } = this.chart;
     over.addEventListener("pointerdown", ({ clientX, clientY }) => {
@@ -156,7 +146,6 @@ export class NodeChart {
     this.host.addEventListener("focusout", () => this.highlight(undefined));
     this.charts.view.onChange(() => this.tooltip.hide());
     this.selection.onChange((where) => {
-      // `where` is the view that should show the selected job. Otherwise only the outline changes.
       if (where === "chart") this.showSelectedJob();
       else this.chart.redraw(false);
     });
@@ -175,10 +164,8 @@ export class NodeChart {
     const row = rows.top + (clientY - top) * rowsPerPixel;
     // With thousands of nodes, a row is too thin to aim at: the slack covers half a row or more. A
     // bar of the selected job that is within the slack then takes precedence over the bar exactly
-    // under the pointer. With thicker rows, `selected` is empty, and only `barAt` decides.
+    // under the pointer.
     const selected = slackPixels * rowsPerPixel < 0.5 ? [] : barsOfJob(bars, this.selection.job);
-    // Whether the middle of a bar's row is within the slack, and the bar lasts over the pointer's
-    // time.
     const isNear = (bar: number): boolean =>
       Math.abs(nodeOf(bars, bar) + 0.5 - row) <= slackPixels * rowsPerPixel &&
       (bars.from[bar] ?? 0) <= at &&
@@ -191,7 +178,6 @@ export class NodeChart {
     }
   }
 
-  /** Makes a bar the highlighted one. Undefined clears the highlight and hides the tooltip. */
   private highlight(bar: number | undefined): void {
     if (bar === undefined) this.tooltip.hide();
     if (bar === this.bar) return;
@@ -255,7 +241,6 @@ export class NodeChart {
     );
   }
 
-  /** Selects the job of a bar, if there is one, and shows it in the job table. */
   private showInTable(bar: number | undefined): void {
     if (bar !== undefined) this.selection.pick(this.bars.job[bar], "table");
   }
@@ -270,10 +255,8 @@ export class NodeChart {
     if (first === undefined || last === undefined) return;
     const from = jobBars.reduce((least, bar) => Math.min(least, bars.from[bar] ?? 0), Infinity);
     const to = jobBars.reduce((most, bar) => Math.max(most, bars.to[bar] ?? 0), 0);
-    // A job's bars are in the order of their nodes.
     const top = nodeOf(bars, first);
     const bottom = nodeOf(bars, last) + 1;
-    // The margin on each side is the job's own duration, at least 1 s, and 5 % of its rows.
     const marginMs = Math.max(1000, to - from);
     const marginRows = (bottom - top) / 20;
     this.rows.show(top - marginRows, bottom + marginRows);

@@ -1,15 +1,12 @@
 // Paints the bars of the node timeline straight into a pixel buffer, because canvas calls are too
-// slow for 100,000 rectangles. Time runs to the right, and each node has a row. A bar is the time
-// that a job's pods spent on a node, given as an index into the arrays of `NodeBars`. It is striped
-// while its pods are allocated but idle, and solid while they run.
+// slow for 100,000 rectangles. A bar is striped while its pods are allocated but idle, and solid
+// while they run.
 //
-// A row is divided into lanes, such as one per GPU, and each bar covers some lanes. The pixel lines
-// that show one lane of one node are a strip. For example, a row of 35 pixels with 8 lanes has 8
-// strips of 4 lines, and a gap of 3 lines below them. If lanes outnumber lines, each line shows the
-// lane at its centre, and the other lanes are skipped.
+// The pixel lines that show one lane of one node are a strip. For example, a row of 35 pixels with
+// 8 lanes has 8 strips of 4 lines, and a gap of 3 lines below them. If lanes outnumber lines, each
+// line shows the lane at its centre, and the other lanes are skipped.
 //
-// `paintBars` lists the strips with `stripsOf`, and paints each from left to right with
-// `paintStrip`. Coordinates are in device pixels, and a range includes its start but not its end.
+// Coordinates are in device pixels, and a range includes its start but not its end.
 
 import type { Palette } from "../colours.js";
 import { firstAt, type NodeBars } from "./node-bars.js";
@@ -33,7 +30,7 @@ export interface Viewport {
   readonly bottom: number;
 }
 
-/** The pixel lines that show one lane of one node: from y = `first` to just before `end`. */
+/** `first` and `end` are y coordinates. */
 interface Strip {
   readonly node: number;
   readonly lane: number;
@@ -68,10 +65,7 @@ export function paintBars(
   }
 }
 
-/**
- * Returns the height of a node's row, and of the gap at its bottom, in device pixels. The gap is 3
- * CSS pixels in a row of at least 20, 1 in a row of at least 5, and otherwise 0.
- */
+/** Returns the height of a node's row, and of the gap at its bottom, in device pixels. */
 export function rowOf(
   { height, ratio }: Pick<Raster, "height" | "ratio">,
   viewport: Pick<Viewport, "top" | "bottom">,
@@ -122,31 +116,24 @@ function paintStrip(
   const end = bars.starts[strip.node + 1] ?? 0;
   // The x up to which earlier bars have painted this strip.
   let paintedUntil = 0;
-  // The node's bars are consecutive up to `end`. `firstAt` skips those that end before the
-  // viewport.
   for (let bar = firstAt(bars, strip.node, viewport.from); bar < end; bar++) {
     const begins = from[bar] ?? 0;
     if (begins > viewport.to) break;
-    // `taken` is the bit mask of the lanes that a bar covers.
     if ((((taken[bar] ?? 0) >>> strip.lane) & 1) === 0) continue;
     const right = xOf(to[bar] ?? 0);
-    // Earlier bars have painted all pixels of this one.
     if (right < paintedUntil) continue;
-    // A bar is idle from `begins` to `runsFrom`, and runs from then until its end.
     const runsFrom = worksFrom[bar] ?? 0;
     const runningX = xOf(runsFrom);
     const colour = paint[job[bar] ?? 0] ?? 0;
     const left = Math.max(paintedUntil, xOf(begins));
-    // The idle part of the bar, from its allocation until its pods run.
     if (runningX > left)
       stripe(raster, strip, left, runningX, solid[colour] ?? 0, faint[colour] ?? 0);
     paintedUntil = Math.max(paintedUntil, runningX);
     // The pods never ran, as with a placeholder, so the bar has no solid part.
     if (runsFrom >= (to[bar] ?? 0)) continue;
     const start = Math.max(paintedUntil, runningX);
-    // The solid part. If it is wider than 4 CSS pixels, it ends one pixel early, which separates it
-    // from the next bar. A narrower one gets at least one pixel, unless an earlier bar has painted
-    // that.
+    // A solid part that is wider than 4 CSS pixels ends one pixel early, which separates it from
+    // the next bar. A narrower one gets at least one pixel, unless an earlier bar has painted that.
     const stop = right - start > 4 * raster.ratio ? right - 1 : Math.max(right, runningX + 1);
     fill(raster, strip, start, stop, solid[colour] ?? 0);
     paintedUntil = Math.max(paintedUntil, right, stop);
@@ -158,7 +145,6 @@ function pixelAt({ width }: Raster, { from, to }: Viewport, instant: number): nu
   return Math.min(width, Math.max(0, Math.floor((instant - from) * (width / (to - from)))));
 }
 
-/** Fills a strip with one colour, from x = `left` to just before `right`. */
 function fill(
   { pixels, width }: Raster,
   strip: Strip,

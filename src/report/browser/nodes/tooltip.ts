@@ -23,7 +23,6 @@ export class Tooltip {
     this.box.style.transform = `translate(${left}px, ${below}px)`;
   }
 
-  /** Hides the tooltip. */
   hide(): void {
     this.box.hidden = true;
   }

@@ -5,6 +5,7 @@ export function renderHostlist(names: readonly string[]): string {
     if (own.length === 1) return own[0];
     const prefix = key.slice(0, -1);
     const numbers = own.map((name) => name.slice(prefix.length)).sort((a, b) => +a - +b);
+    // Consecutive numbers have the same difference from their position.
     const runs = Map.groupBy(numbers.entries(), ([i, number]) => Number(number) - i);
     const ranges = [...runs.values()].map((run) =>
       [...new Set([run[0]?.[1], run.at(-1)?.[1]])].join("-"),

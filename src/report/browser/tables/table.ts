@@ -2,9 +2,7 @@
 // A row is a number, and the caller's `TablePlan` gives the text and the sort key of each cell.
 //
 // A run can have hundreds of thousands of jobs, which is too many for the DOM. So the table keeps
-// the matching row numbers in `rows`, and renders only one contiguous part of them. `show` renders
-// the first 25 after each search or sort, `extend` adds 25 when the user scrolls near either end,
-// and `reveal` jumps to the 50 around one row.
+// the matching row numbers in `rows`, and renders only one contiguous part of them.
 
 import { button, make } from "../dom.js";
 import { renderPlural } from "../format.js";
@@ -19,7 +17,6 @@ export interface Column {
   readonly text: (row: number) => string;
   /** A short form of a cell. It replaces a very long text, which then opens on a click. */
   readonly summary?: (row: number) => string;
-  /** The value by which a row is sorted in this column. */
   readonly key: Key;
 }
 
@@ -78,7 +75,6 @@ export class Table {
     box.addEventListener("scroll", () => this.extend());
     input.placeholder = `Find a ${plan.noun}`;
     input.setAttribute("aria-label", input.placeholder);
-    // The search runs once the user has stopped typing for 120 ms.
     let searchTimer = 0;
     input.addEventListener("input", () => {
       clearTimeout(searchTimer);
@@ -93,7 +89,6 @@ export class Table {
     this.picked = row;
     if (!this.rows.includes(row)) {
       this.input.value = "";
-      // A row that is not listed has to be added for this once.
       this.show(this.all.includes(row) ? [] : [row]);
     }
     this.first = Math.max(0, this.rows.indexOf(row) - batchSize);

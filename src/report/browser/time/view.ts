@@ -69,7 +69,6 @@ export class View {
     this.show(this.from + by, this.to + by);
   }
 
-  /** Shows the whole run on all nodes. */
   showAll(): void {
     this.rows.show(0, this.rows.count);
     this.show(0, this.end);
