@@ -9,11 +9,7 @@ export class ForeignMembers {
   private readonly byUID = new Map<string, PodFacts>();
   private readonly byApplication = new MultiMap<string, PodFacts>();
 
-  /**
-   * Adds a member.
-   *
-   * @param pod  with the application that it would have as ganger's
-   */
+  /** @param pod  with the application that it would have as ganger's */
   add(pod: PodFacts): void {
     this.byUID.set(pod.uid, pod);
     this.byApplication.add(pod.applicationID, pod);

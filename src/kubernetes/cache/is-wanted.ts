@@ -10,6 +10,7 @@ export function isWanted(book: ClusterBook, action: Action): boolean {
       const pod = book.pods.get(action.pod.uid);
       if (pod === undefined || pod.facts.nodeName !== null || pod.facts.hasEnded) return false;
       if (pod.inCore.as !== "allocation" || pod.inCore.nodeName !== action.nodeName) return false;
+      // A pod in `bindings` has been placed anew since this binding was sent.
       if (action.kind === "bind") return !book.bindings.has(pod);
       const claim = book.storage.claims.get(action.claim.key);
       if (claim === undefined || claim.isBound || claim.selectedNode !== null) return false;

@@ -1,6 +1,9 @@
-// A plain request such as `nvidia.com/gpu: 2` becomes a claim on a node that has the resource as
-// devices. The devices of one resource are numbered, and each container gets a range of them. An
-// init container ends before later containers start, so they reuse its range.
+// A plain request such as `nvidia.com/gpu: 2` becomes a claim, the pod's extended claim, on a node
+// that has the resource as devices. The devices of one resource are numbered, and each container
+// gets a range of them. An init container ends before later containers start, so they reuse its
+// range. Each stretch between the ends of ranges becomes one request. For example, an init
+// container with 1 GPU and a container with 2 give two requests of 1: the init container gets the
+// first, and the container both.
 
 import { amountOf } from "../../core/model/resources/resources.js";
 import type { ContainerRequests } from "../objects/pods/pod-resources.js";
@@ -20,7 +23,7 @@ export interface ExtendedClaim {
 }
 
 /**
- * Builds the claim for a pod's extended resource requests.
+ * Builds an extended claim.
  *
  * @param classNames  the class of each resource that the claim is for
  */

@@ -6,9 +6,6 @@
 // that it consumes. For example, the partitions of a GPU all consume one counter for its 80 GiB, so
 // that two partitions of 40 GiB can be allocated together, but no third.
 //
-// The reach of a slice or device says which nodes can use it: one named node, those of a selector,
-// or all. `stockOf` collects the devices that one node can use, which are called its stock.
-//
 // A pool has a fault if it is incomplete or invalid, and then offers no device. It has an omission
 // if only some devices are left out, because they use a feature that ganger does not support. Both
 // are kept as text for pending reasons.
@@ -85,7 +82,7 @@ export function reaches({ nodeName, nodeSelector, allNodes }: Reach, node: NodeF
 const none: readonly never[] = Object.freeze([]);
 
 /**
- * Builds a pool from the slices of its newest generation; undefined if it has no slices.
+ * Builds a pool; undefined if it has no slices.
  *
  * @param all  its slices of all generations, in the order of their names
  */
@@ -99,7 +96,6 @@ export function buildPool(
   if (first === undefined) return undefined;
   const { driver, pool } = first;
   const counters = countersOf(slices);
-  // The reach is a field of the slice, unless the slice leaves it to each device.
   const listed = slices.flatMap((slice) =>
     slice.devices.map((facts) => ({ facts, reach: slice.perDeviceNodeSelection ? facts : slice })),
   );

@@ -1,18 +1,13 @@
 // A node can attach only so many volumes of each CSI driver, as its CSINode states. This file keeps
 // pods off the nodes where they would exceed that limit, or where a required driver is missing.
 //
-// A disk is a volume as its driver knows it, by driver and handle. It counts once on its node,
-// whether pods use it there or only a VolumeAttachment is left. For example, if the limit is 3, two
-// pods share one disk and an old attachment has another, a new pod may bring one more.
+// A disk counts once on its node, whether pods use it there or only a VolumeAttachment is left. For
+// example, if the limit is 3, two pods share one disk and an old attachment has another, a new pod
+// may bring one more.
 //
-// The volumes of a victim, which is a preempted pod, stay attached for a while after the pod is
-// gone. If the node filter counted them, the preempting pod would look for further victims. So the
-// filter leaves them out, and that pod's binding waits for them instead.
-//
-// The book is the scheduler's cache of the cluster. The scheduler core calls the filter with an ask
-// (a pending pod) and a site (a node). The members of a site are the pods that the core counts
-// there at this moment: with its tentative placements, and without the pods that it is trying as
-// victims.
+// The volumes of a victim stay attached for a while after the pod is gone. If the node filter
+// counted them, the preempting pod would look for further victims. So the filter leaves them out,
+// and that pod's binding waits for them instead.
 
 import type { ConditionsHost } from "../../constraints/index.js";
 import type { AskedMember, Site } from "../../core/contract/host.js";
@@ -22,10 +17,7 @@ import { quote } from "../objects/parsing/quote.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
 import type { Attachment, Disk } from "../objects/read-attachments.js";
 
-/**
- * Creates the node filter that keeps a pod off the nodes that cannot attach its volumes in addition
- * to those they have.
- */
+/** Creates the node filter for attachment limits and required drivers. */
 export function attachLimitHost(book: ClusterBook): ConditionsHost {
   // A node gets a new list of members whenever they change, so the list serves as a cache key.
   const podsByMembers = new WeakMap<readonly AskedMember[], readonly PodFacts[]>();
@@ -42,19 +34,14 @@ export function attachLimitHost(book: ClusterBook): ConditionsHost {
   };
   return {
     conditionsOf: (ask) => {
-      // `limits` has each node's limits by driver, and `limitedDrivers` the drivers with a limit on
-      // some node. The volumes of `requiredDrivers` may be used only on nodes that list their
-      // driver.
       const { limits, limitedDrivers } = book.storage.attachments;
       const { requiredDrivers } = book.storage;
       const pod = limits.size + requiredDrivers.size === 0 ? undefined : findFacts(ask);
       const disks = pod?.claims && book.storage.disksOf(pod);
       const matters = ({ driver }: Disk): boolean =>
         limitedDrivers.has(driver) || requiredDrivers.has(driver);
-      // Null means that this filter accepts every node.
       if (!pod || !disks?.some(matters)) return null;
       return {
-        // Pods with the same disks get the same answers.
         key: JSON.stringify(disks),
         refuse: (site) => {
           const nodeLimits = limits.get(site.id);
@@ -97,9 +84,8 @@ export function refuseAttachments(
     const disk = findAttachedDisk(book, attachment);
     if (disk === undefined || has(used, disk)) continue;
     if (counted === "without victims") {
-      // The attachment is that of a pod that has already been preempted.
       if (storage.attachments.ofVictims.has(attachment.name)) continue;
-      // A bound pod that is no neighbour is being tried as a victim.
+      // A bound pod that is no neighbour is being tried as a victim, which takes it off its site.
       ofBoundPods ??= disksIn(book, boundPodsOn(book, nodeName));
       if (has(ofBoundPods, disk)) continue;
     }

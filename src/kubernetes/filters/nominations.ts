@@ -82,6 +82,7 @@ export function wakeWhenVictimsAreOverdue(book: ClusterBook, pod: Pod): void {
 function victimsOverdueAt(book: ClusterBook, pod: Pod): Millis {
   const { nominatedNodeName = "" } = pod.facts;
   if (!book.nominated.get(nominatedNodeName).has(pod)) return 0;
+  // The pods of an unreachable node may never finish terminating, so they are not waited for.
   if (isUnreachable(book.nodes.get(nominatedNodeName)?.facts)) return 0;
   let at = 0;
   for (const { facts } of book.nodes.get(nominatedNodeName)?.pods ?? [])

@@ -63,6 +63,7 @@ export function readSegment(path: string, until: Millis): RecordedSegment | unde
 
 function decompress(path: string): Buffer {
   try {
+    // With `Z_SYNC_FLUSH`, a file that ends in the middle of a write is no error.
     return gunzipSync(readFileSync(path), { finishFlush: constants.Z_SYNC_FLUSH });
   } catch (fault) {
     // The scheduler may just have deleted its oldest segment.

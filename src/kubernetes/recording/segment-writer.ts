@@ -1,12 +1,10 @@
-// Writes one *segment* of a recording of the scheduler. A segment is a gzip file of lines in two
-// parts: its *start*, which is a snapshot of the scheduler's state, and the *calls* that follow.
-// Each segment can be read alone, so the oldest are deleted to keep the folder within `maxBytes`.
+// Writes one segment of a recording (`format.ts`), in two parts: its *start*, which has the
+// snapshot, and the *calls* that follow.
 //
 // The scheduler must never wait for the disk. `add` therefore only keeps a line in memory, and
 // `flush` appends a task to a chain of promises, which compresses and writes the lines in order.
-// Each write is a complete gzip member, so a crash loses only the last one. After any error, the
-// writer sets `fault` and does nothing more. Its owner starts another segment then, or once this
-// one `isFull`.
+// After any error, the writer sets `fault` and does nothing more. Its owner starts another segment
+// then, or once this one `isFull`.
 //
 // In this file, a `length` counts characters before compression, and `bytes` count the size on
 // disk.
@@ -42,7 +40,7 @@ const minCallsLength = 2 ** 25;
 /** A full folder has about so many segments, so that deleting the oldest loses little. */
 const segmentsPerFolder = 8;
 
-/** One file of a recording. Writes never throw and never wait; the first failure ends it. */
+/** One file of a recording. Its writes never throw. */
 export class SegmentWriter {
   /** The error after which nothing more is written; undefined while the segment works. */
   fault: string | undefined;
@@ -60,8 +58,6 @@ export class SegmentWriter {
   private otherBytes = 0;
 
   /**
-   * Begins to write a segment.
-   *
    * @param at  the time of its snapshot, which becomes part of its name
    * @param start  its first lines, which are produced while they are written
    * @param after  the last write of the previous segment, which this one waits for
@@ -96,14 +92,12 @@ export class SegmentWriter {
     // size, so that snapshots take at most a third of the space.
     const limit = Math.max(settings.maxBytes / segmentsPerFolder, 2 * start.bytes);
     return (
-      // Too long for a reader. This limit also grows to twice the snapshot.
       calls.length + this.backlogLength > Math.max(minCallsLength, 2 * start.length) ||
-      // Too large on disk. The calls never get more than half of what the snapshot leaves.
+      // The calls never get more than half of what the snapshot leaves.
       calls.bytes > Math.min(limit, (settings.maxBytes - start.bytes) / 2)
     );
   }
 
-  /** Appends a line with the next flush. */
   add(line: string): void {
     if (this.fault !== undefined) return;
     this.backlog.push(line);
@@ -149,9 +143,6 @@ export class SegmentWriter {
     if (chunk !== "") await this.write(chunk, part);
   }
 
-  /**
-   * Compresses a chunk and appends it to the file, after deleting older segments if it needs space.
-   */
   private async write(text: string, part: typeof this.start): Promise<void> {
     const data = await promisify(gzip)(text, { level: 1 });
     const size = this.start.bytes + this.calls.bytes + data.length;
@@ -178,7 +169,6 @@ export class SegmentWriter {
     );
     let kept = 0;
     let isOver = false;
-    // Go from the newest to the oldest. Once one does not fit, all older ones are deleted too.
     for (const name of names.sort().reverse()) {
       const path = join(directory, name);
       // Another replica may just have deleted the file.

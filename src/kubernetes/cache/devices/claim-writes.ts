@@ -20,6 +20,7 @@ export function findRemainder(book: ClusterBook, write: ClaimWrite): ClaimWrite 
     const key = `${write.claim.namespace}/${write.claim.name}`;
     const claim = claims.get(key);
     const pod = book.pods.get(write.pod.uid)?.facts ?? write.pod;
+    // Each release stores a new list of consumers, so a later one voids this write.
     return claim && releases.get(key) === write.consumers ? { ...write, pod, claim } : undefined;
   }
   const key = `${write.pod.namespace}/${write.claimName}`;

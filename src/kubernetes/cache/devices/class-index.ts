@@ -12,8 +12,8 @@
 // `nvidia.com/gpu`, so it cannot bypass a quota on GPUs.
 //
 // Which class contains which follows from the devices that exist. So the owner of this index calls
-// `reset` after a change of the classes, `add` and `remove` for each changed pool (the devices that
-// a driver publishes together), and then `deriveNames`.
+// `reset` after a change of `byName`, `add` and `remove` for each changed pool, and then
+// `deriveNames`.
 
 import { addCount } from "../../../constraints/placed-pods.js";
 import { compare } from "../../../core/base/order.js";
@@ -40,7 +40,6 @@ export class ClassIndex {
   private selectors: readonly (readonly [DeviceClass, readonly Selector[]])[] = [];
   /** The cached results of `compile`, by the JSON of the claim. */
   private readonly compiled = new Map<string, CompiledClaim | string>();
-  /** The ID of the latest compiled claim. */
   private lastID = 0;
   /** How many devices belong to each combination of classes, by a key such as `a100,gpu`. */
   private readonly tally = new Map<string, number>();
@@ -54,10 +53,7 @@ export class ClassIndex {
   /** By extended resource name: the class that serves plain requests for it. */
   private classByExtendedName = new Map<string, string>();
 
-  /**
-   * Compiles the selectors of the classes, and forgets all pools and compiled claims. Call it after
-   * a change of `byName`.
-   */
+  /** Compiles the selectors of the classes, and forgets all pools and compiled claims. */
   reset(): void {
     const classes = [...this.byName.values()].sort(
       (a, b) => b.createdAt - a.createdAt || compare(a.name, b.name),
@@ -170,7 +166,7 @@ export class ClassIndex {
     return resourcesOf(counts);
   }
 
-  /** Compiles a claim for the allocator, or returns what is wrong with it. Results are cached. */
+  /** Compiles a claim for the allocator, or returns what is wrong with it. */
   compile(spec: ClaimSpec): CompiledClaim | string {
     const key = JSON.stringify([spec.requests, spec.constraints, spec.unsupported]);
     const known = this.compiled.get(key);

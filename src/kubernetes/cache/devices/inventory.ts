@@ -1,10 +1,7 @@
 // Works out which devices of dynamic resource allocation each node can use, and adds their counts
 // to the node's allocatable resources, so that the scheduler core can count them like any resource.
 //
-// A driver publishes a pool of devices in one or more ResourceSlices. The reach of a slice or
-// device says which nodes can use it: one named node, those of a selector, or all. A pool with a
-// reach of the last two kinds is a network pool. The stock of a node is the list of all devices
-// that it can use.
+// A network pool is one whose reach is a node selector or all nodes, and not one named node.
 //
 // The work has three steps, so that a burst of changes rebuilds each pool only once:
 // 1. `apply` stores a changed slice, DeviceClass or DeviceTaintRule, and marks what it affects.
@@ -37,10 +34,9 @@ export interface Refreshed {
 
 const noStock: Stock = Object.freeze({ devices: [], fault: undefined, omission: undefined });
 
-/** The devices that exist, by pool and by node. Changes take effect at `refresh`. */
+/** The devices that exist, by pool and by node. */
 export class Inventory {
   readonly classes = new ClassIndex();
-  /** The pools with devices that several nodes can use. */
   private readonly networkPools = new Set<Pool>();
   /** By name. */
   private readonly slices = new Map<string, SliceFacts>();
@@ -65,13 +61,13 @@ export class Inventory {
     return this.pools.size + this.stocks.size === 0;
   }
 
-  /** Stores a change, and marks what `refresh` must rebuild. */
   apply({ kind, key, value }: InventoryChange): void {
     if (kind === "deviceClass") {
       setOrDelete(this.classes.byName, key, value);
       this.hasChangedClasses = true;
     } else if (kind === "deviceTaintRule") {
-      // A rule may taint any device, so it rebuilds all pools. Skip a version that changes nothing.
+      // A rule may taint any device, so it rebuilds all pools. A version that changes nothing is
+      // therefore skipped.
       if (JSON.stringify(this.rules.get(key) ?? null) === JSON.stringify(value)) return;
       setOrDelete(this.rules, key, value);
       for (const id of this.pools.keys()) this.changedPools.add(id);
@@ -84,24 +80,20 @@ export class Inventory {
     }
   }
 
-  /**
-   * Rebuilds the changed pools, and returns what that affects; undefined if nothing has changed.
-   */
+  /** Returns what the changes affect; undefined if nothing has changed. */
   refresh(): Refreshed | undefined {
     const { classes, changedPools, hasChangedClasses } = this;
     if (changedPools.size === 0 && !hasChangedClasses) return undefined;
-    // Step 1: after a change of the classes, work out anew which of them select each device. The
-    // changed pools are left out here, because `rebuild` does that for them.
+    // The changed pools are left out here, because `rebuild` adds them.
     if (hasChangedClasses) {
       classes.reset();
       for (const [id, pool] of this.pools) if (!changedPools.has(id)) classes.add(pool);
     }
-    // Step 2: rebuild the changed pools. One that names its nodes affects only those. A network
-    // pool, like a changed class, may affect any node.
+    // A pool that names its nodes affects only those. A network pool, like a changed class, may
+    // affect any node.
     const nodes = new Set<string>();
     let affectsAllNodes = hasChangedClasses;
     for (const id of changedPools) {
-      // Take the old version of the pool out of the indexes, and put the new one in.
       for (const [pool, operation] of this.rebuild(id)) {
         const isNetwork = pool.reaches.some((reach) => reach.allNodes || reach.nodeSelector);
         if (isNetwork) this.networkPools[operation](pool);
@@ -114,8 +106,6 @@ export class Inventory {
         }
       }
     }
-    // Step 3: update what is derived from all pools. `deriveNames` recomputes under which resource
-    // names the devices of each class are counted, and returns whether that has changed.
     if (affectsAllNodes)
       this.networkClasses = new Set(
         [...this.networkPools].flatMap((pool) => classes.namesIn(pool)),
@@ -175,7 +165,6 @@ export class Inventory {
     // The given node may be an earlier result, whose counts must not be added twice.
     const base = given.allocatableWithoutDevices ?? given.allocatable;
     const counts = this.classes.count(stock.devices, amountOf(base, "pods"));
-    // With no devices to add, and no earlier counts to take out, the node stays the same object.
     const node =
       isZero(counts) && base === given.allocatable
         ? given

@@ -2,18 +2,14 @@
 // filter checks that particular devices can be chosen for a pod's ResourceClaims on a node.
 //
 // The filter remembers nothing between calls of the core. What is in use follows from the claims in
-// the book (the cache of the cluster) and from the members of the node, so the core can try
-// placements and victims and roll them back. For example, a node has one large and one small GPU.
-// If the core has tentatively put a pod there that needs the large one, a second such pod is
-// refused, although a GPU is free by count.
+// the book and from the members of the node, so the core can try placements and victims and roll
+// them back. For example, a node has one large and one small GPU. If the core has tentatively put a
+// pod there that needs the large one, a second such pod is refused, although a GPU is free by
+// count.
 //
 // A claim is deallocated a moment after its pods are gone. If the filter waited for that, a
 // preemptor would look for further victims. So it treats such devices as free, and the binding
 // waits for them instead.
-//
-// An ask is the core's request for one pod, and a site is a node as the core sees it at this
-// moment, with its members. A placeholder is an ask for a gang member that does not exist yet. A
-// held place keeps capacity, and here also the devices, for the replacement of a lost pod.
 
 import type { ConditionsHost } from "../../../constraints/index.js";
 import type { AskedMember, Conditions, Site, Sites } from "../../../core/contract/host.js";
@@ -34,10 +30,7 @@ import { findQueueRefusal } from "./queue-rules.js";
  */
 const scorePerRank = -200;
 
-/**
- * Returns the filter that restricts each pod to the nodes on which its claims can be allocated. Its
- * `conditionsOf` returns null for an ask that any node suits.
- */
+/** Creates the node filter and score for devices. */
 export function deviceHost(book: ClusterBook): ConditionsHost {
   const isPresent = presenceCheck();
   const { needs: allNeeds, inventory } = book.devices;
@@ -54,12 +47,10 @@ export function deviceHost(book: ClusterBook): ConditionsHost {
       // future members. It too needs devices for their expected claims.
       if (ask.key === "" && !inventory.isEmpty)
         return expectedClaimConditions(book, ask, (each) => isPresent(each, sites));
-      // Any other ask is a real pod. Its `needs` are its resolved claims; without them, any node
-      // will do.
+      // Any other ask is a real pod.
       const pod = allNeeds.size === 0 ? undefined : findMember(book, ask);
       const needs = pod && allNeeds.get(pod);
       if (!pod || !needs) return null;
-      // If the devices could not be charged to the pod's queue correctly, every node is refused.
       const refusal = findQueueRefusal(book, pod, needs);
       if (refusal !== undefined)
         return { key: refusal, ignoresMembers: true, refuse: () => refusal };
@@ -101,21 +92,18 @@ class DeviceFilter {
       ]);
   }
 
-  /** Returns the filter for the core, with a score if a request has several alternatives. */
   conditionsFor(ask: AskedMember): Conditions {
     const { book, needs } = this;
     const hasChoice = needs.claims.some(({ spec }) => spec.requests.some((all) => all.length > 1));
     const score = (site: Site): number => {
       const attempt = this.attemptOn(site);
-      // A string is a refusal. `rank` counts the preferred alternatives that were passed over.
       return typeof attempt === "string" ? 0 : scorePerRank * attempt.rank;
     };
     return {
-      // Asks with equal keys share their answers. Only its own application may use the devices of a
-      // held place, so an application with such places (`expected`) needs a key of its own.
+      // Only its own application may use the devices of a held place, so an application with such
+      // places needs a key of its own.
       key: this.pod.application?.expected ? needs.key + ask.applicationID : needs.key,
       refuse: (site) => {
-        // A node may offer an extended resource both as a plain amount and as devices.
         for (const [type] of needs.extended) {
           const refusal = refusePlainRequest(book, ask, type, site);
           if (refusal !== undefined) return refusal;
@@ -136,18 +124,13 @@ class DeviceFilter {
     const { book, pod } = this;
     const node = book.nodes.get(site.id)?.facts;
     if (!node) return "the node is gone";
-    // `isFreed` tells which claims are about to give up their devices, and `held` has the devices
-    // of the node's held places.
     const isFreed = freedOn(book, site, this.isPresent);
     const target = { node, isFreed, held: heldOnSite(book, site) };
-    // Case 1: the tentative pods of all nodes choose before this pod.
     if (this.dependsOnOtherNodes) return this.planEverywhere().tryPods([pod], target);
-    // Otherwise only this node matters: its other tentative pods, and the nominees, which are pods
-    // that ganger's previous leader has nominated to it. Case 2: it has neither.
     const others = this.othersOn(site);
     const nominees = this.nomineesBeside(others, site);
     if (others.length + nominees.length === 0) return this.emptyPlan.tryPods([pod], target);
-    // Case 3: the pods outside its gang choose first, then the nominees, and then the gang.
+    // The pods outside its gang choose first, then the nominees, and then the gang.
     const plan = new DevicePlan(book);
     const isPeer = (other: Pod): boolean => batchOf(other) === batchOf(pod);
     const strangers = others.filter((other) => !isPeer(other));
@@ -157,14 +140,13 @@ class DeviceFilter {
     return plan.tryPods([...others.filter(isPeer), pod], target);
   }
 
-  /** Lists the other pods that the core has put on a node, and that have no devices yet. */
   private othersOn(site: Site): readonly Pod[] {
     return tentativePodsOn(this.book, site).filter((other) => other !== this.pod);
   }
 
   /**
-   * Lists the pods that ganger's previous leader nominated to a node, that this pod must not
-   * displace, and that are not among `others`. The core's own nominations are members of the node.
+   * Lists the nominees that are not among `others`. Only those of the previous leader are needed,
+   * because the core's own nominations are members of the node.
    */
   private nomineesBeside(others: readonly Pod[], site: Site): readonly Pod[] {
     const nominees = inheritedNomineesOn(this.book, site.id, [this.pod]);

@@ -1,18 +1,13 @@
 // Chooses particular devices for the ResourceClaims of pods, without writing anything. A
-// `DevicePlan` lays tentative choices over the allocations in the book, which is the cache of the
-// cluster. `tryPods` solves the claims of some pods on a node, and `assumePods` also keeps the
-// result, so that later attempts find those devices taken.
+// `DevicePlan` lays tentative choices over the allocations in the book, so that later attempts find
+// those devices taken.
 //
-// - A hold records that one claim has certain devices, and so keeps them from other claims.
-// - A hold is "freed" if its pods are gone, or the scheduling core is trying them as victims of a
-//   preemption. Its devices then count as free, although its claim is deallocated only later.
-// - The field `held` means something else: the devices that lost gang members had, which are
-//   kept for their replacements.
-// - A share is the part of a device that one claim uses, which may be all of it.
+// A hold is "freed" if its pods are gone, or the core is trying them as victims. Its devices then
+// count as free, although its claim is deallocated only later. The field `held` means something
+// else: the devices that are kept for the replacements of lost gang members.
 //
 // For example, a node has two GPUs, and a running pod has the first. A new pod gets the second. A
-// further pod fails, unless the scheduling core tries the running pod as a victim, which frees its
-// hold.
+// further pod fails, unless the core tries the running pod as a victim, which frees its hold.
 
 import { hashOf } from "../../../core/base/hash.js";
 import type { Site } from "../../../core/contract/host.js";
@@ -35,7 +30,7 @@ import { isFreedByVictims } from "./nominees.js";
 /** Whether the devices of a hold may be given to another claim. */
 export type IsFreed = (hold: Hold) => boolean;
 
-/** A node on which claims are solved, with the devices that count as freed or as held there. */
+/** A node on which claims are solved. */
 export interface Target {
   readonly node: NodeFacts;
   readonly isFreed: IsFreed;
@@ -63,7 +58,7 @@ export function batchOf(pod: Pod): Application | Pod {
   return pod.application?.submission?.plan ? pod.application : pod;
 }
 
-/** Tentative allocations on top of the cache, which it does not change. */
+/** Tentative allocations of devices. */
 export class DevicePlan {
   /** By claim key: the nodes that can use each claim that this plan has allocated. */
   private readonly chosen = new Map<string, Pick<DeviceAllocation, "nodeSelector">>();
@@ -76,14 +71,10 @@ export class DevicePlan {
 
   /**
    * Solves the claims of some pods together, or returns why that is impossible. The plan stays as
-   * it is. A hold in the cache has one of three states:
-   * - `observed`: the claim shows the allocation.
-   * - `assumed`: the devices were chosen for a placed pod, and the claim does not show them yet.
-   * - `abandoned`: that pod has lost its node, but the write to the claim may still arrive.
+   * it is.
    */
   tryPods(pods: readonly Pod[], { node, isFreed, held }: Target): Attempt | string {
     const { holds, inventory } = this.book.devices;
-    // 1. Sort the claims into those that need devices (`fresh`) and those that already have them.
     const fresh: ClaimNeed[] = [];
     const existing: ClaimNeed[] = [];
     for (const pod of pods) {
@@ -91,7 +82,6 @@ export class DevicePlan {
       if (typeof claims === "string") return claims;
       for (const claim of claims) {
         const known = holds.find(claim.key)?.allocation ?? this.chosen.get(claim.key);
-        // `reaches` tests whether this node matches the node selector of the allocation.
         if (known?.nodeSelector && !reaches(known, node))
           return `${claim.subject} is allocated on another node`;
         if (known !== undefined) existing.push(claim);
@@ -99,7 +89,7 @@ export class DevicePlan {
       }
     }
     const reused = existing.map(({ key }) => key);
-    // 2. Decide which holds still occupy their devices (`isKept`). As a rule, those not freed do.
+    // A hold occupies its devices unless it is freed, with two exceptions:
     // - An abandoned hold does not block a new attempt for the very same claim.
     // - A freed hold still counts if a pod of this attempt or plan uses its claim. That pod will
     //   keep the claim allocated, even after its other pods are gone.
@@ -108,18 +98,15 @@ export class DevicePlan {
         ? !fresh.some(({ key }) => key === hold.key) && !isFreed(hold)
         : this.reused.has(hold.key) || reused.includes(hold.key) || !isFreed(hold);
     const taken = this.takenWith(held, pods, isKept);
-    // 3. A claim may have lost its pods, and its devices may have been promised to another claim. A
-    //    new pod would keep it allocated, and so break that promise.
+    // A claim may have lost its pods, and its devices may have been promised to another claim. A
+    // new pod would keep it allocated, and so break that promise.
     const contested = existing.find(({ key }) => this.isContested(key, node, isKept, taken));
     if (contested !== undefined)
       return `${contested.subject}: its devices are promised to another claim`;
-    // 4. Search for devices for the fresh claims, beside all that is in use.
     const usage: Usage = (device) => sharesOf(this.book, device, isKept, taken.get(device.id));
     const compiled = fresh.map((claim) => claim.compiled);
     const result = allocate(compiled, inventory.stockOn(node.name), usage);
-    // A result with a `reason` is a failure. It may be a false one: a claim that has had too many
-    // long searches (`isCostly`) gets only a short search. The flag has its pod tried in full
-    // later.
+    // The short search of a costly claim may miss a solution, so its pod is tried in full later.
     if ("reason" in result && compiled.some(isCostly)) this.book.devices.awaitsSearchBudget = true;
     if ("reason" in result) return `${fresh[result.claim]?.subject}: ${result.reason}`;
     return { choices: result.choices, rank: result.rank, nodeName: node.name, fresh, reused };
@@ -141,7 +128,6 @@ export class DevicePlan {
     if (own?.state !== "observed") return false;
     const isOther = (hold: Hold): boolean => hold.key !== key && isKept(hold);
     const usage: Usage = (device) => sharesOf(this.book, device, isOther, taken.get(device.id));
-    // The claim is contested if one of its shares no longer fits beside those of the other claims.
     return own.allocation.devices.results.some((result) => {
       const id = deviceID(result);
       const device = inventory.stockOn(node.name).devices.find((each) => each.id === id);
@@ -169,7 +155,6 @@ export class DevicePlan {
       if (current && isKept(current)) continue;
       for (const result of allocation.devices.results) {
         const id = deviceID(result);
-        // A claim with admin access takes nothing from other claims.
         if (!result.adminAccess) taken.set(id, [...(taken.get(id) ?? []), shareIn(result)]);
       }
     }
@@ -194,9 +179,7 @@ export class DevicePlan {
 
   /**
    * Solves the claims with devices that are free now, so that the pods need not wait. Uses freed
-   * devices only if that is the sole solution, or one of a better rank. A claim can list
-   * alternatives, such as "a large GPU, or else a small one". The rank counts those passed over, so
-   * 0 is best.
+   * devices only if that is the sole solution, or one of a better rank.
    */
   private preferFree(pods: readonly Pod[], target: Target): Attempt | string {
     const atOnce = this.tryPods(pods, { ...target, isFreed: nothingFreed });
@@ -225,7 +208,6 @@ export class DevicePlan {
     return isComplete;
   }
 
-  /** Adds the choices of an attempt to the plan. */
   private assume({ fresh, choices, reused, nodeName }: Attempt): void {
     for (const key of reused) this.reused.add(key);
     for (const [i, { key }] of fresh.entries()) {
@@ -258,13 +240,12 @@ export function sharesOf(
 
 /**
  * Lists the pods that need devices, that the core has put on a node to which they are not bound,
- * and whose devices have not been chosen yet. A site is a node as the core sees it at this moment.
+ * and whose devices have not been chosen yet.
  */
 export function tentativePodsOn({ pods, devices }: ClusterBook, site: Site): readonly Pod[] {
   const found: Pod[] = [];
   for (const { key } of site.members) {
     const pod = pods.get(key);
-    // `needs` has the pods that need devices, and `plans` those whose devices have been chosen.
     if (!pod || !devices.needs.has(pod) || devices.plans.has(pod)) continue;
     if (pod.facts.nodeName !== site.id && !pod.facts.isPlaceholder) found.push(pod);
   }
@@ -283,8 +264,8 @@ export function claimsOn(
   if (typeof extended === "string") return extended;
   const claims = extended ? [...needs.claims, extended] : needs.claims;
   // For a bound pod, the core asks where its replacement would fit if the pod were moved. The
-  // replacement would get new claims in place of those made from templates (`isGenerated`). The
-  // suffix `/next` gives them keys that have no allocation, so that devices are sought anew.
+  // replacement would get new claims in place of those made from templates. The suffix `/next`
+  // gives them keys that have no allocation, so that devices are sought anew.
   return pod.facts.nodeName === null
     ? claims
     : claims.map((claim) => (claim.isGenerated ? { ...claim, key: `${claim.key}/next` } : claim));
@@ -332,12 +313,10 @@ function findExtendedClaim(
  * claim is leaving the claim anyway, or is being tried as a victim. The core tries a victim by
  * taking it off its node for the moment.
  *
- * @param site  the node of the attempt, with the pods that the core has on it at this moment
  * @param isPresent  whether a pod of another node is still on that node
  */
 export function freedOn(book: ClusterBook, site: Site, isPresent: (pod: Pod) => boolean): IsFreed {
   const { devices, pods, now } = book;
-  // Whether the core has taken a placed pod (an `allocation`) off its node to try it as a victim.
   const isRemoved = (uid: string): boolean => {
     const pod = pods.get(uid);
     if (pod?.inCore.as !== "allocation") return false;
@@ -345,13 +324,10 @@ export function freedOn(book: ClusterBook, site: Site, isPresent: (pod: Pod) => 
     return !site.members.some(({ key }) => key === uid);
   };
   return (hold) => {
-    // `endsBy` is set when pods are about to be removed from the claim. If they are still in it
-    // after that time, its devices count as used again.
     const isEndExpected = now < (hold.endsBy ?? 0);
     const consumers = devices.consumersOf(hold);
-    // `consumers` are the UIDs of the claim's pods. Without any, only its deallocation is awaited.
+    // A claim without consumers only awaits its deallocation.
     if (consumers.length === 0) return isEndExpected;
-    // `hold.leaving` has the pods that are about to be removed from the claim.
     return consumers.every((uid) => (isEndExpected && hold.leaving?.has(uid)) || isRemoved(uid));
   };
 }

@@ -27,6 +27,7 @@ export function expectedClaimConditions(
   };
   const refuse = (site: Site): string | undefined => {
     const isFreed = freedOn(book, site, isPresent);
+    // The model's own claims are solved again with the expected ones, so their holds do not count.
     const usage: Usage = (device) =>
       sharesOf(book, device, (hold) => !own.some(({ key }) => key === hold.key) && !isFreed(hold));
     const all = [...site.members.flatMap(claimsOf), ...expected];

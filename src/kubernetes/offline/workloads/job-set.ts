@@ -56,6 +56,7 @@ export const expandJobSet: Controller = (set) => {
   const { replicatedJobs: policies, ...whole } = spec.scheduling;
   if (policies.length === 0) return inNativeGroup(set, whole, pods);
   return policies.reduce((all, { targetReplicatedJobs: names, job, ...policy }) => {
+    // `podsOfReplicatedJob` has already given each Job of such a policy a group of its own.
     if (job !== undefined) return all;
     const isTarget = ({ metadata }: NewPod) =>
       names.includes(metadata?.labels?.[replicatedJobKey] ?? "");

@@ -89,7 +89,6 @@ export function requestsOf(
   role: SparkRole,
 ): { readonly milliCpu: number; readonly memoryMiB: number } {
   const { coreRequest, cores } = spec[role];
-  // An explicit CPU request overrides the number of cores, which is 1 by default.
   const requested =
     coreRequest ??
     findProperty(spec, `kubernetes.${role}.request.cores`, cpu) ??
