@@ -47,7 +47,10 @@ export function warnOfUnusedFlavors(workload: Workload): string[] {
   ];
 }
 
-/** Adds up a quota over flavors: `gpu@fast` and `gpu@slow` become `gpu`. */
+/**
+ * Adds up a quota over flavors: `gpu@fast` and `gpu@slow` become `gpu`. If the quota also has an
+ * amount for `gpu` itself, that amount wins.
+ */
 export function sumFlavors(amounts: Resources = {}): Resources {
   const sums: Record<string, number> = Object.create(null);
   for (const [type, amount] of Object.entries(amounts)) {

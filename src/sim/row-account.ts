@@ -3,14 +3,12 @@
 // counts each such row by its reason. A skipped row is not simulated. An adjusted row is simulated,
 // but differs from what the log says.
 //
-// A reader fills a `RowTally`, which gives a `RowAccount` at the end. The `render` functions turn
-// that into text. For example, if a job of 12 cores is rounded up to two nodes of 8 cores and runs
-// for an hour, the warning reads "1 of 50 rows adjusted: rounded up to whole nodes; this adds 4
-// core hours (first: line 7)".
+// For example, if a job of 12 cores is rounded up to two nodes of 8 cores and runs for an hour, the
+// warning reads "1 of 50 rows adjusted: rounded up to whole nodes; this adds 4 core hours (first:
+// line 7)".
 
 import type { ResourceType } from "../core/model/resources/resources.js";
 
-/** The text of each reason for which a row is not simulated. */
 const skipReasons = {
   step: "job step, already counted in its job",
   "partial-run": "partial run, already counted in its job",
@@ -24,7 +22,6 @@ const skipReasons = {
   "partition-down": "no node of its partition is up",
 } as const;
 
-/** The text of each way in which a simulated job can differ from its row. */
 const adjustReasons = {
   "still-running": "still running, simulated to the end of the log",
   "whole-nodes": "rounded up to whole nodes",
@@ -78,8 +75,6 @@ export class RowTally {
   private readonly adjusted = new Map<AdjustReason, RowNote<AdjustReason>>();
 
   /**
-   * Counts a row that is not simulated.
-   *
    * @param where  a line number, or a description of the row
    * @param hoursRemoved  the load of the row, such as its GPU hours; 0 if it is unknown
    */
@@ -87,7 +82,7 @@ export class RowTally {
     addRow(this.skipped, reason, where, -hoursRemoved);
   }
 
-  /** Counts a row whose job was changed, and the resource hours that the change adds. */
+  /** @param hoursAdded  the resource hours that the change adds */
   adjust(reason: AdjustReason, where: number | string, hoursAdded = 0): void {
     addRow(this.adjusted, reason, where, hoursAdded);
   }
@@ -109,7 +104,6 @@ export class RowTally {
   }
 }
 
-/** Adds a row to the entry of its reason. The entry keeps the location of its first row. */
 function addRow<Reason>(
   notes: Map<Reason, RowNote<Reason>>,
   reason: Reason,

@@ -11,9 +11,6 @@
 // A job's excess, or extra waiting, is its recorded wait less its simulated one. For example, if
 // one user submitted 5 % of the jobs and has 70 % of all excess, a user limit is likely. The
 // thresholds are heuristics: they choose the text of a hint, and affect no schedule.
-//
-// The export window is the period for which a log lists every job. Of the jobs submitted before it,
-// the log has only those that lasted into the window.
 
 import type { Millis } from "../core/base/time.js";
 import { findTag } from "../core/model/application/tags.js";
@@ -35,9 +32,7 @@ interface RecordedRun {
   readonly job: Job;
   readonly startAt: Millis;
   readonly endAt: Millis;
-  /**
-   * The recorded wait less the simulated one. Negative if the job waited longer in the simulation.
-   */
+  /** Negative if the job waited longer in the simulation. */
   readonly excessMs: Millis;
 }
 
@@ -63,8 +58,6 @@ export function calibratedFrom({ jobs, window }: Pick<RunRecord, "jobs" | "windo
  */
 export function findCalibrationNote({ rows, jobs, config }: Workload): string | undefined {
   if (rows === undefined || jobs.some((job) => job.recordedWaitMs !== undefined)) return undefined;
-  // Whether a queue or one below it has a quota, a guarantee or a user limit. A `template` has the
-  // settings of the queues that are created below it at run time.
   const isLimited = (queue: QueueConfig): boolean =>
     [queue, queue.template].some(
       (each) => each?.max ?? each?.guaranteed ?? each?.maxApplications,
@@ -79,9 +72,8 @@ export function findCalibrationNote({ rows, jobs, config }: Workload): string | 
 }
 
 /**
- * Looks in the log for the reason why its mean wait is far from the simulated one.
- *
- * @returns a clause for people; undefined if the waits are close or the log shows no cause
+ * Returns the likely cause as a clause for people. Undefined if the waits are close or the log
+ * shows no cause.
  */
 export function findGapCause(
   workload: Workload,
@@ -90,8 +82,7 @@ export function findGapCause(
   const from = calibratedFrom(run);
   const records = new Map<string, JobRecord>(run.jobs.map((job) => [job.id, job]));
   // `all` has every job with a recorded wait, and gives the peak usage. `runs` has only the jobs
-  // whose waits are compared: those that started in the simulation and were submitted from `from`
-  // on.
+  // whose waits are compared.
   const all: RecordedRun[] = [];
   const runs: RecordedRun[] = [];
   let recordedMs = 0;
@@ -99,7 +90,6 @@ export function findGapCause(
   for (const job of workload.jobs) {
     if (job.recordedWaitMs === undefined) continue;
     const { submittedAt = 0, startedAt = null } = records.get(job.id) ?? {};
-    // The simulated wait. It is 0 for a job that never started, which stays out of `runs`.
     const waitMs = (startedAt ?? submittedAt) - submittedAt;
     const startAt = job.submitAt + job.recordedWaitMs;
     const excessMs = job.recordedWaitMs - waitMs;
@@ -116,16 +106,13 @@ export function findGapCause(
   // The real cluster's highest usage, as a share of the simulated nodes' capacity.
   const peak = peakOf(all, ({ job }) => jobAmount(job, resource)) / capacityOf(workload);
   const usage = `the log's peak usage is ${renderPercent(peak)} of these nodes' ${resource}`;
-  // Longer simulated waits have one known cause: the log used clearly more than these nodes have.
   if (simulatedMs > recordedMs)
     return peak > 1.05 ? `missing nodes or oversubscription, since ${usage}` : undefined;
-  // From here on, the recorded waits are the longer ones: causes 2 and 3 of the list at the top.
   const cause = findMissingLoad(workload, runs) ?? findConstraint(workload, runs);
   // If the real cluster was at times nearly full, nothing suggests that nodes were unavailable.
-  // Otherwise the low usage is mentioned: beside another cause, or alone as cause 4.
   if (peak > 0.8) return cause;
   if (cause !== undefined) return `${cause}; ${usage}`;
-  // If the log names no users, all jobs have a default user, and user limits cannot be ruled out.
+  // If the log names no users, user limits cannot be ruled out.
   const limits = runs.every(({ job }) => defaultUsers.has(job.user)) ? "quotas, limits or " : "";
   return `${limits}nodes that were down or reserved, since ${usage}`;
 }
@@ -162,10 +149,9 @@ function findConstraint(workload: Workload, runs: readonly RecordedRun[]): strin
  */
 function findUserLimit(workload: Workload, runs: readonly RecordedRun[]): string | undefined {
   const byUser = Map.groupBy(runs, ({ job }) => job.user);
-  // A default user stands for all jobs whose real user the log does not name.
+  // A default user may stand for many real ones.
   for (const user of defaultUsers) byUser.delete(user);
   const total = excessOf(runs);
-  // The users that have any excess, the one with the largest share first.
   const users = [...byUser]
     .map(([user, own]) => ({
       name: findDisplayName(workload, user) ?? user,
@@ -174,7 +160,6 @@ function findUserLimit(workload: Workload, runs: readonly RecordedRun[]): string
     }))
     .filter(({ share }) => share > 0)
     .sort((a, b) => b.share - a.share);
-  // First sign: at least 60 % of the excess is in jobs that started as another of their user ended.
   const chainedShare = excessOf(users.flatMap(({ own }) => startedAfterAnother(own))) / total;
   if (users[0] !== undefined && chainedShare >= 0.6) {
     const peakJobs = peakOf(users[0].own, () => 1);
@@ -184,8 +169,8 @@ function findUserLimit(workload: Workload, runs: readonly RecordedRun[]): string
       `ended have ${renderShare(chainedShare)} (${users[0].name} ran at most ${most} at a time)`
     );
   }
-  // Second sign: the top three users have at least 60 % of the excess. That must also be 1.5 times
-  // their share of the jobs, since users that submit most jobs would have most of it anyway.
+  // The top users' share of the excess must also clearly exceed their share of the jobs, since
+  // users that submit most jobs would have most of it anyway.
   const top = users.slice(0, 3);
   const share = top.reduce((sum, user) => sum + user.share, 0);
   const jobs = top.reduce((sum, { own }) => sum + own.length, 0);

@@ -25,6 +25,8 @@ export function withObservedQuotas(workload: Workload): Workload | undefined {
     const peak = peakOf(runs, ({ job }) => amountIn(job));
     if (peak === 0) return queue;
     isChanged = true;
+    // A maximum below the guarantee would be invalid. A job without a recorded start is not in the
+    // peak, but must still be able to run.
     const least = queue.guaranteed?.[resource] ?? 0;
     const max = jobs.reduce((most, job) => Math.max(most, amountIn(job)), Math.max(peak, least));
     return { ...queue, max: { ...queue.max, [resource]: max } };

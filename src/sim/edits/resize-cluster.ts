@@ -4,12 +4,9 @@
 // select. The "largest" node is the one with the most of the resource that the workload counts,
 // such as GPUs.
 //
-// A topology level is a node label such as `rack`, and a domain is the set of nodes with one value
-// of it. Copies form new domains of the same size as existing ones, since bought nodes would not
-// join a rack that is full. For example, if racks have 4 nodes, 6 copies are in the racks
-// `new-rack-1` (4 nodes) and `new-rack-2` (2 nodes).
-//
-// The file also finds the best node to copy for a job, removes nodes, and describes a change.
+// Copies form new domains of the same size as existing ones, since bought nodes would not join a
+// rack that is full. For example, if racks have 4 nodes, 6 copies are in the racks `new-rack-1` (4
+// nodes) and `new-rack-2` (2 nodes).
 
 import { refuseLabels } from "../../constraints/node-rules.js";
 import { constraintTagIn, readPod } from "../../constraints/tags.js";
@@ -55,31 +52,24 @@ export function addNodes(workload: Workload, added: number | readonly NewNode[])
   let domainSizes: Record<string, number> = {};
   let batchStart = 0;
   const nodes = plans.map(({ capacity = {}, attributes = {}, model: named }, i): NodePlan => {
-    // Step 1: choose the model. `partitions` are the Slurm partitions that the new node names.
+    // These are Slurm partitions.
     const partitions = Object.keys(attributes).filter(isPartitionAttribute);
     const inPartitions = (node: NodePlan): boolean =>
       partitions.every((key) => node.attributes?.[key]);
     // True for `gpu=0`: `hasGpus` looks only at the keys, so it holds until the zeros are removed.
     const wantsNoGpus = hasGpus(capacity) && !hasGpus(withoutZeros(capacity));
-    // Without a named model, it is the largest node in those partitions, and for `gpu=0` preferably
-    // one without GPUs. If no node is in them all, it is the largest node of the cluster.
     const model =
       named ??
       candidates.find((node) => inPartitions(node) && !(wantsNoGpus && hasGpus(node.capacity))) ??
       candidates.find(inPartitions) ??
       largest;
-    // Step 2: begin a new batch if the named model has changed.
     if (i === 0 || named !== plans[i - 1]?.model) {
       domainSizes = domainSizesOf(named ?? largest, workload);
       batchStart = i;
     }
-    // Step 3: build the labels. The model's are inherited, except for its partitions if the new
-    // node names its own.
     const inherited = Object.entries(model.attributes ?? {}).filter(
       ([key]) => partitions.length === 0 || !isPartitionAttribute(key),
     );
-    // The node's domain at each level, such as `{ rack: "rack-2" }`, from its position in the
-    // batch.
     const numbered = numbering.next(domainSizes, i - batchStart);
     // The prefix keeps a copy out of the existing domains, even if its attributes name one.
     const domains = Object.entries(numbered).map(([level, name]) => [
@@ -87,8 +77,7 @@ export function addNodes(workload: Workload, added: number | readonly NewNode[])
       `new-${attributes[level] ?? name}`,
     ]);
     const id = `${model.id}-new-${i + 1}`;
-    // Later entries win. The host name is replaced, so that pod anti-affinity sees each copy as a
-    // different host.
+    // The host name is replaced, so that pod anti-affinity sees each copy as a different host.
     const labels = [
       ...inherited,
       ...Object.entries(attributes),
@@ -108,16 +97,16 @@ function withoutZeros(capacity: Resources): Resources {
   return Object.fromEntries(Object.entries(capacity).filter(([, amount]) => amount > 0));
 }
 
-/** The node with the most of the workload's resource; among equals, the first. */
+/** The largest node; among equals, the first. */
 export function largestNodeOf(workload: Workload): NodePlan {
   return must(largestFirst(workload, workload.nodes)[0], "a workload has nodes");
 }
 
 /**
- * Returns a function that finds the best node to copy for a task group, which is a job's members of
- * one size. Among the nodes that the group's constraints and flavors (kinds of node) allow, that is
- * the node that holds the most members. A group without GPUs prefers nodes without any. The
- * function returns undefined if no such node holds a member.
+ * Returns a function that finds the best node to copy for a task group. Among the nodes that the
+ * group's constraints and flavors allow, that is the node that holds the most members. A group
+ * without GPUs prefers nodes without any. The function returns undefined if no such node holds a
+ * member.
  */
 export function nodeFinder(workload: Workload): (group: MemberPlan) => NodePlan | undefined {
   const nodes = largestFirst(workload, workload.nodes);
@@ -125,12 +114,9 @@ export function nodeFinder(workload: Workload): (group: MemberPlan) => NodePlan 
   // For each combination of flavors and constraints: one allowed node of each capacity.
   const known = new Map<string, NodePlan[]>();
   return ({ size, tags = {}, flavors }) => {
-    // The group's node selector and affinity are encoded as text in one of its tags.
     const text = constraintTagIn(tags);
     const kinds = known.getOrInsertComputed(`${flavors} ${text}`, () => {
       const constraints = readPod(text).constraints ?? {};
-      // A node is allowed if its labels meet the constraints (`refuseLabels` finds no objection),
-      // and if the group accepts its flavor. A group that lists no flavors accepts all.
       const allowed = nodes.filter(
         ({ id, attributes = {} }) =>
           !refuseLabels(constraints, { id, labels: labelsBy(id, attributes) }) &&
@@ -142,7 +128,6 @@ export function nodeFinder(workload: Workload): (group: MemberPlan) => NodePlan 
     // How many members fit on a node, with a fraction. The scarcest resource decides.
     const membersOn = ({ capacity }: NodePlan): number =>
       Math.min(...typesOf(size).map((type) => amountOf(capacity, type) / amountOf(size, type)));
-    // 1 for a GPU node whose GPUs the group would not use, so that it sorts last.
     const wastes = ({ capacity }: NodePlan): number => Number(hasGpus(capacity) && !hasGpus(size));
     return kinds
       .filter((node) => membersOn(node) >= 1)

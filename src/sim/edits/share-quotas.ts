@@ -9,8 +9,7 @@
 // A maximum can be in three places, and `toShared` converts each of them:
 //
 // - on a configured queue;
-// - in a template, which has the settings for dynamic leaves: the queues that a placement rule
-//   creates when a job arrives, such as one per namespace;
+// - in a template, which has the settings for dynamic leaves;
 // - in the tags of a job, which set the quota of its dynamic leaf.
 
 import { findTag } from "../../core/model/application/tags.js";
@@ -23,7 +22,6 @@ import { sumFlavors } from "../flavors.js";
 import { capacityOf, type Job, type Workload, withRoots } from "../workload.js";
 import { withDynamicProperties } from "./template-properties.js";
 
-/** The queue property that sets a priority fence. */
 const fence = Object.freeze({ "priority.policy": "fence" });
 /** The application tag that sets the maximum of a dynamic leaf. */
 export const maxTag = "namespace.resourcequota";
@@ -31,8 +29,8 @@ export const maxTag = "namespace.resourcequota";
 export const guaranteeTag = "namespace.resourceguaranteed";
 /**
  * The queue property that marks a preemption fence as imported from Kueue, whose queues do not
- * reclaim by default. Such a fence keeps a queue from preempting other queues, so sharing removes
- * it.
+ * reclaim by default. Such a fence keeps a queue from preempting other queues to get its guarantee
+ * back, so sharing removes it.
  */
 export const importedFence = "kueue.reclaimwithincohort";
 /** The maximum that stands for no maximum. */
@@ -50,20 +48,16 @@ export function shareWorkloadQuotas(workload: Workload): Workload | undefined {
     placementRules.some(({ create }) => create),
   );
   const jobs = createsQueues ? workload.jobs.map(shareTags) : workload.jobs;
-  // No tag was converted, so only the configuration can change.
   if (jobs.every((job, index) => job === workload.jobs[index])) {
     const config = shareQuotas(workload.config);
     return config && { ...workload, config };
   }
-  // Some tag was converted. `withDynamicProperties` gives the fence to all dynamic leaves.
   const shared = { ...workload, jobs, config: shareConfig(workload.config) };
   return withRoots(shared, (root) => withDynamicProperties(root, fence));
 }
 
 /**
- * Turns each queue's maximum into a guarantee, so that it can borrow idle capacity and reclaim its
- * own. An existing guarantee stays, and so does a maximum of 0, which forbids a resource. The queue
- * also gets a priority fence, because a borrower with a higher priority could not be preempted.
+ * Converts the maximums of a configuration, as `toShared` describes.
  *
  * @returns undefined if no queue has a maximum
  */
@@ -71,7 +65,6 @@ export function shareQuotas(config: SchedulerConfig): SchedulerConfig | undefine
   return config.partitions.some(({ root }) => hasQuota(root)) ? shareConfig(config) : undefined;
 }
 
-/** Converts the queues of every partition, and turns preemption on. */
 function shareConfig(config: SchedulerConfig): SchedulerConfig {
   // Dropping `preemption` restores the default, in which queues preempt to reclaim a guarantee.
   const partitions = config.partitions.map(({ root, preemption: _, ...partition }) => ({
@@ -88,8 +81,7 @@ function shareConfig(config: SchedulerConfig): SchedulerConfig {
  */
 export function warnOfExcessGuarantees(workload: Workload): string[] {
   const { config, resource, autoscaler } = workload;
-  // A queue's guarantee, or else the sum of those below it. `sumFlavors` adds up the guarantees for
-  // kinds of node, such as `gpu@a100` and `gpu@h100`.
+  // A queue's guarantee, or else the sum of those below it.
   const totalOf = ({ guaranteed, queues = [] }: QueueConfig): number =>
     sumFlavors(guaranteed)[resource] ?? queues.reduce((sum, queue) => sum + totalOf(queue), 0);
   const root = config.partitions.find(({ name }) => name === "default")?.root;
@@ -143,8 +135,7 @@ function shareQueue(original: QueueConfig): QueueConfig {
  */
 function shareTags(job: Job): Job {
   const { tags = {} } = job;
-  // Each tag is parsed into a quota, or null if it is unset. A quota has its amounts in the field
-  // `max`, even if it is a guarantee.
+  // A parsed tag has its amounts in the field `max`, even if it is a guarantee.
   const max = maximumOf(parseTagResources(findTag(tags, maxTag)));
   if (max === null) return job;
   const guaranteed = guaranteeOf(parseTagResources(findTag(tags, guaranteeTag)));
@@ -181,14 +172,11 @@ function toShared({
   const limits = Object.entries(max ?? {});
   const forbidden = limits.filter(([, amount]) => amount === 0);
   const positive = limits.filter(([, amount]) => amount > 0 && amount < unlimited);
-  // `added` is the maximums that become guarantees. A resource may be guaranteed by flavor (a kind
-  // of node, as in `gpu@h100`) or as a whole (`gpu`), but not both. So a maximum on `gpu` is
-  // dropped if `gpu@h100` is among `types`, the resources that have or get a guarantee.
+  // A resource may be guaranteed by flavor (`gpu@h100`) or as a whole (`gpu`), but not both. So a
+  // maximum on `gpu` is dropped if `gpu@h100` has or gets a guarantee.
   const types = [...positive.map(([type]) => type), ...Object.keys(guaranteed ?? {})];
   const added = positive.filter(([type]) => !types.some((each) => each.startsWith(`${type}@`)));
   if (positive.length === 0) return undefined;
-  // A queue imported from Kueue may be forbidden to preempt other queues, and so could not get its
-  // guarantee back. The default policy lifts that ban.
   const reclaims = properties?.[importedFence] && { "preemption.policy": "default" };
   return {
     max: forbidden.length === 0 ? null : Object.fromEntries(forbidden),

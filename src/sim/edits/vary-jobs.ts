@@ -1,7 +1,5 @@
-// Makes variants of a *workload*, the jobs and nodes of a simulation, by changing the times of its
-// jobs. `scaleLoad` makes them arrive faster or slower. `perturb` adds a little seeded noise: it
-// draws a delay and a run-time factor for each job, corrects them in `keepChains`, and applies
-// them.
+// Makes changed copies of a workload, in which the jobs arrive faster or slower, or their times
+// have a little seeded noise.
 //
 // A *chain* is a series of jobs that a user submitted each as the one before it ended. Noise must
 // not make them overlap. For example, if A ends at 10:00 and B is submitted at 10:01, delaying A by
@@ -52,7 +50,6 @@ export function perturb(workload: Workload, seed: number): Workload {
     return { job, endAt, delayMs, factor };
   });
   const byUser = Map.groupBy(shifts, ({ job }) => job.user);
-  // A default user stands for all jobs whose real user the log does not name.
   for (const [user, own] of byUser) keepChains(own, maxDelayMs, defaultUsers.has(user));
   const jobs = shifts.map(({ job, delayMs, factor }): Job => {
     const groups = job.groups.map((group) => stretch(group, factor, job.runTimeLimitMs));
@@ -63,8 +60,7 @@ export function perturb(workload: Workload, seed: number): Workload {
 
 /**
  * Corrects the `delayMs` and `factor` of one user's jobs in place, so that a job which was
- * submitted just after another had ended still comes after it. Independent delays would make the
- * two overlap, and so invent a wait. It visits the jobs in the order of their submission.
+ * submitted just after another had ended still comes after it.
  *
  * @param isAnonymous  the jobs may be those of many users, so each end continues only one chain;
  *   otherwise all jobs of a busy log would move as one
@@ -83,22 +79,19 @@ function keepChains(shifts: Shift[], maxDelayMs: Millis, isAnonymous: boolean): 
   let previous: Shift | undefined;
   for (const shift of shifts.sort((a, b) => a.job.submitAt - b.job.submitAt)) {
     const { submitAt } = shift.job;
-    // Step 1: take the jobs that have ended by this submission, in the log, out of `running`.
     for (let next = running.at(-1); next && next.endAt <= submitAt; next = running.at(-1)) {
       running.pop();
       // This job ended so shortly before the submission that a longer run time could make the two
       // overlap even with equal delays. So it keeps its run time.
       if (next.endAt + spreadOf(next) > submitAt) next.factor = 1;
       const last = ended.at(-1);
-      // For a named user, only the job that now ends last matters, so one that ends earlier is
-      // dropped. Among anonymous jobs, every end can continue a chain.
+      // For a named user, only the job that now ends last matters.
       if (isAnonymous || !last || newEndOf(next) > newEndOf(last)) ended.push(next);
     }
-    // Step 2: choose the job that this one may follow. An anonymous end is used up by that.
     const before = isAnonymous ? ended.pop() : ended.at(-1);
-    // Step 3: simultaneous submissions stay together. Any other job takes the delay of `before` if
-    // that job, with the longest delay and run time, could end after this submission. Otherwise the
-    // two are too far apart to overlap, and the job keeps its own delay.
+    // Simultaneous submissions stay together. Any other job takes the delay of `before` if that
+    // job, with the longest delay and run time, could end after this submission. Otherwise the two
+    // are too far apart to overlap, and the job keeps its own delay.
     if (previous?.job.submitAt === submitAt) shift.delayMs = previous.delayMs;
     else if (before && before.endAt + spreadOf(before) + maxDelayMs > submitAt) {
       shift.delayMs = before.delayMs;
@@ -125,7 +118,6 @@ export function arrivalPeriodOf(jobs: readonly Job[]): Millis {
   return Math.max(0, last - first);
 }
 
-/** The times of the first and the last submission. */
 export function arrivalsOf(jobs: readonly Job[]): { first: Millis; last: Millis } {
   let [first, last] = [Number.POSITIVE_INFINITY, 0];
   for (const { submitAt } of jobs) {
@@ -135,10 +127,6 @@ export function arrivalsOf(jobs: readonly Job[]): { first: Millis; last: Millis 
   return { first, last };
 }
 
-/**
- * The longest delay: 5 minutes, but at most 1 % of the arrival period and 10 % of the mean run
- * time.
- */
 function maxDelayOf(jobs: readonly Job[]): Millis {
   const total = jobs.reduce((sum, { groups }) => sum + (groups[0]?.runsForMs ?? 0), 0);
   return Math.floor(

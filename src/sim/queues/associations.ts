@@ -101,6 +101,7 @@ export function readAssociations(text: string, header: HeaderLine, source: Queue
 }
 
 function unknownColumnsSetIn({ fields }: Row, header: Row): string[] {
+  // `normal` is Slurm's default QOS, so it needs no warning.
   const isSet = (at: number): boolean => !/^(?:|normal)$/.test(fields[at]?.trim() ?? "");
   return header.fields.filter((column, at) => isSet(at) && !known.includes(foldName(column)));
 }

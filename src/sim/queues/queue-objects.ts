@@ -1,14 +1,11 @@
 // Reads three kinds of Kubernetes object as queues: Volcano's Queue, KAI's Queue, and a
-// ResourceQuota, which becomes the queue of its namespace. Each reader adds to a `QueueSource`,
-// whose `omit` records a setting that ganger cannot express, for a warning.
+// ResourceQuota, which becomes the queue of its namespace.
 //
-// A queue in ganger has a maximum, a guarantee that other queues may borrow while it is idle, and a
-// weight for its fair share. For example, a KAI queue with a GPU `quota` of 8 and a `limit` of 16
-// gets the guarantee 8 and the maximum 16. Amounts are in base units: thousandths of a core for
-// `vcore`, and bytes for `memory`.
+// For example, a KAI queue with a GPU `quota` of 8 and a `limit` of 16 gets the guarantee 8 and the
+// maximum 16.
 //
 // The property `priority.policy: fence` hides the priorities of a queue's jobs from other queues,
-// so that only its `priority.offset` counts among them. A property that is `false` is left out.
+// so that only its `priority.offset` counts among them.
 
 import * as z from "zod";
 import type { KubernetesObject } from "../../kubernetes/offline/read-objects.js";
@@ -21,7 +18,6 @@ import {
   withoutUnlimited,
 } from "./source.js";
 
-/** The fields that are read from the `spec` of a Volcano Queue. */
 const volcano = z
   .object({
     parent: z.string(),
@@ -56,7 +52,6 @@ export function readVolcanoQueue(object: KubernetesObject, source: QueueSource):
       // Volcano orders queues by their own priority, never by that of their jobs.
       "priority.policy": "fence",
       "priority.offset": Boolean(spec.priority) && `${spec.priority}`,
-      // `disabled` protects the queue's jobs from preemption.
       "preemption.policy": spec.reclaimable === false && "disabled",
     },
   });
@@ -68,7 +63,6 @@ export function readVolcanoQueue(object: KubernetesObject, source: QueueSource):
 const amount = z.number().min(-1);
 /** KAI's settings for one resource. */
 const share = z.object({ quota: amount, limit: amount, overQuotaWeight: amount }).partial();
-/** The fields that are accepted in the `spec` of a KAI Queue. */
 const kai = z
   .object({
     displayName: z.string(),
@@ -107,15 +101,15 @@ export function readKaiQueue(object: KubernetesObject, source: QueueSource): voi
     // but its scheduler admits nothing, so the difference gets a warning.
     const limit = given.limit || quota;
     if (limit !== (given.limit ?? 0)) source.omit(`a ${key} limit of 0; the quota applies`, name);
-    // `deserved` is the guarantee. An unlimited quota (-1) guarantees the whole limit. If that is
-    // unlimited too, `deserved` is negative, and nothing is guaranteed.
+    // An unlimited quota (-1) guarantees the whole limit. If that is unlimited too, `deserved` is
+    // negative, and nothing is guaranteed.
     const deserved = quota < 0 ? limit : quota;
     if (limit >= 0) max[type] = Math.floor(limit * unit);
     if (deserved > 0) guaranteed[type] = Math.floor(deserved * unit);
     if (key === "gpu" && deserved < 0) source.omit("an unlimited GPU quota as a guarantee", name);
     if (key === "gpu" && (limit % 1 || quota % 1)) source.omit("fractions of a GPU", name);
-    // Warns if this resource has another weight than the one that the queue gets. The weight
-    // divides only what is used beyond the quota, so it does not matter if the quota is unlimited.
+    // The weight divides only what is used beyond the quota, so it does not matter if the quota is
+    // unlimited.
     if (quota >= 0 && (given.overQuotaWeight ?? weight) !== weight)
       source.omit(`a ${key} overQuotaWeight other than that of GPUs`, name);
   }

@@ -41,7 +41,7 @@ export class Attempt {
     }
   }
 
-  /** Whether all members are pending. */
+  /** Whether all `entrants` are pending. */
   get isWaiting(): boolean {
     return this.missing === this.entrants;
   }

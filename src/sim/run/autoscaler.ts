@@ -30,7 +30,10 @@ export class Autoscaler {
     private readonly callbacks: HostCallbacks,
   ) {}
 
-  /** Schedules a scan if the response has effects. */
+  /**
+   * Schedules a scan if the response has effects. The arrival of its own nodes is no sign of
+   * progress, so only another effect ends a pause.
+   */
   notice({ effects }: Pick<UpdateResponse, "effects">): void {
     if (effects.length === 0) return;
     const isOwnNode = (effect: (typeof effects)[number]) =>
@@ -43,6 +46,7 @@ export class Autoscaler {
     if (this.scanAt !== null && this.scanAt <= at) return;
     this.scanAt = at;
     this.world.schedule(at, () => {
+      // Events cannot be cancelled, and an earlier scan may have replaced this one.
       if (this.scanAt !== at) return;
       this.scanAt = null;
       this.grow();

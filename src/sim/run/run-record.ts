@@ -5,13 +5,6 @@
 // units, and work is an amount multiplied by milliseconds. For example, 2 members of 8 GPUs are an
 // amount of 16, and in one second they do 16,000 of work. Times are in ms since the start of the
 // simulation.
-//
-// A member is a pod of a job, and a gang is a job whose members start together. An elastic gang
-// needs only a minimum of its members, and the rest are its surplus. A placeholder is a dummy pod
-// that holds capacity for a member. An attempt is one submission of a job: a gang is submitted
-// again after a timeout or a loss. A leaf is a queue in which jobs run, and its guarantee is the
-// amount that it can count on. A log's export window is the time range that was requested when the
-// log was exported, as with `sacct -S`.
 
 import type { Millis } from "../../core/base/time.js";
 import type { Choices, ProfileName } from "../../core/model/profile/profile.js";
@@ -76,7 +69,7 @@ export interface JobRecord extends WaitCauses {
   readonly user: string;
   /** Whether the job's members had to start together. */
   readonly gang: boolean;
-  /** The number of members (pods) of the job. */
+  /** The number of members of the job. */
   readonly members: number;
   /** The total size of the job's members, in base units of the run's resource. */
   readonly amount: Quantity;
@@ -158,7 +151,7 @@ export interface Usage {
   readonly reserved: number;
 }
 
-/** The use of the nodes of one flavor, which is a kind of node, such as a GPU model. */
+/** The use of the nodes of one flavor. */
 export interface FlavorUsage {
   /** The name of the flavor or GPU model. */
   readonly name: string;

@@ -4,7 +4,7 @@ import type { Job, JobSeen } from "../workload.js";
 /**
  * How a pod left its node. `ended`: it succeeded, or a member replaced the placeholder. `evicted`:
  * it was preempted. `lost`: its node failed. `failed`: the pod failed. `dropped`: it was removed
- * with its gang, or was an unused placeholder. `standing`: it was still there at the end.
+ * with its job, or was an unused placeholder. `standing`: it was still there at the end.
  */
 export type StayEnd = "ended" | "evicted" | "lost" | "failed" | "dropped" | "standing";
 
@@ -14,7 +14,7 @@ export interface StayOf<Owner extends JobSeen> {
   readonly job: Owner;
   /** The pod's task group, which gives its size. */
   readonly group: Owner["groups"][number];
-  /** Whether the pod only held capacity for a future member. */
+  /** Whether the pod was a placeholder. */
   readonly placeholder: boolean;
   /** The node that the pod was on. */
   readonly nodeID: string;

@@ -47,7 +47,6 @@ export class World {
     return fails ? this.random.within({ min: 0, max: runsForMs - 1 }) : Infinity;
   }
 
-  /** Runs the events that are due. */
   runDue(): void {
     while (this.events.nextAt === this.now) this.events.pop()();
   }

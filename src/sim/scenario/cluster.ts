@@ -7,7 +7,6 @@ import type { NameIndex } from "./name-index.js";
 import type { Scenario } from "./schema.js";
 import type { ScenarioError } from "./text.js";
 
-/** Expands the node entries of a scenario. */
 export function expandNodes({ nodes }: Scenario, names: NameIndex): NodePlan[] {
   const numbering = new DomainNumbering();
   return nodes.flatMap((entry) => {
@@ -19,7 +18,6 @@ export function expandNodes({ nodes }: Scenario, names: NameIndex): NodePlan[] {
   });
 }
 
-/** The autoscaler of a scenario; undefined where it has none. */
 export function autoscalerOf({ autoscaler }: Scenario): Autoscaler | undefined {
   if (autoscaler === undefined) return undefined;
   const { name, capacity, attributes, most, startUp, idle } = autoscaler;

@@ -3,7 +3,6 @@ import type { NameIndex } from "./name-index.js";
 import type { ScenarioApplication } from "./schema.js";
 import type { ScenarioError } from "./text.js";
 
-/** One dependency of an entry. */
 export interface Dependency {
   /** The index of the entry that must end first. */
   readonly at: number;
@@ -88,6 +87,8 @@ function findCycle(before: readonly (readonly number[])[]): number | undefined {
     }
   }
 
+  // A remaining entry may wait for a cycle without being on it, so the walk follows dependencies
+  // until an entry repeats.
   const stays = (at: number) => (waiting[at] ?? 0) > 0;
   const seen = new Set<number>();
   let at = [...before.keys()].find(stays);

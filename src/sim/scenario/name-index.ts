@@ -6,7 +6,6 @@ interface Entry {
   readonly count?: number | undefined;
 }
 
-/** The result of a lookup. */
 interface Found {
   /** The index of the entry. */
   readonly at: number;
@@ -32,7 +31,6 @@ export class NameIndex {
     return found?.ids[Number(number) - 1] === name ? { at: found.at, ids: [name] } : undefined;
   }
 
-  /** The ids of one entry. */
   idsOf(entry: Entry): readonly string[] {
     return this.byName.get(entry.name)?.ids ?? [];
   }
