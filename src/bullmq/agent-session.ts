@@ -1,12 +1,10 @@
-// An *agent* is the process that runs the *members* of jobs on one machine, as a kubelet runs pods.
-// It talks to the scheduler only through BullMQ's database. A *session* is one stay of the agent in
-// the pool, and after an outage the agent opens a new one.
+// An agent talks to the scheduler only through BullMQ's database. A *session* is one stay of the
+// agent in the pool, and after an outage the agent opens a new one.
 //
-// 1. `open` takes a new *address*, at which it receives requests, and *registers* the machine: it
-//    adds a job with that id to the BullMQ queue `machines`, which the scheduler polls.
+// 1. `open` takes a new address, and adds the machine's `Registration`, which the scheduler polls.
 // 2. `handle` answers the scheduler's requests, such as to start or stop a member.
-// 3. `sendHeartbeats` writes a counter into the progress of the registration. Each write that
-//    succeeds renews the *lease*, the session's permission to run members.
+// 3. `sendHeartbeats` writes heartbeats into the registration. Each write that succeeds renews the
+//    lease.
 // 4. `end` stops all members, and then writes why as its last heartbeat. That happens when the
 //    agent is closed, when the lease expires, and when the registration has been deleted.
 //
@@ -66,7 +64,6 @@ export class AgentSession {
   private readonly members: AgentMembers;
   private readonly endpoint: Endpoint<AgentRequest>;
   private isEnding = false;
-  /** Aborted to stop the heartbeats. */
   private readonly heartbeats = new AbortController();
   private readonly done = Promise.withResolvers<void>();
   /** The write of the latest heartbeat. */
@@ -154,7 +151,6 @@ export class AgentSession {
     // An expired session stops its heartbeats at once. A closed one keeps sending them, and so
     // renews its lease, until its members have stopped, which may take long.
     if (last === "expired") this.heartbeats.abort();
-    // `atMost(ms, promise)` waits for the promise, but no longer than that.
     await Promise.all([atMost(2000, this.endpoint.close()), this.members.stopAll(why)]);
     this.heartbeats.abort();
     // A heartbeat that is still on its way would overwrite the final one.
@@ -167,8 +163,6 @@ export class AgentSession {
   /** Answers a request of the scheduler. An ending session does nothing for it. */
   private handle(request: AgentRequest): unknown {
     const { members, settings } = this;
-    // A `key` names one run of a member. `port` reserves the port on which a gang's first member
-    // listens, and `gpus` waits for a report of unusable GPUs that is newer than number `after`.
     const handlers: Handlers<AgentRequest, AgentReplies> = {
       ping: () => undefined,
       port: ({ key }) => members.reservePort(key),
@@ -185,7 +179,7 @@ export class AgentSession {
       },
     };
     // After the process was suspended, a request can arrive before the lease's timer has fired, so
-    // the lease is checked first. `dispatch` calls the handler for the request's kind.
+    // the lease is checked first.
     return this.checkLease() ? dispatch(handlers, request) : undefined;
   }
 

@@ -108,7 +108,6 @@ export async function runAgent<Data = unknown>(options: AgentOptions<Data>): Pro
 
   let session = await AgentSession.open(settings);
   let isClosed = false;
-  // Whenever a session ends, open the next one, and try every second until that succeeds.
   const rejoining = (async () => {
     for (await session.ended; !isClosed; await session.ended) {
       try {

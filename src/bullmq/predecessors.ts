@@ -30,6 +30,7 @@ export async function retirePredecessors({ machines }: Database, own: Registrati
     const { machine, process: other, intervalMs = 0 }: Registration = JSON.parse(data.json);
     if (machine.name !== own.machine.name || !other || other.host !== own.process?.host) continue;
     if (other.boot === own.process.boot) {
+      // The other agent is still alive, or this process cannot see whether it and its members are.
       if (other.scope !== own.process.scope || findProcess(other.pid)?.started === other.started)
         continue;
       await stopOrphans(id);

@@ -1,14 +1,6 @@
-// Turns the command line of `ganger` into a typed `Command`, without reading any file.
-//
-// 1. `readArguments` first looks for `--help` and `--version`.
-// 2. `readCommand` finds the subcommand, and splits its arguments into `flags` (options without a
-//    value), `texts` (options with one) and `positionals`. program.ts defines which options exist.
-// 3. `commandOf` checks the values and fills in the defaults. Larger subcommands do that in the
-//    arguments.ts of their own folder.
-//
-// For example, `ganger simulate jobs.csv --seed 7 --json` has the positional "jobs.csv", the text
-// seed = "7" and the flag json, and becomes `{ kind: "simulate", seed: 7, json: true, ... }`.
-// A function here throws a `UsageError` for a bad value, which `readCommand` returns as a message.
+// Turns the command line of `ganger` into a typed `Command`, without reading any file. program.ts
+// declares which options exist, and this file checks their values and fills in the defaults. Larger
+// subcommands do that in the arguments.ts of their own folder.
 
 import { optional } from "../core/base/optional.js";
 import { readQuantity } from "../kubernetes/objects/parsing/read-quantity.js";
@@ -61,12 +53,10 @@ export type Command =
   | ({ readonly kind: "pool" } & PoolArguments)
   | { [Kind in keyof Readers]: { readonly kind: Kind } & ReturnType<Readers[Kind]> }[keyof Readers];
 
-/** The arguments of `simulate`. */
 export interface SimulateArguments extends RunSpec {
-  /** The input's name and the command line, which a report shows. */
   readonly origin: Origin;
   readonly json: boolean;
-  /** The path of the trace, which lists every request and effect of the scheduler, if any. */
+  /** The path of the trace, if any. */
   readonly trace: string | undefined;
   /** The path of the HTML report, if any. */
   readonly report: string | undefined;
@@ -83,7 +73,6 @@ export interface SimulateArguments extends RunSpec {
   readonly exact: boolean;
 }
 
-/** The arguments of `validate`. */
 export interface ValidateArguments {
   /** At least one path. */
   readonly files: readonly string[];
@@ -94,7 +83,6 @@ export interface ValidateArguments {
   readonly print?: boolean;
 }
 
-/** The arguments of `kubernetes`. */
 export interface KubernetesArguments extends LogSettings {
   /** Default: as for `kubectl`, or the pod's service account. */
   readonly kubeconfig: string | undefined;
@@ -104,10 +92,7 @@ export interface KubernetesArguments extends LogSettings {
   readonly additionalSchedulerNames?: readonly string[];
   /** The namespace of the queue ConfigMap and the Lease. Default: from the kubeconfig. */
   readonly namespace: string | undefined;
-  /**
-   * When a gang may start: once all its members fit on nodes (`fit`, the default), or already once
-   * it fits its queue's quota (`quota`).
-   */
+  /** Default `fit`. */
   readonly startGate: "quota" | "fit";
   /**
    * Set if the scheduler asks an autoscaler for the nodes of whole gangs. `timeoutMs` limits how
@@ -155,7 +140,6 @@ export function readArguments(args: readonly string[]): ArgumentsRead<Command> {
   );
 }
 
-/** Converts the options of any subcommand other than `pool`. */
 function commandOf(name: string, options: Options): Command {
   if (!Object.hasOwn(readers, name)) throw new Error(`command ${name} has no argument reader`);
   // TypeScript cannot tell that the arguments are those of this `kind`.
@@ -194,13 +178,11 @@ function kubernetesArguments({ flags, texts }: Options): KubernetesArguments {
   };
 }
 
-/** Combines `--autoscaling` with `--scale-up-timeout`, which is valid only together with it. */
 function autoscalingOf(
   isOn: boolean,
   timeout: string | undefined,
 ): KubernetesArguments["autoscaling"] {
   const timeoutMs = durationOption("scale-up-timeout", timeout);
-  // Without the option, autoscaling is either on with the default timeout, or off (undefined).
   if (timeoutMs === undefined) return isOn ? { timeoutMs } : undefined;
   if (!isOn) throw new UsageError("--scale-up-timeout needs --autoscaling");
   if (timeoutMs >= 1000) return { timeoutMs };
@@ -210,12 +192,10 @@ function autoscalingOf(
 /** Parses `--pod-start-timeout`: 0 for "off" or a zero duration, and undefined if it is absent. */
 function podStartTimeoutOf(text: string | undefined): number | undefined {
   const timeoutMs = text === "off" ? 0 : durationOption("pod-start-timeout", text);
-  // Undefined (the default) and 0 (off) are valid. Any other timeout must be at least a second.
   if (!timeoutMs || timeoutMs >= 1000) return timeoutMs;
   throw new UsageError(`--pod-start-timeout must be at least 1s or off, not '${text}'`);
 }
 
-/** Combines `--record` with `--record-max-size`, which defaults to 1Gi. */
 function recordOf(
   directory: string | undefined,
   size: string | undefined,
@@ -224,7 +204,6 @@ function recordOf(
     throw new UsageError("--record-max-size needs --record");
   if (directory === undefined) return undefined;
   if (directory.trim() === "") throw new UsageError("--record needs a folder");
-  // The 0 asks for whole units, which are bytes, and not for thousandths.
   const maxBytes = readQuantity(size ?? "1Gi", 0);
   if (maxBytes !== undefined && maxBytes >= 2 ** 20) return { directory, maxBytes };
   throw new UsageError(`--record-max-size must be a size of at least 1Mi, not '${size}'`);
@@ -255,13 +234,11 @@ function validateArguments({ positionals: files, flags }: Options): ValidateArgu
  */
 function reportArguments(options: Options): ReportArguments {
   const [file = ""] = options.positionals;
-  // `settings` are all options with a value except `--out`.
   const { out = "report.html", ...settings } = Object.fromEntries(options.texts);
   // For a workload, `report --out FILE` does what `simulate --report FILE` does.
   const values = new Map(Object.entries({ ...settings, report: out }));
   const simulation = simulateArguments({ ...options, texts: values });
   const origin = originOf("report", options);
-  // `settings` names the options that only a workload takes, so that a recording can reject them.
   return { origin, file, out, simulation, settings: Object.keys(settings) };
 }
 

@@ -2,18 +2,12 @@
 // and docs/reference/cli.md all derive from these declarations.
 //
 // This file holds only names and help texts. No command has an action, and no option has a default
-// here: arguments.ts checks the values and fills in the defaults that the texts mention.
-// `createProgram` calls one `add…` function for each family of commands, in the order in which the
-// help lists them. The commands of `ganger pool` are in pool/program.ts.
-//
-// In the texts, an application is a job, and a gang is a job whose pods must start together. The
-// start gate is the condition on which a gang may start. A store is the SQLite file in which a
-// scheduler persists its state, and a trace is a file with all calls of a scheduler.
+// here: arguments.ts checks the values and fills in the defaults that the texts mention. The
+// commands of `ganger pool` are in pool/program.ts.
 
 import { Command, Option } from "commander";
 import { addPoolCommand } from "./pool/program.js";
 
-/** The text at the end of `ganger --help`. */
 const examples = `
 Find out how other queues, nodes or settings would affect your jobs:
   ganger simulate --report run.html    simulate three days of a real GPU cluster
@@ -39,7 +33,6 @@ Exit codes:
      no size meets the target, validation or a test failed, or a replay differs from the recording
   2  invalid arguments, or a file that cannot be read or written`;
 
-/** The text at the end of `ganger simulate --help`. */
 const workloads = `
 Workloads:
   philly       three days of a GPU cluster: 1,391 jobs, 48 nodes with 8 GPUs each (default)
@@ -47,7 +40,6 @@ Workloads:
   FILE         a scenario, a job log (Slurm sacct, SWF, CSV) or Kubernetes manifests, optionally
                gzipped; the format is detected from the content`;
 
-/** The text at the end of `ganger compare --help`. */
 const settings = `
 Settings (join several with +):
   as-is               no change
@@ -70,7 +62,6 @@ Settings (join several with +):
 Brace expansion in the shell gives every combination:
   ganger compare start-gate={quota,fit}+sort={fifo,small-first,large-first}`;
 
-/** The text at the end of `ganger test --help`. */
 const expectations = `
 Example file (paths are relative to it):
   queues: queues.yaml
@@ -78,7 +69,6 @@ Example file (paths are relative to it):
   tests:
     - { submit: train.yaml, expect: waits, because: account-full }`;
 
-/** The help of `--force`, which all commands that write a file share. */
 const force = "let outputs replace any file, not only earlier output of the same kind";
 
 /** The help of the options that select a time in a recording. */
@@ -195,7 +185,6 @@ function addCheckCommands(program: Command): void {
     .addHelpText("after", '\nPrints "file:line:column code message". Warnings start with WARN_.');
 }
 
-/** Adds `simulate` and `compare`. */
 function addSimulationCommands(program: Command): void {
   const out = new Option("--out <file>", "write a result for compare --from, and no summary");
   const simulate = program

@@ -11,6 +11,7 @@ export const jobRowTitles =
   "wait_reserved_s,wait_other_s,recorded_wait_s,wait_quota_and_cluster_s," +
   "wait_user_limit_and_cluster_s\n";
 
+// `quotaAndCluster` is a part of `quota`, so it has its own column after these.
 const splitKeys = waitCauses.filter((cause) => cause !== "quotaAndCluster");
 
 /** One CSV row per job. Times are in seconds, and empty if unknown. */

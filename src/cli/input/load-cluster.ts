@@ -2,14 +2,9 @@
 // running on it. `ganger explain`, `what-if`, `entitlement` and `test` ask it their questions, so
 // that they never change the real cluster.
 //
-// 1. `readCluster` reads three files: the exports of `kubectl get nodes` and `kubectl get pods`,
-//    and the queue configuration. For a live cluster, query/live-cluster.ts fetches the same data
-//    instead.
-// 2. `buildCluster` loads that data into a new scheduler.
-//
-// The steps are separate so that `ganger test` can read the files once, and build a fresh cluster
-// for each test. The first step returns bad input as `{ ok: false }` with a message or a list of
-// issues, which the second throws as a `CommandError`.
+// Reading (`readCluster`) and building (`buildCluster`) are separate so that `ganger test` can read
+// the files once, and build a fresh cluster for each test. For a live cluster,
+// query/live-cluster.ts does the reading.
 
 import { existsSync, statSync } from "node:fs";
 import type { LocalQueues } from "../../kubernetes/offline/local-queues.js";
@@ -35,7 +30,6 @@ import type { SchedulerNames } from "./scheduler-names.js";
 export type ClusterRead =
   | {
       readonly ok: true;
-      /** The queue configuration. */
       readonly config: SchedulerConfig;
       /** For queues imported from Kueue: the queue to which each LocalQueue leads. */
       readonly localQueues?: LocalQueues | undefined;
@@ -47,13 +41,12 @@ export type ClusterRead =
     }
   | LoadError;
 
-/** An offline cluster, and the warnings about its input. */
 export interface LoadedCluster {
   readonly cluster: OfflineCluster;
   readonly warnings: readonly string[];
 }
 
-/** Builds an offline cluster from what was read from files or from an API server. */
+/** Builds an offline cluster from what was read. Throws a `CommandError` if that is an error. */
 export function buildCluster(
   read: ClusterRead,
   options: SchedulerNames & OfflineOptions,
@@ -63,7 +56,6 @@ export function buildCluster(
     ...options,
     localQueues,
   });
-  // `source` is set only if the queues are imported from another scheduler.
   const unmatched = source ? warnOfDynamicQueues(cluster) : [];
   return { cluster, warnings: [...warnings, ...cluster.warnings, ...unmatched] };
 }
@@ -73,8 +65,6 @@ export function buildCluster(
  * scheduler creates a queue without a quota for such jobs.
  */
 function warnOfDynamicQueues({ shim }: OfflineCluster): string[] {
-  // `shim.state` is the scheduler's state. Keep the queues that take jobs (leaves), were created on
-  // demand (are not `managed` by the configuration), and have no quota (`max`).
   const paths = shim.state.partitions
     .flatMap(({ queues }) => [...queues.rows()])
     .flatMap(({ path, settings: it }) => (it.kind !== "leaf" || it.managed || it.max ? [] : path));
@@ -82,7 +72,7 @@ function warnOfDynamicQueues({ shim }: OfflineCluster): string[] {
   return [`the jobs in ${listNames(paths)} run without a quota: no imported queue matches`];
 }
 
-/** Reads and checks the files of a cluster. `pods` is null for a cluster without pods. */
+/** Reads and checks the exports of a cluster's nodes and pods, and its queue configuration. */
 export function readCluster({ nodes, pods, queues }: ClusterFiles): ClusterRead {
   const nodeExport = loadExport(nodes, "get nodes");
   if (!nodeExport.ok) return nodeExport;
@@ -161,7 +151,6 @@ function parseObjects(chunks: Generator<string, void>): ObjectsRead {
     yield* chunks;
   }
   for (const chunk of chunks) {
-    // Only the first chunk is tested.
     isJson ??= /^\s*\{\s*"/.test(chunk);
     text += chunk;
     if (isJson && text.length > streamAbove) return streamObjects(fromStart());

@@ -40,7 +40,9 @@ function loaded(source: string, cluster: ClusterPlan | LogFault): NodesLoaded {
   return { ok: true, ...cluster, warnings };
 }
 
-/** Whether a `--nodes` value is a description. A file such as `8xh100.json` only starts like one. */
+/**
+ * Whether a `--nodes` value is a description. A file such as `8xh100.json` only starts like one.
+ */
 export function describesNodes(given: string): boolean {
   return namesNodes(given) && (given.includes("=") || !exists(given));
 }

@@ -4,7 +4,9 @@ import { renderInstant } from "./moment.js";
 
 /** How recorded calls compare with the decisions of this version. */
 export interface ReplayCheck {
-  /** The first effect that this version would not emit, where no unrecorded filter explains that. */
+  /**
+   * The first effect that this version would not emit, where no unrecorded filter explains that.
+   */
   difference: Difference | null;
   /** The first difference that refused nodes, volumes or devices may explain. */
   excusedDifference: Difference | null;
@@ -16,7 +18,6 @@ export interface ReplayCheck {
   checkedCalls: number;
 }
 
-/** The result before the first call. */
 export function newReplayCheck(): ReplayCheck {
   return { difference: null, excusedDifference: null, calls: 0, checkedCalls: 0 };
 }

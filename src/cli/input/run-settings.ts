@@ -5,9 +5,7 @@
 // - `add-nodes=2+load=1.2` becomes `{ addNodes: 2, load: 1.2 }`. Any settings can be joined by "+".
 // - `classic+teams.yaml` is short for `profile=classic+queues=teams.yaml`.
 //
-// `assignmentsIn` splits the text into keys and values, and `parseAll` passes each value to its
-// parser in the table `settings`. Bad input throws a `UsageError`. This file reads no files and
-// changes no workload; apply-settings.ts and load-run.ts do that.
+// This file reads no files and changes no workload; apply-settings.ts and load-run.ts do that.
 
 import type { Millis } from "../../core/base/time.js";
 import type { TopologyRequest } from "../../core/model/application/gang.js";
@@ -24,12 +22,7 @@ export interface RunSettings {
   readonly text: string;
   /** The path of a queue configuration that replaces the workload's own. */
   readonly queues?: string;
-  /** The named set of scheduling rules to use. */
   readonly profile?: ProfileName;
-  /**
-   * When a gang may start: `fit` once all its pods fit on nodes, `quota` once it fits its quota,
-   * and `off` without such a check.
-   */
   readonly startGate?: Choices["startGate"];
   /** The order of the jobs within a queue. */
   readonly sort?: JobOrder;
@@ -46,7 +39,7 @@ export interface RunSettings {
   readonly nodes?: string;
   /** A factor on the jobs' arrival rate, from 0.01 to 100. */
   readonly load?: number;
-  /** Replaces every gang's topology request, such as "in one rack". An empty one removes it. */
+  /** Replaces every gang's topology request. An empty one removes it. */
   readonly topology?: TopologyRequest;
   /**
    * `shared` turns the queues' maximums into guarantees, `scaled` resizes quotas and limits with
@@ -87,10 +80,7 @@ const settings: ReadonlyMap<string, Setting> = new Map<string, Setting>([
 /** The settings that are also command-line options. */
 const settingOptions = ["queues", "profile", "start-gate"] as const;
 
-/**
- * Parses `as-is`, or settings joined by `+`: `key=value`, a profile name or a queue file. Throws a
- * `UsageError`.
- */
+/** Parses the text of one run's settings. Throws a `UsageError`. */
 export function readRunSettings(text: string): RunSettings {
   return text === asItIs.text ? asItIs : { text, ...parseAll(text, assignmentsIn(text)) };
 }
@@ -106,7 +96,6 @@ export function settingsFrom(texts: OptionValues): RunSettings {
     return value === undefined ? [] : [{ key, value, name: `--${key}` }];
   });
   if (fromOptions.length === 0) return readRunSettings(set ?? asItIs.text);
-  // Whether `--set` adds nothing to the other options.
   const isPlain = set === undefined || set === asItIs.text;
   const words = fromOptions.map(({ key, value }) => `${key}=${value}`);
   const text = [...(isPlain ? [] : [set]), ...words].join("+");
@@ -114,8 +103,8 @@ export function settingsFrom(texts: OptionValues): RunSettings {
 }
 
 /**
- * Parses `none`, `required:LEVEL`, `preferred:LEVEL`, or the last two joined by a comma. A level is
- * a node label, so `required:rack` gives `{ required: "rack" }`.
+ * Parses `none`, `required:LEVEL`, `preferred:LEVEL`, or the last two joined by a comma. For
+ * example, `required:rack` gives `{ required: "rack" }`.
  */
 function topologyOf(text: string): TopologyRequest {
   if (text === "none") return {};
@@ -125,7 +114,7 @@ function topologyOf(text: string): TopologyRequest {
   throw new UsageError(`topology must be none, required:LEVEL or preferred:LEVEL, not '${text}'`);
 }
 
-/** Parses the value of `checkpoint`, where "none" gives 0. */
+/** Parses the value of `checkpoint`. */
 function intervalOf(text: string): Millis {
   if (text === "none") return 0;
   const intervalMs = parseDuration(text) ?? 0;

@@ -21,7 +21,6 @@ export interface WorkloadArguments {
   readonly until?: Moment | undefined;
 }
 
-/** Reads the options of a workload. */
 export function workloadArguments(
   file: string | undefined,
   texts: OptionValues,

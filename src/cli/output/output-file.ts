@@ -4,7 +4,10 @@ import { CommandError } from "../io.js";
 import { type OutputKind, outputFormats } from "./output-kinds.js";
 import { isStream, openSink, type Sink } from "./output-sink.js";
 
-/** The input files of a command, each with a description for messages. */
+/**
+ * The input files of a command, each with a description for messages. `where` is undefined if the
+ * command has no such file.
+ */
 export type Sources = readonly (readonly [what: string, where: string | URL | undefined])[];
 
 /** An output that the command line asks for. */
@@ -29,7 +32,6 @@ export class OutputFile {
     private readonly sink: Sink,
   ) {}
 
-  /** Appends text. */
   write(text: string): void {
     this.buffered.push(text);
     this.length += text.length;

@@ -8,7 +8,6 @@ export class StatusLine {
 
   constructor(private readonly io: Io) {}
 
-  /** Whether stderr is a terminal. */
   get isTerminal(): boolean {
     return this.io.stderr.isTTY === true;
   }

@@ -9,8 +9,8 @@ import type { Service } from "./run.js";
 const noSpace = /^SQLITE_(FULL|IOERR_(WRITE|FSYNC|SHMSIZE))$/;
 
 /**
- * Repeats the writes of an SQLite store while its disk is full, until `signal`. A failed write would
- * close the pool and stop all jobs; during a slow one they run on, and only changes wait.
+ * Repeats the writes of an SQLite store while its disk is full, until `signal`. A failed write
+ * would close the pool and stop all jobs; during a slow one they run on, and only changes wait.
  */
 export function retryingStore(
   store: Store,

@@ -1,14 +1,11 @@
 // Converts the options of `ganger explain`, `entitlement`, `what-if` and `test` into typed
 // arguments. These commands are the "queries": they answer a question about a cluster without
-// changing it. The options arrive as `flags` (without a value) and `texts` (with one), after a list
-// of positional arguments. A bad value throws a `UsageError`, and no file is read yet.
+// changing it. A bad value throws a `UsageError`, and no file is read yet.
 //
-// All but `test` share the options that say where the scheduler's state comes from (`sourceOf`):
+// All but `test` share the options that say where the scheduler's state comes from:
 // - by default, files that kubectl has exported: nodes.yaml, pods.yaml and queues.yaml;
 // - with `--kubeconfig`, a live cluster;
 // - with `--state`, a file that a scheduler has saved, or a workload that is simulated first.
-//
-// An application is a job, with one or more pods.
 
 import type { Millis } from "../../core/base/time.js";
 import { parseDuration } from "../../protocol/duration.js";
@@ -40,7 +37,7 @@ export interface ClusterAccess extends SchedulerNames {
 export type Source =
   | { readonly kind: "files"; readonly files: ClusterFiles }
   | { readonly kind: "cluster"; readonly access: ClusterAccess }
-  /** A store, trace, workload or snapshot. `at` defaults to its end; `nodes` is for a job log. */
+  /** A store, trace, workload or snapshot. */
   | {
       readonly kind: "state";
       readonly file: string;
@@ -50,7 +47,6 @@ export type Source =
       readonly nodes: string | undefined;
     };
 
-/** The arguments of `explain`. */
 export interface ExplainArguments {
   readonly source: Source;
   /** The application or pod to explain. Default: all that are pending. */
@@ -72,12 +68,10 @@ export interface TestArguments {
   readonly json: boolean;
 }
 
-/** Parses the arguments of `test`. */
 export function testArguments({ positionals: [file = ""], flags, texts }: Options): TestArguments {
   return { file, junit: texts.get("junit"), force: flags.has("force"), json: flags.has("json") };
 }
 
-/** Parses the arguments of `explain`. */
 export function explainArguments({ positionals: [name], flags, texts }: Options): ExplainArguments {
   const job = texts.get("job");
   if (name !== undefined && job !== undefined) {
@@ -97,7 +91,6 @@ export interface EntitlementArguments {
   readonly json: boolean;
 }
 
-/** Parses the arguments of `entitlement`. */
 export function entitlementArguments({ positionals, flags, texts }: Options): EntitlementArguments {
   const [queue = ""] = positionals;
   return {
@@ -116,9 +109,7 @@ export interface WhatIfArguments {
   readonly newQueues: string | undefined;
   /** Adds `count` copies of the node named `like`. */
   readonly addNodes: { readonly like: string; readonly count: number } | undefined;
-  /** The name of a node to remove. */
   readonly removeNode: string | undefined;
-  /** Closes nodes for some time, as for maintenance. */
   readonly window: WindowOption | undefined;
   /** An application to end. */
   readonly end: string | undefined;
@@ -127,7 +118,7 @@ export interface WhatIfArguments {
   readonly json: boolean;
 }
 
-/** A time in which nodes are closed. `from` and `to` are timestamps, or offsets from now. */
+/** `from` and `to` are timestamps, or offsets from now. */
 interface WindowOption {
   /** The names of the nodes, where "*" means all. */
   readonly nodes: readonly string[];
@@ -141,7 +132,6 @@ interface WindowOption {
 /** The options that describe a change. At least one is required. */
 const whatIfOptions = ["job", "new-queues", "add-nodes", "remove-node", "end", "window"] as const;
 
-/** Parses the arguments of `what-if`. */
 export function whatIfArguments({ flags, texts }: Options): WhatIfArguments {
   if (!whatIfOptions.some((option) => texts.has(option))) {
     throw new UsageError(`what-if needs one of --${whatIfOptions.join(", --")}`);

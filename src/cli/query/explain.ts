@@ -1,16 +1,9 @@
-// `ganger explain` tells why applications (jobs) wait, and when they will likely start. `runQuery`
-// loads the scheduler's state, and `answer` then handles one of three forms:
-// - Without arguments, it prints one line for each application that does not run (`overview`).
-// - With the name of an application or a pod, it explains that in full, with remedies
-//   (`explainAll`).
+// `ganger explain` tells why applications wait, and when they will likely start. It has three
+// forms:
+// - Without arguments, it prints one line for each application that does not run.
+// - With the name of an application or a pod, it explains that in full, with remedies.
 // - With `--job FILE`, it submits that manifest to a copy of the cluster, and explains the new
-//   applications in full (`explainJob`).
-//
-// In the `QueryContext`, `cluster` is that copy of a Kubernetes cluster in memory. It is null if
-// the state was read with `--state`. `recorded` is set if such a state was rebuilt from the
-// recording of a Kubernetes scheduler. The `outcome` of an application is "runs", "starts" (it
-// would be bound now), "waits" or "refused". `runTime` is the run time of each pod that
-// `--run-time` tells forecasts to assume.
+//   applications in full.
 
 import type { Millis } from "../../core/base/time.js";
 import { schedulerNamesOf } from "../../kubernetes/cache/scheduler-names.js";
@@ -36,7 +29,6 @@ export function runExplain(query: ExplainArguments, io: Io): number | Promise<nu
   return runQuery(query, io, answer);
 }
 
-/** Prints the answer for one of the three forms, and returns the exit code. */
 function answer(loaded: QueryContext, query: ExplainArguments, io: Io): number {
   const { name, job, json } = query;
   if (job !== undefined) return explainJob(loaded, job, query, io);
@@ -53,7 +45,6 @@ function answer(loaded: QueryContext, query: ExplainArguments, io: Io): number {
   return explainAll(context, matching, query, io);
 }
 
-/** Submits the manifest in the file `job` to the cluster's copy, and explains its applications. */
 function explainJob(
   { cluster }: QueryContext,
   job: string,
@@ -103,7 +94,6 @@ function withStarts(
   statuses: readonly ApplicationStatus[],
   runTime: Millis | undefined,
 ): StatusWithStart[] {
-  // `delaysBinding` is true for a wait for a volume or a device.
   const isForeseeable = (status: ApplicationStatus): boolean =>
     status.outcome === "waits" &&
     !(
@@ -125,10 +115,9 @@ function overview(
   runTime: Millis | undefined,
 ): readonly string[] {
   const notRunning = statuses.filter(({ outcome }) => outcome !== "runs");
-  // With `isSurplus`, a job runs with its minimum and only further pods wait. It counts as running.
+  // A job of which only surplus members wait counts as running.
   const pending = notRunning.filter(({ isSurplus }) => !isSurplus).length;
   const running = count(statuses.length - pending, "application");
-  // Two likely mistakes get advice: the export has no pods at all, or none for this scheduler.
   if (cluster?.pods.length === 0) {
     return ["There are no pods. Export them with: kubectl get pods --all-namespaces -o yaml"];
   }

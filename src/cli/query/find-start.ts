@@ -51,7 +51,10 @@ export function findStarts(
   };
 }
 
-/** The time until an application starts if pods end only at their limits or by preemption. */
+/**
+ * The time until an application starts if pods end only at their limits or by preemption. Null if
+ * it would not start.
+ */
 export function findStartByLimits(context: QueryContext, applicationID: string): Millis | null {
   const startOf = simulate(context, [applicationID], limitedTo(undefined));
   return waitOf(startOf({ applicationID }), context.state.now);

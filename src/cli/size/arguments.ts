@@ -16,7 +16,6 @@ export interface Target {
   readonly perQueue: boolean;
 }
 
-/** The arguments of `size`. */
 export interface SizeArguments {
   readonly origin: Origin;
   readonly workload: WorkloadArguments;
@@ -35,7 +34,6 @@ export interface SizeArguments {
   readonly force: boolean;
 }
 
-/** Parses the arguments of `size`. */
 export function sizeArguments({ positionals, flags, texts }: Options): SizeArguments {
   const text = texts.get("target") ?? "";
   const [, name = "", duration = ""] = /^([^=]*)=(.*)$/.exec(text) ?? [];

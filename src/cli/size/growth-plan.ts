@@ -59,10 +59,12 @@ export class GrowthPlan {
     for (const job of this.jobsWith(this.take(this.models.length))) {
       const delayMs = delayOf(job) ?? 0;
       const limitedMs = this.quotasGrow ? 0 : timeIn(job, "quota") + timeIn(job, "userLimit");
+      // Only the part of the delay that more nodes could shorten counts.
       const lackMs = delayMs - limitedMs - timeIn(job, "other");
       if (lackMs <= 0) continue;
       for (const node of this.needs.get(job.id) ?? []) {
         const score = scores.getOrInsertComputed(node, () => ({ late: 0, totalMs: 0 }));
+        // A percentile or a maximum depends on the jobs beyond the limit, and a mean on the total.
         if (statistic !== "mean" && delayMs > limitMs) score.late += lackMs / delayMs;
         score.totalMs += lackMs;
       }

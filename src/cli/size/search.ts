@@ -1,7 +1,7 @@
-// The search of `ganger size`: it finds the smallest number of nodes on which a workload meets a
-// target, such as "the 95th percentile of the delay is at most 4 hours". A job's delay is its wait
-// for the start plus any time that it loses later, as by evictions. Each trial is a simulation.
-// Seed 1 runs the workload as it is, and further seeds shift its times slightly.
+// The search of `ganger size` for the smallest number of nodes that meets a target for the delays.
+// A job's delay is its wait for the start plus any time that it loses later, as by evictions. Each
+// trial is a simulation. Seed 1 runs the workload as it is, and further seeds shift its times
+// slightly, to confirm that an answer is not due to chance.
 //
 // 1. With seed 1, the search doubles the cluster until the target is met, and then bisects.
 // 2. It tries a few neighbours of that answer, because one more node can also lengthen waits.
@@ -21,9 +21,7 @@ import type { Target } from "./arguments.js";
 export interface SizeRange {
   /** The number of nodes that the cluster has now. The search starts there. */
   readonly present: number;
-  /** The smallest size to try. */
   readonly least: number;
-  /** The largest size to try. */
   readonly most: number;
   /** The most pods that any job has. A cluster with fewer nodes may be unable to run that job. */
   readonly widest: number;
@@ -68,21 +66,16 @@ export interface Sizing {
  */
 const neighbours = [-3, -2, -1, 1];
 
-/** Bisects with seed 1, and then repeats the search near that answer with all seeds. */
 export async function findSize(range: SizeRange, target: Target, seeds: number): Promise<Sizing> {
-  // Step 1: search with one seed, at first tolerating no undone job. A first step of `present`
-  // nodes doubles the cluster.
+  // A first step of `present` nodes doubles the cluster.
   const single = new Search(range, target, 1, 0);
   const first = await single.run(range.present, range.present);
   if (first === null) return { nodes: null, curve: single.curve };
-  // Step 2: `meets` is called for its side effect, which adds the size to `single.curve`.
+  // `meets` is called for its side effect, which adds the size to `single.curve`.
   for (const nodes of neighbours.map((offset) => first + offset))
     if (nodes >= range.least && nodes <= range.most) await single.meets(nodes);
-  // `meets` is the smallest size that meets the target, and `misses` a larger one that does not, if
-  // any. The user is told of such a pair.
   const meets = single.curve.find((point) => point.meets)?.nodes ?? first;
   const misses = single.curve.find((point) => !point.meets && point.nodes > meets)?.nodes;
-  // Step 3: search with all seeds from the first answer, with a first step of one node.
   const several = new Search(range, target, seeds, single.tolerated);
   const nodes = await several.run(first, 1);
   // For a size that both searches have tried, the point with all seeds wins.
@@ -110,7 +103,6 @@ class Search {
     public tolerated: number,
   ) {}
 
-  /** The sizes tried so far, ascending, and whether each meets the target. */
   get curve(): Sizing["curve"] {
     return [...this.points.values()]
       .sort((a, b) => a.nodes - b.nodes)
@@ -160,22 +152,16 @@ class Search {
     let before = start;
     let nodes = start;
     for (let step = firstStep; !(await this.meets(nodes)); step *= 4) {
-      // `nodes` has missed the target. Compare its runs (`now`) with those of the previous size, to
-      // decide whether to grow further. Both have been simulated already.
+      // Both sizes have been simulated already.
       const oldRuns = await measure(before, this.seeds);
       const now = await measure(nodes, this.seeds);
-      // Whether a lack of nodes may be the trouble: some jobs are undone, or the main cause of the
-      // waits is a full cluster, either alone or together with a quota (`clusterFullToo`).
       const { cause, clusterFullToo } = findMainCause(now) ?? {};
       const mayLackNodes = meanOver(now, undoneOf) > 0 || cause === "clusterFull" || clusterFullToo;
-      // Growth is futile if all four hold:
-      // 1. The last step has doubled the cluster.
-      // 2. The mean delay has fallen by less than 1 ms.
-      // 3. As many jobs are undone as before.
-      // 4. No gang can still be short of nodes. A gang of 64 pods that each need a node gains
-      //    nothing from 8 nodes becoming 16, and yet would start on 64. This is ruled out once the
-      //    cluster exceeds the smallest size by a node for each pod of the widest job, or if
-      //    nothing points to a lack of nodes.
+      // A doubling that gains less than 1 ms and finishes no more jobs shows that growth is futile,
+      // unless a gang may still be short of nodes. A gang of 64 pods that each need a node gains
+      // nothing from 8 nodes becoming 16, and yet would start on 64. This is ruled out once the
+      // cluster exceeds the smallest size by a node for each pod of the widest job, or if nothing
+      // points to a lack of nodes.
       const gainsNothing =
         nodes === 2 * before &&
         meanOver(now, meanDelayOf) > meanOver(oldRuns, meanDelayOf) - 1 &&
@@ -216,7 +202,6 @@ function pointOf(nodes: number, runs: readonly Metrics[], target: Target): Point
   const paths = new Set(all.map(({ queue }) => queue));
   // The queue with the worst statistic. Without `perQueue` it is undefined, which means all jobs.
   const [queue] = target.perQueue ? [...paths].sort((a, b) => statisticOf(b) - statisticOf(a)) : [];
-  // The delay less the wait for the first start is the time that was lost later.
   const interruptedMs = Math.round(statisticOf(queue) - statisticOf(queue, "wait"));
   return {
     nodes,
@@ -230,7 +215,6 @@ function pointOf(nodes: number, runs: readonly Metrics[], target: Target): Point
   };
 }
 
-/** The mean of a figure over the runs of several seeds. */
 function meanOver(runs: readonly Metrics[], figure: (run: Metrics) => number): number {
   return sumOf(runs.map(figure)) / runs.length;
 }
