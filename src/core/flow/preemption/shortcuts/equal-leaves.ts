@@ -17,7 +17,8 @@ export function leafKeyOf({ app, total }: Demand, now: Millis): string {
   // Every setting counts, including any that is added later, except who may submit to the leaf.
   const { path, name, submitAcl, adminAcl, submitNamespaces, ...settings } = leaf.settings;
   if (guaranteed !== null || !isEmpty(allocated) || !isEmpty(reclaiming)) return path;
-  // A fair part is at most what its queue wants, which matters only if that is less than the demand.
+  // A fair part is at most what its queue wants, which matters only if that is less than the
+  // demand.
   if (lacksSlot(app, leaf) || !isAtMost(total, listOf(cappedDemand(leaf)))) return path;
   const countsPast = parent?.settings.fairShareHalfLifeMs !== undefined;
   const past = countsPast && parent.usageHistory?.averageOf(path);

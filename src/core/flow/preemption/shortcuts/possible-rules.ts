@@ -2,17 +2,14 @@
 // backlog need not search the cluster. They only save work: in doubt, each answers that the search
 // may succeed.
 //
-// A demand, the asks (pending pods) that must start in one step, may preempt by these rules:
+// A demand may preempt by these rules:
 // - It reclaims from other queues if it is within a guarantee, or if its queue is below its fair
 //   share.
 // - It evicts lower priorities, or newer jobs, in its own leaf queue (`preemption.withinqueue`).
 // - It moves running work to other nodes, to gather scattered free capacity (consolidation).
 //
 // For example, 5,000 jobs wait in a leaf that uses more than its guarantee and its fair share, and
-// the other rules are off. `mayLeafHaveRule` dismisses them all with one test. `mayHaveRule` tests
-// one ask, and `hasNothingToTake` also looks at whether there is any victim.
-//
-// `Divisions` caches the queues' fair shares, and the answers of this file, while nothing changes.
+// the other rules are off. `mayLeafHaveRule` dismisses them all with one test.
 
 import type { Demand } from "../../../index/asks/demand.js";
 import { hasAlternatives } from "../../../index/asks/tree/subgang-demand.js";
@@ -48,21 +45,15 @@ export function mayHaveRule(ask: MemberEntry, divisions: Divisions): boolean {
   // This file knows only the rules of gang preemption. Two kinds of ask follow other rules, and so
   // cannot be ruled out: one that requires a node, and one under YuniKorn's preemption algorithm.
   if (shape.requiredNode !== null || !usesGangPreemption(app)) return true;
-  // Some preemption is possible even if the queue has used up its share: that within the leaf, and
-  // the two cases of `mayPreemptAboveShare`.
   if (app.queue.settings.preemptsWithinQueue || mayPreemptAboveShare(ask)) return true;
-  // Only reclaiming is left. Try the cached test of the whole leaf first. That test is not valid
-  // for a gang with a `tree`: nested task groups, of which it may need only some.
+  // Only reclaiming is left. The cached test of the whole leaf is not valid for a tree, which may
+  // need only some of its task groups.
   if (!app.gangState?.tree && !mayLeafReclaim(app.queue, divisions)) return false;
   const demand = findPreemptingDemand(ask);
-  // There is no such demand if the ask waits for something other than resources, or has already
-  // preempted.
   if (demand === undefined) return false;
   // A gang that needs either group a or group b has alternatives. The demand covers only one
   // choice, and the other may fit the queue's unused share where this one does not.
   if (hasAlternatives(demand)) return true;
-  // A demand has one variant for each flavor (kind of node) that it accepts, and any one is enough.
-  // A guarantor is a queue whose unused guarantee covers the variant.
   return variantsOf(demand).some(
     (each) => findGuarantor(each) !== undefined || mayReclaimFairShare(each, divisions),
   );
@@ -90,29 +81,22 @@ export function mayLeafHaveRule(
  */
 export function hasNothingToTake(view: View, ask: MemberEntry, divisions: Divisions): boolean {
   const demand = findPreemptingDemand(ask);
-  // The tests below do not cover these two cases, so the answer is that the search may succeed.
+  // `findsNothing` does not cover these two cases.
   if (demand === undefined || mayPreemptAboveShare(ask)) return false;
   return variantsOf(demand).every((each) => findsNothing(view, each, divisions));
 }
 
-/**
- * Does the test of `hasNothingToTake` for one variant. Each `return false` is a reason why the
- * search has to run.
- */
+/** Does the test of `hasNothingToTake` for one variant. */
 function findsNothing(view: View, demand: Demand, divisions: Divisions): boolean {
   const { partition, queue } = demand.app;
-  // A guarantor is a queue whose unused guarantee covers the demand. The tests below know only
-  // about fair shares and priorities, so such a demand always searches.
+  // The tests below know only about fair shares and priorities.
   if (findGuarantor(demand) !== undefined) return false;
-  // A queue has a budget for the work that evictions may waste. A refill time in the future means
-  // that it is used up. The search must run all the same, because only a failed search arms the
-  // timer that retries at that time.
+  // With the budget of lost work used up, the search must run all the same, because only a failed
+  // search arms the timer that retries once it is refilled.
   if (budgetRefilledAt(queue) > view.now) return false;
-  // There may be a victim in the demand's own leaf, or else in another one.
   if (queue.settings.preemptsWithinQueue && mayGainInLeaf(view, demand, divisions)) return false;
   if (reachesOtherLeaf(view, demand, divisions)) return false;
-  // There is no victim, but a search also succeeds if the terminating pods (`releasing`) free
-  // enough. So it is bound to fail if there are none, or if they free too little.
+  // There is no victim, but a search also succeeds if the releases in progress free enough.
   return partition.ends.releasing.size === 0 || lacksSlotsAfterReleases(view, demand);
 }
 
@@ -121,14 +105,10 @@ function findsNothing(view: View, demand: Demand, divisions: Divisions): boolean
  * sibling queues, so equal demands of equal leaves share the answer.
  */
 function reachesOtherLeaf(view: View, demand: Demand, divisions: Divisions): boolean {
-  // Equal leaves have the same `leafKeyOf`. The switch `sharedSearches` turns the cache on.
   const key = `${leafKeyOf(demand, view.now)} ${lowestPriorityOf(demand)} ${demand.key}`;
   const known = view.shortcuts.sharedSearches ? divisions.reachesOtherLeaf.get(key) : undefined;
   if (known !== undefined) return known;
-  // Find the leaves that the demand may take from. The argument `undefined` says that it has no
-  // guarantor. The result is undefined if no rule applies.
   const leaves = victimRulesFor(view, demand, undefined, divisions)?.leaves;
-  // `leaves` may include the demand's own leaf, which does not count.
   const answer = leaves !== undefined && leaves.size > Number(leaves.has(demand.app.queue));
   divisions.reachesOtherLeaf.set(key, answer);
   return answer;
@@ -143,8 +123,6 @@ function mayGainInLeaf({ now }: View, demand: Demand, { lowestPriorities }: Divi
   // The comparison of priorities below proves nothing in two cases: the leaf also evicts newer
   // jobs, or the gang could start with other task groups.
   if (queue.settings.preemptsNewer || hasAlternatives(demand)) return true;
-  // Pods are terminating, and the leaf or an ancestor has a guarantee. Once they are gone, the
-  // demand may be within that guarantee.
   if (partition.ends.releasing.size > 0 && findUp(queue, (each) => each.guaranteed !== null))
     return true;
   // The lowest priority among the leaf's evictable members; infinite if it has none.
@@ -156,32 +134,26 @@ function mayGainInLeaf({ now }: View, demand: Demand, { lowestPriorities }: Divi
     ),
   );
   // A victim needs a lower priority than every ask of the demand. An equal one is enough for a
-  // surplus member, one above its gang's minimum. So if the leaf has any, the `+ 1` turns `<` into
-  // `<=`.
+  // surplus member.
   const hasSurplusMembers = queue.surplusGangs.size > 0;
   return lowest < lowestPriorityOf(demand) + (hasSurplusMembers ? 1 : 0);
 }
 
 /**
- * Whether counting shows that a demand will not fit once the awaited releases are complete. Each of
- * its bounds says that `count` members of `size` must fit.
+ * Whether counting shows that a demand will not fit once the awaited releases are complete. For
+ * example, 5 members must fit, and the releases add 2 slots. The demand then lacks slots unless 3
+ * are free already.
  */
 function lacksSlotsAfterReleases(view: View, demand: Demand): boolean {
   const { partition } = demand.app;
-  // A slot is space for one member. For example, 5 members must fit, and the releases add 2 slots.
-  // The demand then lacks slots unless 3 are free already.
-  // `nodes` are copies of the nodes with releases in progress, as they will be afterwards. The
-  // `original` of a copy is the node as it is now.
   const { nodes } = releaseForecastOf(partition, view.now);
   return demand.bounds.some(({ size, count }) => {
-    // Subtract the slots that the releases add.
     let missing = count;
-    // `firstFit` serves as a loop over the nodes that fit. It ends when the callback returns true.
+    // `firstFit` serves as a loop over the nodes that fit.
     nodes.firstFit(size, (node) => {
       missing -= slotsOn(node, size) - slotsOn(node.original, size);
       return missing <= 0;
     });
-    // The slots that are free now, in the whole partition, must cover the rest.
     return missing > 0 && !partition.nodeIndex.holds(size, missing);
   });
 }
@@ -193,10 +165,9 @@ function mayPreemptAboveShare(ask: MemberEntry): boolean {
   const { app } = ask;
   // Some of the queue's usage is only set aside for this application, so the real usage is lower.
   if (hasCapacitySetAside(app)) return true;
-  // Consolidation needs no share. With `consolidatesAlways`, any job may use it.
+  // Consolidation needs no share.
   const demand = app.partition.consolidatesAlways ? findPreemptingDemand(ask) : undefined;
-  // Moves only rearrange free capacity, so the cluster must have enough in total (`fitsInSum`). A
-  // gang that could start with other task groups may need less, and is not ruled out.
+  // A gang that could start with other task groups may need less, and is not ruled out.
   return demand !== undefined && (hasAlternatives(demand) || fitsInSum(demand));
 }
 

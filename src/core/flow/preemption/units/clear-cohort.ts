@@ -1,20 +1,11 @@
-// The greedy step of the search for preemption victims. It places a gang's asks (pending pods) one
-// by one. Where no node has space, it *clears* one, by evicting the cheapest victims that make room
-// there. Everything happens in a transaction, so options can be tried, compared and rolled back.
-// The caller later spares the victims that prove unnecessary.
+// The greedy step of the search for preemption victims. It places a gang's asks one by one. Where
+// no node has space, it *clears* one, by evicting the cheapest victims that make room there.
+// Everything happens in a transaction, so options can be tried, compared and rolled back. The
+// caller later spares the victims that prove unnecessary.
 //
-// - A domain is the nodes that share a topology label, such as a rack.
-// - A cohort is the asks that one topology request covers. It may have parts, such as task groups,
-//   which are cohorts themselves.
-// - A unit is what is evicted together, such as one task or a whole gang. `victims` holds the units
-//   chosen so far, and `packing` the placements.
-// - A clearing is the result of one trial: its victims and its placements. `findClearing` tries
-//   several options and returns the cheapest, rolled back. `applyClearing` then carries it out.
-//
-// `clearCohort` chooses the domain, `clearDomain` orders the asks within it, and `clearShape` finds
-// a node for each. For example, two members of 8 GPUs require one rack. Rack A has a free node and
-// one with an hour-old task, and rack B has two nodes with day-old tasks. Both are tried, and A
-// wins because it loses less work.
+// For example, two members of 8 GPUs require one rack. Rack A has a free node and one with an
+// hour-old task, and rack B has two nodes with day-old tasks. Both are tried, and A wins because it
+// loses less work.
 
 import { must } from "../../../base/fail.js";
 import { ascending } from "../../../base/order.js";
@@ -57,7 +48,7 @@ import { isMoved, type VictimUnit } from "./victim-unit.js";
  * transaction. Returns false, with nothing changed, if no domain can be cleared.
  *
  * A cohort may require one level of the topology and prefer another. Say that it requires one block
- * and prefers one rack. Steps 1 to 3 then find the cheapest block. Step 4 tries to keep the cohort
+ * and prefers one rack. The search first finds the cheapest block. It then tries to keep the cohort
  * within one rack, or at least within fewer racks, without evicting more.
  *
  * @param scope  the domain within which to look
@@ -71,21 +62,17 @@ export function clearCohort(
   compared = Number.POSITIVE_INFINITY,
 ): boolean {
   const { partition, nodes } = packing.transaction;
-  // 1. Order the domains that the cohort may use, the emptiest first. They are measured by the
-  // cohort's most frequent size: `bound` says that `count` members of that `size` must fit.
+  // The domains are measured by the cohort's most frequent size.
   const bound = must(cohort.bounds[0], "a cohort has a bound");
   const { size } = bound;
   const emptiest = nodes.sortByFreeSlots(allowedDomains(partition, cohort, scope), size);
-  // Trying a domain is costly. So where there are many, estimate the cost of each one's victims,
-  // and try the cheapest first. `rankDomains` drops those where evictions cannot make enough room.
   const hasManyDomains = Math.min(emptiest.length, compared) > maxComparedDomains;
   const estimates = hasManyDomains
     ? rankDomains(victims, emptiest, bound, usableBy(victims, cohort))
     : undefined;
   const domains = estimates === undefined ? emptiest : [...estimates.keys()];
-  // 2. Define `clear`, the trial of one domain. Each part of the cohort chooses a domain of its own
-  // within it, which multiplies the work. So if there are many parts, each compares only a few
-  // domains. The same holds if the parts are segments: runs of ranks that must stay together.
+  // Each part of the cohort chooses a domain of its own within the one that is tried, which
+  // multiplies the work. So segments, and each of many parts, compare only a few domains.
   const hasFewParts = cohort.segment === undefined && cohort.parts.length < manyGroups;
   const comparedPerPart = hasFewParts ? Number.POSITIVE_INFINITY : comparedPartDomains;
   const clear = (domain: Domain): boolean =>
@@ -93,25 +80,17 @@ export function clearCohort(
       ? cohort.parts.every((part) => clearCohort(victims, packing, part, domain, comparedPerPart))
       : clearDomain(victims, packing, cohort, domain);
   const [only, other] = domains;
-  // With exactly one domain and no preferred level, there is nothing to compare. `attempt` keeps
-  // the trial's changes if it succeeds, and otherwise rolls them back.
+  // With exactly one domain and no preferred level, there is nothing to compare.
   if (only !== undefined && other === undefined && cohort.preferred === undefined)
     return packing.transaction.attempt(() => clear(only));
-  // 3. Find the cheapest domain, at any cost. With estimates, the search stops as soon as the next
-  // estimate is no cheaper than the best result.
   const toCompare = hasManyDomains ? maxTriedEstimates : compared;
   const noCostLimit = undefined;
   let best = findClearing(victims, packing, domains, toCompare, clear, noCostLimit, estimates);
-  // Finish here if no domain works (`applyClearing` then returns false). Also finish if there is
-  // nothing to bring closer together: the cohort has no preference, or only one ask.
   if (best === undefined || cohort.preferred === undefined || cohort.asks.length === 1)
     return applyClearing(victims, packing, best);
-  // 4. The cohort prefers a level, such as the rack, and `best` may be spread over many racks. Try
-  // to narrow it, first to one block and then to one rack. A mere preference justifies no further
-  // harm. So a narrower clearing must be affordable: its victims are no larger in total, and no
-  // better protected against eviction, than those of step 3.
+  // `best` may be spread over many racks. Try to narrow it, first to one block and then to one
+  // rack. A mere preference justifies no further harm, so a narrower clearing must be affordable.
   const isAffordable = costsAtMost(best, partition.total);
-  // The node labels from the widest level down to the preferred one, such as block and rack.
   const keys = keysDownTo(partition.topologyLevels, cohort.preferred);
   for (let depth = 1; depth <= keys.length; depth++) {
     const level = keys.slice(0, depth);
@@ -119,12 +98,8 @@ export function clearCohort(
     // level. This shows in the allowed domains: they then have a block label of their own.
     if (level.every((key) => domains[0]?.labels.get(key) !== undefined)) continue;
     const subdomains = domains.flatMap((domain) => domain.domainsAt(level));
-    // A domain's potential is how many members would fit if every allowed victim were evicted.
-    // `rated` and `largest` list the highest potential first.
     const rated = sortByPotential(victims, subdomains, size);
     const largest = rated.map(({ domain }) => domain);
-    // Only a domain whose potential covers the cohort is worth a trial. Try the first few of those.
-    // `single` is the cheapest affordable clearing within one of them, if there is any.
     const sufficientCount = rated.filter(({ potential }) => potential >= bound.count).length;
     const single = findClearing(
       victims,
@@ -134,7 +109,6 @@ export function clearCohort(
       clear,
       isAffordable,
     );
-    // If no single domain will do, try to span fewer of them. Failing that too, keep `best`.
     best = single ?? findInFewest(victims, packing, cohort, best, largest, isAffordable) ?? best;
   }
   return applyClearing(victims, packing, best);
@@ -157,11 +131,9 @@ function findInFewest(
 ): Clearing<Domain> | undefined {
   // The trial below, `clearDomain`, would ignore the topology requests of the parts.
   if (cohort.parts.length > 0) return undefined;
-  // Stay within the domain that `known` has chosen, which is its `option`.
   const allowed = new Set(known.option.nodes);
   const used = new Set(known.placements.map(({ node }) => node));
   const subdomains = largest.filter(({ nodes }) => nodes.some((node) => allowed.has(node)));
-  // This many of them have a placement of `known`, and that is the number to beat.
   const spanned = subdomains.filter(({ nodes }) => nodes.some((node) => used.has(node))).length;
   // From 8 domains on, the count grows in larger steps, which bounds the number of trials.
   for (let count = 2; count < spanned; count += 1 + Math.floor(count / 8)) {
@@ -172,7 +144,6 @@ function findInFewest(
     const found = findClearing(
       victims,
       packing,
-      // There is one option to try, and so one result to compare.
       [union],
       1,
       () => clearDomain(victims, packing, cohort, union),
@@ -185,17 +156,14 @@ function findInFewest(
 
 /** Returns a test that is false for a node that every ask refuses, whatever is evicted there. */
 export function usableBy({ view }: VictimSet, { asks }: Cohort): (node: NodeEntry) => boolean {
-  // A node filter holds an ask's selectors, affinity and the like.
   const all = asks.map((ask) => nodeFilterOf(view, ask));
-  // Filters with equal keys give equal answers, so one of each is enough. A filter without a key
-  // equals no other.
   const filters = [...new Map(all.map((filter) => [filter.key ?? filter, filter])).values()];
   return (node) => filters.some((filter) => mayEverAccept(filter, node));
 }
 
 /**
- * Sorts domains by their potential, highest first: how many members of a size would fit if all
- * allowed victims were evicted. Of equal ones, that in which more members fit now comes first.
+ * Sorts domains by their potential (`potentialOn`), highest first. Of equal ones, that in which
+ * more members fit now comes first.
  */
 function sortByPotential(
   victims: VictimSet,
@@ -224,18 +192,13 @@ function clearDomain(
   { asks, bounds }: Cohort,
   domain: Domain,
 ): boolean {
-  // The domain without labels is the whole cluster.
   const isEverywhere = domain.labels.size === 0;
-  // Skip a domain that would be too small even if it were empty.
   if (!isEverywhere && !bounds.every((bound) => holdsWhenEmpty(domain.nodes, bound))) return false;
-  // A shape is a set of asks with equal sizes and node filters, such as node selectors. If there
-  // are filters (`hasConditions`), the shape with the fewest possible nodes goes first. Otherwise
-  // another shape might take those nodes.
+  // The shape with the fewest possible nodes goes first. Otherwise another shape might take those
+  // nodes.
   const shapes = packing.shapesOf(asks);
   if (shapes.length > 1 && packing.hasConditions) sortByAcceptedNodes(packing, shapes, domain);
-  // `clearShape` takes undefined for the whole cluster.
   const domainNodes = isEverywhere ? undefined : domain.nodes;
-  // Clears nodes for all shapes. If a region is given, the shapes with pod affinity stay within it.
   const clear = (region?: ReadonlySet<NodeEntry>): boolean =>
     shapes.every((shape) =>
       clearShape(victims, packing, shape, region && shape.hasAffinity ? [...region] : domainNodes),
@@ -246,7 +209,6 @@ function clearDomain(
   // and a single ask needs no such comparison.
   const regions = asks.length === 1 ? [] : [...affinityDomains(packing, shapes, domain.nodes)];
   const best = findClearing(victims, packing, regions, Number.POSITIVE_INFINITY, clear);
-  // If there is no region, or none works, clear without one.
   return applyClearing(victims, packing, best) || clear();
 }
 
@@ -258,7 +220,6 @@ function sortByAcceptedNodes(packing: Packing, shapes: Shape[], { nodes }: Domai
   const counts = new Map(
     shapes.map((shape) => {
       const { refuse } = packing.filterFor(shape.first);
-      // `refuse` returns undefined for an accepted node. `||` turns a count of 0 into the largest.
       return [shape, nodes.filter((node) => refuse(node) === undefined).length || nodes.length + 1];
     }),
   );
@@ -266,11 +227,8 @@ function sortByAcceptedNodes(packing: Packing, shapes: Shape[], { nodes }: Domai
 }
 
 /**
- * Places the asks of a shape one by one. Each ask goes through these steps:
- * 1. It takes a node with free capacity, if there is one (`findFree`).
- * 2. Otherwise it takes the cheapest offer. An offer is a node, and the units whose eviction lets
- *    one more ask onto it.
- * 3. The offer's units are evicted. That may free space for the following asks too.
+ * Places the asks of a shape one by one. Each takes a node with free capacity if there is one, and
+ * otherwise the cheapest offer, whose evictions may free space for the following asks too.
  *
  * Returns false if an ask gets no node, and the caller then rolls back.
  *
@@ -286,9 +244,7 @@ function clearShape(
   // A stack of the nodes that may have space for an ask. Evictions add the nodes that they free.
   // For the whole cluster it starts empty, because `packing.pick` finds the free nodes there.
   const mayHaveSpace = only?.filter((node) => fitsOn(node, first.size)) ?? [];
-  // The offers are built when an ask first finds no free node.
   let offers: NodeOffers | undefined;
-  // The nodes whose offers have proven impossible, which `findViableOffer` skips for later asks.
   const rejected = new Set<NodeEntry>();
   const findFree = (ask: MemberEntry): NodeEntry | undefined => {
     const filter = packing.filterFor(ask);
@@ -302,18 +258,13 @@ function clearShape(
     return undefined;
   };
   return asks.every((ask) => {
-    // Step 1.
     let node = findFree(ask);
     if (node === undefined) {
-      // Step 2. Comparing the offers of a whole cluster is slow, so only a limited number are
-      // compared there. All are compared within a domain, or if the rules want the fewest victims.
       const comparesAll = only !== undefined || victims.rules.minimizesCount;
       offers ??= new NodeOffers(
-        // The nodes: those of `only`, or else the cluster's, the most promising first.
         only?.map((node) => ({ node })) ?? promisingNodes(victims, first.size),
-        // How many offers to compare at a time. A larger gang needs more to choose from.
+        // A larger gang needs more offers to choose from.
         comparesAll ? Number.POSITIVE_INFINITY : comparedNodes + asks.length,
-        // A cheap estimate of a node's offer. Undefined: no eviction can make the node usable.
         (each) =>
           mayEverAccept(packing.filterFor(first), each)
             ? estimateOffer(victims, each, first.size)
@@ -321,7 +272,6 @@ function clearShape(
       );
       const offer = findViableOffer(victims, packing, offers, ask, rejected);
       if (offer === undefined) return false;
-      // Step 3.
       for (const unit of offer.units) {
         victims.evict(unit);
         // An evicted gang also frees other nodes, which later asks can use.
@@ -337,10 +287,9 @@ function clearShape(
 }
 
 /**
- * Finds the cheapest offer for an ask that can be carried out, and changes nothing. Some units may
- * only be *moved*: evicted if they can restart on another node. An offer with such a unit is tried
- * out, and rejected if a moved victim gets no new node. Returns undefined if no offer is left, or
- * after `maxRejectedMoves` rejections.
+ * Finds the cheapest offer for an ask that can be carried out, and changes nothing. An offer with a
+ * moved unit is tried out, and rejected if a moved victim gets no new node. Returns undefined if no
+ * offer is left, or after `maxRejectedMoves` rejections.
  *
  * @param rejected  the nodes whose moved victims found no new node; this function adds to it
  */
@@ -352,22 +301,17 @@ function findViableOffer(
   rejected: Set<NodeEntry>,
 ): Offer | undefined {
   const { transaction } = packing;
-  // Whether the evictions so far are enough: the ask has the capacity, its filter accepts the node,
-  // and the host (the program that embeds the scheduler) agrees to the victims.
   const fits = (node: NodeEntry): boolean =>
     fitsOn(node, ask.size) &&
     packing.accepts(ask, packing.filterFor(ask), node) &&
     hostApproves(victims, ask, node);
   while (rejected.size < maxRejectedMoves) {
     const offer = offers.findCheapest((node) =>
-      // Only a schedulable, unreserved node that would be large enough when empty makes an offer.
       isOpen(node) && couldHold(node, ask.size) && !rejected.has(node)
         ? findOffer(victims, node, ask.size, () => fits(node))
         : undefined,
     );
-    // Without an offer, or without a move in it, there is nothing more to check.
     if (offer === undefined || !offer.units.some(isMoved)) return offer;
-    // Try the offer out: evict, place the ask, find new nodes for the moved victims, and roll back.
     const checkpoint = transaction.checkpoint();
     for (const unit of offer.units) victims.evict(unit);
     transaction.allocate(ask, offer.node);
@@ -386,7 +330,6 @@ function findViableOffer(
  */
 export function clearForMoved(victims: VictimSet): readonly Placement[] | undefined {
   const { view, transaction } = victims;
-  // The applications that have a moved victim.
   const moving = new Set(
     victims
       .chosen()
@@ -396,12 +339,10 @@ export function clearForMoved(victims: VictimSet): readonly Placement[] | undefi
   // A move must not cause another move, nor evict a member of a gang that is being moved.
   const mayMakeRoom = (unit: VictimUnit): boolean =>
     !isMoved(unit) && !(unit.app.gangState && moving.has(unit.app));
-  // `relocate` uses free capacity first, and calls this function for moved asks that find none.
   return relocate(victims, (demand) => {
     // Under `moves: "only"` every victim must be moved, so `mayMakeRoom` would accept none.
     if (victims.rules.moves === "only") return undefined;
     const packing = new Packing(view, transaction);
-    // Clear nodes for the moved asks (`demand`), with only the victims that `mayMakeRoom` accepts.
     const isCleared = victims.only(mayMakeRoom, () =>
       clearCohort(victims, packing, cohortOf(demand), transaction.nodes.everywhere),
     );

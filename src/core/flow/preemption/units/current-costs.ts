@@ -42,7 +42,7 @@ export class CurrentCosts {
     const { preemptor, types, fairShares } = rules;
     const ownLeaf = preemptor?.queue;
     const { queue: leaf, partition } = app;
-    // The victim's queues that the preemptor does not share. A move takes nothing from them.
+    // A move takes nothing from the victim's queues.
     const branch = isMove ? [] : branchOf(leaf, ownLeaf ?? partition.root);
     // Suppose that the victim, once pending again, would preempt a lower priority of its own leaf.
     // Then two jobs lose their work: the eviction cascades. Such a victim gets the same penalties
@@ -61,11 +61,9 @@ export class CurrentCosts {
       penalties.breaksFairShare * Number(isUnfair) +
       penalties.ownQueue * Number(leaf === ownLeaf && !isMove) +
       penalties.violatesBudget * Number(this.violatesBudget(members));
-    // If the fewest victims are wanted, the number of members takes the place of the whole cost.
     if (rules.minimizesCount)
       return { ...cost, penalty: 0, priority: 0, isSurplus: false, lostWork: members.length };
-    // Between equal victims, the one whose leaf is furthest above its guarantee goes first. The
-    // excess is a share of the cluster, and is divided by the leaf's weight below.
+    // Between equal victims, the one whose leaf is furthest above its guarantee goes first.
     const excess = shareOf(
       { types, amounts: types.map((type) => excessOver(leaf, type)) },
       partition.total,
@@ -101,7 +99,6 @@ export class CurrentCosts {
   private violatesBudget(members: readonly MemberEntry[]): boolean {
     const { budgetViolations } = this.victims.view.host;
     if (budgetViolations === undefined || members[0]?.status === "held") return false;
-    // Show the host only the latest `budgetWindow` victims, to bound the cost of each call.
     const before = this.victims
       .chosen(-budgetWindow)
       .flatMap((unit) => allocationsIn(unit.members).map(askedMember));

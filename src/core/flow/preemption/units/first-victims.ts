@@ -46,6 +46,7 @@ export function listFirstVictims(victims: VictimSet, demand: Demand): VictimUnit
         costOrder(a.unit.cost, b.unit.cost),
     )
     .map(({ unit }) => unit);
+  // Equal units would fail alike, and use up the restarts.
   const kindOf = ({ members }: VictimUnit): string =>
     members.map((each) => kindOfMember(each) + kindOfNode(victims, demand, each.node)).join();
   return takeDistinct(ranked, kindOf, maxRestarts);

@@ -33,7 +33,6 @@ export function improve(search: VictimSearch): boolean {
  */
 function swapForOneGang(search: VictimSearch, units: readonly VictimUnit[]): boolean {
   const { victims, transaction } = search;
-  // One victim cannot become fewer. The upper limit bounds the work.
   if (units.length < 2 || units.length > maxReplannedUnits) return false;
   const largest = Math.max(...units.map(({ members }) => members.length));
   for (const unit of units) victims.spare(unit);
@@ -48,14 +47,7 @@ function swapForOneGang(search: VictimSearch, units: readonly VictimUnit[]): boo
   return false;
 }
 
-/**
- * Replaces small victims with larger units of a lower price. For example, one young gang of 64 GPUs
- * is a better victim than 64 old tasks of one GPU.
- *
- * The price is the lost work divided by the freed capacity that would be used. Other waiting
- * preemptors count as users too. So that gang can also be the better victim for a demand of 8 GPUs,
- * if seven more such demands wait.
- */
+/** Replaces small victims with larger units of a lower price. */
 function swapForLarger(search: VictimSearch, small: readonly VictimUnit[]): void {
   const { victims, demand, transaction } = search;
   const others = new OtherPreemptors(victims, demand);
@@ -134,7 +126,7 @@ function swapForSurplus(search: VictimSearch): void {
  * the first has become unnecessary since, one member is enough again.
  */
 function shrinkGroups(search: VictimSearch): void {
-  // A surplus unit of several members is an optional group.
+  // A surplus unit of several members is an optional group: its gang has its minimum without it.
   const groups = search.victims
     .chosenInScope()
     .filter(

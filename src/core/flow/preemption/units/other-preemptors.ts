@@ -5,10 +5,8 @@
 // For example, eight jobs of 1 GPU wait, and all may preempt. The first considers evicting a gang
 // of 8 GPUs. Alone it would use 1 GPU, but together with the others it uses all 8.
 //
-// A demand is a gang's minimum or a single ask, and a unit is what is evicted together. A preemptor
-// set is the asks of one application that would find the same victims. All amounts are shares of
-// the cluster, from 0 to 1, and include the demand that is searching. Nothing is changed for good:
-// every step runs in the search's transaction, and is rolled back.
+// All amounts are shares of the cluster, from 0 to 1, and include the demand that is searching.
+// Nothing is changed for good: every step runs in the search's transaction, and is rolled back.
 
 import { descending } from "../../../base/order.js";
 import { type Demand, mayPreemptOthers } from "../../../index/asks/demand.js";
@@ -65,7 +63,6 @@ export class OtherPreemptors {
       ...new Set(units.flatMap(({ members }) => members.flatMap(({ node }) => node ?? []))),
     ];
     const packing = new Packing(view, transaction);
-    // Places each ask of another job on the first of those nodes that accepts it.
     const starts = (other: Demand): boolean => {
       if (findShortage(other.app, other.total) !== undefined) return false;
       const nodeOf = new Map<MemberEntry, NodeEntry>();
@@ -76,8 +73,6 @@ export class OtherPreemptors {
         packing.place(ask, node);
         nodeOf.set(ask, node);
       }
-      // A gang with a topology request counts only if these nodes meet it, say by being in one
-      // rack.
       return !other.app.gangState?.topologyKey || keepsDomains(partition, cohortOf(other), nodeOf);
     };
     const checkpoint = transaction.checkpoint();
@@ -101,12 +96,10 @@ export class OtherPreemptors {
     const checkpoint = transaction.checkpoint();
     const admitted = new Set<ApplicationEntry>();
     let sum = 0;
-    // Adds a demand to the sum, and charges it to the limits of its queues, user and group.
     const admit = ({ app, total }: Demand): void => {
       sum += shareOf(total, app.partition.total);
       for (const scope of app.scopes) {
         transaction.charge(scope.allocated, total, 1);
-        // A queue or user may also be limited in its number of running applications.
         if (needsSlot(app, scope) && !admitted.has(app))
           transaction.set(scope, "slotsTaken", scope.slotsTaken + 1);
       }
@@ -114,7 +107,6 @@ export class OtherPreemptors {
     };
     admit(this.demand);
     const tryAdmit = (other: Demand): boolean => {
-      // A demand has one variant for each kind of node that it accepts, and one of them is enough.
       const variant = variantsOf(other).find(
         (each) => this.mayEvict(each, victim) && transaction.attempt(() => counts(each)),
       );
@@ -145,16 +137,13 @@ export class OtherPreemptors {
     const seen = new Set(asks);
     // Admits the demands of a set up to the first that fails, and returns whether any was admitted.
     const admitsAny = (set: PreemptorSet<MemberEntry> | null): boolean => {
-      // A null set belongs to an ask that may not preempt. `entitledAt` is when a set may first do
-      // so.
       if (set === null || set.entitledAt > dueBy) return false;
       // This gang has already preempted, and waits for its victims.
       if (set.app.nominatedCount > 0 && set.app.gangState !== null) return false;
       let isAny = false;
       for (const ask of set.asks) {
         if (seen.has(ask)) continue;
-        // An ask with a `claim` already has capacity kept for it, and needs none of the victim's.
-        // `findPreemptingDemand` is undefined if the ask is not ready to preempt.
+        // An ask with a claim needs none of the victim's capacity.
         const other = ask.claim === null && !isDone() ? findPreemptingDemand(ask) : undefined;
         // The asks of a set are alike, so stop at the first that does not count. Also stop at a
         // gang that was visited through another of its asks.
@@ -165,18 +154,11 @@ export class OtherPreemptors {
       }
       return isAny;
     };
-    // Four lists are read in turn:
-    // 1. The "fresh" sets, which have not searched for victims yet, from the demand's own set on.
-    // 2. All fresh sets.
-    // 3. The sets whose search has failed, and whose demands equal this one (its class).
-    // 4. All sets whose search has failed.
     const fresh = [queue.listFresh(first.preemptorSet), queue.listFresh()];
     for (const list of [...fresh, preemptorClasses.from(first), queue.listFailed()]) {
-      // A list is left after many misses in a row, so that a long backlog is not read to its end.
       let passed = 0;
       for (const each of list) {
         if (isDone()) return;
-        // The third list yields an ask for each set, and the other lists the sets themselves.
         const set = "ask" in each ? each.ask.preemptorSet : each;
         if (admitsAny(set)) passed = 0;
         else if (++passed === maxPassedPreemptors) break;
@@ -196,17 +178,13 @@ export class OtherPreemptors {
     if (leaf === from)
       return leaf.settings.preemptsWithinQueue === true && priority > victimPriority;
     const { view, rules } = this.victims;
-    // Against another queue, the demand needs one of two rights.
     const isEntitled =
-      // It fits a guarantee that applies against the victim's queue.
       isGuaranteedAgainst(other, from) ||
-      // Or its branch of the queue tree stays within its fair share. Such evictions pause while
-      // they have wasted too much work, until the queue's budget is refilled.
+      // Evictions for a fair share pause while the budget of lost work is used up.
       (budgetRefilledAt(leaf) <= view.now &&
         rules.fairShares?.staysWithin(topOfBranch(leaf, from), other.total) === true);
     if (!isEntitled) return false;
-    // Priority offsets and fences between the two queues decide the highest priority that it may
-    // evict there. Minus infinity: the victim's queue is out of its reach.
+    // `highest` is minus infinity if the victim's queue is out of the demand's reach.
     const key = `${priority} ${leaf.path} ${from.path}`;
     const highest =
       this.highestPriorities.get(key) ??

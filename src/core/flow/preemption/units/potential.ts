@@ -54,10 +54,7 @@ export function potentialOn(victims: VictimSet, node: NodeEntry, size: Sum): num
   return slotsIn((type) => freeOn(node, type) + (freed?.[type] ?? 0), size);
 }
 
-/**
- * The nodes on which evictions could make space for a size, by their cheapest candidate. Usually
- * the first few will do. Where they do not, a survey saves visiting the others one by one.
- */
+/** The nodes on which evictions could make space for a size, by their cheapest candidate. */
 export function* promisingNodes(victims: VictimSet, size: KeyedSum): Generator<Lead> {
   const seen = new Set<NodeEntry | null>([null]);
   // The order of candidates leaves out the number of victims.

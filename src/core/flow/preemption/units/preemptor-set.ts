@@ -47,14 +47,15 @@ function unitsForSubgang(view: View, first: Demand): Nomination | NoVictims {
 }
 
 /**
- * The victim units for a preemptor set, which is the equal asks of one application. If the first
- * ask finds none, asks with other node filters try too, because the host may allow them other
- * nodes.
+ * The victim units for a preemptor set. If the first ask finds none, asks with other node filters
+ * try too, because the host may allow them other nodes.
  */
 export function unitsForSet(view: View, first: MemberEntry): Nomination | NoVictims {
   const outcome = unitsForAsk(view, first);
   const { preemptorSet } = first;
   if (typeof outcome !== "string" || outcome === "later" || outcome === "guarantee") return outcome;
+  // Without filters the asks are all alike, and those of a gang's minimum have just searched
+  // together.
   if (!hasHostFilter(view) || findGangDemandFor(first) !== undefined) return outcome;
   const tried = new Set<string | MemberEntry>();
   let compared = 0;

@@ -66,7 +66,7 @@ export class ReclaimOrder {
       victims.isChosen(other) && !(other.app === unit.app && unit.app.gangState?.hasSurplus);
     // Puts back one victim of a list in `reclaimed`, and returns whether it did. The units of a
     // list are interchangeable, so the first answers the quick filter for all, and only one is
-    // tried. `attempt` evicts that victim again if it would not be legal after the unit.
+    // tried.
     const putBack = (alike: readonly VictimUnit[]): boolean => {
       const other = alike[0] && mayGoLast(alike[0]) && alike.find(isSeparate);
       return !!other && transaction.attempt(() => this.spareIfLegalAfter(other, unit));
@@ -88,8 +88,8 @@ export class ReclaimOrder {
     const checkpoint = victims.transaction.checkpoint();
     victims.evict({ app, members, size, cost, rule: "guarantee" });
     const [first, second] = victim.members;
-    // Work out whether the victim is surplus in this new order. Only a single member (`!second`) or
-    // an optional group can be. It no longer is if its gang has lost other members since.
+    // Only a single member or an optional group can be surplus. In this new order, the victim is no
+    // longer surplus if its gang has lost other members since.
     const isSurplus = first && (!second || victim.cost.isSurplus) && victims.isSurplus(first);
     // As in `unitOf`, a part of a minimum is judged without its queue's surplus members.
     const surplusIn = isSurplus ? noLoss.surplusIn : victims.surplusIn;

@@ -1,19 +1,14 @@
 // Preemption in the manner of Apache YuniKorn: one ask evicts single allocations, so that it fits
 // on one node. The ask must stay within its queue's guarantee, and its victims come from queues
-// that use more than theirs. `victimsForAsk` is the entry, and the plan has three steps:
+// that use more than theirs. The plan has three steps:
 //
 // 1. Choose a node, with the victims that must leave it.
-// 2. If a queue's maximum still blocks the ask, add victims on any node. The room below a maximum
-//    is called headroom.
+// 2. If a queue's maximum still blocks the ask, add victims on any node.
 // 3. Drop each victim without which the ask would still fit.
 //
 // For example, an ask needs 4 GPUs. A node has 2 free, so step 1 evicts a task of 2 there. The
 // parent queue was at its maximum and now has headroom for only 2, so step 2 evicts 2 more on
 // another node.
-//
-// All evictions are tentative, in a transaction that is rolled back. A failure is a string.
-// "guarantee": no guarantee covers the ask. "no-help": no victim helps. "short": the candidates do
-// not suffice. "later": a minimum run time or a limit on the rate of evictions applies for now.
 
 import type { MemberEntry, QueueEntry } from "../../../index/entries.js";
 import { fitsOn } from "../../../index/nodes/capacity.js";
@@ -59,13 +54,10 @@ function planWithinLimits(
   nodesTried: boolean,
 ): Eviction | NoEviction {
   const { ask } = rules;
-  // `mayCover` is false if no guarantee of the ask's queues could cover the ask.
   if (!rules.mayCover) return "guarantee";
-  // Only the leaf queues above their guarantee have victims.
   const victimQueues = [...victimQueuesOf(ask)].filter(([leaf]) => rules.isOver(leaf));
   const candidates = new Candidates(view, ask, new Map(victimQueues));
   const plan = chooseVictims(view, rules, candidates, nodesTried);
-  // If a candidate was skipped only for its minimum run time, a later search may succeed.
   if (typeof plan === "string") return candidates.isAnyTooYoung ? "later" : plan;
   const when = whenEvictable(view, plan.victims);
   if (when === "now") return plan;
@@ -81,7 +73,7 @@ function chooseVictims(
   nodesTried: boolean,
 ): Eviction | NoEviction {
   const { ask } = rules;
-  // Step 1. If only a quota has blocked the ask, a node may be free without any eviction.
+  // If only a quota has blocked the ask, a node may be free without any eviction.
   const target =
     (nodesTried ? undefined : findFreeNode(view, ask)) ?? findNodeVictims(view, rules, candidates);
   if (target === undefined) return "no-help";
@@ -93,7 +85,7 @@ function chooseVictims(
 /** Finds the node that an ask would get if it had enough headroom; undefined if none is free. */
 function findFreeNode(view: View, ask: MemberEntry): NodeVictims | undefined {
   const node = pickNode(ask.app.partition.nodeIndex, ask, nodeFilterOf(view, ask));
-  // `pickNode` has applied the node filters of the host, the program that embeds the scheduler.
+  // `pickNode` has applied the node filters of the host.
   return node === undefined ? undefined : { node, victims: [], spare: [], isHostAccepted: true };
 }
 
@@ -107,17 +99,14 @@ function completeVictims(
   candidates: Candidates,
 ): readonly MemberEntry[] | undefined {
   const { ask, transaction } = rules;
-  // Take the victims out of the usage of their nodes and queues.
   for (const victim of victims) transaction.countUsage(victim, -1);
   const others = findQuotaVictims(rules, victims, candidates);
   for (const other of others) transaction.countUsage(other, -1);
-  // The ask must fit below its queues' maximums, within their guarantee (`covers`), and on the
-  // node.
   const isEnough = (): boolean =>
     hasHeadroom(rules) && rules.covers(ask.size) && fitsOn(node, ask.size);
   if (!isEnough()) return undefined;
-  // Step 3: `neededVictims` keeps those without which `isEnough` fails. If the host's filters have
-  // accepted the node with exactly its victims gone, all of those must go.
+  // If the host's filters have accepted the node with exactly its victims gone, all of those must
+  // go.
   if (isHostAccepted) return [...victims, ...neededVictims(transaction, others, isEnough)];
   return neededVictims(transaction, [...victims, ...others], isEnough);
 }
@@ -133,9 +122,7 @@ function findQuotaVictims(
   const checkpoint = transaction.checkpoint();
   const victims: MemberEntry[] = [];
   for (const candidate of candidates.everywhere) {
-    // A candidate helps if it holds a resource type of which the ask lacks headroom.
     const helps = relieves(candidate, ask, (type) => leastHeadroom(rules.path, type));
-    // `transfer` evicts the candidate tentatively, if the guarantees of both queues allow that.
     if (!helps || chosen.includes(candidate) || !rules.transfer(candidate)) continue;
     victims.push(candidate);
     if (hasHeadroom(rules)) break;
@@ -166,9 +153,7 @@ export function victimsForAsk(
   ask: MemberEntry,
   findShortfall: FindShortfall,
 ): Eviction | NoVictims {
-  // An ask that still waits for its own gang or placeholders does not preempt.
   if (!waitsOnlyForResources(ask)) return "not-ready";
-  // The search counts against the work budget of this call of the scheduler.
   view.attemptsLeft -= 1;
   const shortfall = isWithinUserLimits(ask) ? findShortfall(view, ask) : undefined;
   return shortfall === undefined ? "no-help" : planPreemption(view, ask, shortfall);
