@@ -1,15 +1,11 @@
 // Decides which members may be victims of preemption, and when. A member may be protected always,
 // as by `neverPreempt`, or during a minimum run time. Two limits also bound how fast victims are
 // evicted: `perCall` counts those of one call of `advance`, and `perQueueAndMinute` those of one
-// leaf queue. A limit of 0 means that there is none.
+// leaf queue.
 //
 // A leaf's minute begins with its first eviction. For example, a leaf may lose 10 members a minute,
 // and has lost 8 since 12:00:20. For 2 more victims, `whenEvictable` answers `now`. For 5 it
 // answers `later`, which is from 12:01:20 on, and for 11 `never`.
-//
-// A member is one pod of a job. A held place (status `held`) is capacity that is kept for a member
-// that has not asked yet, and can be a victim too. `advance` is the scheduler's entry point, and
-// `view.evicted` counts the victims of its current call.
 
 import type { Millis } from "../base/time.js";
 import type { ApplicationEntry, MemberEntry, QueueEntry } from "../index/entries.js";
@@ -18,14 +14,16 @@ import { markQueueDirty, type View } from "./view.js";
 /** The window of the per-queue eviction limit. */
 const minute: Millis = 60_000;
 
-/** Whether the eviction limits allow these victims now, later or never. */
+/**
+ * Whether the eviction limits allow these victims now, later or never. `never` means that there are
+ * more victims than a limit allows at any time.
+ */
 export function whenEvictable(
   view: View,
   victims: readonly MemberEntry[],
 ): "now" | "later" | "never" {
-  // Waiting resets both counts to 0. Victims that exceed a limit even then are never allowed.
+  // Waiting resets both counts to 0.
   if (!isWithin(view, victims, 0, () => 0)) return "never";
-  // Otherwise they are allowed now if they also fit beside the victims that were counted so far.
   const isNow = isWithin(view, victims, view.evicted, (leaf) => countAt(leaf, view.now));
   return isNow ? "now" : "later";
 }
@@ -70,8 +68,8 @@ function isWithin(
 }
 
 /**
- * Whether a member is allocated, not terminating (`released` is null), not tied to one node like a
- * pod of a DaemonSet, and not marked `neverPreempt`.
+ * Whether a member is allocated, not terminating, not tied to one node like a pod of a DaemonSet,
+ * and not marked `neverPreempt`.
  */
 export function mayBeEvicted({ status, released, shape }: MemberEntry): boolean {
   return (
@@ -96,7 +94,7 @@ export function protectedUntil({ app, placedAt, status }: MemberEntry): Millis {
   // A gang with `disruption: "gang"` is evicted whole, so its time counts from the gang's start.
   // Otherwise each replaced member would protect the whole gang anew.
   const wholeGang = app.gangState?.disruption === "gang" ? app.gangState : undefined;
-  // Any other member counts from its own start. A held place has not started (null), and so is not
+  // Any other member counts from its own start. A held place has not started, and so is not
   // protected.
   const startedAt = wholeGang?.startedAt ?? (status === "held" ? null : placedAt);
   return startedAt === null ? 0 : startedAt + runMs;
@@ -136,7 +134,6 @@ export function evictionWindowEndOf({ evictions }: QueueEntry): Millis {
 
 /** Whether nothing counts against the eviction limits yet, in this call or in a leaf. */
 export function isFirstEviction(view: View, leaf: QueueEntry): boolean {
-  // The victims of this call matter only if there is a limit per call.
   const countsCall = view.profile.evictions.perCall > 0;
   return !(countsCall && view.evicted > 0) && countAt(leaf, view.now) === 0;
 }

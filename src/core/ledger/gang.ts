@@ -1,6 +1,6 @@
 // An application announces the total size of its placeholders (`announcedSize`), and its gang is
 // complete once it has asked for that much. These functions maintain `wholeGang`, the size that is
-// still expected: the announced size, less the asks that were withdrawn or did not arrive in time.
+// still expected.
 
 import type { ApplicationEntry } from "../index/entries.js";
 import { type Amounts, type Size, type Sum, shift } from "../model/resources/amounts.js";

@@ -64,8 +64,11 @@ export function findReplacementShortage(ask: MemberEntry): GuaranteeShortage | u
   const { app, shape } = ask;
   if (!isEvictedWhole(app)) {
     const placeholder = app.groups.get(shape.taskGroupName ?? "")?.free.first;
+    // A placeholder that is confined itself already counts against the guarantee.
     return placeholder && isConfined(placeholder) ? undefined : findGuaranteeShortage(app, [ask]);
   }
+  // With one never-preemptible member, the whole gang counts already. Otherwise this ask is the
+  // first, and the gang's other allocations begin to count with it.
   if (app.queue.neverPreempt?.has(app)) return undefined;
   const replaced = app.groups.get(shape.taskGroupName ?? "")?.free.first;
   const rest = [...app.members.values()].filter(

@@ -5,7 +5,6 @@ import type { QueueSettings } from "../model/queue/queue.js";
 import { noResources, type Resources } from "../model/resources/resources.js";
 import { isDeeplyEqual } from "../model/resources/sparse/equality.js";
 
-/** An optional event sink. */
 type Listener = Pick<PartitionEntry, "note">;
 
 /** Emits the events for a created or deleted queue and its limits. */

@@ -67,6 +67,7 @@ function blockByHeadroom(
   concerns: ScopeFilter,
   words: Readonly<Record<"blocked" | "unblocked", (path: string) => string>>,
 ): QuotaBlock {
+  // As in `findShortageFor`, an ask with a required node ignores root's headroom.
   const scopesOf = ({ app, shape }: MemberEntry): QuotaScope[] =>
     app.scopes.filter(
       (scope) =>

@@ -5,7 +5,6 @@ import type { TimerKind } from "../model/timer/timer.js";
 import { clearTimer, setTimer } from "./timers.js";
 import type { View } from "./view.js";
 
-/** Records are kept for finished and for rejected applications. */
 type RecordKind = "finished" | "rejected";
 
 const rules: Readonly<

@@ -18,6 +18,7 @@ export function setTimer(partition: PartitionEntry, timer: Timer): void {
 
 /** Disarms a timer, if it is armed. */
 export function clearTimer(partition: PartitionEntry, kind: TimerKind, subject: string): void {
+  // This test only saves building the key.
   if (partition.due.firstOf(kind) === undefined) return;
   const key = timerKey(kind, subject);
   const timer = partition.timers.get(key);

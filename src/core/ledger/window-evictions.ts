@@ -1,7 +1,7 @@
-// A window is a time in which a node is closed. One with `evict` ends the work that it excludes, so
-// reservations treat its start as that work's limit. Otherwise a gang would wait for a job of 50 h
-// that is evicted after 4, and backfill would fill its other nodes until then. The times follow
-// from the members and the windows, and are not stored.
+// A window with `evict` ends the work that it excludes, so reservations treat its start as that
+// work's limit. Otherwise a gang would wait for a job of 50 h that is evicted after 4, and backfill
+// would fill its other nodes until then. The times follow from the members and the windows, and are
+// not stored. They must agree with `enforceWindows`, which does the evicting.
 
 import type { Millis } from "../base/time.js";
 import { isLive } from "../index/asks/member-status.js";
@@ -13,7 +13,8 @@ import { mayBeEvicted } from "./evictions.js";
 
 /**
  * Tracks the members that an application loses at one time, to tell what each further loss takes
- * with it. Each loss leaves fewer members above the gang's minimum for the next.
+ * with it. For example, a gang runs 5 workers and needs 4, and a window closes the nodes of two.
+ * The first is surplus and goes alone, but the second takes the whole gang with it.
  */
 export class UnitLosses {
   private readonly tree: TreeLosses | undefined;
@@ -29,8 +30,11 @@ export class UnitLosses {
     const { taskGroupName: name } = member.shape;
     const group = gang?.tree?.find(name);
     const loss = group && this.tree?.findLoss(group);
+    // A unit without a parent is the root of the tree, and so the whole gang.
     if (loss?.unit?.parent) return loss.unit.listLive();
     const lost = this.lost.get(name) ?? 0;
+    // Without a tree, a gang that is evicted whole survives only while the member's task group has
+    // surplus that the earlier losses have not used up.
     const isWhole = loss
       ? loss.unit
       : gang?.disruption === "gang" && gang.keepsMinimum && gang.surplusOf(name) <= lost;
@@ -49,6 +53,9 @@ export class UnitLosses {
 export function forecastEvictions({ ends }: PartitionEntry, now: Millis): void {
   if (ends.unchecked.size === 0) return;
   const apps = new Set<ApplicationEntry>();
+  // In an exposed application, any change matters, even on a node without windows: it may alter the
+  // gang's surplus, and so what a window takes. Its times must also be cleared once the window is
+  // gone.
   for (const member of ends.unchecked)
     if (ends.exposed.has(member.app) || Number.isFinite(closesAt(member, now)))
       apps.add(member.app);
@@ -59,7 +66,10 @@ export function forecastEvictions({ ends }: PartitionEntry, now: Millis): void {
 /** Sets `evictsAt` of each member to when a window evicts it, alone or with its gang or group. */
 function forecastApplication(app: ApplicationEntry, now: Millis): void {
   const { ends, nodeIndex, reservations } = app.partition;
+  // A member that is present with the time undefined belongs to a spared unit.
   const times = new Map<MemberEntry, Millis | undefined>();
+  // The earliest window comes first, because a member keeps the first time that it gets. Members of
+  // one time go oldest first, as in `enforceWindows`.
   const exposed = [...app.members.values()]
     .map((member) => ({ member, at: closesAt(member, now) }))
     .filter(({ at }) => Number.isFinite(at))
@@ -70,8 +80,9 @@ function forecastApplication(app: ApplicationEntry, now: Millis): void {
   for (const [at, together] of Map.groupBy(exposed, ({ at }) => at)) {
     const losses = new UnitLosses(app);
     for (const { member } of together) {
+      // A member that went or was spared with an earlier unit takes nothing more with it.
       const unit = times.has(member) ? [] : losses.unitAround(member);
-      // A unit with a member that may not be evicted is spared whole.
+      // A unit with a member that may not be evicted is spared whole, and is no loss.
       const evictsAt = unit.every(mayBeEvicted) ? at : undefined;
       for (const each of unit.filter((each) => times.get(each) === undefined)) {
         times.set(each, evictsAt);
@@ -101,6 +112,9 @@ function closesAt(member: MemberEntry, now: Millis): Millis {
   let first = Number.POSITIVE_INFINITY;
   if (node?.windows === undefined || !mayBeEvicted(member)) return first;
   const { runTimeLimitMs } = app.submission;
+  // `excludes` needs the window to start before `until`. The added 1 ms makes the window count
+  // already when the node's timer fires, exactly one default run time ahead (`setWindows`). A job
+  // that reaches its limit just as the window starts is not evicted.
   const until =
     runTimeLimitMs === undefined
       ? now + defaultRunTimeMs(app.partition.profile.timing) + 1

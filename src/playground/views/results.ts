@@ -14,7 +14,7 @@ type Measure = readonly [
   render: (value: number) => string,
 ];
 
-/** A run that is kept for comparison. */
+/** An earlier run whose figures are shown beside the current ones. */
 export interface Pinned {
   readonly name: string;
   readonly summary: Summary;

@@ -3,10 +3,6 @@
 // GPUs". This file turns a remedy into an edit of the playground's input, so that one click can
 // simulate it.
 //
-// The input is the YAML text in the editor. That is either a whole scenario (nodes, queues and
-// jobs), or, if `input.log` is set, only the queues for a workload outside the editor, such as a
-// job log.
-//
 // 1. `applyChange` parses the text into a scratch document, which `editDocument` changes.
 // 2. `patchYaml` carries the difference back into the user's text, whose layout and comments stay.
 // 3. `isEffective` checks the edited input.
@@ -27,15 +23,12 @@ import type { Input } from "../messages.js";
 import { patchYaml } from "./patch-yaml.js";
 import type { RecordedRun } from "./record-run.js";
 
-/**
- * The parts of a finished simulation that an edit needs. A "stay" is the time that one pod spent on
- * a node: it began to work at `worksFrom`, and left at `to`.
- */
+/** The parts of a finished simulation that an edit needs. */
 type Source = Pick<RecordedRun, "input" | "stays" | "workload">;
 type AddNodes = Extract<Change, { kind: "add-nodes" }>;
 
 /**
- * Writes the changes of a remedy into the input of a run, and keeps its layout and comments.
+ * Writes the changes of a remedy into the input of a run.
  *
  * @param now  the simulated time at which the remedy is offered
  * @returns undefined if the input cannot express a change, or the edit would do something else
@@ -99,14 +92,12 @@ function applyChange(run: Source, change: Change, now: Millis): Input | undefine
   return patched ? { ...run.input, text: patched } : undefined;
 }
 
-/** Makes one change in the scratch document, and returns whether it could. */
 function editDocument(document: Document, change: Change, { stays }: Source, now: Millis): boolean {
   switch (change.kind) {
     case "add-nodes":
       return addNodes(document, change);
     case "raise-max": {
       const { at, resource, to } = change;
-      // `at` names a queue, or a user or group within a queue. Their limits have another key.
       const path = at.kind === "queue" ? ["resources", "max"] : ["maxresources"];
       return setIn(quotaEntryOf(document, at), [...path, resource], quantityOf(resource, to));
     }
@@ -172,14 +163,13 @@ function quotaEntryOf(document: Document, at: AccountName): YAMLMap | undefined 
   const queue = findQueue(document, at.path);
   if (at.kind === "queue") return queue;
   const limits = entriesOf(queue, "limits");
-  // The key is `users` or `groups`. The name "*" stands for all that have no entry of their own.
+  // The name "*" stands for all that have no entry of their own.
   const findLimit = (subject: string | null): YAMLMap | undefined =>
     limits.find((limit) => limit.toJSON()[`${at.kind}s`]?.includes?.(subject));
   const shared = findLimit(at.name) ?? findLimit("*");
   const list = queue?.get("limits");
   if (shared === undefined || !isSeq(list)) return undefined;
-  // One part means that the entry already covers `at` alone. Otherwise each part becomes a copy of
-  // the entry with its own users and groups, and `isOwn` marks the one for `at`.
+  // One part means that the entry already covers `at` alone.
   const parts = splitLimit({ users: [], groups: [], ...shared.toJSON() }, at);
   if (parts.length === 1) return shared;
   const entries = parts.map((part) => {
@@ -236,7 +226,6 @@ function capacityOf({ shape }: AddNodes): [string, string | number][] {
  * in "16Gi", if they render as a whole number with one, and otherwise stay plain numbers.
  */
 function quantityOf(type: string, amount: number): string | number {
-  // A type may name a kind of node, as in `vcore@a100`.
   if (withoutFlavor(type) === "vcore") return amount % 1000 === 0 ? amount / 1000 : `${amount}m`;
   const text = renderAmount(type, amount);
   return /^\d+.i$/.test(text) ? text : amount;

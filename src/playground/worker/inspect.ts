@@ -1,16 +1,6 @@
 // Computes what the playground shows at its time cursor: the nodes, the queues, the pending jobs,
 // and why the selected job waits. The code runs in the web worker, which has kept the scheduler's
 // state after every step of the last simulation, and it returns plain data for the page.
-//
-// - A step is one simulated timestamp. It has the scheduler's calls at that time, and the state
-//   after them.
-// - In a call, the "shim" (here the simulated cluster) sends requests, such as a new job, and the
-//   scheduler's "core" answers with effects, such as an allocation.
-// - An application is a job, and its members are its pods. A placeholder is an allocation that
-//   holds capacity for a future member of a gang.
-// - A flavor is a kind of node, such as a GPU model, in which a queue can have a quota of its own.
-// - A remedy is a list of changes that would let a waiting job start. The page offers it as a
-//   button.
 
 import { must } from "../../core/base/fail.js";
 import { ascending } from "../../core/base/order.js";
@@ -64,7 +54,6 @@ export function inspect(run: RecordedRun, step: number, job: string | undefined)
   const nodeIDs = head.nodes.filter((id) => partition.nodes.has(id) || withFaults.has(id));
   const present = nodeIDs.slice(0, maxItems).filter((id) => partition.nodes.has(id));
   const nodes = new Map(nodeRecords(partition, present).map((node) => [node.nodeID, node]));
-  // `chargedPartition` adds each queue's usage by flavor.
   const queues = [...chargedPartition(partition).queues.rows()].sort(ascending(({ path }) => path));
   const queueRows = queues.flatMap((queue) => describeQueue(queue, partition, head));
   return {
@@ -82,7 +71,6 @@ export function inspect(run: RecordedRun, step: number, job: string | undefined)
     isBackingOff: job !== undefined && isBackingOff(run, step, partition, job),
     hasTimedOut: job !== undefined && hasTimedOut(run, step, job),
     explanation: explanation && renderExplanation(explanation),
-    // The job runs with its minimum size, and only the members above that minimum wait.
     isSurplus: explanation?.obstacle?.surplus !== undefined,
     forecast: explanation && describeStart(state, host, explanation.applicationID),
     offers: (explanation?.remedies ?? []).map(({ changes }) => {
@@ -120,10 +108,7 @@ function describeStart(
   );
 }
 
-/**
- * Whether the placeholders of a job's latest attempt have timed out by this step. Each submission
- * of the job begins a new attempt.
- */
+/** Whether the placeholders of a job's latest attempt have timed out by this step. */
 function hasTimedOut(run: RecordedRun, step: number, job: string): boolean {
   let isTimedOut = false;
   for (const [requests, effects] of run.steps.slice(0, step + 1).flatMap(({ calls }) => calls)) {
@@ -137,7 +122,6 @@ function hasTimedOut(run: RecordedRun, step: number, job: string): boolean {
   return isTimedOut;
 }
 
-/** Whether these requests include a submission of the job. */
 function submits(requests: readonly Request[], job: string): boolean {
   return requests.some((each) => each.kind === "addApplication" && each.applicationID === job);
 }
@@ -194,15 +178,15 @@ function describeNode(node: NodeRecord, partition: Partition, run: RecordedRun):
     jobs: byJob.slice(0, 32).map(([id, members]) => {
       const used = members.reduce((sum, { resource = {} }) => sum + amountOf(resource, type), 0);
       const isPlaceholder = members.every(({ placeholder }) => placeholder);
-      // `|| 1` avoids a division by 0 on a node that lacks the resource.
+      // A node may lack the resource.
       return { id, share: used / (amountOf(capacity, type) || 1), isPlaceholder };
     }),
   };
 }
 
 /**
- * Returns the table row of a queue, and one more for each flavor in which it has a quota. The cells
- * are the path and then the used, pending, guaranteed and maximum amounts of the main resource.
+ * Returns the table row of a queue, and one more for each flavor in which it has a quota. The
+ * amounts are those of the main resource.
  */
 function describeQueue(queue: Queue, partition: Partition, head: PageHead): string[][] {
   const { resource } = head.summary;

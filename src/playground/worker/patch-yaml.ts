@@ -26,7 +26,6 @@ import {
 export function patchYaml(source: string, wanted: unknown): string | undefined {
   const document = parseDocument(source, { merge: true });
   let text = source;
-  // Replaces a part of the edited text. Without `insert`, it deletes that part.
   const splice = (from: number, to: number, insert = ""): void => {
     text = text.slice(0, from) + insert + text.slice(to);
   };
