@@ -1,15 +1,11 @@
-// A flavor is a kind of node, such as a GPU model, for which queues can have quotas of their own.
 // This file turns flavors into resource types, so that quotas, placement and preemption need no
 // notion of flavors.
 //
-// If `gpu` is configured as a flavor resource and `fast` is a flavor, then `gpu@fast` is a further
-// resource type, called a charge. A `fast` node with 8 GPUs also has 8 of it, and a member (an ask
-// or an allocation) of 2 GPUs also uses 2 of it from the moment it has such a node. Stored usage
-// and outgoing messages never show a charge, and fair shares are measured in the resource itself.
-//
-// Resource types are numbered by `TypeNames`. `Amounts` is an array by type number, and a `Sum`
-// lists types and their amounts side by side. A `Size` is the `Sum` of one member, with a `key`
-// that is equal for sizes that the scheduler may treat alike.
+// If `gpu` is a flavor resource, one that is configured to be counted per flavor, and `fast` is a
+// flavor, then `gpu@fast` is a further resource type, called a charge. A `fast` node with 8 GPUs
+// also has 8 of it, and a member of 2 GPUs also uses 2 of it from the moment it has such a node.
+// Stored usage and outgoing messages never show a charge, and fair shares are measured in the
+// resource itself.
 
 import {
   type FlavorSettings,
@@ -47,7 +43,6 @@ const noTypes: readonly number[] = [];
 export class Flavors {
   /** The names of the flavors, in order of preference. */
   readonly names: readonly string[];
-  /** The partition has no flavors. */
   readonly isEmpty: boolean;
   /** The capacity of the cluster with its charges, which is root's maximum. */
   readonly capacity: Amounts = newAmounts();
@@ -66,10 +61,8 @@ export class Flavors {
   ) {
     this.names = flavorNamesOf(settings);
     this.isEmpty = this.names.length === 0;
-    // A *flavor resource* is one that is counted per flavor, such as `gpu`. Create its charges.
     for (const name of settings.flavorResources ?? []) {
       const resource = types.numberOf(name);
-      // `flavorType` builds a name such as `gpu@fast`, and `derive` gives it a new type number.
       const charges = [...this.names, noFlavor].map((each) => types.derive(flavorType(name, each)));
       this.charges.set(resource, charges);
       for (const charge of charges) {
@@ -129,8 +122,7 @@ export class Flavors {
    * Returns the size of a member in a flavor. The result is cached. For a request of `gpu: 2`:
    * - With the flavor `fast`, the size is `gpu: 2, gpu@fast: 2`.
    * - While no flavor is chosen, it stays `gpu: 2`. Its field `wanted` then has the charges of
-   *   every flavor that the member accepts, which is what it adds to the pending totals of its
-   *   queues.
+   *   every flavor that the member accepts.
    *
    * A size without a flavor resource is returned as it is.
    *
@@ -141,20 +133,16 @@ export class Flavors {
     if (!this.appliesTo(size)) return size;
     // The size may already have the charges of another flavor, so start from the plain request.
     const requested = requestedOf(size);
-    // 1. Look in the cache. `choice` is the key: `fast` for a chosen flavor. Without one, it is the
-    // accepted list, such as `[fast,slow]`, or `[]` if all flavors are accepted.
     const choice = flavor ?? `[${accepted ?? ""}]`;
     const sizes = this.sizes.get(requested) ?? new Map<string, Size>();
     const known = sizes.get(choice);
     if (known !== undefined) return known;
-    // 2. Build the size. With a flavor, it gets that flavor's charges. Without one, the amounts
-    // stay and the list joins the key. An ask for `[fast]` may fail where one for `[slow]` fits, so
-    // the scheduler must not treat the two alike.
+    // Without a flavor, the accepted list joins the key. An ask for `[fast]` may fail where one for
+    // `[slow]` fits, so the scheduler must not treat the two alike.
     const { types, amounts, key } =
       flavor === undefined
         ? { ...requested, key: requested.key + choice }
         : this.charge(requested, [flavor]);
-    // `wanted` is, for example, `gpu: 2, gpu@fast: 2, gpu@slow: 2`, as the ask may take either.
     const wanted =
       flavor === undefined ? this.charge(requested, accepted ?? this.names) : undefined;
     const sized = {
@@ -201,7 +189,6 @@ export class Flavors {
     // Both stay one object unless a flavor is named. `isGuaranteedByFlavor` relies on that.
     let summedGuarantee = guaranteed;
     for (const [resource, charges] of this.charges) {
-      // Skip a resource for which the guarantee names no flavor.
       if (!guaranteed || charges.every((charge) => guaranteed[charge] === undefined)) continue;
       // A guarantee that names some flavors of a resource guarantees 0 of the rest.
       for (const charge of charges) guaranteed[charge] ??= 0;
@@ -237,8 +224,6 @@ export function isGuaranteedByFlavor(
   { guaranteed, summedGuarantee }: Guarantee,
   resource: number,
 ): boolean {
-  // The two are the same object if no flavor is named. Otherwise, `gpu` is guaranteed by flavor if
-  // only the summed form has an amount for it.
   return (
     guaranteed !== summedGuarantee &&
     guaranteed?.[resource] === undefined &&

@@ -4,7 +4,10 @@ import type { SchedulerState } from "../model/state.js";
 import type { PartitionEntry } from "./entries.js";
 import type { BlockTracker } from "./waiting/block-tracker.js";
 
-/** The cache that is derived from a state and passed on from call to call. */
+/**
+ * The mutable, linked cache of a state, with an entry for each row. It is passed on from call to
+ * call. A call changes entries and marks them dirty, and its commit rebuilds their rows.
+ */
 export interface Index {
   readonly names: TypeNames;
   /** The number of resource types and the sequence number when it was built. */

@@ -5,7 +5,10 @@ import type { AskClassOf } from "./active-list.js";
 /** The ask sets of one leaf that fail for the same reasons. */
 export type AskClass = AskClassOf<AskSet>;
 
-/** A scheduling stage: reserved asks, placeholder replacements or ordinary placements. */
+/**
+ * A way to schedule an ask: on the capacity that is kept for it (`claim`), in the place of a
+ * placeholder (`replacement`), or on free capacity (`placement`).
+ */
 export type Stage = "claim" | "replacement" | "placement";
 
 /** Whether an eligibility names a stage. */

@@ -1,7 +1,7 @@
 import { must } from "../../base/fail.js";
 import type { Claim, ClaimKind } from "../../model/application/claim.js";
 
-/** The kind of a claim and its node. A claim keeps capacity for a pending ask. */
+/** The kind of a claim and its node. */
 export type ClaimTarget<N> =
   /** The node takes no other ask until this one fits. */
   | { readonly kind: "reservation"; readonly node: N }

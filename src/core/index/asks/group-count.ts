@@ -1,11 +1,8 @@
-// What `GangState` keeps for each task group of a gang: its members, counted against its minimum,
-// and the ranks that they use.
-
 import type { MemberEntry } from "../entries.js";
 
-/** The members of one task group against its minimum. */
+/** The members of one task group, counted against its minimum, and the ranks that they use. */
 export class GroupCount {
-  /** Allocations that were not asked to stop. */
+  /** How many of its members are live, placeholders included. */
   live = 0;
   /** The live allocations that are real members. */
   running = 0;
@@ -24,7 +21,7 @@ export class GroupCount {
   /** The pending real asks. */
   readonly asks = new Set<MemberEntry>();
 
-  /** Created on first use. A rank is a member's index in its task group, as in MPI. */
+  /** Created on first use. */
   private ranks: readonly [real: FreeRanks, placeholder: FreeRanks] | null = null;
 
   constructor(

@@ -1,12 +1,8 @@
-// A *flavor* is a kind of node, such as a GPU model, with quotas of its own. The index treats the
-// GPUs of the flavor `fast` as a further resource type, `gpu@fast`, which is called a *charge*.
-//
-// A *demand* is a list of pending asks that are allocated in one step. A pending ask has no flavor
-// yet, so its demand cannot be checked against quotas or nodes. This file builds one *variant* of
-// the demand per flavor instead. For example, an ask for 2 GPUs that accepts `fast` and `slow` has
-// one variant with 2 `gpu@fast`, and one with 2 `gpu@slow`. The asks of a variant are *stand-ins*:
-// temporary copies of the real asks, with the charges in their sizes. The scheduler tries the
-// variants, and applies its decision to the real asks.
+// A pending ask has no flavor yet, so its demand cannot be checked against quotas or nodes. This
+// file builds one variant of the demand per flavor instead. For example, an ask for 2 GPUs that
+// accepts `fast` and `slow` has one variant with 2 `gpu@fast`, and one with 2 `gpu@slow`. The
+// stand-ins have these charges in their sizes. The scheduler tries the variants, and applies its
+// decision to the real asks.
 //
 // All members of a gang take the same flavor, with one exception. A member that accepts exactly one
 // flavor always takes that, its *own flavor* (`ownFlavorOf`), whatever the rest of its gang takes.
@@ -24,12 +20,9 @@ import { type Demand, demandOfAsk, demandOfGang, totalOf, withRemainder } from "
  */
 export function needsFlavor({ app, base, sizes, remainder }: Demand): boolean {
   const { flavors } = app.partition;
-  // Only a variant has a `base`, which is the demand that it was built from.
   if (flavors.isEmpty || base !== undefined) return false;
-  // There are two ways to need a flavor:
-  // - An ask needs a resource with flavors, and has no flavor yet. Only then is `wanted` set.
-  // - The *remainder* needs such a resource. That is what a gang has declared in `minResources`,
-  //   but has no asks for yet, such as the GPUs of the executors that a Spark driver will start.
+  // The remainder may need a flavor although no ask does, as for the GPUs of the executors that a
+  // Spark driver will start.
   return (
     sizes.some(({ wanted }) => wanted) || (remainder !== undefined && flavors.appliesTo(remainder))
   );
@@ -55,7 +48,6 @@ export function variantsOf(demand: Demand): readonly Demand[] {
   // A gang that already runs on `fast` nodes must add its next members there too, so `fixed` is
   // `["fast"]`. Asks that all have their own flavor are exempt.
   const fixed = hasOnlyOwnFlavors ? [] : fixedFlavorsOf(demand.app);
-  // An empty `fixed` means that any accepted flavor will do.
   const allowed = fixed.length === 0 ? accepted : accepted.filter((name) => fixed.includes(name));
   return (allowed.length > 0 ? allowed : [noFlavor]).map((name) => variantIn(demand, name));
 }
@@ -77,12 +69,9 @@ export function variantIn(demand: Demand, flavor: string | undefined): Demand {
  */
 export function fixedFlavorsOf({ gangState, heldPlaces }: ApplicationEntry): string[] {
   if (gangState === null) return [];
-  // 1. `gangState.flavors` has the flavors of the members that run, or have a node kept for them.
-  // It leaves out members with their own flavor, because these do not bind the gang.
   const fixed = [...(gangState.flavors?.keys() ?? [])];
-  // 2. A *held place* is capacity that is kept on a node for a member that has not asked yet. A
-  // place that has a flavor binds the gang in two cases: it is kept for the gang's remainder, or it
-  // is kept for a member that shares the gang's flavor, because it has no own flavor.
+  // A held place binds the gang too, if it is for the remainder or for a member that shares the
+  // gang's flavor.
   for (const [{ size, shape }, { purpose }] of heldPlaces ?? [])
     if (size.flavor !== undefined && (purpose === "remainder" || ownFlavorOf(shape) === undefined))
       fixed.push(size.flavor);
@@ -111,17 +100,15 @@ function choicesOf(demand: Demand): FlavorChoices {
   // A demand that was copied with `...` still has the cache of its original, which does not count.
   if (demand.choices?.demand === demand) return demand.choices;
   const { names } = demand.app.partition.flavors;
-  // 1. Find the asks that must agree on one flavor. Only a size that needs a resource with flavors
-  // has `requested`, so a driver without GPUs has no say.
+  // Only a size that needs a resource with flavors has `requested`, so a driver without GPUs has no
+  // say.
   const flavored = demand.asks.filter(({ size }) => size.requested !== undefined);
-  // Of those, the asks without their own flavor share that of the gang.
   const sharing = flavored.filter(({ shape }) => ownFlavorOf(shape) === undefined);
-  // If no ask shares it, the variant still needs a flavor, in which any remainder is charged. The
-  // last ask with its own flavor then decides. If only the remainder needs a flavor, the demand's
-  // first ask does.
+  // If no ask shares the gang's flavor, the variant still needs a flavor, in which any remainder is
+  // charged. The last ask with its own flavor then decides. If only the remainder needs a flavor,
+  // the demand's first ask does.
   const deciding = sharing.length > 0 ? sharing : [flavored.at(-1) ?? demand.first];
-  // 2. Keep the flavors that all of them accept, in the order of the first list. An ask without a
-  // list accepts all `names`, which are the flavors of the partition.
+  // The first list decides the order. An ask without a list accepts all flavors.
   const lists = deciding.flatMap(({ shape: { flavors } }) => (flavors ? [flavors] : []));
   const accepted = [...lists, names].reduce((common, list) =>
     common.filter((name) => list.includes(name)),
@@ -142,17 +129,14 @@ function newVariant(base: Demand, flavor: string): Demand {
     app,
     base.asks.map((ask) => standIn(ask, flavor)),
   );
-  // The remainder gets the charges of the flavor too. `withRemainder` takes the total that the
-  // demand must reach, which is that of the asks plus the remainder.
   const rest = remainder && app.partition.flavors.charge(remainder, [flavor]);
   const whole = rest ? withRemainder(gang, totalOf([{ size: gang.total }, { size: rest }])) : gang;
-  // `subgang` names the part of a gang with nested groups that these asks start.
   return Object.assign(whole, { base, flavor }, optional("subgang", subgang));
 }
 
 /**
  * Creates the stand-in of an ask for a flavor. A member that is no longer pending needs none, and
- * is returned as it is. So is an ask with a claim, which is capacity that is kept for it on a node.
+ * is returned as it is. So is an ask with a claim.
  */
 export function standIn(original: MemberEntry, flavor: string): MemberEntry {
   const { app, shape, size, status, claim } = original;
@@ -163,7 +147,6 @@ export function standIn(original: MemberEntry, flavor: string): MemberEntry {
     app.partition.flavors.sizeIn(size, ownFlavorOf(shape) ?? flavor),
   );
   ask.status = status;
-  // `asked` is the cached view for node filters. If the original has one, both share it.
   ask.asked = original.asked;
   ask.standsIn = { original, flavor };
   return ask;
@@ -172,8 +155,7 @@ export function standIn(original: MemberEntry, flavor: string): MemberEntry {
 /** Whether the cluster has any nodes in the flavor of a variant. */
 export function hasNodes({ app, total, flavor = noFlavor }: Demand): boolean {
   const { flavors } = app.partition;
-  // For each type that the variant needs, such as `gpu`, look up the cluster's capacity of its
-  // charge, `gpu@fast`. That is above 0 only if a `fast` node has GPUs. A type without flavors has
-  // no charge. The index -1 then gives undefined, which counts as no capacity.
+  // A type without flavors has no charge. The index -1 then gives undefined, which counts as no
+  // capacity.
   return total.types.some((type) => flavors.capacity[flavors.findCharge(type, flavor) ?? -1]);
 }

@@ -15,9 +15,6 @@
 // nodes that it refuses, such as tainted ones, have room, so the maxima cannot skip them. A subset
 // that is searched often is therefore *marked*: it gets one bit, which is set in each of its items
 // and in each subtree that has one. A search skips a subtree without that bit.
-//
-// The public methods come first. They are followed by the search, by linking and unlinking, and by
-// the rotations that keep the tree balanced.
 
 /** Stands for the bit of a subset that is not marked. A search with it skips no item. */
 const noMark = 0;
@@ -109,7 +106,6 @@ export class NodeTree<T extends { readonly id: string }> {
     return slot;
   }
 
-  /** Takes an item out. */
   remove(slot: number): void {
     this.unlink(slot);
     this.items[slot] = undefined;
@@ -139,10 +135,8 @@ export class NodeTree<T extends { readonly id: string }> {
    */
   find(need: Float64Array, accepts: (item: T) => boolean, within?: Subset<T>): T | undefined {
     const bit = within === undefined ? noMark : this.markIfWorthwhile(within);
-    // With no subset, or with a marked one, `seek` can do all the work.
     if (within === undefined || bit !== noMark)
       return this.items[this.seek(this.root, need, accepts, bit)];
-    // The subset is not marked, so test it item by item, and count what that wastes.
     const acceptsWithin = (item: T): boolean => {
       if (within.has(item)) return accepts(item);
       this.unmarkedVisits += 1;
@@ -188,9 +182,8 @@ export class NodeTree<T extends { readonly id: string }> {
   private markIfWorthwhile(subset: Subset<T>): number {
     const known = this.subsets.get(subset);
     if (known !== undefined) return known;
-    // `items.length` is about what marking would cost. Less than that has been wasted so far.
     if (this.unmarkedVisits < this.items.length) return noMark;
-    // If all bits are taken, forget all subsets. `mark` overwrites what a reused bit has left.
+    // `mark` overwrites what a reused bit has left.
     if (this.subsets.size === maxSubsets) this.subsets.clear();
     const bit = 1 << this.subsets.size;
     this.subsets.set(subset, bit);
@@ -203,7 +196,6 @@ export class NodeTree<T extends { readonly id: string }> {
   private mark(slot: number, subset: Subset<T>, bit: number): number {
     const item = this.items[slot];
     if (item === undefined) return 0;
-    // Clear the bit, which an earlier subset may have used, and set it if the item is in this one.
     const own = ((this.ownBits[slot] ?? 0) & ~bit) | (subset.has(item) ? bit : 0);
     const any =
       own |
@@ -226,11 +218,9 @@ export class NodeTree<T extends { readonly id: string }> {
     accepts: (item: T) => boolean,
     bit: number,
   ): number {
-    // 1. Skip a subtree that is empty, has no item with the mark, or has too little in some column.
     // `noMark` is 0, so with it `(bits & bit) === bit` always holds, here and below.
     if (slot === 0 || ((this.anyBits[slot] ?? 0) & bit) !== bit) return 0;
     if (!reaches(this.maxima, slot * this.columns, this.columns, need)) return 0;
-    // 2. Search in order: the left subtree, the item itself, and then the right subtree.
     const earlier = this.seek(this.left[slot] ?? 0, need, accepts, bit);
     if (earlier !== 0) return earlier;
     if (
@@ -387,8 +377,7 @@ export class NodeTree<T extends { readonly id: string }> {
     let at = slot;
     while (at !== 0) {
       const balance = this.balanceOf(at);
-      // If one side is two levels higher, rotate. That also recomputes the slots that it moves.
-      // Otherwise recompute this slot, and stop if `recompute` reports no change.
+      // A rotation also recomputes the slots that it moves.
       if (balance > 1) at = this.rebalance(at, this.left, this.right);
       else if (balance < -1) at = this.rebalance(at, this.right, this.left);
       else if (!this.recompute(at)) return;

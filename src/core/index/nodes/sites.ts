@@ -1,7 +1,7 @@
-// The host, which is the program around the core, can filter and score nodes with callbacks, for
-// example for pod affinity. These callbacks must not see the mutable index. This file gives them
-// read-only views instead: a *site* for a node, and an `AskedMember` for an ask or allocation. The
-// views are built on first use, and cached until their subject changes.
+// The host can filter and score nodes with callbacks, for example for pod affinity. These callbacks
+// must not see the mutable index. This file gives them read-only views instead: a site for a node,
+// and an `AskedMember` for an ask or allocation. The views are built on first use, and cached until
+// their subject changes.
 //
 // A host may keep counts of its own, such as pods per zone, and should not have to read every node
 // in each call to the core. So its callbacks also get a `PartitionSites`, which lists the sites
@@ -16,7 +16,7 @@ import type { NodeID } from "../../model/node/node.js";
 import type { Size } from "../../model/resources/amounts.js";
 import type { Resources } from "../../model/resources/resources.js";
 
-/** The fields of a member (an ask or an allocation) from which its view is built. */
+/** The fields of a member from which its view is built. */
 export interface HostMember {
   /** What was declared about it, such as its key and its priority. */
   shape: MemberShape;
@@ -49,7 +49,7 @@ interface HostPartition {
   sites: PartitionSites | null;
 }
 
-/** A node as passed to host callbacks. Its members are listed lazily. */
+/** The site of a node. Its members are listed lazily. */
 export class NodeSite implements Site {
   readonly id: NodeID;
   readonly attributes: Readonly<Record<string, string>>;
@@ -123,7 +123,6 @@ export class PartitionSites implements Sites {
  */
 export function askedMember(member: HostMember): AskedMember {
   const { resources } = member.size;
-  // The first test also holds if there is no cached view yet.
   if (member.asked?.resources !== resources || member.asked.devices !== member.devices) {
     member.asked = Object.freeze(
       Object.assign({}, member.shape, { resources }, optional("devices", member.devices)),

@@ -1,11 +1,7 @@
-// A *window* is a time in which a node is closed, as for maintenance, or booked for some queues,
-// like a Slurm reservation. A pod may only start on a node if its *span*, the time for which it
-// will need the node, overlaps no window that excludes its queue. For example, a node closes from
-// 12:00 to 14:00. At 10:00, a job with a limit of two hours may start there, and one with three
-// hours has to wait until 14:00. A `leaf` is the path of a job's queue, such as `root.ml.training`.
-//
-// This file first has that test for one window and one node. `NodeWindows` then answers questions
-// about all windows of a partition, above all when a blocked job could start (`findEnd`).
+// A pod may only start on a node if its *span*, the time for which it will need the node, overlaps
+// no window that excludes its queue. For example, a node closes from 12:00 to 14:00. At 10:00, a
+// job with a limit of two hours may start there, and one with three hours has to wait until 14:00.
+// A `leaf` is the path of a job's queue, such as `root.ml.training`.
 
 import { compare } from "../../base/order.js";
 import type { Millis } from "../../base/time.js";
@@ -34,11 +30,9 @@ export function excludes(window: NodeWindow, leaf: string, span: Span): boolean 
   // `evict` preempts what still runs, so a predicted end is good enough for it.
   const { from, until, likelyUntil = until } = span;
   return (
-    // The window starts before the work ends,
     window.startAt < (window.evict ? likelyUntil : until) &&
-    // and ends after the work starts,
     from < endOfWindow(window) &&
-    // and is not booked for this work. A window without `queues` is closed to all.
+    // A window without `queues` is closed to all.
     !window.queues?.some((path) => isBelow(leaf, path))
   );
 }
@@ -180,14 +174,13 @@ export class NodeWindows<N extends WindowedNode> {
         likelyUntil: likelyUntil + delayMs,
       };
       if (!fits(span, endAt(next))) {
-        // The whole run is ruled out. Go on behind it, with a longer one.
         first = next;
         length *= 2;
       } else if (next === first + 1) {
         // The run is a single end, so the test was exact.
         return span.from;
       } else {
-        // The run may contain the answer. Try its first quarter.
+        // The run may contain the answer.
         length = Math.ceil((next - first) / 4);
       }
     }

@@ -41,6 +41,7 @@ export class DuePreemptors {
     const { preemptionQueue: queue, root } = this.partition;
     const { sets, reranked } = queue.takeChanges();
     for (const app of reranked) for (const set of this.setsOf.get(app) ?? []) sets.add(set);
+    // A set may also become due without changing itself, as time passes or the cluster changes.
     if (this.changedAt !== queue.changedAt || this.listedAt !== now) {
       for (const { preemptorSet: set } of queue.due(now, this.listedAt))
         if (set !== null && !this.bySet.has(set)) sets.add(set);

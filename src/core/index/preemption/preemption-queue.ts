@@ -1,11 +1,10 @@
 // A search for victims is costly, and on a full cluster most searches fail. This file decides when
-// each *preemptor*, a pending ask (pod) that may preempt, searches. A failed search is repeated
-// only after the cluster has changed and a retry interval has passed. For example, a search fails
-// at 100 s, and the interval is 15 s. If an allocation ends at 105 s, the next search is due at
-// 115 s. If nothing changes, there is none.
+// each *preemptor*, a pending ask that may preempt, searches. A failed search is repeated only
+// after the cluster has changed and a retry interval has passed. For example, the interval is 15 s,
+// and a search fails at 100 s. If an allocation ends at 105 s, the next search is due at 115 s. If
+// nothing changes, there is none.
 //
-// Equivalent asks of one application form a *preemptor set*, of which only the first ask searches.
-// A set is in one of three lists:
+// Each `PreemptorSet` is in one of three lists:
 // - `fresh`: it has not searched yet. It is due at `entitledAt`, usually after its queue's
 //   preemption delay.
 // - `awaitingRetry`: its search has failed, and it has a due time of its own. This is for the
@@ -31,7 +30,6 @@ export interface Preemptor<M extends Preemptor<M>> {
   readonly app: object;
   shape: MemberShape;
   status: MemberStatus;
-  /** The capacity that is kept for it, such as the node on which it has preempted; null: none. */
   readonly claim: { readonly madeAt: Millis } | null;
   /** When it last sought victims and found none; null: never. */
   soughtAt: Millis | null;
@@ -157,16 +155,10 @@ export class PreemptionQueue<M extends Preemptor<M>> {
    * failed searches of every kind become due again.
    */
   recordChange(now: Millis): void {
-    // 1. The searches of preemptor sets. With no set waiting for a round, forget the last round.
     if (this.awaitingRound.size === 0) this.retriedAt = 0;
-    // Only a set whose search has failed waits for a change. With no such set, forget the last one.
     if (this.awaitingRetry.size + this.awaitingRound.size === 0) this.changedAt = 0;
     else if (this.hasChanged) this.changedAt = now;
-    // 2. The search for a deadlock.
     if (this.hasChanged) this.resumeDeadlockSearch(now);
-    // 3. The search among surplus members is planned for `dueAt`. A change brings it forward to
-    // `pausedUntil`, the end of the pause after the last search. If `search` is undefined, it is
-    // due already.
     const { surplusSearch: search } = this;
     if (this.hasChanged && search !== undefined && search.dueAt > search.pausedUntil)
       this.surplusSearch = Object.freeze({ ...search, dueAt: search.pausedUntil });
@@ -202,10 +194,8 @@ export class PreemptionQueue<M extends Preemptor<M>> {
    * a round.
    */
   get roundAt(): Millis {
-    // The list is sorted by the time of the failed search, so its first set has the oldest.
     const soughtAt = this.awaitingRound.first?.soughtAt ?? Number.POSITIVE_INFINITY;
     const lastAt = Math.max(soughtAt, this.retriedAt);
-    // `lastAt <= changedAt` means that the cluster has changed since, so a retry may succeed.
     return lastAt <= this.changedAt ? this.retryAt(lastAt) : Number.POSITIVE_INFINITY;
   }
 
@@ -276,7 +266,6 @@ export class PreemptionQueue<M extends Preemptor<M>> {
     const due: M[] = [];
     for (const searches of [this.firstSearches(after), this.retries()]) {
       for (const { at, ask } of searches) {
-        // Both lists are sorted by time, so the rest is not due either.
         if (at > now) break;
         due.push(ask);
       }
@@ -286,13 +275,9 @@ export class PreemptionQueue<M extends Preemptor<M>> {
 
   /** Whether `due` lists the first ask of a set. */
   isDue({ first, entitledAt, soughtAt }: PreemptorSet<M>, now: Millis): boolean {
-    // The set is empty.
     if (first === undefined) return false;
-    // It is in `fresh`.
     if (soughtAt === null) return entitledAt <= now;
-    // It is in `awaitingRound`. `due` never lists these sets, which search together at `roundAt`.
     if (this.rules.retriesInRounds(first)) return false;
-    // It is in `awaitingRetry`, and needs both a change since its search and the retry interval.
     return soughtAt <= this.changedAt && this.retryAt(soughtAt) <= now;
   }
 
@@ -317,7 +302,6 @@ export class PreemptionQueue<M extends Preemptor<M>> {
     if (this.fresh.size + this.awaitingRetry.size === 0) return next;
     for (const searches of [this.firstSearches(now), this.retries()]) {
       for (const { at } of searches) {
-        // Each list is sorted by time, so its first entry after `now` is the only one that counts.
         if (at <= now) continue;
         next = Math.min(next, at);
         break;
@@ -328,8 +312,8 @@ export class PreemptionQueue<M extends Preemptor<M>> {
 
   /** Yields the sets that have not searched yet and become due after a time, the earliest first. */
   private *firstSearches(after: Millis): Generator<DueSearch<M>> {
-    // `from` starts at a position in the order (entitledAt, arrival). The largest possible arrival
-    // puts that position behind all sets that become due exactly at `after`.
+    // The largest possible arrival starts the list behind all sets that become due exactly at
+    // `after`.
     for (const { first, entitledAt } of this.fresh.from({
       entitledAt: after,
       arrival: Number.MAX_VALUE,
@@ -377,14 +361,11 @@ export class PreemptionQueue<M extends Preemptor<M>> {
    */
   private updateSet(preemptorSet: PreemptorSet<M>, change: () => void): void {
     this.changes?.sets.add(preemptorSet);
-    // 1. Take the set out of its list, which can only find it by its old sort keys. A set whose
-    // search has failed may also be in `classes`, which groups the sets that wait for a round.
+    // The list can only find the set by its old sort keys.
     if (preemptorSet.asks.size > 0) this.listOf(preemptorSet).remove(preemptorSet);
     if (preemptorSet.soughtAt !== null) this.classes.delete(preemptorSet);
-    // 2. Apply the change, and copy the new keys from its first ask.
     change();
     preemptorSet.refresh();
-    // 3. Put it back under those keys.
     if (this.listOf(preemptorSet) === this.awaitingRound) this.classes.add(preemptorSet);
     if (preemptorSet.asks.size > 0) this.listOf(preemptorSet).insert(preemptorSet);
   }

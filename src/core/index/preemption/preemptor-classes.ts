@@ -1,11 +1,10 @@
-// Failed searches for preemption victims are retried together, in a *round*. A backlog often has
-// many equal jobs, and if the first finds no victims, the rest would not either. This file groups
-// them into *classes*, so that a round retries only the first few of each. For example, 500 waiting
-// jobs of one leaf queue that each need 8 GPUs at the same priority form one class.
+// Failed searches for preemption victims are retried together, in a round. A backlog often has many
+// equal jobs, and if the first finds no victims, the rest would not either. This file groups them
+// into *classes*, so that a round retries only the first few of each. For example, 500 waiting jobs
+// of one leaf queue that each need 8 GPUs at the same priority form one class.
 //
-// What is classified is a *preemptor set*: the equivalent pending asks (pods) of one application.
-// Two sets of a leaf share a class if they search for equal *demands*, with equal rights and
-// limits. A demand is the list of asks that must start together: a gang's minimum, or a single ask.
+// Two preemptor sets of a leaf share a class if they search for equal demands, with equal rights
+// and limits.
 //
 // Some sets *cannot be compared*, because more than their demand decides their search, as for a job
 // that already has running pods. Each of these is alone in its class.
@@ -43,9 +42,9 @@ export interface Classified {
 export type PreemptorClass = OrderedList<Classified>;
 
 /**
- * The preemptor sets that wait for a round, by class. Classes ignore the node filters of the
- * program that embeds the scheduler, so the caller must compare those itself. Read classes only
- * after the applications have been reindexed, which updates their ranks.
+ * The preemptor sets that wait for a round, by class. Classes ignore the host's node filters, so
+ * the caller must compare those itself. Read classes only after the applications have been
+ * reindexed, which updates their ranks.
  */
 export class PreemptorClasses {
   private readonly byKey = new Map<Classified["key"], PreemptorClass>();
@@ -60,7 +59,6 @@ export class PreemptorClasses {
 
   /** Adds a set whose search has failed. */
   add(set: PreemptorSet<MemberEntry>): void {
-    // Null: the set gets its class in the next `classifyChanged`.
     this.setsOf.set(set.app, (this.setsOf.get(set.app) ?? new Map()).set(set, null));
     this.changed.add(set.app);
   }
@@ -97,7 +95,6 @@ export class PreemptorClasses {
    */
   from(ask: MemberEntry): Iterable<Classified> {
     const entry = classify(ask);
-    // An ask that cannot be compared is its own key.
     if (entry.key === ask) return [];
     this.classifyChanged();
     return this.byKey.get(entry.key)?.from(entry) ?? [];
@@ -143,8 +140,6 @@ export class PreemptorClasses {
 function classify(ask: MemberEntry): Classified {
   const rank = must(ask.app.rank ?? undefined, "a pending application has a rank");
   const demand = findComparableDemand(ask);
-  // Without a comparable demand, `mayUseAnyNode` is undefined, so `leaf` is null, and the ask
-  // itself is the key.
   const mayUseAnyNode = demand?.asks.every(({ shape }) => shape.requiredNode === null);
   const leaf = mayUseAnyNode ? ask.app.queue : null;
   return { ask, leaf, rank, arrival: ask.shape.arrival, key: demand ? keyOf(demand) : ask };
@@ -156,20 +151,14 @@ function classify(ask: MemberEntry): Classified {
  */
 function findComparableDemand(ask: MemberEntry): Demand | undefined {
   const { app, shape, claim } = ask;
-  // 1. Rule out an application that already has capacity, as an equal job without it starts from
-  // another position. That capacity may be running members or placeholders, what its asks have won
-  // by preemption (`nominatedCount`), or what is kept for members yet to come (`heldPlaces`).
+  // An application that already has capacity starts from another position than an equal job without
+  // any.
   if (app.realCount + app.placeholderCount + app.nominatedCount > 0 || app.heldPlaces !== null)
     return undefined;
-  // 2. Rule out three more cases that the demand does not show:
-  // - `claim`: capacity is kept for the ask itself, such as a reserved node.
-  // - `tree`: its gang has nested or optional groups, so it may start with other sets of asks.
-  // - `usesStartGate`: its gang waits in a line of unstarted gangs that must start in order.
+  // The demand does not show a claim, the other sets of asks with which a tree may start, or the
+  // gangs that are ahead at the start gate.
   if (claim !== null || app.gangState?.tree || usesStartGate(app)) return undefined;
   const { placeholder, taskGroupName: group } = shape;
-  // 3. Take the demand of the gang, if it has all the asks that it needs to start. Otherwise take
-  // that of the ask, if it may be placed alone, for which `eligibilityOf` answers "placement". The
-  // status "fresh" tells that function that the ask has no claim, as step 2 has made sure.
   const eligibility = eligibilityOf({ app, placeholder, group, reservationStatus: "fresh" });
   return findGangDemand(app) ?? (eligibility === "placement" ? demandOfAsk(ask) : undefined);
 }
@@ -177,14 +166,8 @@ function findComparableDemand(ask: MemberEntry): Demand | undefined {
 /** Builds the key of a class, from everything that must be equal for two searches to end alike. */
 function keyOf(demand: Demand): string {
   const { app, asks, priority, isGang, key } = demand;
-  // `priority` is the highest among the demand's asks. The key has the lowest too.
   const lowest = asks.reduce((least, { shape }) => Math.min(least, shape.priority), priority);
-  // A confined ask may only run within the guarantee of its queue, because it is never preempted.
-  // The key lists which asks are confined, or has "" in the usual case that none is.
   const confined = asks.some(isConfined) ? asks.map(isConfined) : "";
-  // `tier` tells whether the application repairs a gang, or adds members above its minimum.
   const rights = `${lowest} ${priority} ${mayPreemptOthers(demand)} ${confined} ${app.rank?.tier}`;
-  // `eligibilityFlags` encodes the application's state, `limitKey` its user and group limits, and
-  // `key` what the demand needs of the nodes.
   return `${app.queue.path} ${rights} ${app.eligibilityFlags} ${app.limitKey} ${isGang} ${key}`;
 }

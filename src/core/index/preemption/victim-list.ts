@@ -13,11 +13,16 @@ export interface ListedVictim extends VictimCost {
   readonly size: Sum;
   /** The size of its unit; null: that depends on the other victims. */
   readonly unitSize: KeyedSum | null;
-  /** The work that is lost per ms of its run time. */
+  /**
+   * The work that is lost per ms of its run time; NaN for a held place, which is priced separately.
+   */
   readonly share: number;
   /** Its start, or a later checkpoint. */
   readonly since: Millis;
-  /** When it has run for as long as it has waited. */
+  /**
+   * When it has run for as long as it has waited. Until then, it may be protected from evictions
+   * for a fair share.
+   */
   readonly turnEndsAt: Millis;
   /** Its application has been listed again since. */
   isReplaced: boolean;

@@ -36,6 +36,8 @@ export function refreshShare(queue: QueueEntry): void {
  */
 export function refreshWeighting({ parent, settings }: QueueEntry): void {
   if (parent === null) return;
+  // The interval changes as the number of children crosses `maxContinuousChildren`. The excess is
+  // then 1 after an addition, and 0 after a removal.
   const excess = parent.children.length - maxContinuousChildren;
   const switchesOrder =
     settings.fairShareWeight !== undefined && parent.sharesByWeight !== hasWeightedChildren(parent);

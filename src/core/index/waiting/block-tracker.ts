@@ -7,10 +7,6 @@
 // a quota moves, only the asks with a mark between the old and the new value can have changed. For
 // example, if it falls from 8 GPUs to 3, the asks for 4 to 8 GPUs are checked, but not those for
 // 16.
-//
-// A quota scope is the usage and limits of a queue, or of one user or group in a queue. Its
-// headroom is its maximum less its usage, in a resource type or in application slots
-// (`maxapplications`).
 
 import { ascending, inOrder } from "../../base/order.js";
 import { OrderedList } from "../../base/ordered-list.js";
@@ -88,20 +84,20 @@ export class BlockTracker {
 
   /**
    * Finds the leaves in which an ask may have become blocked or unblocked in this call of the
-   * scheduler, and records the present headrooms for the next. It reads `dirty`, the lists of what
-   * has changed in this call, so it must run before the commit clears them.
+   * scheduler, and records the present headrooms for the next. It reads the lists of dirty entries,
+   * so it must run before the commit clears them.
    */
   findChanged(partitions: readonly PartitionEntry[]): ReadonlySet<QueueEntry> {
     const leaves = new Set<QueueEntry>();
     const scopes = new Set<QuotaScope>();
-    // A queue needs a check if it has changed itself, or if one of its applications has.
     for (const { dirty } of partitions) {
       for (const queue of dirty.queues) leaves.add(queue);
       for (const { queue } of dirty.applications) leaves.add(queue);
       for (const queue of dirty.queues) scopes.add(queue);
       for (const app of dirty.applications) for (const scope of app.scopes) scopes.add(scope);
     }
-    // Another leaf needs one if the headroom of a shared quota has crossed the need of its ask.
+    // A leaf that has not changed itself needs a check if the headroom of a shared quota has
+    // crossed the need of its ask.
     for (const scope of scopes) {
       for (const [resource, scale] of this.scales.get(scope) ?? []) {
         const old = scale.level;
@@ -141,7 +137,7 @@ export class BlockTracker {
 
   /** Lists the asks for which a new period began later than `after`, and no later than `now`. */
   *findDue(after: Millis, now: Millis): Generator<MemberEntry> {
-    // Convert both times to phases. From 46 s to 50 s, the phases above 1 s and up to 5 s are due.
+    // From 46 s to 50 s, the phases above 1 s and up to 5 s are due.
     const start = after % period;
     const end = now % period;
     // After a whole period, every ask is due. A lower bound is exclusive, so -1 includes phase 0.
@@ -157,9 +153,7 @@ export class BlockTracker {
   /** Puts an ask on the scale of phases and on those of its quotas, and returns its marks. */
   private addMarks(ask: MemberEntry): readonly Mark[] {
     const { app, shape } = ask;
-    // If the ask must start in one step with its gang, it needs headroom for the whole gang, which
-    // `findUngatedGang` returns. It returns nothing for a single ask, or for a gang that waits in a
-    // separate line of unstarted gangs. The size of the ask itself counts then.
+    // If the ask must start in one step with its gang, it needs headroom for the whole gang.
     const size = findUngatedGang(ask)?.total ?? ask.size;
     const marks = [this.phases.add(ask, shape.createdAt % period)];
     for (const scope of app.scopes) {
@@ -170,10 +164,7 @@ export class BlockTracker {
         if (!Number.isFinite(maximumAt(scope, type))) return;
         marks.push(this.scaleAt(scope, type).add(ask, size.amounts[i] ?? 0));
       });
-      // Under `maxapplications`, the ask may also be blocked for want of a slot. That can happen if
-      // its application has not started (`Accepted`), or holds no slot (not `counted`).
       const mayNeedSlot = app.life.state === "Accepted" || !app.life.counted;
-      // `sharesSlot` exempts an application from the limit. A limit of 0 means that there is none.
       const needsSlot = mayNeedSlot && !app.sharesSlot && scope.maxApplications > 0;
       if (needsSlot) marks.push(this.scaleAt(scope, "slot").add(ask, 1));
     }

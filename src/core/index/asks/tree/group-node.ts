@@ -5,8 +5,9 @@ import type { Demand } from "../demand.js";
 import { selectionOrder } from "../rank-order.js";
 
 /**
- * A task group of a group tree, with its own members. The root stands for the gang, and has no
- * members.
+ * A task group of a tree, with its own members. The root stands for the gang, and has no members. A
+ * group is a subgang, which starts in one step, if it must reach its minimum all at once and no
+ * group around it must.
  */
 export class GroupNode {
   readonly name: string;
@@ -19,9 +20,10 @@ export class GroupNode {
   /** Whether it is useless below its minimum, and so is repaired and released whole. */
   readonly isWhole: boolean;
   readonly pending = new Set<MemberEntry>();
-  /** Its own members that are allocated and have not been asked to stop. */
+  /** Its own live members. */
   readonly running = new Set<MemberEntry>();
   pendingPlaceholders = 0;
+  /** How many of its placed placeholders can be replaced, because their release has not begun. */
   freePlaceholders = 0;
   succeeded = 0;
   /** How many members are running, and how many are pending, in it and its descendants. */
@@ -35,7 +37,7 @@ export class GroupNode {
    * when it changes.
    */
   affectsAsks = false;
-  /** Caches that last until a member within it changes. */
+  /** Caches that last until a member within it changes; null: not computed. */
   knownDemand: Demand | null = null;
   knownAlternatives: boolean | null = null;
   knownAsks: readonly MemberEntry[] | null = null;

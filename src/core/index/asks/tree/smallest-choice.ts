@@ -1,16 +1,9 @@
-// A gang with nested or optional task groups can often start with several different sets of asks.
-// This file chooses a small one, without looking at the nodes. The part of the gang that must start
-// in one step is called the *subgang*. It is a group with its descendants. A group is *satisfied*
-// if it has `minMember` members of its own, `minGroups` satisfied children, and `minTotalMembers`
-// members in itself and its satisfied descendants.
+// A subgang can often start with several different sets of asks. This file chooses a small one,
+// without looking at the nodes.
 //
-// An *ask* is a pending member. Each task group is a `GroupNode`, which is no cluster node. Its
-// `asks` are those that could add a member, `available` is their number, and `missing` is how many
-// members it lacks for its `minMember`.
-//
-// The choice is greedy. `choose` first takes every ask. `trim` then goes down the tree, and leaves
-// out each group that is not needed, the largest first, and after that single asks. So no ask of
-// the result can be spared, although a smaller choice may exist.
+// The choice is greedy. It first takes every ask. It then goes down the tree, and leaves out each
+// group that is not needed, the largest first, and after that single asks. So no ask of the result
+// can be spared, although a smaller choice may exist.
 //
 // For example, a gang needs one of two groups: `large` with 4 members of 8 GPUs, or `small` with 2
 // members of 1 GPU. `large` is left out first, because `small` satisfies the gang. `small` then has
@@ -41,17 +34,16 @@ export class Chooser {
     readonly subgang: GroupNode,
   ) {
     this.nodes = subgang.listSubtree();
-    // 1. Add up what all asks of the subgang need, by resource type.
     const totals: Amounts = [];
     for (const { asks } of this.nodes) for (const { size } of asks) addTo(totals, size);
-    // 2. An ask weighs its largest fraction of these totals: with 8 of 32 GPUs and 1 of 100 CPUs,
-    // it weighs 0.25. An ask with a nomination has preempted, and capacity is already kept for it.
-    // It weighs nothing, so that it tends to stay in the choice.
+    // An ask weighs its largest fraction of what all asks of the subgang need: with 8 of 32 GPUs
+    // and 1 of 100 CPUs, it weighs 0.25. An ask with a nomination already has capacity, and weighs
+    // nothing, so that it tends to stay in the choice.
     const weightOf = ({ size, claim }: MemberEntry): number =>
       claim?.kind === "nomination"
         ? 0
         : Math.max(0, ...size.types.map((type, i) => (size.amounts[i] ?? 0) / (totals[type] || 1)));
-    // 3. A group weighs the least that it takes to satisfy it. That is infinite if it has too few
+    // A group weighs the least that it takes to satisfy it. That is infinite if it has too few
     // asks, so such a group is left out first.
     const weights = this.listLeast(weightOf, (node) => node.available);
     for (const node of this.nodes) {
@@ -64,7 +56,7 @@ export class Chooser {
   }
 
   /**
-   * Takes every ask within the limits, and then leaves out what is not needed, the largest first.
+   * Chooses asks within the limits. The result has only the groups that contribute any.
    *
    * @param limitOf  how many asks a group may contribute; by default, all that could add a member
    * @param twinOf  returns a group's *twin*, an equal sibling that was declared before it, if any.
@@ -78,14 +70,11 @@ export class Chooser {
     twinOf?: (node: GroupNode) => GroupNode | undefined,
   ): Choice | undefined {
     const draft = new Draft(this.tree, this.subgang);
-    // 1. Give each group as many asks as it may have. A twin is filled before the later sibling.
+    // A twin is filled before the later sibling.
     const fill = (node: GroupNode): void => {
       // The siblings of the subgang are not part of this choice, so it has no twin here.
       const twin = node === this.subgang ? undefined : twinOf?.(node);
-      // If the limits leave the twin unsatisfied, this group and its descendants get nothing.
       if (twin !== undefined && !draft.tallies.isSatisfied(twin)) return;
-      // A group that has a twin and no children gets at most as many asks as that twin got. Any
-      // other group may use all its available asks.
       const most =
         twin === undefined || node.children.length > 0 ? node.available : draft.get(twin);
       draft.set(node, Math.min(node.available, most, limitOf(node)));
@@ -93,7 +82,6 @@ export class Chooser {
     };
     fill(this.subgang);
     if (!draft.tallies.isSatisfied(this.subgang)) return undefined;
-    // 2. Leave out what is not needed, and return the groups that still contribute.
     this.trim(draft, this.subgang);
     return new Map(
       this.nodes.flatMap((node) => (draft.get(node) > 0 ? [[node, draft.get(node)] as const] : [])),
@@ -121,17 +109,15 @@ export class Chooser {
     // Children come before their parents here.
     for (const node of [...this.nodes].reverse()) {
       const { children, missing, minGroups } = node;
-      // The weights of the asks that the group may use, and the bounds of its children.
       const own = node.asks.slice(0, limitOf(node)).map(weightOf);
       const ofChildren = children.map((child) => least.get(child) ?? 0);
-      // 1. The bound from `minMember` and `minGroups`: the asks for the group's own missing
-      // members, and its lightest children.
+      // The bound from `minMember` and `minGroups`: the asks for the group's own missing members,
+      // and its lightest children.
       const parts = [...own.slice(0, missing), ...ofChildren.sort(byValue).slice(0, minGroups)];
-      // Fewer parts than needed means that the group has too few asks or too few children.
       const byParts =
         parts.length < missing + minGroups ? impossible : parts.reduce((a, b) => a + b, 0);
-      // 2. The bound from `minTotalMembers`: each member that the subtree lacks for it weighs at
-      // least as much as the subtree's lightest ask.
+      // The bound from `minTotalMembers`: each member that the subtree lacks for it weighs at least
+      // as much as the subtree's lightest ask.
       const lightestAsk = [
         ...own,
         ...children.map((child) => lightest.get(child) ?? impossible),
@@ -142,7 +128,6 @@ export class Chooser {
       );
       const byTotal =
         present < node.minTotalMembers ? (node.minTotalMembers - present) * lightestAsk : 0;
-      // 3. Both bounds hold, so the larger one counts.
       least.set(node, Math.max(byParts, byTotal));
       lightest.set(node, lightestAsk);
       presentWithin.set(node, present);
@@ -208,7 +193,7 @@ class Draft {
    */
   dropSurplus(node: GroupNode): void {
     const most = this.get(node);
-    // Count upwards, and keep the first number that is enough. `most`, the present one, always is.
+    // The present number, `most`, is always enough.
     for (let count = node.missing; count <= most; count++) {
       this.set(node, count);
       if (this.isSatisfiedFrom(node)) return;

@@ -61,6 +61,7 @@ export function hasAlternatives({ app, subgang }: Demand): boolean {
   if (subgang.knownAlternatives !== null) return subgang.knownAlternatives;
   const tallies = new Tallies(treeOf(app).possible);
   subgang.knownAlternatives = [...choiceOf(demandOfSubgang(app, subgang))].some(([node, count]) => {
+    // Leave this group one ask short of its chosen number, while all others may use every ask.
     const less = node.available - count + 1;
     tallies.add(node, -less);
     const isSatisfied = tallies.isSatisfied(subgang);

@@ -11,9 +11,8 @@ export interface Tally {
 }
 
 /**
- * Tells which groups of a tree some count of members satisfies. A group needs `minMember` own
- * members, `minGroups` satisfied children, and a total of `minTotalMembers`. A change costs one
- * step per level. Tallies on top of a base answer "what if" without changing that base.
+ * Tells which groups of a tree some count of members satisfies. A change costs one step per level.
+ * Tallies on top of a base answer "what if" without changing that base.
  */
 export class Tallies {
   private readonly byNode = new Map<GroupNode, Tally>();
@@ -33,6 +32,10 @@ export class Tallies {
     return this.byNode.get(node) ?? this.base?.get(node) ?? { own: 0, groups: 0, total: 0 };
   }
 
+  /**
+   * Whether a group has its minimum: `minMember` own members, `minGroups` satisfied children, and a
+   * total of `minTotalMembers`.
+   */
   isSatisfied(node: GroupNode): boolean {
     return satisfies(this.get(node), node);
   }

@@ -41,6 +41,8 @@ export class TreeLosses {
       return { unit: group.unit, isSurplus: !after.needs(group.unit, true) };
     }
     after.add(group, -1);
+    // If the gang is useless below its minimum, a group that the loss leaves unsatisfied goes
+    // whole. An ancestor that was unsatisfied before is affected only if its child goes.
     let unit: GroupNode | undefined;
     for (const node of group.isWhole ? group.listPath() : []) {
       const isAffected = node === group || unit?.parent === node || this.tallies.isSatisfied(node);
@@ -70,6 +72,7 @@ export class TreeLosses {
         this.count(each, 1);
       }
     }
+    // The members were taken out only so that each test saw the earlier losses.
     for (const member of surplus) this.count(member, -1);
     return surplus;
   }
