@@ -14,17 +14,20 @@ export const jobFields: readonly string[] = [...basicFields, ...furtherFields];
 /** Maps each job field or resource to a column (`NAME` or `NAME:UNIT`) or to a constant. */
 export type Columns = ReadonlyMap<string, string>;
 
-/** A mapping that has been resolved against a header. */
+/** One pair of a mapping, such as `run=minutes:m` or `gpu=1`, resolved against a header. */
 export interface Column {
   /** The job field or resource. */
   readonly field: string;
-  /** The name in the header, or the constant. */
+  /** The name in the header, or the constant that is the value of every row. */
   readonly name: string;
   /** The position in the header; -1 for a constant. */
   readonly index: number;
   /** The unit that the mapping gives, such as `m` or `Gi`; empty if there is none. */
   readonly unit: string;
-  /** The indexes of further columns with the same name. */
+  /**
+   * The indexes of further columns with the same name, as after a join. Reading a cell throws if
+   * they differ from it.
+   */
   readonly twins?: readonly number[];
 }
 
@@ -49,7 +52,10 @@ export function parseColumnPairs(text: string): Columns | LogFault {
   return columns;
 }
 
-/** Describes what a mapping lacks; undefined if it is complete. */
+/**
+ * Describes what a mapping lacks; undefined if it is complete, which means that it has a submission
+ * time, a run time (or a start and an end), and a resource.
+ */
 export function findMissingField(columns: Columns): string | undefined {
   const hasRun = columns.has("run") || (columns.has("start") && columns.has("end"));
   if (!columns.has("submit") || !hasRun) {

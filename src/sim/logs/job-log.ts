@@ -30,8 +30,10 @@ export interface LoggedJob {
   /** The number of members, each of which requests `size`. Null: `size` is the total of the job. */
   readonly members: number | null;
   /**
-   * The total is split evenly over this many members, or with 0 over as few as possible.
-   * Undefined: a job that is larger than a node takes whole nodes.
+   * The number of nodes on which the job ran. The total is split evenly over this many members.
+   * With 0, for an empty cell or a sacct export without that number, it is split over as few as
+   * possible. It is undefined for any other log without that column, and a job that is larger than
+   * a node then takes whole nodes.
    */
   readonly nodeCount?: number | undefined;
   readonly size: Resources;
@@ -62,7 +64,10 @@ export interface JobLog {
   readonly spellings?: Readonly<Record<"queues" | "users", ReadonlyMap<string, string>>>;
   /** `PriorityTier` by Slurm partition. */
   readonly partitionTiers?: ReadonlyMap<string, number> | undefined;
-  /** How to get GPU requests into a log of this format. */
+  /**
+   * How to get GPU requests into a log of this format. It is shown only if the nodes have GPUs and
+   * no job requests one.
+   */
   readonly gpuAdvice?: string;
 }
 

@@ -6,8 +6,7 @@
 // 500 requests half a GPU, as `gpu: 500`. Times are seconds from the start of the trace.
 //
 // The list is read twice. The first pass finds its latest time, at which the pods without a
-// deletion time end. The second pass builds the jobs, and counts in a tally each row that is
-// skipped or changed, for the warnings.
+// deletion time end. The second pass builds the jobs.
 
 import { amountOf, resourcesOf, typesOf } from "../../core/model/resources/resources.js";
 import { clusterCapacityOf, findFitError } from "../fit.js";
@@ -52,28 +51,23 @@ export function readOpenb(
   // The latest time in the list, in seconds. It stays 0 if the list has no times.
   let logEnd = 0;
   let rows = 0;
-  // The first pass builds no job, so a list that is too long is refused before it fills the heap. A
-  // row's `text` reads a cell by its column's name, empty if it is missing, and `count` reads a
-  // number.
+  // The first pass builds no job, so a list that is too long is refused before it fills the heap.
   const scanRow = ({ text, count }: OpenbRow): void => {
     rows += 1;
     if (rows > maxJobs) throw new InputError(tooManyJobs);
     for (const name of timeColumns) if (text(name) !== "") logEnd = Math.max(logEnd, count(name));
   };
-  // The second pass adds the job of a row, unless it can never fit or requests nothing.
   const addJob = (row: OpenbRow): void => {
     const job = readPod(row, logEnd, (models) => tags.getOrInsertComputed(models, tagsFor));
     const size = jobSize(job);
     const runsForMs = job.groups[0]?.runsForMs ?? 0;
     const gpuHours = (amountOf(size, "gpu") * runsForMs) / 1000 / hour;
-    // Why the pod would not fit even the empty cluster; undefined if it would.
     const misfit = findFitError(job.id, job.groups, capacity);
     if (misfit !== undefined) tally.skip("too-large", `line ${row.line}: ${misfit}`, gpuHours);
     else if (typesOf(size).length === 0) tally.skip("no-resources", row.line);
     else {
       const id = ids.take(job.id);
       if (id !== job.id) tally.adjust("repeated-id", row.line);
-      // A missing time is reported only in a list that has times.
       const lacks = (name: string): boolean => logEnd > 0 && row.text(name) === "";
       if (lacks("creation_time")) tally.adjust("before-log", row.line, gpuHours);
       else if (lacks("deletion_time")) tally.adjust("still-running", row.line, gpuHours);
@@ -158,7 +152,6 @@ function workloadOf(jobs: readonly Job[], nodes: readonly NodePlan[]): Workload 
     nodes,
     jobs,
     resource: "gpu",
-    // A request for part of a GPU must fit on a single GPU.
     devices: "gpu",
   };
 }

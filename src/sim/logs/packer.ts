@@ -32,13 +32,12 @@ interface Packed {
   readonly groups: readonly MemberSeen[];
   /** The placement constraints of the members. */
   readonly tags: MemberPlan["tags"];
-  /** The finished groups for each run time, so that equal jobs share one array. */
+  /** The finished groups for each run time. */
   readonly byRunTime: Map<Millis, readonly MemberPlan[]>;
 }
 
-/** Divides the requests of jobs into members that fit a set of nodes. Equal jobs share a result. */
+/** Divides the requests of jobs into members that fit a set of nodes. */
 export class Packer {
-  /** The nodes' `total`, and their `kinds`: each distinct capacity with its number of `nodes`. */
   private readonly capacity: ClusterCapacity;
   /**
    * The results by request, and then by the `splitKey` of `pack`. Equal requests are one object.
@@ -60,8 +59,7 @@ export class Packer {
   pack(job: LoggedJob): readonly MemberPlan[] {
     const ofSize = this.cache.getOrInsertComputed(job.size, () => new Map<number, Packed>());
     // Jobs of one size can still be divided differently, so the key also encodes what the log says:
-    // - rule 1: the number of members, which is positive (`job.members` is null for the other
-    //   rules);
+    // - rule 1: the number of members, which is positive;
     // - rule 2: 0, since there is no node count;
     // - rule 3: `-1 - nodeCount`, which is negative, such as -4 for 3 nodes.
     const splitKey = job.members ?? -1 - (job.nodeCount ?? -1);
@@ -104,8 +102,6 @@ export class Packer {
     { members, nodeCount = 0 }: LoggedJob,
     groups: readonly MemberSeen[],
   ): MemberPlan["tags"] {
-    // No tag is added if the log gives the members itself (rule 1), shows no more than one node, or
-    // needs more nodes than there are.
     if (members !== null || nodeCount < 2 || !this.canSpread(groups)) return this.tags;
     // Members that each take over half of a node cannot share one anyway, and need no tag.
     const couldShare = this.capacity.kinds.some(({ capacity }) =>
@@ -123,16 +119,14 @@ export class Packer {
 
   /** Divides a request by the three rules at the top of this file. Empty if nothing fits. */
   private divide({ size, members, nodeCount }: LoggedJob): readonly MemberSeen[] {
-    // Rule 1: the log gives the members, and `size` is that of each.
     if (members !== null) {
       return this.findMisfit("", members, size) ? [] : [{ name: "worker", members, size }];
     }
-    // The kinds of node that have every requested resource, those that need the fewest nodes first.
     const kinds = this.capacity.kinds
       .map((kind) => ({ ...kind, needed: nodesNeeded(size, kind.capacity) }))
       .filter(({ needed }) => Number.isFinite(needed))
       .sort((a, b) => a.needed - b.needed);
-    // Rule 2: `whole` is the first kind that has enough nodes to hold the total alone.
+    // Rule 2, on the kind that needs the fewest nodes, of those that can hold the total alone.
     const whole = kinds.find(({ needed, nodes }) => needed <= nodes);
     if (nodeCount === undefined && whole !== undefined) {
       // A whole node is taken only in the resources that the job requests.
@@ -173,7 +167,6 @@ function splitEvenly(total: Resources, count: number): MemberSeen[] {
     const amount = amountOf(total, type);
     // Whole cores stay whole. A core is 1000 `vcore`.
     const step = type === "vcore" && amount % 1000 === 0 ? 1000 : 1;
-    // Memory is rounded up to a multiple of `count`, so that it has no extras.
     const steps = type === "memory" ? Math.ceil(amount / count) * count : amount / step;
     return { type, step, least: Math.floor(steps / count), extras: steps % count };
   });

@@ -1,7 +1,7 @@
-// Titles and sums above a table's header are skipped. A job there would be lost silently, as happens
-// after `sort` or when two exports are joined, so it is an error. The reader of the rows decides:
-// a line that it can read as a job is no title. Rows of an export with other columns are beyond that
-// reader, and are recognized by the header above them, or by their id and timestamp.
+// Titles and sums above a table's header are skipped. A job there would be lost silently, as
+// happens after `sort` or when two exports are joined, so it is an error. The reader of the rows
+// decides: a line that it can read as a job is no title. Rows of an export with other columns are
+// beyond that reader, and are recognized by the header above them, or by their id and timestamp.
 
 import type { HeaderLine, Row, Table } from "./csv.js";
 import { isTotal } from "./data-rows.js";

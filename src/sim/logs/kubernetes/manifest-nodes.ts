@@ -34,7 +34,10 @@ export function nodesIn(objects: readonly KubernetesObject[]): readonly NodePlan
 /** The kubelet's default pod limit. */
 const defaultPods = resourcesOf([["pods", 110]]);
 
-/** Adds the default `pods` capacity, unless some node states its own. */
+/**
+ * Adds the default `pods` capacity, unless some node states its own. Each pod takes one of these,
+ * and so would not fit a node without any.
+ */
 export function withPods(nodes: readonly NodePlan[]): readonly NodePlan[] {
   if (nodes.some(({ capacity }) => Object.hasOwn(capacity, "pods"))) return nodes;
   return nodes.map((node) => ({ ...node, capacity: plus(node.capacity, defaultPods) }));

@@ -25,10 +25,6 @@ export class ManifestPods {
   /** The updates that add the pods to the offline cluster. */
   readonly changes: Change[] = [];
   readonly timesByPod = new Map<string, Times>();
-  /**
-   * A Job gets only as many pods as it runs in parallel. With 6 completions and a parallelism of 2,
-   * it gets 2 pods, and the share of each is 3 completions in a row.
-   */
   readonly shares = new Map<string, Share>();
   /** The Kueue queue and priority class that the workload of each pod names. */
   readonly kueueTags = new Map<string, Readonly<Record<string, string>>>();
@@ -55,8 +51,8 @@ export class ManifestPods {
   addAll(): LogFault | undefined {
     const { history, skipped } = this;
     // An export may list both an owner, such as a Job, and the pods that it created. Normally the
-    // owner is simulated. For a CronJob or DaemonSet in a history it is the reverse: what it created
-    // is simulated. So such an owner is removed first.
+    // owner is simulated. For a CronJob or DaemonSet in a history it is the reverse: what it
+    // created is simulated.
     const isReplaced = (kind: string): boolean => kind === "CronJob" || kind === "DaemonSet";
     const listed = this.objects.filter(({ kind }) => !(history.hasFinished && isReplaced(kind)));
     for (const object of withoutDependents(listed)) {

@@ -4,18 +4,14 @@
 // A recording shows a preempted job several times, because its controller creates new pods. The
 // simulator restarts preempted jobs itself, so these repetitions must become one job again:
 //
-// 1. The pods are grouped by application, the scheduler's unit for a job.
-// 2. An application's pods are split into attempts. In a gang, whose pods start together, an
-//    attempt is the pods that ran without a gap. Outside a gang, each pod is an attempt.
+// 1. The pods are grouped by application.
+// 2. An application's pods are split into attempts. In a gang, an attempt is the pods that ran
+//    without a gap. Outside a gang, each pod is an attempt.
 // 3. A preempted attempt and the attempts that repeat it are joined into a run.
 // 4. Each run becomes a job, with the arrival of its first attempt and the run time of its last.
 //
 // For example, a gang arrives at 9:00, is preempted at 9:30, and runs again from 10:00 to 12:00. It
 // becomes one job that arrives at 9:00 and runs for 2 hours.
-//
-// A pod's `askedAt` is when the scheduler first saw it, and `placedAt` when it got a node.
-// `placedAt` is undefined if it never did, and `endedAt` if the pod still existed at the end of the
-// recording.
 
 import { optional } from "../../../core/base/optional.js";
 import type { Millis } from "../../../core/base/time.js";
@@ -71,7 +67,6 @@ export function jobsOf(pods: Iterable<RecordedPod>, period: RecordedPeriod): Rec
   const relevant = [...pods].filter(
     (pod) => pod.placedAt !== undefined || pod.endedAt === undefined,
   );
-  // Steps 1 to 3: the runs of each application.
   const byApplication = [...Map.groupBy(relevant, ({ shape }) => shape.applicationID)].map(
     ([id, own]) => ({
       id,
@@ -79,14 +74,11 @@ export function jobsOf(pods: Iterable<RecordedPod>, period: RecordedPeriod): Rec
     }),
   );
   const runs = byApplication.flatMap(({ runs }) => runs);
-  // The run times of the pods that ended without being preempted.
   const durations = relevant.flatMap(({ placedAt, endedAt, preemptedAt }) =>
     placedAt && endedAt && !preemptedAt ? endedAt - placedAt : [],
   );
-  // The run time of jobs that never started. If no pod ended, it is the length of the recording.
   const medianMs = medianOf(durations) ?? period.endAt - period.startAt;
   const keepsPosition = keptQueuePositions(runs);
-  // Step 4. The runs of an application `train` that has several are named `train#1`, `train#2`, ...
   const jobs = byApplication
     .flatMap(({ id, runs }) =>
       runs.flatMap((run, i) =>
@@ -99,7 +91,6 @@ export function jobsOf(pods: Iterable<RecordedPod>, period: RecordedPeriod): Rec
   const unstarted = runs.filter(({ last }) =>
     last.every(({ placedAt }) => placedAt === undefined),
   ).length;
-  // The runs with a pod that still existed at the end. They include the unstarted ones.
   const open = runs.filter(({ last }) => last.some(({ endedAt }) => endedAt === undefined)).length;
   const rigid = byApplication.flatMap(({ id, runs }) => (runs.some(staysRigid) ? id : []));
   const settings = delaysOf(relevant, runs);
@@ -123,9 +114,7 @@ function minimumsOf([pod]: readonly RecordedPod[]): Map<string | null, number> {
  */
 function staysRigid({ last }: Run): boolean {
   const { gang, placedAt } = last[0] ?? {};
-  // It is no gang, or its minimums are known and can be simulated.
   if (gang === undefined || minimumsOf(last).size > 0) return false;
-  // `sizeOf` is the sum of the minimums of the gang's roles.
   const minimum = Math.max(sizeOf(gang), gang.minTotalMembers ?? 0);
   // Either shows that some pods were optional: there are more than the minimum, or some were placed
   // at another time than the first.
@@ -202,16 +191,13 @@ function joinAttempts(attempts: readonly (readonly RecordedPod[])[]): Run[] {
   const preempted: typeof runs = [];
   for (const attempt of attempts) {
     const askedAt = attempt[0]?.askedAt ?? 0;
-    // Finds the first preempted run that this attempt can repeat: one with a pod that was placed
-    // before this attempt appeared. An attempt that appeared earlier cannot be that pod's
-    // replacement. The default makes the test false for a pod that was never placed.
+    // An attempt that appeared before a pod was placed cannot be that pod's replacement. The
+    // default makes the test false for a pod that was never placed.
     const at = preempted.findIndex(({ last }) =>
       last.some(({ placedAt = askedAt }) => placedAt < askedAt),
     );
     const [earlier] = at < 0 ? [] : preempted.splice(at, 1);
     const run = earlier ?? { first: attempt, last: attempt, backOffs: [] };
-    // A repetition adds a back-off: the time from the end of the preempted attempt until it
-    // appeared.
     if (earlier === undefined) runs.push(run);
     else run.backOffs.push(Math.max(0, askedAt - (run.last.at(-1)?.endedAt ?? askedAt)));
     run.last = attempt;
@@ -260,16 +246,15 @@ function jobOf(id: string, { first, last }: Run, period: RecordedPeriod, medianM
 
 /**
  * Builds the task groups of an attempt. Pods with the same role, size and constraints form a group,
- * with as many members as ran at once. The members share the pods' total run time, which preserves
- * the resource hours: if one of 2 pods was replaced after an hour and all ended after 3, that is 2
- * members of 3 hours.
+ * with as many members as ran at once. Pending pods count only if no pod was placed. The members
+ * share the pods' total run time, which preserves the resource hours: if one of 2 pods was replaced
+ * after an hour and all ended after 3, that is 2 members of 3 hours.
  */
 function groupsOf(
   attempt: readonly RecordedPod[],
   period: RecordedPeriod,
   medianMs: Millis,
 ): MemberPlan[] {
-  // Pending pods count only if no pod of the attempt was placed.
   const placed = attempt.filter(({ placedAt }) => placedAt !== undefined);
   const kinds = Map.groupBy(placed.length > 0 ? placed : attempt, ({ shape, size, pod }) =>
     JSON.stringify([shape.taskGroupName, size, pod?.constraints]),
@@ -281,8 +266,8 @@ function groupsOf(
   return [...kinds.values()].flatMap((pods, i) => {
     const [first] = pods;
     if (first === undefined) return [];
-    // The start and end of each pod's run, at least 1 ms apart. Pods that were never placed all get
-    // the same span of the median length, so that each counts as a member.
+    // Pods that were never placed all get the same span of the median length, so that each counts
+    // as a member.
     const spans = pods.map(({ placedAt, endedAt = period.endAt }) =>
       placedAt === undefined
         ? { startAt: 0, endAt: medianMs }

@@ -19,8 +19,10 @@ export interface RecordedPod {
   readonly pod: Pod | undefined;
   /** When the core first had it. */
   readonly askedAt: Millis;
+  /** When it got its node; undefined if it never did. */
   placedAt?: Millis | undefined;
   nodeID?: string | undefined;
+  /** Undefined if it still existed at the end of the recording. */
   endedAt?: Millis | undefined;
   preemptedAt?: Millis;
 }

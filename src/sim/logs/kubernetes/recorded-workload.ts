@@ -1,3 +1,10 @@
+// Builds a workload from a recording of the Kubernetes shim. The jobs come from the whole
+// recording, but the queues and nodes are those at its end.
+//
+// Tolerations become node affinity. Each node gets its taints, as JSON, in the label `taintsKey`,
+// and each pod must avoid the values that it does not tolerate. For example, if the GPU nodes are
+// tainted, a CPU pod without that toleration gets a `NotIn` for their value.
+
 import type { Constraints, Taint } from "../../../constraints/constraints.js";
 import { podTags } from "../../../constraints/index.js";
 import { refuseTaints } from "../../../constraints/node-rules.js";
@@ -29,18 +36,21 @@ export interface Replayed {
   readonly hasReloads: boolean;
 }
 
-/** The jobs of a recording, with the queues and nodes that the cluster had at its end. */
+/** Builds the workload, or an error if there is no usable node or no job that fits the nodes. */
 export function workloadOfRecording(replayed: Replayed): WorkloadRead {
   const { pods, first, last, cluster } = replayed;
   const startAt = first.now;
   const used = new Set(pods.map(({ nodeID }) => nodeID));
   const all = [...(last.partitions[0]?.nodes.rows() ?? [])];
+  // A cordoned node accepts no new pod, and the simulation places every pod anew.
   const rows = all.filter((node) => node.schedulable);
   const taintSets = new Map(
     rows.map(({ id }) => [JSON.stringify(cluster.taintsOf(id)), cluster.taintsOf(id)]),
   );
   const refusedBy = ({ pod }: RecordedPod): string[] =>
     [...taintSets].flatMap(([text, taints]) => (tolerates(pod?.constraints, taints) ? [] : text));
+  // Nodes whose taints no pod tolerates, such as those of the control plane, are left out. They
+  // would count as capacity that no job can use.
   const usable = new Set(
     [...taintSets].flatMap(([text, taints]) =>
       pods.some(({ pod }) => tolerates(pod?.constraints, taints)) ? text : [],
@@ -51,12 +61,16 @@ export function workloadOfRecording(replayed: Replayed): WorkloadRead {
     .filter(({ attributes }) => usable.has(attributes?.[taintsKey] ?? ""));
   if (pods.length === 0 || nodes.length === 0)
     return { ok: false, message: "has no pod, or no node that its pods could use" };
+  // Pod affinity and spread select other pods by their labels and namespaces. So if one pod has
+  // such a rule, every pod needs its tags. A node affinity sets this flag too.
   const hasConstraints = pods.some(
     ({ pod }) => pod?.constraints?.affinity ?? pod?.constraints?.topologySpreadConstraints,
   );
   const tagsOf = (recorded: RecordedPod) => {
     const { namespace, labels, hostPorts, constraints } = recorded.pod ?? {};
     const refused = refusedBy(recorded).filter((text) => usable.has(text));
+    // A pod that no rule concerns gets no tags. If no pod has any, the simulation needs no node
+    // filter.
     if (!hasConstraints && !constraints?.nodeSelector && !hostPorts && refused.length === 0)
       return undefined;
     return podTags({
@@ -71,6 +85,8 @@ export function workloadOfRecording(replayed: Replayed): WorkloadRead {
   const tally = new RowTally();
   const jobs = keepFitting(recorded.jobs, nodes, resource, tally);
   const kept = new Set(nodes.map(({ id }) => id));
+  // A node that is left out matters only if it ran pods: their load stays, but its capacity is
+  // gone.
   const lost = all.filter(({ id }) => used.has(id) && !kept.has(id)).length;
   const name = `${plural(jobs.length, "job")} of a recording on ${plural(nodes.length, "node")}`;
   const workload = {
@@ -84,6 +100,8 @@ export function workloadOfRecording(replayed: Replayed): WorkloadRead {
   const read = catchInputError(() =>
     withAccount(workload, tally, warningsOf(replayed, recorded, lost)),
   );
+  // The recorded delays win over `logSettings`, so that a preempted job takes as long to stop and
+  // to return as on the cluster.
   return read.ok ? { ...read, settings: { ...read.settings, ...recorded.settings } } : read;
 }
 
