@@ -66,6 +66,7 @@ export function restoreLeaves(book: ClusterBook): ReadonlySet<Application> {
   for (const { id, path, isDynamic, ownQueue, workloads, requested } of saved) {
     const app = book.applications.get(id);
     if (!app || !listWorkloads(app).some((each) => workloads.includes(each))) continue;
+    // A job that has not started follows an edit of the queue that it names.
     if (requested !== undefined && requested !== findNamedQueue(book, app)) continue;
     app.leaf = { path, isDynamic, ownQueue, isRestored: true };
     const [nearest] = trees.length > 0 ? lineageOf(partition, path) : [];

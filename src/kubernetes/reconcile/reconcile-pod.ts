@@ -1,19 +1,8 @@
-// Keeps the scheduling core's view of one pod in step with the cluster. `pod.inCore` says how the
-// core knows the pod:
+// Keeps the scheduling core's view of one pod in step with the cluster.
 //
-// - `nothing`: not at all;
-// - `ask`: as a pending request of its application, which is the core's word for a job;
-// - `allocation`: on a node, and charged to its application's queue;
-// - `foreign`: on a node but charged to no queue, like a pod of another scheduler.
-//
-// `desiredState` says which of these is right, and `differenceTo` returns the requests that lead
-// there. For example, a pending pod goes from `nothing` to `ask`. The core places it, and
+// `desiredState` says how the core should know the pod, and `differenceTo` returns the requests
+// that lead there. For example, a pending pod goes from `nothing` to `ask`. The core places it, and
 // `recordPlacement` makes it an `allocation` whose binding is due. When it ends, it is released.
-//
-// `pod.facts` is the latest version of the pod, and `pod.sent` the one that was last reconciled.
-// The book is the cache of the cluster, in which "dirty" objects await reconciliation. A
-// placeholder pod holds capacity for a gang member that does not exist yet; its "slot" is its entry
-// in the application's submission.
 
 import type { Request } from "../../core/contract/input.js";
 import { isSame } from "../../core/model/resources/resources.js";
@@ -35,29 +24,23 @@ import { warnOfStraySettings } from "./reports/stray-warnings.js";
  */
 export function reconcilePod(book: ClusterBook, pod: Pod): readonly Request[] {
   const { facts } = pod;
-  // 1. Do the side jobs: review the pod's node, connect a placeholder pod, and give warnings.
   if (facts.nodeName !== null) book.dirty.nodes.add(nodeOf(book, facts.nodeName));
   if (facts.isPlaceholder && !facts.hasEnded) adoptOrDelete(book, pod);
-  // Warn of settings that have no effect, if the pod is pending or has changed. A bound pod that is
-  // seen for the first time has `sent === facts`, so a failover does not repeat its warnings.
+  // A bound pod that is seen for the first time has `sent === facts`, so a failover does not repeat
+  // its warnings.
   if (facts.nodeName === null || pod.sent !== facts) warnOfStraySettings(book, pod);
-  // 2. Decide how the core should know the pod.
   const desired = desiredState(book, pod);
   // The core places nothing on a cordoned node, but a pod may tolerate the cordon. While such a pod
-  // is pending, the cordoned nodes are sent again as open. A privileged DaemonSet pod, which is
-  // tied to one node (`grantedNodeOf`), does not count: the core places it there despite a cordon.
+  // is pending, the cordoned nodes are sent again as open. A pod with a required node does not
+  // count: the core places it there despite a cordon.
   const isOrdinaryAsk = desired.as === "ask" && grantedNodeOf(book, facts) === null;
   const affectsCordons = book.cordons.track(pod, isOrdinaryAsk);
   if (affectsCordons) for (const node of book.cordons.nodes) book.dirty.nodes.add(node);
-  // `book.edits` is set while the scheduler is recorded for replay. The recording needs the edits
-  // of a bound pod's labels, although the core gets no request for them.
   if (book.edits && "nodeName" in desired && !isAlike(pod.sent, facts)) book.edits.addPod(pod);
-  // 3. Compute the requests, and record what the core knows once it has them.
   const requests = differenceTo(book, pod, desired);
   pod.isStale = false;
-  // A pod is resized after the core has placed it (`inCore` has a node), but before it is bound (it
-  // is still desired as an ask). No request is sent then, so `sent` keeps the old size. The
-  // difference shows again, and is sent, once the pod is bound.
+  // A pod is resized after the core has placed it, but before it is bound. No request is sent then,
+  // so `sent` keeps the old size. The difference shows again, and is sent, once the pod is bound.
   const { resources } = pod.sent;
   const isResized =
     resources !== facts.resources && desired.as === "ask" && "nodeName" in pod.inCore;
@@ -76,20 +59,19 @@ function adoptOrDelete(book: ClusterBook, pod: Pod): void {
   const slot = app.submission?.placeholders?.get(facts.name);
   // `slot.nodeName` is set only from the slot's placement until its pod appears, so it means "this
   // slot awaits its pod". A tenant could take that slot with a pod that copies the placeholder's
-  // name and marker. An unbound pod is certainly such a copy in two cases. A virtual slot exists
-  // only in the core, and never gets a pod. And with the setting `startGate: "fit"`, ganger creates
-  // the pod already bound to its node.
+  // name and marker. An unbound pod is certainly such a copy in two cases. A virtual slot never
+  // gets a pod. And with the setting `startGate: "fit"`, ganger creates the pod already bound to
+  // its node.
   const isForged =
     slot?.nodeName !== undefined &&
     facts.nodeName === null &&
     (slot.isVirtual || book.settings.startGate === "fit");
-  // This is the pod that a placed slot was waiting for.
   if (slot?.nodeName !== undefined && !isForged) {
     recordPlacement(book, pod, slot.nodeName);
     delete slot.nodeName;
     forgetSentPlaceholder(book, pod);
   } else if (isForged || (slot === undefined && !book.dirty.applications.has(app))) {
-    // The pod is forged, or has no slot. An application that is still dirty may yet give it one.
+    // An application that is still dirty may yet give the pod a slot.
     pod.releaseType = "STOPPED_BY_RM";
     book.actions.push({ kind: "delete", pod: facts });
   }
@@ -118,15 +100,11 @@ function desiredState(book: ClusterBook, pod: Pod): InCore {
   const { facts, application, refusal, releaseType } = pod;
   const { nodeName, hasEnded } = facts;
   if (hasEnded) return nothing;
-  // An "open" application is in the core. `refusal` is set if the core has rejected the pod, and
   // `STOPPED_BY_RM` marks a placeholder pod that `adoptOrDelete` deletes.
   const isMember =
     application?.state === "open" && refusal === null && releaseType !== "STOPPED_BY_RM";
   if (nodeName !== null) {
-    // The pod is bound to a node that does not exist.
     if (nodeOf(book, nodeName).facts === null) return nothing;
-    // When the pod stops counting against its queue: never, unless it is stuck terminating on an
-    // unreachable node. Afterwards it only takes up that node.
     const chargedUntil = abandonedAt(book, pod);
     const isCharged = isMember && chargedUntil > book.now;
     if (isCharged && Number.isFinite(chargedUntil)) book.timers.add(application, chargedUntil);
@@ -136,12 +114,9 @@ function desiredState(book: ClusterBook, pod: Pod): InCore {
   // The core has placed the pod, and its binding may already be on its way. The checks below must
   // not withdraw it. For a placed pod, "ask" leads to no request.
   if (pod.inCore.as === "allocation") return facts.isLeaving ? nothing : { as: "ask" };
-  // A pod does not ask while its gang's earlier pods terminate (`isDraining`), while its
-  // application waits (`blocker`), or if it is a DaemonSet pod that its own node rejects.
   const { isDraining, blocker } = application.submission ?? {};
   if (isDraining || blocker || findNodeRefusal(book, facts) !== undefined) return nothing;
   if (!isSchedulable(book, pod)) return nothing;
-  // A new pod for Volcano or KAI briefly waits for their controller to give it a PodGroup.
   const until = findGrouperWait(book, pod)?.until;
   if (until != null) {
     // Each timer reviews all members, so the pods of one second share it.
@@ -177,9 +152,8 @@ function differenceToAsk(book: ClusterBook, pod: Pod): readonly Request[] {
   // With a node in the core, the binding is under way.
   if ("nodeName" in inCore) return [];
   if (inCore.as === "nothing") return [ask(book, pod)];
-  // Before a failover, ganger may have evicted victims for this pod, which `book.nominated` then
-  // lists. Its ask forbids further preemption until the victims are gone or overdue. At that moment
-  // the pod is marked stale.
+  // Before a failover, ganger may have evicted victims for this pod. Its ask forbids further
+  // preemption until the victims are gone or overdue. At that moment the pod is marked stale.
   const mayPreemptAgain = isStale && book.nominated.get(facts.nominatedNodeName ?? "").has(pod);
   // The core updates neither the flavors of an ask nor that policy, so the ask is replaced.
   if (hasStaleFlavors(book, pod) || mayPreemptAgain) return [release(pod), ask(book, pod)];

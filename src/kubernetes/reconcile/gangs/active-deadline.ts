@@ -24,7 +24,8 @@ export function findExpiry(
     const startedAt = startTimeOf(book, facts);
     const deadline = startedAt + 1000 * (facts.activeDeadlineSeconds ?? Infinity);
     if (deadline > book.now + bindingSpreadMs) return undefined;
-    // The times of pods are in whole seconds.
+    // The times of pods are in whole seconds. The pod that has reached its deadline may be gone, so
+    // having started before its end (`expiredAt`) counts too.
     hasPassed ||= deadline <= book.now + 1000 || startedAt + 1000 < (app.expiredAt ?? 0);
     stoppedAt = Math.max(stoppedAt, deadline + 1000 * (facts.terminationGracePeriodSeconds ?? 30));
   }

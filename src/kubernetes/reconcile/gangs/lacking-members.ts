@@ -1,6 +1,6 @@
-// Works out which members a started gang lacks, from the objects in the book, the shim's cache of
-// the cluster. The shim keeps a lost member's capacity for its replacement (a *held place*). But it
-// does not see every loss: after a failover of the scheduler, for example, the pod is simply gone.
+// Works out which members a started gang lacks, from the objects in the book. The shim holds a lost
+// member's place, but it does not see every loss: after a failover of the scheduler, for example,
+// the pod is simply gone.
 //
 // A member is *covered* if capacity is set aside for it: it has a node, or its place is held. A
 // *gap* is a member of the gang's minimum that is not covered. Each gap is given as the facts of a
@@ -8,13 +8,7 @@
 // if there is one, or else a peer. For example, a gang with a minimum of 4 has two bound pods and a
 // pending one. Its two gaps are the pending pod and a copy of a peer.
 //
-// `findGaps` takes the minimum from a plain gang (`gapsOfGang`), from a tree of groups
-// (`gapsOfTree`) or, without a usable PodGroup, from the workload (`gapsOfWorkload`).
-// `findLackingMembers` then keeps the gaps that a controller may fill, and assigns them to Jobs.
-//
-// One small PodGroup can declare 100,000 members. So a namespace may have only so many members
-// without pods, and above that limit no gaps are returned. A *leader* in this file is a gang's head
-// or launcher pod.
+// Above the namespace's limit on members without pods (`absent-members.ts`), no gaps are returned.
 
 import { sumOf } from "../../../core/model/resources/amounts.js";
 import { excessOf, isZero } from "../../../core/model/resources/resources.js";
@@ -48,8 +42,6 @@ interface Members {
 export function findLackingMembers(book: ClusterBook, app: Application): readonly PodFacts[] {
   const members = membersOf(book, app);
   const gaps = findGaps(book, app, members);
-  // `excess` is set if these gaps would take the namespace above its limit. Otherwise the call
-  // registers the gang as one that counts against that limit.
   const excess = admitAbsentMembers(book, app, gaps[0]?.namespace ?? "", gaps.length);
   return excess ? [] : assignToJobs(book, members, gaps);
 }
@@ -64,9 +56,7 @@ export function findGaps(
   members = membersOf(book, app),
 ): readonly PodFacts[] {
   const gang = findLastGang(book, app);
-  // Null: the application is no gang.
   if (gang === null) return [];
-  // A string says why the declaration cannot be used, for example because the PodGroup is missing.
   if (typeof gang === "string")
     return gapsOfWorkload(book, app, members).slice(app.placeholders.size);
   const tree = findTree(book, app);
@@ -76,8 +66,7 @@ export function findGaps(
 
 /** Divides the members of an application into the covered and the pending ones. */
 function membersOf(book: ClusterBook, app: Application): Members {
-  // `expected` lists the former pods whose places are held. Those with `lostAt` were lost, and
-  // count as covered. The rest were evicted in order to move to another node, and are left out.
+  // Pods that were evicted in order to move, and so have no `lostAt`, are left out.
   const covered = [...(app.expected?.values() ?? [])].flatMap(({ facts, lostAt }) =>
     lostAt === undefined ? [] : facts,
   );
@@ -85,7 +74,6 @@ function membersOf(book: ClusterBook, app: Application): Members {
   for (const pod of app.members) {
     // A pod whose node is gone or unreachable holds no capacity that its gang could use.
     if (isStranded(book, pod)) continue;
-    // The pod is bound, or the scheduling core has chosen its node (an `allocation`).
     if (pod.facts.nodeName !== null || pod.inCore.as === "allocation") covered.push(pod.facts);
     else if (isSchedulable(book, pod)) pending.push(pod.facts);
   }
@@ -96,8 +84,7 @@ function membersOf(book: ClusterBook, app: Application): Members {
 
 /**
  * The gaps of a gang that is no tree: the pending pods of its minimum, and then a made-up pod for
- * each member that is still missing. The minimum is given by task group, such as 1 head and 8
- * workers. A task group can also have roles with minimums of their own.
+ * each member that is still missing.
  */
 function gapsOfGang(
   book: ClusterBook,
@@ -106,14 +93,9 @@ function gapsOfGang(
   { covered, pending }: Members,
 ): readonly PodFacts[] {
   const all = [...covered, ...pending];
-  // `pods` are the existing pods that belong to the minimum. Each shortfall says how many members a
-  // task group, or a role within it, is `missing`. `true` says that the gang has started, so that
-  // succeeded members lower its minimum.
   const { pods, shortfalls } = selectAmong(book, app, gang, all, true);
   const count = shortfalls.reduce((sum, { missing }) => sum + missing, 0);
-  // A result means that the namespace's limit is exceeded.
   if (admitAbsentMembers(book, app, all[0]?.namespace ?? "", count)) return [];
-  // Make up a pod for each missing member: a copy of a sibling if possible, or else of any pod.
   const missing = shortfalls.flatMap(({ group, role, missing }) => {
     const identity = { taskGroupName: group.name, ...(role && { role: role.name }) };
     const siblings = all.filter(
@@ -131,9 +113,8 @@ function gapsOfGang(
 }
 
 /**
- * Lists the gaps of a tree, which is a gang of nested groups that each have a minimum. There are
- * none if the covered and succeeded pods make up the minimum of the whole tree. Otherwise `gapsIn`
- * walks the tree, and `fill` lists what each group lacks.
+ * Lists the gaps of a tree. There are none if the covered and succeeded pods make up the minimum of
+ * the whole tree.
  *
  * For example, a tree needs 2 of its 3 groups of 4 pods. Group A has 4 bound pods, B has 2 bound
  * pods and a pending one, and C has none. The gaps are B's pending pod and a copy of a pod of B.
@@ -146,7 +127,6 @@ function gapsOfTree(
   const covered = new Set([...successes, ...members.covered]);
   const pending = new Set(members.pending);
   const isCovered = (pod: PodFacts): boolean => covered.has(pod);
-  // `findMinimum` returns a string, which says what is missing, if there is no minimum.
   if (typeof findMinimum(root, isCovered) !== "string") return [];
   const exists = (pod: PodFacts): boolean => covered.has(pod) || pending.has(pod);
   const [first] = [...members.covered, ...members.pending];
@@ -170,8 +150,6 @@ function gapsOfTree(
       Math.max(0, lacking),
     );
   };
-  // Lists the gaps of a group and its descendants. A group needs `minMember` of its own pods,
-  // `minGroups` of its children, and `minTotalMembers` pods in its whole subtree.
   const gapsIn = (group: GroupNode): readonly PodFacts[] => {
     const { pods, minMember, children, minGroups, minTotalMembers } = group;
     // If the group needs only some of its children, those without any pod are left out.
@@ -198,25 +176,21 @@ function gapsOfWorkload(
 ): readonly PodFacts[] {
   const done = [...book.succeeded.get(app.id)].map(({ facts }) => facts);
   const all = [...covered, ...pending];
-  // 1. Find the size of each Job. For a Job that is gone, its covered and succeeded pods are
-  //    counted instead. A pending pod is not, because it may replace one of those.
+  // The size of a Job that is gone is the number of its covered and succeeded pods. A pending pod
+  // is not counted, because it may replace one of those.
   const counts = Map.groupBy([...covered, ...done], jobKeyOf);
   const jobs = [...new Set([...all, ...done].map(jobKeyOf))];
-  // `known` has the sizes of the Jobs that still exist and state their `parallelism`.
   const known = jobs.flatMap((key) => book.jobs.get(key)?.size ?? []);
   const largest = jobs.reduce(
     (most, key) => Math.max(most, book.jobs.get(key)?.size ?? counts.get(key)?.length ?? 0),
     0,
   );
-  // 2. Add up the Jobs. A JobSet's label says how many it has, including those without pods. Each
-  //    Job of unknown size is taken to be as large as the largest.
+  // A JobSet's label says how many Jobs it has, including those without pods. Each Job of unknown
+  // size is taken to be as large as the largest.
   const jobCount = Math.max(jobs.length, Number(all[0]?.labels[operatorKeys.jobSetJobs]) || 0);
   const ofJobs = known.reduce((sum, size) => sum + size, (jobCount - known.length) * largest);
-  // 3. A LeaderWorkerSet's pods state `groupSize` instead. The gaps are the members of that size
-  //    that are neither covered nor done.
   const size = Math.min(all[0]?.groupSize ?? ofJobs, maxMembers);
   const count = Math.max(0, size - covered.length - done.length);
-  // A result means that the namespace's limit is exceeded.
   if (admitAbsentMembers(book, app, all[0]?.namespace ?? "", count)) return [];
   return [...pending, ...times(count, workerAmong(book, all, all, count))].slice(0, count);
 }
@@ -241,8 +215,6 @@ function workerAmong(
   const stated = findRoot(book, like)?.minResources ?? {};
   const rest = excessOf(stated, sumOf(present.map(({ resources }) => resources)));
   const share = isZero(rest) ? like.resources : shareOf(rest, count);
-  // Declared sizes leave out the devices of ResourceClaims, so `withClaimsOf` adds them. Its last
-  // argument names the resources whose amounts must not be guessed from the leader's claims.
   const { size: resources } = withClaimsOf(book, like, share, isZero(rest) ? share : stated);
   // A worker's labels and node constraints may differ from the leader's, so they are guessed too.
   const { labels = {}, constraints = null } = guessWorker(book, like, resources, count);
@@ -261,24 +233,23 @@ function assignToJobs(
 ): readonly PodFacts[] {
   if (gaps.length === 0) return gaps;
   const sizeOfJob = (pod: PodFacts): number | undefined => {
-    // The result is undefined if the size is unknown. One guess is made for a Job that cannot be
-    // read: the Jobs of a JobSet with `exclusive-topology` (`isExclusive`) are taken to be equal.
+    // If a Job cannot be read, the Jobs of a JobSet with `exclusive-topology` are taken to be
+    // equal.
     const jobCount = pod.isExclusive ? Number(pod.labels[operatorKeys.jobSetJobs]) : 0;
     const share = jobCount > 0 ? Math.ceil((covered.length + gaps.length) / jobCount) : undefined;
     return jobs.get(jobKeyOf(pod))?.size ?? share;
   };
   const coveredByJob = Map.groupBy(covered, jobKeyOf);
-  // 1. Each Job of known size will create the pods that it lacks, like one of its present pods.
+  // Each Job of known size will create the pods that it lacks, like one of its present pods.
   const retried = [...Map.groupBy([...pending, ...covered], jobKeyOf)].flatMap(([key, [like]]) => {
     const lacking = ((like && sizeOfJob(like)) ?? 0) - (coveredByJob.get(key)?.length ?? 0);
     return times(Math.min(lacking, gaps.length), like);
   });
   const isInJobSet = ({ labels }: PodFacts): boolean => operatorKeys.jobSet in labels;
-  // 2. Outside a JobSet, a gap without a Job of known size stays as it is: its controller may fill
-  //    it.
+  // Outside a JobSet, a gap without a Job of known size stays as it is: its controller may fill it.
   const withoutJob = gaps.filter((pod) => !isInJobSet(pod) && sizeOfJob(pod) === undefined);
-  // 3. What a JobSet still lacks after step 1 must be in a Job that has no pods at present. All its
-  //    gaps are listed here, and the final `slice` drops as many as step 1 has accounted for.
+  // What a JobSet still lacks beyond `retried` must be in a Job that has no pods at present. All
+  // its gaps are listed here, and the final `slice` drops as many as `retried` accounts for.
   const ofOtherJobs = gaps.filter(isInJobSet).map(inUnknownJob);
   return [...retried, ...withoutJob, ...ofOtherJobs].slice(0, gaps.length);
 }

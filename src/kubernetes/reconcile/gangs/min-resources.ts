@@ -54,6 +54,7 @@ export function planRemainder(
   const worker = known.later?.slots[0]?.template ?? guessWorker(book, leader, rest);
   return {
     worker,
+    // Such a rest is taken to be workers like the leader, for which an autoscaler can add nodes.
     ...(book.canScaleUp && isMultipleOf(rest, leader.resources) && { isRemainderStrict: true }),
     ...(hasRemainder && { minResources: stated }),
     ...(hold && { hold, awaitsLaterMembers: known.later !== undefined }),

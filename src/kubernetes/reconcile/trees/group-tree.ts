@@ -5,14 +5,11 @@
 // - a PodGroup of Volcano, whose *policies* divide its pods into subgroups by their labels
 //   (`policyNodesOf`), and whose *tasks* have minimums of their own.
 //
-// Each `GroupNode` has three minimums: `minMember` of its own pods, `minGroups` of its children,
-// and `minTotalMembers` of all the pods below it. For example, a CompositePodGroup that needs 2 of
-// its 3 PodGroups, each with a minimum of 4 pods, becomes a root with `minGroups: 2` and three
-// leaves with `minMember: 4`. Nodes that no object declares have names in parentheses, such as
-// `(root)`.
+// For example, a CompositePodGroup that needs 2 of its 3 PodGroups, each with a minimum of 4 pods,
+// becomes a root with `minGroups: 2` and three leaves with `minMember: 4`. Nodes that no object
+// declares have names in parentheses, such as `(root)`.
 //
-// The tree is built anew on each call from the book, the shim's cache of the cluster. An
-// application is one job there, and a whole tree is one application.
+// The tree is built anew on each call.
 
 import { ascending, inOrder } from "../../../core/base/order.js";
 import { type ClusterBook, groupKeyOf } from "../../cache/cluster-book.js";
@@ -48,14 +45,11 @@ export function findTree(book: ClusterBook, app: Application): GroupTree | undef
   const top = members[0] && findRoot(book, members[0]);
   if (top === undefined || !hasChildren(top)) return undefined;
   const succeeded = [...book.succeeded.get(app.id)].map(({ facts }) => facts);
-  // A pod has failed, and the core keeps its capacity for a replacement: it is "expected". A
-  // Volcano subgroup exists only through its pods, so the lost pod is included to keep it alive.
+  // A Volcano subgroup exists only through its pods, so lost pods are included to keep it alive.
   const expected = [...(app.expected?.values() ?? [])].map(({ facts }) => facts);
   const pods = [...members, ...succeeded, ...expected];
   const current = members.filter(({ isLeaving }) => !isLeaving);
   const tree = buildTree(book, top, pods);
-  // A PodGroup can be reused, so only the succeeded pods of the present run count. `successesOfRun`
-  // picks them, given the pods that are not terminating and the size of the smallest possible run.
   const existing = successesOfRun(book, succeeded, current, smallestSizeOf(tree.root));
   // A Job's status may count 3 successes whose pods have been garbage-collected. They must lower
   // the minimums too. So 3 ended copies are made of another pod of that Job (`like`), but never
@@ -119,12 +113,11 @@ function subgroupTreeOf(
   warnings: string[],
 ): GroupNode {
   const bySubgroup = Map.groupBy(pods, ({ subgroup }) => subgroup);
-  // `own` are the pods outside any subgroup. A pod's `role` is the name of its Volcano task.
   const own = bySubgroup.get(undefined) ?? [];
   const tasks = gang?.taskGroups[0]?.roles ?? [];
-  // 1. Handle the "divided" tasks, which have pods in subgroups. Such a task cannot be a node of
-  // its own, because a pod is in only one node. If a policy has exactly the task's pods, that
-  // policy takes over the task's minimum. Otherwise the minimum is ignored.
+  // A "divided" task has pods in subgroups. It cannot be a node of its own, because a pod is in
+  // only one node. If a policy has exactly the task's pods, that policy takes over the task's
+  // minimum. Otherwise the minimum is ignored.
   const dividedTasks = new Set(pods.flatMap(({ subgroup, role }) => (subgroup ? [role] : [])));
   let policies = policyNodesOf(subgroups, bySubgroup);
   for (const task of tasks.filter((task) => dividedTasks.has(task.name))) {
@@ -143,7 +136,7 @@ function subgroupTreeOf(
   }
   // With KAI, a pod outside the listed subgroups may have named one that does not exist.
   if (subgroups.listed.length > 0) warnings.push(...warnOfUnknownSubgroups(own));
-  // 2. Sort the pods outside any subgroup into leaves. Each undivided task gets one.
+  // Each undivided task gets a leaf.
   const wholeTasks = tasks.filter((task) => !dividedTasks.has(task.name));
   // The key is the name of such a task. For a pod without one, it is `true` if the pod is the
   // workload's leader, which the gang needs, and `false` for any other, which is optional.

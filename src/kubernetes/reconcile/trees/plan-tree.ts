@@ -1,14 +1,11 @@
-// Turns a tree of groups (a CompositePodGroup, or a PodGroup with subgroups) into a *plan* for the
-// scheduling core. Each group becomes a *task group* that names its parent, and the list of these
-// is the gang's *declaration*. The shim only checks that enough pods exist; the core decides which
-// groups fit and start. Unlike a plain gang, a tree gets no placeholders for missing members.
+// Turns a tree of groups (a CompositePodGroup, or a PodGroup with subgroups) into a plan for the
+// scheduling core. Each group becomes a task group that names its parent. The shim only checks that
+// enough pods exist; the core decides which groups fit and start. Unlike a plain gang, a tree gets
+// no placeholders for missing members.
 //
 // For example, a tree needs 2 of its 3 groups of 4 pods. It waits until two groups have all their
 // pods. It is then declared with `minGroups: 2` and three task groups with `minMember: 4`. Once a
 // pod has succeeded, the minimum of its group is 3.
-//
-// A *domain* is a set of nodes, such as a rack, that a topology request keeps a group within. The
-// book is the shim's cache of the cluster, and an application is one job in it.
 
 import type { GangSpec, GangTaskGroup } from "../../../core/model/application/gang.js";
 import { noResources } from "../../../core/model/resources/resources.js";
@@ -29,8 +26,8 @@ import { type GroupTree, parentOf } from "./group-tree.js";
 import { countTreeStart, testOf } from "./tree-start.js";
 
 /**
- * Plans the submission of a tree of groups, or says why it must wait (`until: null`: until the
- * cluster changes). A tree with a bound member waits only if one of its PodGroups is invalid.
+ * Plans the submission of a tree of groups, or says why it must wait. A tree with a bound member
+ * waits only if one of its PodGroups is invalid.
  */
 export function planTree(
   book: ClusterBook,
@@ -39,16 +36,13 @@ export function planTree(
   tree: GroupTree,
   warn: Report,
 ): GangPlan | Wait {
-  // 1. Decide whether to wait. `unsupported` is the error text of an invalid PodGroup.
   const unsupported = tree.groups.find((group) => group.unsupported !== null)?.unsupported;
   if (unsupported) return { reason: unsupported, until: null };
   const hasStarted = hasBoundMember(book, app);
-  // A pod is present if it is bound or can be scheduled. `testOf` also accepts succeeded pods.
   const isPresent = testOf(book, tree, (pod) => isBound(book, pod) || isSchedulable(book, pod));
   const topology = tree.root.topology ?? gang.topology;
   const root = withPodSets({ ...tree.root, topology }, warn);
   if (!hasStarted) {
-    // This is either the present pods that make up a minimum, or a text that says what is missing.
     const minimum = findMinimum(root, isPresent);
     if (typeof minimum === "string") return { reason: minimum, until: null, lacksMembers: true };
     // Suppose that 2 of 3 groups exist, and all must share a rack. The core could choose a rack
@@ -56,7 +50,7 @@ export function planTree(
     const wait = fixesDomain(root, tree) ? waitForSurplus(book, app) : undefined;
     if (wait !== undefined) return wait;
   }
-  // 2. Declare the task groups. A fault is a topology request that cannot be met.
+  // A fault is a topology request that cannot be met.
   const faults = new Set<string>();
   const declared = declareTree(book, gang, root, {
     successes: tree.successes,
@@ -65,9 +59,6 @@ export function planTree(
     warn,
   });
   if (faults.size > 0 && !hasStarted) return { reason: [...faults].join("; "), until: null };
-  // 3. Provide for members that have no pod yet. `minResources` is the size that the PodGroup
-  // states for the whole gang, and `remainder` has the plan's other fields on such members: their
-  // likely constraints, and the capacity to set aside for them again after a failover.
   const { minResources, ...remainder } = planRemainder(book, app, gang, {
     // `minResources` is passed on only if it exceeds `total`. With zero, any stated amount does.
     total: noResources,
@@ -79,13 +70,10 @@ export function planTree(
     declaration: { ...declared.declaration, ...(minResources && { minResources }) },
     groupOf: ({ uid }) => declared.groupNames.get(uid) ?? null,
     isTree: true,
-    // The next three fields serve plain gangs, and are empty for a tree: the placeholders, the
-    // summed resources of the minimum, and the count of bound pods that have raised the minimum.
+    // The next three fields serve only plain gangs.
     slots: [],
     total: noResources,
     tiedSurplus: 0,
-    // How many more bindings complete the start. For a tree, no count can tell, so this is Infinity
-    // if the start is still to be completed, and otherwise 0.
     startSize: countTreeStart(book, app, tree),
     ...remainder,
   };
@@ -114,16 +102,12 @@ function declareTree(
 ): { readonly declaration: GangSpec; readonly groupNames: ReadonlyMap<string, string> } {
   const taskGroups: GangTaskGroup[] = [];
   const groupNames = new Map<string, string>();
-  // Counts the succeeded pods among these.
   const countDone = (pods: readonly PodFacts[]): number =>
     successes.size === 0 ? 0 : pods.filter((pod) => successes.has(pod)).length;
   // These are the fields that a task group and the gang as a whole have in common.
   const settingsOf = (group: GroupNode) => {
-    // A JobSet may ask for slices of pods that each share a domain, and leave their size open.
-    // `withSliceSize` fills it in, and `resolveTopology` translates the request for the core.
     const request = group.topology && withSliceSize(group.topology, podsWithin(group));
     const topology = resolveTopology(book, request, refuse, warn);
-    // The minimum of all pods in and below the group. 0 means that it has none, and stays 0.
     const minTotalMembers =
       group.minTotalMembers && group.minTotalMembers - countDone(podsWithin(group));
     return {
@@ -133,7 +117,6 @@ function declareTree(
       ...(minTotalMembers > 0 && { minTotalMembers }),
     };
   };
-  // Appends the task group of a group, and then those of its descendants.
   const add = (group: GroupNode, parent: string | undefined): void => {
     const { name, pods, children, isWhole } = group;
     // Successes normally lower the minimum, because those pods do not return. But suppose that a
@@ -147,27 +130,24 @@ function declareTree(
       minMember: Math.max(0, group.minMember - (isFull ? 0 : countDone(pods))),
       ...(parent && { parent }),
       ...settingsOf(group),
-      // `isWhole`: this group is preempted as a unit, even if the rest of the gang is not.
       ...(isWhole && { disruption: "gang" as const }),
     });
     for (const { uid } of pods) groupNames.set(uid, name);
     for (const child of children) add(child, name);
   };
-  // The root usually becomes the gang itself. The exception is an *indivisible* gang, whose
-  // PodGroup demands that all its pods be preempted together, even those above the minimum. The
-  // core does that only for a task group. So the root becomes the only child of a nameless parent,
-  // which needs that 1 child and becomes the gang.
+  // The root usually becomes the gang itself. The exception is an indivisible gang, all of whose
+  // pods must be preempted together, even those above the minimum. The core does that only for a
+  // task group. So the root becomes the only child of a nameless parent, which needs that 1 child
+  // and becomes the gang.
   const top = isIndivisible ? parentOf("", [root], 1) : root;
   for (const child of top.children) add(child, undefined);
   const settings = settingsOf(top);
-  // A topology request may divide pods into *segments* of, say, 4 pods in one domain. After a
-  // success, the minimum may no longer be a multiple of 4, so the core must accept a smaller one.
+  // After a success, the minimum may no longer be a multiple of the segment size.
   const hasSegments = [settings, ...taskGroups].some(({ topology }) => topology?.segment);
   const declaration = {
     taskGroups,
-    // `disruption` says what is preempted as a unit: the `gang`, or each `member`. The core heeds a
-    // task group's own setting only in a gang with `member`. So an indivisible gang states
-    // `member`, and leaves it to its only child to keep the pods together.
+    // The core heeds a task group's own `disruption` only in a gang with `member`. So an
+    // indivisible gang states `member`, and leaves it to its only child to keep the pods together.
     disruption: isIndivisible ? "member" : disruption,
     ...(gracePeriodMs && { gracePeriodMs }),
     ...(hasSegments && { allowPartialSegments: true }),
