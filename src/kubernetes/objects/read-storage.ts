@@ -1,10 +1,5 @@
-// Reads the storage objects that decide on which nodes a pod's volumes can be mounted or created:
-// PersistentVolumeClaims, PersistentVolumes, StorageClasses, CSIDrivers and CSIStorageCapacities.
-//
-// Each kind has a schema, which keeps the fields that scheduling needs and fills in Kubernetes's
-// defaults, and a reader, which flattens them. Sizes become bytes, so `1Gi` is 1,073,741,824. A
-// reader throws `InvalidObject` if a field has the wrong type. `filters/volume-plan.ts` matches the
-// claims to the volumes.
+// Reads the storage objects that decide on which nodes a pod's volumes can be mounted or created.
+// `filters/volume-plan.ts` matches the claims to the volumes.
 
 import * as z from "zod";
 import type { Expression, NodeSelectorTerm } from "../../constraints/index.js";

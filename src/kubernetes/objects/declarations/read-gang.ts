@@ -31,7 +31,6 @@ export function readGang(
   return { taskGroups, ...readPolicy(annotations, "Soft", warn) };
 }
 
-/** The result of parsing the annotation. */
 interface GroupsRead {
   readonly taskGroups: readonly TaskGroup[];
   readonly faults: readonly string[];

@@ -1,5 +1,5 @@
 // Reads ResourceClaims and ResourceClaimTemplates, with which pods request devices such as GPUs
-// through dynamic resource allocation. The file has the types, then the schemas, then the readers.
+// through dynamic resource allocation.
 //
 // The API has two forms of request, `exactly` and `firstAvailable`. Both become a list of
 // alternatives here. For example, an exact request `gpu` is one alternative named `gpu`. A request
@@ -131,7 +131,7 @@ export interface DeviceClaim {
 /** The annotation of a claim that a scheduler has created for extended resource requests. */
 export const extendedClaimKey = "resource.kubernetes.io/extended-resource-claim";
 
-// The schemas of the spec. `looseObject` keeps unknown fields, for `findUnsupported`.
+// The schemas of the spec.
 const text = z.string();
 const toleration = z
   .object({ key: text, operator: text, value: text, effect: text, tolerationSeconds: z.number() })
@@ -241,7 +241,6 @@ export const readClaimSpec: (spec: unknown) => ClaimSpec = memoize((spec) => {
   };
 });
 
-/** Converts an `exactly`, or an entry of `firstAvailable`, to the common form. */
 function alternativeOf(name: string, read: z.infer<typeof exact>): AlternativeSpec {
   const { deviceClassName, selectors, adminAccess, tolerations } = read;
   const count = read.allocationMode === "All" ? "all" : read.count;

@@ -12,10 +12,10 @@ export function listOf<Item extends z.ZodType>(item: Item): z.ZodDefault<z.ZodAr
   return z.array(item).default([]);
 }
 
-/** The selectors of a class or a request. One without `cel` is of a kind that is not known. */
+/** The schema of a list of `SelectorSpec`. */
 export const selectors = listOf(z.object({ cel: z.object({ expression: z.string() }).optional() }));
 
-/** Settings for a driver, which are passed on unread. */
+/** The schema of a list of `Configuration`. */
 export const configurations = listOf(z.looseObject({ requests: z.array(z.string()).optional() }));
 
 /** A taint of a device. */

@@ -1,9 +1,8 @@
 import { escapeControls } from "../../../protocol/escape-controls.js";
 
-/** Longer values are truncated. */
 const longest = 60;
 
-/** Quotes a value from a manifest for a message. */
+/** Quotes a value from a manifest for a message, and truncates a long one. */
 export function quote(value: unknown): string {
   const text = escapeControls(JSON.stringify(value) ?? "nothing");
   return text.length > longest ? `${text.slice(0, longest)}...` : text;

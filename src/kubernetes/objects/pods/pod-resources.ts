@@ -31,10 +31,9 @@ import type {
 } from "../parsing/pod-object.js";
 import { type Report, readAmounts } from "../parsing/read-amounts.js";
 
-/** Each pod uses one of its node's pod slots. */
 const onePod = resourcesOf([["pods", 1]]);
 
-/** The desired requests of a container or a pod, and then the granted ones. The largest counts. */
+/** The desired requests of a container or a pod, and then the granted ones. */
 type Requests = readonly (Quantities | undefined)[];
 
 /** Everything that the effective requests of a pod depend on. */
@@ -62,7 +61,7 @@ export interface ContainerRequests {
 
 /** What a pod requests. Equal pods share one object. */
 export interface PodResources {
-  /** The effective requests, computed as in Kubernetes. */
+  /** The effective requests. */
   readonly resources: Resources;
   /**
    * The containers that request extended resources, in the order in which they start. Undefined if
@@ -117,8 +116,7 @@ export function isSidecar(container: ContainerObject): boolean {
 }
 
 /**
- * Lists the desired requests of a container or pod, and the granted ones if its status has them. A
- * resize that the kubelet has found infeasible will never be granted, so its desired requests are
+ * A resize that the kubelet has found infeasible will never be granted, so its desired requests are
  * left out.
  */
 function requestsOf(
@@ -135,8 +133,7 @@ function requestsOf(
 const sharedResources = interner<Resources>();
 
 /**
- * Computes the requests of a pod, with the faults to report. The result is cached, because every
- * update of every pod of a workload repeats the same requests.
+ * The result is cached, because every update of every pod of a workload repeats the same requests.
  */
 const cachedTotalOf = memoize((pod: PodRequests) => {
   const faults = new Set<string>();
@@ -154,12 +151,11 @@ function extendedOf({ containers }: PodRequests): readonly ContainerRequests[] |
   return found.length === 0 ? undefined : found;
 }
 
-/** Adds up the effective requests of a pod, by the four steps at the top of this file. */
+/** Follows the four steps at the top of this file. */
 function totalOf(pod: PodRequests, report: Report): Resources {
   const readLargest = (requests: Requests, subject: string): Resources =>
     requests.map((each) => readAmounts(each, subject, report)).reduce(largerOf, noResources);
   const overhead = readLargest([pod.overhead], "The overhead");
-  // For step 3: the pod-level amounts, as `overrides` for the resources that the spec names there.
   const [desired, ...granted] = pod.podLevel;
   // What the kubelet reports for the whole pod includes the overhead.
   const podLevel = largerOf(
@@ -169,7 +165,6 @@ function totalOf(pod: PodRequests, report: Report): Resources {
   const overrides = typesOf(readLargest([pod.declared], "The pod")).map(
     (type) => [type, amountOf(podLevel, type)] as const,
   );
-  // Steps 1 and 2. `running` is the sum of the containers that have started and keep running.
   let running = noResources;
   let peak = noResources;
   for (const { name, keepsRunning, requests } of pod.containers) {
@@ -177,18 +172,16 @@ function totalOf(pod: PodRequests, report: Report): Resources {
     peak = largerOf(peak, whileStarting);
     if (keepsRunning) running = whileStarting;
   }
-  // Steps 3 and 4. Of two entries for one resource, the later one applies.
+  // Of two entries for one resource, the later one applies.
   const resources = [overhead, onePod].reduce(
     plus,
     resourcesOf([...Object.entries(peak), ...overrides]),
   );
-  // A sum beyond the safe integers cannot be counted exactly.
   if (areExact(resources)) return resources;
   report("The total requests of the pod are too large.");
   return onePod;
 }
 
-/** Returns the larger amount of each resource. */
 function largerOf(a: Resources, b: Resources): Resources {
   const larger = new Map(Object.entries(a));
   for (const [type, amount] of Object.entries(b)) {

@@ -1,18 +1,14 @@
 // Gets the devices of placed pods ready, so that the pods can be bound. With dynamic resource
-// allocation, the scheduling core only counts devices. Once it has placed a pod, the shim
+// allocation, the core only counts devices. Once it has placed a pod, the shim
 //
-// 1. chooses particular devices, which gives the pod a *plan* (`plan-devices.ts`);
+// 1. chooses particular devices, which gives the pod a plan (`plan-devices.ts`);
 // 2. writes the allocation, and the pod as a consumer, into each ResourceClaim (`requestWrites`);
 // 3. waits until the watch shows those writes (`checkClaim`);
 // 4. waits until the driver has set the devices' binding conditions (`checkConditions`).
 //
-// Nothing here blocks. `advanceDevices` is called again and again for the same pods, and works out
-// each time how far they are from the book, the shim's cache of the cluster. Steps 3 and 4 each
-// time out after ten minutes. The pod then gives up its node and avoids it for a while.
-//
-// A *hold* is the shim's record that a claim has certain devices. It is `assumed` from step 1 on,
-// and `observed` once the claim shows it. A hold is *ending* if all its consumers are about to be
-// removed, so that its devices will soon be free.
+// Nothing here blocks. `advanceDevices` is called again and again for the same pods, and each time
+// works out from the book how far they are. Steps 3 and 4 each time out after ten minutes. The pod
+// then gives up its node and avoids it for a while.
 
 import type { Millis } from "../../../core/base/time.js";
 import type { ClusterBook } from "../../cache/cluster-book.js";
@@ -40,21 +36,15 @@ type Progress = "ready" | "waiting" | "blocked" | "failed";
 /** How long to wait for a write or a condition: as long as kube-scheduler waits for conditions. */
 const timeoutMs = 600_000;
 
-/**
- * Takes the pods of one gang, or a single pod, a step towards their bindings: chooses their
- * devices, writes their claims, and waits until the cache shows the writes and the devices are
- * ready.
- */
+/** Takes the pods of one gang, or a single pod, a step towards their bindings. */
 export function advanceDevices(
   book: ClusterBook,
   batch: Iterable<Placed>,
 ): Exclude<Progress, "blocked"> {
   const { needs, plans } = book.devices;
-  // `needs` has the pods that use devices, and `plans` those whose devices have been chosen.
   if (needs.size === 0) return "ready";
   const placed = [...batch].filter(([pod]) => needs.has(pod) || plans.has(pod));
   const unplanned = placed.filter(([pod]) => !plans.has(pod));
-  // Step 1. `planDevices` stores a plan for each pod, and returns false if it finds no devices.
   if (unplanned.length > 0 && !planDevices(book, unplanned)) return "failed";
   // In a dry run, no API server would confirm the writes.
   if (book.isOffline) return "ready";
@@ -141,16 +131,14 @@ class PodProgress {
     return progress;
   }
 
-  /** Returns the progress of one claim of the pod's plan. */
   private checkClaim(claim: PlannedClaim): Progress {
     const { book, pod, plan } = this;
     const hold = book.devices.holds.find(claim.key);
-    // The claim has lost its devices, or has got other ones than were planned.
     if (!hold || !hasSameDevices(hold.allocation, claim.allocation)) return "failed";
     const isDone = isWritten(book, pod, claim);
-    // Before the write is requested (`isSent`), the devices must be free, or it would allocate them
-    // twice. After it shows, they are checked again, because another scheduler may have written at
-    // the same time. In between, the claim only waits for the write.
+    // Before the write is requested, the devices must be free, or it would allocate them twice.
+    // After it shows, they are checked again, because another scheduler may have written at the
+    // same time. In between, the claim only waits for the write.
     const availability = isDone || !plan.isSent ? this.checkAvailability(claim, hold) : "ready";
     if (availability !== "ready") return availability;
     if (isDone) return this.checkConditions(claim);
@@ -178,29 +166,22 @@ class PodProgress {
         if (device === undefined) return own.state === "observed";
         const isOther = (hold: Hold): boolean => hold.key !== key && counts(hold);
         const share = shareIn(result);
-        // Admin access takes nothing from other claims. Any other use needs room beside their
-        // shares.
         return result.adminAccess || hasRoom(device, share, (d) => sharesOf(book, d, isOther));
       });
-    // 1. The devices are free even if every other hold counts.
     if (fitsBeside(() => true)) return "ready";
-    // 2. Try again without the ending holds. As a side effect, `stays` collects those in `ending`.
+    // As a side effect, `stays` collects the ending holds.
     const stays = (hold: Hold): boolean => {
       if (book.devices.isEnding(hold, book.now)) ending.add(hold);
       return !ending.has(hold);
     };
     if (!fitsBeside(stays))
       return this.giveUp(`the devices for ${subject} are no longer available`);
-    // 3. Only ending holds are in the way. Check again when each of them should have ended.
     for (const { endsBy = book.now } of ending) this.wakeAt(endsBy);
     plan.delay = `waiting for other claims to release the devices for ${subject}`;
     return "blocked";
   }
 
-  /**
-   * Checks the binding conditions of a written claim, by which a driver reports that a device is
-   * ready or has failed.
-   */
+  /** Checks the binding conditions of a written claim. */
   private checkConditions({ key, subject, allocation }: PlannedClaim): Progress {
     const { book, plan } = this;
     const statuses = book.devices.claims.get(key)?.devices ?? [];

@@ -6,13 +6,7 @@
 // Every allocated claim that changes is put into `leftovers` with a due time, five seconds later,
 // so that after a change of leader its pod can first be placed there again. `reviewLeftovers` then
 // drops the entry if the claim is in use, or else asks the API server to release the claim, and
-// tracks that in `releases`. `reconcile-devices.ts` calls the exported functions in this file's
-// order.
-//
-// The book is the shim's cache of the cluster, and claims are keyed by `namespace/name`. A pod is
-// *placed* once the scheduling core has chosen its node. Its *plan* lists the devices that were
-// chosen for it, until it is bound. A *hold* records that a claim has certain devices. It is
-// `assumed` while only a plan says so, and `observed` once the claim shows it.
+// tracks that in `releases`.
 
 import type { ClusterBook } from "../../cache/cluster-book.js";
 import { hasSameDevices } from "../../cache/devices/holds.js";
@@ -32,7 +26,6 @@ export function unplaceOvertaken(book: ClusterBook, key: string): void {
   const { holds, planners, plans } = book.devices;
   const hold = holds.find(key);
   if (hold?.state !== "observed") return;
-  // A claim's `planners` are the pods whose plans include it.
   for (const pod of planners.get(key)) {
     const planned = plans.get(pod)?.claims.find((each) => each.key === key);
     if (planned && !hasSameDevices(planned.allocation, hold.allocation)) unplace(book, pod);
@@ -46,22 +39,18 @@ export function unplaceOvertaken(book: ClusterBook, key: string): void {
 export function dropEndedPlans(book: ClusterBook): void {
   const { plans, planners, holds, changed, leftovers } = book.devices;
   for (const [pod, { claims, isSent }] of plans) {
-    // The pod is still placed and waits for its binding, so its plan stays.
     if (isBinding(pod)) continue;
     plans.delete(pod);
-    // `reconcile-devices.ts` counts the devices of the `changed` pods and claims again.
     if (!pod.facts.hasEnded) changed.pods.add(pod);
     for (const { key } of claims) {
       planners.delete(key, pod);
       changed.claims.add(key);
       const hold = holds.find(key);
-      // The write was requested (`isSent`) and has arrived, but the pod has lost its node. The
-      // claim is then a leftover that is due at once.
+      // The write has arrived, but the pod has lost its node. The claim is then a leftover that is
+      // due at once.
       if (hold?.state === "observed" && isSent && isUnplaced(pod)) leftovers.set(key, book.now);
-      // An assumed hold goes with the last plan that includes its claim.
       if (hold?.state !== "assumed" || planners.get(key).size > 0) continue;
       holds.remove(hold);
-      // The write may still arrive, so an `abandoned` hold keeps the devices back for a moment.
       if (isSent) holds.add({ ...hold, state: "abandoned", endsBy: book.now + writeInFlightMs });
     }
   }
@@ -70,27 +59,23 @@ export function dropEndedPlans(book: ClusterBook): void {
 }
 
 /**
- * Records in `hold.leaving` which consumers of a claim (the pods in its `reservedFor`) will soon be
- * removed from it without an eviction. Pending pods can then count on its devices. This follows
- * from the objects alone, so it also holds for a write that arrives after its pod has lost its
- * node, and for a new leader.
+ * Records in `hold.leaving` which consumers of a claim will soon be removed from it without an
+ * eviction. Pending pods can then count on its devices. This follows from the objects alone, so it
+ * also holds for a write that arrives after its pod has lost its node, and for a new leader.
  */
 export function markLeavingConsumers(book: ClusterBook, key: string): void {
   const { devices, pods, isOffline, now } = book;
   const hold = devices.holds.find(key);
   if (hold?.state !== "observed") return;
   for (const { apiGroup, resource, uid } of devices.claims.get(key)?.reservedFor ?? []) {
-    // Skip a consumer that is not a pod.
     if (apiGroup || resource !== "pods") continue;
     const pod = pods.get(uid);
     // A dry run reads exported objects, which need not include the pods of every namespace.
     if (pod === undefined && isOffline) continue;
     // A consumer is leaving if it is gone or done, because Kubernetes's controller then removes it.
-    // It is also leaving if it has lost its node, because `reviewLeftovers` then removes it. The
-    // first branch is for any other consumer, which stays.
+    // It is also leaving if it has lost its node, because `reviewLeftovers` then removes it.
     if (pod && !isDone(pod) && !isUnplaced(pod)) hold.leaving?.delete(uid);
     else if (!hold.leaving?.has(uid)) {
-      // Add the pod to `hold.leaving`. `mayFit` makes the pending pods try again.
       devices.expectRemoval(key, [uid], now);
       devices.changed.mayFit = true;
     }
@@ -111,28 +96,21 @@ function isDone({ facts }: Pod): boolean {
  */
 export function reviewLeftovers(book: ClusterBook): void {
   const { claims, leftovers, releases, changed } = book.devices;
-  // 1. Forget each release that is complete: its claim is gone, or shows the release.
   for (const [key, uids] of releases) {
     const claim = claims.get(key);
     if (claim !== undefined && !isReleased(claim, uids)) continue;
     releases.delete(key);
     changed.claims.add(key);
   }
-  // 2. Drop, postpone or release each possible leftover.
   for (const [key, dueAt] of leftovers) {
     const claim = claims.get(key);
-    // The pods that keep the claim without a use for it; none if it is gone or is being released.
     const pods = claim && !releases.has(key) ? findUnplacedUsers(book, key, claim) : [];
     const [first] = pods;
-    // Drop: without such a pod, the claim is no leftover.
     if (claim === undefined || !first?.application) leftovers.delete(key);
-    // Postpone: its pod may still be placed there again, and no other claim needs the devices now.
     else if (book.now < dueAt && !isNeeded(book, key)) book.timers.add(first.application, dueAt);
-    // Release, in three cases:
-    // - The claim is *extended*: ganger created it for a plain request such as `nvidia.com/gpu: 1`.
-    // - It is reserved for a pod that has lost its node.
-    // - It is allocated but reserved for no pod, and its pod finds no node. The allocation may be
-    //   what keeps that pod off other nodes. In any other case the pod may yet use it.
+    // Unless it is extended, a claim that is allocated but reserved for no pod is released only if
+    // its pod finds no node, because the allocation may be what keeps that pod off other nodes.
+    // Otherwise the pod may yet use it.
     else if (claim.isExtended || claim.reservedFor.length > 0 || isBlocked(book, first))
       release(book, claim, first, pods);
   }
@@ -174,9 +152,6 @@ function isReleased(claim: DeviceClaim, uids: readonly string[]): boolean {
 /** Lists the pods of this scheduler for which a claim was written, and that have no use for it. */
 function findUnplacedUsers(book: ClusterBook, key: string, claim: DeviceClaim): readonly Pod[] {
   const { users, planners } = book.devices;
-  // Case 1: an extended claim belongs to one pod, its owner. The claim is in use while the owner's
-  // plan includes it. Otherwise it is unused if the owner has no node, or was bound with another
-  // extended claim.
   if (claim.isExtended) {
     const owner = book.pods.get(claim.ownerUID ?? "");
     if (!owner?.application || planners.get(key).has(owner)) return [];
@@ -185,11 +160,9 @@ function findUnplacedUsers(book: ClusterBook, key: string, claim: DeviceClaim): 
     return usesOtherClaim || isUnplaced(owner) ? [owner] : [];
   }
   const unplaced = (pods: Iterable<Pod>): Pod[] => [...pods].filter(isUnplaced);
-  // Case 2: of a claim's consumers, those without a node have no use for it.
   if (claim.reservedFor.length > 0)
     return unplaced(claim.reservedFor.flatMap(({ uid }) => book.pods.get(uid) ?? []));
-  // Case 3: the claim has no consumers, but its allocation still ties its `users`, the pods that
-  // name it, to certain nodes. It is left alone while a plan includes it.
+  // The claim has no consumers, but its allocation can still tie its users to certain nodes.
   const isPinned = claim.allocation?.nodeSelector !== undefined && planners.get(key).size === 0;
   return isPinned ? unplaced(users.get(key)) : [];
 }
@@ -199,14 +172,11 @@ function findUnplacedUsers(book: ClusterBook, key: string, claim: DeviceClaim): 
  */
 function isUnplaced({ application, facts, inCore, releaseType }: Pod): boolean {
   const isPending = facts.nodeName === null && !facts.hasEnded && !facts.isLeaving;
-  // An `allocation` is a node in the core. `releaseType` is set once ganger is deleting the pod.
   return application !== null && isPending && inCore.as !== "allocation" && releaseType === null;
 }
 
 /** Whether the core has found no node for a pod, and is not preempting for it either. */
 function isBlocked({ partition }: ClusterBook, { application, facts }: Pod): boolean {
   const ask = partition?.applications.get(application?.id ?? "")?.asks.get(facts.uid);
-  // An ask is a pod that is pending in the core. `ask.claim` is unrelated to ResourceClaims. Its
-  // kind is `preemption` while the pod waits for its victims to leave a node.
   return ask !== undefined && ask.claim?.kind !== "preemption";
 }

@@ -1,14 +1,10 @@
-// Works out what a pod needs of dynamically allocated devices, from the book, the shim's cache of
-// the cluster. The scheduling core knows only amounts of resources, so each device is *charged*: it
-// is added to the pod's requests under the resource names of its DeviceClass. For example, a pod
-// with 4 cores and a claim for two devices of a class that serves `nvidia.com/gpu` is counted as 4
-// cores and 2 `nvidia.com/gpu`.
+// Works out what a pod needs of dynamically allocated devices. The core knows only amounts of
+// resources, so each device is *charged*: it is added to the pod's requests under the resource
+// names of its DeviceClass. For example, a pod with 4 cores and a claim for two devices of a class
+// that serves `nvidia.com/gpu` is counted as 4 cores and 2 `nvidia.com/gpu`.
 //
 // A pod gets devices through the ResourceClaims that it names, or through *extended* resources:
-// plain requests that a DeviceClass serves. `findNeeds` feeds both to a `NeedsBuilder`. Besides the
-// amounts, the result has the claims from which particular devices are later chosen, the first
-// problem that keeps the pod from being scheduled, and a key that is equal for pods that can use
-// the same nodes.
+// plain requests that a DeviceClass serves.
 
 import {
   amountOf,
@@ -29,7 +25,6 @@ import { quote } from "../../objects/parsing/quote.js";
 import type { ClaimReference } from "../../objects/pods/pod-devices.js";
 import type { SharedClaims } from "./shared-claims.js";
 
-/** Lets the many pods with equal amounts share one object. */
 const sharedResources = interner<Resources>();
 
 /** The keys, as `namespace/name`, of the claims that a pod names, without duplicates. */
@@ -42,7 +37,6 @@ export function findNeeds(book: ClusterBook, pod: Pod, shared: SharedClaims): Po
   // `resources` may already include the devices of an earlier call, which must not count twice.
   const { devices, resources, resourcesWithoutDevices: own = resources } = pod.facts;
   const { classes } = book.devices.inventory;
-  // The pod's extended resources that a DeviceClass serves, each with the name of that class.
   const extended = typesOf(own).flatMap((type) => {
     const isRequested = devices?.extended?.some(({ amounts }) => amountOf(amounts, type) > 0);
     const className = isRequested ? classes.findServing(type) : undefined;
@@ -60,11 +54,9 @@ class NeedsBuilder {
   private readonly claims: ClaimNeed[] = [];
   /** By resource name: the pod's own requests plus the devices that are charged so far. */
   private readonly counts: Map<string, number>;
-  /** The resources of which the pod may get more than is counted. */
   private readonly uncertain = new Set<string>();
   /** Everything about the pod's devices that limits its choice of nodes. It becomes the key. */
   private readonly keyParts: unknown[] = [];
-  /** The part of `counts` that comes from claims made from a template for this pod alone. */
   private generated = noResources;
   /** The first reason found why the pod cannot be scheduled. */
   private problem: string | undefined;
@@ -83,12 +75,9 @@ class NeedsBuilder {
    * claim is charged for them.
    */
   addClaim({ alias, name, isGenerated }: ClaimReference): void {
-    // 1. Find the claim, and check that the pod may use it. `isGenerated`: it is made from a
-    //    template.
     const { claims, inventory, holds, users } = this.book.devices;
     // The subject names the claim in messages and in the key. A generated name differs for each
-    // pod, so the `alias`, its name in the pod's spec, is used instead, and equal pods get equal
-    // keys.
+    // pod, so the alias is used instead, and equal pods get equal keys.
     const subject = `ResourceClaim ${quote(isGenerated ? alias : (name ?? alias))}`;
     if (name === null) return this.refuse(`${subject} has not been created from its template yet`);
     const key = `${this.pod.facts.namespace}/${name}`;
@@ -98,29 +87,22 @@ class NeedsBuilder {
     if (this.claims.some((each) => each.key === key)) return;
     const fault = this.findFault(key, claim, isGenerated);
     if (fault !== undefined) this.refuse(`ResourceClaim ${quote(name)} ${fault}`);
-    // 2. Record the claim. `allocation` has its devices, if they are allocated or have been chosen.
     const allocation = holds.find(key)?.allocation;
-    // `compile` prepares the claim's requests for the search for devices, or returns why they
-    // cannot be used. A claim that already has devices needs no search, so an empty stand-in will
-    // do.
+    // A claim that already has devices needs no search, so an empty stand-in will do.
     const found = inventory.classes.compile(claim.spec);
     if (typeof found === "string" && !allocation) this.refuse(`${subject}: ${found}`);
     const compiled = typeof found === "string" ? { id: 0, requests: [], longSearches: 0 } : found;
     this.claims.push({ key, subject, spec: claim.spec, compiled, isGenerated });
     this.keyParts.push(subject, compiled.id);
     // Two pods with equal requests can use different nodes if a claim is allocated, or is shared
-    // with other pods (`users`). So the key then also has this claim, its nodes, and the
-    // application that is charged for it.
+    // with other pods.
     if (allocation || users.get(key).size > 1)
       this.keyParts.push(key, allocation?.nodeSelector, this.shared.findHolderID(key));
-    // 3. Charge its devices.
     if (!this.shared.isCharged(key, this.pod)) return;
     const charge = (amounts: Resources): void => {
       this.add(amounts);
       if (isGenerated) this.generated = plus(this.generated, amounts);
     };
-    // A request is a list of alternatives. Until the claim is allocated, the least that any of them
-    // takes is charged. After that, the devices that each alternative has actually got are.
     for (const request of claim.spec.requests) {
       if (allocation === undefined) charge(this.countUnallocated(request));
       else
@@ -146,7 +128,6 @@ class NeedsBuilder {
     this.add(resourcesOf(names.map((name) => [name, amount])));
   }
 
-  /** Returns the needs, given the pod's extended resources with the class that serves each. */
   build(extended: PodNeeds["extended"]): PodNeeds {
     const { claimsByPod, claims, releases } = this.book.devices;
     const { uid, devices } = this.pod.facts;
@@ -198,7 +179,6 @@ class NeedsBuilder {
       this.counts.set(type, (this.counts.get(type) ?? 0) + amount);
   }
 
-  /** Records a reason why the pod cannot be scheduled. Only the first is kept. */
   private refuse(problem: string): void {
     this.problem ??= problem;
   }

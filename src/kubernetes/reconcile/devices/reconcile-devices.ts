@@ -1,16 +1,11 @@
-// Applies the changes of DeviceClasses, ResourceSlices, ResourceClaims and their pods to the book,
-// the shim's cache of the cluster. The scheduling core only counts devices, so each node's devices
-// are added to its allocatable resources, and each pod's to its requests. For example, a node that
-// publishes eight GPUs gets 8 of their resource, and a pod that claims two requests 2.
+// Applies the changes of DeviceClasses, ResourceSlices, ResourceClaims and their pods to the book.
+// The core only counts devices, so each node's devices are added to its allocatable resources, and
+// each pod's to its requests. For example, a node that publishes eight GPUs gets 8 of their
+// resource, and a pod that claims two requests 2.
 //
 // The watch collects what has changed in `book.devices.changed`. `reconcileDevices` works that off
 // before the nodes and pods are sent to the core. It sends nothing itself, but marks a node or pod
-// as *dirty* (compare it with what the core has) or *stale* (send or plan it again in any case).
-//
-// An *ask* is a pending pod as the core has it. A pod's *needs* are its resolved claims and their
-// counts, and its *plan* is the devices chosen for it between its placement and its binding. A
-// *hold* records the devices that one claim has. A *leftover* is a claim that was written for a pod
-// which was then not bound (`leftovers.ts`).
+// as dirty or stale.
 
 import { isSame } from "../../../core/model/resources/resources.js";
 import { type ClusterBook, markDirty, markStale, replan } from "../../cache/cluster-book.js";
@@ -30,43 +25,29 @@ import { SharedClaims } from "./shared-claims.js";
 /** Adds the counts of devices to the changed nodes and pods, and releases the leftover claims. */
 export function reconcileDevices(book: ClusterBook): void {
   const { changed, needs, users, claims, leftovers } = book.devices;
-  // 1. Update the nodes' devices, and the index of which pods name which claims.
   reconcileInventory(book);
-  // `changed.workers`: the claims that a LeaderWorkerSet's future workers will have may have
-  // changed.
   if (changed.workers) reviewLeaders(book);
   for (const pod of changed.pods) indexPod(book, pod);
   reactToUnexpectedRemovals(book);
-  // 2. Compare the changed claims with the plans, and release the leftovers.
-  // A pod loses its node if its claim now shows other devices than its plan has.
   for (const key of changed.claims) unplaceOvertaken(book, key);
-  // Forget the plans of the pods that are bound, gone or no longer placed.
   dropEndedPlans(book);
-  // Record which pods will soon leave their claims, so that pending pods can count on the devices.
   for (const key of changed.claims) markLeavingConsumers(book, key);
   for (const key of changed.claims) {
     const claim = claims.get(key);
     if (claim?.allocation) reportDuplicates(book, key);
-    // Any allocated claim may be a leftover, so each gets a time at which that is checked. So does
-    // an extended claim, which ganger has created for a plain request such as `nvidia.com/gpu`.
-    // That can be left over even without an allocation.
+    // Any allocated claim may be a leftover, and an extended claim may be one even without an
+    // allocation.
     if ((claim?.allocation || claim?.isExtended) && !leftovers.has(key))
       leftovers.set(key, book.now + leftoverGraceMs);
   }
   reviewLeftovers(book);
-  // 3. Count the devices of each changed pod, and of each pod that names (`users`) or owns a
-  //    changed claim.
   for (const key of changed.claims) for (const pod of users.get(key)) changed.pods.add(pod);
   for (const uid of changed.owners) {
     const owner = book.pods.get(uid);
     if (owner !== undefined) changed.pods.add(owner);
   }
-  // `shared` decides which pod is charged for a claim that several pods use.
   const shared = new SharedClaims(book);
   for (const pod of changed.pods) if (!pod.facts.hasEnded) recount(book, pod, shared);
-  // 4. Let the pending pods try again. The core does that by itself when a pod leaves a node, but
-  //    it cannot see devices that become free in other ways. `mayFit` says that this may have
-  //    happened.
   renewSearchBudgets(book);
   if (changed.mayFit) {
     const asks = [...needs.keys()].filter(({ inCore }) => inCore.as === "ask");
@@ -81,13 +62,11 @@ export function reconcileDevices(book: ClusterBook): void {
 /** How long a pod has to be placed where an earlier write has allocated its claim. */
 const leftoverGraceMs = 5000;
 
-/** How often the claims that have used up their budget of long searches get a new one. */
 const searchBudgetPeriodMs = 60_000;
 
 /**
- * Once a minute, gives the claims a new budget of long searches. Choosing devices can take long, so
- * a claim that has had too many long searches (`isCostly`) gets only short ones. Those may miss a
- * solution, and without a new budget its pod could be pending for ever.
+ * Once a minute, gives the claims a new budget of long searches. The short searches of a claim that
+ * `isCostly` may miss a solution, and without a new budget its pod could be pending for ever.
  */
 function renewSearchBudgets(book: ClusterBook): void {
   const { devices, now } = book;
@@ -109,19 +88,16 @@ function renewSearchBudgets(book: ClusterBook): void {
  */
 function reconcileInventory(book: ClusterBook): void {
   const { inventory, changed } = book.devices;
-  // The result is undefined if nothing has changed.
   const refreshed = inventory.refresh();
   // Even if no device has changed, a dirty node may have new facts, which lack its devices. So this
   // returns early only in a cluster without devices.
   if (refreshed === undefined && inventory.isEmpty) return;
   const { nodes = [], affectsClaims = false } = refreshed ?? {};
-  // Drop what is cached about the nodes whose devices have changed, and mark them as dirty.
   for (const name of nodes === "all" ? book.nodes.keys() : nodes) {
     inventory.forget(name);
     const node = book.nodes.get(name);
     if (node !== undefined) book.dirty.nodes.add(node);
   }
-  // Add the counts to every dirty node. Null facts mean that it was deleted.
   for (const node of book.dirty.nodes) {
     if (node.facts === null) inventory.forget(node.name);
     else node.facts = inventory.withDevices(node.facts);
@@ -130,9 +106,8 @@ function reconcileInventory(book: ClusterBook): void {
   changed.workers ||= affectsClaims;
   if (!affectsClaims) return;
   for (const pod of book.pods.values()) if (pod.facts.devices) changed.pods.add(pod);
-  // A placeholder holds capacity for a future gang member, normally with a pod of its own. It gets
-  // no pod if one of its resources comes from devices, and that may just have changed. So the
-  // waiting gangs with placeholders are reviewed.
+  // A placeholder gets no pod if one of its resources comes from devices, and that may just have
+  // changed.
   for (const app of book.applications.values())
     if (app.submission?.placeholders && !app.hasStarted) book.dirty.applications.add(app);
 }
@@ -161,7 +136,6 @@ function indexPod(book: ClusterBook, pod: Pod): void {
   const after = hasEnded ? [] : claimKeysOf(pod);
   for (const key of before) users.delete(key, pod);
   for (const key of after) users.add(key, pod);
-  // `claimsByPod` has the claims that are reserved for this pod, or were created for it.
   for (const key of [...before, ...after, ...claimsByPod.get(uid)]) changed.claims.add(key);
   if (!hasEnded) return;
   needs.delete(pod);
@@ -176,7 +150,6 @@ function indexPod(book: ClusterBook, pod: Pod): void {
  * pod needs none of this, because its release in the core wakes the asks that wait for its devices.
  */
 function reactToUnexpectedRemovals({ devices: { changed }, pods }: ClusterBook): void {
-  // `changed.consumers` has the UIDs of the pods that were removed from a claim's `reservedFor`.
   for (const uid of changed.consumers) changed.mayFit ||= !pods.get(uid)?.facts.nodeName;
   changed.consumers.clear();
 }
@@ -190,7 +163,6 @@ function recount(book: ClusterBook, pod: Pod, shared: SharedClaims): void {
   if (needs === undefined) book.devices.needs.delete(pod);
   else book.devices.needs.set(pod, needs);
   if (facts.nodeName !== null) rememberHolds(book, pod);
-  // `own` is what the pod itself requests, and `resources` is that plus its devices.
   const own = facts.resourcesWithoutDevices ?? facts.resources;
   const resources = needs?.resources ?? own;
   if (!isSame(resources, facts.resources))
@@ -200,15 +172,10 @@ function recount(book: ClusterBook, pod: Pod, shared: SharedClaims): void {
   // A gang's plan includes the sizes of its pods.
   if (isResized && application?.isGang && old !== undefined) application.isStale = true;
   const isChanged = old?.key !== needs?.key || old?.problem !== needs?.problem;
-  // `needs.key` sums up all that decides which nodes suit the claims, and `problem` says why none
-  // does. After a change of either, the pod asks again, unless its devices are already chosen.
   if (isChanged && !book.devices.plans.has(pod)) markStale(book, [pod]);
 }
 
-/**
- * Remembers the devices of a bound pod, which are kept for its replacement if it is lost. The watch
- * may show its claims as freed before it shows the pod's end.
- */
+/** Records the devices of a bound pod in `lastHolds`. */
 function rememberHolds({ devices }: ClusterBook, pod: Pod): void {
   const keys = [...devices.claimsByPod.get(pod.facts.uid)];
   const holds = keys.flatMap((key) => devices.holds.find(key) ?? []);
@@ -224,7 +191,7 @@ function rememberHolds({ devices }: ClusterBook, pod: Pod): void {
 function reportDuplicates(book: ClusterBook, key: string): void {
   const { devices, now } = book;
   const own = devices.holds.find(key);
-  // A hold that `isEnding` is about to be deallocated, so its devices may rightly be given again.
+  // The devices of an ending hold may rightly be given again.
   if (own === undefined || own.isReported || devices.isEnding(own, now)) return;
   for (const [id, hold] of devices.holds.rivalsOf(own)) {
     if (hold.state !== "observed" || devices.isEnding(hold, now)) continue;

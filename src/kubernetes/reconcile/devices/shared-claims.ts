@@ -7,7 +7,9 @@ const maxConsumers = 256;
 
 /** How one claim is divided among the pods that name it. */
 interface Sharing {
-  /** The oldest pod that is placed. */
+  /**
+   * The oldest placed pod. The pods of this scheduler come first, because only they have a queue.
+   */
   readonly holder: Pod | undefined;
   /** The pods whose requests include the claim's devices. */
   readonly charged: ReadonlySet<Pod>;
@@ -22,8 +24,8 @@ export class SharedClaims {
   constructor(private readonly book: ClusterBook) {}
 
   /**
-   * Whether a claim's devices count among a pod's requests. Only the oldest placed pod is charged.
-   * Until one is placed, each pod that could be the first is charged, but only one of each gang.
+   * Whether a claim's devices count among a pod's requests. Only the claim's `holder` is charged.
+   * Until a pod is placed, each pod that could be the first is charged, but only one of each gang.
    */
   isCharged(key: string, pod: Pod): boolean {
     return this.find(key)?.charged.has(pod) ?? true;

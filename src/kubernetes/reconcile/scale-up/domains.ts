@@ -67,6 +67,7 @@ export class DomainChoice {
     if (domain === undefined) {
       const isOneNode = keys.includes(hostnameKey);
       const common = requiringLike(largest, pods, (key) => isOneNode || keys.includes(key));
+      // A new node has no hostname to select yet, so pods that must share a node become one pod.
       if (isOneNode) return [{ ...common, resources: sumOf(pods.map((pod) => pod.resources)) }];
       const labelled = keys.map((key) => [termOf(key, "Exists")]).reduce(requiring, common);
       const probe = attempt.failedDomains.reduce(avoiding, labelled);

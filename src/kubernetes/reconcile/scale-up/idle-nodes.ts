@@ -11,9 +11,10 @@ import { hostTerms, requiring, type VirtualPod } from "./virtual-pods.js";
 const maxRecordedNodes = 500;
 
 /**
- * Limits how long requests keep an empty node, also if it passes from one gang to the next. They
- * keep it for `keepMs`, and avoid it for as long again, so that the autoscaler removes it. A node
- * that outlasts both is taken to be permanent.
+ * A waiting request keeps every empty node that suits it from being removed. This class limits how
+ * long requests keep such a node, also if it passes from one gang to the next. They keep it for
+ * `keepMs`, and avoid it for as long again, so that the autoscaler removes it. A node that outlasts
+ * both is taken to be permanent.
  */
 export class IdleNodes {
   /** By node name: since when requests have kept it. */

@@ -92,7 +92,7 @@ function inFlavor(
   const { flavors = [], flavorResources = [] } = partition ?? {};
   if (name === undefined || !flavorResources.some((type) => pod.resources[type])) return pod;
   const own = flavors.find((each) => each.name === name);
-  // A node has the first flavor that matches.
+  // A node has the first flavor that matches, so the pod must avoid the nodes of earlier flavors.
   return flavors
     .slice(0, own && flavors.indexOf(own))
     .map(({ nodeLabels }) => nodeLabels)

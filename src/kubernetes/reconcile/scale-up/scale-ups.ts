@@ -1,21 +1,17 @@
-// Asks a node autoscaler for the nodes of whole gangs. It does so with *buffers*: CapacityBuffers,
-// which describe *virtual pods* that the autoscaler adds nodes for although they do not exist.
-// `plan` returns the buffers that should exist now, and its caller writes them. They cover:
+// Asks a node autoscaler for the nodes of whole gangs. It does so with buffers of virtual pods
+// (`virtual-pods.ts`). `plan` returns the buffers that should exist now, and its caller writes
+// them. They cover:
 //
-// - each *demand*: pending members that would start together if the cluster had more nodes;
+// - each demand that would start if the cluster had more nodes;
 // - capacity that is in use without a bound pod, so that its nodes are not removed as empty. That
-//   is the *held places*, which are kept for expected members, and pods that wait for their
-//   bindings.
+//   is the held places, and pods that wait for their bindings.
 //
-// The nodes may never all arrive, and those that do would idle. So an application (a job) with a
-// demand has an *attempt*, which alternates between two phases. While `withdrawAt` is set, its
-// nodes are requested. If the gang has not started by then, the request is withdrawn, and `retryAt`
-// is set for a backoff. The next request avoids the topology domains that have failed, or the
-// *flavor* (the kind of node). For example, with a timeout of 15 minutes, the backoffs last 7.5,
-// 15, 22.5 and then always 30 minutes, plus some jitter.
-//
-// Each buffer carries its attempt in an annotation, so that the scheduler's next leader continues
-// it.
+// The nodes may never all arrive, and those that do would idle. So an application with a demand has
+// an *attempt*, which alternates between two phases. While `withdrawAt` is set, its nodes are
+// requested. If the gang has not started by then, the request is withdrawn, and `retryAt` is set
+// for a backoff. The next request avoids the topology domains that have failed, or the flavor. For
+// example, with a timeout of 15 minutes, the backoffs last 7.5, 15, 22.5 and then always 30
+// minutes, plus some jitter.
 
 import { addCount } from "../../../constraints/placed-pods.js";
 import { hashOf } from "../../../core/base/hash.js";
@@ -53,7 +49,7 @@ const unsubmittedGraceMs = 60_000;
 
 /** Decides which capacity an autoscaler is asked for, and for how long. It has no I/O. */
 export class ScaleUps {
-  /** The attempts, by application ID. */
+  /** By application ID. */
   readonly attempts = new Map<string, Attempt>();
   /** By application ID: until when it gets no buffers, because one was refused, and why. */
   readonly refusals = new Map<string, { readonly until: Millis; readonly reason: string }>();
@@ -102,28 +98,23 @@ export class ScaleUps {
     this.now = now;
     this.causes.clear();
     this.fallbacks.clear();
-    // 1. Forget the refusals and attempts that have ended.
     for (const [id, { until }] of this.refusals) if (until <= now) this.refusals.delete(id);
     for (const id of this.attempts.keys()) if (this.isOver(id)) this.attempts.delete(id);
     if (!book.canScaleUp) return undefined;
     this.idleNodes.update(book);
-    // 2. Find the pods that have a node but no binding yet, and the applications that want nodes.
     const placed = Map.groupBy([...book.bindings.keys()], ({ application }) => application);
-    // `wantsNode` means that another node would let a pod run. A pod whose nodes are closed for a
-    // time (`window`) is included too, because a buffer, unlike a pod, can avoid those nodes.
+    // A pod whose nodes a window closes is included too, because a buffer, unlike a pod, can avoid
+    // those nodes.
     const lacking = waiting.filter(({ kind, wantsNode }) => wantsNode || kind === "window");
     const wanting = new Set(lacking.map(({ uid }) => book.pods.get(uid)?.application));
-    // Without a partition, the core has no queues to ask about.
     if (state.partitions.length === 0) return [];
     const apps = [...book.applications.values()];
-    // 3. Ask the scheduling core for the demands and the held places of each application.
     const questions = apps.map(
       (app): CapacityQuestion => ({
         applicationID: app.id,
         // The first new nodes may change the pending reason, which must not end the request.
         wantsNodes: wanting.has(app) || this.attempts.get(app.id)?.withdrawAt !== undefined,
-        // Placeholders that hold capacity only in the core. To an autoscaler, their nodes look
-        // empty.
+        // To an autoscaler, the nodes of placeholders without a pod look empty.
         virtualKeys: [...(app.submission?.placeholders?.values() ?? [])]
           .filter(({ isVirtual }) => isVirtual)
           .map(({ name }) => name),
@@ -131,7 +122,6 @@ export class ScaleUps {
       }),
     );
     const needs = capacityNeeds(state, questions, this.isWithdrawn, host);
-    // 4. Turn the answers into buffers, and count these by namespace.
     const counts = new Map<string, number>();
     return apps.flatMap((app) => {
       const buffers = this.buffersOf(app, needs.get(app.id), placed.has(app));
@@ -151,9 +141,7 @@ export class ScaleUps {
   explain(waiting: readonly WaitingPod[]): readonly WaitingPod[] {
     return waiting.map((each) => {
       const pod = this.shim.book.pods.get(each.uid);
-      // The attempt's reason applies only to a pod that is pending in the core (an "ask").
       const cause = pod?.inCore.as === "ask" && this.causes.get(pod.facts.applicationID);
-      // Why the gang has no buffer, if that is so, and the pod lacks a node.
       const note = pod && each.wantsNode && this.fallbacks.get(pod.facts.applicationID);
       if (!cause) return note ? { ...each, sentence: `${each.sentence}; ${note}` } : each;
       // A reason of the kind `never` says that the pod can never run. That is true only of the
@@ -180,11 +168,9 @@ export class ScaleUps {
     const app = applications.get(id);
     if (!canScaleUp || app === undefined) return true;
     const { withdrawAt = Infinity } = this.attempts.get(id) ?? {};
-    // The application is not in the core ("open"), although its request is long overdue. Without a
-    // request, the deadline is Infinity, and this never applies.
     if (app.state !== "open" && this.now >= withdrawAt + unsubmittedGraceMs) return true;
-    // An attempt stores how many members had nodes at its beginning. Another number means that
-    // members have started or ended since, so the attempt no longer describes what the gang lacks.
+    // If members have started or ended since the attempt began, it no longer describes what the
+    // gang lacks.
     const allocated = partition?.applications.get(id)?.allocations.size ?? 0;
     const isPending = findFirst(app, ({ nodeName }) => nodeName === null) !== undefined;
     return !isPending || allocated !== this.attempts.get(id)?.allocated;
@@ -201,8 +187,6 @@ export class ScaleUps {
     isBinding: boolean,
   ): readonly Buffer[] {
     const { book } = this.shim;
-    // Two lists with similar names: `places` are its held places and its placeholders without pods,
-    // and `placed` are its pods that have a node but await their binding.
     const { demands = [], holdsPlaces, places = [], placed = [] } = needs ?? {};
     // Most applications need no nodes and have no capacity to keep.
     const isConcerned = demands.length > 0 || holdsPlaces || app.submission?.placeholders?.size;
@@ -211,7 +195,6 @@ export class ScaleUps {
     if (refusal !== undefined) return this.fallBack(app, refusal.reason);
     if (findFirst(app, usesClaims)) return this.fallBack(app, "it uses ResourceClaims");
     const attempt = this.updateAttempt(app, demands[0]);
-    // Nodes are requested only while `withdrawAt` is set.
     const requested = attempt?.withdrawAt === undefined ? [] : demands;
     // A requested demand may include the very member that a place is held for. That place is left
     // out, or its capacity would be asked for twice.
@@ -219,10 +202,7 @@ export class ScaleUps {
     // These virtual pods keep existing nodes, and do not time out.
     const keepers = [...podsOfHeldPlaces(book, kept), ...podsOfBindings(book, placed)];
     if (attempt === undefined) return toBuffers(app.id, keepers, book.settings);
-    // The virtual pods that ask for new nodes, each tied to the rack or zone chosen for its gang.
     const all = requested.flatMap((each) => new DomainChoice(this.shim, each, attempt).listPods());
-    // A waiting request keeps every empty node that suits it from being removed. To limit that
-    // cost, its pods avoid the nodes that have already idled for long.
     const pods = this.idleNodes.restrict(all, attempt, this.now);
     const cause = causeOf(attempt);
     if (cause !== undefined) this.causes.set(app.id, cause);
@@ -244,13 +224,12 @@ export class ScaleUps {
     demand: NodeDemand | undefined,
   ): Attempt | undefined {
     const known = this.attempts.get(id);
-    // Nothing changes during a backoff, or while the application is not in the core ("open"). The
-    // latter happens after a failover, when a gang first waits briefly for its missing members.
+    // An application with an attempt can be outside the core after a failover, when its gang first
+    // waits briefly for its missing members.
     if (known?.retryAt !== undefined || state !== "open") return known;
     if (demand === undefined) {
       // More nodes would not help, so the request ends.
-      // - An attempt that has never timed out (no `failures`) is dropped.
-      // - One that has timed out is kept, so that its next backoff is longer.
+      // - An attempt that has timed out is kept, so that its next backoff is longer.
       // - If flavors have failed, the demand may be missing only because none is left to try. So
       //   they are cleared. A backoff that ends at once (`retryAt` is now) then lets the next plan
       //   begin with the first flavor again.
@@ -270,7 +249,6 @@ export class ScaleUps {
       keptSince: [],
     };
     this.attempts.set(id, attempt);
-    // Begin a request unless one is running, and withdraw one whose time is up.
     attempt.withdrawAt ??= this.now + this.timeoutMs;
     if (this.now >= attempt.withdrawAt) this.timeOut(attempt, demand);
     return attempt;
@@ -283,9 +261,7 @@ export class ScaleUps {
   private timeOut(attempt: Attempt, { first, queue, flavor }: NodeDemand): void {
     const application = first.applicationID;
     const reason = `its nodes${renderDomains(attempt)} did not all arrive in time`;
-    // `domains` are the racks or zones that this request has chosen, and they now count as failed.
-    // If it chose none, there was none to try. Its flavor then counts as failed instead, and the
-    // list of failed domains starts afresh.
+    // A request that has chosen no domain had none left to try.
     const tried = Object.values(attempt.domains);
     attempt.failedDomains =
       tried.length === 0 ? [] : [...attempt.failedDomains, ...tried].slice(-maxFailedDomains);

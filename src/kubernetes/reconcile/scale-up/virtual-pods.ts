@@ -2,13 +2,9 @@
 // created. It is the template of a CapacityBuffer, for whose replicas the autoscaler adds or keeps
 // nodes. It starts as a copy of a real pod's size and constraints.
 //
-// The first functions each return a copy of a virtual pod that may use fewer nodes. They rest on
-// the form of a required node affinity: a node must match one of its *terms*, and all the
-// expressions of that term. So requiring "zone a or zone b" of a pod that needs "A100 or H100"
-// gives four terms, one for each pair.
-//
-// `toBuffers` then merges equal pods. Eight equal workers and a launcher become two buffers, with 8
-// replicas and 1.
+// Narrowing its choice of nodes rests on the form of a required node affinity: a node must match
+// one of its *terms*, and all the expressions of that term. So requiring "zone a or zone b" of a
+// pod that needs "A100 or H100" gives four terms, one for each pair.
 
 import type { NodeAffinity, NodeSelectorTerm } from "../../../constraints/constraints.js";
 import type { Constraints, Pod } from "../../../constraints/index.js";
@@ -35,7 +31,6 @@ export interface Buffer {
   /** The pod template, which describes a pause pod. */
   readonly template: object;
   readonly replicas: number;
-  /** The progress of the application's request, which the buffer stores for the next leader. */
   readonly attempt?: Attempt;
 }
 
@@ -53,7 +48,6 @@ export function requiring(pod: VirtualPod, terms: readonly NodeSelectorTerm[] = 
   if (terms.length === 0) return pod;
   const { nodeAffinity } = pod.constraints?.affinity ?? {};
   const own = nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
-  // Pair each of the pod's own terms with each new one. Without any, one empty term stands in.
   const nodeSelectorTerms = (own?.nodeSelectorTerms ?? [{}])
     .flatMap((ownTerm) =>
       terms.map((term) => ({
@@ -132,13 +126,15 @@ export function hostTerms(operator: "In" | "NotIn", nodes: readonly Texts[]): No
   return hosts.size === 0 ? [] : [termOf(hostnameKey, operator, [...hosts].sort())];
 }
 
-/** Merges virtual pods with the same namespace and template into one buffer each. */
+/**
+ * Merges virtual pods with the same namespace and template into one buffer each. Eight equal
+ * workers and a launcher become two buffers, with 8 replicas and 1.
+ */
 export function toBuffers(
   applicationID: string,
   pods: readonly VirtualPod[],
   settings: PauseSettings,
 ): Buffer[] {
-  // The JSON text of a namespace and a template is the key under which equal pods are counted.
   const counts = new Map<string, number>();
   for (const pod of pods)
     addCount(
