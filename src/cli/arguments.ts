@@ -53,6 +53,7 @@ export type Command =
   | ({ readonly kind: "pool" } & PoolArguments)
   | { [Kind in keyof Readers]: { readonly kind: Kind } & ReturnType<Readers[Kind]> }[keyof Readers];
 
+/** The arguments of `simulate`. */
 export interface SimulateArguments extends RunSpec {
   readonly origin: Origin;
   readonly json: boolean;
@@ -73,6 +74,7 @@ export interface SimulateArguments extends RunSpec {
   readonly exact: boolean;
 }
 
+/** The arguments of `validate`. */
 export interface ValidateArguments {
   /** At least one path. */
   readonly files: readonly string[];
@@ -83,6 +85,7 @@ export interface ValidateArguments {
   readonly print?: boolean;
 }
 
+/** The arguments of `kubernetes`. */
 export interface KubernetesArguments extends LogSettings {
   /** Default: as for `kubectl`, or the pod's service account. */
   readonly kubeconfig: string | undefined;

@@ -3,6 +3,7 @@ import { readText } from "./input/read-text.js";
 import { exitCodes, type Io, printError } from "./io.js";
 import { openOutput } from "./output/output-file.js";
 
+/** The arguments of `playground`. */
 export interface PlaygroundArguments {
   readonly out: string;
   readonly force: boolean;

@@ -84,6 +84,7 @@ export function parseAmount(type: string, written: string): Quantity {
   const scaled = BigInt(whole + fraction) * BigInt(parsed.quantity);
   const divisor = 10n ** BigInt(fraction.length);
   if (scaled % divisor === 0n) return Number(scaled / divisor);
-  // "0.1Gi" is rounded up to a byte, as in Kubernetes. Any other fraction is invalid.
+  // "0.1Gi" is rounded up to a byte, as in Kubernetes. Without a binary suffix, a fraction of a
+  // base unit is invalid.
   return suffix.includes("i") ? Number(scaled / divisor) + 1 : Number.NaN;
 }

@@ -28,7 +28,8 @@ export class Changes {
    */
   add(fill: () => void): Promise<void> {
     const applied = this.last.then(async () => {
-      // During a response, the controllers do not know all the new allocations yet.
+      // Until a response has been handled, the controllers do not know all its allocations. The
+      // removal of a machine would then miss the members that were just placed on it.
       await this.outbox.settled();
       await this.outbox.alone(() => {
         if (this.listener.isClosed()) throw new Error("this pool was closed");

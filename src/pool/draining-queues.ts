@@ -18,11 +18,12 @@ interface Move {
 }
 
 /**
- * Moves the jobs that wait in a removed queue to one that takes them, because they would start
- * outside the limits of the new tree. They keep their order. Other jobs stay, and finish there.
+ * Moves the jobs that wait in a removed queue to one that takes them, because they would otherwise
+ * start outside the limits of the reloaded queues. They keep their order. Other jobs stay, and
+ * finish there.
  *
- * @param jobs  the jobs to check. Only those that may still come to wait in a removed queue are
- *   left in the set, so that each job searches once
+ * @param jobs  the jobs to check. The call deletes from this set all but those that may still come
+ *   to wait in a removed queue, so that each job searches for a new queue only once
  * @param state  must include everything that the jobs have sent
  */
 export function leaveDrainingQueues(jobs: Set<JobController>, state: SchedulerState): void {

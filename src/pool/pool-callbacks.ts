@@ -63,7 +63,7 @@ export function poolCallbacks(
 /**
  * Extends the conditions of an ask that has parts, or that must stay off the devices with parts.
  *
- * @param types  the devices that it asks for
+ * @param types  the resources that it asks for, and of which members may have parts
  */
 function withParts(conditions: Conditions, ask: AskedMember, types: readonly string[]): Conditions {
   const parts = partTypesOf(ask.resources);
@@ -80,7 +80,8 @@ function withParts(conditions: Conditions, ask: AskedMember, types: readonly str
     const isTooOld = parts.length > 0 && hasOldAgent(site.attributes);
     return isTooOld ? "its agent is too old for parts of a GPU: upgrade ganger there" : undefined;
   };
-  // The fullest device leaves the most devices whole. That counts less than one step of avoidance.
+  // The fullest device leaves the most devices whole. The fill is halved, so that it never
+  // outweighs the scores of `avoidanceConditions`, which differ by at least 1.
   const [first] = parts;
   const packing = (type: string, site: Site): number =>
     fillOf(type, find(type, site)?.[0] ?? 0, site) / 2;
@@ -106,7 +107,7 @@ function isBarred(sweep: string, barred: DeviceMark["barred"] = []): boolean {
 /** Refuses a machine that bars the sweep, or on which the member would get a device that does. */
 function refuseSweep(sweep: string, needed: Resources, site: Site): string | undefined {
   if (sweep === "") return undefined;
-  // A device that a member has is left out, because `used` counts it already.
+  // A device that a member has is not listed as unusable, or the sum below would count it twice.
   const unusable = marksOf(site.attributes).filter(
     ({ resource, index, cause, barred }) =>
       (cause !== "suspect" || isBarred(sweep, barred)) &&
@@ -144,8 +145,8 @@ function chooseDevices(types: readonly string[], ask: AskedMember, site: Site): 
 
 /**
  * Ranks a machine's marked devices for an ask: 1 for a suspect one that it may use, and Infinity
- * for one that is closed to it. A barred sweep tries a suspect device with one part at a time,
- * because only a failure alone on it can quarantine it.
+ * for one that is closed to it. A sweep that is barred elsewhere tries a suspect device with one
+ * job at a time, because only a failure alone on it can quarantine it.
  */
 function rankDevices(
   type: string,

@@ -55,7 +55,8 @@ export class Timers implements Required<Clock> {
       const done = (): void => resolve(cancel());
       // This precedes any timer that the caller sets later.
       realTimeout(done);
-      // These take no real time. One immediate could run before the event loop reaches its timers.
+      // Immediates take no real time. Two are nested, because the first could run before the event
+      // loop reaches its timers.
       realImmediate?.(() => realImmediate(done));
     });
   }

@@ -17,6 +17,7 @@ export interface ClusterCapacity {
   readonly total: Resources;
 }
 
+/** Groups nodes by capacity and sums them. */
 export function clusterCapacityOf(nodes: readonly NodePlan[]): ClusterCapacity {
   const kinds = new Map<string, { readonly capacity: Resources; nodes: number }>();
   for (const { capacity } of nodes) {

@@ -31,6 +31,7 @@ export interface Runs {
   readonly exact: boolean;
 }
 
+/** Parses the arguments of `compare`. */
 export function compareArguments(options: Options): CompareArguments {
   const { positionals: settings, flags, texts } = options;
   const output = {

@@ -2,6 +2,7 @@
 export type FileRead =
   { readonly ok: true; readonly text: string } | { readonly ok: false; readonly message: string };
 
+/** One MiB, in bytes. */
 export const mebibyte = 2 ** 20;
 
 /** Size limits in bytes, after decompression. A log's is about the longest string of Node.js. */

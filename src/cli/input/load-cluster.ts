@@ -41,6 +41,7 @@ export type ClusterRead =
     }
   | LoadError;
 
+/** An offline cluster, and the warnings about its input. */
 export interface LoadedCluster {
   readonly cluster: OfflineCluster;
   readonly warnings: readonly string[];

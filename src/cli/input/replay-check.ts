@@ -18,6 +18,7 @@ export interface ReplayCheck {
   checkedCalls: number;
 }
 
+/** The result of a replay's check before its first call. */
 export function newReplayCheck(): ReplayCheck {
   return { difference: null, excusedDifference: null, calls: 0, checkedCalls: 0 };
 }

@@ -21,6 +21,7 @@ export interface WorkloadArguments {
   readonly until?: Moment | undefined;
 }
 
+/** Reads the options of a workload. */
 export function workloadArguments(
   file: string | undefined,
   texts: OptionValues,

@@ -8,6 +8,7 @@ interface OutputFormat {
   readonly hint?: string;
 }
 
+/** The name of a kind of output. */
 export type OutputKind =
   "report" | "playground" | "trace" | "result" | "csv" | "junit" | "snapshot";
 

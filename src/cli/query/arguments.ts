@@ -47,6 +47,7 @@ export type Source =
       readonly nodes: string | undefined;
     };
 
+/** The arguments of `explain`. */
 export interface ExplainArguments {
   readonly source: Source;
   /** The application or pod to explain. Default: all that are pending. */
@@ -68,10 +69,12 @@ export interface TestArguments {
   readonly json: boolean;
 }
 
+/** Parses the arguments of `test`. */
 export function testArguments({ positionals: [file = ""], flags, texts }: Options): TestArguments {
   return { file, junit: texts.get("junit"), force: flags.has("force"), json: flags.has("json") };
 }
 
+/** Parses the arguments of `explain`. */
 export function explainArguments({ positionals: [name], flags, texts }: Options): ExplainArguments {
   const job = texts.get("job");
   if (name !== undefined && job !== undefined) {
@@ -91,6 +94,7 @@ export interface EntitlementArguments {
   readonly json: boolean;
 }
 
+/** Parses the arguments of `entitlement`. */
 export function entitlementArguments({ positionals, flags, texts }: Options): EntitlementArguments {
   const [queue = ""] = positionals;
   return {
@@ -132,6 +136,7 @@ interface WindowOption {
 /** The options that describe a change. At least one is required. */
 const whatIfOptions = ["job", "new-queues", "add-nodes", "remove-node", "end", "window"] as const;
 
+/** Parses the arguments of `what-if`. */
 export function whatIfArguments({ flags, texts }: Options): WhatIfArguments {
   if (!whatIfOptions.some((option) => texts.has(option))) {
     throw new UsageError(`what-if needs one of --${whatIfOptions.join(", --")}`);

@@ -16,6 +16,7 @@ export interface Target {
   readonly perQueue: boolean;
 }
 
+/** The arguments of `size`. */
 export interface SizeArguments {
   readonly origin: Origin;
   readonly workload: WorkloadArguments;
@@ -34,6 +35,7 @@ export interface SizeArguments {
   readonly force: boolean;
 }
 
+/** Parses the arguments of `size`. */
 export function sizeArguments({ positionals, flags, texts }: Options): SizeArguments {
   const text = texts.get("target") ?? "";
   const [, name = "", duration = ""] = /^([^=]*)=(.*)$/.exec(text) ?? [];

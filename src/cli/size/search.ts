@@ -66,6 +66,7 @@ export interface Sizing {
  */
 const neighbours = [-3, -2, -1, 1];
 
+/** Finds the fewest nodes that meet the target: first with seed 1, then nearby with all seeds. */
 export async function findSize(range: SizeRange, target: Target, seeds: number): Promise<Sizing> {
   // A first step of `present` nodes doubles the cluster.
   const single = new Search(range, target, 1, 0);

@@ -21,7 +21,8 @@ export interface Site {
   readonly total: Resources;
   /**
    * The members allocated on this node or holding capacity on it, by arrival, including tentative
-   * placements of a gang. The array is replaced on every change.
+   * placements of a gang. Those that the core is trying as victims are left out. The array is
+   * replaced on every change.
    */
   readonly members: readonly AskedMember[];
 }

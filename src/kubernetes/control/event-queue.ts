@@ -6,6 +6,7 @@ import { type Api, ApiError } from "./api.js";
 import { warningAbout } from "./event.js";
 import { pauseFor } from "./pause.js";
 
+/** When an event queue may write. */
 export interface EventQueueOptions {
   /** False while more important requests are under way. */
   readonly mayWrite: () => boolean;

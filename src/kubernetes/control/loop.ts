@@ -4,6 +4,7 @@ import type { Action } from "../cache/action.js";
 import type { Change } from "../cache/change.js";
 import type { Shim } from "../reconcile/shim.js";
 
+/** The callbacks of the loop. */
 export interface LoopOptions {
   /** Starts the actions without waiting for them. */
   readonly act: (actions: readonly Action[]) => void;

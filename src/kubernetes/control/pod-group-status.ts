@@ -32,6 +32,7 @@ const maxWritesPerCall = 20;
 /** The least time before a False condition gets another message, or a failed write is repeated. */
 const rewriteMs = 30_000;
 
+/** Keeps the scheduling condition of each native PodGroup up to date. */
 export class PodGroupStatusWriter {
   /**
    * By group key: the condition that was last sent, and when. An empty message means that the write

@@ -3,6 +3,7 @@ import { metricsContentType } from "../../watch/index.js";
 import { type Listening, listen } from "../../watch/status/listen.js";
 import type { Metrics } from "./metrics.js";
 
+/** The options of the HTTP endpoint. */
 export interface ServeOptions {
   /** `127.0.0.1`, or `0.0.0.0` where probes come from outside. */
   readonly address: string;

@@ -11,6 +11,7 @@ import { ascending, inOrder, type Order } from "../../core/base/order.js";
 import type { Millis } from "../../core/base/time.js";
 import type { WaitingPod } from "../reconcile/reports/waiting-pods.js";
 
+/** A status update that is due. */
 export interface StatusUpdate {
   readonly pod: WaitingPod;
   /** How often this kind of reason has been written, including this time. */
@@ -90,6 +91,7 @@ const byPrecedence = inOrder<Due>(
   ascending((due) => due.pod.uid),
 );
 
+/** Rate-limits the status updates of pending pods. */
 export class StatusThrottle {
   /** By pod UID. */
   private readonly records = new Map<string, WriteRecord>();

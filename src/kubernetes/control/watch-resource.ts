@@ -25,6 +25,7 @@ export type WatchEvent<Item> =
     }
   | { readonly type: "added" | "modified" | "deleted"; readonly item: Item };
 
+/** How a resource is watched. */
 export interface WatchOptions<Item> {
   /** Receives each event in order. If it throws, the watch ends with that error. */
   readonly report: (event: WatchEvent<Item>) => void;

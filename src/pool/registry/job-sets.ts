@@ -104,6 +104,7 @@ export function noteReported(job: JobController): void {
   });
 }
 
+/** Whether the user counts as knowing that a job did not succeed; see `noteReported`. */
 export function isReported({ progress }: JobController): boolean {
   return progress.reportedAt !== undefined;
 }

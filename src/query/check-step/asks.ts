@@ -15,6 +15,7 @@ function* asksEndOnce(step: Step): Iterable<string> {
   }
 }
 
+/** The rules about asks. */
 export const askRules: readonly StepRule[] = [asksEndOnce];
 
 /** The outcome of an ask, according to the new state and to the effects. */

@@ -99,6 +99,7 @@ function usedBefore(
   return sumOf(charged.map(({ allocation }) => allocation.resources));
 }
 
+/** The rules about capacities, quotas and limits. */
 export const capacityRules: readonly StepRule[] = [
   nodesWithinCapacity,
   queuesWithinMaximum,

@@ -86,6 +86,7 @@ function* noUsage(
   }
 }
 
+/** The rules about the ends of applications. */
 export const endRules: readonly StepRule[] = [
   endedAreRemoved,
   noTimerLeft,

@@ -15,6 +15,7 @@ function* statesAreAPath(step: Step): Iterable<string> {
   for (const id of ids) yield* pathOf(step, id, messages.get(id) ?? []);
 }
 
+/** The rules about the states of applications. */
 export const lifecycleRules: readonly StepRule[] = [statesAreAPath];
 
 type Message = AcceptedApplication | UpdatedApplication;

@@ -75,6 +75,7 @@ function* neverPreemptIsKept(step: Step): Iterable<string> {
   }
 }
 
+/** The rules about releases. */
 export const releaseRules: readonly StepRule[] = [
   staysReleased,
   releasedOnce,

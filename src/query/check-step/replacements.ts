@@ -26,6 +26,7 @@ function* replacementsDoNotGrow(step: Step): Iterable<string> {
   }
 }
 
+/** The rules about placeholder replacement. */
 export const replacementRules: readonly StepRule[] = [countersOnlyGrow, replacementsDoNotGrow];
 
 function isBehind(later: TaskGroup, earlier: TaskGroup): boolean {

@@ -10,6 +10,7 @@ import { amountIn } from "../../core/model/resources/amounts.js";
 import { demandFor } from "../obstacles/describe-failure.js";
 import type { NodeTally } from "./explanation.js";
 
+/** Counts the nodes that suit an ask, and the rest by why they do not. */
 export function tallyNodes(view: View, ask: MemberEntry): NodeTally {
   const blocking = ask.claim === null ? blockingReservations(view, demandFor(view, ask)) : [];
   const { refuse } = nodeFilterOf(view, ask);

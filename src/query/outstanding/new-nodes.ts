@@ -49,6 +49,7 @@ type AddedNode = Pick<NewNodeCount, "shape" | "domain">;
 /** Returns how many members of a size a node may take. */
 type NodeLimit = NonNullable<PlanOptions["limitOn"]>;
 
+/** Places asks tentatively, in free capacity first and then on new nodes, until `rollback`. */
 export class NewNodes {
   private readonly transaction: Transaction;
   private readonly added: AddedNode[] = [];

@@ -118,6 +118,7 @@ export function arrivalPeriodOf(jobs: readonly Job[]): Millis {
   return Math.max(0, last - first);
 }
 
+/** The times of the first and the last submission. */
 export function arrivalsOf(jobs: readonly Job[]): { first: Millis; last: Millis } {
   let [first, last] = [Number.POSITIVE_INFINITY, 0];
   for (const { submitAt } of jobs) {

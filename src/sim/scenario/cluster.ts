@@ -7,6 +7,7 @@ import type { NameIndex } from "./name-index.js";
 import type { Scenario } from "./schema.js";
 import type { ScenarioError } from "./text.js";
 
+/** Expands the node entries of a scenario into single nodes, with their topology labels. */
 export function expandNodes({ nodes }: Scenario, names: NameIndex): NodePlan[] {
   const numbering = new DomainNumbering();
   return nodes.flatMap((entry) => {
@@ -18,6 +19,7 @@ export function expandNodes({ nodes }: Scenario, names: NameIndex): NodePlan[] {
   });
 }
 
+/** The autoscaler of a scenario; undefined where it has none. */
 export function autoscalerOf({ autoscaler }: Scenario): Autoscaler | undefined {
   if (autoscaler === undefined) return undefined;
   const { name, capacity, attributes, most, startUp, idle } = autoscaler;

@@ -3,6 +3,7 @@ import type { NameIndex } from "./name-index.js";
 import type { ScenarioApplication } from "./schema.js";
 import type { ScenarioError } from "./text.js";
 
+/** Jobs that an entry of `applications` waits for, from one name in its `after`. */
 export interface Dependency {
   /** The index of the entry that must end first. */
   readonly at: number;

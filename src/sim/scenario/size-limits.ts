@@ -21,6 +21,7 @@ export function checkSizeLimits({
   return wanted > atMostInAll.members ? tooManyMembers(wanted) : undefined;
 }
 
+/** The error for exceeding the member limit. */
 export function tooManyMembers(wanted: number): ScenarioError {
   const message = `want ${wanted} members in all, at most ${atMostInAll.members} can be simulated`;
   return { path: ["applications"], message };

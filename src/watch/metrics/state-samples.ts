@@ -37,6 +37,7 @@ export function applicationsByState({ partitions }: SchedulerState): readonly Sa
   return tally.read();
 }
 
+/** The numbers of active and draining nodes. */
 export function nodesByState({ partitions }: SchedulerState): readonly Sample[] {
   const tally = new Tally().add({ state: "active" }, 0).add({ state: "draining" }, 0);
   for (const { nodes } of partitions) {

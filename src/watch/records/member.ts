@@ -62,6 +62,7 @@ export interface ForeignRecord {
   readonly resource?: Resources;
 }
 
+/** Converts an ask to its record for monitoring. */
 export function askRecord(ask: Ask, attempt: Attempt): AskRecord {
   const triggeredPreemption = ask.preemptedAt !== null;
   return {
@@ -70,6 +71,7 @@ export function askRecord(ask: Ask, attempt: Attempt): AskRecord {
   };
 }
 
+/** Converts an allocation to its record for monitoring. */
 export function allocationRecord(allocation: Allocation): AllocationRecord {
   const { shape, resources, nodeID, placedAt, placeholderCreatedAt, released } = allocation;
   const requestedAt = placeholderCreatedAt ?? shape.createdAt;

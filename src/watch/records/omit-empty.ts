@@ -1,5 +1,6 @@
 import type { Millis } from "../../core/base/time.js";
 
+/** A record whose empty fields are omitted. */
 export type NonEmpty<Fields> = { readonly [Name in keyof Fields]?: NonNullable<Fields[Name]> };
 
 /** Omits undefined, null, false, 0, and empty strings, lists and records. */

@@ -140,6 +140,7 @@ export function renderFailed(rows: readonly Row<ListedJob>[], view: View): Html 
   return table(["Job", "User", "Queue", "Ended", "Error"], cells);
 }
 
+/** Renders preemptions, with the job that each was for. */
 export function renderPreemptions(preemptions: readonly PreemptionRecord[], view: View): Html {
   const cells = preemptions.map((each) => {
     const { at, victims, victimCount, rule, preemptor, preemptorQueue } = each;

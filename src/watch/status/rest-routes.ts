@@ -16,6 +16,7 @@ import { Filter } from "./filter.js";
 import { type Page, pageOf, RequestError } from "./paging.js";
 import { pageOfWaitingJobs, type StatusSource, selectPreemptions } from "./status-source.js";
 
+/** One record, or a page of a list. */
 export type RestAnswer = { readonly record: unknown } | { readonly page: Page<unknown> };
 
 interface RouteContext {

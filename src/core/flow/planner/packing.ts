@@ -50,6 +50,7 @@ export interface Shape {
 /** A shape while `shapesOf` collects its asks. `conditions` names its filter and required node. */
 type GrowingShape = Shape & { readonly asks: MemberEntry[]; readonly conditions: string };
 
+/** One run of the planner: the placements so far, the steps spent, and what was in the way. */
 export class Packing {
   /** The placements so far. A rollback of the transaction removes those that it undoes. */
   readonly placements: Placement[] = [];

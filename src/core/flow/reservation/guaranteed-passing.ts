@@ -14,8 +14,10 @@ import { isPlan, planPlacement } from "../planner/plan.js";
 import { blockingReservations, planAround } from "./backfill.js";
 
 /**
- * Places a preemptor that fits, and that only reservations keep waiting, provided that it is
- * within its guarantee. It could evict running work, so idle capacity does not stop it either.
+ * Places a preemptor that fits, and that only reservations keep waiting, provided that it is within
+ * its guarantee. It could evict running work, so idle capacity does not stop it either.
+ *
+ * @returns undefined if it cannot pass those reservations
  */
 export function planPassing(
   view: View,

@@ -11,6 +11,7 @@ function everyPartIsExact(partition: Checked): Iterable<string> {
   return brokenIn("Q-06", parts(partition), (amounts) => !areExact(amounts, true));
 }
 
+/** The rules about amounts. */
 export const amounts: readonly Rule[] = [nothingIsNegative, everyPartIsExact];
 
 /**

@@ -11,7 +11,7 @@ export interface GangClaim {
   readonly madeAt: Millis;
   /** The quotas and limits in which it holds headroom. */
   readonly accounts: readonly AccountName[];
-  /** Where it holds the next application slot. */
+  /** The quota scopes in which it holds the next application slot. These are not held places. */
   readonly places: readonly AccountName[];
   /** The nodes on which it holds capacity. */
   readonly nodes: readonly NodeID[];

@@ -34,7 +34,10 @@ export class SubgangFailures {
   }
 }
 
-/** Whether a failure depends on more than what equal groups share. */
+/**
+ * Whether a failure is due to a group's own victims or tags, and so says nothing about its
+ * siblings.
+ */
 function isOwn(failure: Failure): boolean {
   return failure.at === "victims" || "isByTags" in failure;
 }
