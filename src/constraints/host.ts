@@ -16,7 +16,7 @@ import { affinityScoreOf, type Check, checksOf, countsAnyPod } from "./inter-pod
 import type { ConditionsHost } from "./join-hosts.js";
 import { Namespaces } from "./namespaces.js";
 import { refuseNode, scoreNode } from "./node-rules.js";
-import { type AffinityTerm, type PodRules, readRules } from "./pod-rules.js";
+import type { AffinityTerm, PodRules } from "./pod-rules.js";
 import { podsInTags } from "./tags.js";
 import { type NodeInfo, TopologyCounts } from "./topology-counts.js";
 
@@ -32,10 +32,6 @@ const maxSharedConditions = 1000;
  */
 export function constraintsHost(book: Book = podsInTags()): ConditionsHost {
   const namespaces = new Namespaces(book);
-  const rulesByPod = new WeakMap<Pod, PodRules>();
-  const rulesOf = (pod: Pod): PodRules => {
-    return rulesByPod.getOrInsertComputed(pod, () => readRules(pod, namespaces.labelsOf));
-  };
   const byPartition = new Map<string, TopologyCounts>();
   return {
     conditionsOf: (ask, sites, replaced) => {
@@ -45,11 +41,11 @@ export function constraintsHost(book: Book = podsInTags()): ConditionsHost {
       const { partitionName } = sites;
       const topology = byPartition.getOrInsertComputed(
         partitionName,
-        () => new TopologyCounts(book, rulesOf, namespaces),
+        () => new TopologyCounts(book, namespaces),
       );
-      const rules = rulesOf(pod);
-      if (rules.isInterPod) topology.trackPods();
       topology.update(sites);
+      const rules = namespaces.rulesOf(pod);
+      if (rules.isInterPod) topology.trackPods(sites);
       const dependsOnPods =
         rules.isInterPod || topology.pods.hasAntiAffinities || pod.hostPorts != null;
       // Leaving the placeholder out costs a recount, so it is done only if other pods matter.

@@ -80,7 +80,7 @@ function checkExistingAntiAffinity(term: AffinityTerm, topology: TopologyCounts)
   const domainCounts = topology.domainCounts({
     text: `ban ${text}`,
     valueAt: ({ labels }) => labelOf(labels, topologyKey),
-    counts: (pod) => topology.rulesOf(pod).apart.some((rule) => rule.text === text),
+    counts: (pod) => topology.namespaces.rulesOf(pod).apart.some((rule) => rule.text === text),
     findNodes: () => topology.pods.holdersOf(term),
   });
   return refuseWhereAny(

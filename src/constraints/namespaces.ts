@@ -1,5 +1,6 @@
-import type { Book } from "./book.js";
+import type { Book, Pod } from "./book.js";
 import type { Labels } from "./constraints.js";
+import { type PodRules, readRules } from "./pod-rules.js";
 import { hasAll } from "./selectors.js";
 
 const noLabels: Labels = {};
@@ -9,6 +10,7 @@ export class Namespaces {
   /** Incremented when labels that were looked up have changed. */
   version = 0;
   private readonly known = new Map<string, Labels>();
+  private rulesByPod = new WeakMap<Pod, PodRules>();
 
   constructor(private readonly book: Book) {}
 
@@ -18,6 +20,10 @@ export class Namespaces {
     if (!this.known.has(namespace)) this.known.set(namespace, labels);
     return labels;
   };
+
+  /** Compiles a pod's rules. They say whether it matches its own terms, which labels can change. */
+  readonly rulesOf = (pod: Pod): PodRules =>
+    this.rulesByPod.getOrInsertComputed(pod, () => readRules(pod, this.labelsOf));
 
   /**
    * Compares the labels that were looked up with the book's, and raises `version` if they differ.
@@ -29,6 +35,7 @@ export class Namespaces {
       this.known.set(namespace, labels);
       if (hasAll(labels, old) && hasAll(old, labels)) continue;
       this.version += 1;
+      this.rulesByPod = new WeakMap();
       // A namespace without labels has probably been deleted. If it still exists, the new version
       // causes a recount, which looks it up again.
       if (Object.keys(labels).length === 0) this.known.delete(namespace);

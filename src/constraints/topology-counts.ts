@@ -15,7 +15,6 @@ import { type Count, DomainCounts } from "./domain-counts.js";
 import type { Namespaces } from "./namespaces.js";
 import type { NamedMachine } from "./node-rules.js";
 import { PlacedPods } from "./placed-pods.js";
-import type { PodRules } from "./pod-rules.js";
 import { labelOf } from "./selectors.js";
 import type { Spread } from "./spread.js";
 import { readsOnlyTags } from "./tags.js";
@@ -97,10 +96,9 @@ export class TopologyCounts {
 
   constructor(
     private readonly book: Book,
-    readonly rulesOf: (pod: Pod) => PodRules,
-    private readonly namespaces: Namespaces,
+    readonly namespaces: Namespaces,
   ) {
-    this.pods = new PlacedPods(this.nodes, rulesOf);
+    this.pods = new PlacedPods(this.nodes, namespaces.rulesOf);
   }
 
   /** Brings the copy up to date. Call it before each node filter is built. */
@@ -132,12 +130,13 @@ export class TopologyCounts {
    * edit of its labels. A book that reads pods from the members' tags needs no such check, because
    * tags never change.
    */
-  trackPods(): void {
+  trackPods(sites: Sites): void {
     if (this.isTrackingPods || readsOnlyTags(this.book)) return;
     this.isTrackingPods = true;
-    // Pods may have changed unnoticed so far, so the next update reads every node.
+    // Pods may have changed unnoticed so far, so every node is read again.
     this.sites = undefined;
     this.bookLog = undefined;
+    this.update(sites);
   }
 
   /** Returns the up-to-date counter for a query, and creates it on first use. */

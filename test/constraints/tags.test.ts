@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { constraintsHost, podTags } from "../../src/constraints/index.js";
+import { constraintsHost, podsInTags, podTags } from "../../src/constraints/index.js";
 import { advance } from "../../src/core/advance.js";
 import { createState } from "../../src/core/create-state.js";
 import { obstacles } from "../../src/query/obstacles.js";
@@ -53,4 +53,33 @@ test.each<[string, Readonly<Record<string, string>>, string]>([
   ],
 ])("%s", (_, tags, outcome) => {
   expect(outcomeOf(tags)).toBe(outcome);
+});
+
+test("an ask with the tags of an earlier one sees the present labels of its namespace", () => {
+  const labels = new Map();
+  const host = constraintsHost({
+    ...podsInTags(),
+    labelsOfNamespace: (name) => labels.get(name) ?? {},
+  });
+  const term = {
+    topologyKey: "disk",
+    labelSelector: { matchLabels: { app: "web" } },
+    namespaceSelector: { matchLabels: { team: "x" } },
+  };
+  const affinity = { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } };
+  const job = (id, namespace) => {
+    const tags = podTags({ namespace, labels: { app: "web" }, constraints: { affinity } });
+    return [anApplication(id), anAsk(id, id, "m=1", { tags })];
+  };
+  let state = createState({ config: aConfig() });
+  const placedBy = (...requests) => {
+    const result = advance(state, { requests }, 0, host);
+    state = result.state;
+    return result.response.newAllocations.map(({ applicationID }) => applicationID);
+  };
+  expect(placedBy(...nodes, ...job("b", "b"), ...job("a1", "a"))).toEqual([]);
+  placedBy({ kind: "removeApplication", applicationID: "a1" });
+  // A pod that matches its own affinity may be the first of its group.
+  labels.set("a", { team: "x" });
+  expect(placedBy(...job("a2", "a"))).toEqual(["a2", "b"]);
 });
