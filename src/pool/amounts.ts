@@ -15,7 +15,7 @@ import { parseQuantity } from "../protocol/config/quantities.js";
  */
 export type Amounts = Readonly<Record<string, number | string>>;
 
-/** The smallest part of a device. */
+/** The least fraction of a device that a member may ask for. */
 export const minPart = 0.001;
 
 /**
@@ -65,10 +65,10 @@ export function encodeAmounts(resources: Resources): Record<string, number> {
   );
 }
 
-/** Converts a number to base units: cores become thousandths. NaN if it has a finer fraction. */
+/** Converts a number to base units. Cores become thousandths, or NaN if they are any finer. */
 function inUnits(type: string, written: number): Quantity {
   if (type !== "vcore") return written;
-  // 0.29 cores are 290 thousandths, and 0.29 * 1000 is a little less.
+  // 1.001 cores are 1001 thousandths, but 1.001 * 1000 is a little less.
   const thousandths = Math.round(written * 1000);
   return thousandths / 1000 === written ? thousandths : Number.NaN;
 }

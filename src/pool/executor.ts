@@ -4,7 +4,7 @@ import type { Pool } from "./pool.js";
 /** The result of `attach` for an attempt that the machine does not know. */
 export const notRunning: unique symbol = Symbol("not running");
 
-/** The executor: your code that runs members on machines. */
+/** The executor, which you pass to `openPool` among its options. */
 export interface Workplace<Data, Result = unknown> {
   /**
    * Runs a member on its machine. Resolve to its result when it has succeeded, and reject when it

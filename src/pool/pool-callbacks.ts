@@ -20,7 +20,6 @@ const maxDevices = 256;
  * Makes the scheduler honor selectors, `avoidTag`, `sweepTag` and parts of devices, and assign
  * devices. The assignment is part of the allocation, so it is persisted with it and freed with it.
  *
- * @param deviceTypes  the resources whose units are numbered
  * @param sharedTypes  the resources of which members may have parts
  */
 export function poolCallbacks(
@@ -45,7 +44,8 @@ export function poolCallbacks(
       const selector: JobSpec["selector"] = selection === "" ? undefined : JSON.parse(selection);
       const conditions: Conditions = {
         key: selection + avoid + sweep || "any machine",
-        // Only `refuseSweep` reads a node's members, so the answers for other asks can be kept.
+        // Of the refusals, only `refuseSweep` reads a node's members, so the answers for other asks
+        // can be kept.
         cacheKey: sweep === "" ? `pool ${selection} ${avoid}` : undefined,
         ignoresMembers: sweep === "",
         refuse: (site) =>

@@ -17,7 +17,6 @@ export interface PoolSettings<Data> {
   readonly topologyLevels: readonly string[] | undefined;
   readonly machines: readonly MachineSpec[] | undefined;
   readonly executor: Workplace<Data>;
-  /** The resources whose units are numbered. */
   readonly devices: readonly string[];
   readonly callbacks: HostCallbacks;
   readonly clock: Required<Clock>;

@@ -61,7 +61,6 @@ export class Timers implements Required<Clock> {
     });
   }
 
-  /** Cancels all timers, and ignores later ones. */
   close(): void {
     this.isClosed = true;
     for (const cancel of this.pending) cancel();

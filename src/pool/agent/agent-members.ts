@@ -29,7 +29,6 @@ export interface MemberHost {
   readonly owner: string;
   readonly lease?: Lease;
   readonly gpus: GpuWatch;
-  /** Opens the destinations of a member's output. */
   readonly openLogs: (member: SentMember) => readonly LogWriter[];
 }
 
@@ -62,7 +61,6 @@ const minRememberedMs = 10 * 60_000;
 
 /** The attempts of one agent session. */
 export class AgentMembers {
-  /** By key: every attempt that a request has named, until it is forgotten. */
   private readonly known = new Map<string, Known>();
   private readonly running = new Map<string, AbortController>();
   /**
@@ -70,7 +68,6 @@ export class AgentMembers {
    * `endedAt` is by this machine's monotonic clock.
    */
   private readonly ended = new Map<string, { requestedAt: Millis; endedAt: Millis }>();
-  /** The latest `requestedAt` among the forgotten attempts. */
   private forgottenAt = -Infinity;
   private readonly ports = new Ports();
 
@@ -115,7 +112,6 @@ export class AgentMembers {
     await Promise.all(keys.map((key) => this.wait(key)));
   }
 
-  /** The entry of an attempt, which the first request that names it creates. */
   private get(key: string): Known {
     return this.known.getOrInsertComputed(key, () => ({
       outcome: Promise.withResolvers(),
@@ -131,9 +127,6 @@ export class AgentMembers {
     return isFirst;
   }
 
-  /**
-   * Runs a member with its signal and its logs, and turns its result or its error into an outcome.
-   */
   private async execute(
     member: SentMember,
     port: number | undefined,
@@ -175,7 +168,6 @@ export class AgentMembers {
     }
   }
 
-  /** Gives an attempt's outcome to all that wait for it, and forgets the oldest ended attempts. */
   private end(key: string, requestedAt: Millis, outcome: Outcome): void {
     const now = monotonicNow();
     this.running.delete(key);

@@ -65,7 +65,6 @@ export class GpuWatch {
   /** @param count  how many GPUs the machine offers; 0 turns the watch off */
   constructor(private readonly count: number) {}
 
-  /** Starts to poll, and waits for the first check. */
   async open(): Promise<void> {
     if (this.count === 0) return;
     this.timer = setInterval(() => this.check(), pollMs).unref();
@@ -76,9 +75,6 @@ export class GpuWatch {
     clearInterval(this.timer);
   }
 
-  /**
-   * Resolves to the current report if its number is higher than this, and otherwise to the next.
-   */
   async after(number: number): Promise<GpuReport> {
     return this.report.number > number ? this.report : this.changed.promise;
   }
@@ -108,7 +104,6 @@ export class GpuWatch {
     return atMost(timeoutMs, this.lastCheck);
   }
 
-  /** Asks `nvidia-smi` for the GPUs and their processes, and publishes the occupied ones. */
   private async read(): Promise<void> {
     this.isCheckQueued = false;
     const startedAt = performance.now();

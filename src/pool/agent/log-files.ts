@@ -24,7 +24,6 @@ const folderPattern = /^[\w.-]+(\.\d+){4}\.logs$/;
 
 /** The logs of all attempts on one machine, below one folder. */
 export class LogFiles {
-  /** A quarter of the size limit of one log. */
   private readonly quarterBytes: number;
   private readonly keepMs: Millis;
   /** The folders of the running attempts, which are never deleted. */
@@ -102,7 +101,6 @@ export class LogFiles {
     return join(this.folder, `${key}.logs`);
   }
 
-  /** Deletes the logs that have not changed for `keepMs`. Does nothing if it has run recently. */
   private async cleanUp(): Promise<void> {
     if (performance.now() - this.cleanedAt < Math.min(cleanupMs, this.keepMs)) return;
     this.cleanedAt = performance.now();
@@ -197,7 +195,6 @@ class FileWriter implements LogWriter {
     this.parts.at(-1)?.push(this.file);
   }
 
-  /** Begins the next quarter, and deletes the parts between the first and the last two. */
   private rotate(): void {
     this.file = undefined;
     this.bytesLeft = this.quarterBytes;
@@ -206,7 +203,6 @@ class FileWriter implements LogWriter {
       rmSync(file, { force: true });
   }
 
-  /** Runs a file operation. If it fails, warns once, and has the next write begin a new file. */
   private tryStep(step: () => void): void {
     try {
       step();

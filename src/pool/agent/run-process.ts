@@ -117,8 +117,6 @@ export async function runProcess(
 /**
  * Runs a command under a new supervisor, and resolves to the supervisor's report once all processes
  * have ended. Meanwhile it forwards the output, the renewals of the lease, and an abort.
- *
- * @param code  the supervisor's program
  */
 async function supervise(
   code: string,

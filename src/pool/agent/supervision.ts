@@ -11,7 +11,7 @@ export interface Order {
     readonly tag: string;
   };
   readonly stop?: true;
-  /** The end of the agent's lease, by `monotonicNow`. */
+  /** The end of the agent's lease, by `monotonicNow`. Absent without a lease. */
   readonly killAt?: Millis | undefined;
 }
 

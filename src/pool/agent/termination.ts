@@ -25,7 +25,6 @@ export class Termination {
     this.descendants = new Set([command]);
   }
 
-  /** Signals those of the member's present processes whose turn has come. */
   signalDue(all: readonly LiveProcess[]): void {
     const processes = this.withoutDaemons(all);
     const byID = new Map(processes.map((it) => [it.pid, it]));

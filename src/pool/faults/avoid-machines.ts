@@ -19,7 +19,6 @@ import { findMismatch } from "../machines/selector.js";
 /** The ask tag that holds an `Avoidance` as JSON. */
 export const avoidTag = "ganger/avoid";
 
-/** The machines that a retry stays away from. */
 interface Avoidance {
   /** The machines on which the member has failed, latest last. */
   readonly machines: readonly string[];
@@ -54,10 +53,7 @@ export interface RetryDemand {
   readonly sizeOf?: (node: Node) => Resources;
 }
 
-/**
- * The value of `avoidTag` for a retry. It requires other machines only if the retry may still wait,
- * and if they could hold it.
- */
+/** The value of `avoidTag` for a retry. */
 export function encodeAvoidance(
   machines: readonly string[],
   demand: RetryDemand,

@@ -51,13 +51,11 @@ const proofMs = 10 * 60_000;
 export class Quarantine {
   private readonly failing = new FailingPlaces();
   private readonly sweeps = new Set<BarredSweep>();
-  /** The attempts that have failed a trial, and were excused from using a retry. */
   private readonly failedTrials = new WeakSet<Attempt>();
   /** By machine, the numbers of the last two jobs that have failed since anything worked on it. */
   private readonly failedJobs = new Map<string, number[]>();
   /** The machines that are drained because they are quarantined. */
   readonly machines = new Set<string>();
-  /** Cancels the timer of `checkRunning`; undefined if none is set. */
   private cancelCheck: (() => void) | undefined;
   private isClosed = false;
 
@@ -131,9 +129,9 @@ export class Quarantine {
       .recordFailure(attempt, failure)
       .filter((it) => this.bar(it, attempt));
     this.publish(machine);
-    // A failed trial is *excused*: it uses no retry. The same hardware never excuses a member twice
-    // in a row, or a job with a bug might never end. Without a previous failure, the lookup falls
-    // back to `attempt`, which is not in the set yet, and so is excused.
+    // The same hardware never excuses a member from using a retry twice in a row, or a job with a
+    // bug might never end. Without a previous failure, the lookup falls back to `attempt`, which is
+    // not in the set yet, and so is excused.
     const hardware = tried.find((it) => !this.failedTrials.has(before.get(it) ?? attempt));
     if (hardware) this.failedTrials.add(attempt);
     return hardware;
@@ -144,7 +142,6 @@ export class Quarantine {
    * other hardware will become free, so no job is left waiting for any.
    */
   review(): void {
-    // The hardware that is suspect or quarantined.
     const restricted = [...this.failing.byName.values()].filter(({ pauses }) => pauses > 0);
     if (this.isClosed || restricted.length === 0) return;
     const isIdle = this.context.partition()?.allocationCount === 0;
@@ -158,7 +155,6 @@ export class Quarantine {
       const goesOn = isNew || this.activeJobs().some((it) => sweep.goesOnWith(it));
       if (isIdle || !goesOn || sweep.places.size === 0) this.sweeps.delete(sweep);
     }
-    // Hardware from which no sweep is barred any more is no longer suspect.
     for (const hardware of restricted) {
       if (!hardware.isQuarantined && this.sweepsBarredFrom(hardware).length === 0)
         hardware.pauses = 0;
@@ -220,7 +216,6 @@ export class Quarantine {
     if (!sweep.places.has(hardware)) sweep.places.set(hardware, attempt);
     sweep.review(() => this.running);
     if (hardware.isQuarantined || sweep.places.has(hardware)) this.startPause(hardware);
-    // The review has removed the bar, so the failure is put down to the job.
     if (!sweep.places.has(hardware)) return false;
     if (!this.sweeps.has(sweep)) {
       this.sweeps.add(sweep);
@@ -231,7 +226,6 @@ export class Quarantine {
     return hardware.isQuarantined || (recent.length > suspectAt && this.hasBacklog);
   }
 
-  /** Counts the members that have run for long as evidence, and then reviews the bars. */
   private checkRunning(): void {
     this.cancelCheck = undefined;
     for (const attempt of this.running) {
@@ -258,7 +252,6 @@ export class Quarantine {
       this.publish(machine);
     }
     if (!isProof) return;
-    // The member works here, so the hardware on which it failed earlier was to blame.
     for (const [hardware, failed] of this.failing.failuresOf(attempt)) {
       // A gang's failures include those of all its ranks, but only the rank that failed there
       // proves anything. A member that has shared the device may have run out of memory.
@@ -317,14 +310,12 @@ export class Quarantine {
     for (const { places } of this.sweeps) places.delete(hardware);
   }
 
-  /** The attempts of all jobs that run, and are not being stopped. */
   private get running(): Attempt[] {
     return [...this.activeJobs()]
       .flatMap(({ attempts }) => [...attempts.values()])
       .filter(({ stopReason }) => !stopReason);
   }
 
-  /** Whether any job has a member that waits for the scheduler. */
   private get hasBacklog(): boolean {
     return this.activeJobs().some(({ application }) => Boolean(application?.asks.size));
   }

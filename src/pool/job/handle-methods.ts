@@ -76,7 +76,6 @@ async function setPriority(job: JobController, priority: number): Promise<void> 
   await applyChange(job, "setPriority", { priority }, () => job.update({ priority }));
 }
 
-/** Changes the time limit, and resets the timers of the running members to it. */
 async function setRunTimeLimit(job: JobController, limit: string | Millis): Promise<void> {
   const { spec, attempts, context, progress } = job;
   const runTimeLimitMs = decodeDuration("the time limit", limit);
@@ -148,7 +147,6 @@ export function reportCheckpoint(
   context.outbox.send([{ kind: "updateApplication", applicationID: spec.id, checkpointAt }]);
 }
 
-/** Finds the doubt that keeps a waiting job off some hardware; undefined if there is none. */
 function findDoubt({ spec, context, application }: JobController): Doubt | undefined {
   // Quarantined hardware is known to be broken, and so is no doubt.
   const places = context.quarantine
@@ -158,7 +156,6 @@ function findDoubt({ spec, context, application }: JobController): Doubt | undef
       ({ isQuarantined, device }) =>
         !isQuarantined && (!device || taskGroupsOf(spec).some(({ each }) => each[device.resource])),
     );
-  // A job without asks waits for no hardware.
   if (!places[0] || !application?.asks.size) return undefined;
   const { device, error, machine } = places[0];
   const names = renderSome([...new Set(places.map(({ name }) => name))], 2);
@@ -166,7 +163,6 @@ function findDoubt({ spec, context, application }: JobController): Doubt | undef
   return { why, error, machine };
 }
 
-/** Renders `job.why`: the current reason for the job's state, or else that of its last change. */
 function renderWhy(job: JobController): string {
   const { spec, progress, attempts, retries } = job;
   const { state, why } = job.statuses.latest.change;
@@ -209,10 +205,6 @@ function renderWhy(job: JobController): string {
   return "the host crashed repeatedly, so recovered jobs are restarted in turn";
 }
 
-/**
- * Renders the scheduler's full explanation of a job that waits, or that runs with pending members.
- * Returns undefined if there is none.
- */
 function explain(job: JobController): string | undefined {
   const { spec, statuses, context, application } = job;
   const { state, why } = statuses.latest.change;

@@ -41,7 +41,6 @@ function askOf(job: JobController, key: string, avoidance: string | undefined): 
   return ask(currentSpecOf(job), key, tags, launcher.gracePeriodMs);
 }
 
-/** The job's spec, with the priority that `setPriority` has given it. */
 function currentSpecOf({ spec, progress: { priority } }: JobController): JobSpec {
   return priority === undefined ? spec : { ...spec, priority };
 }

@@ -131,8 +131,6 @@ export function findUnreachable({ attempts, context }: JobController): Attempt |
  * Accounts for members that were lost with their machine. It revokes a failure if the job is still
  * stopping for it, or if its gang has run on while the machine was silent. A job that keeps losing
  * machines fails.
- *
- * @param isPlanned  a planned removal, as after a drain, does not count against the job
  */
 export function recordLoss(
   job: JobController,
@@ -163,7 +161,6 @@ export function recordLoss(
   job.stop({ state: "failed", kind: "machine", why: `${why}; ${count}` });
 }
 
-/** Gives a gang the retries back that it has used for failures which this loss explains. */
 function revokeRecentFailures(job: JobController, lost: readonly Attempt[]): void {
   const revoked = new Set(findRevocable(job, lost));
   if (revoked.size === 0) return;
@@ -193,10 +190,7 @@ function findRevocable(
   );
 }
 
-/**
- * Returns the counts of early losses in a row, after these attempts were lost together. A job that
- * restarts whole has one count, and any other job has one per rank.
- */
+/** Returns the counts of early losses in a row, after these attempts were lost together. */
 function countLosses(
   before: JobProgress["losses"],
   lost: readonly Attempt[],

@@ -30,11 +30,9 @@ import { selectorTag } from "../machines/selector.js";
 import type { JobSpec } from "./job-spec.js";
 import { combineAmounts, taskGroupOf, taskGroupsOf } from "./task-groups.js";
 
-/** The policy of an ordinary member. Under all three policies, a member may preempt other jobs. */
 const preemptible: PreemptionPolicy = { allowPreemptSelf: true, allowPreemptOther: true };
 /** The member may be preempted, but not just to move it to another machine. */
 const immovable: PreemptionPolicy = { ...preemptible, movable: false };
-/** The policy of a job with `evictable: false`. */
 const neverPreempted: PreemptionPolicy = {
   allowPreemptSelf: false,
   allowPreemptOther: true,
@@ -120,7 +118,6 @@ export function addApplication(spec: JobSpec, remaining?: readonly string[]): Ad
   };
 }
 
-/** Adds `partsTag` to the tags of a request, if any member of the job has a part of a device. */
 function withPartsTag(spec: JobSpec, tags: AllocationAsk["tags"]): AllocationAsk["tags"] {
   const hasParts = taskGroupsOf(spec).some(({ each }) => partTypesOf(each).length > 0);
   return hasParts ? { ...tags, [partsTag]: "true" } : tags;

@@ -100,7 +100,6 @@ export class MemberRecords {
     this.earlier = [...earlier];
   }
 
-  /** One status for each member, by rank. */
   get statuses(): MemberStatus[] {
     return Array.from({ length: this.spec.members }, (_, index) => {
       const record = this.latest.get(index);
@@ -113,7 +112,6 @@ export class MemberRecords {
     return this.latest.values().find(({ state, error }) => state === "succeeded" && error)?.error;
   }
 
-  /** One status for each attempt, by its number and then by rank. */
   get attempts(): MemberStatus[] {
     return [...this.earlier, ...this.latest.values()]
       .sort(byAttempt)
@@ -164,9 +162,6 @@ export class MemberRecords {
     if (record?.key === key) this.set({ ...record, restartedAt }, true);
   }
 
-  /**
-   * Records an attempt as `stopped` if the pool had decided to stop it, and otherwise as `failed`.
-   */
   recordFailure(attempt: Attempt, failure: string): void {
     const { stopReason, exit } = attempt;
     const error = shorten(stopReason?.why ?? failure, this.maxLength);
@@ -191,19 +186,16 @@ export class MemberRecords {
       if (record.state === "succeeded") this.supersede(record);
   }
 
-  /** Deletes the keys of the single attempts, and returns all records for the caller to persist. */
   end(): EndedRecords {
     const { latest, earlier } = this;
     for (const key of this.storedSuffixes.keys()) this.deleteStored(key);
     return { members: [...latest.values()], ...(earlier.length > 0 && { earlier }) };
   }
 
-  /** The most characters of a result or an error that one member of this job may keep. */
   private get maxLength(): number {
     return Math.min(maxResultLength, Math.floor(maxJobLength / this.spec.members));
   }
 
-  /** Converts a record into what users see, which has the member's pool-wide key. */
   private statusOf(record: MemberRecord): MemberStatus {
     const { key, result: _result, restartedAt: _restartedAt, devices = {}, ...rest } = record;
     // Only a record of ganger 0.6 or earlier lacks its start. Its exit code is in the error's text.
@@ -223,7 +215,6 @@ export class MemberRecords {
     this.set({ ...running, key, ...outcome, endedAt }, mustStore);
   }
 
-  /** Makes a record its member's latest, and supersedes that of an earlier attempt. */
   private set(record: MemberRecord, mustStore = false): void {
     const { key } = record;
     const previous = this.latest.get(indexOf(key));
@@ -234,7 +225,6 @@ export class MemberRecords {
     this.context.outbox.persist(jobValue("member", `${this.spec.id}/${key}`, record));
   }
 
-  /** Moves a latest record to the earlier ones, and drops the oldest of those above the limit. */
   private supersede({ result: _result, error, ...record }: MemberRecord): void {
     this.latest.delete(indexOf(record.key));
     this.earlier.push({

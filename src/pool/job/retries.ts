@@ -33,7 +33,7 @@ export interface FailureHistory {
   readonly avoidUntil?: Millis;
 }
 
-/** Receives the timers of `Retries`. */
+/** What `Retries` needs from its job's controller. */
 export interface RetryListener {
   /** The delay of the key given to `backOff` is over. */
   onBackoffEnded(key: string): void;
@@ -105,7 +105,6 @@ export class Retries {
     return this.backoffs.has(wholeJob) ? this.spec.members : this.backoffs.size;
   }
 
-  /** The keys that were given to `backOff` and are still waiting. */
   get keysInBackoff(): Iterable<string> {
     return this.backoffs.keys();
   }
@@ -124,7 +123,6 @@ export class Retries {
     for (const [scope, history] of failures) {
       this.failures.set(scope, history);
       const leftMs = (history.avoidUntil ?? now) - now;
-      // An avoidance lasts at most for the longest backoff plus `maxAvoidanceMs`.
       if (leftMs > 0)
         this.avoidFor(scope, Math.min(leftMs, this.clampDelay(leftMs) + maxAvoidanceMs));
     }
@@ -182,7 +180,6 @@ export class Retries {
     this.avoidFor(wholeJob, 0);
   }
 
-  /** Cancels the avoidance timer of an independent member that has succeeded. */
   recordSuccess(key: string): void {
     const scope = this.scopeOf(key);
     if (scope !== wholeJob) this.avoidances.get(scope)?.();
@@ -195,7 +192,6 @@ export class Retries {
     return this.avoidances.has(scope) && this.context.timers.now() < avoidUntil;
   }
 
-  /** The machines that the attempt with this key should avoid. */
   failedMachines(key: string): readonly string[] {
     return this.failures.get(this.scopeOf(key))?.machines ?? [];
   }
@@ -213,12 +209,10 @@ export class Retries {
     outbox.persist(jobValue("backoff", this.pathOf(key), dueAt));
   }
 
-  /** Cancels the pending retries. */
   endBackoffs(): void {
     for (const key of this.backoffs.keys()) this.endBackoff(key);
   }
 
-  /** Cancels the backoffs and the avoidances, and deletes what was stored. */
   clear(): void {
     this.endBackoffs();
     for (const scope of this.failures.keys()) {
@@ -256,7 +250,6 @@ export class Retries {
     this.context.outbox.persist(jobValue("backoff", this.pathOf(key), null));
   }
 
-  /** Limits a delay to between 0 and `maxMs`, or the job's own `retryDelay` if that is longer. */
   private clampDelay(delayMs: Millis, maxMs = maxDelayMs): Millis {
     return Math.min(Math.max(0, delayMs), Math.max(maxMs, this.spec.retryDelayMs ?? 0));
   }

@@ -1,6 +1,3 @@
-// This file validates the options that describe a job's task groups, and looks up a member's group
-// by its rank.
-//
 // A user gives either `members` and `each`, or a list of `taskGroups`. `taskGroupsOf` hides the
 // difference, by treating the first form as one group named "members". For example, a launcher
 // group of 1 member and a worker group of 4 make a job of 5, with `firstRank` 0 and 1.
@@ -120,11 +117,6 @@ export function combineAmounts(
   return resourcesOf(types.map((type) => [type, combined(type)]));
 }
 
-/**
- * Validates `members` and `each` of a job or a task group.
- *
- * @param prefix  precedes the option's name in an error, such as `taskGroups[1].`
- */
 function decodeMembers(
   { members = 1, each: given }: Partial<TaskGroupOptions>,
   prefix: string,
@@ -140,8 +132,6 @@ function decodeMembers(
 /**
  * Checks that `flavors` is a list of strings, and copies it. Returns undefined, which means all
  * flavors, for an empty or absent list. The scheduler checks that the flavors exist.
- *
- * @param name  the option's name, for the error
  */
 export function decodeFlavors(name: string, flavors: readonly string[] = []): string[] | undefined {
   checkOption(isStringArray(flavors), name, "an array of flavor names", flavors);

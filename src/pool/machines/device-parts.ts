@@ -22,7 +22,7 @@ const answers = new WeakMap<Site["members"], Map<string, readonly number[] | und
  * The devices that a member would get on a machine: the fullest one for a part, and empty ones for
  * whole devices. Undefined if it does not fit.
  *
- * @param ranks  see `Devices`
+ * @param ranks  by index: a lower rank is chosen first, and Infinity never
  */
 export function findDevices(
   type: string,

@@ -112,7 +112,6 @@ export function createNode({ name, total, labels, windows }: MachineSpec): NodeR
 export function register(machine: MachineSpec, known: Node | undefined): NodeRequest[] {
   if (known === undefined) return [createNode(machine)];
   const { total, labels, windows } = machine;
-  // Absent labels or windows leave those of the node unchanged, so they count as up to date.
   const hasLabels = !labels || canonicalJson(labels) === canonicalJson(known.attributes);
   const hasWindows = !windows || canonicalJson(windows) === canonicalJson(known.windows ?? []);
   if (hasLabels && hasWindows && isSame(known.total, total)) return [];

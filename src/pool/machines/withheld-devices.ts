@@ -93,12 +93,10 @@ export class WithheldDevices {
 
   constructor(private readonly context: Pick<JobContext, "outbox" | "partition" | "warn">) {}
 
-  /** The machines that have a mark. */
   get machines(): Iterable<string> {
     return this.marks.keys();
   }
 
-  /** The `deviceName` of each withheld device in the pool. */
   get names(): string[] {
     return [...this.marks.keys()].flatMap((machine) => [...this.on(machine).keys()]);
   }
@@ -130,7 +128,6 @@ export class WithheldDevices {
     );
   }
 
-  /** Returns a machine's labels with `devicesLabel` set to its marks, or removed if it has none. */
   withLabel(
     machine: string,
     { [devicesLabel]: _old, ...labels }: Node["attributes"],
@@ -150,7 +147,6 @@ export class WithheldDevices {
     }
   }
 
-  /** Replaces what the quarantine has marked on a machine. */
   setSuspects(machine: string, suspects: readonly DeviceMark[]): void {
     this.set(machine, [...suspects, ...this.agentMarks(machine)]);
   }

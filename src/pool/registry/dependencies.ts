@@ -10,7 +10,6 @@ export class Dependencies {
   /** Ended jobs whose dependents have not been notified. Recursion would fail on a long chain. */
   private readonly ended: JobController[] = [];
 
-  /** The ids of the jobs that a job still waits for. */
   awaitedBy(job: JobController): readonly string[] {
     return [...(this.missing.get(job) ?? [])];
   }

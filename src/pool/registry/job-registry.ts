@@ -6,7 +6,7 @@
 //
 // After a restart of the pool, the scheduler repeats the effects whose handling may not have been
 // persisted. These *redeliveries* are mostly ignored, because `recover` has read their results from
-// the scheduler's state.
+// the scheduler's state, and may have replaced the members already.
 
 import type { Millis } from "../../core/base/time.js";
 import type { Effect, Release } from "../../core/contract/response.js";
@@ -24,11 +24,9 @@ import { Retention } from "./retention.js";
 export class JobRegistry {
   /** Active and retained jobs, in submission order. */
   readonly controllers = new Map<string, JobController>();
-  /** The controllers of the jobs that are waiting or running. */
   readonly active = new Map<string, JobController>();
   /** The jobs that wait or have failed, so that the status page need not read all others. */
   readonly waitingOrFailed = new Set<JobController>();
-  /** The job that was submitted last. */
   latest: JobSpec | undefined;
   /**
    * The jobs that may be in a queue that a reload has removed, and have not yet searched for
@@ -38,10 +36,6 @@ export class JobRegistry {
   private readonly retention: Retention;
   private readonly context: JobContext;
 
-  /**
-   * @param keepEnded  how many ended jobs are retained
-   * @param maxRunTimeMs  the longest time limit that a new job may have. Default: no maximum
-   */
   constructor(
     context: Omit<JobContext, "onEnded" | "onRejected" | "dependencies" | "waitingOrFailed">,
     keepEnded: number,
@@ -64,10 +58,6 @@ export class JobRegistry {
     };
   }
 
-  /**
-   * Submits a new job. Throws if its time limit exceeds the pool's maximum, if it is a service
-   * without a limit in a pool that has a maximum, or if it names an unknown job in `after`.
-   */
   submit(given: JobSpec): JobController {
     const spec = {
       ...given,
@@ -135,12 +125,6 @@ export class JobRegistry {
     this.context.warn(`job "${crashingID}" is not started again: ${why}`);
   }
 
-  /**
-   * Handles one effect of the scheduler.
-   *
-   * @param isRedelivery  the effect predates the restart. `recover` has read the members from the
-   *   state, and may have replaced them already
-   */
   handle(effect: Effect, isRedelivery: boolean): void {
     switch (effect.kind) {
       case "newAllocation": {
@@ -179,7 +163,6 @@ export class JobRegistry {
     for (const controller of this.controllers.values()) controller.close();
   }
 
-  /** Handles an allocation that the scheduler has removed, or wants back. */
   private handleRelease(released: Release, isRedelivery: boolean): void {
     const { applicationID: id, allocationKey: key, terminationType: type } = released;
     const controller = isRedelivery ? undefined : this.active.get(id);
@@ -205,7 +188,6 @@ export class JobRegistry {
     return controller;
   }
 
-  /** Tells the listeners, such as the metrics, of a job that has succeeded or failed. */
   private reportOutcome({ outcome, progress, spec }: JobController): void {
     if (outcome === "cancelled") return;
     for (const listener of this.context.outcomeListeners)
@@ -219,7 +201,6 @@ export class JobRegistry {
     this.retention.onEnded(job);
   }
 
-  /** Deletes a job, with its stored spec (`plan`) and its stored progress (`life`). */
   private forget(id: string): void {
     const job = this.controllers.get(id);
     if (job !== undefined) this.waitingOrFailed.delete(job);

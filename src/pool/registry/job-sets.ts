@@ -104,7 +104,7 @@ export function noteReported(job: JobController): void {
   });
 }
 
-/** Whether the user counts as knowing that a job did not succeed; see `noteReported`. */
+/** Whether the user counts as knowing that a job did not succeed. */
 export function isReported({ progress }: JobController): boolean {
   return progress.reportedAt !== undefined;
 }
@@ -133,13 +133,11 @@ function runIndexOf(job: JobController): string {
   return job.spec.id.slice(submissionOf(job).length);
 }
 
-/** Whether `job` had failed by the time that `next`, of another submission, was submitted. */
 function hasFailedBefore(job: JobController, next: JobController): boolean {
   if (submissionOf(job) === submissionOf(next)) return false;
   return job.outcome === "failed" && Number(job.progress.endedAt) < next.spec.submittedAt;
 }
 
-/** Whether `job` was reported after the submission of `from`, and before that of `to`. */
 function isReportedBetween(job: JobController, from: JobController, to: JobController): boolean {
   const { reportedAt = Infinity } = job.progress;
   return from.spec.submittedAt <= reportedAt && reportedAt < to.spec.submittedAt;

@@ -84,7 +84,6 @@ export class Retention {
   }
 }
 
-/** The keys in `open` for a job's array, and for its user and name. */
 function keysOf({ id, user, name }: JobSpec): [string | undefined, string | undefined] {
   return [findArrayID(id), name === undefined ? undefined : `${user} ${name}`];
 }

@@ -76,7 +76,6 @@ export async function answerClient<Data>(
       return job;
     },
   };
-  // A kind without a handler comes from a client of a later release.
   return dispatch(handlers, request, () => {
     throw new Error(
       "the scheduler runs an older version of ganger, which lacks this request: upgrade and restart ganger pool serve, and try again",
@@ -116,7 +115,6 @@ function submit<Data>(pool: Pool<Data>, job: JobOptions<Data>): Promise<Job<Data
     : [job];
   // The options are not validated yet, so a group may be anything. `pool.submit` checks them.
   for (const group of groups) {
-    // A job of several members is a gang unless it says otherwise.
     const isHuge = job.gang !== false && (group?.members ?? 1) > maxWaitingMembers;
     const misfit = isHuge && findMisfit({ ...job, ...group }, pool.machines.statuses);
     if (misfit) throw tooManyMembers(misfit);
@@ -159,7 +157,6 @@ function getJob<Data>(pool: Pool<Data>, id: string): Job<Data> {
   return job;
 }
 
-/** Lists the jobs that match a filter, in submission order. */
 function listJobs<Data>(pool: Pool<Data>, filter: JobFilter): Job<Data>[] {
   const { states, user, name, idPrefix = "", offset = 0, limit } = filter;
   checkCount("offset", offset, 0);
@@ -174,7 +171,6 @@ function listJobs<Data>(pool: Pool<Data>, filter: JobFilter): Job<Data>[] {
       (name === undefined || identity.name === name) &&
       `${identity.queue.toLowerCase()}.`.startsWith(queue),
   );
-  // `offset` and `limit` count from the newest job.
   return matches
     .reverse()
     .slice(offset, offset + (limit ?? Infinity))

@@ -30,9 +30,7 @@ export interface CrashRecord {
   readonly sequence: number;
 }
 
-/** A crash later than this after a job's start does not count against it. */
 const probationMs = 60_000;
-/** From this count on, a job is started apart from the other suspects. */
 const isolateAt = 2;
 /** At this count the job fails. Counts above `isolateAt` are only reached in isolation. */
 const failAt = 5;
@@ -42,7 +40,6 @@ interface Restart {
   readonly id: string;
   /** The record that the recovery found; its count is 0 if there was none. */
   readonly previous: CrashRecord;
-  /** Resolves, through `admit`, once the job may start. */
   readonly admitted: Promise<void>;
   readonly admit: () => void;
   /** How many of its members have called `enter`, and not yet `leave`. */
@@ -55,15 +52,10 @@ export class CrashGuard {
   private readonly records = new Map<string, CrashRecord>();
   /** By job id, the jobs that have a member between `enter` and `leave`. */
   private readonly restarts = new Map<string, Restart>();
-  /** The restarts that have not been admitted yet. */
   private readonly waiting = new Set<Restart>();
-  /**
-   * The ids of the isolated group that is on probation. The next group waits until this is empty.
-   */
+  /** The ids of the isolated group that is on probation. */
   private readonly isolated = new Set<string>();
-  /** The size of the next isolated group. */
   private groupSize = 1;
-  /** The highest `sequence` of any record so far. */
   private sequence = 0;
   private isAdmitting = false;
 
@@ -80,7 +72,6 @@ export class CrashGuard {
       this.sequence = Math.max(this.sequence, record.sequence);
       if (record.count >= failAt) cause = id;
     }
-    // With the cause found, no job is a suspect any more.
     if (cause !== undefined) this.clearAll();
     // A job whose members have survived the crash, or that waits for a machine again, never calls
     // `enter`. Its record is deleted after one probation.
@@ -128,7 +119,6 @@ export class CrashGuard {
     for (const id of this.records.keys()) this.clear(id);
   }
 
-  /** Creates the restart of a job. It begins at once, unless the job is a suspect. */
   private enqueue(id: string): Restart {
     const { promise: admitted, resolve: admit } = Promise.withResolvers<void>();
     const previous = this.records.get(id) ?? { count: 0, sequence: 0 };
@@ -143,7 +133,6 @@ export class CrashGuard {
     return restart;
   }
 
-  /** Admits the suspects below `isolateAt` one by one, and then the next isolated group, if due. */
   private async admitWaiting(): Promise<void> {
     if (this.isAdmitting || this.waiting.size === 0) return;
     this.isAdmitting = true;

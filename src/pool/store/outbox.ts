@@ -18,7 +18,7 @@ import type { Request } from "../../core/contract/input.js";
 import type { Scheduler } from "../../host/scheduler.js";
 import type { StoredValue } from "./stored-values.js";
 
-/** Collects requests and the values to store with them, and submits them in one scheduler call. */
+/** The pool's only way to submit to its scheduler. */
 export class Outbox {
   private requests: Request[] = [];
   /** The values for the next call, as JSON text by key; null deletes a key. */
@@ -34,11 +34,9 @@ export class Outbox {
   private error: unknown;
   /** Set during an asynchronous write. Resolves when that has finished, even if it failed. */
   private writing: Promise<void> | undefined;
-  /** The events that wait for the end of the asynchronous write. */
   private readonly deferred: (() => void)[] = [];
   /** Whether the last call was persisted synchronously, which shows that the store blocks. */
   private hasBlocked = false;
-  /** The events that `collect` has put off. */
   private readonly collected: (() => void)[] = [];
 
   /** @param fail  receives the error of a failed call; no call succeeds after that */
@@ -48,13 +46,11 @@ export class Outbox {
     private readonly fail: (error: unknown) => void,
   ) {}
 
-  /** Adds requests to the next call. */
   send(requests: readonly Request[]): void {
     for (const request of requests) this.requests.push(request);
     this.scheduleFlush();
   }
 
-  /** Persists a value with the next call. */
   persist([key, value]: StoredValue): void {
     if (!this.hasStore) return;
     this.values.set(key, value === null ? null : JSON.stringify(value));
@@ -169,7 +165,6 @@ export class Outbox {
     this.hasBlocked = this.hasStore && this.writing === undefined;
   }
 
-  /** Fails this and all later calls, and passes the error to `fail`. */
   abort(error: unknown): void {
     this.error ??= error;
     this.fail(error);
@@ -183,7 +178,6 @@ export class Outbox {
     }
   }
 
-  /** Sets `writing` if the scheduler has begun an asynchronous write, and resumes after its end. */
   private watchWrites(): void {
     this.writing ??= this.scheduler.pendingWrite
       ?.catch((error: unknown) => this.abort(error))
@@ -213,7 +207,6 @@ export class Outbox {
     this.callbacks = [];
   }
 
-  /** Arranges a flush in the next microtask, unless `batch` or an earlier microtask will do it. */
   private scheduleFlush(): void {
     if (this.isBatching || this.scheduledFlush !== undefined) return;
     this.scheduledFlush = Promise.resolve().then(() => {
