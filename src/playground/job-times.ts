@@ -47,7 +47,6 @@ export function renderCourse(page: PageData, id: string): string {
   return parts.filter(Boolean).join(" · ");
 }
 
-/** Counts the members of a job that run at a time. */
 function countRunning({ head, columns }: PageData, id: string | undefined, at: Millis): number {
   const job = head.jobs.indexOf(id ?? "");
   return columns.barMembers.reduce((sum, members, bar) => {

@@ -1,7 +1,7 @@
 import type { Millis } from "../core/base/time.js";
 import type { PageData } from "../report/page/page-data.js";
 
-/** What the playground simulates: the text in the editor, and perhaps a workload outside it. */
+/** What the playground simulates. */
 export interface Input {
   /** The edited YAML: a scenario, or the queues of a log. */
   readonly text: string;

@@ -11,13 +11,9 @@ import type { Millis } from "../base/time.js";
 import type { ApplicationEntry, MemberEntry, QueueEntry } from "../index/entries.js";
 import { markQueueDirty, type View } from "./view.js";
 
-/** The window of the per-queue eviction limit. */
 const minute: Millis = 60_000;
 
-/**
- * Whether the eviction limits allow these victims now, later or never. `never` means that there are
- * more victims than a limit allows at any time.
- */
+/** Whether the eviction limits allow these victims now, later or never. */
 export function whenEvictable(
   view: View,
   victims: readonly MemberEntry[],
@@ -68,8 +64,8 @@ function isWithin(
 }
 
 /**
- * Whether a member is allocated, not terminating, not tied to one node like a pod of a DaemonSet,
- * and not marked `neverPreempt`.
+ * Whether an allocation may be a victim. One that is tied to its node, like a pod of a DaemonSet,
+ * may not.
  */
 export function mayBeEvicted({ status, released, shape }: MemberEntry): boolean {
   return (
@@ -94,8 +90,7 @@ export function protectedUntil({ app, placedAt, status }: MemberEntry): Millis {
   // A gang with `disruption: "gang"` is evicted whole, so its time counts from the gang's start.
   // Otherwise each replaced member would protect the whole gang anew.
   const wholeGang = app.gangState?.disruption === "gang" ? app.gangState : undefined;
-  // Any other member counts from its own start. A held place has not started, and so is not
-  // protected.
+  // A held place has not started, and so is not protected.
   const startedAt = wholeGang?.startedAt ?? (status === "held" ? null : placedAt);
   return startedAt === null ? 0 : startedAt + runMs;
 }
@@ -115,7 +110,6 @@ export function countEvictions(view: View, victims: readonly MemberEntry[]): voi
   for (const { app } of victims) {
     const { queue, partition } = app;
     const count = countAt(queue, view.now);
-    // A count of 0 means that no minute is running, so this eviction begins one.
     const since = count === 0 ? view.now : (queue.evictions?.since ?? view.now);
     queue.evictions = { since, count: count + 1 };
     markQueueDirty(partition, queue);

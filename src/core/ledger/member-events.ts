@@ -107,12 +107,10 @@ function takenBy(claim: ClaimEntry | null): NodeEntry | null {
   return claim?.kind === "replacement" && claim.counted ? claim.node : null;
 }
 
-/** The node that a claim reserves or nominates; null for a replacement. */
 function reservedBy(claim: ClaimEntry | null): NodeEntry | null {
   return claim === null || claim.kind === "replacement" ? null : claim.node;
 }
 
-/** Emits user and group usage events for each queue on the path. */
 function emitUsageEvents({ app, size }: MemberEntry, change: "add" | "remove"): void {
   for (const { kind, name, path } of app.usages) {
     const resource = { change, objectID: name, referenceID: path, resources: size.resources };

@@ -77,7 +77,6 @@ export function findReplacementShortage(ask: MemberEntry): GuaranteeShortage | u
   return findGuaranteeShortage(app, [ask, ...rest]);
 }
 
-/** How much of a resource type never-preemptible work uses in a queue and below it. */
 function neverPreemptUsage({ neverPreempt }: QueueEntry, type: number): number {
   let used = 0;
   for (const [app, marked] of neverPreempt ?? []) {

@@ -54,7 +54,6 @@ function emitLimitEvents(
   }
 }
 
-/** @param limit null if it was removed */
 function emitLimitEvent(
   { note }: Listener,
   kind: "user" | "group",

@@ -10,7 +10,6 @@ import type { View } from "./view.js";
 
 /** One way in which a quota or limit blocks an ask. */
 export interface QuotaBlock {
-  /** Whether it applies to a whole application or to one ask. */
   readonly of: "application" | "ask";
   readonly name: string;
   readonly isBlocked: (ask: MemberEntry) => boolean;
@@ -43,7 +42,6 @@ export const quotaBlocks: readonly QuotaBlock[] = [
   }),
 ];
 
-/** The block of an application for which one of the selected scopes has no free slot. */
 function blockBySlots(
   name: string,
   concerns: ScopeFilter,

@@ -33,7 +33,6 @@ export function updateReleaseForecast(partition: PartitionEntry, node: NodeEntry
   partition.nodeIndex.changed = null;
 }
 
-/** Undoes `addNode`. */
 function removeNode({ nodes, byNode, freed }: ReleaseForecast, node: NodeEntry): void {
   const known = byNode.get(node);
   if (known === undefined) return;

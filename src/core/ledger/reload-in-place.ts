@@ -35,7 +35,6 @@ export function reloadInPlace(view: View, next: SchedulerState): boolean {
   return true;
 }
 
-/** Whether a reload leaves a partition as it is, apart from new queues and the bounds of queues. */
 function canFollow(partition: PartitionEntry, before: Partition, after: Partition): boolean {
   const rulesOf = (row: Partition): unknown => [
     row.name,

@@ -13,8 +13,9 @@ import { mayBeEvicted } from "./evictions.js";
 
 /**
  * Tracks the members that an application loses at one time, to tell what each further loss takes
- * with it. For example, a gang runs 5 workers and needs 4, and a window closes the nodes of two.
- * The first is surplus and goes alone, but the second takes the whole gang with it.
+ * with it. For example, a gang with `disruption: gang` runs 5 workers and needs 4, and a window
+ * closes the nodes of two. The first is surplus and goes alone, but the second takes the whole gang
+ * with it.
  */
 export class UnitLosses {
   private readonly tree: TreeLosses | undefined;
@@ -41,7 +42,6 @@ export class UnitLosses {
     return isWhole ? [...members.values()].filter(isLive) : [member];
   }
 
-  /** Counts a member as lost. */
   add(member: MemberEntry): void {
     const { taskGroupName: name } = member.shape;
     this.lost.set(name, (this.lost.get(name) ?? 0) + 1);
@@ -53,9 +53,9 @@ export class UnitLosses {
 export function forecastEvictions({ ends }: PartitionEntry, now: Millis): void {
   if (ends.unchecked.size === 0) return;
   const apps = new Set<ApplicationEntry>();
-  // In an exposed application, any change matters, even on a node without windows: it may alter the
-  // gang's surplus, and so what a window takes. Its times must also be cleared once the window is
-  // gone.
+  // If a window is expected to hit an application (`exposed`), any change in it matters, even on a
+  // node without windows: it may alter the gang's surplus, and so what a window takes. Its times
+  // must also be cleared once the window is gone.
   for (const member of ends.unchecked)
     if (ends.exposed.has(member.app) || Number.isFinite(closesAt(member, now)))
       apps.add(member.app);
@@ -66,7 +66,8 @@ export function forecastEvictions({ ends }: PartitionEntry, now: Millis): void {
 /** Sets `evictsAt` of each member to when a window evicts it, alone or with its gang or group. */
 function forecastApplication(app: ApplicationEntry, now: Millis): void {
   const { ends, nodeIndex, reservations } = app.partition;
-  // A member that is present with the time undefined belongs to a spared unit.
+  // A member that is present with the time undefined belongs to a unit that the window cannot
+  // evict.
   const times = new Map<MemberEntry, Millis | undefined>();
   // The earliest window comes first, because a member keeps the first time that it gets. Members of
   // one time go oldest first, as in `enforceWindows`.

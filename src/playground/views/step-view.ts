@@ -7,7 +7,6 @@ import type { PageData } from "../../report/page/page-data.js";
 import { findJob, renderCourse } from "../job-times.js";
 import type { Excerpt, Inspection, Message, NodeView, Offer } from "../messages.js";
 
-/** What the user can do at a step. */
 interface Actions {
   select(job: string): void;
   accept(offer: Offer): void;

@@ -38,7 +38,6 @@ export class Timeline {
     view.onChange(() => this.moveCursor(this.at));
   }
 
-  /** Draws the cursor at a time. */
   moveCursor(at: Millis): void {
     const { from, to } = this.view;
     this.at = at;

@@ -23,7 +23,6 @@ import type { Input } from "../messages.js";
 import { patchYaml } from "./patch-yaml.js";
 import type { RecordedRun } from "./record-run.js";
 
-/** The parts of a finished simulation that an edit needs. */
 type Source = Pick<RecordedRun, "input" | "stays" | "workload">;
 type AddNodes = Extract<Change, { kind: "add-nodes" }>;
 
@@ -64,7 +63,6 @@ function isEffective({ text, log }: Input, changes: readonly Change[], now: Mill
   return simulate(read).jobs.every((job) => !isStopped(job) || job.endedAt === now);
 }
 
-/** Returns the input with one change applied, or undefined if the input cannot express it. */
 function applyChange(run: Source, change: Change, now: Millis): Input | undefined {
   const { text, log } = run.input;
   if (change.kind === "wait") return run.input;
@@ -81,7 +79,6 @@ function applyChange(run: Source, change: Change, now: Millis): Input | undefine
     const added = `add-nodes=${change.count}x${capacity}`;
     const options = {
       ...log.options,
-      // "as-is" means no settings, like "".
       set: ["", "as-is"].includes(set) ? added : `${set}+${added}`,
     };
     return { text, log: { ...log, options } };
@@ -114,7 +111,6 @@ function editDocument(document: Document, change: Change, { stays }: Source, now
   }
 }
 
-/** Appends an entry to a scenario's `nodes`, under a free name: "added", "added2" and so on. */
 function addNodes(document: Document, change: AddNodes): boolean {
   const { count, attributes } = change;
   const names = entriesOf(document, "nodes").map((entry) => entry.get("name"));
@@ -203,19 +199,16 @@ function findQueue(document: Document, path: string): YAMLMap | undefined {
   return found;
 }
 
-/** The maps in the list under a key; empty if there is no such list. */
 function entriesOf(parent: Document | YAMLMap | undefined, key: string): YAMLMap[] {
   const list = parent?.get(key);
   return isSeq(list) ? list.items.filter(isMap) : [];
 }
 
-/** Sets a nested value. Returns false if there is no map to set it in. */
 function setIn(map: YAMLMap | undefined, path: readonly string[], value: unknown): boolean {
   map?.setIn(path, value);
   return map !== undefined;
 }
 
-/** The resources of one new node, as pairs of a type and a quantity. */
 function capacityOf({ shape }: AddNodes): [string, string | number][] {
   return Object.entries(shape).map(([type, amount]) => [type, quantityOf(type, amount)]);
 }

@@ -28,17 +28,11 @@ import type { Excerpt, Inspection, Message, NodeView } from "../messages.js";
 import { applyRemedy } from "./apply-remedy.js";
 import type { RecordedRun, Step } from "./record-run.js";
 
-/** The most items that a list on the page shows. */
 const maxItems = 200;
 /** The real time that a start forecast may take. It is short, because the page waits for it. */
 const maxForecastMs = 300;
 
-/**
- * Describes the cluster after a step, and explains the selected job.
- *
- * @param step  an index into `run.steps`
- * @param job  the id of the selected job, if any
- */
+/** Describes the cluster after a step, and explains the selected job. */
 export function inspect(run: RecordedRun, step: number, job: string | undefined): Inspection {
   const { state, calls } = must(run.steps[step], "the cursor is on a step");
   const partition = findPartition(state, undefined);
@@ -48,8 +42,7 @@ export function inspect(run: RecordedRun, step: number, job: string | undefined)
   // Explanations need the same placement constraints that the simulation used.
   const host = callbacksFor(run.workload);
   const explanation = job === undefined ? undefined : explain(state, { applicationID: job }, host);
-  // A node that has failed is gone from the state, but stays on the page, marked as down. Other
-  // nodes of the run that are absent at this step are left out.
+  // A node that has failed is gone from the state, but stays on the page, marked as down.
   const withFaults = new Set(run.workload.faults?.map(({ nodeID }) => nodeID));
   const nodeIDs = head.nodes.filter((id) => partition.nodes.has(id) || withFaults.has(id));
   const present = nodeIDs.slice(0, maxItems).filter((id) => partition.nodes.has(id));
@@ -78,7 +71,6 @@ export function inspect(run: RecordedRun, step: number, job: string | undefined)
         .map((change) => renderChange(change, state.now, explanation?.obstacle))
         .join(" and ");
       const [first] = changes;
-      // Waiting changes no input, so that offer only moves the cursor.
       if (changes.length === 1 && first?.kind === "wait") return { label, until: first.until };
       return { label, input: applyRemedy(run, changes, state.now) };
     }),
@@ -98,7 +90,6 @@ function describeStart(
   const job = { applicationID };
   const shouldStop = (): boolean => performance.now() > deadline;
   const start = forecastStarts(state, { questions: [job], shouldStop }, host)(job);
-  // The forecast stopped before it came to this job.
   if (start?.likelyAt === null && start.reason === "not-reached")
     return "No start forecast: the job is too far back to compute one here.";
   const assumed =
@@ -108,7 +99,6 @@ function describeStart(
   );
 }
 
-/** Whether the placeholders of a job's latest attempt have timed out by this step. */
 function hasTimedOut(run: RecordedRun, step: number, job: string): boolean {
   let isTimedOut = false;
   for (const [requests, effects] of run.steps.slice(0, step + 1).flatMap(({ calls }) => calls)) {
@@ -126,10 +116,6 @@ function submits(requests: readonly Request[], job: string): boolean {
   return requests.some((each) => each.kind === "addApplication" && each.applicationID === job);
 }
 
-/**
- * Whether a job is between two attempts: it is neither waiting ("Accepted") nor running, it has
- * been submitted before, and a later step submits it again.
- */
 function isBackingOff(run: RecordedRun, step: number, partition: Partition, job: string): boolean {
   const isSubmission = ({ calls }: Step): boolean =>
     calls.some(([requests]) => submits(requests, job));
@@ -142,7 +128,6 @@ function isBackingOff(run: RecordedRun, step: number, partition: Partition, job:
   );
 }
 
-/** Describes the first `maxItems` rows, and counts all. */
 function excerpt<Row, Item>(rows: readonly Row[], describe: (row: Row) => Item): Excerpt<Item> {
   return { items: rows.slice(0, maxItems).map(describe), total: rows.length };
 }
@@ -208,7 +193,6 @@ function describeQueue(queue: Queue, partition: Partition, head: PageHead): stri
   ];
 }
 
-/** Lists the requests and effects of a step in their order, each with a summary and its JSON. */
 function listMessages(calls: Step["calls"]): Excerpt<Message> {
   const all = calls.flatMap(([requests, effects]) => [
     ...requests.map((body) => ({ from: "shim" as const, body })),
@@ -221,7 +205,6 @@ function listMessages(calls: Step["calls"]): Excerpt<Message> {
   }));
 }
 
-/** Sums up a request in a few words: its kind, and the node, pod or job that it concerns. */
 function renderRequest(request: Request): string {
   const words = [
     request.kind,

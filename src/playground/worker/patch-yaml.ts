@@ -90,7 +90,6 @@ export function patchYaml(source: string, wanted: unknown): string | undefined {
   return isSame(parse(text, { merge: true }), wanted) ? text : undefined;
 }
 
-/** Writes a value in flow style, without wrapping long lines. */
 function inline(value: unknown): string {
   return stringify(value, { collectionStyle: "flow", lineWidth: 0 }).trimEnd();
 }
